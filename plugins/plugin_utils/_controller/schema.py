@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import difflib
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from functools import cache
 from types import NoneType, UnionType
 from typing import Annotated, Any, Literal, Union, cast, get_args, get_origin, get_type_hints, is_typeddict
@@ -46,7 +46,7 @@ _FEW_WORDS = 12
 
 @cache
 def schema_of(kind: Any) -> dict[str, Any]:
-    """The JSON Schema of a type: a TypedDict, a list or dict of a type, a Literal, a plain type, Any, or one of these or None.
+    """The JSON Schema of a type: a TypedDict, a list, Iterable or dict of a type, a Literal, a plain type, Any, or one of these or None.
 
     The description of a value is the text of its Annotated, else the docstring of its TypedDict.
     """
@@ -62,7 +62,7 @@ def schema_of(kind: Any) -> dict[str, Any]:
         return _or_null(schema_of(not_none))
     if origin is Literal:
         return {"type": "string", "enum": list(arguments)}
-    if origin is list:
+    if origin in (list, Iterable):
         [element] = arguments
         return {"type": "array", "items": schema_of(element)}
     if origin is dict:
@@ -76,12 +76,16 @@ def schema_of(kind: Any) -> dict[str, Any]:
 def _schema_of_record(kind: Any) -> dict[str, Any]:
     hints = get_type_hints(kind, include_extras=True)
     description = {"description": kind.__doc__.strip()} if kind.__doc__ else {}
+    return {**description, **schema_of_fields(hints, kind.__required_keys__)}
+
+
+def schema_of_fields(types: Mapping[str, Any], required: Collection[str]) -> dict[str, Any]:
+    """The JSON Schema of an object that has fields of these types, and no others."""
     return {
-        **description,
         "type": "object",
         "additionalProperties": False,
-        "required": [name for name in hints if name in kind.__required_keys__],
-        "properties": {name: schema_of(hint) for name, hint in hints.items()},
+        "required": [name for name in types if name in required],
+        "properties": {name: schema_of(kind) for name, kind in types.items()},
     }
 
 

@@ -293,7 +293,7 @@ def test_a_crash_in_one_subsystem_is_the_tools(record: Record, monkeypatch: pyte
 def test_a_crash_further_on_is_told(record: Record, monkeypatch: pytest.MonkeyPatch, where: str) -> None:
     if where == "fleet.build":
         real_build = fleet.lists
-        monkeypatch.setattr(fleet, "lists", lambda hosts: real_build(hosts) if hosts == [] else 1 / 0)
+        monkeypatch.setattr(fleet, "lists", lambda hosts, *_wanted: real_build(hosts) if hosts == [] else 1 / 0)
     elif where == "causes.find":
         monkeypatch.setattr(causes, "find", lambda *_: 1 / 0)
     else:

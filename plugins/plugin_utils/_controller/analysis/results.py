@@ -105,7 +105,13 @@ def _count_passes(checks: Sequence[Check], facts: LoadedFacts, rules: Rules, hos
         return causes.values_to_know(rules.edges, check).union(drawn.get(check, ()))
 
     wanted = Wanted(host_roles, values_to_keep)
-    return evaluate_counting(checks, facts.of_hosts, fleet.lists(facts.hosts), rules.limits, rules.waivers, rules.today, wanted)
+    lists = fleet.lists(facts.hosts, _fleet_facts_read_by(checks))
+    return evaluate_counting(checks, facts.of_hosts, lists, rules.limits, rules.waivers, rules.today, wanted)
+
+
+def _fleet_facts_read_by(checks: Sequence[Check]) -> set[str]:
+    subjects = {name for check in checks if check.of_fleet for name in check.subjects[1:2]}
+    return subjects.union(*(check.lists for check in checks))
 
 
 def _evaluate_in_full(checks: Sequence[Check], facts: LoadedFacts, rules: Rules) -> Iterator[Finding]:

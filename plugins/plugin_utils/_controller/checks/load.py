@@ -15,7 +15,7 @@ from typing import Any, cast
 from ....module_utils._host.facts import HostFacts
 from .. import COLLECTION
 from ..check_files import LocatedMapping, read_yaml, role_files, with_defaults
-from ..fleet import FleetFacts
+from ..fleet import schema as fleet_schema
 from ..model import EARLIER_GENERATIONS, Layer, Status
 from ..schema import Schema, did_you_mean, problem, schema_of
 from .check import Check, Escalation, Naming
@@ -48,7 +48,7 @@ _KINDS_OF_THRESHOLDS = {bool: "true or false", int: "a number", float: "a number
 @lru_cache(maxsize=1)
 def known_schemas() -> dict[str, Schema]:
     """The schemas of what a check can name: "facts" of one host, and those of the "fleet"."""
-    return {"facts": schema_of(HostFacts), "fleet": schema_of(FleetFacts)}
+    return {"facts": schema_of(HostFacts), "fleet": fleet_schema()}
 
 
 @lru_cache(maxsize=1)

@@ -5,12 +5,13 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from typing import Annotated, TypedDict
 
 from ....module_utils._host.facts.topology import Host as NsdbHost
 from ..network.addresses import short_name
-from .entry import HostEntry, Lists, about
+from .builders import fleet_fact
+from .entry import Built, HostEntry, about
 from .index import Fleet
 
 
@@ -27,24 +28,20 @@ class RegisteredHost(TypedDict):
     in_inventory: Annotated[bool, "Whether a host of the inventory has its identity, name or address."]
 
 
-class CoverageFacts(TypedDict):
-    expected_agents: Annotated[list[ExpectedAgent], "Hosts of the inventory groups compute and gateway, one entry for each group."]
-    registered_hosts: Annotated[list[RegisteredHost] | None, "Agent hosts in NSDB; null if no API host listed them."]
+@fleet_fact("expected_agents")
+def build_expected_agents(fleet: Fleet) -> Built[Iterable[ExpectedAgent]]:
+    """Hosts of the inventory groups compute and gateway, one entry for each group."""
+    return list(_expected_agents(fleet)), about(evidence=["agent.packages", "agent.processes", "agent.files"])
 
 
-def build(fleet: Fleet) -> Lists:
+@fleet_fact("registered_hosts")
+def build_registered_hosts(fleet: Fleet) -> Built[Iterable[RegisteredHost] | None]:
+    """Agent hosts in NSDB; null if no API host listed them."""
     nsdb_hosts = fleet.topology["hosts"]
     shared = fleet.shared("topology.rest")
     if nsdb_hosts is None:
-        registered = None
-        about_registered = about("not_applicable", fleet.topology_reason, shared=shared)
-    else:
-        registered = [_registered_host(fleet, nsdb_host) for nsdb_host in nsdb_hosts]
-        about_registered = about(shared=shared)
-    return {
-        "expected_agents": (list(_expected_agents(fleet)), about(evidence=["agent.packages", "agent.processes", "agent.files"])),
-        "registered_hosts": (registered, about_registered),
-    }
+        return None, about("not_applicable", fleet.topology_reason, shared=shared)
+    return [_registered_host(fleet, nsdb_host) for nsdb_host in nsdb_hosts], about(shared=shared)
 
 
 def _expected_agents(fleet: Fleet) -> Iterator[ExpectedAgent]:

@@ -5,11 +5,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from typing import Annotated, Any, Literal, TypedDict
+from typing import Annotated, Any, Literal, TypedDict, TypeVar
 
 Facts = Mapping[str, Any]
 Entry = dict[str, Any]
-Lists = dict[str, tuple[Any, Entry]]  # a builder's result: each list and its status, by name
+
+T = TypeVar("T")
+Built = tuple[T, Entry]  # what the builder of a fact returns: the value, and where it came from (see about())
 
 
 class HostEntry(TypedDict):

@@ -5,13 +5,14 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from typing import Annotated, Literal, NamedTuple, TypedDict
 
 from ....module_utils._host.facts._log import BURST_S, Log, Message
 from ....module_utils._host.facts._messages import innermost_exception
 from ....module_utils._host.facts.agent import Agent
-from .entry import Lists, about
+from .builders import fleet_fact
+from .entry import Built, about
 from .hosts import Host
 from .index import Fleet
 from .log_meanings import meaning_of, remedy_for
@@ -26,10 +27,6 @@ class LastError(TypedDict):
     age_s: Annotated[float | None, "How long ago, in seconds."]
     message: Annotated[str, "The first and the last error of the burst, each after its exception."]
     remedy: Annotated[str | None, "The remedy, if one is known."]
-
-
-class LastErrorFacts(TypedDict):
-    last_words: Annotated[list[LastError], "The last error in the log of each service, of the last day."]
 
 
 class _LoggedError(NamedTuple):
@@ -62,9 +59,11 @@ _SHUTDOWN_S = 60
 _LONGEST_MESSAGE = 400
 
 
-def build(fleet: Fleet) -> Lists:
+@fleet_fact("last_words")
+def build_last_words(fleet: Fleet) -> Built[Iterable[LastError]]:
+    """The last error in the log of each service, of the last day."""
     errors = [error for host in fleet.hosts for error in _last_errors(host)]
-    return {"last_words": (errors, about(evidence=[f"{service}.log" for service in PROGRAMS]))}
+    return errors, about(evidence=[f"{service}.log" for service in PROGRAMS])
 
 
 def _last_errors(host: Host) -> Iterator[LastError]:

@@ -8,13 +8,14 @@ Every warning and error counts, known or not. The roles' log_messages.yml list t
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
-from typing import Annotated, NamedTuple, TypedDict, cast
+from collections.abc import Iterable, Iterator
+from typing import Annotated, NamedTuple, cast
 
 from ....module_utils._host.facts._log import Log
 from ....module_utils._host.facts._messages import MessageGroup
 from ..model import duration
-from .entry import Facts, HostEntry, Lists, about
+from .builders import fleet_fact
+from .entry import Built, Facts, HostEntry, about
 from .hosts import Host
 from .index import Fleet
 from .last_errors import PROGRAMS, Service
@@ -37,10 +38,6 @@ class LogMessage(HostEntry):
     persists: Annotated[bool | None, "It repeats often enough to be a fault, and is not known to be tolerable."]
     account: Annotated[str, "Who logs it and how often, after what it means for VMs if that is known."]
     remedy: Annotated[str | None, "The remedy, if one is known."]
-
-
-class LogMessageFacts(TypedDict):
-    log_messages: Annotated[list[LogMessage], "Warnings and errors of the last hour by message; one entry for a log that has none."]
 
 
 class _Source(NamedTuple):
@@ -83,8 +80,10 @@ _NO_LOG_FILE = ".log: no log:"
 _ELECTION_FAILURE = re.compile(r"Cannot open channel to (\d{1,9}) at election address \S*?/?\[?([0-9a-fA-F.:]+?)\]?:\d+(?!\S)")
 
 
-def build(fleet: Fleet) -> Lists:
-    return {"log_messages": (_all_entries(fleet), about("known", "", _EVIDENCE))}
+@fleet_fact("log_messages")
+def build_log_messages(fleet: Fleet) -> Built[Iterable[LogMessage]]:
+    """Warnings and errors of the last hour by message; one entry for a log that has none."""
+    return _all_entries(fleet), about(evidence=_EVIDENCE)
 
 
 def _all_entries(fleet: Fleet) -> Iterator[LogMessage]:

@@ -10,6 +10,8 @@ from typing import Any, cast
 from ....module_utils._host.collector.command import is_word
 from ..network.addresses import host_of, is_everywhere
 from .agent import metadata
+from .builders import fleet_fact
+from .entry import Built, about
 from .hosts import Host
 from .index import Fleet
 from .nsdb import zookeeper
@@ -20,7 +22,13 @@ from .underlay import reachability
 from .underlay.routing import egress
 
 
-def build(fleet: Fleet, endpoints: Mapping[str, Endpoint], sliced: bool = False) -> dict[str, RoundTwo]:
+@fleet_fact("round_two")
+def build_round_two(fleet: Fleet, endpoint_by_host: Mapping[str, Endpoint]) -> Built[dict[str, RoundTwo]]:
+    """By host, the parameters of the second round."""
+    return parameters_by_host(fleet, endpoint_by_host), about()
+
+
+def parameters_by_host(fleet: Fleet, endpoints: Mapping[str, Endpoint], sliced: bool = False) -> dict[str, RoundTwo]:
     """The parameters of each host that has any.
 
     endpoints  by host, for those with a tunnel address

@@ -5,9 +5,11 @@
 from __future__ import annotations
 
 import statistics
-from typing import Annotated, TypedDict
+from collections.abc import Iterable
+from typing import Annotated
 
-from .entry import HostEntry, Lists, about
+from .builders import fleet_fact
+from .entry import Built, HostEntry, about
 from .hosts import Host
 from .index import Fleet
 
@@ -20,15 +22,13 @@ class EvidenceTime(HostEntry):
     ]
 
 
-class TimeFacts(TypedDict):
-    evidence_times: Annotated[list[EvidenceTime], "When each host was asked."]
-
-
-def build(fleet: Fleet) -> Lists:
+@fleet_fact("evidence_times")
+def build_evidence_times(fleet: Fleet) -> Built[Iterable[EvidenceTime]]:
+    """When each host was asked."""
     moments = [host.asked_at for host in fleet.hosts if host.asked_at is not None]
     median = statistics.median_low(moments) if moments else None
     times = [_evidence_time(host, median) for host in fleet.hosts]
-    return {"evidence_times": (times, about(evidence=["underlay.clock"]))}
+    return times, about(evidence=["underlay.clock"])
 
 
 def _evidence_time(host: Host, median: float | None) -> EvidenceTime:

@@ -9,12 +9,13 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime, timezone
 from itertools import pairwise
-from typing import Annotated, TypedDict, cast
+from typing import Annotated, cast
 
 from ....module_utils._host.facts.watch import COMMAND, Episode, Series
 from ....module_utils._host.parsers._parsed import blank
 from ..texts import t
-from .entry import Lists, PairEntry, about
+from .builders import fleet_fact
+from .entry import Built, PairEntry, about
 from .hosts import Host
 from .index import Fleet
 
@@ -35,10 +36,6 @@ class Watched(PairEntry):
     pattern: Annotated[str | None, "How often, how long and when it was bad, in words."]
     alongside: Annotated[list[str] | None, "The kinds of things that were bad at most of the same moments, on any host."]
     meanwhile: Annotated[str | None, "Those things, in words."]
-
-
-class WatchFacts(TypedDict):
-    watched: Annotated[list[Watched] | None, "Everything that a watch sampled; null without a watch."]
 
 
 @dataclass
@@ -81,17 +78,19 @@ _KINDS_OF_GROUP = {
 }
 
 
-def build(fleet: Fleet) -> Lists:
+@fleet_fact("watched")
+def build_watched(fleet: Fleet) -> Built[list[Watched] | None]:
+    """Everything that a watch sampled; null without a watch."""
     watched_hosts = [host for host in fleet.hosts if host.facts["watch"] is not None or _watch_failed(host)]
     if not watched_hosts:
-        return {"watched": (None, about("not_applicable", "needs a watch, which did not run", [COMMAND]))}
+        return None, about("not_applicable", "needs a watch, which did not run", [COMMAND])
     tracks = [_track(fleet, host, series) for host in watched_hosts for series in host.facts["watch"] or ()]
     tracks += _host_tracks([track for track in tracks if track.kind == "path"])
     events = [track for track in tracks if track.kind != "path" and track.outages]
     entries = [_entry(track, events) for track in tracks]
     for host in filter(_watch_failed, watched_hosts):
         entries += _unknown_entries(host)
-    return {"watched": (entries, about(evidence=[COMMAND]))}
+    return entries, about(evidence=[COMMAND])
 
 
 def outages(host: str, all_series: Iterable[Series]) -> list[str]:

@@ -5,13 +5,14 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Annotated, Literal, TypedDict
 
 from .....module_utils._host.parsers._parsed import blank
 from ...commands import with_labels
 from .. import listed
-from ..entry import HostEntry, Lists, about
+from ..builders import fleet_fact
+from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
 from ..overlay.tunnels import OverlayZone, overlay_zones, zone_label
@@ -53,25 +54,27 @@ class AgentSettings(HostEntry):
     taken_udp_ports: Annotated[list[str] | None, "The agent's UDP ports that another program holds, with its name."]
 
 
-class AgentFacts(TypedDict):
-    hosts: Annotated[list[FleetHost], "Every host of the inventory."]
-    agents: Annotated[list[FleetAgent], "Every host that should run an agent."]
-    agent_settings: Annotated[list[AgentSettings], "Each agent's tunnel and flow settings."]
-
-
 _DEFAULT_OVERLAY_UDP_PORT = 6677
 _DEFAULT_VTEP_UDP_PORT = 4789
 
 
-def build(fleet: Fleet, missed_by_peers: Counter[str]) -> Lists:
-    """missed_by_peers: by host, how many others that can ping their peers cannot ping it."""
+@fleet_fact("hosts")
+def build_hosts(fleet: Fleet, missed_by_peers: Counter[str]) -> Built[Iterable[FleetHost]]:
+    """Every host of the inventory."""
+    return _hosts(fleet, missed_by_peers), about()
+
+
+@fleet_fact("agents")
+def build_agents(fleet: Fleet) -> Built[Iterable[FleetAgent]]:
+    """Every host that should run an agent."""
     shared = [*fleet.shared("overlay.hosts"), *fleet.shared("overlay.tunnel_zones")]
-    settings_evidence = ("agent.settings", "agent.config", "overlay.datapath", "underlay.sockets")
-    return {
-        "hosts": (_hosts(fleet, missed_by_peers), about()),
-        "agents": (_agents(fleet), about("known", "", ("agent.host_id", "agent.config"), shared)),
-        "agent_settings": (_settings(fleet), about("known", "", settings_evidence)),
-    }
+    return _agents(fleet), about(evidence=["agent.host_id", "agent.config"], shared=shared)
+
+
+@fleet_fact("agent_settings")
+def build_agent_settings(fleet: Fleet) -> Built[Iterable[AgentSettings]]:
+    """Each agent's tunnel and flow settings."""
+    return _settings(fleet), about(evidence=["agent.settings", "agent.config", "overlay.datapath", "underlay.sockets"])
 
 
 def _hosts(fleet: Fleet, missed_by_peers: Counter[str]) -> Iterator[FleetHost]:

@@ -7,11 +7,12 @@ from __future__ import annotations
 import difflib
 import re
 from collections.abc import Iterable, Iterator
-from typing import Annotated, TypedDict
+from typing import Annotated
 
 from .....module_utils._host.facts.links import Link
 from .. import listed
-from ..entry import HostEntry, Lists, about
+from ..builders import fleet_fact, intermediate
+from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet, NsdbBinding
 from ..overlay.tunnels import is_in_datapath
@@ -50,17 +51,6 @@ class BoundPort(HostEntry):
     active_told: Annotated[bool | None, "Whether this API release reports it for such ports."]
 
 
-class BindingFacts(TypedDict):
-    bindings: Annotated[
-        list[Binding] | None,
-        "Virtual ports bound to interfaces of hosts of the inventory; null when the API returned nothing.",
-    ]
-    bound_ports: Annotated[
-        list[BoundPort] | None,
-        "The same bindings, compared with those of the whole cloud; null when the API returned nothing.",
-    ]
-
-
 # An ID that lost a digit when it was copied is not a second port.
 _UUID = re.compile(r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}")
 # Devices that the agent's own services share.
@@ -71,21 +61,24 @@ _DATAPATH = "midonet"
 _ONE_SLIP = 0.9
 
 
-def build(fleet: Fleet) -> Lists:
+@fleet_fact("bindings")
+def build_bindings(fleet: Fleet) -> Built[Iterable[Binding] | None]:
+    """Virtual ports bound to interfaces of hosts of the inventory; null when the API returned nothing."""
+    evidence = ("underlay.ip_link", "overlay.datapath")
+    shared = fleet.shared("overlay.bindings")
     if fleet.topology["bindings"] is None:
-        state = "unknown"
-        bindings = None
-        bound_ports = None
-    else:
-        state = "known"
-        bindings = _bindings(fleet)
-        bound_ports = _bound_ports(fleet)
-    listing = fleet.shared("overlay.bindings")
-    all_listings = [*listing, *fleet.shared("overlay.hosts"), *fleet.shared("topology.rest")]
-    return {
-        "bindings": (bindings, about(state, fleet.topology_reason, ("underlay.ip_link", "overlay.datapath"), listing)),
-        "bound_ports": (bound_ports, about(state, fleet.topology_reason, ("underlay.ip_link",), all_listings)),
-    }
+        return None, about("unknown", fleet.topology_reason, evidence, shared)
+    return _bindings(fleet), about("known", fleet.topology_reason, evidence, shared)
+
+
+@fleet_fact("bound_ports")
+def build_bound_ports(fleet: Fleet) -> Built[Iterable[BoundPort] | None]:
+    """The same bindings, compared with those of the whole cloud; null when the API returned nothing."""
+    evidence = ("underlay.ip_link",)
+    shared = [*fleet.shared("overlay.bindings"), *fleet.shared("overlay.hosts"), *fleet.shared("topology.rest")]
+    if fleet.topology["bindings"] is None:
+        return None, about("unknown", fleet.topology_reason, evidence, shared)
+    return _bound_ports(fleet), about("known", fleet.topology_reason, evidence, shared)
 
 
 def tap_name(port_id: str) -> str:
@@ -108,6 +101,7 @@ def _bindings(fleet: Fleet) -> Iterator[Binding]:
             yield _binding(fleet, binding, purposes.of(binding))
 
 
+@intermediate("router_bindings")
 def router_bindings(fleet: Fleet) -> list[Binding]:
     """The bindings of router ports, and of all other uplinks."""
     purposes = Purposes(fleet)

@@ -7,14 +7,15 @@ The agent redirects their requests to its own interface `metadata`, takes them o
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from typing import Annotated, TypedDict
+from collections.abc import Iterable, Iterator
+from typing import Annotated
 from urllib.parse import urlsplit
 
 from .....module_utils._host.facts.metadata import Metadata
 from .....module_utils._host.parsers._parsed import blank
 from ...network import ip
-from ..entry import HostEntry, Lists, about
+from ..builders import fleet_fact
+from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
 
@@ -36,10 +37,6 @@ class MetadataProxy(HostEntry):
     nova_result: Annotated[str | None, "The result of connecting to it, such as open, refused or timeout; null if not tried."]
 
 
-class MetadataFacts(TypedDict):
-    metadata_proxies: Annotated[list[MetadataProxy], "The metadata proxy of every compute host, enabled or not."]
-
-
 INTERFACE = "metadata"
 ADDRESS = "169.254.169.254"
 PORT = 9697
@@ -50,8 +47,10 @@ _NO_PROXY = blank(MetadataProxy)
 _NO_METADATA = blank(Metadata)
 
 
-def build(fleet: Fleet) -> Lists:
-    return {"metadata_proxies": (_proxies(fleet), about(evidence=_EVIDENCE))}
+@fleet_fact("metadata_proxies")
+def build_metadata_proxies(fleet: Fleet) -> Built[Iterable[MetadataProxy]]:
+    """The metadata proxy of every compute host, enabled or not."""
+    return _proxies(fleet), about(evidence=_EVIDENCE)
 
 
 def is_enabled(host: Host) -> bool | None:

@@ -5,10 +5,12 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable
 from typing import Annotated, NamedTuple, TypedDict
 
 from .....module_utils._host.parsers.rest_traces import Trace
-from ..entry import HostEntry, Lists, about
+from ..builders import fleet_fact
+from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
 from ..values import most_common
@@ -44,15 +46,6 @@ class Tracer(TypedDict):
     reason: Annotated[str | None, "Why values are null; null when nothing is missing."]
 
 
-class SoftwareFacts(TypedDict):
-    agent_versions: Annotated[
-        list[AgentVersion],
-        "The release of each agent host's MidoNet, beside that of the others and of the API's servers.",
-    ]
-    log_levels: Annotated[list[LogLevel], "The log level of each agent and API server."]
-    traces: Annotated[list[Tracer] | None, "Trace requests in the API (5.x); null if none were reported."]
-
-
 # 2:5.2.2-1, 2015.06.1-1.0.el7, 5.2.2~rc0: the release, and its patch where it has one.
 _VERSION = re.compile(r"(?:\d+:)?(\d{1,4})\.(\d{1,4})(?:\.(\d{1,4}))?(?!\d)")
 # A rolling upgrade goes from one release to the next, servers first. The step to 5.0 needs a migration of the data.
@@ -62,12 +55,32 @@ _API_PACKAGES = ("midonet-cluster", "midonet-api")
 _VERBOSE_LEVELS = ("DEBUG", "TRACE", "ALL")
 
 
-def build(fleet: Fleet) -> Lists:
-    return {
-        "agent_versions": (_agent_versions(fleet), about("known", "", ("agent.packages",))),
-        **_build_traces(fleet),
-        "log_levels": (_log_levels(fleet), about("known", "", ("agent.settings", "agent.config", "api.config"))),
-    }
+@fleet_fact("agent_versions")
+def build_agent_versions(fleet: Fleet) -> Built[Iterable[AgentVersion]]:
+    """The release of each agent host's MidoNet, beside that of the others and of the API's servers."""
+    return _agent_versions(fleet), about(evidence=["agent.packages"])
+
+
+@fleet_fact("log_levels")
+def build_log_levels(fleet: Fleet) -> Built[Iterable[LogLevel]]:
+    """The log level of each agent and API server."""
+    return _log_levels(fleet), about(evidence=["agent.settings", "agent.config", "api.config"])
+
+
+@fleet_fact("traces")
+def build_traces(fleet: Fleet) -> Built[Iterable[Tracer] | None]:
+    """Trace requests in the API (5.x); null if none were reported."""
+    traces = fleet.topology["traces"]
+    reason = fleet.topology_reason or "the API was not asked for traces"
+    shared = fleet.shared("topology.rest")
+    if traces is not None:
+        now = fleet.by_name[fleet.topology_host].clock["epoch_s"]
+        tracers = [_tracer(trace, now) for trace in traces]
+        return tracers, about("known", reason, (), shared)
+    # Traces are requested together with the ports, so an API that returned only the ports has no traces.
+    if fleet.topology["all_ports"] is not None and fleet.is_complete("topology.rest"):
+        return None, about("not_applicable", "this API version does not support traces")
+    return None, about("unknown", reason, (), shared)
 
 
 def _api_hosts(fleet: Fleet) -> list[Host]:
@@ -254,20 +267,6 @@ def _log_level(host: Host, program: str, levels: _ConfiguredLevels) -> LogLevel:
 
 
 # --- traces that were left on
-
-
-def _build_traces(fleet: Fleet) -> Lists:
-    traces = fleet.topology["traces"]
-    reason = fleet.topology_reason or "the API was not asked for traces"
-    shared = fleet.shared("topology.rest")
-    if traces is not None:
-        now = fleet.by_name[fleet.topology_host].clock["epoch_s"]
-        tracers = [_tracer(trace, now) for trace in traces]
-        return {"traces": (tracers, about("known", reason, (), shared))}
-    # Traces are requested together with the ports, so an API that returned only the ports has no traces.
-    if fleet.topology["all_ports"] is not None and fleet.is_complete("topology.rest"):
-        return {"traces": (None, about("not_applicable", "this API version does not support traces"))}
-    return {"traces": (None, about("unknown", reason, (), shared))}
 
 
 def _tracer(trace: Trace, now: float | None) -> Tracer:

@@ -10,7 +10,8 @@ from typing import Annotated, TypedDict
 from .....module_utils._host.facts.bgp import Router as Daemon
 from .. import listed
 from ..agent.bindings import Binding
-from ..entry import HostEntry, Lists, about
+from ..builders import fleet_fact
+from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
 from .daemons import (
@@ -43,20 +44,21 @@ class BgpSummary(TypedDict):
     reason: Annotated[str | None, "Why values are null; null when nothing is missing."]
 
 
-class GatewayFacts(TypedDict):
-    gateways: Annotated[list[Gateway], "Every gateway."]
-    bgp: Annotated[BgpSummary | None, "BGP of all gateways; null when the inventory has none."]
+@fleet_fact("gateways")
+def build_gateways(fleet: Fleet, router_bindings: list[Binding]) -> Built[list[Gateway]]:
+    """Every gateway."""
+    source = about(evidence=["bgp.namespaces", "bgp.summary"], shared=fleet.shared("topology.routers"))
+    return _gateways(fleet, router_bindings), source
 
 
-def build(fleet: Fleet, bindings: list[Binding]) -> Lists:
-    gateways = _gateways(fleet, bindings)
-    source = about("known", "", ("bgp.namespaces", "bgp.summary"), fleet.shared("topology.routers"))
+@fleet_fact("bgp")
+def build_bgp(fleet: Fleet, gateways: list[Gateway]) -> Built[BgpSummary | None]:
+    """BGP of all gateways; null when the inventory has none."""
     # Gateways without an agent are summarised only in a fleet that has no others.
     summarised = gateways or [_gateway(fleet, host, uplinks=0) for host in bgp_hosts(fleet)]
-    return {
-        "gateways": (gateways, source),
-        **_build_summary(summarised),
-    }
+    if not summarised:
+        return None, about("not_applicable", "the fleet has no gateways")
+    return _summary(summarised), about(shared=[{"host": gateway["host"], "item": "bgp.summary"} for gateway in summarised])
 
 
 def _gateways(fleet: Fleet, bindings: list[Binding]) -> list[Gateway]:
@@ -110,13 +112,6 @@ def _gateway(fleet: Fleet, host: Host, uplinks: int | None) -> Gateway:
 def _are_sessions_known(daemon: Daemon) -> bool:
     # A stopped daemon has no sessions, even though it could not be queried.
     return daemon["peers"] is not None or daemon["daemon_pids"] == []
-
-
-def _build_summary(gateways: list[Gateway]) -> Lists:
-    if not gateways:
-        return {"bgp": (None, about("not_applicable", "the fleet has no gateways"))}
-    source = about(shared=[{"host": gateway["host"], "item": "bgp.summary"} for gateway in gateways])
-    return {"bgp": (_summary(gateways), source)}
 
 
 def _summary(gateways: list[Gateway]) -> BgpSummary:

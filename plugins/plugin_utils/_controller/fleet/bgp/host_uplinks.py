@@ -4,15 +4,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from typing import Annotated, TypedDict
+from collections.abc import Iterable, Iterator
+from typing import Annotated
 
 from .....module_utils._host.facts.routes import Route
 from .....module_utils._host.facts.topology import RouterPort
 from ...network import ip
 from .. import listed
 from ..agent.bindings import Binding
-from ..entry import HostEntry, Lists, about
+from ..builders import fleet_fact
+from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
 from ..underlay.packet_filter import verdict_of
@@ -30,20 +31,18 @@ class HostUplink(HostEntry):
     inbound_rule: Annotated[str | None, "The rule that stops all new traffic to them; empty if there is none."]
 
 
-class HostUplinkFacts(TypedDict):
-    host_uplinks: Annotated[list[HostUplink] | None, "Uplinks whose next hop is their own host; null when the API returned nothing."]
-
-
 _EVIDENCE = ("underlay.ip_route", "underlay.resources", "underlay.firewall")
 # A firewall that lets none of these through is closed. One that lets some through is somebody's policy.
 _TRIAL_SERVICES = (("icmp", None), ("tcp", 22), ("tcp", 80), ("tcp", 443))
 
 
-def build(fleet: Fleet, bindings: list[Binding]) -> Lists:
+@fleet_fact("host_uplinks")
+def build_host_uplinks(fleet: Fleet, router_bindings: list[Binding]) -> Built[Iterable[HostUplink] | None]:
+    """Uplinks whose next hop is their own host; null when the API returned nothing."""
     shared = fleet.shared("topology.routers")
     if fleet.topology["ports"] is None or fleet.topology["bindings"] is None:
-        return {"host_uplinks": (None, about("unknown", fleet.topology_reason, _EVIDENCE, shared))}
-    return {"host_uplinks": (list(_host_uplinks(fleet, bindings)), about("known", "", _EVIDENCE, shared))}
+        return None, about("unknown", fleet.topology_reason, _EVIDENCE, shared)
+    return list(_host_uplinks(fleet, router_bindings)), about(evidence=_EVIDENCE, shared=shared)
 
 
 def _host_uplinks(fleet: Fleet, bindings: list[Binding]) -> Iterator[HostUplink]:

@@ -9,7 +9,8 @@ from typing import Annotated, TypedDict
 from .....module_utils._host.facts.links import Growth
 from .. import listed
 from ..agent.bindings import Binding
-from ..entry import Lists, about
+from ..builders import fleet_fact
+from ..entry import Built, about
 from ..index import Fleet
 
 
@@ -24,13 +25,11 @@ class Outside(TypedDict):
     reason: Annotated[str | None, "Why values are null; null when nothing is missing."]
 
 
-class OutsideFacts(TypedDict):
-    outside: Annotated[Outside, "Traffic between the cloud and the outside."]
-
-
-def build(fleet: Fleet, bindings: list[Binding]) -> Lists:
+@fleet_fact("outside")
+def build_outside(fleet: Fleet, router_bindings: list[Binding]) -> Built[Outside]:
+    """Traffic between the cloud and the outside."""
     router_of = {port["id"]: port["device"] for port in listed.router_ports(fleet)}
-    uplinks = [binding for binding in bindings if binding["purpose"] == "uplink" and binding["key"] in router_of]
+    uplinks = [binding for binding in router_bindings if binding["purpose"] == "uplink" and binding["key"] in router_of]
     routers = {router_of[uplink["key"]] for uplink in uplinks}
     edge_ports = {port_id for port_id, router in router_of.items() if router in routers}
     outside = Outside(
@@ -49,7 +48,7 @@ def build(fleet: Fleet, bindings: list[Binding]) -> Lists:
     else:
         _add_traffic(outside, fleet, uplinks)
     shared = [{"host": host, "item": "underlay.ip_link"} for host in sorted({uplink["host"] for uplink in uplinks})]
-    return {"outside": (outside, about(shared=shared))}
+    return outside, about(shared=shared)
 
 
 def _is_bound_elsewhere(fleet: Fleet, port_ids: set[str]) -> bool:

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from typing import Annotated, Literal, TypedDict
+from typing import Annotated, Literal
 
 from .....module_utils._host.facts.bgp import ConfiguredNeighbour, Peer, RouterLink
 from .....module_utils._host.facts.bgp import Router as Daemon
@@ -14,7 +14,8 @@ from .....module_utils._host.parsers.rest_bgp import Peer as PeerInNsdb
 from ...network import ip
 from ...network.addresses import TERMINAL_LINKS, TERMINALS
 from .. import listed
-from ..entry import HostEntry, Lists, about
+from ..builders import fleet_fact
+from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet, NsdbBinding
 from . import announcements, session_ends
@@ -74,10 +75,6 @@ class BgpRouter(HostEntry):
     has_router: Annotated[bool | None, "The daemon has a BGP router; without one it takes no session."]
 
 
-class RouterFacts(TypedDict):
-    bgp_routers: Annotated[list[BgpRouter], "Every BGP router of the gateways: each in a namespace, or in a VRF of the host's own daemon."]
-
-
 _AsNumbers = Mapping[str, int | None]  # by address
 
 _EVIDENCE = ("bgp.namespaces", "bgp.links", "bgp.addresses", "bgp.config", "bgp.routes", "underlay.sockets")
@@ -86,8 +83,10 @@ _LASTING_S = 60  # by then, routes of a session are in NSDB
 _NO_ROUTER = blank(BgpRouter)
 
 
-def build(fleet: Fleet) -> Lists:
-    return {"bgp_routers": (_routers(fleet), about("known", "", _EVIDENCE, fleet.shared("topology.routers")))}
+@fleet_fact("bgp_routers")
+def build_bgp_routers(fleet: Fleet) -> Built[Iterable[BgpRouter]]:
+    """Every BGP router of the gateways: each in a namespace, or in a VRF of the host's own daemon."""
+    return _routers(fleet), about(evidence=_EVIDENCE, shared=fleet.shared("topology.routers"))
 
 
 def _routers(fleet: Fleet) -> list[BgpRouter]:

@@ -4,14 +4,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from typing import Annotated, TypedDict
+from collections.abc import Iterable, Iterator
+from typing import Annotated
 
 from .....module_utils._host.facts.bgp import Peer, SessionState
 from .....module_utils._host.facts.bgp import Router as Daemon
 from .....module_utils._host.parsers._parsed import blank
 from ...model import duration
-from ..entry import Lists, PairEntry, about
+from ..builders import fleet_fact
+from ..entry import Built, PairEntry, about
 from ..hosts import Host
 from ..index import Fleet
 from ..underlay.packet_matches import is_within
@@ -42,18 +43,16 @@ class BgpPeer(PairEntry):
     down_remedy: Annotated[str | None, "The remedy for that reason."]
 
 
-class SessionFacts(TypedDict):
-    bgp_peers: Annotated[list[BgpPeer], "Every BGP session."]
-
-
 _EVIDENCE = ("bgp.summary", "bgp.neighbours", "bgp.sessions", "bgp.log")
 
 
-def build(fleet: Fleet) -> Lists:
+@fleet_fact("bgp_peers")
+def build_bgp_peers(fleet: Fleet) -> Built[Iterable[BgpPeer]]:
+    """Every BGP session."""
     sessions: list[BgpPeer] = []
     for host in bgp_hosts(fleet):
         sessions += _sessions(fleet, host)
-    return {"bgp_peers": (sessions, about("known", "", _EVIDENCE))}
+    return sessions, about(evidence=_EVIDENCE)
 
 
 def _sessions(fleet: Fleet, host: Host) -> Iterator[BgpPeer]:

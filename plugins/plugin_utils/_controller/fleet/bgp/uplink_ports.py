@@ -4,14 +4,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from typing import Annotated, TypedDict
+from collections.abc import Iterable, Iterator
+from typing import Annotated
 
 from .....module_utils._host.facts.topology import RouterPort
 from .....module_utils._host.parsers._parsed import blank
 from .. import listed
 from ..agent.bindings import Binding
-from ..entry import HostEntry, Lists, about
+from ..builders import fleet_fact
+from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
 from .daemons import as_numbers_by_router, midonet_gateways, without_prefix_length
@@ -32,21 +33,17 @@ class UplinkPort(HostEntry):
     ]
 
 
-class UplinkPortFacts(TypedDict):
-    uplink_ports: Annotated[
-        list[UplinkPort],
-        "Ports of virtual routers that the interfaces of gateways are bound to, and gateways with none; one entry with null "
-        "leaves for each gateway when the API returned nothing.",
-    ]
-
-
 _COMMAND_IDS = ("topology.routers", "overlay.bindings", "overlay.hosts", "topology.rest", "topology.rest_details")
 _NO_UPLINK = blank(UplinkPort)
 
 
-def build(fleet: Fleet, bindings: list[Binding]) -> Lists:
+@fleet_fact("uplink_ports")
+def build_uplink_ports(fleet: Fleet, router_bindings: list[Binding]) -> Built[Iterable[UplinkPort]]:
+    """Ports of virtual routers that the interfaces of gateways are bound to, and gateways with none; one entry with null leaves for each
+    gateway when the API returned nothing.
+    """
     shared = [*fleet.shared("topology.routers"), *fleet.shared("overlay.bindings"), *fleet.shared("overlay.hosts")]
-    return {"uplink_ports": (_uplink_ports(fleet, bindings), about("known", "", ("bgp.addresses",), shared))}
+    return _uplink_ports(fleet, router_bindings), about(evidence=["bgp.addresses"], shared=shared)
 
 
 def _uplink_ports(fleet: Fleet, bindings: list[Binding]) -> list[UplinkPort]:

@@ -4,10 +4,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from typing import Annotated, TypedDict
+from collections.abc import Iterable, Iterator
+from typing import Annotated
 
-from ..entry import HostEntry, Lists, about
+from ..builders import fleet_fact
+from ..entry import Built, HostEntry, about
 from ..index import Fleet
 
 
@@ -17,12 +18,10 @@ class ApiServer(HostEntry):
     listed_hosts: Annotated[int | None, "All hosts that it lists (count)."]
 
 
-class ApiServerFacts(TypedDict):
-    api_servers: Annotated[list[ApiServer], "Every API host, with the agents that its database knows."]
-
-
-def build(fleet: Fleet) -> Lists:
-    return {"api_servers": (_api_servers(fleet), about(evidence=["topology.rest"]))}
+@fleet_fact("api_servers")
+def build_api_servers(fleet: Fleet) -> Built[Iterable[ApiServer]]:
+    """Every API host, with the agents that its database knows."""
+    return _api_servers(fleet), about(evidence=["topology.rest"])
 
 
 def _api_servers(fleet: Fleet) -> Iterator[ApiServer]:

@@ -5,13 +5,15 @@
 from __future__ import annotations
 
 from collections import Counter
-from typing import Annotated, NamedTuple, TypedDict
+from collections.abc import Iterable
+from typing import Annotated, NamedTuple
 
 from .....module_utils._host.facts.cassandra import RingMember
 from .....module_utils._host.parsers._parsed import blank
 from ...network import ip
 from ...network.addresses import is_address
-from ..entry import HostEntry, Lists, about
+from ..builders import fleet_fact
+from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
 from ..values import most_common
@@ -47,23 +49,27 @@ class CassandraConfig(HostEntry):
     seeds_known: Annotated[int | None, "Seeds that may be servers of the inventory (count)."]
 
 
-class CassandraFacts(TypedDict):
-    ring: Annotated[list[RingNode], "Every node of the Cassandra ring as all nodes that answered see it."]
-    cassandra_configs: Annotated[list[CassandraConfig], "Each server's cassandra.yaml settings, compared with the others."]
-
-
 _STATUS_COMMAND_ID = "cassandra.nodetool_status"
 _RECENT_REJECTION_S = 600
 
 
-def build(fleet: Fleet) -> Lists:
-    nodes = [host for host in fleet.hosts if host.is_in("cassandra")]
+@fleet_fact("ring")
+def build_ring(fleet: Fleet) -> Built[Iterable[RingNode]]:
+    """Every node of the Cassandra ring as all nodes that answered see it."""
+    nodes = _nodes(fleet)
     viewers = [host for host in nodes if host.cassandra["ring"] is not None]
     ring = _ring(fleet, viewers) if viewers else [_unseen_node(host) for host in nodes]
-    return {
-        "ring": (ring, about(shared=[{"host": host.name, "item": _STATUS_COMMAND_ID} for host in viewers])),
-        "cassandra_configs": (_configs(fleet, nodes), about("known", "", ("cassandra.config", "underlay.ip_addr"))),
-    }
+    return ring, about(shared=[{"host": host.name, "item": _STATUS_COMMAND_ID} for host in viewers])
+
+
+@fleet_fact("cassandra_configs")
+def build_cassandra_configs(fleet: Fleet) -> Built[Iterable[CassandraConfig]]:
+    """Each server's cassandra.yaml settings, compared with the others."""
+    return _configs(fleet, _nodes(fleet)), about(evidence=["cassandra.config", "underlay.ip_addr"])
+
+
+def _nodes(fleet: Fleet) -> list[Host]:
+    return [host for host in fleet.hosts if host.is_in("cassandra")]
 
 
 # --- the ring

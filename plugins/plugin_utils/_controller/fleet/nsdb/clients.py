@@ -6,10 +6,11 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable, Iterator
-from typing import Annotated, Literal, TypedDict, cast
+from typing import Annotated, Literal, cast
 
 from ...network.addresses import host_of
-from ..entry import Lists, PairEntry, about
+from ..builders import fleet_fact
+from ..entry import Built, PairEntry, about
 from ..hosts import Host
 from ..index import Fleet
 from ..round_two import NO_SECOND_ROUND
@@ -30,33 +31,29 @@ class ServerConnection(PairEntry):
     serves_itself: Annotated[bool, "The service answers on the server's own host."]
 
 
-class ClientFacts(TypedDict):
-    zookeeper_clients: Annotated[
-        list[ServerConnection] | None,
-        "Every client of ZooKeeper and every server that it should reach; null when no second round was made.",
-    ]
-    cassandra_clients: Annotated[
-        list[ServerConnection] | None,
-        "Every client of Cassandra and every server that it should reach; null when no second round was made.",
-    ]
-
-
 _CLIENT_GROUPS = {
     "zookeeper": ("compute", "gateway", "api"),
     "cassandra": ("compute", "gateway"),
 }
 
 
-def build(fleet: Fleet) -> Lists:
-    return _build_service(fleet, "zookeeper") | _build_service(fleet, "cassandra")
+@fleet_fact("zookeeper_clients")
+def build_zookeeper_clients(fleet: Fleet) -> Built[Iterable[ServerConnection] | None]:
+    """Every client of ZooKeeper and every server that it should reach; null when no second round was made."""
+    return _clients_of(fleet, "zookeeper")
 
 
-def _build_service(fleet: Fleet, service: _Service) -> Lists:
-    name = f"{service}_clients"
+@fleet_fact("cassandra_clients")
+def build_cassandra_clients(fleet: Fleet) -> Built[Iterable[ServerConnection] | None]:
+    """Every client of Cassandra and every server that it should reach; null when no second round was made."""
+    return _clients_of(fleet, "cassandra")
+
+
+def _clients_of(fleet: Fleet, service: _Service) -> Built[Iterable[ServerConnection] | None]:
     evidence = (f"nsdb.{service}_connect",)
     if all(host.nsdb[service] is None for host in fleet.hosts):
-        return {name: (None, about("not_applicable", NO_SECOND_ROUND, evidence))}
-    return {name: (_connections(fleet, service), about("known", "", evidence))}
+        return None, about("not_applicable", NO_SECOND_ROUND, evidence)
+    return _connections(fleet, service), about(evidence=evidence)
 
 
 def _connections(fleet: Fleet, service: _Service) -> Iterable[ServerConnection]:

@@ -4,12 +4,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from typing import Annotated, Literal, TypedDict
 
 from .....module_utils._host.facts.zookeeper import Server
 from ...network import ip
 from ...network.addresses import host_of
-from ..entry import HostEntry, Lists, about
+from ..builders import fleet_fact
+from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
 from ..round_two import NO_SECOND_ROUND
@@ -51,33 +53,40 @@ class Voter(HostEntry):
     results: Annotated[list[str], "Their results: refused, timeout or unreachable."]
 
 
-class ZookeeperFacts(TypedDict):
-    ensemble: Annotated[Ensemble | None, "The ZooKeeper ensemble; null when the inventory has no server."]
-    ensemble_states: Annotated[
-        list[EnsembleState],
-        "Each ZooKeeper server's state, corrected by evidence from clients and other servers.",
-    ]
-    zookeeper_voters: Annotated[
-        list[Voter] | None,
-        "Voters of the ZooKeeper ensemble, and who reaches them for elections; null without a second round.",
-    ]
-
-
 NO_SERVER = "the inventory has no ZooKeeper server"
 _STATUS_COMMAND_IDS = ("zookeeper.srvr", "zookeeper.mntr")
 _PEERS_COMMAND_ID = "zookeeper.peers"
 _NOT_ATTEMPTED = ("no_tool", "unresolved", None)  # results that say nothing about the other server
 
 
-def build(fleet: Fleet) -> Lists:
+@fleet_fact("ensemble_states")
+def build_ensemble_states(fleet: Fleet) -> Built[list[EnsembleState]]:
+    """Each ZooKeeper server's state, corrected by evidence from clients and other servers."""
     servers = zookeeper_hosts(fleet)
-    voters = count_voters(fleet, servers)
-    states = _states(fleet, servers, voters)
-    return {
-        **_build_ensemble(fleet, servers, voters, states),
-        "ensemble_states": (states, about("known", "", _STATUS_COMMAND_IDS)),
-        **_build_voters(fleet, servers),
-    }
+    return _states(fleet, servers, count_voters(fleet, servers)), about(evidence=_STATUS_COMMAND_IDS)
+
+
+@fleet_fact("ensemble")
+def build_ensemble(fleet: Fleet, ensemble_states: list[EnsembleState]) -> Built[Ensemble | None]:
+    """The ZooKeeper ensemble; null when the inventory has no server."""
+    servers = zookeeper_hosts(fleet)
+    if not servers:
+        return None, about("not_applicable", NO_SERVER)
+    command_ids = ("zookeeper.config", *_STATUS_COMMAND_IDS)
+    source = about(shared=[{"host": host.name, "item": command_id} for host in servers for command_id in command_ids])
+    return _ensemble(fleet, ensemble_states, max(count_voters(fleet, servers), 1)), source
+
+
+@fleet_fact("zookeeper_voters")
+def build_zookeeper_voters(fleet: Fleet) -> Built[Iterable[Voter] | None]:
+    """Voters of the ZooKeeper ensemble, and who reaches them for elections; null without a second round."""
+    servers = zookeeper_hosts(fleet)
+    witnesses = [host for host in servers if host.zookeeper["peers"] is not None]
+    if not witnesses:
+        return None, about("not_applicable", NO_SECOND_ROUND, (_PEERS_COMMAND_ID,))
+    results = _election_port_results(fleet, witnesses)
+    voters = [_voter(host, results.get(host.name, {})) for host in servers if _is_voter(fleet, host)]
+    return voters, about(evidence=["agent.processes"], shared=[{"host": host.name, "item": _PEERS_COMMAND_ID} for host in witnesses])
 
 
 # --- the state of each server
@@ -134,14 +143,6 @@ def _leader_without_clients(fleet: Fleet, states: list[EnsembleState], voters: i
 
 
 # --- the quorum
-
-
-def _build_ensemble(fleet: Fleet, servers: list[Host], voters: int, states: list[EnsembleState]) -> Lists:
-    if not servers:
-        return {"ensemble": (None, about("not_applicable", NO_SERVER))}
-    command_ids = ("zookeeper.config", *_STATUS_COMMAND_IDS)
-    source = about(shared=[{"host": host.name, "item": command_id} for host in servers for command_id in command_ids])
-    return {"ensemble": (_ensemble(fleet, states, max(voters, 1)), source)}
 
 
 def _ensemble(fleet: Fleet, states: list[EnsembleState], voters: int) -> Ensemble:
@@ -237,16 +238,6 @@ def election_address(server: Server) -> str:
     if ":" in address:
         address = f"[{address}]"
     return f"{address}:{server['election_port']}"
-
-
-def _build_voters(fleet: Fleet, servers: list[Host]) -> Lists:
-    witnesses = [host for host in servers if host.zookeeper["peers"] is not None]
-    if not witnesses:
-        return {"zookeeper_voters": (None, about("not_applicable", NO_SECOND_ROUND, (_PEERS_COMMAND_ID,)))}
-    results = _election_port_results(fleet, witnesses)
-    voters = [_voter(host, results.get(host.name, {})) for host in servers if _is_voter(fleet, host)]
-    source = about("known", "", ("agent.processes",), [{"host": host.name, "item": _PEERS_COMMAND_ID} for host in witnesses])
-    return {"zookeeper_voters": (voters, source)}
 
 
 def _election_port_results(fleet: Fleet, witnesses: list[Host]) -> dict[str, dict[str, str]]:

@@ -5,11 +5,13 @@
 from __future__ import annotations
 
 from collections import Counter
-from typing import Annotated, NamedTuple, TypedDict
+from collections.abc import Iterable
+from typing import Annotated, NamedTuple
 
 from .....module_utils._host.facts.zookeeper import Server
 from ...network import ip
-from ..entry import HostEntry, Lists, about
+from ..builders import fleet_fact
+from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
 from ..values import most_common
@@ -30,10 +32,6 @@ class EnsembleServer(HostEntry):
     loopback: Annotated[str, "The loopback address that its own server line resolves to on this host; empty if it does not."]
 
 
-class ZookeeperConfigFacts(TypedDict):
-    ensemble_servers: Annotated[list[EnsembleServer], "The configuration of each ZooKeeper server."]
-
-
 class _ServerLine(NamedTuple):
     """A server.N line of zoo.cfg. Numbers are text, so that lines with missing values can be sorted."""
 
@@ -47,12 +45,14 @@ class _ServerLine(NamedTuple):
 _ServerList = tuple[_ServerLine, ...]
 
 
-def build(fleet: Fleet) -> Lists:
+@fleet_fact("ensemble_servers")
+def build_ensemble_servers(fleet: Fleet) -> Built[Iterable[EnsembleServer]]:
+    """The configuration of each ZooKeeper server."""
     servers = zookeeper_hosts(fleet)
     common = _common_server_list(fleet, servers)
     id_counts = Counter(host.zookeeper_config["my_id"] for host in servers)
     entries = [_ensemble_server(fleet, host, common, id_counts) for host in servers]
-    return {"ensemble_servers": (entries, about("known", "", ("zookeeper.config", "underlay.names")))}
+    return entries, about(evidence=["zookeeper.config", "underlay.names"])
 
 
 def zookeeper_hosts(fleet: Fleet) -> list[Host]:

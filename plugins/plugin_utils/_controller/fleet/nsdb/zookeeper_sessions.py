@@ -4,12 +4,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from typing import Annotated, NamedTuple, TypedDict
 
 from .....module_utils._host.facts._log import Signature
 from ...network import ip
-from ..entry import HostEntry, Lists, about
+from ..builders import fleet_fact
+from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
 from ..log_meanings import remedy_for
@@ -43,31 +44,37 @@ class ZookeeperLoad(HostEntry):
     refused_age_s: Annotated[float | None, "Seconds since the server last logged too many connections; null if it never did."]
 
 
-class SessionFacts(TypedDict):
-    zookeeper_sessions: Annotated[
-        ZookeeperSessions | None,
-        "How many agents that reach ZooKeeper have a session; null when the inventory has no server.",
-    ]
-    zookeeper_members: Annotated[list[EnsembleClient], "Agents, and whether they are clients of the ensemble."]
-    zookeeper_loads: Annotated[list[ZookeeperLoad], "Every ZooKeeper server, with the client that has the most connections to it."]
-
-
 _CLIENTS_COMMAND_ID = "zookeeper.cons"
 _SETTLED_S = 60  # by then, an agent that has started has a session
 _RECENT_REFUSAL_S = 900
 _MAX_CITED_AGENTS = 50
 
 
-def build(fleet: Fleet) -> Lists:
+@fleet_fact("zookeeper_sessions")
+def build_zookeeper_sessions(fleet: Fleet) -> Built[ZookeeperSessions | None]:
+    """How many agents that reach ZooKeeper have a session; null when the inventory has no server."""
     servers = zookeeper_hosts(fleet)
-    member_evidence = ("agent.processes", "underlay.ip_addr")
-    member_source = about("known", "", member_evidence, [{"host": host.name, "item": _CLIENTS_COMMAND_ID} for host in servers])
-    load_source = about("known", "", (_CLIENTS_COMMAND_ID, "zookeeper.conf", "zookeeper.log"))
-    return {
-        **_build_sessions(fleet, servers),
-        "zookeeper_members": (_ensemble_clients(fleet, servers), member_source),
-        "zookeeper_loads": ([_load(fleet, host) for host in servers], load_source),
-    }
+    if not servers:
+        return None, about("not_applicable", NO_SERVER)
+    if all(host.nsdb["zookeeper"] is None for host in fleet.agents):
+        return None, about("not_applicable", NO_SECOND_ROUND)
+    source = about(shared=[{"host": host.name, "item": "nsdb.sessions"} for host in fleet.agents[:_MAX_CITED_AGENTS]])
+    return _sessions(fleet, servers), source
+
+
+@fleet_fact("zookeeper_members")
+def build_zookeeper_members(fleet: Fleet) -> Built[Iterable[EnsembleClient]]:
+    """Agents, and whether they are clients of the ensemble."""
+    servers = zookeeper_hosts(fleet)
+    shared = [{"host": host.name, "item": _CLIENTS_COMMAND_ID} for host in servers]
+    return _ensemble_clients(fleet, servers), about(evidence=["agent.processes", "underlay.ip_addr"], shared=shared)
+
+
+@fleet_fact("zookeeper_loads")
+def build_zookeeper_loads(fleet: Fleet) -> Built[Iterable[ZookeeperLoad]]:
+    """Every ZooKeeper server, with the client that has the most connections to it."""
+    loads = [_load(fleet, host) for host in zookeeper_hosts(fleet)]
+    return loads, about(evidence=[_CLIENTS_COMMAND_ID, "zookeeper.conf", "zookeeper.log"])
 
 
 def _logged(host: Host, signature: str) -> Iterator[Signature]:
@@ -78,15 +85,6 @@ def _logged(host: Host, signature: str) -> Iterator[Signature]:
 
 
 # --- sessions that the agents report
-
-
-def _build_sessions(fleet: Fleet, servers: list[Host]) -> Lists:
-    if not servers:
-        return {"zookeeper_sessions": (None, about("not_applicable", NO_SERVER))}
-    if all(host.nsdb["zookeeper"] is None for host in fleet.agents):
-        return {"zookeeper_sessions": (None, about("not_applicable", NO_SECOND_ROUND))}
-    source = about(shared=[{"host": host.name, "item": "nsdb.sessions"} for host in fleet.agents[:_MAX_CITED_AGENTS]])
-    return {"zookeeper_sessions": (_sessions(fleet, servers), source)}
 
 
 def _sessions(fleet: Fleet, servers: list[Host]) -> ZookeeperSessions:

@@ -7,10 +7,12 @@ It is the subnet's MTU, or else the agent's setting minus the tunnel overhead. S
 
 from __future__ import annotations
 
-from typing import Annotated, TypedDict
+from collections.abc import Iterable
+from typing import Annotated
 
 from .....module_utils._host.parsers._parsed import blank
-from ..entry import HostEntry, Lists, about
+from ..builders import fleet_fact
+from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
 from .tunnels import Endpoint
@@ -23,13 +25,6 @@ class AnnouncedMtu(HostEntry):
     mtu: Annotated[int | None, "Its MTU, in bytes."]
 
 
-class DhcpFacts(TypedDict):
-    announced_mtus: Annotated[
-        list[AnnouncedMtu],
-        "The DHCP MTU and the tunnel capacity of each compute host.",
-    ]
-
-
 _RESERVED_BYTES = 50  # the agent subtracts this for the tunnel, whatever its type
 _SUBNETS = "topology.subnets"
 _NO_ENDPOINT = blank(Endpoint)
@@ -37,10 +32,12 @@ _NO_ENDPOINT = blank(Endpoint)
 _Offers = list[int | None]  # the MTU that DHCP offers on each bridge of a host; None where it is unknown
 
 
-def build(fleet: Fleet, endpoints: list[Endpoint]) -> Lists:
+@fleet_fact("announced_mtus")
+def build_announced_mtus(fleet: Fleet, endpoints: list[Endpoint]) -> Built[Iterable[AnnouncedMtu]]:
+    """The DHCP MTU and the tunnel capacity of each compute host."""
     shared = [*fleet.shared(_SUBNETS), *fleet.shared("topology.rest")]
-    source = about("known", "", ("agent.settings", "underlay.ip_link"), shared)
-    return {"announced_mtus": (_announced_mtus(fleet, endpoints), source)}
+    source = about(evidence=["agent.settings", "underlay.ip_link"], shared=shared)
+    return _announced_mtus(fleet, endpoints), source
 
 
 def _announced_mtus(fleet: Fleet, endpoints: list[Endpoint]) -> list[AnnouncedMtu]:

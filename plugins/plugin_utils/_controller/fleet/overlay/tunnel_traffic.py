@@ -17,7 +17,8 @@ from operator import itemgetter
 from typing import Annotated, NamedTuple, TypedDict
 
 from .....module_utils._host.facts.tunnels import Growth, Peer
-from ..entry import Lists, about
+from ..builders import fleet_fact, intermediate
+from ..entry import Built, Entry, about
 from ..hosts import Host
 from ..index import Fleet
 from ..round_two import NO_SECOND_ROUND
@@ -59,18 +60,6 @@ class TunnelCoverage(TypedDict):
     unread: Annotated[list[str], "The first hosts whose flows are not known."]
     unread_count: Annotated[int, "Hosts whose flows are not known (count)."]
     reason: Annotated[str | None, "Why something is not known; null when nothing is missing."]
-
-
-class TunnelTrafficFacts(TypedDict):
-    tunnel_traffic: Annotated[
-        list[TunnelTraffic] | None,
-        "What a host sent to another one through the tunnels between the two samples, and what of it arrived; pairs without "
-        "traffic are left out, and in large fleets some of the others. Null without a second sample.",
-    ]
-    tunnel_coverage: Annotated[
-        list[TunnelCoverage] | None,
-        "How many pairs of hosts exchanged tunnel packets between the two samples: one entry. Null without a second sample.",
-    ]
 
 
 _EVIDENCE = ("overlay.datapath",)
@@ -175,16 +164,34 @@ class _Ratios:
         return min((self._best[end] for end in ends if self._tunnels[end] > 1), default=None)
 
 
-def build(fleet: Fleet, endpoints: list[Endpoint], plan: Mapping[str, list[str]]) -> Lists:
-    """plan: the peers that each host probes (tunnels.plan_probes)."""
+class TunnelCounts(NamedTuple):
+    """Two facts that are made in one pass over the hosts, and where they came from."""
+
+    traffic: Iterable[TunnelTraffic] | None
+    coverage: list[TunnelCoverage] | None
+    source: Entry
+
+
+@fleet_fact("tunnel_traffic")
+def build_tunnel_traffic(tunnel_counts: TunnelCounts) -> Built[Iterable[TunnelTraffic] | None]:
+    """What a host sent to another one through the tunnels between the two samples, and what of it arrived; pairs without traffic are left
+    out, and in large fleets some of the others. Null without a second sample.
+    """
+    return tunnel_counts.traffic, tunnel_counts.source
+
+
+@fleet_fact("tunnel_coverage")
+def build_tunnel_coverage(tunnel_counts: TunnelCounts) -> Built[Iterable[TunnelCoverage] | None]:
+    """How many pairs of hosts exchanged tunnel packets between the two samples: one entry. Null without a second sample."""
+    return tunnel_counts.coverage, tunnel_counts.source
+
+
+@intermediate("tunnel_counts")
+def count_tunnel_packets(fleet: Fleet, endpoints: list[Endpoint], probed_peers: Mapping[str, list[str]]) -> TunnelCounts:
     hosts_with_flows = [host for host in fleet.agents if host.state("tunnels") in ("known", "partial")]
     reason = _why_not_applicable(fleet, hosts_with_flows)
     if reason:
-        source = about("not_applicable", reason, _EVIDENCE)
-        return {
-            "tunnel_traffic": (None, source),
-            "tunnel_coverage": (None, source),
-        }
+        return TunnelCounts(None, None, about("not_applicable", reason, _EVIDENCE))
     index = _index_traffic(fleet, endpoints, hosts_with_flows)
     entries = fleet.new_list()
     tested: dict[str, list[str]] = {}
@@ -192,13 +199,10 @@ def build(fleet: Fleet, endpoints: list[Endpoint], plan: Mapping[str, list[str]]
     for host in hosts_with_flows:
         traffic = _traffic_from(fleet, host, index)
         ratios.add(traffic)
-        entries.extend(_limit_entries(traffic, plan.get(host.name, [])))
+        entries.extend(_limit_entries(traffic, probed_peers.get(host.name, [])))
         _add_tested_pairs(tested, traffic)
-    source = about("known", "", _EVIDENCE, fleet.shared("overlay.tunnel_zones"))
-    return {
-        "tunnel_traffic": (_with_best_ratios(fleet, entries, ratios), source),
-        "tunnel_coverage": ([_coverage(fleet, endpoints, tested)], source),
-    }
+    source = about(evidence=_EVIDENCE, shared=fleet.shared("overlay.tunnel_zones"))
+    return TunnelCounts(_with_best_ratios(fleet, entries, ratios), [_coverage(fleet, endpoints, tested)], source)
 
 
 def _with_best_ratios(fleet: Fleet, entries: Iterable[TunnelTraffic], ratios: _Ratios) -> Iterable[TunnelTraffic]:

@@ -22,10 +22,10 @@ from .....module_utils._host.parsers._parsed import blank
 from ...network import ip
 from ...network.addresses import host_of, is_ipv4
 from .. import listed
-from ..entry import UNMEASURED, HostEntry, Lists, Measured, PairEntry, about
+from ..builders import fleet_fact, intermediate
+from ..entry import UNMEASURED, Built, Entry, HostEntry, Measured, PairEntry, about
 from ..hosts import Host
 from ..index import Fleet
-from ..round_two import NO_SECOND_ROUND
 from ..underlay.packet_filter import Stopped, stopped_pings
 from ..underlay.routing import Networks, RouteTable
 from ..values import most_common
@@ -109,25 +109,6 @@ class TunnelPair(PairEntry):
     measured: Annotated[Measured, "Whether tunnel packets get through where pings do not."]
 
 
-class TunnelFacts(TypedDict):
-    overlay: Annotated[Overlay | None, "Tunnel zones as a whole."]
-    tunnel_endpoints: Annotated[
-        list[Endpoint] | None,
-        "The tunnel end of every agent host in every overlay zone; one entry for each agent host when the API returned nothing: with "
-        "null leaves, or with the interface towards the NSDB when its MTU is smaller than that of most in its network; null "
-        "where no host runs MidoNet.",
-    ]
-    tunnel_ports: Annotated[
-        list[TunnelPort],
-        "The datapath ports that carry tunnels: the one of the zone's type for each agent host, both when the type is not known.",
-    ]
-    tunnel_pairs: Annotated[
-        list[TunnelPair] | None,
-        "Probes from one tunnel address to another; null when no second round was made: pairs that were planned (sampled in large"
-        " fleets) or made.",
-    ]
-
-
 class OverlayZone(TypedDict):
     """A tunnel zone that carries tunnels between agents."""
 
@@ -148,16 +129,45 @@ _NO_PING = blank(Ping)
 _NO_FULL_SIZE_PING = blank(FullSizePing)
 
 
-def build(fleet: Fleet, endpoints: list[Endpoint], plan: dict[str, list[str]]) -> Lists:
-    """plan: the peers that each host probes (plan_probes)."""
-    shared = fleet.shared("overlay.tunnel_zones")
+@fleet_fact("overlay")
+def build_overlay(fleet: Fleet) -> Built[Overlay | None]:
+    """Tunnel zones as a whole."""
+    return _overlay(fleet), _about_zones(fleet)
+
+
+@fleet_fact("tunnel_endpoints")
+def build_tunnel_endpoints(fleet: Fleet, endpoints: list[Endpoint]) -> Built[Iterable[Endpoint] | None]:
+    """The tunnel end of every agent host in every overlay zone; one entry for each agent host when the API returned nothing: with null
+    leaves, or with the interface towards the NSDB when its MTU is smaller than that of most in its network; null where no host runs
+    MidoNet.
+    """
+    return endpoints, _about_zones(fleet, "underlay.ip_addr", "underlay.ip_link")
+
+
+@fleet_fact("tunnel_ports")
+def build_tunnel_ports(fleet: Fleet, endpoints: list[Endpoint]) -> Built[Iterable[TunnelPort]]:
+    """The datapath ports that carry tunnels: the one of the zone's type for each agent host, both when the type is not known."""
+    return _tunnel_ports(fleet, endpoints), about(evidence=["overlay.datapath"], shared=fleet.shared("overlay.tunnel_zones"))
+
+
+def _about_zones(fleet: Fleet, *evidence: str) -> Entry:
     state = "known" if fleet.topology["members"] is not None else "unknown"
-    return {
-        "overlay": (_overlay(fleet), about(state, fleet.topology_reason, shared=shared)),
-        "tunnel_endpoints": (endpoints, about(state, fleet.topology_reason, ("underlay.ip_addr", "underlay.ip_link"), shared)),
-        "tunnel_ports": (_tunnel_ports(fleet, endpoints), about("known", "", ("overlay.datapath",), shared)),
-        **_build_pairs(fleet, endpoints, plan),
-    }
+    return about(state, fleet.topology_reason, evidence, fleet.shared("overlay.tunnel_zones"))
+
+
+@intermediate("pinged_pairs")
+def pinged_pairs(fleet: Fleet, endpoint_by_host: Mapping[str, Endpoint], probed_peers: dict[str, list[str]]) -> Iterable[TunnelPair] | None:
+    """The tunnel pairs as far as their own pings show; None without a second round."""
+    had_second_round = any(host.facts["probes"] or (probed_peers and host.facts["server_pings"]) for host in fleet.agents)
+    if not had_second_round:
+        return None
+    return _PooledPairs(fleet, _pairs(fleet, endpoint_by_host, probed_peers))
+
+
+@intermediate("endpoint_by_host")
+def index_endpoints(endpoints: list[Endpoint]) -> dict[str, Endpoint]:
+    """The tunnel endpoint of each host that has a tunnel address."""
+    return {endpoint["host"]: endpoint for endpoint in endpoints if endpoint["address"]}
 
 
 # --- zones
@@ -205,6 +215,7 @@ class _Member(NamedTuple):
     other_addresses: list[str]
 
 
+@intermediate("endpoints")
 def endpoints_of(fleet: Fleet) -> list[Endpoint]:
     """The tunnel endpoint of every host in every overlay zone."""
     nsdb_members = fleet.topology["members"]
@@ -475,6 +486,7 @@ def sample(names: Sequence[str]) -> dict[str, list[str]]:
     return peers
 
 
+@intermediate("probed_peers")
 def plan_probes(endpoint_by_host: Mapping[str, Endpoint]) -> dict[str, list[str]]:
     """The tunnel peers of each host that has an endpoint, sampled within each zone."""
     zones: dict[str | None, list[str]] = {}
@@ -533,17 +545,7 @@ class _ProbeResults(NamedTuple):
     answered_arp: set[str]
 
 
-def _build_pairs(fleet: Fleet, endpoints: list[Endpoint], plan: dict[str, list[str]]) -> Lists:
-    evidence = ("underlay.ping", "underlay.ping_full_size")
-    had_second_round = any(host.facts["probes"] or (plan and host.facts["server_pings"]) for host in fleet.agents)
-    if not had_second_round:
-        return {"tunnel_pairs": (None, about("not_applicable", NO_SECOND_ROUND, evidence))}
-    endpoint_by_host = {endpoint["host"]: endpoint for endpoint in endpoints if endpoint["address"]}
-    pairs = _PooledPairs(fleet, _pairs(fleet, endpoint_by_host, plan))
-    return {"tunnel_pairs": (pairs, about("known", "", evidence, fleet.shared("overlay.tunnel_zones")))}
-
-
-def _pairs(fleet: Fleet, endpoint_by_host: dict[str, Endpoint], plan: dict[str, list[str]]) -> Iterator[TunnelPair]:
+def _pairs(fleet: Fleet, endpoint_by_host: Mapping[str, Endpoint], plan: dict[str, list[str]]) -> Iterator[TunnelPair]:
     """One entry for each probe that was planned or made."""
     owners = {endpoint["address"]: name for name, endpoint in endpoint_by_host.items()}
     slice_plan = plan_fleet_probes(fleet)

@@ -4,25 +4,24 @@
 
 from __future__ import annotations
 
-from typing import Annotated, TypedDict
+from collections.abc import Iterable
 
 from .....module_utils._host.facts.topology import Vtep
-from ..entry import Lists, about
+from ..builders import fleet_fact
+from ..entry import Built, about
 from ..index import Fleet
 
 
-class VtepFacts(TypedDict):
-    vteps: Annotated[list[Vtep] | None, "Hardware VTEPs; null if the cloud may have some, and the API did not list them."]
-
-
-def build(fleet: Fleet) -> Lists:
+@fleet_fact("vteps")
+def build_vteps(fleet: Fleet) -> Built[Iterable[Vtep] | None]:
+    """Hardware VTEPs; null if the cloud may have some, and the API did not list them."""
     shared = fleet.shared("topology.rest")
     vteps = fleet.topology["vteps"]
     if vteps is not None:
-        return {"vteps": (vteps, about(shared=shared))}
+        return vteps, about(shared=shared)
     zones = fleet.topology["zones"]
     if zones is None:
-        return {"vteps": (None, about("unknown", fleet.topology_reason, shared=shared))}
+        return None, about("unknown", fleet.topology_reason, shared=shared)
     if any(str(zone["type"]).lower() == "vtep" for zone in zones):
-        return {"vteps": (None, about("unknown", "the REST API did not list the hardware VTEPs", shared=shared))}
-    return {"vteps": ([], about(shared=shared))}
+        return None, about("unknown", "the REST API did not list the hardware VTEPs", shared=shared)
+    return [], about(shared=shared)

@@ -10,12 +10,13 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable
-from typing import Annotated, TypedDict
+from typing import Annotated
 
 from .....module_utils._host.facts.topology import ZoneMember
 from .....module_utils._host.parsers._parsed import blank
 from .. import listed
-from ..entry import HostEntry, Lists, about
+from ..builders import fleet_fact
+from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
 from .tunnels import overlay_zones, zone_label
@@ -31,22 +32,18 @@ class ZoneReachability(HostEntry):
     address: Annotated[str | None, "Its tunnel address in its own zone; only if there are such hosts."]
 
 
-class ZoneFacts(TypedDict):
-    zone_company: Annotated[
-        list[ZoneReachability],
-        "Every agent host, with the hosts that it must reach and shares no tunnel zone with: those with ports of the same virtual"
-        " bridge, for a gateway those with VMs. Of two separated groups, the one whose zones have fewer hosts is reported.",
-    ]
-
-
 _Zones = frozenset[str]  # the IDs of one host's zones
 _COMMAND_IDS = ("overlay.tunnel_zones", "topology.rest", "topology.rest_details")
 _SHOWN_HOSTS = 3
 
 
-def build(fleet: Fleet) -> Lists:
+@fleet_fact("zone_company")
+def build_zone_company(fleet: Fleet) -> Built[Iterable[ZoneReachability]]:
+    """Every agent host, with the hosts that it must reach and shares no tunnel zone with: those with ports of the same virtual bridge, for
+    a gateway those with VMs. Of two separated groups, the one whose zones have fewer hosts is reported.
+    """
     shared = [*fleet.shared("overlay.tunnel_zones"), *fleet.shared("topology.rest")]
-    return {"zone_company": (_zone_reachability(fleet), about("known", "", (), shared))}
+    return _zone_reachability(fleet), about(shared=shared)
 
 
 def _zone_reachability(fleet: Fleet) -> list[ZoneReachability]:

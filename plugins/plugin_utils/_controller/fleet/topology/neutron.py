@@ -12,7 +12,8 @@ from .....module_utils._host.facts.topology import Neutron, NeutronObjects, Neut
 from ...topology.explain import api_repairs
 from .. import listed
 from ..agent.bindings import tap_name
-from ..entry import Lists, about
+from ..builders import fleet_fact
+from ..entry import Built, about
 from ..index import Fleet
 from .neutron_fixes import Fixes
 
@@ -25,13 +26,6 @@ class NeutronDifference(TypedDict):
     fix: Annotated[str, "What to do about it."]
     in_use: Annotated[bool, "A running VM is affected."]
     reason: Annotated[str | None, "Why a list was not compared."]
-
-
-class NeutronFacts(TypedDict):
-    neutron_differences: Annotated[
-        list[NeutronDifference] | None,
-        "One entry for each difference between Neutron and MidoNet, and one for each list that has none; null when Neutron was not asked.",
-    ]
 
 
 _Object = Mapping[str, Any]  # a Neutron object of any kind
@@ -76,10 +70,12 @@ class _Answer(NamedTuple):
     copy: NeutronObjects | None
 
 
-def build(fleet: Fleet) -> Lists:
+@fleet_fact("neutron_differences")
+def build_neutron_differences(fleet: Fleet) -> Built[Iterable[NeutronDifference] | None]:
+    """One entry for each difference between Neutron and MidoNet, and one for each list that has none; null when Neutron was not asked."""
     answers = list(_answers(fleet))
     if not answers:
-        return {"neutron_differences": (None, about("not_applicable", "Neutron was not asked"))}
+        return None, about("not_applicable", "Neutron was not asked")
     answer = max(answers, key=lambda answer: not _why_not_comparable(answer))
     reason = _why_not_comparable(answer)
     if reason or answer.copy is None:
@@ -89,7 +85,7 @@ def build(fleet: Fleet) -> Lists:
         state = "known"
         differences = _Comparison(fleet, answer.neutron, answer.copy).differences()
     source = about(state, reason, (), [{"host": answer.host, "item": "topology.neutron"}])
-    return {"neutron_differences": (differences, source)}
+    return differences, source
 
 
 def _answers(fleet: Fleet) -> Iterator[_Answer]:

@@ -10,7 +10,8 @@ from typing import Annotated, Literal, TypedDict
 from ...topology import audit
 from ...topology.explain import names
 from ...topology.index import VirtualTopology
-from ..entry import Lists, about
+from ..builders import fleet_fact, intermediate
+from ..entry import Built, Entry, about
 from ..index import Fleet
 
 Kind = Literal["missing_chain", "not_made", "too_open", "disabled", "dead_end", "choice"]
@@ -33,28 +34,41 @@ class TopologyCoverage(TypedDict):
     reason: Annotated[str | None, "How much was read, if not all."]
 
 
-class ProblemFacts(TypedDict):
-    topology_problems: Annotated[
-        list[TopologyProblem] | None,
-        "One entry for each problem, and one for each kind that has none; null when the API returned no ports.",
-    ]
-    topology_coverage: Annotated[TopologyCoverage | None, "Null when the rules were not requested."]
-
-
 _RULES = "topology.rules"
 _MOST_NAMED_VMS = 5
 
 
-def build(fleet: Fleet) -> Lists:
-    shared = [*fleet.shared(_RULES), *fleet.shared("topology.neutron_copy")]
-    if fleet.topology["all_ports"] is None:
-        unknown = about("unknown", fleet.topology_reason or "the REST API did not list ports", (), shared)
-        return {"topology_problems": (None, unknown), "topology_coverage": (None, unknown)}
-    topology = VirtualTopology(fleet.topology)
-    known = about("known", "", (), shared)
-    was_requested = any(evidence["item"] == _RULES for evidence in shared)
-    coverage = (_coverage(topology), known) if was_requested else (None, about("not_applicable", f"{_RULES} was not run"))
-    return {"topology_problems": (_entries(fleet, topology), known), "topology_coverage": coverage}
+@intermediate("virtual_topology")
+def index_topology(fleet: Fleet) -> VirtualTopology | None:
+    """None if the API did not list the ports."""
+    return None if fleet.topology["all_ports"] is None else VirtualTopology(fleet.topology)
+
+
+@fleet_fact("topology_problems")
+def build_topology_problems(fleet: Fleet, virtual_topology: VirtualTopology | None) -> Built[Iterable[TopologyProblem] | None]:
+    """One entry for each problem, and one for each kind that has none; null when the API returned no ports."""
+    if virtual_topology is None:
+        return None, _about_missing_ports(fleet)
+    return _entries(fleet, virtual_topology), about(shared=_shared_evidence(fleet))
+
+
+@fleet_fact("topology_coverage")
+def build_topology_coverage(fleet: Fleet, virtual_topology: VirtualTopology | None) -> Built[TopologyCoverage | None]:
+    """Whether the whole virtual topology was read; null when the rules were not requested."""
+    if virtual_topology is None:
+        return None, _about_missing_ports(fleet)
+    shared = _shared_evidence(fleet)
+    if not any(evidence["item"] == _RULES for evidence in shared):
+        return None, about("not_applicable", f"{_RULES} was not run")
+    return _coverage(virtual_topology), about(shared=shared)
+
+
+def _shared_evidence(fleet: Fleet) -> list[Entry]:
+    return [*fleet.shared(_RULES), *fleet.shared("topology.neutron_copy")]
+
+
+def _about_missing_ports(fleet: Fleet) -> Entry:
+    return about("unknown", fleet.topology_reason or "the REST API did not list ports", shared=_shared_evidence(fleet))
 
 
 def _entries(fleet: Fleet, topology: VirtualTopology) -> list[TopologyProblem]:

@@ -5,14 +5,15 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from typing import Annotated, TypedDict
+from typing import Annotated
 
 from .....module_utils._host.facts.links import Link
 from .....module_utils._host.facts.topology import NeutronPort, Port
 from .....module_utils._host.parsers._parsed import blank
 from .. import listed
 from ..agent.bindings import lists_all_links, tap_name
-from ..entry import HostEntry, Lists, about
+from ..builders import fleet_fact
+from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
 
@@ -37,34 +38,33 @@ class VmPort(HostEntry):
     vm: Annotated[str | None, "The VM's addresses in Neutron, else the MAC address that its tap implies; only for a port that is down."]
 
 
-class TapFacts(TypedDict):
-    taps: Annotated[
-        list[Tap] | None,
-        "The taps of known virtual ports, each on the host where it is; one entry with null leaves for an agent host that did not"
-        " list its interfaces; null when the API returned nothing.",
-    ]
-    vm_ports: Annotated[
-        list[VmPort] | None,
-        "Bridge ports that are bound to hosts of the inventory; null when the REST API did not list ports.",
-    ]
-
-
 _TapBindings = list[tuple[str, str]]  # the port ID and the host ID of each binding to one tap name
 
 
-def build(fleet: Fleet) -> Lists:
-    return _build_taps(fleet) | _build_vm_ports(fleet)
-
-
-# --- taps
-
-
-def _build_taps(fleet: Fleet) -> Lists:
+@fleet_fact("taps")
+def build_taps(fleet: Fleet) -> Built[Iterable[Tap] | None]:
+    """The taps of known virtual ports, each on the host where it is; one entry with null leaves for an agent host that did not list its
+    interfaces; null when the API returned nothing.
+    """
     evidence = ("underlay.ip_link",)
     shared = [*fleet.shared("overlay.bindings"), *fleet.shared("topology.rest")]
     if fleet.topology["bindings"] is None:
-        return {"taps": (None, about("unknown", fleet.topology_reason, evidence, shared))}
-    return {"taps": (_taps(fleet), about("known", fleet.topology_reason, evidence, shared))}
+        return None, about("unknown", fleet.topology_reason, evidence, shared)
+    return _taps(fleet), about("known", fleet.topology_reason, evidence, shared)
+
+
+@fleet_fact("vm_ports")
+def build_vm_ports(fleet: Fleet) -> Built[Iterable[VmPort] | None]:
+    """Bridge ports that are bound to hosts of the inventory; null when the REST API did not list ports."""
+    ports = fleet.topology["all_ports"]
+    shared = fleet.shared("topology.rest")
+    if ports is None:
+        reason = fleet.topology_reason or "the REST API did not list ports"
+        return None, about("unknown", reason, (), shared)
+    return _vm_ports(fleet, ports), about(evidence=["underlay.ip_link"], shared=shared)
+
+
+# --- taps
 
 
 def _taps(fleet: Fleet) -> Iterator[Tap]:
@@ -169,15 +169,6 @@ def _has_vm_attached(host: Host, interface: str) -> bool | None:
 
 
 # --- ports of VMs
-
-
-def _build_vm_ports(fleet: Fleet) -> Lists:
-    ports = fleet.topology["all_ports"]
-    shared = fleet.shared("topology.rest")
-    if ports is None:
-        reason = fleet.topology_reason or "the REST API did not list ports"
-        return {"vm_ports": (None, about("unknown", reason, (), shared))}
-    return {"vm_ports": (_vm_ports(fleet, ports), about("known", "", ("underlay.ip_link",), shared))}
 
 
 def _vm_ports(fleet: Fleet, ports: Iterable[Port]) -> Iterator[VmPort]:

@@ -4,13 +4,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from typing import Annotated, TypedDict
 
 from .. import listed
 from ..agent.bindings import Binding
 from ..bgp.routers import default_route_learners
-from ..entry import Lists, about
+from ..builders import fleet_fact
+from ..entry import Built, Entry, about
 from ..index import Fleet
 
 
@@ -39,21 +40,26 @@ class VirtualPort(TypedDict):
     reason: Annotated[str | None, "Why values are null; null when nothing is missing."]
 
 
-class VirtualRouterFacts(TypedDict):
-    virtual_routers: Annotated[list[VirtualRouter] | None, "Virtual routers; null when the API returned nothing."]
-    virtual_ports: Annotated[list[VirtualPort] | None, "Ports of virtual routers; null when the API returned nothing."]
+@fleet_fact("virtual_routers")
+def build_virtual_routers(fleet: Fleet, router_bindings: list[Binding]) -> Built[Iterable[VirtualRouter] | None]:
+    """Virtual routers; null when the API returned nothing."""
+    return _virtual_routers(fleet, _by_port(router_bindings)), _about_routers(fleet, "topology.routers", "topology.rest")
 
 
-def build(fleet: Fleet, bindings: list[Binding]) -> Lists:
-    binding_by_port = {binding["key"]: binding for binding in bindings}
+@fleet_fact("virtual_ports")
+def build_virtual_ports(fleet: Fleet, router_bindings: list[Binding]) -> Built[Iterable[VirtualPort] | None]:
+    """Ports of virtual routers; null when the API returned nothing."""
+    return _virtual_ports(fleet, _by_port(router_bindings)), _about_routers(fleet, "topology.routers")
+
+
+def _by_port(bindings: list[Binding]) -> dict[str, Binding]:
+    return {binding["key"]: binding for binding in bindings}
+
+
+def _about_routers(fleet: Fleet, *command_ids: str) -> Entry:
     state = "known" if fleet.topology["routers"] is not None else "unknown"
-    shared = fleet.shared("topology.routers")
-    router_source = about(state, fleet.topology_reason, (), [*shared, *fleet.shared("topology.rest")])
-    port_source = about(state, fleet.topology_reason, (), shared)
-    return {
-        "virtual_routers": (_virtual_routers(fleet, binding_by_port), router_source),
-        "virtual_ports": (_virtual_ports(fleet, binding_by_port), port_source),
-    }
+    shared = [evidence for command_id in command_ids for evidence in fleet.shared(command_id)]
+    return about(state, fleet.topology_reason, shared=shared)
 
 
 def _virtual_routers(fleet: Fleet, binding_by_port: Mapping[str, Binding]) -> list[VirtualRouter] | None:

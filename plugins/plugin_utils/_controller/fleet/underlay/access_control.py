@@ -5,10 +5,12 @@
 from __future__ import annotations
 
 import re
-from typing import Annotated, Literal, TypedDict
+from collections.abc import Iterable
+from typing import Annotated, Literal
 
 from .....module_utils._host.facts.security import Denial, Security
-from ..entry import HostEntry, Lists, about
+from ..builders import fleet_fact
+from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
 from .programs import possible_programs
@@ -25,10 +27,6 @@ class Refusals(HostEntry):
     log_read: Annotated[bool, "The log was read, or a denial was found anyway."]
 
 
-class AccessControlFacts(TypedDict):
-    access_control: Annotated[list[Refusals], "SELinux and AppArmor denials for the cloud's services in the last hour, per host."]
-
-
 _SYSTEMS: tuple[System, ...] = ("selinux", "apparmor")
 _RECENT_S = 3600
 _NO_SECURITY = Security(selinux=None, apparmor=None, denials=[])
@@ -41,9 +39,11 @@ _CONTAINER_LABELS = re.compile(
 )
 
 
-def build(fleet: Fleet) -> Lists:
+@fleet_fact("access_control")
+def build_access_control(fleet: Fleet) -> Built[Iterable[Refusals]]:
+    """SELinux and AppArmor denials for the cloud's services in the last hour, per host."""
     refusals = (_refusals(host, system) for host in fleet.hosts for system in _SYSTEMS)
-    return {"access_control": (refusals, about(evidence=["underlay.security", "underlay.kernel_log"]))}
+    return refusals, about(evidence=["underlay.security", "underlay.kernel_log"])
 
 
 def _refusals(host: Host, system: System) -> Refusals:

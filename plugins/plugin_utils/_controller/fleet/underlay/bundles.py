@@ -4,13 +4,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
-from typing import Annotated, TypedDict
+from collections.abc import Iterable, Iterator, Mapping
+from typing import Annotated
 
 from .....module_utils._host.facts.bonds import Bond
 from .....module_utils._host.facts.links import Link
 from .....module_utils._host.parsers._parsed import blank
-from ..entry import HostEntry, Lists, about
+from ..builders import fleet_fact
+from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
 from .links import LinkUses
@@ -29,18 +30,16 @@ class Bundle(HostEntry):
     uptime_s: Annotated[float | None, "Seconds since the host booted."]
 
 
-class BundleFacts(TypedDict):
-    bundles: Annotated[list[Bundle], "Bonds, teams and cards of Open vSwitch; a null entry for a host where they are unknown."]
-
-
 _OPEN_VSWITCH = "ovs-system"
 
 
-def build(fleet: Fleet, link_uses: Mapping[str, LinkUses]) -> Lists:
+@fleet_fact("bundles")
+def build_bundles(fleet: Fleet, link_uses: Mapping[str, LinkUses]) -> Built[Iterable[Bundle]]:
+    """Bonds, teams and cards of Open vSwitch; a null entry for a host where they are unknown."""
     bundles: list[Bundle] = []
     for host in fleet.hosts:
         bundles += _bundles_of(host, link_uses.get(host.name, {}))
-    return {"bundles": (bundles, about(evidence=["underlay.resources", "underlay.ip_link"]))}
+    return bundles, about(evidence=["underlay.resources", "underlay.ip_link"])
 
 
 def _bundles_of(host: Host, link_uses: LinkUses) -> Iterator[Bundle]:

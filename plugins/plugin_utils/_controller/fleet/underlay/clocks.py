@@ -4,12 +4,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from statistics import median_low
-from typing import Annotated, NamedTuple, TypedDict
+from typing import Annotated, NamedTuple
 
 from .....module_utils._host.facts.clock import Clock, is_own_clock
-from ..entry import HostEntry, Lists, about
+from ..builders import fleet_fact
+from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
 from ..values import most_common
@@ -25,14 +26,6 @@ class ClockOffset(HostEntry):
     timezone: Annotated[str | None, "Name or abbreviation of its time zone."]
 
 
-class ClockFacts(TypedDict):
-    clocks: Annotated[list[ClockOffset], "The clock of every host against the middle of the fleet."]
-    time_servers: Annotated[
-        list[str],
-        "Hosts with no time source but their own clock, which others of the fleet follow, as in a network without a way out.",
-    ]
-
-
 class _MedianSkew(NamedTuple):
     """The least and the greatest value that the fleet's median skew can have, given each host's margin of error."""
 
@@ -40,11 +33,16 @@ class _MedianSkew(NamedTuple):
     greatest: float
 
 
-def build(fleet: Fleet) -> Lists:
-    return {
-        "clocks": (_clock_offsets(fleet), about(evidence=["underlay.clock"])),
-        "time_servers": (_time_servers(fleet), about(evidence=["underlay.time_daemon"])),
-    }
+@fleet_fact("clocks")
+def build_clocks(fleet: Fleet) -> Built[Iterable[ClockOffset]]:
+    """The clock of every host, compared with the fleet's median."""
+    return _clock_offsets(fleet), about(evidence=["underlay.clock"])
+
+
+@fleet_fact("time_servers")
+def build_time_servers(fleet: Fleet) -> Built[Iterable[str]]:
+    """Hosts with no time source but their own clock, which others of the fleet follow, as in a network without outside access."""
+    return _time_servers(fleet), about(evidence=["underlay.time_daemon"])
 
 
 def _clock_offsets(fleet: Fleet) -> Iterator[ClockOffset]:

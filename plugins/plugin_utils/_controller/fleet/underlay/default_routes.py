@@ -5,11 +5,12 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from typing import Annotated, TypedDict
+from typing import Annotated
 
 from .....module_utils._host.facts.routes import Route
 from .....module_utils._host.facts.routing_rules import RoutingRule
-from ..entry import HostEntry, Lists, about
+from ..builders import fleet_fact
+from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
 from .routing import UNKNOWN_TABLES, is_default, metric_of
@@ -25,12 +26,10 @@ class DefaultRoute(HostEntry):
     ]
 
 
-class DefaultRouteFacts(TypedDict):
-    routing: Annotated[list[DefaultRoute], "The default route of each host."]
-
-
-def build(fleet: Fleet) -> Lists:
-    return {"routing": (_default_routes(fleet), about(evidence=["underlay.ip_route", "underlay.ip_link"]))}
+@fleet_fact("routing")
+def build_routing(fleet: Fleet) -> Built[Iterable[DefaultRoute]]:
+    """The default route of each host."""
+    return _default_routes(fleet), about(evidence=["underlay.ip_route", "underlay.ip_link"])
 
 
 def _default_routes(fleet: Fleet) -> Iterator[DefaultRoute]:

@@ -7,11 +7,12 @@ A counter counts unless it is listed here as harmless, as another program's busi
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
-from typing import Annotated, Literal, NamedTuple, TypedDict
+from collections.abc import Iterable, Iterator, Mapping
+from typing import Annotated, Literal, NamedTuple
 
 from .....module_utils._host.parsers._parsed import blank
-from ..entry import HostEntry, Lists, about
+from ..builders import fleet_fact
+from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
 from .links import LinkUses
@@ -33,10 +34,6 @@ class DiscardCounter(HostEntry):
     passed: Annotated[int | None, "Packets that passed the same place (count); null if it does not count them."]
     ratio: Annotated[float | None, "The share of discarded packets, 0 to 1; 1 if the others are not counted."]
     seconds: Annotated[float | None, "The time in which they were counted, in seconds."]
-
-
-class DiscardFacts(TypedDict):
-    discards: Annotated[list[DiscardCounter], "Counters of discarded packets that grew; one entry for each host without any."]
 
 
 class _Growth(NamedTuple):
@@ -61,11 +58,13 @@ _FRESH_METRICS_S = 300
 _NO_COUNTER = blank(DiscardCounter)
 
 
-def build(fleet: Fleet, link_uses: Mapping[str, LinkUses]) -> Lists:
+@fleet_fact("discards")
+def build_discards(fleet: Fleet, link_uses: Mapping[str, LinkUses]) -> Built[Iterable[DiscardCounter]]:
+    """Counters of discarded packets that grew; one entry for each host without any."""
     counters = fleet.new_list()
     for host in fleet.hosts:
         counters.extend(_counters_of(host, link_uses.get(host.name, {})))
-    return {"discards": (counters, about(evidence=_EVIDENCE))}
+    return counters, about(evidence=_EVIDENCE)
 
 
 def _counters_of(host: Host, link_uses: LinkUses) -> list[DiscardCounter]:

@@ -7,10 +7,11 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 from sys import intern
-from typing import Annotated, NamedTuple, TypedDict
+from typing import Annotated, NamedTuple
 
 from ...network import ip
-from ..entry import HostEntry, Lists, PairEntry, about
+from ..builders import fleet_fact, intermediate
+from ..entry import Built, HostEntry, PairEntry, about
 from ..hosts import Host, OwnAddress
 from ..index import Fleet
 from .unknown_nics import unknown_nics
@@ -29,14 +30,6 @@ class Identity(HostEntry):
     what: Annotated[str, "host name, host ID, ZooKeeper myid or address; empty if the host shares nothing."]
     value: Annotated[str, "The shared value."]
     others: Annotated[list[str] | None, "Other hosts that have it."]
-
-
-class DuplicateFacts(TypedDict):
-    addresses: Annotated[
-        list[HeldAddress],
-        "Every address that a host should have for itself alone, and the hardware addresses that several hosts have in one network.",
-    ]
-    identities: Annotated[list[Identity], "Values that should be unique and are shared; one empty entry for a host without any."]
 
 
 class _Assignment(NamedTuple):
@@ -63,15 +56,19 @@ _MOST_NAMESAKES = 20
 _VIRTUAL_ROUTER = "00:00:5e:00:01:"
 
 
-def build(fleet: Fleet) -> Lists:
-    machines = _machines(fleet)
-    addresses = fleet.new_list(_held_addresses(fleet, machines))
-    return {
-        "addresses": (addresses, about(evidence=["underlay.ip_addr", "underlay.ip_neigh"])),
-        "identities": (_identities(fleet, machines, addresses), about(evidence=["underlay.system"])),
-    }
+@fleet_fact("addresses")
+def build_addresses(fleet: Fleet, machines: dict[str, str]) -> Built[Iterable[HeldAddress]]:
+    """Every address that a host should have for itself alone, and the hardware addresses that several hosts have in one network."""
+    return _held_addresses(fleet, machines), about(evidence=["underlay.ip_addr", "underlay.ip_neigh"])
 
 
+@fleet_fact("identities")
+def build_identities(fleet: Fleet, machines: dict[str, str], addresses: Iterable[HeldAddress]) -> Built[Iterable[Identity]]:
+    """Values that should be unique and are shared; one empty entry for a host without any."""
+    return _identities(fleet, machines, addresses), about(evidence=["underlay.system"])
+
+
+@intermediate("machines")
 def _machines(fleet: Fleet) -> dict[str, str]:
     """Map each host to the first inventory name of the same machine, so that aliases don't cause address conflicts.
 

@@ -4,12 +4,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
-from typing import Annotated, TypedDict
+from collections.abc import Collection, Iterable, Iterator
+from typing import Annotated
 
 from .....module_utils._host.facts.filesystems import Filesystem
 from .....module_utils._host.parsers._parsed import blank
-from ..entry import HostEntry, Lists, about
+from ..builders import fleet_fact
+from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
 
@@ -24,13 +25,11 @@ class UsedFilesystem(HostEntry):
     used_for: Annotated[list[str] | None, "Services that write there: system, log, agent, zookeeper, cassandra."]
 
 
-class FilesystemFacts(TypedDict):
-    used_filesystems: Annotated[list[UsedFilesystem], "File systems that the host's services write to."]
-
-
-def build(fleet: Fleet) -> Lists:
+@fleet_fact("used_filesystems")
+def build_used_filesystems(fleet: Fleet) -> Built[Iterable[UsedFilesystem]]:
+    """File systems that the host's services write to."""
     filesystems = (filesystem for host in fleet.hosts for filesystem in _used_filesystems(host))
-    return {"used_filesystems": (filesystems, about(evidence=["underlay.filesystems"]))}
+    return filesystems, about(evidence=["underlay.filesystems"])
 
 
 def _used_filesystems(host: Host) -> list[UsedFilesystem]:

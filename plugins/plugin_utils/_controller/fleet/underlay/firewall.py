@@ -5,11 +5,12 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping
-from typing import Annotated, Literal, NamedTuple, TypedDict
+from collections.abc import Iterable, Iterator, Mapping
+from typing import Annotated, Literal, NamedTuple
 
 from .....module_utils._host.facts.firewall import Firewall
-from ..entry import UNMEASURED, HostEntry, Lists, Measured, about
+from ..builders import fleet_fact
+from ..entry import UNMEASURED, Built, HostEntry, Measured, about
 from ..hosts import Host
 from ..index import Fleet
 from ..overlay.tunnels import Endpoint
@@ -34,14 +35,6 @@ class FirewallPort(HostEntry):
     new_packets: Annotated[int | None, "Packets that such a rule stopped between the two samples (count); null without a second sample."]
     measured: Annotated[Measured, "The measured result for this traffic, which overrides the rules."]
     accept_command: Annotated[str | None, "A command that accepts this traffic from its senders' networks; null if no safe one is known."]
-
-
-class FirewallFacts(TypedDict):
-    firewall_ports: Annotated[
-        list[FirewallPort],
-        "What each host's packet filter does with new packets that its roles must receive, and with those that it must send: of "
-        "tunnels, and of its agent to ZooKeeper and Cassandra.",
-    ]
 
 
 class _Trial(NamedTuple):
@@ -70,10 +63,15 @@ _RANKS: dict[tuple[str | None, str | None], int] = {
 _HARMLESS_RANK = 7
 
 
-def build(fleet: Fleet, endpoints: Mapping[str, Endpoint], peers: Mapping[str, list[str]], traffic: Traffic) -> Lists:
-    """Both by host: its tunnel endpoint, and the peers that it probes."""
-    ports = _firewall_ports(fleet, endpoints, peers, traffic)
-    return {"firewall_ports": (ports, about(evidence=["underlay.firewall"], shared=fleet.shared("overlay.tunnel_zones")))}
+@fleet_fact("firewall_ports")
+def build_firewall_ports(
+    fleet: Fleet, endpoint_by_host: Mapping[str, Endpoint], probed_peers: Mapping[str, list[str]], traffic: Traffic
+) -> Built[Iterable[FirewallPort]]:
+    """What each host's packet filter does with new packets that its roles must receive, and with those that it must send: of tunnels, and
+    of its agent to ZooKeeper and Cassandra.
+    """
+    ports = _firewall_ports(fleet, endpoint_by_host, probed_peers, traffic)
+    return ports, about(evidence=["underlay.firewall"], shared=fleet.shared("overlay.tunnel_zones"))
 
 
 def _firewall_ports(

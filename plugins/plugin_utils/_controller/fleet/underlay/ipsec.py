@@ -4,11 +4,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
-from typing import Annotated, TypedDict
+from collections.abc import Iterable, Iterator, Mapping
+from typing import Annotated
 
 from .....module_utils._host.facts.ipsec import Policy
-from ..entry import HostEntry, Lists, about
+from ..builders import fleet_fact
+from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
 from ..overlay.tunnels import Endpoint
@@ -21,13 +22,12 @@ class TunnelPolicies(HostEntry):
     one_sided: Annotated[list[str] | None, "Peers whose tunnel packets this host protects by IPsec, while they have no such policy."]
 
 
-class IpsecFacts(TypedDict):
-    tunnel_policies: Annotated[list[TunnelPolicies], "For each agent host that was asked for its IPsec policies, what they do to tunnels."]
-
-
-def build(fleet: Fleet, endpoints: Mapping[str, Endpoint], peers: Mapping[str, list[str]]) -> Lists:
-    """Both by host: its tunnel endpoint, and the peers that it probes."""
-    return {"tunnel_policies": (_tunnel_policies(fleet, endpoints, peers), about(evidence=["underlay.ipsec"]))}
+@fleet_fact("tunnel_policies")
+def build_tunnel_policies(
+    fleet: Fleet, endpoint_by_host: Mapping[str, Endpoint], probed_peers: Mapping[str, list[str]]
+) -> Built[Iterable[TunnelPolicies]]:
+    """For each agent host that was asked for its IPsec policies, what they do to tunnels."""
+    return _tunnel_policies(fleet, endpoint_by_host, probed_peers), about(evidence=["underlay.ipsec"])
 
 
 def _tunnel_policies(fleet: Fleet, endpoints: Mapping[str, Endpoint], peers: Mapping[str, list[str]]) -> Iterator[TunnelPolicies]:

@@ -4,12 +4,14 @@
 
 from __future__ import annotations
 
-from typing import Annotated, TypedDict
+from collections.abc import Iterable
+from typing import Annotated
 
 from .....module_utils._host.facts._messages import MessageGroup
 from .....module_utils._host.facts.kernel_log import Event
 from ...model import duration
-from ..entry import HostEntry, Lists, about
+from ..builders import fleet_fact
+from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
 from ..log_messages import is_repeating
@@ -25,10 +27,6 @@ class KernelTroubles(HostEntry):
     losses: Annotated[list[str] | None, "Messages that keep coming and mean that packets are lost, with their rates."]
     repeated: Annotated[list[str] | None, "Messages that keep coming and may or may not matter, with their rates."]
     log_read: Annotated[bool, "The kernel's log was read."]
-
-
-class KernelMessageFacts(TypedDict):
-    kernel_troubles: Annotated[list[KernelTroubles], "What the kernel of every host reported within the last hour."]
 
 
 _HOUR_S = 3600
@@ -63,8 +61,10 @@ _NOTABLE_IF_REPEATED = (None, "allocation_failed")
 _JAVA_PROCESSES = {"agent": ("agent",), "zookeeper": ("zookeeper",), "cassandra": ("cassandra",), "api": ("cluster", "tomcat")}
 
 
-def build(fleet: Fleet) -> Lists:
-    return {"kernel_troubles": (map(_kernel_troubles, fleet.hosts), about(evidence=["underlay.kernel_log"]))}
+@fleet_fact("kernel_troubles")
+def build_kernel_troubles(fleet: Fleet) -> Built[Iterable[KernelTroubles]]:
+    """What the kernel of every host reported within the last hour."""
+    return map(_kernel_troubles, fleet.hosts), about(evidence=["underlay.kernel_log"])
 
 
 def _kernel_troubles(host: Host) -> KernelTroubles:

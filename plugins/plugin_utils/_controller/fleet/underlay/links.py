@@ -6,13 +6,14 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
 from functools import cache
-from typing import Annotated, TypedDict
+from typing import Annotated, NamedTuple
 
 from .....module_utils._host.facts.links import Growth as LinkGrowth
 from .....module_utils._host.facts.links import Link
 from .....module_utils._host.parsers._parsed import blank
 from ...network.addresses import host_of
-from ..entry import HostEntry, Lists, about
+from ..builders import fleet_fact, intermediate
+from ..entry import Built, Entry, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
 from ..overlay.tunnels import Endpoint
@@ -43,32 +44,59 @@ class UsedLink(HostEntry):
     delta: Annotated[LinkGrowth | None, "Growth of the counters between the two samples; null without a second sample or after a reset."]
 
 
-class LinkFacts(TypedDict):
-    used_links: Annotated[
-        list[UsedLink],
-        "Interfaces that carry tunnels, control traffic, the default route or an uplink; one entry with null leaves for a host "
-        "whose interfaces are not known.",
-    ]
-    routes_to: Annotated[list[RouteTo], "The way from each host to its tunnel peers and servers by longest prefix match in the main table."]
-    neighbours: Annotated[list[NextHop], "Next hops towards those peers and servers, with their state in the neighbour table."]
-
-
 _STACKED_KINDS = ("vlan", "macvlan", "ipvlan")
 
 
-def build(
-    fleet: Fleet, endpoints: Mapping[str, Endpoint], peers: Mapping[str, list[str]], traffic: Traffic, uplinks: Mapping[str, list[str]]
-) -> Lists:
-    """All by host: its tunnel endpoint, the peers that it probes, and the names of its uplinks."""
+class RouteLookups(NamedTuple):
+    """Three facts that are made in one pass over the hosts' routing tables."""
+
+    used_links: Iterable[UsedLink]
+    routes_to: Iterable[RouteTo]
+    neighbours: Iterable[NextHop]
+
+
+@fleet_fact("used_links")
+def build_used_links(fleet: Fleet, route_lookups: RouteLookups) -> Built[Iterable[UsedLink]]:
+    """Interfaces that carry tunnels, control traffic, the default route or an uplink; one entry with null leaves for a host whose
+    interfaces are not known.
+    """
+    return route_lookups.used_links, _about_routes(fleet, "underlay.ip_link", "underlay.ip_route")
+
+
+@fleet_fact("routes_to")
+def build_routes_to(fleet: Fleet, route_lookups: RouteLookups) -> Built[Iterable[RouteTo]]:
+    """The route from each host to its tunnel peers and servers by longest prefix match in the main table."""
+    return route_lookups.routes_to, _about_routes(fleet, "underlay.ip_route")
+
+
+@fleet_fact("neighbours")
+def build_neighbours(fleet: Fleet, route_lookups: RouteLookups) -> Built[Iterable[NextHop]]:
+    """Next hops towards those peers and servers, with their state in the neighbour table."""
+    return route_lookups.neighbours, _about_routes(fleet, "underlay.ip_neigh", "underlay.ip_route")
+
+
+def _about_routes(fleet: Fleet, *evidence: str) -> Entry:
+    return about(evidence=evidence, shared=fleet.shared("overlay.tunnel_zones"))
+
+
+@intermediate("route_lookups")
+def look_up_routes(
+    fleet: Fleet,
+    endpoint_by_host: Mapping[str, Endpoint],
+    probed_peers: Mapping[str, list[str]],
+    traffic: Traffic,
+    uplink_names: Mapping[str, list[str]],
+) -> RouteLookups:
+    """Look up each host's route to everybody it must reach."""
     used_links = fleet.new_list()
     routes_to = fleet.new_list()
     neighbours = fleet.new_list()
-    tunnel_targets = {name: Target(str(endpoint["address"]), "tunnel", name) for name, endpoint in endpoints.items()}
-    probers = _probers(peers)
+    tunnel_targets = {name: Target(str(endpoint["address"]), "tunnel", name) for name, endpoint in endpoint_by_host.items()}
+    probers = _probers(probed_peers)
     get_actual_macs = cache(lambda: actual_macs(fleet))
     for host in fleet.hosts:
-        endpoint = endpoints.get(host.name)
-        targets = [tunnel_targets[peer] for peer in peers.get(host.name, ())]
+        endpoint = endpoint_by_host.get(host.name)
+        targets = [tunnel_targets[peer] for peer in probed_peers.get(host.name, ())]
         targets += _server_targets(fleet, host)
         # Peers outside the host's own sample are only listed if something is wrong with their route.
         other_peers = [tunnel_targets[peer] for peer in probers.get(host.name, ())]
@@ -79,15 +107,11 @@ def build(
         other_routes = list(finder.distinct_routes(_without(other_peers, targets)))
         routes_to.extend(routes + [route for route in other_routes if not is_unremarkable(route)])
         neighbours.extend(next_hops(host, routes, get_actual_macs))
-        used_links.extend(_used_links(host, routes + other_routes, endpoint, uplinks.get(host.name, ())))
-    shared = fleet.shared("overlay.tunnel_zones")
-    return {
-        "used_links": (used_links, about(evidence=["underlay.ip_link", "underlay.ip_route"], shared=shared)),
-        "routes_to": (routes_to, about(evidence=["underlay.ip_route"], shared=shared)),
-        "neighbours": (neighbours, about(evidence=["underlay.ip_neigh", "underlay.ip_route"], shared=shared)),
-    }
+        used_links.extend(_used_links(host, routes + other_routes, endpoint, uplink_names.get(host.name, ())))
+    return RouteLookups(used_links, routes_to, neighbours)
 
 
+@intermediate("link_uses")
 def uses_by_host(used_links: Iterable[UsedLink]) -> Mapping[str, LinkUses]:
     """The uses of each host's interfaces, for the hosts that have any."""
     uses: dict[str, dict[str, list[str]]] = {}

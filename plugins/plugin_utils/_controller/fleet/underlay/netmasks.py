@@ -6,13 +6,14 @@ from __future__ import annotations
 
 from bisect import bisect_left, bisect_right
 from collections import Counter
-from collections.abc import Iterator, Mapping
-from typing import Annotated, NamedTuple, TypedDict
+from collections.abc import Iterable, Iterator, Mapping
+from typing import Annotated, NamedTuple
 
 from .....module_utils._host.facts.routes import Route
 from .....module_utils._host.parsers._parsed import blank
 from ...network import ip
-from ..entry import HostEntry, Lists, about
+from ..builders import fleet_fact
+from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
 from .links import LinkUses
@@ -26,10 +27,6 @@ class Netmask(HostEntry):
     odd_routes: Annotated[list[str] | None, "Routes to the fleet's networks with a next hop or type that no other host uses."]
 
 
-class NetmaskFacts(TypedDict):
-    netmasks: Annotated[list[Netmask], "The IPv4 addresses of interfaces in use, without /32 addresses."]
-
-
 class _UsedAddress(NamedTuple):
     """An IPv4 address on an interface in use."""
 
@@ -40,8 +37,10 @@ class _UsedAddress(NamedTuple):
     prefix_length: int
 
 
-def build(fleet: Fleet, link_uses: Mapping[str, LinkUses]) -> Lists:
-    return {"netmasks": (_netmasks(fleet, link_uses), about(evidence=["underlay.ip_addr", "underlay.ip_route"]))}
+@fleet_fact("netmasks")
+def build_netmasks(fleet: Fleet, link_uses: Mapping[str, LinkUses]) -> Built[Iterable[Netmask]]:
+    """The IPv4 addresses of interfaces in use, without /32 addresses."""
+    return _netmasks(fleet, link_uses), about(evidence=["underlay.ip_addr", "underlay.ip_route"])
 
 
 def _netmasks(fleet: Fleet, link_uses: Mapping[str, LinkUses]) -> Iterator[Netmask]:

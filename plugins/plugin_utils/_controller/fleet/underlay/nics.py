@@ -5,13 +5,14 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterator, Mapping
-from typing import Annotated, TypedDict
+from collections.abc import Iterable, Iterator, Mapping
+from typing import Annotated
 
 from .....module_utils._host.facts.kernel_log import Event
 from .....module_utils._host.facts.link_settings import LinkSettings
 from .....module_utils._host.parsers._parsed import blank
-from ..entry import HostEntry, Lists, about
+from ..builders import fleet_fact
+from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
 from ..values import most_common
@@ -31,19 +32,17 @@ class Nic(HostEntry):
     just_lost: Annotated[bool | None, "The last of them was within two minutes."]
 
 
-class NicFacts(TypedDict):
-    cards: Annotated[list[Nic], "The lowest interfaces below those in use."]
-
-
 _JUST_NOW_S = 120
 # A card is compared with those that share the first of these uses.
 _USES = ("uplink", "tunnel", "zookeeper", "cassandra", "default_route")
 _NO_SETTINGS = blank(LinkSettings)
 
 
-def build(fleet: Fleet, link_uses: Mapping[str, LinkUses]) -> Lists:
+@fleet_fact("cards")
+def build_cards(fleet: Fleet, link_uses: Mapping[str, LinkUses]) -> Built[Iterable[Nic]]:
+    """The lowest interfaces below those in use."""
     evidence = ["underlay.link_settings", "underlay.activity", "underlay.kernel_log"]
-    return {"cards": (_nics(fleet, link_uses), about(evidence=evidence))}
+    return _nics(fleet, link_uses), about(evidence=evidence)
 
 
 def _nics(fleet: Fleet, link_uses: Mapping[str, LinkUses]) -> Iterator[Nic]:

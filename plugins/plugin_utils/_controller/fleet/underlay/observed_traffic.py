@@ -14,11 +14,13 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Mapping
+from itertools import chain
 from sys import intern
 
 from .....module_utils._host.facts.links import Growth as LinkGrowth
 from ...network.addresses import host_of
 from ..agent import agents
+from ..builders import intermediate
 from ..entry import UNMEASURED, Measured
 from ..hosts import Host
 from ..index import Fleet
@@ -36,6 +38,24 @@ _FAILURE_DESCRIPTIONS = {
     "refused": "got a refusal",
     "lost": "sent tunnel packets that never arrived",
 }
+
+
+@intermediate("traffic")
+def observe_traffic(
+    fleet: Fleet,
+    pinged_pairs: Iterable[TunnelPair] | None,
+    zookeeper_clients: Iterable[ServerConnection] | None,
+    cassandra_clients: Iterable[ServerConnection] | None,
+    tunnel_traffic: Iterable[TunnelTraffic] | None,
+) -> Traffic:
+    connections = chain(zookeeper_clients or (), cassandra_clients or ())
+    return Traffic(fleet, pinged_pairs or (), connections, tunnel_traffic or ())
+
+
+@intermediate("missed_by_peers")
+def count_missed_pings(traffic: Traffic) -> Counter[str]:
+    """By host, how many others that can ping some peer cannot ping it."""
+    return Counter(peer for host, peer in traffic.unanswered if traffic.gets_ping_replies(host))
 
 
 class Traffic:
@@ -99,9 +119,9 @@ class Traffic:
             for port in ensemble_ports(host):
                 self._live_sessions[host.name, f"tcp/{port}"] = "the server still takes part in the ensemble"
 
-    def missed(self) -> Counter[str]:
-        """By host, how many others that can ping some peer cannot ping it."""
-        return Counter(peer for host, peer in self.unanswered if host in self._ping_replies)
+    def gets_ping_replies(self, host: str) -> bool:
+        """Whether the host can ping any of its tunnel peers."""
+        return host in self._ping_replies
 
     def clients(self, host: str, key: str) -> Collection[str]:
         """The hosts that tried to connect."""

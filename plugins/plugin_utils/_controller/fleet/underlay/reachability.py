@@ -6,14 +6,15 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import chain
-from typing import Annotated, TypedDict
+from typing import Annotated
 
 from .....module_utils._host.facts.probes import PING_HEADERS
 from .....module_utils._host.facts.server_pings import ServerPing
 from .....module_utils._host.parsers._parsed import blank
 from ...network import ip
 from ...network.addresses import host_of
-from ..entry import Lists, PairEntry, about
+from ..builders import fleet_fact
+from ..entry import Built, PairEntry, about
 from ..hosts import Host
 from ..index import Fleet
 from ..overlay.tunnels import TunnelPair
@@ -33,14 +34,6 @@ class ServerPath(PairEntry):
     full_size_bytes: Annotated[int | None, "Size of the full-size packets, IP header included, in bytes."]
     full_size_received: Annotated[int | None, "Replies to full-size packets (count)."]
     filtered: Annotated[Stopped, "Which pings the server's packet filter drops, where any were lost."]
-
-
-class ServerPathFacts(TypedDict):
-    server_paths: Annotated[
-        list[ServerPath] | None,
-        "Packets from hosts to the servers of ZooKeeper, Cassandra and the API that they use, from a few hosts to each server; null "
-        "without a second round.",
-    ]
 
 
 CLIENTS_PER_SERVER = 8
@@ -120,13 +113,17 @@ def _mtus(host: Host) -> Iterator[int]:
 # --- the results
 
 
-def build(fleet: Fleet, round_two: Mapping[str, RoundTwo]) -> Lists:
+@fleet_fact("server_paths")
+def build_server_paths(fleet: Fleet, round_two: Mapping[str, RoundTwo]) -> Built[Iterable[ServerPath] | None]:
+    """Packets from hosts to the servers of ZooKeeper, Cassandra and the API that they use, from a few hosts to each server; null without a
+    second round.
+    """
     if not any(host.facts["server_pings"] for host in fleet.hosts):
-        return {"server_paths": (None, about("not_applicable", NO_SECOND_ROUND, [_COMMAND_ID]))}
+        return None, about("not_applicable", NO_SECOND_ROUND, [_COMMAND_ID])
     paths: list[ServerPath] = []
     for host in fleet.hosts:
         paths += [_server_path(fleet, host, ping) for ping in _pings(host, round_two.get(host.name, {}))]
-    return {"server_paths": (paths, about(evidence=[_COMMAND_ID]))}
+    return paths, about(evidence=[_COMMAND_ID])
 
 
 def _pings(host: Host, parameters: RoundTwo) -> list[ServerPing]:
@@ -174,7 +171,21 @@ def _why_no_result(host: Host) -> str:
 # --- pings that the network filters
 
 
-def explain_unanswered(fleet: Fleet, pairs: Iterable[TunnelPair], paths: Iterable[ServerPath], traffic: Traffic) -> Iterator[TunnelPair]:
+@fleet_fact("tunnel_pairs")
+def build_tunnel_pairs(
+    fleet: Fleet, pinged_pairs: Iterable[TunnelPair] | None, server_paths: Iterable[ServerPath] | None, traffic: Traffic
+) -> Built[Iterable[TunnelPair] | None]:
+    """Probes from one tunnel address to another; null when no second round was made: pairs that were planned (sampled in large fleets) or
+    made.
+    """
+    evidence = ("underlay.ping", "underlay.ping_full_size")
+    if pinged_pairs is None:
+        return None, about("not_applicable", NO_SECOND_ROUND, evidence)
+    pairs = _explain_unanswered(fleet, pinged_pairs, server_paths or (), traffic) if traffic.unanswered else iter(pinged_pairs)
+    return pairs, about(evidence=evidence, shared=fleet.shared("overlay.tunnel_zones"))
+
+
+def _explain_unanswered(fleet: Fleet, pairs: Iterable[TunnelPair], paths: Iterable[ServerPath], traffic: Traffic) -> Iterator[TunnelPair]:
     """Add evidence from other traffic to the tunnel pairs whose pings went unanswered."""
     ping_filters = _PingFilters(fleet, pairs, paths, traffic)
     for pair in pairs:

@@ -4,12 +4,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
-from typing import Annotated, TypedDict
+from collections.abc import Iterable, Iterator, Mapping
+from typing import Annotated
 
 from ...network.addresses import TERMINAL_LINKS
 from ..agent.bound_interfaces import Purposes, leads_off_host
-from ..entry import HostEntry, Lists, about
+from ..builders import fleet_fact, intermediate
+from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
 from ..values import most_common
@@ -26,18 +27,11 @@ class Uplink(HostEntry):
     ]
 
 
-class UplinkFacts(TypedDict):
-    uplinks: Annotated[
-        list[Uplink],
-        "The interfaces by which each gateway reaches the outside: bound to virtual ports; one entry with null "
-        "leaves for a gateway of which nobody tells them.",
-    ]
-
-
 # Taps, the agent's tunnel and internal ports, and the ends of BGP namespaces.
 _NO_UPLINKS = ("tap", "tn", "midonet", "midorecirc", "metadata", *TERMINAL_LINKS)
 
 
+@intermediate("uplink_names")
 def names_by_host(fleet: Fleet) -> dict[str, list[str]]:
     """The bound interfaces that connect the cloud to the outside."""
     if fleet.topology["bindings"] is None:
@@ -56,18 +50,19 @@ def _datapath_uplinks(host: Host) -> list[str]:
     return sorted(name for name in candidates if host.link(name) and leads_off_host(host, name))
 
 
-def build(fleet: Fleet, names: Mapping[str, list[str]]) -> Lists:
-    """names: the result of names_by_host()."""
+@fleet_fact("uplinks")
+def build_uplinks(fleet: Fleet, uplink_names: Mapping[str, list[str]]) -> Built[Iterable[Uplink]]:
+    """The bound interfaces by which each gateway reaches the outside; a null entry for a gateway whose uplinks are unknown."""
     uplinks: list[Uplink] = []
     for gateway in fleet.in_group("gateway"):
-        uplinks += _uplinks_of(fleet, gateway, names.get(gateway.name, []))
+        uplinks += _uplinks_of(fleet, gateway, uplink_names.get(gateway.name, []))
     mtus = [uplink["mtu"] for uplink in uplinks if uplink["mtu"] is not None]
     common_mtu = most_common(mtus)
     for uplink in uplinks:
         uplink["common_mtu"] = common_mtu
         uplink["uplinks"] = len(mtus)
     evidence = ["underlay.ip_link", "overlay.datapath", "underlay.link_settings"]
-    return {"uplinks": (uplinks, about(evidence=evidence, shared=fleet.shared("overlay.bindings")))}
+    return uplinks, about(evidence=evidence, shared=fleet.shared("overlay.bindings"))
 
 
 def _uplinks_of(fleet: Fleet, gateway: Host, names: list[str]) -> Iterator[Uplink]:
