@@ -14,12 +14,12 @@ from .builders import fleet_fact
 from .entry import Built, about
 from .hosts import Host
 from .index import Fleet
-from .nsdb import zookeeper
 from .overlay import tunnels
 from .overlay.tunnels import Endpoint
 from .round_two import RoundTwo
 from .underlay import reachability
 from .underlay.routing import egress
+from .zookeeper.ensemble import election_address, other_voters
 
 
 @fleet_fact("round_two")
@@ -88,7 +88,7 @@ def _server_probes(fleet: Fleet, host: Host) -> RoundTwo:
         parameters["cassandra_servers"] = host.servers("cassandra")
     if host.is_in("compute"):
         parameters["nova_server"] = metadata.nova_server(host) or ""
-    parameters["zookeeper_peers"] = [zookeeper.election_address(voter) for voter in zookeeper.other_voters(fleet, host)]
+    parameters["zookeeper_peers"] = [election_address(voter) for voter in other_voters(fleet, host)]
     return parameters
 
 

@@ -15,7 +15,7 @@ from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
 from ..round_two import NO_SECOND_ROUND
-from .zookeeper_config import configured_servers, count_voters, zookeeper_hosts
+from .config import configured_servers, count_voters, zookeeper_hosts
 
 
 class Ensemble(TypedDict):

@@ -15,8 +15,8 @@ from ..hosts import Host
 from ..index import Fleet
 from ..log_meanings import remedy_for
 from ..round_two import NO_SECOND_ROUND
-from .zookeeper import NO_SERVER
-from .zookeeper_config import configured_servers, zookeeper_hosts
+from .config import configured_servers, zookeeper_hosts
+from .ensemble import NO_SERVER
 
 
 class ZookeeperSessions(TypedDict):
