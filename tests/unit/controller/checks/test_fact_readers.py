@@ -17,7 +17,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ch
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.schema import Shape
 
 CONTROLLER = Path(pipeline.__file__).parent
-READING_PACKAGES = ("analysis", "causes", "fleet", "paths", "reachability", "report", "simulation")
+READING_PACKAGES = ("analysis", "causes", "fleet", "report", "topology", "trace")
 REASONS: dict[str, list[str]] = yaml.safe_load(Path(__file__).with_name("unread_facts.yml").read_text("utf-8"))
 EXCUSED = [pattern for patterns in REASONS.values() for pattern in patterns]
 
