@@ -1,0 +1,98 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Packets, services and endpoints. The numbers are IANA's."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network import endpoint
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import Packet, is_multicast_mac, mac_number
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.prefixes import MalformedAddress
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
+
+A, B = "fa:16:3e:00:00:0a", "fa:16:3e:00:00:0b"
+SEGMENT = Packet(A, B, "10.0.0.1", "10.0.0.2", 6, 40000, 80)
+PING = Packet(A, B, "10.0.0.1", "10.0.0.2", 1, 8, 0, icmp_id=7)
+ARP_REQUEST = Packet(A, "ff:ff:ff:ff:ff:ff", "10.0.0.1", "10.0.0.2", 1, ether_type=0x0806)
+
+
+def test_a_reply_swaps_addresses_and_ports_and_has_a_fresh_ttl():
+    assert replace(SEGMENT, ttl=3).reply() == Packet(B, A, "10.0.0.2", "10.0.0.1", 6, 80, 40000, ttl=64)
+
+
+def test_the_reply_to_a_ping_keeps_the_identifier():
+    assert PING.reply() == Packet(B, A, "10.0.0.2", "10.0.0.1", 1, 0, 0, icmp_id=7)
+
+
+def test_an_arp_reply_comes_from_the_mac_that_was_asked_for():
+    assert ARP_REQUEST.arp_reply(B) == Packet(B, A, "10.0.0.2", "10.0.0.1", 2, ether_type=0x0806)
+
+
+@pytest.mark.parametrize(("packet", "flow"), [(SEGMENT, (6, "10.0.0.1", 40000, "10.0.0.2", 80)), (PING, (1, "10.0.0.1", 7, "10.0.0.2", 7))])
+def test_a_reply_has_the_reversed_flow(packet, flow):
+    assert packet.flow == flow
+    assert packet.reply().flow == packet.flow.reversed()
+
+
+def test_an_arp_request_is_no_icmp_although_both_have_the_number_one():
+    assert (ARP_REQUEST.is_icmp, ARP_REQUEST.is_trackable) == (False, False)
+
+
+def test_an_echo_request_is_icmp_with_type_8_and_code_0():
+    candidates = [PING, PING.reply(), replace(PING, destination_port=1), replace(PING, protocol=17)]
+    assert [packet.is_echo_request for packet in candidates] == [True, False, False, False]
+
+
+def test_the_icmp_errors_are_unreachable_time_exceeded_and_parameter_problem():
+    assert [kind for kind in range(20) if replace(PING, source_port=kind).is_icmp_error] == [3, 11, 12]
+    assert not replace(SEGMENT, source_port=3).is_icmp_error
+
+
+def test_only_icmp_tcp_and_udp_are_tracked():
+    assert [protocol for protocol in range(256) if replace(SEGMENT, protocol=protocol).is_trackable] == [1, 6, 17]
+
+
+@pytest.mark.parametrize(
+    ("mac", "expected"),
+    [("ff:ff:ff:ff:ff:ff", True), ("01:00:5e:00:00:12", True), ("02:00:00:00:00:01", False), ("fe:ff:ff:ff:ff:ff", False)],
+)
+def test_the_lowest_bit_of_the_first_byte_marks_multicast(mac, expected):
+    assert is_multicast_mac(mac) is expected
+
+
+def test_a_mac_mask_may_have_dots():
+    assert mac_number("ffff.ff00.0000") == mac_number("ff:ff:ff:00:00:00") == 0xFFFFFF000000
+
+
+def test_a_malformed_mac_raises():
+    with pytest.raises(MalformedAddress):
+        mac_number("None")
+
+
+@pytest.mark.parametrize(
+    ("service", "text"),
+    [(Service(1), "icmp"), (Service(6, 22), "tcp/22"), (Service(17), "udp"), (Service(132, 9), "sctp/9"), (Service(47), "47")],
+)
+def test_a_service_reads_as_users_write_it(service, text):
+    assert str(service) == text
+
+
+@pytest.mark.parametrize("service", [Service(17, 514), Service(17), Service(47)])
+def test_syslog_and_tunnels_may_get_no_reply(service):
+    assert service.may_be_one_way
+
+
+@pytest.mark.parametrize("service", [Service(), Service(1), Service(6, 514), Service(17, 53), Service(17, 123), Service(17, 161)])
+def test_pings_tcp_dns_ntp_and_snmp_expect_a_reply(service):
+    assert not service.may_be_one_way
+
+
+def test_the_outside_has_a_documentation_address_unless_one_is_named():
+    assert endpoint.outside() == endpoint.Endpoint("outside", "the outside", "192.0.2.200")
+    assert endpoint.outside("198.51.100.7") == endpoint.Endpoint("outside", "198.51.100.7", "198.51.100.7")
+
+
+def test_a_plain_address_is_its_own_label():
+    assert endpoint.address("10.0.0.50") == endpoint.Endpoint("address", "10.0.0.50", "10.0.0.50")

@@ -1,0 +1,16 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The topology that each test starts from."""
+
+from __future__ import annotations
+
+import pytest
+
+pytest.register_assert_rewrite(f"{__package__}.support")
+
+from .support import Cloud  # noqa: E402
+
+
+@pytest.fixture
+def cloud() -> Cloud:
+    return Cloud()

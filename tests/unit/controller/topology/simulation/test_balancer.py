@@ -1,0 +1,117 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Load balancers. Source: LoadBalancer, Vip, Pool and PoolMember."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers.rest_balancers import Part
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import (
+    TCP,
+    UDP,
+)
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation import (
+    StepKind,
+)
+
+from .support import (
+    DB,
+    OUTSIDE,
+    WEB,
+    WEB2,
+    delivered,
+    drop_reason,
+    dropping_rule,
+    receivers,
+    record,
+    routed,
+    rule,
+)
+
+VIP = "203.0.113.50"
+
+
+@pytest.fixture
+def parts(cloud):
+    """The router balances port 80 of the VIP to port 8080 of db. Gives the first part of each list."""
+    lists = {
+        "balancers": [record(Part, id="lb", admin_up=True)],
+        "pools": [record(Part, id="pool", admin_up=True, balancer="lb")],
+        "vips": [record(Part, id="vip", admin_up=True, pool="pool", address=VIP, port=80)],
+        "members": [record(Part, id="member", admin_up=True, pool="pool", address=DB, port=8080, weight=1, status="active")],
+    }
+    cloud.routers["r"]["load_balancer"] = "lb"
+    cloud.other_facts["load_balancers"] = lists
+    return {name: listed[0] for name, listed in lists.items()}
+
+
+def test_tcp_to_the_vip_goes_to_a_member(cloud, parts):
+    outcome = cloud.send("web", routed(VIP))
+    assert delivered(outcome, "db").flow == (TCP, WEB, 40000, DB, 8080)
+    assert StepKind.BALANCE in [step.kind for step in outcome.steps]
+
+
+def test_the_reply_comes_from_the_vip(cloud, parts):
+    request = cloud.send("web", routed(VIP))
+    reply = cloud.send("db", delivered(request, "db").reply(), request.state)
+    assert delivered(reply, "web").flow == (TCP, VIP, 80, WEB, 40000)
+    assert StepKind.BALANCE in [step.kind for step in reply.steps]
+
+
+def test_a_hit_skips_the_inbound_chain_and_its_reply_the_outbound_chain(cloud, parts):
+    cloud.filter_in("r", rule("drop", source=WEB))
+    cloud.filter_out("r", rule("drop", destination=WEB))
+    request = cloud.send("web", routed(VIP))
+    reply = delivered(request, "db").reply()
+    assert receivers(cloud.send("db", reply, request.state)) == ["web"]
+    assert dropping_rule(cloud.send("db", reply)) == "r-out/1"
+    assert dropping_rule(cloud.send("web", routed())) == "r-in/1"
+
+
+@pytest.mark.parametrize("packet", [routed(VIP, protocol=UDP), routed(VIP, destination_port=81), routed(OUTSIDE)])
+def test_another_protocol_port_or_address_is_routed(cloud, parts, packet):
+    assert delivered(cloud.send("web", packet), "uplink").flow == packet.flow
+
+
+@pytest.mark.parametrize(
+    ("part", "fields"),
+    [
+        ("balancers", {"admin_up": False}),
+        ("balancers", {"id": "other"}),
+        ("vips", {"admin_up": False}),
+        ("pools", {"balancer": "other"}),
+    ],
+)
+def test_a_disabled_or_foreign_vip_is_an_ordinary_address(cloud, parts, part, fields):
+    parts[part] |= fields
+    assert delivered(cloud.send("web", routed(VIP)), "uplink").destination == VIP
+
+
+@pytest.mark.parametrize(
+    ("part", "fields"),
+    [
+        ("pools", {"admin_up": False}),
+        ("members", {"admin_up": False}),
+        ("members", {"weight": 0}),
+        ("members", {"status": "inactive"}),
+        ("members", {"pool": "other"}),
+    ],
+)
+def test_a_pool_without_a_member_that_is_up_drops(cloud, parts, part, fields):
+    cloud.other_facts["load_balancers"]["pools"].append(record(Part, id="other", admin_up=True, balancer="lb"))
+    parts[part] |= fields
+    outcome = cloud.send("web", routed(VIP))
+    assert (drop_reason(outcome), outcome.endings[0].detail) == ("no pool member", "pool")
+
+
+def test_each_member_is_an_outcome(cloud, parts):
+    cloud.other_facts["load_balancers"]["members"].append(parts["members"] | {"id": "second", "address": WEB2})
+    assert [(receivers(outcome), outcome.conditions) for outcome in cloud.outcomes("web", routed(VIP))] == [
+        (["db"], (f"the load balancer picks {DB}",)),
+        (["web2"], (f"the load balancer picks {WEB2}",)),
+    ]
+
+
+def test_unread_balancers_are_not_taken_for_none(cloud):
+    cloud.routers["r"]["load_balancer"] = "lb"
+    assert cloud.send("web", routed()).endings[0].unread == "/load_balancers"

@@ -1,0 +1,197 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Whether a rule matches. Source: Condition and FragmentPolicy."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import (
+    BROADCAST_MAC,
+    ICMP,
+    TCP,
+    UDP,
+)
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation import (
+    Disposition,
+)
+
+from .support import (
+    DB,
+    MAC,
+    OUTSIDE,
+    UPLINK,
+    WEB,
+    WEB2,
+    arp,
+    dropping_rule,
+    ping,
+    receivers,
+    routed,
+    rule,
+    switched,
+    why_not_simulated,
+)
+
+
+def matches(cloud, packet, **fields):
+    """Whether a rule in the outbound chain of the bridge matches what web sends."""
+    cloud.filter_out("front", rule("drop", **fields))
+    outcome = cloud.send("web", packet)
+    assert outcome.disposition is not Disposition.NOT_SIMULATED
+    return outcome.disposition is Disposition.DROPPED
+
+
+# A field, a value that matches web's packet to web2, and one that does not.
+FIELDS = [
+    ("ether_type", 0x0800, 0x0806),
+    ("source_mac", MAC["web"], MAC["web2"]),
+    ("destination_mac", MAC["web2"], MAC["web"]),
+    ("source_mac", "fa:16:3e:00:01:ff/ffff.ffff.ff00", "fa:16:3e:00:02:11/ffff.ffff.ff00"),
+    ("tos", 0, 16),
+    ("protocol", TCP, UDP),
+    ("protocol", TCP, 0),
+    ("source", "10.0.1.8/30", "10.0.1.12/30"),
+    ("destination", "10.0.1.12/30", "10.0.1.8/30"),
+    ("source_ports", [40000, 40000], [80, 80]),
+    ("source_ports", [40000, None], [40001, None]),
+    ("source_ports", [None, 40000], [None, 39999]),
+    ("destination_ports", [80, 80], [40000, 40000]),
+    ("destination_ports", [80, 90], [81, 90]),
+    ("destination_ports", [70, 80], [70, 79]),
+    ("source_group", "sender", "receiver"),
+    ("destination_group", "receiver", "sender"),
+    ("in_ports", ["db", "web"], ["web2"]),
+    ("out_ports", ["db", "web2"], ["web"]),
+    ("port_group", "sender", "receiver"),
+    ("in_port_group", "sender", "receiver"),
+    ("out_port_group", "receiver", "sender"),
+    ("traversed_device", "front", "back"),
+    ("traversed_device", "web", "web2"),
+]
+
+
+@pytest.mark.parametrize("is_inverted", [False, True], ids=["plain", "inverted"])
+@pytest.mark.parametrize(("field", "right", "wrong"), FIELDS, ids=[field for field, _right, _wrong in FIELDS])
+def test_each_field_matches_its_own_header(cloud, field, right, wrong, is_inverted):
+    cloud.groups = {"sender": [WEB, "web"], "receiver": [WEB2, "web2"]}
+    inverted = [field] if is_inverted else []
+    assert matches(cloud, switched(), inverted=inverted, **{field: right}) is not is_inverted
+    assert matches(cloud, switched(), inverted=inverted, **{field: wrong}) is is_inverted
+
+
+@pytest.mark.parametrize("port", [0, 65535])
+def test_an_open_range_reaches_the_first_and_last_port(cloud, port):
+    assert matches(cloud, switched(destination_port=port), destination_ports=[None, None])
+
+
+def test_all_fields_must_match(cloud):
+    assert not matches(cloud, switched(), protocol=TCP, destination_ports=[22, 22])
+
+
+def test_a_flag_that_is_false_is_not_set(cloud):
+    assert matches(cloud, switched(), return_flow=False, destination_rewritten=False)
+
+
+def test_the_inversion_of_an_empty_field_means_nothing(cloud):
+    assert matches(cloud, switched(), inverted=["source"])
+
+
+@pytest.mark.parametrize(("fields", "expected"), [({}, False), ({"protocol": TCP}, False), ({"protocol": UDP}, True)])
+def test_the_whole_condition_can_be_inverted(cloud, fields, expected):
+    assert matches(cloud, switched(), inverted=["all"], **fields) is expected
+
+
+@pytest.mark.parametrize(
+    ("fields", "admitted"),
+    [
+        ({"fragments": "any"}, [None, "first", "later"]),
+        ({"fragments": "header"}, [None, "first"]),
+        ({"fragments": "nonheader"}, ["later"]),
+        ({"fragments": "unfragmented"}, [None]),
+        ({}, [None, "first", "later"]),
+        ({"protocol": TCP}, [None]),
+        ({"fragments": "header", "protocol": UDP, "inverted": ["all"]}, [None, "first"]),
+    ],
+    ids=["any", "header", "nonheader", "unfragmented", "no condition", "default", "never inverted"],
+)
+def test_the_fragment_policy_admits_its_fragments(cloud, fields, admitted):
+    assert [kind for kind in (None, "first", "later") if matches(cloud, switched(fragment=kind), **fields)] == admitted
+
+
+def test_an_unknown_fragment_policy_is_not_simulated(cloud):
+    cloud.filter_in("web", rule("drop", fragments="some"))
+    assert "fragment policy some" in why_not_simulated(cloud.send("web", switched()))
+
+
+def test_an_unknown_field_matters_only_if_the_others_match(cloud):
+    cloud.filter_in("web", rule("drop", protocol=UDP, other=["newField"]))
+    assert receivers(cloud.send("web", switched())) == ["web2"]
+    assert "uses newField" in why_not_simulated(cloud.send("web", switched(protocol=UDP)))
+
+
+def test_the_ports_of_icmp_are_its_type_and_code(cloud):
+    assert matches(cloud, ping(DB), source_ports=[8, 8], destination_ports=[0, 0])
+
+
+def test_the_addresses_and_protocol_of_arp_are_its_sender_target_and_opcode(cloud):
+    assert matches(cloud, arp("10.0.1.99"), source=WEB, destination="10.0.1.99", protocol=1)
+
+
+@pytest.mark.parametrize(("fields", "dropped"), [({"vlan": 7}, [7]), ({"untagged": True}, [None])])
+def test_a_ports_chain_sees_the_vlan_tag(cloud, fields, dropped):
+    cloud.filter_in("web", rule("drop", **fields))
+    assert [tag for tag in (None, 7, 8) if not cloud.send("web", switched(vlan=tag)).deliveries] == dropped
+
+
+@pytest.mark.parametrize(("field", "right", "wrong"), [("quoted_source", WEB2, WEB), ("quoted_destination", WEB, WEB2)])
+def test_quoted_addresses_match_only_inside_an_icmp_error(cloud, field, right, wrong):
+    error = switched(protocol=ICMP, source_port=3, destination_port=3, quoted=switched().reply())
+    assert matches(cloud, error, **{field: right})
+    assert not matches(cloud, error, **{field: wrong})
+    assert not matches(cloud, switched(), **{field: "0.0.0.0/0"})
+
+
+def test_a_packet_without_state_is_a_forward_flow(cloud):
+    assert matches(cloud, switched(), forward_flow=True)
+    assert not matches(cloud, switched(), return_flow=True)
+
+
+def test_a_reply_is_no_forward_flow(cloud):
+    cloud.filter_out("web", rule("drop", forward_flow=True))
+    cloud.filter_in("web", rule("accept", forward_flow=True))
+    assert receivers(cloud.send("web2", switched().reply(), cloud.send("web", switched()).state)) == ["web"]
+
+
+def test_the_direction_is_asked_before_any_other_field(cloud):
+    cloud.filter_in("web", rule("drop", protocol=UDP, forward_flow=True))
+    assert cloud.send("web", switched()).state.connections
+
+
+def test_port_group_is_about_the_first_port_and_in_port_group_about_the_current_device(cloud):
+    cloud.groups = {"vms": ["web"]}
+    cloud.filter_in("r", rule("drop", in_port_group="vms"), rule("drop", in_ports=["web"]), rule("drop", port_group="vms"))
+    assert dropping_rule(cloud.send("web", routed())) == "r-in/3"
+
+
+def test_a_ports_outbound_chain_sees_that_port_as_the_out_port_of_a_flood(cloud):
+    cloud.filter_out("web2", rule("drop", out_ports=["web2"]))
+    assert dropping_rule(cloud.send("web", switched(destination_mac=BROADCAST_MAC))) == "web2-out/1"
+
+
+def test_a_rewritten_destination_counts_only_on_the_device_that_rewrote_it(cloud):
+    cloud.filter_in("r", rule("dnat", destination=OUTSIDE, targets=[DB], target_ports=[[0, 0]], action="accept"))
+    cloud.filter_out("db", rule("drop", destination_rewritten=True))
+    assert receivers(cloud.send("web", routed(OUTSIDE))) == ["db"]
+    cloud.filter_out("r", rule("drop", destination_rewritten=True))
+    assert dropping_rule(cloud.send("web", routed(OUTSIDE))) == "r-out/1"
+    assert receivers(cloud.send("web", routed())) == ["db"]
+
+
+@pytest.mark.parametrize(
+    ("ports", "arrivals"),
+    [([1024, 2047], [False]), ([1, 1023], [True]), ([2048, None], [True]), ([1, 1024], [False, True]), ([2047, None], [False, True])],
+)
+def test_the_port_that_snat_picks_decides_only_if_a_rule_splits_its_range(cloud, ports, arrivals):
+    cloud.filter_out("r", rule("snat", targets=[UPLINK], target_ports=[[1024, 2047]], action="accept"))
+    cloud.filter_out("db", rule("drop", source_ports=ports))
+    assert [bool(outcome.deliveries) for outcome in cloud.outcomes("web", routed())] == arrivals

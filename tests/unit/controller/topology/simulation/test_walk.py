@@ -1,0 +1,117 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Choices, ICMP errors and the loading of devices. Source: Icmp.IPv4Icmp, and the recorded cases chain-deleted/1 to 3."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import (
+    BROADCAST_MAC,
+    ICMP,
+)
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation import (
+    Disposition,
+    State,
+    World,
+)
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation.walk import Choices, Walk
+
+from .support import (
+    MAC,
+    PROHIBITED,
+    UPLINK,
+    WEB,
+    arp,
+    drop_reason,
+    icmp_error,
+    incoming,
+    receivers,
+    routed,
+    rule,
+    switched,
+    why_not_simulated,
+)
+
+STARTED_LATER = "the agent started after the chain was deleted"
+STARTED_EARLIER = "the agent has run since before the chain was deleted"
+
+
+def new_walk(cloud, given=()):
+    return Walk(cloud.topology(), World(), Choices(given), State(), switched())
+
+
+def test_the_alternatives_give_every_combination_once():
+    pending, seen = [[]], []
+    while pending:
+        choices = Choices(pending.pop())
+        first = choices.pick(3)
+        seen.append((first, choices.pick(2)) if first != 1 else (first,))
+        pending += choices.alternatives()
+    assert sorted(seen) == [(0, 0), (0, 1), (1,), (2, 0), (2, 1)]
+
+
+def test_a_single_option_is_no_condition(cloud):
+    walk = new_walk(cloud)
+    assert (walk.choose(["only"], str), walk.conditions) == ("only", [])
+
+
+@pytest.mark.parametrize(("given", "holds", "condition"), [(0, True, "this"), (1, False, "that")])
+def test_a_decision_stands_for_the_rest_of_the_walk(cloud, given, holds, condition):
+    walk = new_walk(cloud, [given])
+    assert [walk.either("this", "that"), walk.either("this", "that")] == [holds, holds]
+    assert (walk.conditions, walk.choices.alternatives()) == ([condition], [])
+
+
+def test_a_condition_is_named_once(cloud):
+    walk = new_walk(cloud)
+    walk.assume("this")
+    walk.assume("this")
+    assert walk.conditions == ["this"]
+
+
+@pytest.mark.parametrize(
+    "packet",
+    [
+        incoming(WEB, protocol=ICMP, source_port=3, destination_port=1),
+        incoming(WEB, fragment="later"),
+        incoming(WEB, destination_mac=BROADCAST_MAC),
+        incoming("224.0.0.5"),
+        incoming("203.0.113.255"),
+        incoming("255.255.255.255"),
+        incoming(WEB, source="255.255.255.255"),
+        arp(UPLINK, destination_mac=MAC["uplink"]),
+    ],
+    ids=["error", "later fragment", "broadcast frame", "multicast", "subnet broadcast", "broadcast", "broadcast source", "arp"],
+)
+def test_some_packets_never_get_an_icmp_error(cloud, packet):
+    cloud.routers["r"]["admin_up"] = False
+    assert icmp_error(cloud.send("uplink", incoming(WEB)), "uplink") == PROHIBITED
+    assert icmp_error(cloud.send("uplink", packet), "uplink") is None
+
+
+def test_a_port_without_an_address_sends_no_icmp_error(cloud):
+    cloud.routers["r"]["admin_up"] = False
+    cloud.ports["uplink"]["address"] = None
+    assert cloud.send("uplink", incoming(WEB)).answer is None
+
+
+@pytest.mark.parametrize(("network", "packet"), [("front", switched()), ("back", routed())], ids=["entered", "asked for a mac"])
+def test_a_deleted_chain_stops_the_whole_network_on_an_agent_that_starts_later(cloud, network, packet):
+    cloud.add_port("third", network, host_id="compute2", interface="tap3")
+    cloud.filter_in("third", rule("jump", jump_chain="deleted"))
+    later, earlier = cloud.outcomes("web", packet)
+    assert (later.conditions, drop_reason(later)) == ((STARTED_LATER,), "missing chain")
+    assert (later.endings[0].device, later.endings[0].detail) == (network, "deleted")
+    assert "back" not in [step.device for step in later.steps]
+    assert (earlier.conditions, earlier.disposition) == ((STARTED_EARLIER,), Disposition.DELIVERED)
+
+
+def test_a_deleted_chain_spares_other_networks(cloud):
+    cloud.filter_in("db", rule("jump", jump_chain="deleted"))
+    assert receivers(cloud.send("web", switched())) == ["web2"]
+
+
+def test_the_copy_of_a_deleted_chain_in_a_running_agent_is_unknown(cloud):
+    cloud.filter_in("web", rule("jump", jump_chain="deleted"))
+    _later, earlier = cloud.outcomes("web", switched())
+    assert "chain deleted was deleted" in why_not_simulated(earlier)

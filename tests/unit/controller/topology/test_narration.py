@@ -1,0 +1,33 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A round trip as sentences."""
+
+from __future__ import annotations
+
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import reachability
+
+from .simulation.support import DB, MAC, WEB, Cloud
+
+
+def narrate(destination: str) -> reachability.Narration:
+    """A ping from web, on compute1, to the outside or to db, on compute2."""
+    cloud = Cloud()
+    cloud.ports["web"]["host_id"] = "id-1"
+    cloud.ports["db"]["host_id"] = "id-2"
+    cloud.other_facts["hosts"] = [{"id": "id-1", "name": "compute1"}, {"id": "id-2", "name": "compute2"}, {"id": "gw1", "name": "gateway1"}]
+    topology = cloud.topology()
+    web = reachability.vm(topology, "web", mac=MAC["web"], fixed=WEB)
+    goal = reachability.outside() if destination == "outside" else reachability.vm(topology, "db", mac=MAC["db"], fixed=DB)
+    return reachability.narrate(topology, reachability.ask(topology, reachability.Question(web, goal)).journey)
+
+
+def test_a_delivery_names_the_receivers_host():
+    narration = narrate("db")
+    assert narration.request[-1].text == "is delivered to port tap-db on compute2"
+    assert narration.reply[-1].text == "is delivered to port tap-web on compute1"
+
+
+def test_a_delivery_to_an_uplink_names_its_host_once():
+    delivery = narrate("outside").request[-1].text
+    assert delivery.startswith("is delivered to uplink ")
+    assert delivery.count("gateway1") == 1
