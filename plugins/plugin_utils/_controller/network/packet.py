@@ -130,7 +130,7 @@ class Packet:
 
 
 def is_multicast_mac(mac: str) -> bool:
-    """True of the broadcast address too."""
+    """True of the broadcast address too. Raises MalformedAddress."""
     return bool(mac_number(mac) >> 40 & 1)
 
 

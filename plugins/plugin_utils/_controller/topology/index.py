@@ -85,14 +85,14 @@ def is_neutrons_own(port: NeutronPort | None) -> bool:
 
 
 def may_use(port: NeutronPort, address: str) -> bool:
-    """Whether Neutron gave a port this address, or allows it as a pair."""
+    """Whether Neutron gave a port this address, or allows it as a pair. Raises MalformedAddress."""
     return address in (port["addresses"] or ()) or any(contains(prefix, address) for prefix in port["address_pairs"])
 
 
 class VirtualTopology:
     """Bridges, routers, ports and chains, as the agents see them. Read-only.
 
-    `neutron` is what Neutron sent. It gives names and tells who has an address, but it decides no packet's fate.
+    `neutron` is what Neutron sent. It gives names and tells who has an address, but it decides no packet's outcome.
     """
 
     def __init__(self, facts: Topology) -> None:
@@ -126,11 +126,13 @@ class VirtualTopology:
             raise NotSimulated(f"{what} could not be read in full, or lay beyond the budget of requests ({path})", path)
 
     def port(self, port_id: str | None) -> Port:
+        """Raises NotSimulated if the port is not listed."""
         if port_id not in self.ports:
             raise NotSimulated(f"port {port_id} is not in the API's list")
         return self.ports[port_id]
 
     def ports_of(self, device: str) -> list[Port]:
+        """Raises NotSimulated if the list was not read in full."""
         self._require("/ports", "the list of ports")
         return self._ports.get(device, [])
 
@@ -138,7 +140,7 @@ class VirtualTopology:
         return self.ports.get(port["peer"] or "")
 
     def router_ports_on(self, bridge: str) -> list[Port]:
-        """The router ports that are linked to a bridge."""
+        """The router ports that are linked to a bridge. Raises NotSimulated."""
         self._require("/ports", "the list of ports")
         return self._router_ports_by_bridge.get(bridge, [])
 
@@ -148,19 +150,22 @@ class VirtualTopology:
         return group_by(linked, lambda port: self.port(port["peer"])["device"])
 
     def rules(self, chain: str) -> list[Rule]:
-        """In the order in which they run."""
+        """In the order in which they run. Raises NotSimulated."""
         self._require(f"/chains/{chain}/rules", f"chain {self.chain_names.get(chain, chain)}")
         return self._rules.get(chain, [])
 
     def routes(self, router: str) -> list[Route]:
+        """Raises NotSimulated if the list was not read in full."""
         self._require(f"/routers/{router}/routes", "a router's routes")
         return self._routes.get(router, [])
 
     def addresses_in(self, group: str) -> frozenset[str]:
+        """Raises NotSimulated if the list was not read in full."""
         self._require(f"/ip_addr_groups/{group}/ip_addrs", "an address group")
         return self._members.get(group, frozenset())
 
     def ports_in(self, group: str) -> frozenset[str]:
+        """Raises NotSimulated if the list was not read in full."""
         self._require(f"/port_groups/{group}/ports", "a port group")
         return self._members.get(group, frozenset())
 
@@ -170,15 +175,19 @@ class VirtualTopology:
         return {group: frozenset(member["member"] for member in members) for group, members in groups.items()}
 
     def subnets(self, bridge: str) -> list[Subnet]:
+        """Raises NotSimulated if the list was not read in full."""
         self._require(f"/bridges/{bridge}/dhcp", "a network's DHCP settings")
         return self._subnets.get(bridge, [])
 
     def ipv6_subnets(self, bridge: str) -> list[Subnet]:
-        """Those that 5.x keeps among a bridge's DHCP subnets. Raises MalformedAddress."""
+        """Those that 5.x keeps among a bridge's DHCP subnets. Raises NotSimulated or MalformedAddress."""
         return [subnet for subnet in self.subnets(bridge) if network(str(subnet["network"])).version == 6]
 
     def leases(self, subnet: Subnet) -> Mapping[str, Lease]:
-        """By MAC address. A port with several addresses in the subnet has several entries, and the agent uses the first."""
+        """By MAC address. A port with several addresses in the subnet has several entries, and the agent uses the first.
+
+        Raises NotSimulated.
+        """
         path = f"/bridges/{subnet['bridge']}/dhcp/{str(subnet['network']).replace('/', '_')}/hosts"
         self._require(path, "a subnet's DHCP entries")
         return self._leases.get(path, {})
@@ -189,12 +198,12 @@ class VirtualTopology:
         return {path: {lease["mac"]: lease for lease in reversed(leases)} for path, leases in by_path.items()}
 
     def port_of_mac(self, bridge: str, mac: str) -> str | None:
-        """From the bridge's MAC table."""
+        """From the bridge's MAC table. Raises NotSimulated."""
         self._require(f"/bridges/{bridge}/mac_table", "a network's MAC table")
         return self._tables.get((bridge, mac))
 
     def mac_of_address(self, bridge: str, address: str) -> str | None:
-        """From the bridge's ARP table."""
+        """From the bridge's ARP table. Raises NotSimulated."""
         self._require(f"/bridges/{bridge}/arp_table", "a network's ARP table")
         return self._tables.get((bridge, address))
 
@@ -211,6 +220,7 @@ class VirtualTopology:
 
     @property
     def balancers(self) -> Balancers:
+        """Raises NotSimulated if a list was not read in full."""
         if self.facts["load_balancers"] is None:
             raise NotSimulated("the lists of load balancers could not be read in full", "/load_balancers")
         return self.facts["load_balancers"]

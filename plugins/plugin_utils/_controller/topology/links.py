@@ -36,13 +36,13 @@ def device_of(topology: VirtualTopology, end: Endpoint) -> str | None:
 
 
 def neighbours(topology: VirtualTopology, device: str) -> list[str]:
-    """The devices that are linked to one."""
+    """The devices that are linked to one. Raises NotSimulated."""
     peers = [topology.peer(port) for port in topology.ports_of(device)]
     return [str(peer["device"]) for peer in peers if peer]
 
 
 def shortest_paths(topology: VirtualTopology, start: str) -> dict[str, list[str]]:
-    """For each device that links lead to from `start`, nearest first: the devices on the way, both ends included."""
+    """For each device that links lead to from `start`, nearest first: the devices on the path, both ends included. Raises NotSimulated."""
     paths = {start: [start]}
     pending = deque([start])
     while pending:
@@ -60,7 +60,7 @@ def is_uplink(port: Port) -> bool:
 
 
 def nearest_uplinks(topology: VirtualTopology, device: str | None) -> list[Port]:
-    """The uplinks of the nearest router that has any; all uplinks if no link leads to one."""
+    """The uplinks of the nearest router that has any; all uplinks if no link leads to one. Raises NotSimulated."""
     for reached in shortest_paths(topology, device or ""):
         uplinks = list(filter(is_uplink, topology.ports_of(reached)))
         if uplinks:

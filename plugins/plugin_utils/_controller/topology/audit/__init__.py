@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What Neutron asked for against what MidoNet made of it, and what leads nowhere. Whatever was not read is passed over.
+"""What Neutron asked for, compared with what MidoNet made of it, and what leads nowhere. Whatever was not read is passed over.
 
 problems(topology) covers the whole cloud. A tenant's own choice is at most a note.
 """
@@ -20,7 +20,7 @@ __all__ = ["Kind", "Problem", "problems"]
 
 
 def problems(topology: VirtualTopology) -> list[Problem]:
-    """All problems, in a stable order."""
+    """All problems, in a stable order. Never raises: an inspection ends at an unread list or a malformed address."""
     cloud = Cloud(topology)
     neutron = topology.neutron
     devices = [*topology.bridges, *topology.routers]

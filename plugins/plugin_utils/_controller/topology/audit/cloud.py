@@ -75,7 +75,10 @@ class Cloud:
         return [port["id"] for port in self._on_bridge.get(bridge or "", ())]
 
     def behind(self, device: str) -> list[str]:
-        """The VMs whose way out leads through a bridge or router. Behind an external network lie the routers that have a gateway on it."""
+        """The VMs whose path to the outside leads through a bridge or router.
+
+        Behind an external network lie the routers that have a gateway on it. Raises NotSimulated.
+        """
         reached = {device: None}
         pending = [device]
         while pending:
@@ -104,7 +107,7 @@ class Cloud:
         return subnet["gateway"] if subnet else None
 
     def using_snat(self, router: str) -> list[str]:
-        """The VMs behind a router that have no floating IP."""
+        """The VMs behind a router that have no floating IP. Raises NotSimulated."""
         return [vm for vm in self.behind(router) if vm not in self._with_floating_ip]
 
     @cached_property
@@ -118,7 +121,7 @@ class Cloud:
         return {floating["port"] for floating in self.topology.neutron["floating_ips"] or ()}
 
     def in_subnet(self, bridge: str | None, prefix: str | None) -> list[NeutronPort]:
-        """Neutron's ports of the running VMs in a subnet."""
+        """Neutron's ports of the running VMs in a subnet. Raises MalformedAddress."""
         ports = filter(None, map(self.topology.neutron_ports.get, self.on(bridge)))
         return [port for port in ports if any(contains(str(prefix), address) for address in port["addresses"] or ())]
 
@@ -130,7 +133,10 @@ class Cloud:
         return self._neutron_ports_on.get(bridge or "", [])
 
     def why_nobody_answers(self, bridge: str, address: str) -> str:
-        """Why an address on a Neutron network is dead, as a clause; empty if somebody has it, or may have it."""
+        """Why an address on a Neutron network is dead, as a clause; empty if somebody has it, or may have it.
+
+        Raises NotSimulated or MalformedAddress.
+        """
         if any(port["address"] == address for port in self.topology.router_ports_on(bridge)):
             return ""
         bound = {port["id"] for port in self.topology.ports_of(bridge) if is_active(port)}

@@ -20,7 +20,7 @@ _FILTERS: Sequence[tuple[str, Literal["in_filter", "out_filter"]]] = (("ingress"
 
 
 def missing_chains(cloud: Cloud, devices: Sequence[str]) -> Iterator[Problem]:
-    """One problem for each chain that is gone, with all devices that it keeps agents from loading."""
+    """One problem for each chain that is gone, with all devices that it keeps agents from loading. Raises NotSimulated."""
     topology = cloud.topology
     devices_by_chain: dict[str, list[str]] = {}
     for device in devices:
@@ -44,7 +44,10 @@ def _chains_that_jump_to(topology: VirtualTopology, chain: str) -> list[str | No
 
 
 def lost_chain(topology: VirtualTopology, chain: str, device: str) -> tuple[Named, str]:
-    """Whose chain is missing from a device, and the fix. Its name is gone with it, so the owner is the group that lacks one."""
+    """Whose chain is missing from a device, and the fix. Its name is gone with it, so the owner is the group that lacks one.
+
+    Raises NotSimulated.
+    """
     in_use = [group for port in topology.ports_of(device) for group in security_groups.groups_of(topology, port["id"])]
     for group in dict.fromkeys(in_use):
         lacking = [direction for direction in _DIRECTIONS if not _chain_of(topology, group, direction)]
@@ -82,7 +85,7 @@ def _members(cloud: Cloud, group: str) -> list[str]:
 
 
 def missing_rules(cloud: Cloud, group: str) -> Iterator[Problem]:
-    """MidoNet's rule has the ID of Neutron's."""
+    """MidoNet's rule has the ID of Neutron's. Raises NotSimulated."""
     topology = cloud.topology
     for rule in security_groups.rules_of(topology, group):
         chain = _chain_of(topology, group, rule["direction"])
@@ -102,7 +105,7 @@ def restore_rule(topology: VirtualTopology, rule: str) -> str:
 
 
 def foreign_rules(cloud: Cloud, group: str) -> Iterator[Problem]:
-    """A rule with ports has a twin for later fragments, under another ID."""
+    """A rule with ports has a twin for later fragments, under another ID. Raises NotSimulated."""
     topology = cloud.topology
     # Groups without a single rule among them are more likely a bad listing than a reason to delete every rule.
     if not topology.neutron["security_group_rules"]:
@@ -127,6 +130,7 @@ def remote_groups(topology: VirtualTopology) -> list[str]:
 
 
 def missing_members(cloud: Cloud, group: str) -> Iterator[Problem]:
+    """The addresses that a remote group's address group lacks. Raises NotSimulated."""
     topology = cloud.topology
     addresses = topology.addresses_in(group)
     absent = {
@@ -146,7 +150,7 @@ def missing_members(cloud: Cloud, group: str) -> Iterator[Problem]:
 
 
 def port_filters(cloud: Cloud, port: Port) -> Iterator[Problem]:
-    """Both filters of a VM's port must jump to each of its groups."""
+    """Both filters of a VM's port must jump to each of its groups. Raises NotSimulated."""
     topology = cloud.topology
     if not _has_groups(topology, port["id"]):
         return
@@ -178,7 +182,7 @@ def _restore_filter(topology: VirtualTopology, port: Port, direction: str) -> st
 
 
 def fixed_port_rules(cloud: Cloud, port: Port) -> Iterator[Problem]:
-    """Whatever its groups, each filter of a VM's port accepts replies first, and drops all but ARP last."""
+    """Whatever its groups, each filter of a VM's port accepts replies first, and drops all but ARP last. Raises NotSimulated."""
     topology = cloud.topology
     if not _has_groups(topology, port["id"]):
         return

@@ -22,12 +22,13 @@ _DHCP_CLIENTS = ("0.0.0.0/32",)  # the source of a request
 
 
 def disabled(cloud: Cloud, bridge: Bridge) -> Iterator[Problem]:
+    """A network that is down. Raises NotSimulated."""
     if bridge["admin_up"] is False:
         yield Problem.of(drops.disabled_device(cloud.topology, bridge["id"]), cloud.behind(bridge["id"]), Kind.DISABLED)
 
 
 def dhcp(cloud: Cloud, wanted: NeutronSubnet) -> Iterator[Problem]:
-    """Each running VM of a subnet with DHCP must get its own address from the agent."""
+    """Each running VM of a subnet with DHCP must get its own address from the agent. Raises NotSimulated or MalformedAddress."""
     bridge = str(wanted["network"])
     if not is_ipv4(wanted["prefix"]) or bridge not in cloud.topology.bridges:
         return
@@ -67,6 +68,8 @@ def after_subnet_update(topology: VirtualTopology, bridge: str, is_damaged: bool
     """The end of a fix that updates a subnet, at which MidoNet deletes routes of the network's load balancers; empty without any.
 
     is_damaged  its DHCP settings were changed in MidoNet, which exposes the default routes too
+
+    Raises NotSimulated.
     """
     additions = []
     for port in topology.router_ports_on(bridge):
@@ -129,7 +132,10 @@ def _missing_leases(cloud: Cloud, subject: Named, subnet: Subnet, vms: list[Neut
 
 
 def dhcp_dead_ends(cloud: Cloud, bridge: str) -> Iterator[Problem]:
-    """The next hops that DHCP gives running VMs must exist. A subnet without a router is a tenant's choice."""
+    """The next hops that DHCP gives running VMs must exist. A subnet without a router is a tenant's choice.
+
+    Raises NotSimulated or MalformedAddress.
+    """
     for subnet in cloud.topology.subnets(bridge):
         if subnet["enabled"] is False:
             continue
@@ -181,7 +187,7 @@ def _dead_route(cloud: Cloud, subnet: Subnet, destination: str, next_hop: str, v
 
 
 def address_entries(cloud: Cloud, port: Port) -> Iterator[Problem]:
-    """A VM must be allowed to use its own address, and the bridge's tables must lead to it."""
+    """A VM must be allowed to use its own address, and the bridge's tables must lead to it. Raises NotSimulated or MalformedAddress."""
     neutron_port = cloud.topology.neutron_ports.get(port["id"])
     if neutron_port is None or port["admin_up"] is False:
         return

@@ -37,7 +37,7 @@ def _has_uplinks(topology: VirtualTopology, router: str) -> bool:
 
 
 def disabled(cloud: Cloud, router: Router) -> Iterator[Problem]:
-    """The router, or one of its links."""
+    """The router, or one of its links. Raises NotSimulated."""
     topology = cloud.topology
     if router["admin_up"] is False and not _has_uplinks(topology, router["id"]):
         yield Problem.of(drops.disabled_device(topology, router["id"]), cloud.behind(router["id"]), Kind.DISABLED)
@@ -51,6 +51,7 @@ def disabled(cloud: Cloud, router: Router) -> Iterator[Problem]:
 
 
 def disabled_firewall(cloud: Cloud, router: Router) -> Iterator[Problem]:
+    """A firewall that is down on the router. Raises NotSimulated."""
     topology = cloud.topology
     for chain in topology.reachable_chains(router["out_filters"]):
         if drops.is_disabled_firewall(topology, chain):
@@ -70,7 +71,7 @@ def _has_route(routes: Sequence[Route], destination: str | None, gateway: str | 
 
 
 def interfaces(cloud: Cloud, wanted: NeutronPort) -> Iterator[Problem]:
-    """An interface on an uplink network has no bridge, and is checked with the gateways."""
+    """An interface on an uplink network has no bridge, and is checked with the gateways. Raises NotSimulated or MalformedAddress."""
     topology = cloud.topology
     router = str(wanted["device"])
     addresses = list(filter(is_ipv4, wanted["addresses"] or ()))
@@ -112,6 +113,7 @@ def _restore_interface(topology: VirtualTopology, wanted: NeutronPort, address: 
 
 
 def gateway(cloud: Cloud, wanted: NeutronRouter) -> Iterator[Problem]:
+    """A router's gateway must be linked, and have its routes and SNAT rules. Raises NotSimulated or MalformedAddress."""
     topology = cloud.topology
     router = wanted["id"]
     if not wanted["gateway_port"] or router not in topology.routers:
@@ -217,6 +219,7 @@ def _rules(topology: VirtualTopology, filters: Sequence[str]) -> list[Rule]:
 
 
 def extra_routes(cloud: Cloud, wanted: NeutronRouter) -> Iterator[Problem]:
+    """Each of Neutron's extra routes must exist on the router. Raises NotSimulated or MalformedAddress."""
     router = wanted["id"]
     for route in wanted["routes"]:
         if is_ipv4(route["destination"]) and not _has_route(cloud.topology.routes(router), route["destination"], route["gateway"]):
@@ -228,6 +231,7 @@ def extra_routes(cloud: Cloud, wanted: NeutronRouter) -> Iterator[Problem]:
 
 
 def floating_ip(cloud: Cloud, floating: FloatingAddress) -> Iterator[Problem]:
+    """A floating IP needs its NAT rules and its ARP entry. Raises NotSimulated or MalformedAddress."""
     topology = cloud.topology
     router = str(floating["router"])
     address = str(floating["address"])
@@ -286,7 +290,7 @@ def _floating_port(cloud: Cloud, floating: FloatingAddress) -> Port | None:
 
 
 def _is_attached(topology: VirtualTopology, router: str, address: str) -> bool:
-    """Whether a router has a way to a fixed address other than its default route. A lost route to its own network is told elsewhere."""
+    """Whether a router has a path to a fixed address other than its default route. A lost route to its own network is told elsewhere."""
     networks = [port["network"] for port in topology.ports_of(router)]
     networks += [route["destination"] for route in topology.routes(router) if route["destination"] != _ANYWHERE]
     return any(contains(str(prefix), address) for prefix in filter(None, networks))
@@ -326,7 +330,7 @@ def _foreign_drops(topology: VirtualTopology, port: Port, packet: Packet) -> Ite
 
 
 def dead_ends(cloud: Cloud, router: str) -> Iterator[Problem]:
-    """Routes whose next hop does not exist. A black hole is meant to be one."""
+    """Routes whose next hop does not exist. A black hole is meant to be one. Raises NotSimulated or MalformedAddress."""
     topology = cloud.topology
     subject = names.device(topology, router)
     if subject.kind != "router" or _has_uplinks(topology, router):
@@ -356,7 +360,7 @@ def _why_dead(cloud: Cloud, route: Route) -> str:
 
 
 def empty_pools(cloud: Cloud, router: Router) -> Iterator[Problem]:
-    """A pool that has members, and none that is up."""
+    """A pool that has members, and none that is up. Raises NotSimulated."""
     topology = cloud.topology
     for vip in balancer.enabled_vips(topology, router["load_balancer"]) if router["load_balancer"] else ():
         pool = str(vip["pool"])

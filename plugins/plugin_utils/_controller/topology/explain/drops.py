@@ -52,7 +52,10 @@ _PLAIN = {
 
 
 def explain(topology: VirtualTopology, ending: Ending, steps: Sequence[Step]) -> Decision:
-    """The decision of a dropped packet, as the agent sees it. Whether Neutron wanted it so is left to decision.py."""
+    """The decision of a dropped packet, as the agent sees it. Whether Neutron wanted it so is left to decision.py.
+
+    Raises NotSimulated or MalformedAddress.
+    """
     reason = ending.reason
     device = names.device(topology, ending.device)
     if reason is DropReason.PORT_DOWN:
@@ -77,7 +80,7 @@ def explain(topology: VirtualTopology, ending: Ending, steps: Sequence[Step]) ->
 
 
 def leads_nowhere(topology: VirtualTopology, ending: Ending) -> bool:
-    """Whether a packet ended on its way out of a port that is neither bound nor linked. Then the port's rules do not matter."""
+    """Whether a packet ended while leaving a port that is neither bound nor linked. Then the port's rules do not matter."""
     port = topology.ports.get(ending.port or "")
     if port is None or is_bound(port) or port["peer"]:
         return False
@@ -128,6 +131,7 @@ def disabled_port(topology: VirtualTopology, port_id: str) -> Decision:
 
 
 def dhcp_beside_ipv6(topology: VirtualTopology, bridge: str) -> Decision:
+    """Why a network with an IPv6 subnet gets no DHCP answer. Raises NotSimulated or MalformedAddress."""
     network = names.device(topology, bridge)
     prefixes = names.listing(str(ip_network(str(subnet["network"]))) for subnet in topology.ipv6_subnets(bridge))
     text = f"agents answer no DHCP request on {network}, because it has an IPv6 subnet ({prefixes})"
@@ -143,7 +147,7 @@ def empty_pool(pool: str, vip: str) -> Decision:
 
 
 def is_disabled_firewall(topology: VirtualTopology, chain: str) -> bool:
-    """A firewall that is down has an unconditional drop in front of its rules."""
+    """A firewall that is down has an unconditional drop in front of its rules. Raises NotSimulated."""
     role, _owner = topology.chain_owner(chain)
     if not role.startswith("OS_FW_"):
         return False

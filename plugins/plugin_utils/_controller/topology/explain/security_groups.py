@@ -21,7 +21,7 @@ def groups_of(topology: VirtualTopology, port_id: str | None) -> list[str]:
 
 
 def admits(topology: VirtualTopology, rule: GroupRule, packet: Packet) -> bool:
-    """Whether Neutron's rule is meant to let an IPv4 packet pass."""
+    """Whether Neutron's rule is meant to let an IPv4 packet pass. Raises MalformedAddress."""
     remote = packet.source if rule["direction"] == "ingress" else packet.destination
     if rule["ether_type"] == "ipv6" or not _is_for_service(rule, packet):
         return False

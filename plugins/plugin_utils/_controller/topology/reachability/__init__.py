@@ -7,14 +7,14 @@
     answer = ask(topology, question)        # verdict, summary, the deciding object and its fix
     narrate(topology, answer.journey)       # the steps of the request and of its reply, as sentences
 
-ends       who asks whom: vm(), address(), outside(), DHCP, METADATA
+question   who asks whom: vm(), address(), outside(), DHCP, METADATA
 way        way_params(): what the command topology.way must read for some questions, given only the lists of topology.rest and
            topology.neutron_copy. Without it, or topology.rules, the verdict is "unknown" and says what was not read.
-           further_params(): for one more call, if the packet took an unexpected way; rounds 1 and 2 can each hold one.
-journey    does what the two ends would do (ARP, request, reply), and judges each outcome
-decision   names the deciding object; drops and security_groups explain a drop, and names has the words
+           further_params(): for one more call, if the packet took an unexpected path; rounds 1 and 2 can each hold one.
+journey    does what the two endpoints would do (ARP, request, reply); each outcome is a RoundTrip
+next_hop   the routes that a VM is presumed to have
+decision   names the deciding object
 narration  the steps as sentences
-audit      what Neutron asked for against what MidoNet made of it, for the whole cloud
 """
 
 from __future__ import annotations

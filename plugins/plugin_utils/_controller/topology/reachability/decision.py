@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The object that decides a failed journey. Where MidoNet lacks what Neutron asked for, that is the reason, not the rule that drops."""
+"""The object that decides a failed round trip. Where MidoNet lacks what Neutron asked for, that is the reason, not the rule that drops."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ _FAULTS = (Kind.NOT_MADE, Kind.MISSING_CHAIN)
 
 
 class Decider:
-    """Decides the journeys in one topology. It audits the topology when the first of them needs that."""
+    """Decides the round trips in one topology. It audits the topology when the first of them needs that."""
 
     def __init__(self, topology: VirtualTopology) -> None:
         self._topology = topology
@@ -47,7 +47,10 @@ class Decider:
         return audit.problems(self._topology)
 
     def explain_drop(self, ending: Ending, outcomes: Sequence[Outcome], goal: Endpoint) -> Decision:
-        """Why a packet was dropped. outcomes: the journey so far, ending with that packet's. goal: where it was meant to arrive."""
+        """Why a packet was dropped. outcomes: the round trip so far, ending with that packet's. goal: where it was meant to arrive.
+
+        Raises NotSimulated or MalformedAddress.
+        """
         topology = self._topology
         plain = drops.explain(topology, ending, outcomes[-1].steps)
         if ending.reason is DropReason.MISSING_CHAIN:
@@ -62,7 +65,10 @@ class Decider:
         return plain
 
     def explain_misdelivery(self, outcomes: Sequence[Outcome], goal: Endpoint, what_happens: Decision) -> Decision:
-        """Why a packet arrives elsewhere than at its goal, or with other addresses than expected."""
+        """Why a packet arrives elsewhere than at its goal, or with other addresses than expected.
+
+        Raises NotSimulated or MalformedAddress.
+        """
         explained = self.find_problem_on_path(outcomes) or self._no_floating_ip(outcomes, goal)
         return explained or self._detached(outcomes[-1], goal, what_happens) or what_happens
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What two ends would do: the sender asks by ARP and sends, and the receiver replies. Each possible outcome is a journey."""
+"""What two ends would do: the sender asks by ARP and sends, and the receiver replies. Each possible outcome is a round trip."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ _OUTSIDE_MAC = "02:00:00:00:00:01"
 class Reachability(Enum):
     REACHES = "reaches"  # the request arrives, and the reply comes back
     BLOCKED = "blocked"
-    DEPENDS = "depends"  # some journeys reach and some do not; only of an Answer
+    DEPENDS = "depends"  # some round trips reach and some do not; only of an Answer
     UNKNOWN = "unknown"  # not simulated
 
 
@@ -39,7 +39,7 @@ class Reachability(Enum):
 class RoundTrip:
     """One possible course of a request and its reply.
 
-    request    the ARP request instead, if the journey ends there; None if nothing could be sent
+    request    the ARP request instead, if the round trip ends there; None if nothing could be sent
     reply      None if the request does not arrive
     arrival    where the request leaves the virtual topology, with its last headers
     decision   why it is blocked or unknown
@@ -330,7 +330,7 @@ class _Conversation:
         return any(step.kind is StepKind.FLOOD and step.device == port["device"] for step in outcome.steps)
 
     def _conclude_failure(self, request: Outcome, reply: Outcome | None, conditions: tuple[str, ...]) -> RoundTrip:
-        """The journey whose last packet did not reach its end."""
+        """The round trip whose last packet did not reach its end."""
         outcomes = [request, reply] if reply else [request]
         goal = self.question.source if reply else self.question.destination
         endings = outcomes[-1].endings
@@ -353,6 +353,6 @@ class _Conversation:
 
 
 def _joined(before: Sequence[str], more: Sequence[str]) -> tuple[str, ...] | None:
-    """The conditions of two packets of one journey; None if they contradict each other."""
+    """The conditions of two packets of one round trip; None if they contradict each other."""
     joined = tuple(dict.fromkeys([*before, *more]))
     return None if set(dhcp.METADATA_SETTINGS).issubset(joined) else joined

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A journey as sentences: one for each step that an operator would look for."""
+"""A round trip as sentences: one for each step that an operator would look for."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ class Narration:
 
 
 def narrate(topology: VirtualTopology, journey: RoundTrip) -> Narration:
-    """If the journey is blocked or unknown, its last line stops and gives the decision."""
+    """If the round trip is blocked or unknown, its last line stops and gives the decision."""
     request = _lines(topology, journey.request, journey.arrival)
     reply = _lines(topology, journey.reply, None)
     if journey.decision:

@@ -18,7 +18,7 @@ _Routes = list[tuple[str | None, str | None]]  # destination and next hop
 
 
 def next_hop(topology: VirtualTopology, vm: Endpoint, destination: str) -> str | None:
-    """The address that a VM asks for by ARP to reach a destination; None if it has no route."""
+    """The address that a VM asks for by ARP to reach a destination; None if it has no route. Raises NotSimulated or MalformedAddress."""
     bridge = str(device_of(topology, vm))
     tables = (source(topology, bridge, vm) for source in (_from_lease, _from_dhcp_subnet, _from_neutron, _from_routers))
     routes = next(filter(None, tables), None)

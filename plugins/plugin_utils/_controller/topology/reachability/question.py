@@ -35,7 +35,10 @@ def vm(topology: VirtualTopology, port_id: str, dialled: str | None = None, mac:
 
 
 def destination_address(topology: VirtualTopology, question: Question) -> str | None:
-    """A VM that was not named by an address is called by its fixed one from behind its own router, and by its floating one from afar."""
+    """A VM that was not named by an address is called by its fixed one from behind its own router, and by its floating one from afar.
+
+    Raises NotSimulated.
+    """
     source, destination, _service = question
     if destination.kind != "vm" or destination.dialled:
         return destination.dialled or destination.address

@@ -8,10 +8,15 @@ A pure function: it needs no traffic and no host. Where the result is not determ
 What is not modelled, or was not read, ends as Disposition.NOT_SIMULATED. docs/simulation.md describes the behaviour; the tests compare it
 with a real agent. For questions in the operator's terms ("can web reach db?"), see the package reachability.
 
-simulator   all outcomes of a packet, and of the answers that MidoNet makes itself
+Sources in these files: a name such as RouterBase is a class of MidoNet 5.6.0, and "case healthy/43" is a packet that a real agent handled,
+in tests/recorded/neutron-topology-5.6.0/packets.json.
+
+Three exceptions end a walk: Stop (dropped or answered), NotSimulated and MalformedAddress. simulate() turns each into an Ending.
+
+simulator   all outcomes of a packet, and of the packets that MidoNet generates in answer
 ports       into and out of a port; bridge, router and dhcp: the devices
 chains      filters, with conditions and nat; balancer: load balancers
-walk        the state of one packet on its way; outcome: what is returned
+walk        the state of one packet on its path; outcome: what is returned
 """
 
 from __future__ import annotations

@@ -1,6 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A router's load balancer: TCP to a VIP goes to a member of its pool."""
+"""A router's load balancer: TCP to a VIP goes to a member of its pool. Source: LoadBalancer, Vip, Pool and PoolMember.
+
+A hit skips the router's inbound chains, and its reply the outbound ones (RouterBase.preRouting and postRouting; case healthy/35).
+"""
 
 from __future__ import annotations
 
@@ -12,7 +15,7 @@ from .walk import Walk
 
 
 def balance(walk: Walk, balancer: str | None) -> bool:
-    """Send a packet for a VIP to a member. False if it is for no VIP."""
+    """Send a packet for a VIP to a member. False if it is for no VIP. Raises Stop or NotSimulated."""
     packet = walk.packet
     if balancer is None or packet.protocol != TCP:
         return False
@@ -39,6 +42,10 @@ def restore_vip(walk: Walk, balancer: str | None) -> bool:
 
 
 def enabled_vips(topology: VirtualTopology, balancer: str) -> list[BalancerPart]:
+    """A disabled VIP or balancer leaves the packet to the router, whereas a disabled pool drops it (LoadBalancer.processInbound).
+
+    Raises NotSimulated.
+    """
     parts = topology.balancers
     if not any(part["id"] == balancer and part["admin_up"] for part in parts["balancers"]):
         return []
@@ -47,6 +54,7 @@ def enabled_vips(topology: VirtualTopology, balancer: str) -> list[BalancerPart]
 
 
 def members_up(topology: VirtualTopology, pool: str) -> list[BalancerPart]:
+    """The members that get new connections. One with weight 0 gets none (PoolMember.isUp). Raises NotSimulated."""
     parts = topology.balancers
     if not any(part["id"] == pool and part["admin_up"] for part in parts["pools"]):
         return []

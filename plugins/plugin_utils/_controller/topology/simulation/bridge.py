@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A virtual bridge: it answers ARP from its table, and forwards or floods by MAC address."""
+"""A virtual bridge: it answers ARP from its table, and forwards or floods by MAC address. Source: Bridge."""
 
 from __future__ import annotations
 
@@ -12,11 +12,12 @@ from .walk import Walk
 
 
 def forward(walk: Walk, bridge: Bridge, in_port: Port) -> list[Port]:
-    """The ports by which the packet leaves. Raises Stop if it is dropped or answered."""
+    """The ports by which the packet leaves. Raises Stop, NotSimulated or MalformedAddress."""
     if is_multicast_mac(walk.packet.source_mac):
         walk.drop(DropReason.MULTICAST_SOURCE)
     if bridge["admin_up"] is False:
         walk.drop(DropReason.BRIDGE_DOWN)
+    # The source is learned even if the inbound chain drops the frame (Bridge.dropIn).
     walk.remember(macs={**walk.state.macs, (bridge["id"], walk.packet.source_mac): in_port["id"]})
     _filter(walk, bridge["in_filter"])
     walk.out_port = _port_for_destination(walk, in_port)
@@ -27,7 +28,10 @@ def forward(walk: Walk, bridge: Bridge, in_port: Port) -> list[Port]:
 
 
 def known_mac(walk: Walk, bridge: str, address: str) -> str | None:
-    """The MAC address that a bridge knows for an IP address: that of a linked router's port, or else from its ARP table."""
+    """The MAC address that a bridge knows for an IP address: that of a linked router's port, or else from its ARP table.
+
+    Raises NotSimulated.
+    """
     router_port = _router_port(walk, bridge, "address", address)
     if router_port:
         return router_port["mac"]
@@ -35,7 +39,7 @@ def known_mac(walk: Walk, bridge: str, address: str) -> str | None:
 
 
 def _filter(walk: Walk, chain: str | None) -> None:
-    """Tagged frames skip a bridge's chains. A bridge has no address to reject from, so it only drops."""
+    """Tagged frames skip a bridge's chains (Bridge.areChainsApplicable). A bridge has no address to reject from, so it only drops."""
     rule = run_filters(walk, [chain]) if walk.packet.vlan is None else None
     if rule is not None:
         walk.drop(DropReason.RULE, rule)
@@ -74,6 +78,11 @@ def _listed_port(walk: Walk, mac: str) -> str | None:
 
 
 def _handle_arp(walk: Walk, in_port: Port) -> Port | None:
+    """The port for a broadcast ARP packet; None: flood.
+
+    The bridge answers for every address that it knows, even for a disabled router (case router-down/2). So a gratuitous request for a
+    known address changes nothing, whereas a gratuitous reply replaces the entry (Bridge.handleArpRequest, handleArpGeneric).
+    """
     packet = walk.packet
     if packet.protocol == ARP_REQUEST:
         mac = known_mac(walk, walk.device, packet.destination)
@@ -89,7 +98,7 @@ def _handle_arp(walk: Walk, in_port: Port) -> Port | None:
 
 
 def _flood(walk: Walk, in_port: Port) -> list[Port]:
-    """To all other bound ports, and never to routers."""
+    """To all other bound ports, and never to routers (Bridge.floodAction; case healthy/39)."""
     ports = walk.topology.ports_of(walk.device)
     if any(_links_bridges(walk, port) for port in ports):
         raise NotSimulated("flooding between linked bridges (VLANs) is not modelled")

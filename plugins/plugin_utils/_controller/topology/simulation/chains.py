@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Filters: chains of rules, and the chains that they jump to."""
+"""Filters: chains of rules, and the chains that they jump to. Source: Chain and Rule."""
 
 from __future__ import annotations
 
@@ -18,7 +18,12 @@ _DEEPEST_JUMP = 100  # far beyond any real topology, and well within Python's st
 
 
 def run_filters(walk: Walk, chains: Iterable[str | None]) -> Rule | None:
-    """Run the filters of one place. Returns the rule that drops or rejects the packet; None if each filter accepts it."""
+    """Run the filters of one place. Returns the rule that drops or rejects the packet; None if each filter accepts it.
+
+    "accept" ends only its own filter (InAndOutFilters.applyAllFilters). So does "return" at the top (case chains-by-hand/3).
+
+    Raises NotSimulated or MalformedAddress.
+    """
     for chain in filter(None, chains):
         deciding = _run(walk, chain, entered=set(), depth=0)
         if deciding is not None and deciding["type"] in ("drop", "reject"):
@@ -47,7 +52,7 @@ def _run(walk: Walk, chain: str, entered: set[str], depth: int) -> Rule | None:
 
 
 def _jump(walk: Walk, rule: Rule, entered: set[str], depth: int) -> Rule | None:
-    """A filter enters each chain once, so a loop of jumps ends by itself."""
+    """A filter enters each chain once, so a loop of jumps ends by itself (Chain.jump)."""
     target = rule["jump_chain"]
     if target is None:
         raise NotSimulated(f"rule {rule['id']} jumps to no chain")
@@ -57,7 +62,7 @@ def _jump(walk: Walk, rule: Rule, entered: set[str], depth: int) -> Rule | None:
 
 
 def _apply(walk: Walk, rule: Rule) -> str:
-    """What follows a rule: its action, or "continue" if it does not match or its NAT cannot be applied."""
+    """What follows a rule: its action, or "continue" if it does not match or its NAT cannot be applied (Rule.process; case healthy/44)."""
     if rule["type"] == "trace" or not matches(rule, walk):
         return "continue"
     if rule["type"] in _PLAIN_TYPES:

@@ -1,6 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Whether a rule matches a packet."""
+"""Whether a rule matches a packet. Source: Condition.
+
+The ports of ICMP are its type and code (case chains-by-hand/5), and the protocol of ARP is its opcode (chains-by-hand/6).
+"""
 
 from __future__ import annotations
 
@@ -23,9 +26,10 @@ _FRAGMENTS = {
 
 
 def matches(rule: Rule, walk: Walk) -> bool:
-    """A rule matches if its fragment policy admits the packet, and all fields that are set match. Inversions do not affect the policy.
+    """A rule matches if its fragment policy admits the packet, and all fields that are set match. Inversions do not affect the policy,
+    and the inversion of an empty field means nothing (Condition.matches; case chains-by-hand/4).
 
-    Raises NotSimulated if the answer depends on a field that is not modelled.
+    Raises NotSimulated if the answer depends on a field that is not modelled or a group that was not read, and MalformedAddress.
     """
     fields = set_fields(rule)
     if walk.packet.fragment not in _admitted_fragments(rule, has_fields=bool(fields)):
@@ -49,6 +53,7 @@ def _is_set(value: object) -> bool:
 
 def _admitted_fragments(rule: Rule, has_fields: bool) -> tuple[str | None, ...]:
     # The API shows no policy both for a rule without a condition and for a condition with the default policy.
+    # Neutron's SNAT rule is one of the latter, so fragments miss it (case healthy/45).
     default = "unfragmented" if has_fields else "any"
     policy = rule["fragments"] or default
     if policy not in _FRAGMENTS:
@@ -57,6 +62,7 @@ def _admitted_fragments(rule: Rule, has_fields: bool) -> tuple[str | None, ...]:
 
 
 def _is_return(walk: Walk) -> bool:
+    """Asking is what makes the agent track the connection, even if the rule then fails to match (ConnTrackState.isForwardFlow)."""
     walk.direction_was_asked = True
     return walk.is_return
 

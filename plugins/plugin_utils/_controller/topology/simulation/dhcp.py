@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What the agent answers before any filter: DHCP, and metadata if it is told to."""
+"""What the agent answers before any filter: DHCP, and metadata if it is told to. Source: DhcpImpl and MetadataServiceWorkflow."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ CLIENT_PORT = 68
 SERVER_PORT = 67
 METADATA_PORT = 80
 METADATA_SETTINGS = ("the agent serves metadata itself", "the agent does not serve metadata itself")
-_SERVER_MAC = "02:a8:9c:de:39:27"
+_SERVER_MAC = "02:a8:9c:de:39:27"  # the same in every cloud (DhcpImpl; case healthy/40)
 
 
 def answer_metadata(walk: Walk, port: Port) -> None:
@@ -33,7 +33,10 @@ def answer_metadata(walk: Walk, port: Port) -> None:
 
 
 def answer_dhcp(walk: Walk, port: Port) -> None:
-    """Raises Stop if the agent answers or fails. Otherwise the request is an ordinary broadcast."""
+    """End the walk if the agent answers a DHCP request or fails on it. Otherwise it is an ordinary broadcast (case dhcp-disabled/1).
+
+    Raises Stop, NotSimulated or MalformedAddress.
+    """
     request = walk.packet
     is_udp = request.ether_type == IPV4 and request.protocol == UDP
     is_request = is_udp and (request.source_port, request.destination_port) == (CLIENT_PORT, SERVER_PORT)
@@ -47,15 +50,15 @@ def answer_dhcp(walk: Walk, port: Port) -> None:
         lease = walk.topology.leases(subnet).get(request.source_mac)
         if lease is None or not lease["address"]:
             continue
-        if subnet["enabled"] is False:
+        if subnet["enabled"] is False:  # the first subnet with an entry decides (DhcpImpl.getHostAndAssignedSubnet)
             return
         walk.answer_with(_reply(request, settings_for(subnet, lease)), port["id"])
 
 
 def settings_for(subnet: Subnet, lease: Lease) -> DhcpAnswer:
-    """The subnet's settings, overridden by the port's extra options."""
+    """The subnet's settings, overridden by the port's extra options. Raises MalformedAddress."""
     routes = [(str(route["destination"]), str(route["gateway"])) for route in subnet["routes"]]
-    # A client that gets option 121 ignores the router option, so the agent repeats it there.
+    # A client that gets option 121 ignores the router option, so the agent repeats it there (DhcpImpl).
     if routes and subnet["gateway"]:
         routes.append(("0.0.0.0/0", subnet["gateway"]))
     answer = DhcpAnswer(
@@ -73,6 +76,7 @@ def settings_for(subnet: Subnet, lease: Lease) -> DhcpAnswer:
 
 
 def _with_option(answer: DhcpAnswer, name: str, value: str) -> DhcpAnswer:
+    """The agent knows an option by its code or by its own name for it, which is not always dnsmasq's (DhcpValueParser, DHCPOption)."""
     option = name.strip().lower().replace("_", "-")
     values = value.replace(" ", "").split(",")
     if option in ("3", "router"):

@@ -1,6 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Static NAT swaps one address for another. Dynamic NAT leaves a binding on its device, which a reverse rule there undoes."""
+"""Static NAT swaps one address for another. Dynamic NAT leaves a binding on its device, which a reverse rule there undoes.
+
+Source: StaticForwardNatRule and NatState.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +23,10 @@ def is_static(rule: Rule) -> bool:
 
 
 def apply(walk: Walk, rule: Rule) -> bool:
-    """Rewrite the packet as a matching NAT rule says. False if the rule cannot be applied to it."""
+    """Rewrite the packet as a matching NAT rule says. False if the rule cannot be applied to it.
+
+    Raises NotSimulated or MalformedAddress.
+    """
     if rule["type"] == "rev_snat":
         return reverse_snat(walk)
     if rule["type"] == "rev_dnat":
@@ -54,13 +60,14 @@ def _choose_target(walk: Walk, rule: Rule) -> tuple[str, range]:
 
 
 def _supports_dynamic_nat(packet: Packet) -> bool:
+    """Only TCP, UDP, pings and ICMP errors (NatState.isNatSupported), so GRE cannot use a router's SNAT (case healthy/44)."""
     if packet.is_icmp:
         return packet.source_port in (ECHO_REQUEST, ECHO_REPLY) or packet.quoted is not None
     return packet.is_trackable
 
 
 def _apply_static_dnat(walk: Walk, rule: Rule, address: str) -> None:
-    """A rule that matches on the quoted packet rewrites only that."""
+    """A rule that matches on the quoted packet rewrites only that (StaticForwardNatRule.applyDnat)."""
     if not rule["quoted_source"] and not rule["quoted_destination"]:
         walk.rewrite(destination=address)
         walk.destination_rewritten = True
@@ -76,13 +83,14 @@ def _apply_static_snat(walk: Walk, rule: Rule, address: str) -> None:
 
 
 def _rewrite_quoted(walk: Walk, field: str, old: str | None, new: str) -> None:
+    """The quoted address must equal the rule's own: the prefix length is ignored (StaticForwardNatRule, NatState.snatOnICMPData)."""
     quoted = walk.packet.quoted
     if quoted is not None and old and contains(old.partition("/")[0], getattr(quoted, field)):
         walk.rewrite(quoted=_with_end(quoted, field, Binding(new, getattr(quoted, f"{field}_port"))))
 
 
 def _with_end(packet: Packet, field: str, end: Binding) -> Packet:
-    """A packet with another source or destination. ICMP has no ports, and pings keep their identifier."""
+    """A packet with another source or destination. ICMP has no ports, and pings keep their identifier (case healthy/13)."""
     if field == "source":
         return replace(packet, source=end.address, source_port=packet.source_port if packet.is_icmp else end.port)
     return replace(packet, destination=end.address, destination_port=packet.destination_port if packet.is_icmp else end.port)
@@ -109,17 +117,19 @@ def _bind(walk: Walk, key: NatKey, original: Binding) -> None:
 
 
 def reverse_snat(walk: Walk) -> bool:
+    """Undo the current device's SNAT; False without a binding. That counts as a new destination (NatState.reverseSnatTransformation)."""
     was_reversed = _reverse(walk, "rev_snat", walk.device, "destination", "source")
     walk.destination_rewritten |= was_reversed
     return was_reversed
 
 
 def reverse_dnat(walk: Walk, device: str) -> bool:
+    """Undo the DNAT of a device or load balancer; False without a binding."""
     return _reverse(walk, "rev_dnat", device, "source", "destination")
 
 
 def _reverse(walk: Walk, kind: str, device: str, field: str, quoted_field: str) -> bool:
-    """Give a reply its original `field`. An ICMP error belongs to the connection of the packet that it quotes."""
+    """Give a reply its original `field`. An ICMP error belongs to the connection of the packet that it quotes (NatKey.processIcmp)."""
     packet = walk.packet
     if not _supports_dynamic_nat(packet):
         return False
@@ -127,7 +137,7 @@ def _reverse(walk: Walk, kind: str, device: str, field: str, quoted_field: str) 
     original = walk.state.bindings.get(NatKey(kind, device, flow))
     if original is None:
         return False
-    # An error can come from a router on the way, whose address was never translated.
+    # An error can come from a router on the path, whose address was never translated (NatState.reverseDnatTransformation).
     if getattr(packet, field) == getattr(flow, field):
         walk.packet = _with_end(packet, field, original)
     if packet.quoted:

@@ -24,7 +24,7 @@ class StepKind(Enum):
 
 @dataclass(frozen=True)
 class Step:
-    """One decision on a packet's way.
+    """One decision on a packet's path.
 
     device  UUID of the bridge or router
     packet  the headers after the step
@@ -123,7 +123,7 @@ class State:
 
 @dataclass(frozen=True)
 class Outcome:
-    """One way that a packet can take.
+    """One path that a packet can take.
 
     endings     one, or one for each copy of a flooded packet
     answer      what became of the ARP, ping or DHCP reply or the ICMP error that MidoNet made

@@ -16,7 +16,7 @@ from .chains import run_filters
 from .outcome import Disposition, DropReason, Ending, StepKind
 from .walk import Stop, Walk
 
-_MOST_DEVICES = 12
+_MOST_DEVICES = 12  # Simulator.MaxDevicesTraversed. A packet can enter the twelfth device, but not leave it (Port).
 
 
 def run_to_end(walk: Walk, go: Callable[[], list[Ending]]) -> list[Ending]:
@@ -32,13 +32,13 @@ def run_to_end(walk: Walk, go: Callable[[], list[Ending]]) -> list[Ending]:
 
 
 def enter(walk: Walk, port: Port) -> list[Ending]:
-    """Into a port, through its device, and out of the ports that the device picks."""
+    """Into a port, through its device, and out of the ports that the device picks. Raises Stop, NotSimulated or MalformedAddress."""
     _arrive(walk, port, StepKind.INTO_PORT)
     walk.devices_entered += 1
     walk.in_port = port
     walk.out_port = None
     walk.destination_rewritten = False
-    if port["kind"] == "router" and walk.packet.ether_type == IPV6:
+    if port["kind"] == "router" and walk.packet.ether_type == IPV6:  # before the port's chain (RouterPort; case healthy/47)
         walk.drop(DropReason.NOT_IPV4)
     walk.load(walk.device)
     _filter(walk, port, port["in_filter"])
@@ -54,8 +54,9 @@ def enter(walk: Walk, port: Port) -> list[Ending]:
 
 
 def leave(walk: Walk, port: Port) -> list[Ending]:
-    """Out of a port: to its host, or into its peer."""
+    """Out of a port: to its host, or into its peer. Raises Stop, NotSimulated or MalformedAddress."""
     _arrive(walk, port, StepKind.OUT_OF_PORT)
+    # A router port takes back a frame whose two MAC addresses are equal (RouterPort; case floating-ip-without-dnat/1).
     is_for_own_port = port["kind"] == "router" and walk.packet.source_mac == walk.packet.destination_mac
     if is_for_own_port:
         return enter(walk, port)
@@ -93,6 +94,7 @@ def _filter(walk: Walk, port: Port, chain: str | None) -> None:
 
 
 def _reject(walk: Walk, port: Port) -> None:
+    """Only a router port sends an error, and it quotes the current headers (RouterPort; for a bridge port, case chains-by-hand/4)."""
     if port["kind"] == "router":
         walk.send_error(PROHIBITED, walk.packet)
 
@@ -107,6 +109,6 @@ def _forward(walk: Walk, port: Port) -> list[Port]:
 
 
 def _track_connection(walk: Walk) -> None:
-    """Expect the reply to the final headers, if any rule on the way asked for the direction."""
+    """Expect the reply to the final headers, if any rule on the path asked for the direction (ConnTrackState)."""
     if walk.direction_was_asked and walk.packet.is_trackable and not walk.is_return:
         walk.remember(connections=walk.state.connections | {(walk.device, walk.packet.flow.reversed())})

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A virtual router: inbound chains, route, TTL, outbound chains, next hop."""
+"""A virtual router: inbound chains, route, TTL, outbound chains, next hop. Source: RouterBase and Router."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ _BGP_PORT = 179
 
 
 def forward(walk: Walk, router: Router, in_port: Port) -> Port:
-    """The port by which the packet leaves. Raises Stop if it is dropped or answered."""
+    """The port by which the packet leaves. Raises Stop, NotSimulated or MalformedAddress."""
     walk.before_router = walk.packet
     _admit(walk, router, in_port)
     if not balancer.balance(walk, router["load_balancer"]):
@@ -39,7 +39,7 @@ def forward(walk: Walk, router: Router, in_port: Port) -> Port:
     route = _look_up(walk)
     out_port = _follow_route(walk, route, in_port)
     _count_down_ttl(walk, in_port, out_port)
-    if walk.packet.destination in own_addresses(walk.topology, out_port):
+    if walk.packet.destination in own_addresses(walk.topology, out_port):  # but no local route led here (RouterBase.postRouting)
         walk.drop(DropReason.FOR_ROUTER)
     walk.out_port = out_port
     if not balancer.restore_vip(walk, router["load_balancer"]):
@@ -49,7 +49,12 @@ def forward(walk: Walk, router: Router, in_port: Port) -> Port:
 
 
 def send(walk: Walk, router: Router) -> Port:
-    """The port by which a ping reply of the router itself leaves. It passes the outbound chains only, and keeps its TTL."""
+    """The port by which a ping reply of the router itself leaves.
+
+    It passes the outbound chains only, and keeps its TTL (Router.sendIpPacket).
+
+    Raises Stop, NotSimulated or MalformedAddress.
+    """
     route = _look_up(walk)
     if route["type"] != "normal":
         walk.drop(DropReason.NO_ROUTE)
@@ -60,7 +65,11 @@ def send(walk: Walk, router: Router) -> Port:
 
 
 def own_addresses(topology: VirtualTopology, port: Port) -> list[str | None]:
-    """Of a router port. The API shows a load balancer's port with its subnet's address; only the linked Neutron port has the real one."""
+    """The addresses of a router port.
+
+    The API shows a load balancer's port with its subnet's address; only the linked Neutron port has the real one
+    (seen in tests/recorded/neutron-real).
+    """
     linked = topology.neutron_ports.get(port["peer"] or "")
     is_balancer = linked is not None and str(linked["kind"]).startswith("neutron:LOADBALANCER")
     return [port["address"], *(linked["addresses"] or ())] if linked and is_balancer else [port["address"]]
@@ -81,6 +90,7 @@ def _admit(walk: Walk, router: Router, in_port: Port) -> None:
 
 
 def _answer_arp(walk: Walk, port: Port) -> None:
+    """Only for the port's own address, and only to a sender in its subnet (Router.processArpRequest)."""
     packet = walk.packet
     asks_for_port = packet.protocol == ARP_REQUEST and packet.destination == port["address"]
     if asks_for_port and contains(str(port["network"]), packet.source):
@@ -89,6 +99,7 @@ def _answer_arp(walk: Walk, port: Port) -> None:
 
 
 def _filter_inbound(walk: Walk, router: Router) -> None:
+    """A dropped first fragment gets "fragmentation needed", whichever rule drops it (RouterBase.dropIn)."""
     rule = run_filters(walk, router["in_filters"])
     if rule is not None and rule["type"] == "drop" and walk.packet.fragment == "first":
         walk.send_error(FRAGMENTATION_NEEDED, walk.before_router)
@@ -104,7 +115,10 @@ def _drop_if(walk: Walk, rule: Rule | None) -> None:
 
 
 def _look_up(walk: Walk) -> Route:
-    """The longest destination wins, then the lowest weight. A longer source gives no precedence. Equals share the flows."""
+    """The longest destination wins, then the lowest weight. Equals share the flows (RoutingTable, RouteBalancer).
+
+    A longer source gives no precedence (case routes-by-hand/1), and if no source fits, a shorter destination is tried (routes-by-hand/3).
+    """
     packet = walk.packet
     fitting = [
         route
@@ -132,6 +146,10 @@ def is_plugged(port: Port) -> bool:
 
 
 def _is_in_table(walk: Walk, route: Route) -> bool:
+    """A port's routes count only while it is plugged and enabled (RouterMapper.isPublishingRoutes; case uplink-inactive/1).
+
+    A real agent that had loaded the router before the port was disabled kept them, so agents can disagree. No recording shows that.
+    """
     if route["type"] not in ("normal", "local"):
         return True
     port = walk.topology.port(route["port"])
@@ -157,13 +175,14 @@ def _follow_route(walk: Walk, route: Route, in_port: Port) -> Port:
 
 
 def _is_local(topology: VirtualTopology, route: Route) -> bool:
-    """The API of 2015.06 shows the route to a port's own address as a normal one."""
+    """The API of 2015.06 shows the route to a port's own address as a normal one (RouteDataConverter of that release)."""
     if route["type"] != "normal":
         return route["type"] == "local"
     return route["destination"] == f"{topology.port(route['port'])['address']}/32" and not route["gateway"]
 
 
 def _receive(walk: Walk, in_port: Port) -> None:
+    """A router answers pings (case healthy/42), and drops all else without an error (RouterBase.continueIn)."""
     packet = walk.packet
     if packet.is_echo_request:
         walk.answer_with(packet.reply(), None)
@@ -173,6 +192,7 @@ def _receive(walk: Walk, in_port: Port) -> None:
 
 
 def _count_down_ttl(walk: Walk, in_port: Port, out_port: Port) -> None:
+    """A service container counts as part of its router, so its packets keep their TTL (RouterBase.continueIn)."""
     if in_port["container"] or out_port["container"]:
         return
     if walk.packet.ttl <= 1:
@@ -188,7 +208,10 @@ def _address_to_next_hop(walk: Walk, route: Route, port: Port) -> None:
 
 
 def _resolve_next_hop(walk: Walk, next_hop: str, port: Port, is_gateway: bool) -> str:
-    """Without an answer to ARP, the packet is dropped silently."""
+    """Without an answer to ARP, the packet is dropped silently (case healthy/20).
+
+    Only a next hop outside a bound port's subnet gets an error (Router.getMacForIp, RouterBase.continueOut).
+    """
     if port["peer"]:
         mac = _mac_behind_link(walk, next_hop, walk.topology.port(port["peer"]))
     elif contains(str(port["network"]), next_hop):
@@ -202,6 +225,7 @@ def _resolve_next_hop(walk: Walk, next_hop: str, port: Port, is_gateway: bool) -
 
 
 def _mac_behind_link(walk: Walk, next_hop: str, peer: Port) -> str | None:
+    """A linked router gets the packet whatever the next hop is. A bridge's tables are read before any ARP request (Router.getPeerMac)."""
     if peer["kind"] == "router":
         return peer["mac"]
     bridge_id = str(peer["device"])

@@ -13,7 +13,8 @@ from .outcome import Disposition, DropReason, Ending, Outcome, State
 from .walk import Choices, GeneratedPacket, Walk, World
 
 MOST_OUTCOMES = 64
-# After these drops the agent discards the NAT bindings that the packet made, so an ICMP error does not find its way back.
+# After these drops the agent discards the NAT bindings that the packet made, so an ICMP error cannot return through them
+# (ErrorDrop in PacketWorkflow; case healthy/50).
 _FORGETTING = (
     DropReason.TTL,
     DropReason.NEXT_HOP_OFF_LINK,
@@ -47,7 +48,10 @@ def simulate(
 
 
 def _simulate_from_host(walk: Walk, port_id: str) -> Outcome:
-    """The direction is decided once for the whole walk, by the headers and the device with which it begins."""
+    """The direction is decided once for the whole walk, by the headers and the device with which it begins (ConnTrackState).
+
+    Metadata comes first, then DHCP, then the port (PacketWorkflow).
+    """
 
     def go() -> list[Ending]:
         port = walk.topology.port(port_id)
@@ -66,7 +70,7 @@ def _simulate_from_host(walk: Walk, port_id: str) -> Outcome:
 
 
 def _simulate_generated(origin: Walk, answer: GeneratedPacket) -> Outcome:
-    """MidoNet's own packets pass the filters from their first port on. They always count as return traffic."""
+    """MidoNet's own packets pass the filters from their first port on. They count as return traffic (ConnTrackState)."""
     topology = origin.topology
     walk = Walk(topology, origin.world, origin.choices, origin.state, answer.packet, device=origin.device, conditions=origin.conditions)
     walk.is_return = answer.packet.is_trackable

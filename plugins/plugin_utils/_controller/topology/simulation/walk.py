@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""One packet on its way: its headers, where it is, and what has happened to it."""
+"""One packet on its path: its headers, where it is, and what has happened to it."""
 
 from __future__ import annotations
 
@@ -129,14 +129,19 @@ class Walk:
         return Ending(disposition, self.packet, self.device, self.passing, reason, rule, detail)
 
     def drop(self, reason: DropReason, rule: Rule | None = None, detail: str = "") -> NoReturn:
+        """End the walk with a drop. Raises Stop."""
         raise Stop(self.ending(Disposition.DROPPED, reason, rule, detail))
 
     def answer_with(self, packet: Packet, port: str | None) -> NoReturn:
+        """End the walk with a packet that MidoNet generates. Raises Stop."""
         self.answer = GeneratedPacket(packet, port)
         raise Stop(self.ending(Disposition.ANSWERED))
 
     def send_error(self, error: IcmpError, about: Packet | None) -> None:
-        """Send an ICMP error back through the router port by which the packet entered, if such a packet may get one."""
+        """Send an ICMP error back through the router port by which the packet entered, if such a packet may get one.
+
+        Raises MalformedAddress.
+        """
         port = self.in_port
         if about is None or port is None or not port["address"] or not _may_get_error(about, port):
             return
@@ -144,13 +149,19 @@ class Walk:
         self.answer = GeneratedPacket(packet, port["id"])
 
     def load(self, device: str) -> None:
-        """An agent loads a device with all its ports and chains, or not at all. One that has loaded it misses a deletion."""
+        """An agent loads a device with all its ports and chains, or not at all (case chain-deleted/2).
+
+        An agent that has already loaded the device does not notice a deleted chain (seen with a real agent; docs/behaviour.md).
+
+        Raises Stop.
+        """
         missing = self.topology.missing_chains(device)
         if missing and self.either("the agent started after the chain was deleted", "the agent has run since before the chain was deleted"):
             raise Stop(Ending(Disposition.DROPPED, self.packet, device, reason=DropReason.MISSING_CHAIN, detail=missing[0]))
 
 
 def _may_get_error(packet: Packet, port: Port) -> bool:
+    """No error is sent about an error, a later fragment, a broadcast or a multicast (Icmp.IPv4Icmp)."""
     if packet.ether_type != IPV4 or packet.is_icmp_error or packet.fragment == "later":
         return False
     if is_multicast_mac(packet.destination_mac) or network(packet.destination).is_multicast:
