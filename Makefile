@@ -161,7 +161,7 @@ same: .venv/.lint ## compare facts, diagnoses and traces with those of another c
 	@.venv/bin/python tools/same/compare.py "$(or $(BASE),$(error say which commit: make same BASE=main))" $(ARGS)
 
 .PHONY: accuracy-page
-accuracy-page: .venv/.lint ## write docs/accuracy.md from generated fleets of 14 to 3,000 hosts (about ten minutes)
+accuracy-page: .venv/.lint ## update docs/accuracy.md from generated fleets of 14 to 3,000 hosts (about ten minutes)
 	.venv/bin/python tests/accuracy/accuracy_page.py
 
 bench-analyse: .venv/.lint ## compare time and memory of the analysis with an earlier commit (ARGS="--hosts 1000 --fault S35")
