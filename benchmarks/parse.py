@@ -17,7 +17,7 @@ TextFSM               of every flow what is summed, by a template (see templates
 ours, flows in full   every flow as a typed dictionary, one after the other; none is kept
 
 mawk that counts only has an easier time with 5.x than with the older layouts, because there it may pass over nine tenths of a flow; ours
-looks at every byte, and hands each line that it does not understand to the patient reader. So the goal is held to the same sums.
+looks at every byte, and hands each line that it does not understand to the patient reader. So the goal must give the same sums.
 
 BIG_DUMP     dumps to measure (paths, several between colons; plain, .gz or .xz), of any layout; their flows are repeated to FLOWS,
              each copy with addresses, ports and counters of its own (see dumps.py). Without it, flows of tests/golden are.

@@ -6,7 +6,7 @@
     benchmarks/whole.py COMMIT [--only demo,replayed,ssh,lab,waves] [--repeat 3]
 
 demo      each build's own demo
-replayed  300 hosts from each build's simulator
+replayed  300 hosts from each build's fleet generator
 ssh       100 hosts that are all this machine, behind one sshd (root). It has no datapath, so the Java tools' stand-ins run in both builds
 lab       the running lab (`make lab-up`), in which each stand-in for a Java tool takes 2 s to start
 waves     500 replayed hosts that answer after the time that the build's commands took on an agent host of the lab; needs `lab`
@@ -150,7 +150,7 @@ def write_inventory(path: Path, groups_by_host: Mapping[str, list[str]], variabl
     return path
 
 
-def simulated(build: Build, hosts: int) -> Path:
+def generated(build: Build, hosts: int) -> Path:
     """The inventory of a healthy fleet that is replayed."""
     record = build.directory / f"fleet-{hosts}"
     if not record.exists():
@@ -165,13 +165,13 @@ def demo(build: Build) -> Figures:
 
 
 def replayed(build: Build) -> Figures:
-    return troubleshoot(build, simulated(build, 300))
+    return troubleshoot(build, generated(build, 300))
 
 
 def waves(build: Build) -> Figures:
     if not build.round_seconds:
         raise SystemExit("waves needs the times that lab measures")
-    return troubleshoot(build, simulated(build, 500), ROUND_SECONDS=json.dumps(build.round_seconds))
+    return troubleshoot(build, generated(build, 500), ROUND_SECONDS=json.dumps(build.round_seconds))
 
 
 def start_sshd(directory: Path) -> tuple[subprocess.Popen[bytes], int]:

@@ -50,7 +50,7 @@
     - name: Run the role overlay
       ansible.builtin.import_role: {name: midonet.diagnostics.overlay, tasks_from: check, rolespec_validate: false}
 
-- name: "Agents: the processes that simulate the network"
+- name: "Agents: the processes that decide where packets go"
   hosts: "{{ midonet_compute_group | default('compute') }}:{{ midonet_gateway_group | default('gateway') }}"
   gather_facts: false
   strategy: linear

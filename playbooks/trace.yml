@@ -1,5 +1,5 @@
 ---
-# Why can't A reach B? Simulates the packet's way through the virtual topology, which needs no traffic. Then follows real traffic hop by
+# Why can't A reach B? Simulates the packet's path through the virtual topology, which needs no traffic. Then follows real traffic hop by
 # hop, in both directions, and shows where it is lost. For that, keep traffic running meanwhile, or add -e midonet_probe=true.
 #
 #   ansible-playbook midonet.diagnostics.trace -i INVENTORY -e midonet_from=10.0.0.41 -e midonet_to=10.0.0.44

@@ -1,5 +1,5 @@
 ---
-# For faults that come and go: sample paths, links and sessions once a second, then name the causes with their times.
+# For intermittent faults: sample paths, links and sessions once a second, then name the causes with their times.
 #
 #   ansible-playbook midonet.diagnostics.watch -i INVENTORY --become [-e midonet_minutes=10]
 #

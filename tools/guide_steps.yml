@@ -23,7 +23,7 @@ Overlay:
   G19: {step: Virtual ports are bound to the right hosts and interfaces}
   G20: {step: The MTU of VMs fits into the tunnels}
   G21: {step: VMs get the right MTU by DHCP}
-Simulation:
+Agents and NSDB:
   G22: {step: The agent logs no errors}
   G23: {step: Agents are connected to NSDB}
   G24: {step: ZooKeeper accepts connections}

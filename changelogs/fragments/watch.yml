@@ -1,6 +1,6 @@
 ---
 major_changes:
-  - The ``watch`` playbook finds faults that come and go, and names them with their host, times and period (``midonet_minutes``).
+  - The ``watch`` playbook finds intermittent faults, and names them with their host, times and period (``midonet_minutes``).
   - With ``midonet_wait``, ``smoke`` asks again until the cloud is healthy or the time is up, and reports how long each part took to come up.
 bugfixes:
   - The ``recheck`` playbook no longer calls a rate or a loss fixed after one clean sample. It watches the hosts, and reports "not seen in N s".

@@ -119,7 +119,7 @@ datapath:
       contains:
         seconds: {description: 'Time between the two samples, in seconds.', type: float}
         hits: {description: Number of packets that matched a flow in that time., type: int}
-        lost: {description: Number of packets lost on the way to the agent in that time., type: int}
+        lost: {description: Number of packets lost before they reached the agent in that time., type: int}
         misses: {description: Number of packets that matched no flow in that time., type: int}
         lost_ratio: {description: Lost upcalls as a share of flow misses (0 to 1); 0 without misses., type: float}
   sample:

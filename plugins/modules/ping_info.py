@@ -78,7 +78,7 @@ probes:
         rtt_avg_ms: {description: 'Mean round trip, in milliseconds.', type: float}
         answered_again: {description: 'Whether it got no reply, but another ping to the same peer did, perhaps over another
             path.', type: bool}
-        error: {description: 'frag_needed: a router on the way cannot pass the packet; message_too_long: the host itself
+        error: {description: 'frag_needed: a router on the path cannot pass the packet; message_too_long: the host itself
             cannot send it; unreachable: no route or no answer to ARP; failed: ping could not run; null: none was reported.',
           type: str}
     ping_full_size:
@@ -91,7 +91,7 @@ probes:
         sent: {description: Number of packets sent., type: int}
         received: {description: Number of replies., type: int}
         loss_ratio: {description: Share of packets without a reply (0 to 1)., type: float}
-        error: {description: 'frag_needed: a router on the way cannot pass the packet; message_too_long: the host itself
+        error: {description: 'frag_needed: a router on the path cannot pass the packet; message_too_long: the host itself
             cannot send it; unreachable: no route or no answer to ARP; failed: ping could not run; null: none was reported.',
           type: str}
         path_mtu: {description: 'The MTU reported in the error, in bytes; null without one.', type: int}

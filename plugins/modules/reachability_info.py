@@ -13,7 +13,7 @@ version_added: 1.0.0
 description:
   - Simulates each request and its reply through ports, networks, routers, security groups, firewalls, NAT and load balancers, and names
     the object that stops it. No traffic is sent, so tunnels and the VMs themselves are not tested.
-  - Run it on one API host. It reads only the routes, rules and tables on the way, in at most C(midonet_api_requests) requests beside the
+  - Run it on one API host. It reads only the routes, rules and tables on the path, in at most C(midonet_api_requests) requests beside the
     API's lists.
 options:
   questions:
@@ -89,10 +89,10 @@ questions:
         source: {description: The name of the source's port or else its address., type: str}
         port: {description: UUID of that port; null for the outside., type: str}
         verdict:
-          description: V(reaches), V(blocked), V(depends) if only some of the possible ways work, or V(unknown) if it was not simulated.
+          description: V(reaches), V(blocked), V(depends) if only some of the possible paths work, or V(unknown) if it was not simulated.
           type: str
         summary: {description: The verdict and its reason in one sentence., type: str}
-        conditions: {description: What must be so for the packets to take the way that is shown., type: list, elements: str}
+        conditions: {description: What must be so for the packets to take the path that is shown., type: list, elements: str}
         decision:
           description: The object that stops the packets; null if none does, or if that is unknown.
           type: dict
@@ -104,7 +104,7 @@ questions:
             fix: {description: 'What would change that, with commands in backticks.', type: str}
             is_fault: {description: Whether MidoNet does something else than Neutron asked for., type: bool}
         request: &steps
-          description: The steps of the packet. If there are several ways, one that is blocked is shown.
+          description: The steps of the packet. If there are several paths, one that is blocked is shown.
           type: list
           elements: dict
           contains:

@@ -1,5 +1,5 @@
 ---
-# What the simulation layer asks a host about its agent.
+# The commands that ask a host about its agent.
 commands:
   - id: agent.processes
     label: the process list
@@ -164,4 +164,4 @@ commands:
     timeout: 20
     cap: 4194304
     redact: java_tool
-    example: ""  # mm-ctl lists no hosts in the simulated releases
+    example: ""  # mm-ctl lists no hosts in the generated fleets

@@ -84,7 +84,7 @@ checks:
       - checks: [bgp.uplink.replies]
         join: all
         from_warning: true
-        because: Replies from the outside have no way into the cloud.
+        because: Replies from the outside have no path into the cloud.
 
   - id: bgp.uplink.replies
     label: no traffic from outside
@@ -297,7 +297,7 @@ checks:
     explains:
       - checks: [bgp.neigh, bgp.session]
         join: peer
-        because: The daemon has no way to an address outside its subnet.
+        because: The daemon has no path to an address outside its subnet.
 
   - id: bgp.neigh
     label: BGP peers not answering ARP
@@ -567,7 +567,7 @@ checks:
       - checks: [bgp.uplink.replies]
         join: all
         from_warning: true
-        because: Replies from the outside have no way into the cloud.
+        because: Replies from the outside have no path into the cloud.
 
   - id: bgp.routes.default
     label: default routes not learned
@@ -616,7 +616,7 @@ checks:
       - checks: [bgp.uplink.replies]
         join: all
         from_warning: false
-        because: Replies from the outside have no way into the cloud.
+        because: Replies from the outside have no path into the cloud.
 
   - id: bgp.watch.session
     label: BGP sessions that drop

@@ -105,8 +105,8 @@ commands:
     redact: api
 
   - id: topology.way
-    label: the API lookup of the packet's way
-    describes: For trace and reachability_info, only the routes, rules and tables on the way of the packets in question.
+    label: the API lookup of the packet's path
+    describes: For trace and reachability_info, only the routes, rules and tables on the path of the packets in question.
     groups: [api]
     rounds: [2]
     needs:

@@ -797,7 +797,7 @@ checks:
     circumstantial: true
     explains:
       - through: [isolation, timeouts]
-        because: The route discards packets or sends them the wrong way.
+        because: The route discards packets or sends them to the wrong next hop.
 
   - id: underlay.route.rp_filter
     label: reverse path drops
@@ -2053,7 +2053,7 @@ checks:
         because: A service stalls while it waits for a CPU.
 
   - id: underlay.watch.link
-    label: links that come and go
+    label: intermittent links
     asserts: Links in use keep their carrier throughout a watch.
     rate: true
     essential: true
@@ -2121,7 +2121,7 @@ checks:
         because: Packets are lost while the host is off the network.
 
   - id: underlay.watch.path
-    label: paths that come and go
+    label: intermittent paths
     asserts: Pings between hosts are answered throughout a watch.
     rate: true
     essential: true

@@ -76,8 +76,8 @@ def parser() -> argparse.ArgumentParser:
     add("traces", "count what the lab has on the machine; nothing when it is down")
     add("faults", "the faults that can be injected, those of the directory FAULTS_DIR too")
     fault = {"metavar": "FAULT", "help": "the id of a fault, or the path of a file"}
-    add("inject", "make something break; shows the evidence of it, and tells how to mend it").add_argument("faults", nargs="+", **fault)
-    add("undo", "mend these faults, or all that were injected, and wait until the lab is healthy").add_argument("faults", nargs="*", **fault)
+    add("inject", "make something break; shows the evidence of it, and tells how to undo it").add_argument("faults", nargs="+", **fault)
+    add("undo", "undo these faults, or all that were injected, and wait until the lab is healthy").add_argument("faults", nargs="*", **fault)
     one = add("try", "inject, diagnose and compare, one fault after the other; all when none is named")
     one.add_argument("faults", nargs="*", **fault)
     one.add_argument("--json", type=Path, metavar="FILE", help="write all results there")

@@ -1,4 +1,4 @@
-"""Faults that came and went in the lab are named with their host and period, and are never called fixed from one sample."""
+"""Intermittent faults in the lab are named with their host and period, and are never called fixed from one sample."""
 
 from __future__ import annotations
 

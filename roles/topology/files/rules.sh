@@ -2,7 +2,7 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 #
-# topology.rules: What decides a packet's fate, most valuable first: routers, security groups, ARP tables, ports, MAC tables. It gets two
+# topology.rules: What decides a packet's path, most valuable first: routers, security groups, ARP tables, ports, MAC tables. It gets two
 # thirds of the budget, and topology.subnets the rest.
 #
 # shellcheck disable=SC2154  # variables come from other parts of the script

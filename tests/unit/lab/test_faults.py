@@ -308,7 +308,7 @@ def test_nothing_is_injected_twice_or_tried_beside_another(fault: fault_file.Fau
     faults.inject(FLEET, fault)
     with pytest.raises(LabError, match="is injected already; make unfault FAULT="):
         faults.inject(FLEET, fault)
-    with pytest.raises(LabError, match="injected, and not mended; make unfault mends it"):
+    with pytest.raises(LabError, match="injected, and not undone; make unfault undoes it"):
         run_faults.try_all([str(fault.path)], None, None, run_faults.Options())
     assert taken == ["break"]
 

@@ -79,7 +79,7 @@ class Growth(TypedDict):
 
     seconds: Annotated[float, "Time between the two samples, in seconds."]
     hits: Annotated[int | None, "Packets that matched a flow in that time (count)."]
-    lost: Annotated[int | None, "Packets lost on the way to the agent in that time (count)."]
+    lost: Annotated[int | None, "Packets lost before they reached the agent in that time (count)."]
     misses: Annotated[int | None, "Packets that matched no flow in that time (count)."]
     lost_ratio: Annotated[float | None, "Lost upcalls as a share of flow misses (0 to 1); 0 without misses."]
 

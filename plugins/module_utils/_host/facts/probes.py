@@ -38,7 +38,7 @@ class Ping(TypedDict):
     answered_again: Annotated[bool, "It got no reply, but another ping to the same peer did, perhaps over another path."]
     error: Annotated[
         PingError | None,
-        "frag_needed: a router on the way cannot pass the packet; message_too_long: the host itself cannot send it; unreachable: "
+        "frag_needed: a router on the path cannot pass the packet; message_too_long: the host itself cannot send it; unreachable: "
         "no route or no answer to ARP; failed: ping could not run; null: none was reported.",
     ]
 
@@ -51,7 +51,7 @@ class FullSizePing(TypedDict):
     loss_ratio: Annotated[float | None, "Share of packets without a reply (0 to 1)."]
     error: Annotated[
         PingError | None,
-        "frag_needed: a router on the way cannot pass the packet; message_too_long: the host itself cannot send it; unreachable: "
+        "frag_needed: a router on the path cannot pass the packet; message_too_long: the host itself cannot send it; unreachable: "
         "no route or no answer to ARP; failed: ping could not run; null: none was reported.",
     ]
     path_mtu: Annotated[int | None, "The MTU reported in the error, in bytes; null without one."]

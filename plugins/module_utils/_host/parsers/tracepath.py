@@ -33,9 +33,9 @@ class Path(TypedDict):
     """The path to an address."""
 
     hops: List[Hop]
-    path_mtu: Optional[int]  # bytes: of the whole way, as far as it is known
+    path_mtu: Optional[int]  # bytes: of the whole path, as far as it is known
     hop_count: Optional[int]
-    back_count: Optional[int]  # hops of the way back, guessed from the answer's time to live
+    back_count: Optional[int]  # hops of the return path, guessed from the answer's time to live
     reached: bool
     too_many_hops: bool
 

@@ -59,7 +59,7 @@ _SAMPLE_GAP_S = 2
 _FINISHED = ("ok", "failed")
 _COMMANDS_NAMED = 3  # in the reason for a partial answer
 
-# locate and trace read only what is on the way, also where the host of a VM runs the API.
+# locate and trace read only what is on the path, also where the host of a VM runs the API.
 _WHOLE_TOPOLOGY = dict.fromkeys(("topology.subnets", "topology.rules"))
 # By playbook, the commands that it changes or (None) leaves out. On a host that is cut off, each would run into its timeout.
 _ADAPTED: dict[str, dict[str, dict[str, Any] | None]] = {

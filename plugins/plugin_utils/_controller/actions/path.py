@@ -285,7 +285,7 @@ def _api_hosts(record: Record) -> dict[str, str | None]:
 
 
 def _requests_for_way(record: Record, api_host: str) -> int:
-    """How many requests the first reading of the way has made, with its login."""
+    """How many requests the first call of topology.way has made, with its login."""
     output = record.outputs(api_host).get(("topology.way", 1))
     return sum(line.startswith("### ") for line in output.stdout.splitlines()) if output else 0
 

@@ -37,7 +37,7 @@ class HostOverview:
     crashes  one line for each subsystem whose facts crashed our own code
     unread   what could not be read of the record
     vms      the fields of each model.Vm
-    timeline what came and went during a watch
+    timeline the outages during a watch
     """
 
     known: dict[str, dict[str, Any]]

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What came and went during a watch: how often, on which host, and what else happened at those moments."""
+"""The outages during a watch: how often, on which host, and what else happened at those moments."""
 
 from __future__ import annotations
 

@@ -89,7 +89,7 @@ def comparison_html(compared: Mapping[str, Any]) -> str:
 
 
 def path_html(ends: Iterable[Mapping[str, Any]], path: Mapping[str, Any], causes: Iterable[Mapping[str, Any]], notes: Notes) -> str:
-    """A trace as a complete HTML document: the answer, and a drawing of each way with its virtual devices above its hosts."""
+    """A trace as a complete HTML document: the answer, and a drawing of each direction with its virtual devices above its hosts."""
     simulation = path["simulation"]
     steps = [{**step, "state": step_state(simulation, step)} for step in simulation["steps"]] if simulation else []
     ways = {way: (_boxes(steps, way, "device"), _boxes(path["hops"], way, "host")) for way in ("there", "back")}
@@ -98,7 +98,7 @@ def path_html(ends: Iterable[Mapping[str, Any]], path: Mapping[str, Any], causes
 
 
 def _boxes(steps: Iterable[Mapping[str, Any]], way: str, place: str) -> list[tuple[str, list[Mapping[str, Any]]]]:
-    """The steps of one way, with neighbours that have the same value in the field `place` together."""
+    """The steps of one direction, with neighbours that have the same value in the field `place` together."""
     of_way = (step for step in steps if step["way"] == way)
     return [(name, list(together)) for name, together in groupby(of_way, key=itemgetter(place))]
 

@@ -55,7 +55,7 @@ class Cloud:
         }
 
     def _place(self, finding: Finding) -> object:
-        """What a finding is about: a VM's port or interface, an object of the topology, the way to the outside, or a host."""
+        """What a finding is about: a VM's port or interface, an object of the topology, the path to the outside, or a host."""
         subject = finding.subject
         if HURT_PORTS in finding.values:
             return subject

@@ -82,7 +82,7 @@ class Times(TypedDict, total=False):
 
 
 class TimelineRow(TypedDict):
-    """Something that came and went during a watch."""
+    """Something that had an outage during a watch."""
 
     kind: Annotated[str, "host, path, link, process, zookeeper, quorum, session or bgp."]
     host: Annotated[str, "The host that it is on, or that sent the pings."]
@@ -327,7 +327,7 @@ class Diagnosis(_WithOwnChecks):
     format: Annotated[int, "Version of this format."]
     tool: Annotated[Tool, "The tool that wrote the diagnosis."]
     kind: Annotated[str, "The playbook of the run: troubleshoot, smoke, …"]
-    timeline: Annotated[list[TimelineRow], "What came and went during a watch; empty without one."]
+    timeline: Annotated[list[TimelineRow], "The outages during a watch; empty without one."]
     times: Annotated[Times, "When the run took place. Runs with the same findings differ only here."]
     coverage: Annotated[Coverage, "Host and check coverage."]
     counts: Annotated[Counts, "Finding counts."]

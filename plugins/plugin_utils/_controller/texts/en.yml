@@ -402,7 +402,7 @@ trace_answer:
   wrong_port: Packets from {a} reach {y}, which delivers them to another port instead of {b}.
   no_answer: Packets from {a} are handed to {b}, which does not answer.
   not_delivered: Tunnel packets from {a} reach the interface of {y}, but are not delivered to {b}.
-  not_reassembled: 'Tunnel packets from {a} are fragmented on their way to {y}, and are not delivered to {b}: they are too large for the path.'
+  not_reassembled: 'Tunnel packets from {a} are fragmented on the path to {y}, and are not delivered to {b}: they are too large for the path.'
   not_sent: The agent on {x} sends packets from {a} to {b} into the tunnel, but they never leave that host.
   stuck: Packets from {a} to {b} are lost inside {x}, after they pass {tap}.
   bounced: Packets from {a} leave the cloud through {y}, and are turned back outside.
@@ -423,7 +423,7 @@ trace_answer:
   maybe_one_way: '{traffic} gets no answer, which is normal if it only goes one way.'
   maybe_service: '{traffic} could not be followed there and back; -e midonet_capture=true does that.'
   maybe_pings_fail: '{a} also seems to send pings, which leave no flow, and fewer replies come back; -e midonet_capture=true follows them.'
-  also_back: '{answer} The way back is affected too: {other}'
+  also_back: '{answer} The return path is affected too: {other}'
   backed_off: '{rule}. No traffic was seen meanwhile, as when a sender has given up: {silence}'
   also: '{answer} There is a second fault: {other}'
   uplink_down: The uplink {tap} of {x} is down, missing, or not in the datapath.
@@ -606,7 +606,7 @@ hop:
   datapath_in: into the datapath
   datapath_for: for {vm} into the datapath
   new_connections: new connections out of the datapath
-  simulation: out of the simulation
+  simulation: through the agent
   agent: its agent
   datapath_out: out of the datapath
   tunnel_in: into the tunnel to {host}
@@ -682,7 +682,7 @@ owner:
   network: of network {name}
   router: ['{address} of router {name}', 'of router {name}']
 
-# The steps in the log of a tracer.
+# The steps in the agent's own trace (mm-trace).
 simulation:
   enters: enters at port {what}
   port_down: port {what} is administratively down
@@ -726,8 +726,8 @@ tool:
   abandoned: '{tool} could not be undone: run `sh {directory}/undo` on this host'
   not_undone: 'not confirmed, and no timer was seen: run troubleshoot, which names whatever is left'
   packets: '{n} from {a} to {b}'
-  not_simulated: 'no packet was simulated: packets that match an installed flow don''t reach the agent, so open a new connection'
-  simulated: 'packets simulated: {n}'
+  not_simulated: 'the agent traced no packet: packets that match an installed flow don''t reach the agent, so open a new connection'
+  simulated: 'packets traced by the agent: {n}'
   will: '{host}: will {action}'
   would: '{host}: would {action}'
   ping: ping the other hosts on the path, to measure loss and MTU

@@ -1,4 +1,4 @@
-"""The chains and rules that MidoNet 5.x makes of Neutron's objects. tests/unit/lab holds them to those of a real cluster.
+"""The chains and rules that MidoNet 5.x makes of Neutron's objects. tests/unit/lab compares them with those of a real cluster.
 
 Each function takes objects with Neutron's field names, and returns {chain name: rules} with the fields of MidoNet's API. A jump names its
 chain; `listed` turns the names into IDs.

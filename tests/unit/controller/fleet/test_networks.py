@@ -1,4 +1,4 @@
-"""Indexes of addresses, held against a walk through all of them."""
+"""Indexes of addresses, compared with a walk through all of them."""
 
 from __future__ import annotations
 

@@ -118,7 +118,7 @@ CASES = {
         "wrong_mac",
         "02:00:00:00:00:09",
     ),
-    "both ways": (pings() + pings(2, n=5, first=20) + pings(back=2, n=5, first=30), "lossy", "way back is affected too: About 33%"),
+    "both ways": (pings() + pings(2, n=5, first=20) + pings(back=2, n=5, first=30), "lossy", "return path is affected too: About 33%"),
     "before the other capture began": (pings(2, time=99.5) + pings(first=20), "", "Packets get from"),
     "after it ended": (pings() + pings(1, time=105.5, first=20), "", "Packets get from"),
 }

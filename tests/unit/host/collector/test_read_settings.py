@@ -1,4 +1,4 @@
-"""The program that reads a host's settings from ZooKeeper, held to the real mn-conf. The lab runs it against a real server."""
+"""The program that reads a host's settings from ZooKeeper, compared with the real mn-conf. The lab runs it against a real server."""
 
 from __future__ import annotations
 

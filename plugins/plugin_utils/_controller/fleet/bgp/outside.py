@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The cloud's way to the outside as a whole. Packets may leave by one uplink and come back by another, so only the sum counts."""
+"""The cloud's path to the outside as a whole. Packets may leave by one uplink and come back by another, so only the sum counts."""
 
 from __future__ import annotations
 

@@ -96,7 +96,7 @@ class TunnelPair(PairEntry):
     full_size_sent: Annotated[int | None, "Full-size packets sent."]
     full_size_traced: Annotated[
         bool,
-        "Whether a trace of the way with packets of that size, which is made when no ping was answered, reached the peer.",
+        "Whether a trace of the path with packets of that size, which is made when no ping was answered, reached the peer.",
     ]
     full_size_received: Annotated[int | None, "Answers to full-size packets."]
     full_size_loss_ratio: Annotated[float | None, "Share of full-size packets without answer, 0 to 1."]

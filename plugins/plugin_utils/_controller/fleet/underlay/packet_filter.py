@@ -279,7 +279,7 @@ class _Traversal:
         return result
 
     def _run_rule(self, rule: Rule, branches: _Branches, jumps_left: int) -> None:
-        """Advance the branches by one rule. A packet that may match takes both ways."""
+        """Advance the branches by one rule. A packet that may match takes both branches."""
         arriving = branches.continuing
         branches.continuing = set()
         for packet in arriving:

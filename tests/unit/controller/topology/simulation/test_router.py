@@ -92,6 +92,10 @@ def test_other_arp_gets_no_answer(cloud, packet):
     assert drop_reason(cloud.send("uplink", packet)) == "arp ignored"
 
 
+def test_arp_for_another_mac_gets_no_answer(cloud):
+    assert drop_reason(cloud.send("uplink", arp(UPLINK, source=UPSTREAM, destination_mac=MAC["unknown"]))) == "wrong mac"
+
+
 # Chains
 
 
