@@ -15,8 +15,9 @@ from typing import Any
 import real_neutron
 import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline, trace
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import reachability
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import Traffic, question
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import Traffic, build_question
 from real_neutron import Cloud
 
 FOLDER = Path(__file__).resolve().parent / "neutron-fixes"
@@ -39,8 +40,8 @@ def advice(listings: Cloud, asked: Sequence[Any] | None, folder: Path) -> list[t
     if asked:
         topology = recorded_cloud.topology_of(listings.midonet)
         *ends, port = asked
-        traffic = Traffic(trace.Service(_TCP, port))
-        answer = reachability.ask(topology, question(topology, *(trace.find(topology.facts, end) for end in ends), traffic))
+        traffic = Traffic(Service(_TCP, port))
+        answer = reachability.ask(topology, build_question(topology, *(trace.resolve_endpoint(topology.facts, end) for end in ends), traffic))
         decision = answer.journey.decision if answer.journey else None
         return [] if answer.verdict is reachability.Reachability.REACHES else [(answer.summary, decision.fix if decision else "")]
     findings = list(pipeline.evaluate(real_neutron.write_record(listings, folder), "topology"))

@@ -26,6 +26,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller im
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import path as path_action
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.errors import UserError
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.host_facts import facts_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
@@ -58,7 +59,7 @@ class TraceRecorder:
         self._variants = variants
         self._name = name
         self._calls = 0
-        self._diagnose = trace.follow
+        self._diagnose = trace.diagnose_trace
 
     def pytest_runtest_setup(self, item: pytest.Item) -> None:
         self._name, self._calls = item.name, 0
@@ -66,7 +67,7 @@ class TraceRecorder:
     def __call__(
         self, topology: Any, facts: Any, start: Any, goal: Any, service: Any = None, tools: Any = None, link_rule: Any = None
     ) -> Any:
-        service = service or trace.Service()
+        service = service or Service()
         self._calls += 1
         for variant in range(self._variants + 1):
             name = f"{self._name} call {self._calls} variant {variant}"
@@ -77,12 +78,12 @@ class TraceRecorder:
 
     def _worded(self, *arguments: Any) -> Any:
         try:
-            return trace.worded(self._diagnose(*arguments))
+            return trace.render_result(self._diagnose(*arguments))
         except Exception as error:  # a variant can be one that no host produces
             return type(error).__name__
 
     def installed(self) -> Any:
-        return mock.patch.object(trace, "follow", self)
+        return mock.patch.object(trace, "diagnose_trace", self)
 
 
 def _varied_facts(facts: Mapping[str, Any], chance: random.Random) -> dict[str, Any]:
@@ -127,7 +128,7 @@ def _varied_tools(tools: Mapping[str, Any], chance: random.Random) -> dict[str, 
             kept_share = chance.choice([1, 1, 1, 1, 0.9, 0.5, 0])
             packets = [packet for packet in capture.packets if chance.random() < kept_share]
             if chance.random() < 0.9:
-                captures[point] = dataclasses.replace(capture, packets=packets, full=capture.full or chance.random() < 0.05)
+                captures[point] = dataclasses.replace(capture, packets=packets, hit_limit=capture.hit_limit or chance.random() < 0.05)
         varied[host] = dataclasses.replace(results, captures=captures)
     return varied
 

@@ -19,6 +19,7 @@ from ....module_utils._host.facts.topology import Topology
 from .. import pipeline, trace
 from ..fleet.underlay.packet_filter import host_rule, link_rule
 from ..host_facts import facts_of
+from ..network.service import Service
 from ..record.record import Record, RecordError
 from ..report.html import path_html
 from ..report.path_screen import machine_screen, path_screen
@@ -56,31 +57,35 @@ class ActionModule(FleetAction):
         if state == "search":
             return self._search(record, names)
         api_host, topology = _topology(record)
-        ends = _find_ends(topology, names)
+        endpoints = _resolve_endpoints(topology, names)
         addresses = {host: record.host(host).address for host in record.hosts()}
         if state == "way":
-            way = trace.way_params(VirtualTopology(topology), ends, _service(options))
+            way = trace.way_params(VirtualTopology(topology), endpoints, _service(options))
             return _pass_on(record, way=way, way_hosts=[api_host] if way else [])
         if state == "find":
-            way = trace.further_params(VirtualTopology(topology), ends, _service(options), _requests_for_way(record, api_host))
+            way = trace.further_params(VirtualTopology(topology), endpoints, _service(options), _requests_for_way(record, api_host))
             # Traffic is only followed between taps and uplinks.
-            followed = list(filter(trace.has_site, ends))
-            sites = [_sites_in_inventory(topology, end, addresses) for end in followed]
-            return _pass_on(record, way=way, way_hosts=[api_host] if way else [], **self._plan(record, followed, sites, options))
-        hosts = [trace.inventory_name(end, topology, addresses) for end in ends]
+            followed = list(filter(trace.has_attachment, endpoints))
+            attachments = [_attachments_in_inventory(topology, endpoint, addresses) for endpoint in followed]
+            return _pass_on(record, way=way, way_hosts=[api_host] if way else [], **self._plan(record, followed, attachments, options))
+        hosts = [trace.find_inventory_name(endpoint, topology, addresses) for endpoint in endpoints]
         if kind == "locate":
-            return self._locate(record, topology, ends[0], hosts[0], options)
-        return self._trace(record, topology, list(zip(ends, hosts, strict=True)), options)
+            return self._locate(record, topology, endpoints[0], hosts[0], options)
+        return self._trace(record, topology, list(zip(endpoints, hosts, strict=True)), options)
 
     def _plan(
-        self, record: Record, ends: Sequence[trace.End], sites: Sequence[Sequence[trace.Site]], options: Mapping[str, Any]
+        self,
+        record: Record,
+        endpoints: Sequence[trace.ResolvedEndpoint],
+        attachments: Sequence[Sequence[trace.Attachment]],
+        options: Mapping[str, Any],
     ) -> dict[str, Any]:
-        """Choose the hosts to query next and the opt-in tools to run on them. `sites` has a list for each end."""
-        hosts = _narrow_run(record, ends, list(chain.from_iterable(sites)))
-        if options["probe"] and len(ends) == 2:
+        """Choose the hosts to query next and the opt-in tools to run on them. `attachments` has a list for each endpoint."""
+        hosts = _narrow_run(record, endpoints, list(chain.from_iterable(attachments)))
+        if options["probe"] and len(endpoints) == 2:
             self._announce(", ".join(hosts), t("tool.ping"))
             record.update_manifest({"probe": not self._task.check_mode})
-        return {"hosts": hosts, "tools": self._plan_tools(sites, options)}
+        return {"hosts": hosts, "tools": self._plan_tools(attachments, options)}
 
     def _search(self, record: Record, names: Sequence[str]) -> dict[str, Any]:
         """Choose the API hosts and the commands that are still needed to find the VMs. So far only one API host was asked."""
@@ -89,20 +94,20 @@ class ActionModule(FleetAction):
         except UserError:
             others = [host for host in _api_hosts(record) if not _was_asked(record, host)]
             return _pass_on(record, hosts=others, commands=[*_LIST_COMMANDS, *_ADDRESS_COMMANDS])
-        is_done = not trace.needs_search(topology, names) or self._reuse(record, api_host, names)
+        is_done = not trace.needs_address_search(topology, names) or self._reuse(record, api_host, names)
         return _pass_on(record, hosts=[] if is_done else [api_host], commands=list(_ADDRESS_COMMANDS))
 
     def _reuse(self, record: Record, api_host: str, names: Sequence[str]) -> bool:
         """Copy VM addresses from a recent record that has these VMs. Returns whether there was one."""
         newest_first = sorted(record.path.parent.iterdir(), reverse=True)
         for path in newest_first[:_RECORDS_SEARCHED]:
-            with contextlib.suppress(OSError, RecordError, UserError, trace.NotFound):
+            with contextlib.suppress(OSError, RecordError, UserError, trace.EndpointNotFound):
                 earlier = _open_if_reusable(path, record, api_host)
                 if earlier is None:
                     continue
                 _host, topology = _topology(earlier)
-                ends = [trace.find(topology, name) for name in names]
-                if any(_needs_fresh_lookup(end) for end in ends):
+                endpoints = [trace.resolve_endpoint(topology, name) for name in names]
+                if any(_needs_fresh_lookup(endpoint) for endpoint in endpoints):
                     return False
                 outputs = [output for output in earlier.outputs(api_host).values() if output.item in _ADDRESS_COMMANDS]
                 record.write_answer(api_host, earlier.host(api_host).groups, 1, "complete", "", outputs)
@@ -111,15 +116,15 @@ class ActionModule(FleetAction):
                 return True
         return False
 
-    def _plan_tools(self, sites: Sequence[Sequence[trace.Site]], options: Mapping[str, Any]) -> dict[str, Any]:
+    def _plan_tools(self, attachments: Sequence[Sequence[trace.Attachment]], options: Mapping[str, Any]) -> dict[str, Any]:
         """Announce the opt-in tools. Returns their commands and parameters by host; none in check mode."""
         try:
-            steps = trace.tools.plan(sites, _service(options), options)
+            steps = trace.plan_tools(attachments, _service(options), options)
         except ValueError as error:
             raise UserError(str(error)) from None
         by_host: dict[str, Any] = {}
         for step in steps:
-            self._announce(step.host, step.does)
+            self._announce(step.host, step.description)
             planned = by_host.setdefault(step.host, {"commands": [], "params": {"tool_run": f"r{secrets.token_hex(6)}"}})
             planned["commands"].append(step.command)
             planned["params"].update(step.params)
@@ -128,59 +133,65 @@ class ActionModule(FleetAction):
     def _announce(self, host: str, action: str) -> None:
         self.say(plain(t("tool.would" if self._task.check_mode else "tool.will", host=host, action=action)))
 
-    def _locate(self, record: Record, topology: Topology, end: trace.End, host: str | None, options: Mapping[str, Any]) -> dict[str, Any]:
+    def _locate(
+        self, record: Record, topology: Topology, endpoint: trace.ResolvedEndpoint, host: str | None, options: Mapping[str, Any]
+    ) -> dict[str, Any]:
         """Show where a VM is, with all findings about its port."""
         host_answered = host in record.hosts() and record.host(str(host)).state in _ANSWERED
         diagnosis = common.as_user_error(lambda: pipeline.diagnose(record))
-        findings = _findings_about_vm(diagnosis, end, host)
+        findings = _findings_about_vm(diagnosis, endpoint, host)
         tool_results = {}
         if host_answered:
-            tool_results[str(host)] = trace.tools.read(record.outputs(str(host)), [end], {})
+            tool_results[str(host)] = trace.read_tool_results(record.outputs(str(host)), [endpoint], {})
         notes = _notes(tool_results, diagnosis)
-        simulations = list(map(trace.worded_simulation, trace.basic_answers(VirtualTopology(topology), end)))
-        screen = machine_screen(end, simulations, findings, host_answered, notes, display.width(), display.coloured(options["color"]))
+        simulations = list(map(trace.render_expectation, trace.simulate_basic_needs(VirtualTopology(topology), endpoint)))
+        screen = machine_screen(endpoint, simulations, findings, host_answered, notes, display.width(), display.coloured(options["color"]))
         self.say("\n" + screen)
 
         failures = _messages(findings, "fail") + [simulation["summary"] for simulation in simulations if simulation["is_fault"]]
         warnings = _messages(findings, "warn")
-        if failures or end["troubles"] or (warnings and options["fail_on"] == "warn"):
+        if failures or endpoint["troubles"] or (warnings and options["fail_on"] == "warn"):
             outcome = "faults"
-        elif host_answered or end["kind"] != "vm":
+        elif host_answered or endpoint["kind"] != "vm":
             outcome = "healthy"
         else:
             outcome = "incomplete"
-        problems = [*failures, *end["troubles"], *warnings]
-        summary = problems[0] if problems else t("locate.summary", vm=end["asked"], host=end["host"])
-        return _result(record, diagnosis, outcome, summary, options, machine=end, simulations=simulations)
+        problems = [*failures, *endpoint["troubles"], *warnings]
+        summary = problems[0] if problems else t("locate.summary", vm=endpoint["asked"], host=endpoint["host"])
+        return _result(record, diagnosis, outcome, summary, options, machine=endpoint, simulations=simulations)
 
     def _trace(
-        self, record: Record, topology: Topology, ends_with_hosts: Sequence[tuple[trace.End, str | None]], options: Mapping[str, Any]
+        self,
+        record: Record,
+        topology: Topology,
+        endpoints_with_hosts: Sequence[tuple[trace.ResolvedEndpoint, str | None]],
+        options: Mapping[str, Any],
     ) -> dict[str, Any]:
         """Show each hop, where packets end, and the causes on the hosts where they do."""
         facts = {host: facts_of(record, host) for host in record.hosts() if record.host(host).state in _ANSWERED}
         diagnosis = common.as_user_error(lambda: pipeline.diagnose(record))
-        start, goal = ends_with_hosts
-        ends = [end for end, _host in ends_with_hosts]
-        source, destination = ends
+        start, goal = endpoints_with_hosts
+        endpoints = [endpoint for endpoint, _host in endpoints_with_hosts]
+        source, destination = endpoints
         service = _service(options)
-        names = trace.names_by_id(topology)
-        tool_results = {host: trace.tools.read(record.outputs(host), ends, names) for host in facts}
+        names = trace.labels_by_id(topology)
+        tool_results = {host: trace.read_tool_results(record.outputs(host), endpoints, names) for host in facts}
 
-        verdict = trace.follow(topology, facts, start, goal, service, tool_results, link_rule)
-        if record.manifest.get("probe") and not trace.tools.can_probe(source, destination, service):
-            verdict = trace.without_probes(verdict)
-        verdict, causes = trace.explained(verdict, ends, diagnosis["causes"])
+        verdict = trace.diagnose_trace(topology, facts, start, goal, service, tool_results, link_rule)
+        if record.manifest.get("probe") and not trace.can_probe(source, destination, service):
+            verdict = trace.discount_silence(verdict)
+        verdict, causes = trace.match_causes(verdict, endpoints, diagnosis["causes"])
         firewall_is_a_cause = any(finding["check"] == _FIREWALL_CHECK for finding in _findings_of(causes))
         if not firewall_is_a_cause:
-            sites = [trace.sites(topology, facts, end, host) for end, host in ends_with_hosts]
+            attachments = [trace.find_attachments(topology, facts, endpoint, host) for endpoint, host in endpoints_with_hosts]
             firewall_findings = pipeline.evaluate(record, "underlay").not_quiet(_FIREWALL_CHECK)
-            verdict = trace.with_tunnel_rule(verdict, sites, firewall_findings, host_rule)
-        path = trace.worded(verdict)
+            verdict = trace.add_firewall_rule(verdict, attachments, firewall_findings, host_rule)
+        path = trace.render_result(verdict)
         notes = _notes(tool_results, diagnosis)
 
-        self.say("\n" + path_screen(ends, path, causes, notes, display.width(), display.coloured(options["color"])))
+        self.say("\n" + path_screen(endpoints, path, causes, notes, display.width(), display.coloured(options["color"])))
         try:
-            record.write_text("trace.html", path_html(ends, path, causes, notes))
+            record.write_text("trace.html", path_html(endpoints, path, causes, notes))
             self.note(display.short_path(record.path / "trace.html"), "report")
         except RecordError as error:
             self.note(f"there is no report: {error}")
@@ -206,22 +217,22 @@ def refuse_unused_tools(kind: str, options: Mapping[str, Any], extra_vars: Colle
             raise UserError(f"{public.PREFIX}{name} works only with {' or '.join(kinds)}, and not on a record")
 
 
-def _service(options: Mapping[str, Any]) -> trace.Service:
+def _service(options: Mapping[str, Any]) -> Service:
     """The protocol and port to follow; all traffic if midonet_service is not set."""
-    return trace.Service(*(options["service"] or ()))
+    return Service(*(options["service"] or ()))
 
 
-def _find_ends(topology: Topology, names: Sequence[str]) -> list[trace.End]:
+def _resolve_endpoints(topology: Topology, names: Sequence[str]) -> list[trace.ResolvedEndpoint]:
     """Look up the VMs. Raises UserError if one is unknown, or if both ends of a trace are the same."""
     try:
-        ends = [trace.find(topology, name) for name in names]
-    except trace.NotFound as error:
+        endpoints = [trace.resolve_endpoint(topology, name) for name in names]
+    except trace.EndpointNotFound as error:
         raise UserError(str(error)) from None
-    source, destination = ends[0], ends[-1]
+    source, destination = endpoints[0], endpoints[-1]
     if source["kind"] in ("dhcp", "metadata"):
         raise UserError(f"{names[0]} can only be the far end of a trace: -e midonet_to={names[0]}")
-    if len(ends) == 1:
-        return ends
+    if len(endpoints) == 1:
+        return endpoints
     if source["role"]:
         raise UserError(f"{names[0]} is {source['role']}; a trace starts at a VM or outside the cloud")
     if source["outside"] and destination["kind"] in ("dhcp", "metadata"):
@@ -229,17 +240,21 @@ def _find_ends(topology: Topology, names: Sequence[str]) -> list[trace.End]:
     if (source["kind"], source["port"]) == (destination["kind"], destination["port"]):
         problem = "both outside the cloud" if source["outside"] else "the same VM"
         raise UserError(f"{' and '.join(names)} are {problem}")
-    return ends
+    return endpoints
 
 
 def _messages(findings: Iterable[Mapping[str, Any]], status: str) -> list[str]:
     return [finding["message"] for finding in findings if finding["status"] == status]
 
 
-def _sites_in_inventory(topology: Topology, end: trace.End, addresses: Mapping[str, str | None]) -> list[trace.Site]:
-    """The sites of an end, each with its host's name in the inventory."""
-    sites = trace.sites(topology, {}, end, None)
-    return [replace(site, host=trace.inventory_name(site.end, topology, addresses) or "") for site in sites]
+def _attachments_in_inventory(
+    topology: Topology, endpoint: trace.ResolvedEndpoint, addresses: Mapping[str, str | None]
+) -> list[trace.Attachment]:
+    """The attachments of an endpoint, each with its host's name in the inventory."""
+    attachments = trace.find_attachments(topology, {}, endpoint, None)
+    return [
+        replace(attachment, host=trace.find_inventory_name(attachment.endpoint, topology, addresses) or "") for attachment in attachments
+    ]
 
 
 def _open_if_reusable(path: Path, current: Record, api_host: str) -> Record | None:
@@ -257,9 +272,9 @@ def _open_if_reusable(path: Path, current: Record, api_host: str) -> Record | No
     return earlier if ("topology.machines", 1) in earlier.outputs(api_host) else None
 
 
-def _needs_fresh_lookup(end: trace.End) -> bool:
+def _needs_fresh_lookup(endpoint: trace.ResolvedEndpoint) -> bool:
     """Whether an earlier record shows a problem with this VM, or lacks its MAC address."""
-    return bool(end["troubles"]) or (end["kind"] == "vm" and not end["mac"])
+    return bool(endpoint["troubles"]) or (endpoint["kind"] == "vm" and not endpoint["mac"])
 
 
 def _pass_on(record: Record, **facts: Any) -> dict[str, Any]:
@@ -267,7 +282,7 @@ def _pass_on(record: Record, **facts: Any) -> dict[str, Any]:
     return {"record": str(record.path), "ansible_facts": {"midonet_run": {"record": str(record.path), **facts}}}
 
 
-def _notes(tool_results: Mapping[str, trace.tools.Results], diagnosis: Mapping[str, Any]) -> list[tuple[str, str]]:
+def _notes(tool_results: Mapping[str, trace.ToolResults], diagnosis: Mapping[str, Any]) -> list[tuple[str, str]]:
     """What the opt-in tools saw, and why Neutron was not compared with MidoNet if it was not."""
     notes = []
     for host, results in tool_results.items():
@@ -306,10 +321,10 @@ def _topology(record: Record) -> tuple[str, Topology]:
     raise UserError(f"the API returned no virtual ports ({why})")
 
 
-def _narrow_run(record: Record, ends: Sequence[trace.End], sites: Sequence[trace.Site]) -> list[str]:
+def _narrow_run(record: Record, endpoints: Sequence[trace.ResolvedEndpoint], attachments: Sequence[trace.Attachment]) -> list[str]:
     """Choose the hosts to query next, and save them and their flow search terms in the manifest."""
-    hosts_to_ask = {site.host for site in sites if site.host}
-    if any(end["outside"] for end in ends):
+    hosts_to_ask = {attachment.host for attachment in attachments if attachment.host}
+    if any(endpoint["outside"] for endpoint in endpoints):
         hosts_to_ask |= {host for host in record.hosts() if "gateway" in record.host(host).groups}
     kept = hosts_to_ask | {host for host in _api_hosts(record) if _was_asked(record, host)}
     planned = record.manifest.get("hosts", {})
@@ -318,18 +333,18 @@ def _narrow_run(record: Record, ends: Sequence[trace.End], sites: Sequence[trace
         {
             "hosts": {host: planned[host] for host in sorted(kept) if host in planned},
             "left_out": left_out_before + len(record.hosts()) - len(kept),
-            "path": _flow_search_params(ends, sites),
+            "path": _flow_search_params(endpoints, attachments),
         }
     )
     return sorted(hosts_to_ask)
 
 
-def _flow_search_params(ends: Sequence[trace.End], sites: Sequence[trace.Site]) -> dict[str, list[str]]:
+def _flow_search_params(endpoints: Sequence[trace.ResolvedEndpoint], attachments: Sequence[trace.Attachment]) -> dict[str, list[str]]:
     """The addresses that hosts search their flows for. Only a trace has any."""
-    if len(ends) != 2:
+    if len(endpoints) != 2:
         return {}
-    source_terms, destination_terms = map(_search_terms, ends)
-    tunnel_addresses = chain.from_iterable(site.tunnel_addresses for site in sites)
+    source_terms, destination_terms = map(_search_terms, endpoints)
+    tunnel_addresses = chain.from_iterable(attachment.tunnel_addresses for attachment in attachments)
     peers = sorted({address for address in tunnel_addresses if is_word(address)})
     return {
         # An end outside the cloud may have any address, so all flows of the VM are wanted.
@@ -339,8 +354,8 @@ def _flow_search_params(ends: Sequence[trace.End], sites: Sequence[trace.Site]) 
     }
 
 
-def _search_terms(end: trace.End) -> list[str]:
-    addresses = (*end["addresses"], *end["floating"], end["mac"])
+def _search_terms(endpoint: trace.ResolvedEndpoint) -> list[str]:
+    addresses = (*endpoint["addresses"], *endpoint["floating"], endpoint["mac"])
     return [address for address in addresses if address and is_word(address)]
 
 
@@ -349,13 +364,13 @@ def _findings_of(groups: Iterable[Mapping[str, Any]]) -> list[dict[str, Any]]:
     return [finding for group in groups for finding in group["findings"]]
 
 
-def _findings_about_vm(diagnosis: Mapping[str, Any], end: trace.End, host: str | None) -> list[dict[str, Any]]:
+def _findings_about_vm(diagnosis: Mapping[str, Any], endpoint: trace.ResolvedEndpoint, host: str | None) -> list[dict[str, Any]]:
     """Findings about a VM's port, tap, floating addresses and security groups, and its host's agent, worst first."""
     causes = diagnosis["causes"]
     symptoms = chain.from_iterable(cause["symptoms"] for cause in causes)
     all_findings = _findings_of([*causes, *diagnosis["warnings"], *symptoms])
     about_agent = [finding for finding in _findings_of(causes) if _is_about_agent(finding, host)]
-    about_vm = [finding for finding in all_findings if _is_problem_of_vm(finding, end) and finding not in about_agent]
+    about_vm = [finding for finding in all_findings if _is_problem_of_vm(finding, endpoint) and finding not in about_agent]
     return sorted([*about_agent, *about_vm], key=lambda finding: finding["status"])  # "fail" sorts before "warn"
 
 
@@ -364,17 +379,17 @@ def _is_about_agent(finding: Mapping[str, Any], host: str | None) -> bool:
     return finding["subject"]["host"] == host and finding["check"].startswith(trace.AGENT_CHECKS) and not _is_about_one_port(finding)
 
 
-def _is_problem_of_vm(finding: Mapping[str, Any], end: trace.End) -> bool:
+def _is_problem_of_vm(finding: Mapping[str, Any], endpoint: trace.ResolvedEndpoint) -> bool:
     """Whether a finding is a failure or warning about the VM's port or tap, or about its objects in Neutron."""
     if finding["status"] not in ("fail", "warn"):
         return False
     subject = finding["subject"]
-    port_names = {end["port"], end["interface"]} - {"", None}
+    port_names = {endpoint["port"], endpoint["interface"]} - {"", None}
     if subject["key"] in port_names or subject["name"] in port_names:
         return True
     if finding["check"] != _NEUTRON_SYNC_CHECK:
         return False
-    neutron_objects = {*end["floating"], *(end["security_groups"] or ()), *end["security_group_names"]}
+    neutron_objects = {*endpoint["floating"], *(endpoint["security_groups"] or ()), *endpoint["security_group_names"]}
     return subject["name"].split()[-1] in neutron_objects
 
 

@@ -10,12 +10,13 @@ from typing import Any, NamedTuple
 
 from ....module_utils._host.facts.topology import Topology
 from .. import trace
+from ..network.service import Service
 from ..topology import reachability
 from ..topology.audit.cloud import Cloud
 from ..topology.index import VirtualTopology
 from ..topology.reachability import Decider, Question, Reachability
 from ..topology.reachability.way import REQUESTS_PER_QUESTION, Params
-from ..trace.expected import Traffic, question
+from ..trace.expected import Traffic, build_question
 from . import options as public
 from .base import BaseAction, InfoAction
 from .collect import HostAnswer
@@ -78,7 +79,7 @@ def answer(action: BaseAction, arguments: Mapping[str, Any], task_vars: Mapping[
         return internal_error_result(first.reason)
     api = _Api(run, first)
     names = [given[end] for given in arguments["questions"] for end in ("from", "to")]
-    if is_live and trace.needs_search(api.topology.facts, names):
+    if is_live and trace.needs_address_search(api.topology.facts, names):
         api.search_for_vms()
     asked = [_Asked(given, _questions(api.topology, given)) for given in arguments["questions"]]
     if is_live:
@@ -121,7 +122,7 @@ class _Api:
 
 
 def _questions(topology: VirtualTopology, given: Mapping[str, str]) -> list[Question]:
-    traffic = Traffic(trace.Service(*public.service(given["service"])))
+    traffic = Traffic(Service(*public.service(given["service"])))
     if traffic.is_assumed:
         raise UserError(f"service {given['service']} needs a port, such as {traffic.simulated}")
     destination = _find(topology.facts, given["to"])
@@ -130,13 +131,13 @@ def _questions(topology: VirtualTopology, given: Mapping[str, str]) -> list[Ques
         sources = [end for end in trace.all_vms(topology.facts) if end["port"] in running]
     else:
         sources = [_find(topology.facts, given["from"])]
-    return [question(topology, source, destination, traffic) for source in sources]
+    return [build_question(topology, source, destination, traffic) for source in sources]
 
 
-def _find(facts: Topology, name: str) -> trace.End:
+def _find(facts: Topology, name: str) -> trace.ResolvedEndpoint:
     try:
-        return trace.find(facts, name)
-    except trace.NotFound as error:
+        return trace.resolve_endpoint(facts, name)
+    except trace.EndpointNotFound as error:
         raise UserError(str(error)) from None
 
 

@@ -1,57 +1,67 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Where a VM is, and where its traffic to another one ends. PRIVATE to the collection: may change without notice.
+"""Where a VM is, and where its traffic to another endpoint is lost. PRIVATE to the collection: may change without notice.
 
-A trace is observations, then a verdict, then text:
+diagnose_trace() runs the steps. Each imports only those above it:
 
-ends, sites     what a person calls a VM → its port, host and addresses → its tap, with the facts of that host
-expected        what the virtual topology should do with their traffic, from the package reachability
-direction       what flows, counters and captures show of one direction; frozen
-hops            one function for each hop, Direction → Step (the hops seen, and a Loss at a Place); taps and tunnels hold some of them
-counted         the verdict from the flows and counters of both directions; edge chooses among the uplinks
-captured        the verdict from single packets, where there are captures
-follow          chooses between the two; comparison holds that against the topology; causes and firewall add the diagnosis
-verdict         the conclusion, whose sentences are phrases until `worded` turns them into English
-tools           the opt-in tools: what to run where, and what they saw; tracer reads the agent's own account
+endpoints  from a name to a port, a host and a tap
+expected   what the virtual topology should do with the traffic
+observe    what flows, counters, captures and mm-trace show; no conclusions
+localize   from those measurements to the point of a loss and its reason
+conclude   the outcome, its comparison with the topology, its causes, and its wording
 """
 
 from __future__ import annotations
 
-from ..network.service import Service
-from .conclude.causes import explained
-from .conclude.firewall import with_tunnel_rule
-from .conclude.result import Path, Verdict, without_probes, worded, worded_simulation
-from .diagnose import follow
-from .endpoints.attachment import Site, sites
-from .endpoints.resolve import End, NotFound, all_vms, find, has_site, inventory_name, names_by_id, needs_search
-from .expected import basic_answers, further_params, way_params
-from .localize.drop_reason import AGENT_CHECKS, Place
-from .observe import tools
+from .conclude.causes import match_causes
+from .conclude.conclusion import discount_silence
+from .conclude.firewall import add_firewall_rule
+from .conclude.rendering import RenderedResult, render_expectation, render_result
+from .conclude.result import TraceResult
+from .diagnose import diagnose_trace
+from .endpoints.resolve import (
+    EndpointNotFound,
+    ResolvedEndpoint,
+    all_vms,
+    find_inventory_name,
+    has_attachment,
+    labels_by_id,
+    needs_address_search,
+    resolve_endpoint,
+)
+from .expected import further_params, simulate_basic_needs, way_params
+from .localize.loss_reason import AGENT_CHECKS, LossReason
+from .observe.attachment import Attachment, find_attachments
+from .observe.probes import can_probe
+from .observe.tool_plan import plan_tools
+from .observe.tool_results import ToolResults, read_tool_results
 
 __all__ = [
     "AGENT_CHECKS",
-    "End",
-    "NotFound",
-    "Path",
-    "Place",
-    "Service",
-    "Site",
-    "Verdict",
+    "Attachment",
+    "EndpointNotFound",
+    "LossReason",
+    "RenderedResult",
+    "ResolvedEndpoint",
+    "ToolResults",
+    "TraceResult",
+    "add_firewall_rule",
     "all_vms",
-    "basic_answers",
-    "explained",
-    "find",
-    "follow",
+    "can_probe",
+    "diagnose_trace",
+    "discount_silence",
+    "find_attachments",
+    "find_inventory_name",
     "further_params",
-    "has_site",
-    "inventory_name",
-    "names_by_id",
-    "needs_search",
-    "sites",
-    "tools",
+    "has_attachment",
+    "labels_by_id",
+    "match_causes",
+    "needs_address_search",
+    "plan_tools",
+    "read_tool_results",
+    "render_expectation",
+    "render_result",
+    "resolve_endpoint",
+    "simulate_basic_needs",
     "way_params",
-    "with_tunnel_rule",
-    "without_probes",
-    "worded",
-    "worded_simulation",
 ]

@@ -1,98 +1,63 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Follow packets from one VM to another through taps, flows and tunnels, and back. PRIVATE to the collection."""
+"""The steps of a trace, in order: observe, localize, conclude, compare with the virtual topology."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 from itertools import product
 
 from ....module_utils._host.facts import HostFacts
 from ....module_utils._host.facts.topology import Topology
 from ..network.service import ANY, Service
 from ..topology.index import VirtualTopology
-from .conclude.comparison import by_topology_alone, held_against_topology
-from .conclude.loss import broken
-from .conclude.result import Verdict, unknown
-from .endpoints.attachment import inventory_names, sites
-from .endpoints.resolve import End, has_site
-from .expected import Simulator
-from .localize import taps
-from .localize.by_captures import are_exact, by_captures
-from .localize.by_counters import by_flows
-from .localize.drop_reason import MUTE, Place
-from .localize.trace import Walk
-from .observe.measurements import Context, Direction, LinkRule
-from .observe.tools import Results
+from .conclude.comparison import compare_with_topology, diagnose_by_topology
+from .conclude.conclusion import conclude
+from .conclude.result import TraceResult, unknown_result
+from .direction import Direction
+from .endpoints.resolve import ResolvedEndpoint, has_attachment
+from .expected import PathSimulator
+from .localize.combine import localize_loss
+from .observe.attachment import find_attachments, inventory_names_by_host_id
+from .observe.measurements import LinkRule, Measurements, TraceContext
+from .observe.tool_results import ToolResults
 from .phrases import phrase
 
-# Places before the receiver's tap that say nothing about it.
-_EARLY = (
-    *MUTE,
-    Place.TAP_FILTER,
-    Place.WRONG_ADDRESS,
-    Place.NO_AGENT,
-    Place.NOT_SENT,
-    Place.LOST_BETWEEN,
-    Place.LOSSY,
-    Place.TOO_LARGE,
-    Place.HIDDEN,
-)
-# Places that flows can prove where a capture was too short or too uniform to show them.
-_PROVEN = (Place.DROPPED, Place.NO_NEW_CONNECTIONS, Place.LOSSY, Place.TAP_DROPS, Place.TAP_FILTER)
 
-
-def follow(
+def diagnose_trace(
     topology: Topology,
     facts: Mapping[str, HostFacts],
-    start: tuple[End, str | None],
-    goal: tuple[End, str | None],
+    source: tuple[ResolvedEndpoint, str | None],
+    destination: tuple[ResolvedEndpoint, str | None],
     service: Service = ANY,
-    tools: Mapping[str, Results] | None = None,
+    tools: Mapping[str, ToolResults] | None = None,
     link_rule: LinkRule | None = None,
-) -> Verdict:
-    """Where packets from one end to another stop, and where the replies do: by the virtual topology, and by what the hosts saw.
+) -> TraceResult:
+    """Where packets from one endpoint to another are lost, or their replies: by what the hosts saw, and by the virtual topology.
 
-    facts        of the hosts that answered, by inventory name
-    start, goal  the ends, each with the inventory name of its host; an outside address is behind any uplink, each way behind its own
-    tools        results of the opt-in tools, by inventory name
-    link_rule    evaluates the firewall rules on taps; without it they are ignored
+    facts                of the hosts that answered, by inventory name
+    source, destination  each endpoint with the inventory name of its host; the outside is behind any uplink, in each direction
+    tools                results of the opt-in tools, by inventory name
+    link_rule            evaluates the firewall rules on taps; without it they are ignored
+
+    Missing evidence gives the outcome "unknown", and raises nothing.
     """
-    starts, goals = sites(topology, facts, *start), sites(topology, facts, *goal)
-    if not starts or not goals:
-        return unknown(phrase("trace_answer.no_uplink"), ())
-    simulator = Simulator(VirtualTopology(topology), start[0], goal[0])
-    context = Context(topology, simulator, _host_names(topology, facts), tools or {}, link_rule)
-    forward = [Direction("there", sender, receiver, service, context) for sender, receiver in product(starts, goals)]
-    backward = [Direction("back", sender, receiver, service, context) for sender, receiver in product(goals, starts)]
-    if not has_site(goal[0]):
-        return by_topology_alone(forward[0])
-    verdict = _measured(forward, backward)
-    if len(forward) == 1:
-        verdict = _with_receiver_tap(verdict, forward[0])
-    busiest = max(forward, key=lambda direction: len(direction.used))
-    return held_against_topology(verdict, busiest)
+    sources, destinations = find_attachments(topology, facts, *source), find_attachments(topology, facts, *destination)
+    if not sources or not destinations:
+        return unknown_result(phrase("trace_answer.no_uplink"), ())
+    simulator = PathSimulator(VirtualTopology(topology), source[0], destination[0])
+    context = TraceContext(topology, simulator, _host_names_by_id(topology, facts), tools or {}, link_rule)
+    forward_paths = [Measurements(Direction.FORWARD, *pair, service, context) for pair in product(sources, destinations)]
+    return_paths = [Measurements(Direction.RETURN, *pair, service, context) for pair in product(destinations, sources)]
+    if not has_attachment(destination[0]):
+        return diagnose_by_topology(forward_paths[0])
+
+    measured_result = conclude(localize_loss(forward_paths, return_paths))
+    busiest_path = max(forward_paths, key=lambda path: len(path.active_flows))
+    return compare_with_topology(measured_result, busiest_path)
 
 
-def _measured(forward: Sequence[Direction], backward: Sequence[Direction]) -> Verdict:
-    """The verdict of the captures where they have one, else that of flows and counters."""
-    captured = by_captures(forward, backward)
-    if captured and (captured.outcome != "works" or are_exact(forward)):
-        return captured
-    counted = by_flows(forward, backward, forward[0].service)
-    return counted if captured is None or counted.place in _PROVEN else captured
-
-
-def _with_receiver_tap(verdict: Verdict, direction: Direction) -> Verdict:
-    """Add a fault of the receiver's tap to one that keeps packets from getting that far."""
-    if verdict.place not in _EARLY or not verdict.ends_on_forward_path:
-        return verdict
-    tap = taps.broken_receiver(direction)
-    if tap is None or tap.loss is None:
-        return verdict
-    return verdict.with_second(broken(Walk(direction).then(tap), tap.loss))
-
-
-def _host_names(topology: Topology, facts: Mapping[str, HostFacts]) -> dict[str | None, str]:
+def _host_names_by_id(topology: Topology, facts: Mapping[str, HostFacts]) -> dict[str | None, str]:
+    """The inventory name of each host that answered, and the name in NSDB of the others."""
     names: dict[str | None, str] = {host["id"]: host["name"] or host["id"] for host in topology["hosts"] or ()}
-    return names | inventory_names(facts)
+    return names | inventory_names_by_host_id(facts)

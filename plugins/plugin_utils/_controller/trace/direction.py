@@ -4,6 +4,11 @@
 
 from __future__ import annotations
 
-from typing import Literal
+from enum import Enum
 
-Way = Literal["there", "back"]
+
+class Direction(Enum):
+    """The values are those in results and reports."""
+
+    FORWARD = "there"  # from the source of the trace to its destination
+    RETURN = "back"

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What the virtual topology should do with the traffic between two ends. PRIVATE to the collection: may change without notice."""
+"""What the virtual topology should do with the traffic between two endpoints."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from ..topology import reachability
 from ..topology.index import VirtualTopology
 from ..topology.reachability import Answer, Decider, Decision, Endpoint, Narration, Question, Reachability
 from ..topology.reachability.way import REQUESTS_PER_QUESTION, Params
-from .endpoints.resolve import End, find
+from .endpoints.resolve import ResolvedEndpoint, resolve_endpoint
 
 # The ports that are simulated if only the protocol is known.
 _USUAL_PORTS: dict[int | None, int] = {TCP: 80, UDP: 53}
@@ -26,22 +26,23 @@ class Traffic(NamedTuple):
     """The packets to simulate. Addresses are given where traffic was seen."""
 
     service: Service
-    outside: str = ""  # the address of an end that stands for any outside
+    outside: str = ""  # the address of an endpoint that stands for any outside
     dialled: str = ""  # the receiver's address that the sender sends to
 
     @property
     def simulated(self) -> Service:
-        """A ping stands in for an unknown protocol, and a usual port for an unknown one."""
+        """The service that is simulated: a ping stands in for an unknown protocol, and a usual port for an unknown port."""
         protocol = self.service.protocol or ICMP
         return Service(protocol, self.service.port or _USUAL_PORTS.get(protocol))
 
     @property
     def is_assumed(self) -> bool:
+        """Whether a protocol or port had to be assumed."""
         return self.simulated != self.service
 
 
 @dataclass(frozen=True)
-class Simulation:
+class Expectation:
     """The topology's answer for some traffic."""
 
     traffic: Traffic
@@ -59,11 +60,12 @@ class Simulation:
 
     @property
     def is_certain(self) -> bool:
-        """Whether every way that the packets can take ends alike."""
+        """Whether every path that the packets can take ends alike."""
         return self.answer.verdict in (Reachability.REACHES, Reachability.BLOCKED)
 
     @property
     def loses_reply(self) -> bool:
+        """Whether the request arrives, and the topology stops its reply."""
         return self.decision is not None and self.answer.journey.reply is not None
 
     @property
@@ -76,76 +78,85 @@ class Simulation:
 
 
 @dataclass(frozen=True)
-class Simulator:
-    """Simulates traffic from one end to another, each kind once."""
+class PathSimulator:
+    """Simulates traffic from one endpoint to another, and remembers the result for each kind."""
 
     topology: VirtualTopology
-    start: End
-    goal: End
-    _known: dict[Traffic, Simulation] = field(default_factory=dict)
+    source: ResolvedEndpoint
+    destination: ResolvedEndpoint
+    _known: dict[Traffic, Expectation] = field(default_factory=dict)
 
     @cached_property
     def _decider(self) -> Decider:
         return Decider(self.topology)
 
-    def simulate(self, traffic: Traffic) -> Simulation:
+    def simulate(self, traffic: Traffic) -> Expectation:
         if traffic not in self._known:
-            answer = reachability.ask(self.topology, question(self.topology, self.start, self.goal, traffic), decider=self._decider)
-            self._known[traffic] = Simulation(traffic, answer, reachability.narrate(self.topology, answer.journey))
+            question = build_question(self.topology, self.source, self.destination, traffic)
+            answer = reachability.ask(self.topology, question, decider=self._decider)
+            self._known[traffic] = Expectation(traffic, answer, reachability.narrate(self.topology, answer.journey))
         return self._known[traffic]
 
 
-def question(topology: VirtualTopology, start: End, goal: End, traffic: Traffic) -> Question:
-    source = _endpoint(topology, start, traffic.outside, "")
-    destination = _endpoint(topology, goal, traffic.outside, traffic.dialled)
-    return Question(source, destination, traffic.simulated)
+def build_question(topology: VirtualTopology, source: ResolvedEndpoint, destination: ResolvedEndpoint, traffic: Traffic) -> Question:
+    """The question for the simulation: does this traffic get from the source to the destination, and back?"""
+    sender = _to_endpoint(topology, source, traffic.outside, dialled="")
+    receiver = _to_endpoint(topology, destination, traffic.outside, traffic.dialled)
+    return Question(sender, receiver, traffic.simulated)
 
 
-def _endpoint(topology: VirtualTopology, end: End, outside: str, dialled: str) -> Endpoint:
-    if end["kind"] == "dhcp":
+def _to_endpoint(topology: VirtualTopology, endpoint: ResolvedEndpoint, outside: str, dialled: str) -> Endpoint:
+    """The part of a resolved endpoint that the simulation needs.
+
+    outside  the address to use for "any outside"
+    dialled  the endpoint's address that packets were seen to go to
+    """
+    if endpoint["kind"] == "dhcp":
         return reachability.DHCP
-    if end["kind"] == "metadata":
+    if endpoint["kind"] == "metadata":
         return reachability.METADATA
-    if end["kind"] == "outside":
-        return reachability.outside(next(iter(end["addresses"]), outside))
-    own = [*end["addresses"], *end["floating"]]
-    named = next((address for address in (dialled, end["asked"]) if address in own), None)
-    if end["kind"] == "address":
-        return reachability.address(named or next(iter(own), end["asked"]))
-    vm = reachability.vm(topology, end["port"], named, end["mac"], next(filter(is_ipv4, end["addresses"]), None))
+    if endpoint["kind"] == "outside":
+        return reachability.outside(next(iter(endpoint["addresses"]), outside))
+    own = [*endpoint["addresses"], *endpoint["floating"]]
+    named = next((address for address in (dialled, endpoint["asked"]) if address in own), None)
+    if endpoint["kind"] == "address":
+        return reachability.address(named or next(iter(own), endpoint["asked"]))
+    vm = reachability.vm(topology, endpoint["port"], named, endpoint["mac"], next(filter(is_ipv4, endpoint["addresses"]), None))
     # Without Neutron, a port is known only by its tap.
-    return vm if end["port"] in topology.neutron_ports else replace(vm, label=end["asked"])
+    return vm if endpoint["port"] in topology.neutron_ports else replace(vm, label=endpoint["asked"])
 
 
-def _needs_of(topology: VirtualTopology, vm: End) -> list[End]:
+def _basic_destinations(topology: VirtualTopology, vm: ResolvedEndpoint) -> list[ResolvedEndpoint]:
     """What every VM is expected to reach."""
     if vm["kind"] != "vm":
         return []
-    return [find(topology.facts, name) for name in ("dhcp", "metadata", "external")]
+    return [resolve_endpoint(topology.facts, name) for name in ("dhcp", "metadata", "external")]
 
 
-def basic_answers(topology: VirtualTopology, vm: End) -> list[Simulation]:
-    """Whether a VM gets DHCP and metadata, and can ping the outside; empty for an end that is no VM."""
-    return [Simulator(topology, vm, goal).simulate(Traffic(Service(ICMP))) for goal in _needs_of(topology, vm)]
+def simulate_basic_needs(topology: VirtualTopology, vm: ResolvedEndpoint) -> list[Expectation]:
+    """Whether a VM gets DHCP and metadata, and can ping the outside; empty for an endpoint that is no VM."""
+    return [PathSimulator(topology, vm, destination).simulate(Traffic(Service(ICMP))) for destination in _basic_destinations(topology, vm)]
 
 
-def _questions(topology: VirtualTopology, ends: Sequence[End], service: Service) -> list[Question]:
-    start, *goals = ends
-    return [question(topology, start, goal, Traffic(service)) for goal in goals or _needs_of(topology, start)]
+def _build_questions(topology: VirtualTopology, endpoints: Sequence[ResolvedEndpoint], service: Service) -> list[Question]:
+    """The question of a trace (two endpoints), or those about a VM's basic needs (one)."""
+    source = endpoints[0]
+    destinations = endpoints[1:] or _basic_destinations(topology, source)
+    return [build_question(topology, source, destination, Traffic(service)) for destination in destinations]
 
 
-def way_params(topology: VirtualTopology, ends: Sequence[End], service: Service) -> Params:
-    """The parameters of the command topology.way for a trace (two ends) or for locate (one); empty if there is nothing to simulate."""
-    questions = _questions(topology, ends, service)
+def way_params(topology: VirtualTopology, endpoints: Sequence[ResolvedEndpoint], service: Service) -> Params:
+    """The parameters of the command topology.way for a trace (two endpoints) or for locate (one); empty if there is nothing to simulate."""
+    questions = _build_questions(topology, endpoints, service)
     if not questions:
         return {}
-    # The questions of locate share most of their way, and so their budget.
+    # The questions of locate share most of their path, and so their budget.
     return {**reachability.way_params(topology, questions), "way_requests": str(REQUESTS_PER_QUESTION)}
 
 
-def further_params(topology: VirtualTopology, ends: Sequence[End], service: Service, requests_made: int) -> Params:
+def further_params(topology: VirtualTopology, endpoints: Sequence[ResolvedEndpoint], service: Service, requests_made: int) -> Params:
     """The same for a second call, within what the first has left of the budget; empty if nothing more is needed."""
-    params = reachability.further_params(topology, _questions(topology, ends, service))
+    params = reachability.further_params(topology, _build_questions(topology, endpoints, service))
     requests_left = REQUESTS_PER_QUESTION - requests_made
     if params is None or requests_left <= 0:
         return {}

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Sentences that have not been worded yet, so that no decision depends on their wording. PRIVATE to the collection."""
+"""Sentences that have not been worded yet, so that no decision depends on their wording."""
 
 from __future__ import annotations
 
@@ -38,4 +38,5 @@ def render(text: Text) -> str:
 
 
 def _rendered(value: object) -> object:
+    """A value of a phrase: nested texts are rendered, and numbers and strings stay as they are."""
     return render(value) if isinstance(value, Phrase | tuple) else value

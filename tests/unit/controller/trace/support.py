@@ -107,16 +107,16 @@ def count(facts: Any, host: str, **counters: int) -> None:
 
 
 def both(told: Topology) -> list[Any]:
-    return [(trace.find(told, address), host) for address, host in MACHINES.items()]
+    return [(trace.resolve_endpoint(told, address), host) for address, host in MACHINES.items()]
 
 
-def follow(*arguments: Any, **options: Any) -> trace.Path:
-    return trace.worded(trace.follow(*arguments, **options))
+def follow(*arguments: Any, **options: Any) -> trace.RenderedResult:
+    return trace.render_result(trace.diagnose_trace(*arguments, **options))
 
 
-def results(tool: str, text: str) -> trace.tools.Results:
+def results(tool: str, text: str) -> trace.ToolResults:
     outputs = {(f"vm.{tool}", 3): Output(f"vm.{tool}"), ("vm.undo", 4): Output("vm.undo", stdout=f"### {tool}\n{text}### left\n### end\n")}
-    return trace.tools.read(outputs, [end for end, _host in both(topology())], trace.names_by_id(topology()))
+    return trace.read_tool_results(outputs, [end for end, _host in both(topology())], trace.labels_by_id(topology()))
 
 
 def under_security_groups() -> tuple[Any, dict[str, Any]]:

@@ -55,7 +55,7 @@ def transfer(size: int, reach: int = 4) -> list[Sent]:
 
 def traced(
     sent: Iterable[Sent], change: Any = None, extra: str = "", without: tuple[str, str] | None = None, sender: str = A
-) -> trace.Path:
+) -> trace.RenderedResult:
     told, facts = under_security_groups()
     for host in facts:
         flows_of(facts, host).clear()
@@ -70,7 +70,7 @@ def traced(
             text[host] += f"{point} {one.time} {macs} {' '.join(ends)} {fields}{f' {tunnel} 0' if 'tunnel' in point else ''}\n"
     if change:
         change(told, facts)
-    ends = (trace.find(told, sender), "c1"), ({**trace.find(told, B), "floating": [B] if sender != A else []}, "c2")
+    ends = (trace.resolve_endpoint(told, sender), "c1"), ({**trace.resolve_endpoint(told, B), "floating": [B] if sender != A else []}, "c2")
     return follow(told, facts, *ends, tools={host: results("capture", text[host] + extra) for host in facts})
 
 

@@ -13,21 +13,27 @@ import pytest
 import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.facts.topology import Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import trace
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import path_html
 from recorded_cloud import uuid
 
 from .support import count, flows_of, follow, healthy, results
 
-POSTGRES, SSH, ANY = trace.Service(6, 5432), trace.Service(6, 22), trace.Service()
+POSTGRES, SSH, ANY = Service(6, 5432), Service(6, 22), Service()
 
 
-def connection(topology: Topology, ends: list[trace.End], port: int) -> dict[str, Any]:
+def connection(topology: Topology, ends: list[trace.ResolvedEndpoint], port: int) -> dict[str, Any]:
     """The facts of the ends' hosts, c1 and c2, while a TCP connection runs between them. The outside is behind the first uplink."""
     text = json.dumps(healthy())
     for number, end in enumerate(ends, start=1):
-        site = trace.sites(topology, {}, end, None)[0]
+        attachment = trace.find_attachments(topology, {}, end, None)[0]
         address = next(iter(end["addresses"]), "192.0.2.77")
-        real = {"tap-c": site.interface, "id-c": site.end["host_id"], "10.0.0.": address, "172.16.0.": min(site.tunnel_addresses)}
+        real = {
+            "tap-c": attachment.interface,
+            "id-c": attachment.endpoint["host_id"],
+            "10.0.0.": address,
+            "172.16.0.": min(attachment.tunnel_addresses),
+        }
         for prefix, value in real.items():
             text = text.replace(f'"{prefix}{number}"', f'"{value}"')
     facts = json.loads(text)
@@ -42,14 +48,14 @@ def connection(topology: Topology, ends: list[trace.End], port: int) -> dict[str
 
 def traced(
     change: Callable[[Any], object] = lambda _facts: None,
-    service: trace.Service = POSTGRES,
+    service: Service = POSTGRES,
     variant: str = "healthy",
     names: tuple[str, str] = ("web1", "db1"),
     port: int = 0,
     **tools: Any,
-) -> trace.Path:
+) -> trace.RenderedResult:
     topology = recorded_cloud.topology(variant).facts
-    start, goal = (trace.find(topology, name) for name in names)
+    start, goal = (trace.resolve_endpoint(topology, name) for name in names)
     facts = connection(topology, [start, goal], port or service.port or 0)
     change(facts)
     return follow(topology, facts, (start, "c1"), (goal, "c2"), service, tools)
@@ -83,7 +89,7 @@ def test_the_topology_delivers_it_and_the_tunnel_loses_it() -> None:
 
 
 @pytest.mark.parametrize("service", [SSH, ANY])
-def test_the_topology_drops_it_and_the_drop_flow_is_there(service: trace.Service) -> None:
+def test_the_topology_drops_it_and_the_drop_flow_is_there(service: Service) -> None:
     path = traced(drop_flow, service, port=22)
     assert (path["kind"], path["simulation"]["decided_by"]["id"]) == ("dropped", uuid("sg:db"))
     assert re.search("no rule .*db.* lets tcp/22 in.*the drop flow is there", path["answer"])
@@ -106,7 +112,7 @@ def test_the_agent_drops_what_the_topology_delivers() -> None:
 def test_a_host_without_a_tunnel_zone_is_no_disagreement() -> None:
     bodies = recorded_cloud.listings()
     whole = recorded_cloud.topology().facts
-    start, goal = (trace.find(whole, name) for name in ("web1", "db1"))
+    start, goal = (trace.resolve_endpoint(whole, name) for name in ("web1", "db1"))
     facts = connection(whole, [start, goal], 5432)
     drop_flow(facts)
     members = next(body for path, body in bodies.items() if re.fullmatch("/tunnel_zones/.*/hosts", path))
@@ -116,7 +122,7 @@ def test_a_host_without_a_tunnel_zone_is_no_disagreement() -> None:
 
 
 @pytest.mark.parametrize("service", [SSH, ANY])
-def test_the_agent_forwards_what_the_topology_drops(service: trace.Service) -> None:
+def test_the_agent_forwards_what_the_topology_drops(service: Service) -> None:
     path = traced(service=service, port=22)
     assert path["outcome"] == "unknown"
     assert re.match("The agent on c1 does something else than the virtual topology says.*lets tcp/22 in", path["answer"])
@@ -144,13 +150,13 @@ def test_probes_do_not_hide_a_refusing_group() -> None:
 
 def test_probes_prove_nothing_about_groups_that_were_not_read() -> None:
     topology = recorded_cloud.topology_of({path: body for path, body in recorded_cloud.listings().items() if "/rules" not in path}).facts
-    start, goal = (trace.find(topology, name) for name in ("web1", "db1"))
+    start, goal = (trace.resolve_endpoint(topology, name) for name in ("web1", "db1"))
     path = follow(topology, connection(topology, [start, goal], 22), (start, "c1"), (goal, "c2"), SSH, {"c1": results("probe", "")})
     assert (path["outcome"], "was not simulated" in path["answer"]) == ("unknown", True)
 
 
 def test_a_rule_that_only_neutron_has_is_never_said_to_let_traffic_in() -> None:
-    path = traced(drop_flow, trace.Service(6, 80), "rule-missing", ("external", "web1"))
+    path = traced(drop_flow, Service(6, 80), "rule-missing", ("external", "web1"))
     assert path["simulation"]["is_fault"]
     assert "lets it in" not in json.dumps(path)
 
@@ -193,7 +199,7 @@ def with_port_of_db1(**fields: Any) -> Topology:
 
 def test_an_unbound_port_is_one_fault() -> None:
     topology = with_port_of_db1(hostId=None, interfaceName=None, active=False)
-    path = follow(topology, {}, *((trace.find(topology, name), None) for name in ("web1", "db1")), POSTGRES)
+    path = follow(topology, {}, *((trace.resolve_endpoint(topology, name), None) for name in ("web1", "db1")), POSTGRES)
     assert path["answer"] == "The port of db1 is not bound to any host."
     assert path["simulation"]["decided_by"]["id"] == uuid("port:db1")
 
@@ -201,13 +207,13 @@ def test_an_unbound_port_is_one_fault() -> None:
 @pytest.mark.parametrize("change", [drop_flow, no_traffic])
 def test_the_host_is_asked_why_a_port_is_not_active(change: Callable[[Any], None]) -> None:
     topology = with_port_of_db1(active=False)
-    ends = [trace.find(topology, name) for name in ("web1", "db1")]
+    ends = [trace.resolve_endpoint(topology, name) for name in ("web1", "db1")]
     facts = connection(topology, ends, 5432)
     change(facts)
     subject = {"kind": "host", "host": "c2", "peer": "", "name": "", "key": ""}
     cause = {"findings": [{"check": "agent.process.midolman", "subject": subject}]}
-    verdict, causes = trace.explained(trace.follow(topology, facts, (ends[0], "c1"), (ends[1], "c2"), POSTGRES), ends, [cause])
-    assert "port db1 is not active" in trace.worded(verdict)["answer"]
+    verdict, causes = trace.match_causes(trace.diagnose_trace(topology, facts, (ends[0], "c1"), (ends[1], "c2"), POSTGRES), ends, [cause])
+    assert "port db1 is not active" in trace.render_result(verdict)["answer"]
     assert causes == [cause]
 
 
@@ -226,11 +232,11 @@ def test_the_gateways_are_asked_why_their_router_has_no_route() -> None:
     routes = bodies[f"/routers/{uuid('router:edge')}/routes"]
     routes[:] = [route for route in routes if not route["learned"]]
     topology = recorded_cloud.topology_of(bodies).facts
-    ends = [trace.find(topology, name) for name in ("web1", "external")]
+    ends = [trace.resolve_endpoint(topology, name) for name in ("web1", "external")]
     subject = {"kind": "host", "host": "gw2", "peer": "", "name": "", "key": ""}
     cause = {"findings": [{"check": "bgp.session.state", "subject": subject}]}
-    verdict, causes = trace.explained(trace.follow(topology, {}, (ends[0], None), (ends[1], None)), ends, [cause])
-    assert "router edge has no route" in trace.worded(verdict)["answer"]
+    verdict, causes = trace.match_causes(trace.diagnose_trace(topology, {}, (ends[0], None), (ends[1], None)), ends, [cause])
+    assert "router edge has no route" in trace.render_result(verdict)["answer"]
     assert causes == [cause]
 
 
@@ -245,10 +251,10 @@ def test_the_gateways_are_asked_why_their_router_has_no_route() -> None:
 )
 def test_far_ends_without_a_tap(goal: str, carrier: bool, outcome: str, kind: str) -> None:
     topology = recorded_cloud.topology().facts
-    start = trace.find(topology, "web1")
+    start = trace.resolve_endpoint(topology, "web1")
     facts = connection(topology, [start], 80)
     facts["c1"]["links"][0]["carrier"] = carrier
-    path = follow(topology, facts, (start, "c1"), (trace.find(topology, goal), None), trace.Service(6, 80))
+    path = follow(topology, facts, (start, "c1"), (trace.resolve_endpoint(topology, goal), None), Service(6, 80))
     assert (path["outcome"], path["kind"], path["simulation"]["verdict"]) == (outcome, kind, "reaches")
 
 
@@ -257,28 +263,35 @@ def test_no_port_of_the_healthy_cloud_is_said_to_be_missing() -> None:
     for port in recorded_cloud.listings()["/neutron/ports"]:
         for name in (port["id"], port["fixed_ips"][0]["ip_address"]):
             try:
-                trace.find(topology, name)
-            except trace.NotFound as error:
+                trace.resolve_endpoint(topology, name)
+            except trace.EndpointNotFound as error:
                 assert "no such port" not in str(error)
 
 
 def test_a_load_balancer_is_no_router_and_no_uplink() -> None:
     topology = recorded_cloud.topology().facts
-    assert trace.find(topology, "web1")["routers"] == ["r-alpha"]
-    balancer = trace.find(topology, "10.0.1.50")
+    assert trace.resolve_endpoint(topology, "web1")["routers"] == ["r-alpha"]
+    balancer = trace.resolve_endpoint(topology, "10.0.1.50")
     assert (balancer["role"].startswith("an address of load balancer"), balancer["troubles"]) == (True, [])
-    assert {site.where for site in trace.sites(topology, {}, trace.find(topology, "external"), None)} == {"gw1", "gw2"}
+    assert {
+        attachment.host_label for attachment in trace.find_attachments(topology, {}, trace.resolve_endpoint(topology, "external"), None)
+    } == {
+        "gw1",
+        "gw2",
+    }
 
 
 def test_the_tables_are_only_searched_for_vms_that_neutron_does_not_know() -> None:
     bodies = {path: body for path, body in recorded_cloud.listings().items() if "/dhcp" not in path and "_table" not in path}
-    assert not trace.needs_search(recorded_cloud.topology_of(bodies).facts, ["web1", "misspelt"])
+    assert not trace.needs_address_search(recorded_cloud.topology_of(bodies).facts, ["web1", "misspelt"])
     bodies["/neutron/ports"] = [port for port in bodies["/neutron/ports"] if port["name"] != "tool1"]
     topology = recorded_cloud.topology_of(bodies).facts
-    assert [trace.needs_search(topology, [name]) for name in ("web1", "external", "10.0.1.30")] == [False, False, True]
+    assert [trace.needs_address_search(topology, [name]) for name in ("web1", "external", "10.0.1.30")] == [False, False, True]
 
 
 def test_the_drawing_has_the_virtual_devices_above_the_hosts() -> None:
-    page = path_html([trace.find(recorded_cloud.topology().facts, name) for name in ("web1", "db1")], traced(lost_in_tunnel), [], [])
+    page = path_html(
+        [trace.resolve_endpoint(recorded_cloud.topology().facts, name) for name in ("web1", "db1")], traced(lost_in_tunnel), [], []
+    )
     boxes = re.findall("<h4>(.*?)</h4>", page)
     assert boxes[:5] == ["network alpha-web", "router r-alpha", "network alpha-db", "c1", "c2"]

@@ -15,28 +15,29 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers 
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import texts, trace
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.packet_filter import host_rule, link_rule
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Finding, Subject
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import path_html
 
 from .support import MACHINES, TAP, TUNNEL, both, count, flow, flows_of, follow, healthy, port_of, results, topology, under_security_groups
 
 
-def verdict(facts: dict[str, Any]) -> trace.Verdict:
+def verdict(facts: dict[str, Any]) -> trace.TraceResult:
     told = topology()
     a, b = both(told)
-    return trace.follow(told, facts, a, b, link_rule=link_rule)
+    return trace.diagnose_trace(told, facts, a, b, link_rule=link_rule)
 
 
-def traced(facts: dict[str, Any]) -> trace.Path:
-    return trace.worded(verdict(facts))
+def traced(facts: dict[str, Any]) -> trace.RenderedResult:
+    return trace.render_result(verdict(facts))
 
 
-def explained(facts: dict[str, Any], ends: list[trace.End], causes: list[Any]) -> tuple[trace.Path, list[Any]]:
-    amended, fitting = trace.explained(verdict(facts), ends, causes)
-    return trace.worded(amended), fitting
+def explained(facts: dict[str, Any], ends: list[trace.ResolvedEndpoint], causes: list[Any]) -> tuple[trace.RenderedResult, list[Any]]:
+    amended, fitting = trace.match_causes(verdict(facts), ends, causes)
+    return trace.render_result(amended), fitting
 
 
 def with_tunnel_rule(facts: dict[str, Any], sites: Any, finding: Finding) -> str:
-    return trace.worded(trace.with_tunnel_rule(verdict(facts), sites, [finding], host_rule))["answer"]
+    return trace.render_result(trace.add_firewall_rule(verdict(facts), sites, [finding], host_rule))["answer"]
 
 
 def test_what_works_is_followed_there_and_back() -> None:
@@ -154,9 +155,9 @@ def test_pings_unanswered_from_outside_point_to_the_upstream_router(received: in
     facts = healthy()
     del flows_of(facts, "c1")[1], flows_of(facts, "c2")[0]
     count(facts, "c2", received=received)
-    machine = trace.find(told, "10.0.0.1")
+    machine = trace.resolve_endpoint(told, "10.0.0.1")
     machine["floating"] = ["198.51.100.7"]
-    path = follow(told, facts, (machine, "c1"), (trace.find(told, "external"), None))
+    path = follow(told, facts, (machine, "c1"), (trace.resolve_endpoint(told, "external"), None))
     assert path["kind"] == kind
     assert "upstream router" in path["fix"]
 
@@ -229,7 +230,7 @@ def test_resets_and_unfinished_handshakes_are_not_a_working_service(reply: int, 
     for one in flows_of(facts, "c1") + flows_of(facts, "c2"):
         one.update(protocol=6, mean_bytes=74 if one["sources"] == ["10.0.0.1"] else reply)
     a, b = both(told)
-    assert follow(told, facts, a, b, trace.Service(6, 22))["kind"] == kind
+    assert follow(told, facts, a, b, Service(6, 22))["kind"] == kind
 
 
 def test_flows_suffice_when_the_rounds_were_too_close_for_counters() -> None:
@@ -239,7 +240,7 @@ def test_flows_suffice_when_the_rounds_were_too_close_for_counters() -> None:
 
 
 def test_every_place_has_an_answer_and_a_fix() -> None:
-    faults = {place.key for place in trace.Place} - {"blocked", "detour", "impaired"}
+    faults = {place.key for place in trace.LossReason} - {"blocked", "detour", "impaired"}
     assert faults <= texts.catalogue()["trace_answer"].keys() & texts.catalogue()["trace_fix"].keys()
 
 
@@ -248,14 +249,14 @@ def test_without_an_agent_nobody_decides() -> None:
     assert told["hosts"] is not None
     told["hosts"][0]["alive"] = False
     flows_of(facts, "c1").clear()
-    path = follow(told, facts, *((trace.find(told, address), host) for address, host in MACHINES.items()))
+    path = follow(told, facts, *((trace.resolve_endpoint(told, address), host) for address, host in MACHINES.items()))
     assert path["kind"] == "no_agent"
 
 
 def test_a_host_that_is_not_in_the_inventory() -> None:
     told, facts = topology(), healthy()
     del facts["c2"]
-    path = follow(told, facts, (trace.find(told, "10.0.0.1"), "c1"), (trace.find(told, "10.0.0.2"), None))
+    path = follow(told, facts, (trace.resolve_endpoint(told, "10.0.0.1"), "c1"), (trace.resolve_endpoint(told, "10.0.0.2"), None))
     assert path["outcome"] == "unknown"
     assert "c2.example.org is not in the inventory" in path["answer"]
 
@@ -265,11 +266,11 @@ def test_one_service_of_many() -> None:
     for host, port in (("c1", TAP), ("c2", TUNNEL)):
         flows_of(facts, host).append({**flows_of(facts, host)[port == TUNNEL], "protocol": 6, "from_port": 40000, "to_port": 22})
     told = topology()
-    one, other = ((trace.find(told, address), host) for address, host in MACHINES.items())
+    one, other = ((trace.resolve_endpoint(told, address), host) for address, host in MACHINES.items())
     assert follow(told, facts, one, other)["answer"].startswith("Other traffic gets through, but tcp/22 does not.")
-    assert follow(told, facts, one, other, trace.Service(1))["outcome"] == "works"
-    assert follow(told, facts, one, other, trace.Service(6, 22))["kind"] == "no_answer_seen"
-    assert follow(told, facts, one, other, trace.Service(6, 23))["kind"] == "never_left"
+    assert follow(told, facts, one, other, Service(1))["outcome"] == "works"
+    assert follow(told, facts, one, other, Service(6, 22))["kind"] == "no_answer_seen"
+    assert follow(told, facts, one, other, Service(6, 23))["kind"] == "never_left"
 
 
 def test_only_the_way_back_is_broken() -> None:
@@ -299,9 +300,9 @@ def test_what_was_not_seen_names_no_wrong_place(host: str, lost: str) -> None:
 @pytest.mark.parametrize("asked", ["10.0.0.2", port_of("10.0.0.2"), "FA:16:3E:00:00:02", "tap-c2", "vm-c2"])
 def test_a_machine_is_found_by_all_its_names(asked: str) -> None:
     told = topology()
-    end = trace.find(told, asked)
+    end = trace.resolve_endpoint(told, asked)
     assert (end["port"], end["host"], end["network_name"]) == (port_of("10.0.0.2"), "c2.example.org", "blue")
-    assert trace.inventory_name(end, told, {"c1": None, "c2": "192.0.2.7"}) == "c2"
+    assert trace.find_inventory_name(end, told, {"c1": None, "c2": "192.0.2.7"}) == "c2"
 
 
 def test_causes_that_explain_a_path() -> None:
@@ -341,7 +342,7 @@ def test_an_address_outside_is_behind_the_uplink_that_carries_it() -> None:
         for number in (2, 3)
     ]
     told["subnets"][0]["network"] = "10.0.0.0/31"
-    machine, outside = trace.find(told, "10.0.0.1"), trace.find(told, "external")
+    machine, outside = trace.resolve_endpoint(told, "10.0.0.1"), trace.resolve_endpoint(told, "external")
     assert follow(told, facts, (machine, "c1"), (outside, None))["outcome"] == "works"
     # Without a floating address a VM goes out with that of a router, which nobody looks for.
     flows_of(facts, "c2").pop()
@@ -369,9 +370,9 @@ def test_a_floating_address_must_be_announced(state: str, sent: int | None, filt
     routes = {"complete": True, "own": [{"network": "198.51.100.0/24", "best": True}]}
     peer = {"address": "203.0.113.2", "state": state, "prefixes_sent": sent}
     facts["c2"]["bgp"] = {"routers": [{"routes": routes, "peers": [peer], "filters_out": filters}]}
-    machine = trace.find(told, "10.0.0.1")
+    machine = trace.resolve_endpoint(told, "10.0.0.1")
     machine["floating"] = ["198.51.100.7"]
-    path = follow(told, facts, (trace.find(told, "external"), None), (machine, "c1"), trace.Service(6, 22))
+    path = follow(told, facts, (trace.resolve_endpoint(told, "external"), None), (machine, "c1"), Service(6, 22))
     assert path["kind"] == kind
     assert ("203.0.113.2 is administratively shut down" in path["answer"]) == (state == "idle_admin")
     assert ("filters its announcements" in path["answer"]) == filters
@@ -394,36 +395,39 @@ def test_what_neutron_says_otherwise() -> None:
         "floating_ips": None,
         "security_groups": None,
     }
-    assert trace.find(told, "db")["troubles"] == []
+    assert trace.resolve_endpoint(told, "db")["troubles"] == []
     port.update(mac="fa:16:3e:00:00:99", addresses=["10.0.0.3"], status="down")
-    assert [text.split()[0:4] for text in trace.find(told, "tap-c2")["troubles"]] == [
+    assert [text.split()[0:4] for text in trace.resolve_endpoint(told, "tap-c2")["troubles"]] == [
         ["Its", "MAC", "address", "is"],
         ["Its", "address", "is", "10.0.0.3"],
         ["The", "port", "is", "down"],
     ]
-    with pytest.raises(trace.NotFound, match=r"10\.0\.0\.9 is port lost in Neutron, but MidoNet has no such port"):
-        trace.find(told, "10.0.0.9")
+    with pytest.raises(trace.EndpointNotFound, match=r"10\.0\.0\.9 is port lost in Neutron, but MidoNet has no such port"):
+        trace.resolve_endpoint(told, "10.0.0.9")
 
 
 def test_why_a_machine_has_no_network() -> None:
     told: Any = topology()
     told["hosts"][1]["alive"] = False
-    assert trace.find(told, "10.0.0.2")["troubles"] == ["The agent on c2.example.org has no session with NSDB"]
+    assert trace.resolve_endpoint(told, "10.0.0.2")["troubles"] == ["The agent on c2.example.org has no session with NSDB"]
     told["all_ports"][1].update(host_id=None, vif="v", admin_up=False)
-    assert trace.find(told, "10.0.0.2")["troubles"] == ["The port is administratively down", "The port is not bound to any host in MidoNet"]
+    assert trace.resolve_endpoint(told, "10.0.0.2")["troubles"] == [
+        "The port is administratively down",
+        "The port is not bound to any host in MidoNet",
+    ]
 
 
 def test_what_is_not_found() -> None:
     told = topology()
-    with pytest.raises(trace.NotFound, match=r"no VM has the address 10\.0\.0\.9 in 10\.0\.0\.0/24"):
-        trace.find(told, "10.0.0.9")
-    with pytest.raises(trace.NotFound, match="no virtual port has vm-9"):
-        trace.find(told, "vm-9")
-    assert trace.find(told, "198.51.100.7")["port"] == ""
+    with pytest.raises(trace.EndpointNotFound, match=r"no VM has the address 10\.0\.0\.9 in 10\.0\.0\.0/24"):
+        trace.resolve_endpoint(told, "10.0.0.9")
+    with pytest.raises(trace.EndpointNotFound, match="no virtual port has vm-9"):
+        trace.resolve_endpoint(told, "vm-9")
+    assert trace.resolve_endpoint(told, "198.51.100.7")["port"] == ""
     assert told["leases"] is not None
     told["leases"][0]["address"] = "10.0.0.2"
-    with pytest.raises(trace.NotFound, match="matches 2 VMs"):
-        trace.find(told, "10.0.0.2")
+    with pytest.raises(trace.EndpointNotFound, match="matches 2 VMs"):
+        trace.resolve_endpoint(told, "10.0.0.2")
 
 
 def agent_log(case: str) -> str:
@@ -444,7 +448,7 @@ def agent_log(case: str) -> str:
 def test_the_log_of_a_tracer_is_explained(case: str, dropped: bool, stage: str) -> None:
     foreign = agent_log("filter").replace("cookie:0", "cookie:1").replace("10.0.0.1", "10.0.0.11")
     found = results("mm_trace", agent_log(case) + foreign)
-    assert bool(found.dropped) == dropped
+    assert bool(found.drop_reason) == dropped
     assert any(stage in line for _tool, line in found.lines)
 
 
@@ -476,7 +480,7 @@ def test_other_traffic_in_a_shared_flow_is_not_a_ping_reply(protocol: int | None
     told, facts = under_security_groups()
     flows_of(facts, "c2").append(flow("10.0.0.2", "10.0.0.1", TAP, [TUNNEL], tunnel_to=["172.16.0.1"], protocol=17))
     a, b = both(told)
-    assert follow(told, facts, a, b, trace.Service(protocol))["outcome"] == "unknown"
+    assert follow(told, facts, a, b, Service(protocol))["outcome"] == "unknown"
 
 
 @pytest.mark.parametrize("protocol", [1, None])
@@ -485,7 +489,7 @@ def test_the_topology_explains_lost_pings_that_left_no_flow(protocol: int | None
     told["all_ports"][1]["admin_up"] = False
     flows_of(facts, "c2").clear()
     a, b = both(told)
-    path = follow(told, facts, a, b, trace.Service(protocol))
+    path = follow(told, facts, a, b, Service(protocol))
     assert (path["kind"], "administratively down" in path["answer"]) == ("port_down", True)
 
 
@@ -495,7 +499,7 @@ def test_pings_in_a_shared_flow_do_not_prove_that_a_connection_arrives(received:
     flows_of(facts, "c1").append(flow("10.0.0.1", "10.0.0.2", TAP, [TUNNEL], tunnel_to=["172.16.0.2"], protocol=6, mean_bytes=74))
     count(facts, "c1", received=received)
     a, b = both(told)
-    assert follow(told, facts, a, b, trace.Service(6, 80))["kind"] == kind
+    assert follow(told, facts, a, b, Service(6, 80))["kind"] == kind
 
 
 @pytest.mark.parametrize(("size", "kind"), [(1464, "lost_between"), (1514, "too_large")])
@@ -518,7 +522,7 @@ def test_a_firewall_rule_is_tried_on_this_pair_of_hosts(match: str, words: str) 
     text = f"table inet x {{\nchain c {{\ntype filter hook input priority filter; policy accept;\nudp dport 6677 {match} drop\n}}\n}}\n"
     facts["c2"]["firewall"] = {"nftables": nft.parse(text).data}
     finding = Finding("underlay.firewall.ports", Subject("service", "c2", "tunnel", "", "udp/6677"), "info", "underlay", "")
-    sites = [trace.sites(topology(), facts, *end) for end in both(topology())]
+    sites = [trace.find_attachments(topology(), facts, *end) for end in both(topology())]
     answer = with_tunnel_rule(facts, sites, finding)
     assert words in answer and (match in answer) == bool(words) and "second fault" not in answer
     lossy = healthy()
@@ -546,7 +550,7 @@ def test_an_established_connection_does_not_hide_new_ones_that_fail(out_ports: l
             flows_of(facts, "c2").append(
                 flow("10.0.0.2", "10.0.0.1", TAP, [TUNNEL], tunnel_to=["172.16.0.1"], from_port=80, to_port=port, **new)
             )
-    assert follow(topology(), facts, a, b, trace.Service(6, 80))["kind"] == kind
+    assert follow(topology(), facts, a, b, Service(6, 80))["kind"] == kind
 
 
 @pytest.mark.parametrize(("sent", "outcome", "words"), [(50, "works", "and back. If"), (45, "broken", "tap-c1"), (30, "unknown", "may be")])
@@ -598,7 +602,10 @@ def test_the_outside_is_not_blamed_while_the_uplink_drops_packets(dropped: int, 
     flows_of(facts, "c2").clear()
     count(facts, "c2", refused=dropped)
     assert (
-        follow(told, facts, (trace.find(told, "external"), None), (trace.find(told, "10.0.0.1"), "c1"), trace.Service(17))["kind"] == kind
+        follow(
+            told, facts, (trace.resolve_endpoint(told, "external"), None), (trace.resolve_endpoint(told, "10.0.0.1"), "c1"), Service(17)
+        )["kind"]
+        == kind
     )
 
 
@@ -643,10 +650,10 @@ def test_a_shared_flow_counts_only_for_its_own_port() -> None:
 def test_tools_run_only_on_request_and_probe_only_taps() -> None:
     told: Any = topology()
     told["all_ports"][1]["interface"] = "tnvxlan-overlay"
-    ends = [trace.sites(told, {}, *end) for end in both(told)]
+    ends = [trace.find_attachments(told, {}, *end) for end in both(told)]
     off = dict.fromkeys(("probe", "capture", "mm_trace", "debug_minutes"))
-    assert trace.tools.plan(ends, trace.Service(), off) == []
-    assert [step.params["probe_packets"][0] for step in trace.tools.plan(ends, trace.Service(), {**off, "probe": True})] == ["tap-c1"]
+    assert trace.plan_tools(ends, Service(), off) == []
+    assert [step.params["probe_packets"][0] for step in trace.plan_tools(ends, Service(), {**off, "probe": True})] == ["tap-c1"]
 
 
 def test_the_drawing_marks_where_packets_end() -> None:
@@ -662,7 +669,7 @@ def test_flows_for_any_port_do_not_prove_that_one_port_works(replies: int) -> No
     told, facts = topology(), healthy()
     for one in flows_of(facts, "c1") + flows_of(facts, "c2"):
         one.update(protocol=6, more=10 if one["sources"] == ["10.0.0.1"] else replies)
-    assert [follow(told, facts, *both(told), trace.Service(6, port))["outcome"] for port in (None, 22)] == ["works", "unknown"]
+    assert [follow(told, facts, *both(told), Service(6, port))["outcome"] for port in (None, 22)] == ["works", "unknown"]
 
 
 def test_udp_that_is_delivered_and_not_answered_is_no_certain_fault() -> None:
@@ -671,7 +678,7 @@ def test_udp_that_is_delivered_and_not_answered_is_no_certain_fault() -> None:
     for one in flows_of(facts, "c1") + flows_of(facts, "c2"):
         one["protocol"] = 17
     assert (traced(facts)["outcome"], traced(facts)["kind"]) == ("unknown", "no_answer")
-    assert follow(topology(), facts, *both(topology()), trace.Service(17, 53))["outcome"] == "broken"
+    assert follow(topology(), facts, *both(topology()), Service(17, 53))["outcome"] == "broken"
 
 
 @pytest.mark.parametrize(("host", "outcome"), [("c1", "unknown"), ("c2", "broken")])
@@ -684,7 +691,7 @@ def test_only_the_receiver_has_to_reply_to_probes(host: str, outcome: str) -> No
 def test_silence_proves_nothing_if_probes_could_not_be_made() -> None:
     facts = healthy()
     flows_of(facts, "c1").clear()
-    assert trace.without_probes(verdict(facts)).outcome == "unknown"
+    assert trace.discount_silence(verdict(facts)).outcome == "unknown"
 
 
 def test_the_api_stands_in_for_a_silent_host() -> None:
@@ -718,7 +725,10 @@ def behind_a_gateway(received: int) -> tuple[Any, dict[str, Any]]:
 def test_the_uplink_is_only_blamed_for_drops_that_it_counted(received: int, dropped: int, kind: str) -> None:
     told, facts = behind_a_gateway(received)
     count(facts, "c2", sent=0, dropped_out=dropped)
-    assert follow(told, facts, (trace.find(told, "10.0.0.1"), "c1"), (trace.find(told, "external"), None))["kind"] == kind
+    assert (
+        follow(told, facts, (trace.resolve_endpoint(told, "10.0.0.1"), "c1"), (trace.resolve_endpoint(told, "external"), None))["kind"]
+        == kind
+    )
 
 
 def test_replies_that_are_flooded_to_a_stale_mac_address_are_not_delivered() -> None:
@@ -743,7 +753,9 @@ def test_the_other_uplink_is_looked_at_before_the_outside_is_blamed(carrier: boo
     facts["c3"] = json.loads(json.dumps(facts["c2"]).replace("c2", "c3"))
     count(facts, "c3", refused=9)
     facts["c3"]["links"][0]["carrier"] = carrier
-    path = follow(told, facts, (trace.find(told, "external"), None), (trace.find(told, "10.0.0.1"), "c1"), trace.Service(6, 22))
+    path = follow(
+        told, facts, (trace.resolve_endpoint(told, "external"), None), (trace.resolve_endpoint(told, "10.0.0.1"), "c1"), Service(6, 22)
+    )
     assert words in path["answer"]
 
 
@@ -772,7 +784,7 @@ def silent_vms() -> Any:
 def test_silent_vms_are_found_by_the_mac_addresses_of_their_taps() -> None:
     told = silent_vms()
     told["interfaces"] = [{"host": "id-c1", "name": f"tap-c{number}", "mac": f"fe:16:3e:00:00:0{number}"} for number in (1, 2)]
-    assert [trace.find(told, address)["port"] for address in MACHINES] == [port_of(address) for address in MACHINES]
+    assert [trace.resolve_endpoint(told, address)["port"] for address in MACHINES] == [port_of(address) for address in MACHINES]
 
 
 def test_a_silent_vm_is_found_on_its_unbound_port() -> None:
@@ -780,12 +792,12 @@ def test_a_silent_vm_is_found_on_its_unbound_port() -> None:
     told["all_ports"][1].update(host_id=None, interface=None)
     told["interfaces"] = [{"host": "id-c1", "name": "tap00000002-00", "mac": "fe:16:3e:00:00:02"}]
     told["hosts"][0]["addresses"] = []
-    assert trace.find(told, "10.0.0.2")["troubles"] == ["The port is not bound to any host in MidoNet"]
+    assert trace.resolve_endpoint(told, "10.0.0.2")["troubles"] == ["The port is not bound to any host in MidoNet"]
 
 
 def test_the_port_of_a_silent_vm_is_never_guessed() -> None:
-    with pytest.raises(trace.NotFound, match="has a DHCP entry"):
-        trace.find(silent_vms(), "10.0.0.2")
+    with pytest.raises(trace.EndpointNotFound, match="has a DHCP entry"):
+        trace.resolve_endpoint(silent_vms(), "10.0.0.2")
 
 
 @pytest.mark.parametrize(

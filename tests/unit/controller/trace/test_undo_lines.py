@@ -6,7 +6,11 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe import tools
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.tool_results import (
+    START_ROUND,
+    UNDO_ROUND,
+    read_tool_results,
+)
 
 DEBUG = "/var/run/midonet-undo.debug"
 PROBE = "/var/run/midonet-undo.r1.probe"
@@ -29,6 +33,6 @@ PROBE = "/var/run/midonet-undo.r1.probe"
     ],
 )
 def test_what_is_said_of_the_undo(tool: str, read_out: str, last_line: str) -> None:
-    outputs = {(f"vm.{tool}", tools.START): Output(f"vm.{tool}"), ("vm.undo", tools.UNDO): Output("vm.undo", stdout=read_out)}
-    _tool, line = tools.read(outputs, [], {}).lines[-1]
+    outputs = {(f"vm.{tool}", START_ROUND): Output(f"vm.{tool}"), ("vm.undo", UNDO_ROUND): Output("vm.undo", stdout=read_out)}
+    _tool, line = read_tool_results(outputs, [], {}).lines[-1]
     assert last_line in line

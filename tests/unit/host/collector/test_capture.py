@@ -30,9 +30,9 @@ def test_headers_of_genuine_captures(shell: str, tmp_path: Path) -> None:
     output = Run([replace(UNDO, commands={"any": text})], shell, params={"tool_run": "r1"}).outputs["vm.undo"]
     captures, errors = capture.parse_captures(output.stdout.partition("### left")[0])
     tap, tunnel = captures["from:tap0"], captures["tunnel:172.16.2.44"]
-    assert (errors, output.stderr, tap.full, tunnel.full, directory.exists()) == ({}, "", False, True, False)
+    assert (errors, output.stderr, tap.hit_limit, tunnel.hit_limit, directory.exists()) == ({}, "", False, True, False)
 
-    sent = [one for one in tap.packets if one.source == "10.0.0.41" and one.protocol != capture.ARP]
+    sent = [one for one in tap.packets if one.source == "10.0.0.41" and not one.is_arp]
     assert [(one.protocol, one.size, one.ports[1]) for one in sent] == [
         (1, 84, 126),
         (17, 30, 53),
@@ -41,10 +41,10 @@ def test_headers_of_genuine_captures(shell: str, tmp_path: Path) -> None:
         (6, 60, 81),
     ]
     assert {(one.from_mac, one.to_mac) for one in sent} == {("fa:16:3e:00:00:29", "fa:16:3e:00:00:2c")}
-    assert [(one.words[0], one.destination) for one in tap.packets if one.protocol == capture.ARP] == [(1, "10.0.0.44"), (2, "10.0.0.41")]
+    assert [(one.words[0], one.destination) for one in tap.packets if one.is_arp] == [(1, "10.0.0.44"), (2, "10.0.0.41")]
 
     window = (sent[0].time, sent[-1].time)
-    assert [one and (one.size, one.tunnel_to) for one in tunnel.copies(sent, window)] == [(one.size, "172.16.2.44") for one in sent]
-    ping, error, large, reset = tap.answers([one for one in sent if one.asks], window)
+    assert [one and (one.size, one.tunnel_to) for one in tunnel.find_copies(sent, window)] == [(one.size, "172.16.2.44") for one in sent]
+    ping, error, large, reset = tap.find_replies([one for one in sent if one.expects_reply], window)
     assert ping and error and large and reset
-    assert (ping.icmp_type, error.words[0], large.size, reset.flags) == (capture.ECHO_REPLY, 0x303, 1444, capture.RST | capture.ACK)
+    assert (ping.is_echo_reply, error.icmp_type_and_code, large.size, reset.is_reset) == (True, (3, 3), 1444, True)

@@ -1,3 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""PRIVATE to the collection."""
+"""From a Localization to the answer of a trace. Only this package decides the outcome, the hosts to look at, and the fix.
+
+conclusion  conclude(): the result of the measurements; loss describes a loss
+comparison  compares that with the virtual topology
+causes      adds the causes of the diagnosis that explain it; firewall adds the rule that stops the tunnel
+result      the result, whose sentences stay phrases until rendering puts them into English
+"""

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Find the causes of a diagnosis that explain the verdict of a trace. PRIVATE to the collection: may change without notice."""
+"""Find the causes of a diagnosis that explain the result of a trace."""
 
 from __future__ import annotations
 
@@ -8,58 +8,60 @@ from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from typing import Any
 
-from ..endpoints.resolve import End
-from ..localize.drop_reason import Place
+from ..endpoints.resolve import ResolvedEndpoint
+from ..localize.loss_reason import LossReason
 from ..phrases import phrase
-from .result import Verdict
+from .result import TraceResult
 
 Cause = Mapping[str, Any]
 
 
-def explained(verdict: Verdict, ends: Iterable[End], causes: Iterable[Cause]) -> tuple[Verdict, list[Cause]]:
-    """The verdict, and the causes that can explain it: of the right kind, and about these hosts, taps and this direction.
+def match_causes(result: TraceResult, endpoints: Iterable[ResolvedEndpoint], causes: Iterable[Cause]) -> tuple[TraceResult, list[Cause]]:
+    """The result, and the causes that can explain it: of the right kind, and about its hosts, its taps and its direction.
 
-    If packets get through, a cause that is about both hosts means that not all of them do.
+    If packets get through and a cause is about both hosts, the result becomes "broken": probably not all of them do.
     """
-    taps, hosts = {end["interface"] for end in ends}, set(verdict.hosts)
-    if verdict.outcome == "works":
-        fitting = [cause for cause in causes if hosts <= _hosts_of(cause, verdict, taps)]
-        if not fitting or len(hosts) < 2:
-            return verdict, []
-        answer = phrase("trace_answer.impaired", x=verdict.hosts[0], y=verdict.hosts[1])
-        return replace(verdict, outcome="broken", place=Place.IMPAIRED, answer=answer), fitting
-    fitting = [cause for cause in causes if hosts & _hosts_of(cause, verdict, taps)]
-    if fitting and verdict.place is None:
-        verdict = replace(verdict, answer=phrase("trace_answer.likely_tunnel", x=verdict.hosts[0], y=verdict.hosts[1]))
-    return verdict, fitting
+    taps, hosts = {endpoint["interface"] for endpoint in endpoints}, set(result.hosts)
+    if result.outcome == "works":
+        about_all_hosts = [cause for cause in causes if hosts <= _hosts_explained_by(cause, result, taps)]
+        if not about_all_hosts or len(hosts) < 2:
+            return result, []
+        answer = phrase("trace_answer.impaired", x=result.hosts[0], y=result.hosts[1])
+        return replace(result, outcome="broken", reason=LossReason.IMPAIRED, answer=answer), about_all_hosts
+    matching = [cause for cause in causes if hosts & _hosts_explained_by(cause, result, taps)]
+    if matching and result.reason is None:  # no loss was seen, but the tunnel could not be checked
+        result = replace(result, answer=phrase("trace_answer.likely_tunnel", x=result.hosts[0], y=result.hosts[1]))
+    return result, matching
 
 
-def _hosts_of(cause: Cause, verdict: Verdict, taps: set[str | None]) -> set[str]:
-    """The hosts that a cause is about, by those of its findings that can explain the verdict."""
+def _hosts_explained_by(cause: Cause, result: TraceResult, taps: set[str | None]) -> set[str]:
+    """The hosts in those of a cause's findings that can explain the result."""
     hosts = set()
     for finding in cause["findings"]:
-        if _can_explain(finding, verdict, taps):
+        if _can_explain(finding, result, taps):
             hosts |= {finding["subject"]["host"], finding["subject"]["peer"]}
     return hosts
 
 
-def _can_explain(finding: Mapping[str, Any], verdict: Verdict, taps: set[str | None]) -> bool:
+def _can_explain(finding: Mapping[str, Any], result: TraceResult, taps: set[str | None]) -> bool:
+    """Whether a finding is from one of the result's checks, and is not about another VM, another pair of hosts or other traffic."""
     check, subject = finding["check"], finding["subject"]
-    if not check.startswith(verdict.checks):
+    if not check.startswith(result.checks):
         return False
-    if check.startswith("underlay.firewall") and not _stops_this_tunnel(subject, verdict):
+    if check.startswith("underlay.firewall") and not _stops_this_tunnel(subject, result):
         return False
     is_another_vm = subject["name"].startswith("tap") and subject["name"] not in taps
-    on_path = {"", *verdict.hosts, *(hop.host for hop in verdict.hops)}
-    is_another_peer = subject["kind"] in ("pair", "route") and not on_path >= {subject["host"], subject["peer"]}
-    return not (is_another_vm or is_another_peer)
+    hosts_on_path = {"", *result.hosts, *(observation.host for observation in result.observations)}
+    is_another_pair = subject["kind"] in ("pair", "route") and not {subject["host"], subject["peer"]} <= hosts_on_path
+    return not (is_another_vm or is_another_pair)
 
 
-def _stops_this_tunnel(subject: Mapping[str, str], verdict: Verdict) -> bool:
+def _stops_this_tunnel(subject: Mapping[str, str], result: TraceResult) -> bool:
     """Whether a firewall's finding is about tunnel packets, and in the direction in which they are lost if that is known."""
     if subject["name"] != "tunnel":
         return False
-    if verdict.place is not Place.LOST_BETWEEN:
+    if result.reason is not LossReason.LOST_BETWEEN:
         return True
+    sending_host, receiving_host = result.hosts[0], result.hosts[-1]
     is_outgoing = subject["key"].endswith(" out")
-    return subject["host"] == (verdict.hosts[0] if is_outgoing else verdict.hosts[-1])
+    return subject["host"] == (sending_host if is_outgoing else receiving_host)

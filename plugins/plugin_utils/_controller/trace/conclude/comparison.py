@@ -1,157 +1,174 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Hold what was measured against what the virtual topology should do. PRIVATE to the collection: may change without notice."""
+"""Compare what was measured with what the virtual topology should do."""
 
 from __future__ import annotations
 
 from dataclasses import replace
 
 from ...topology.reachability import Decision
-from ..expected import Simulation
+from ..expected import Expectation
 from ..localize import agent_drops, taps
-from ..localize.drop_reason import TAPS, Loss, Place
-from ..localize.trace import API, Walk, all_seen, missed, unchecked_among
-from ..observe.measurements import Dependency, Direction
+from ..localize.localization import lost
+from ..localize.loss_reason import TAP_FAULTS, Loss, LossReason
+from ..localize.trace import Trace, missed
+from ..observe.measurements import Measurements
+from ..observe.observation import API, all_seen, end_on_forward_path, only_seen, only_unchecked
 from ..phrases import Text, phrase
-from .loss import broken
-from .result import Verdict, unknown
+from .conclusion import conclude
+from .result import TraceResult, unknown_result
+from .suspects import Suspects, find_suspects
 
 # Faults of a host that show in the topology too.
-_REFLECTED = (*TAPS, Place.NO_AGENT, Place.AGENT_GONE, Place.NO_AGENT_THERE, Place.NOT_ANNOUNCED)
+_REFLECTED_IN_TOPOLOGY = (*TAP_FAULTS, LossReason.NO_AGENT, LossReason.AGENT_GONE, LossReason.NO_AGENT_THERE, LossReason.NOT_ANNOUNCED)
 # Losses that the topology cannot cause, and that are therefore a fault of their own.
-_INDEPENDENT = (*_REFLECTED, Place.TAP_FILTER, Place.WRONG_ADDRESS, Place.TOO_LARGE, Place.LOSSY)
+_INDEPENDENT = (*_REFLECTED_IN_TOPOLOGY, LossReason.TAP_FILTER, LossReason.WRONG_ADDRESS, LossReason.TOO_LARGE, LossReason.LOSSY)
 # These are too, if flows show the packets entering the tunnel.
-_IN_THE_TUNNEL = (Place.NOT_SENT, Place.LOST_BETWEEN)
+_IN_TUNNEL = (LossReason.NOT_SENT, LossReason.LOST_BETWEEN)
 # Flows that forward packets elsewhere than to the receiver do not contradict a topology that stops them.
-_ASTRAY = (Place.DETOUR, Place.WRONG_HOST)
+_MISROUTED = (LossReason.DETOUR, LossReason.WRONG_HOST)
 
 
-def held_against_topology(measured: Verdict, direction: Direction) -> Verdict:
-    """The verdict with the simulation of its traffic. `direction` is the forward path."""
-    if measured.simulation:
-        return measured  # its loss was compared already
-    simulation = direction.simulation
-    if simulation.decision:
-        verdict = _stopped(measured, direction, simulation, simulation.decision)
-    elif simulation.reaches:
-        verdict = _delivered(measured, simulation)
+def compare_with_topology(result: TraceResult, forward: Measurements) -> TraceResult:
+    """The measured result, confirmed, contradicted or replaced by the simulation of the same traffic."""
+    if result.expected:
+        return result  # the agent drops the packets, and that was compared already
+    expected = forward.expected
+    if expected.decision:
+        compared = _compare_with_blocking_topology(result, forward, expected.decision)
+    elif expected.reaches:
+        compared = _note_topology_delivers(result, expected)
     else:
-        verdict = _with_disabled_port(_with_untested_filters(measured, direction, simulation), direction)
-    return replace(verdict, simulation=simulation)
+        compared = _add_disabled_port(_note_untested_filters(result, forward), forward)
+    return replace(compared, expected=expected)
 
 
-def _delivered(measured: Verdict, simulation: Simulation) -> Verdict:
-    if measured.outcome == "works":
-        return measured
-    delivers = phrase("trace_answer.delivers", traffic=str(simulation.traffic.simulated))
-    return replace(measured, answer=(delivers, measured.answer))
+def _note_topology_delivers(result: TraceResult, expected: Expectation) -> TraceResult:
+    """Unless the path works anyway, open the answer with the news that the virtual topology is not at fault."""
+    if result.outcome == "works":
+        return result
+    delivers = phrase("trace_answer.delivers", traffic=str(expected.traffic.simulated))
+    return replace(result, answer=(delivers, result.answer))
 
 
-def _stopped(measured: Verdict, direction: Direction, simulation: Simulation, decision: Decision) -> Verdict:
-    """The verdict when the topology stops the traffic, or may."""
-    is_forwarded = bool(direction.sent) or direction.pings_arrive or measured.outcome == "works"
-    if simulation.is_filtered and simulation.traffic.is_assumed and is_forwarded:
-        return measured  # the packets that pass are not those that were simulated
-    if _is_same_fault(measured, direction, decision):
-        return measured
-    # Probes travel as replies, which security groups let through.
-    if not direction.context.probed and _passes(measured, direction, simulation):
-        return _contradicted(measured, direction, simulation, decision)
-    return _beside(measured, direction, _blocked(measured, direction, simulation, decision))
+def _compare_with_blocking_topology(result: TraceResult, forward: Measurements, decision: Decision) -> TraceResult:
+    """The result when the topology stops the traffic, or may."""
+    expected = forward.expected
+    is_forwarded = bool(forward.sent_flows) or forward.flowless_pings_arrive or result.outcome == "works"
+    if expected.is_filtered and expected.traffic.is_assumed and is_forwarded:
+        return result  # the packets that pass are not those that were simulated
+    if _is_same_fault(result, forward, decision):
+        return result
+    # Probes travel as replies, which security groups let through, so they contradict nothing.
+    if not forward.context.probed and _packets_pass_anyway(result, forward):
+        return _note_contradiction(result, forward, decision)
+    return _combine(result, forward, _conclude_blocked(result, forward, decision))
 
 
-def _is_same_fault(measured: Verdict, direction: Direction, decision: Decision) -> bool:
-    """Whether the hosts show in more detail what the topology knows as a port that is not active, or a route that is not learnt."""
-    dependency = direction.hosts_behind(decision)
-    return dependency is not None and measured.place in _REFLECTED and not set(dependency.hosts).isdisjoint(measured.hosts)
+def _is_same_fault(result: TraceResult, forward: Measurements, decision: Decision) -> bool:
+    """Whether the hosts show in more detail what the topology knows as an inactive port, or as a route that was not learnt."""
+    suspects = find_suspects(forward, decision)
+    return suspects is not None and result.reason in _REFLECTED_IN_TOPOLOGY and not set(suspects.hosts).isdisjoint(result.hosts)
 
 
-def _passes(measured: Verdict, direction: Direction, simulation: Simulation) -> bool:
-    """Whether packets were seen beyond the place where the topology stops them."""
-    if measured.place is None and measured.hops and all_seen(measured.hops):
-        return not measured.ends_on_forward_path
-    return simulation.is_filtered and bool(direction.sent) and measured.place not in _ASTRAY
+def _packets_pass_anyway(result: TraceResult, forward: Measurements) -> bool:
+    """Whether packets were seen beyond the point where the topology stops them."""
+    every_hop_saw_them = result.reason is None and bool(result.observations) and all_seen(result.observations)
+    if every_hop_saw_them:
+        return not end_on_forward_path(result.observations)
+    return forward.expected.is_filtered and bool(forward.sent_flows) and result.reason not in _MISROUTED
 
 
-def _contradicted(measured: Verdict, direction: Direction, simulation: Simulation, decision: Decision) -> Verdict:
-    if simulation.is_certain:
-        sentence = phrase("trace_answer.forwards_anyway", x=direction.sender.where, reason=decision.text)
+def _note_contradiction(result: TraceResult, forward: Measurements, decision: Decision) -> TraceResult:
+    """Say that the agent forwards what the topology stops. A path that seemed to work becomes "unknown"."""
+    if forward.expected.is_certain:
+        sentence = phrase("trace_answer.forwards_anyway", x=forward.sender.host_label, reason=decision.text)
     else:
-        sentence = phrase("trace_answer.may_block", summary=simulation.answer.summary)
-    if measured.place:
-        return measured.adding(sentence)
-    return replace(measured, outcome="unknown", answer=(sentence, measured.answer), fix=decision.fix, checks=())
+        sentence = phrase("trace_answer.may_block", summary=forward.expected.answer.summary)
+    if result.reason:
+        return result.with_sentence(sentence)
+    return replace(result, outcome="unknown", answer=(sentence, result.answer), fix=decision.fix, checks=())
 
 
-def _blocked(measured: Verdict, direction: Direction, simulation: Simulation, decision: Decision) -> Verdict:
-    """The verdict of the topology alone. What the hosts did not see only follows from it."""
-    summary = simulation.answer.summary
-    fault: tuple[Text, ...] = (phrase("trace_answer.blocked" if simulation.is_certain else "trace_answer.may_block", summary=summary),)
-    has_own_service = direction.receiver.end["kind"] in ("dhcp", "metadata")
-    if simulation.is_filtered and simulation.traffic.is_assumed and not has_own_service:
-        fault += (phrase("trace_answer.assumed", traffic=str(simulation.traffic.simulated)),)
-    dependency = direction.hosts_behind(decision) or Dependency((direction.sender.where,), ())
-    return Verdict(
-        outcome="broken" if simulation.is_certain or decision.is_fault else "unknown",
+def _conclude_blocked(result: TraceResult, forward: Measurements, decision: Decision) -> TraceResult:
+    """The result of the topology alone. Of the measured one it keeps the hops that saw packets: the others only follow from the block."""
+    expected = forward.expected
+    key = "trace_answer.blocked" if expected.is_certain else "trace_answer.may_block"
+    fault: tuple[Text, ...] = (phrase(key, summary=expected.answer.summary),)
+    service_is_implied = forward.receiver.endpoint["kind"] in ("dhcp", "metadata")
+    if expected.is_filtered and expected.traffic.is_assumed and not service_is_implied:
+        fault += (phrase("trace_answer.assumed", traffic=str(expected.traffic.simulated)),)
+    suspects = find_suspects(forward, decision) or Suspects((forward.sender.host_label,), ())
+    return TraceResult(
+        outcome="broken" if expected.is_certain or decision.is_fault else "unknown",
         answer=fault,
-        hops=tuple(hop for hop in measured.hops if hop.seen),
-        hosts=dependency.hosts,
-        place=Place.BLOCKED,
+        observations=only_seen(result.observations),
+        hosts=suspects.hosts,
+        reason=LossReason.BLOCKED,
         fault=fault,
         fix=decision.fix,
-        checks=dependency.checks,
+        checks=suspects.checks,
     )
 
 
-def _beside(measured: Verdict, direction: Direction, blocked: Verdict) -> Verdict:
-    """The topology's verdict in place of the measured one, or after it if that is a fault of its own."""
-    is_lost_in_tunnel = measured.place in _IN_THE_TUNNEL and bool(direction.sent)
-    return measured.with_second(blocked) if measured.place in _INDEPENDENT or is_lost_in_tunnel else blocked
+def _combine(result: TraceResult, forward: Measurements, blocked: TraceResult) -> TraceResult:
+    """The topology's result (`blocked`) in place of the measured one, or as a second fault if the measured one is independent of it."""
+    is_lost_in_tunnel = result.reason in _IN_TUNNEL and bool(forward.sent_flows)
+    return result.with_second_fault(blocked) if result.reason in _INDEPENDENT or is_lost_in_tunnel else blocked
 
 
-def _with_untested_filters(measured: Verdict, direction: Direction, simulation: Simulation) -> Verdict:
-    """Probes pass security groups as replies, so without the simulation nothing has tested these."""
-    is_filtered = direction.sender.end["filtered"] or direction.receiver.end["filtered"]
-    if measured.outcome == "works" and direction.context.probed and is_filtered:
-        untested = phrase("trace_answer.filters_untested", summary=simulation.answer.summary)
-        return replace(measured.adding(untested), outcome="unknown", checks=())
-    return measured
+def _note_untested_filters(result: TraceResult, forward: Measurements) -> TraceResult:
+    """Turn "works" into "unknown" if nothing has tested the security groups: probes pass them as replies, and the simulation failed."""
+    is_filtered = forward.sender.endpoint["filtered"] or forward.receiver.endpoint["filtered"]
+    if result.outcome == "works" and forward.context.probed and is_filtered:
+        untested = phrase("trace_answer.filters_untested", summary=forward.expected.answer.summary)
+        return replace(result.with_sentence(untested), outcome="unknown", checks=())
+    return result
 
 
-def _with_disabled_port(measured: Verdict, direction: Direction) -> Verdict:
-    """Whatever could not be simulated, nothing gets to a disabled port and back. It stays active, and flows may still deliver to it."""
-    site = agent_drops.disabled_end(direction)
-    if site is None:
-        return measured
-    loss = Loss(Place.PORT_DOWN, at_receiver=site is direction.receiver)
-    walk = Walk(direction).then(missed(direction, site, phrase("hop.enabled", vm=site.name), API, loss))
-    passed = tuple(hop for hop in measured.hops if hop.seen)
-    return _beside(measured, direction, broken(walk, loss, passed + walk.hops))
+def _add_disabled_port(result: TraceResult, forward: Measurements) -> TraceResult:
+    """Name a disabled port even if the simulation failed. Such a port stays active and old flows may deliver to it, so hosts miss it."""
+    vm = agent_drops.find_disabled_vm(forward)
+    if vm is None:
+        return result
+    loss = Loss(LossReason.PORT_DOWN, at_receiver=vm is forward.receiver)
+    trace = Trace(forward).extend(missed(forward, vm, phrase("hop.enabled", vm=vm.name), API, loss))
+    port_down = conclude(lost(trace, loss, only_seen(result.observations) + trace.observations))
+    return _combine(result, forward, port_down)
 
 
-def by_topology_alone(direction: Direction) -> Verdict:
-    """The verdict for a far end without a tap or uplink, such as DHCP or a load balancer. Only the sender's host is looked at."""
-    simulation = direction.simulation
-    walk = Walk(direction) if direction.sender.outside else Walk(direction).then(taps.sender_tap(direction))
-    if walk.loss is None and direction.sender.has_no_agent and not direction.sender.outside:
-        walk = walk.then(missed(direction, direction.sender, phrase("hop.agent"), API, Loss(Place.AGENT_GONE)))
-    if walk.loss:
-        verdict = broken(walk, walk.loss)
-    elif simulation.reaches:
-        verdict = _not_followed(walk, simulation)
+def diagnose_by_topology(forward: Measurements) -> TraceResult:
+    """The result for a destination without a tap or uplink, such as DHCP or a load balancer. Only the sender's host is checked."""
+    expected = forward.expected
+    trace = _check_sending_vm(forward)
+    if trace.loss:
+        result = conclude(lost(trace, trace.loss))
+    elif expected.reaches:
+        result = _conclude_simulated_delivery(trace)
     else:
-        verdict = unknown(phrase("trace_answer.not_simulated", summary=simulation.answer.summary), walk.hops)
-    if simulation.decision and not _is_same_fault(verdict, direction, simulation.decision):
-        verdict = _beside(verdict, direction, _blocked(verdict, direction, simulation, simulation.decision))
-    return replace(verdict, simulation=simulation)
+        result = unknown_result(phrase("trace_answer.not_simulated", summary=expected.answer.summary), trace.observations)
+    if expected.decision and not _is_same_fault(result, forward, expected.decision):
+        result = _combine(result, forward, _conclude_blocked(result, forward, expected.decision))
+    return replace(result, expected=expected)
 
 
-def _not_followed(walk: Walk, simulation: Simulation) -> Verdict:
-    """The agent answers DHCP itself, so nothing else is needed for that. Any other far end may still be dead."""
-    sender, kind = walk.direction.sender, walk.direction.receiver.end["kind"]
-    values = {"a": sender.name, "x": sender.where, "b": walk.direction.receiver.name, "traffic": str(simulation.traffic.simulated)}
-    if kind == "dhcp" and not unchecked_among(walk.hops):
-        return Verdict("works", phrase("trace_answer.dhcp_works", **values), walk.hops, (sender.where,))
-    verdict = unknown(phrase(f"trace_answer.only_{kind}", **values), walk.hops)
-    is_a_router = kind == "address" and simulation.answer.journey.arrival is None
-    return verdict if is_a_router else replace(verdict, fix=phrase(f"trace_fix.only_{kind}", **values))
+def _check_sending_vm(forward: Measurements) -> Trace:
+    """Whether the sender has a working tap and an agent. The trace is empty if the sender is outside."""
+    if forward.sender.outside:
+        return Trace(forward)
+    trace = Trace(forward).extend(taps.check_sender_tap(forward))
+    if trace.loss is None and forward.sender.has_no_agent:
+        return trace.extend(missed(forward, forward.sender, phrase("hop.agent"), API, Loss(LossReason.AGENT_GONE)))
+    return trace
+
+
+def _conclude_simulated_delivery(trace: Trace) -> TraceResult:
+    """The topology delivers. That proves DHCP, which the agent answers itself; any other destination may still be dead."""
+    sender, receiver, expected = trace.measured.sender, trace.measured.receiver, trace.measured.expected
+    kind = receiver.endpoint["kind"]
+    values = {"a": sender.name, "x": sender.host_label, "b": receiver.name, "traffic": str(expected.traffic.simulated)}
+    if kind == "dhcp" and not only_unchecked(trace.observations):
+        return TraceResult("works", phrase("trace_answer.dhcp_works", **values), trace.observations, (sender.host_label,))
+    result = unknown_result(phrase(f"trace_answer.only_{kind}", **values), trace.observations)
+    router_answers_itself = kind == "address" and expected.answer.journey.arrival is None
+    return result if router_answers_itself else replace(result, fix=phrase(f"trace_fix.only_{kind}", **values))

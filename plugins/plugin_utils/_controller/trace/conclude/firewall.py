@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Try the hosts' firewalls on the tunnel of a trace. PRIVATE to the collection: may change without notice.
+"""Try the hosts' firewalls on the tunnel of a trace.
 
 The firewall check does not fail for a rate limit, or while other hosts get through. So its findings are tried on this pair of hosts.
 """
@@ -12,22 +12,22 @@ from dataclasses import replace
 from typing import Any, NamedTuple
 
 from ...model import Finding
-from ..direction import Way
-from ..endpoints.attachment import Site
-from ..localize.drop_reason import MUTE, Place
+from ..direction import Direction
+from ..localize.loss_reason import SENDER_SILENT, LossReason
+from ..observe.attachment import Attachment
 from ..phrases import Text, phrase
-from .result import Verdict
+from .result import TraceResult
 
 # (firewall, packet) → the rule that may stop the packet, and whether it certainly does.
 HostRule = Callable[[Mapping[str, Any], Mapping[str, Any]], tuple[str, bool]]
 
-# The places that a rule on the sender's host can explain, and those that one on the receiver's can.
-_EITHER_HOST = (Place.LOSSY, Place.LOST_BETWEEN, Place.NO_REPLIES, Place.HIDDEN)
-_BY_OUTGOING_RULE = (Place.NOT_SENT, Place.STUCK, *_EITHER_HOST)
-_BY_INCOMING_RULE = (Place.NOT_DELIVERED, *_EITHER_HOST)
+# The losses that a rule on the sender's host can explain, and those that one on the receiver's can.
+_EITHER_HOST = (LossReason.LOSSY, LossReason.LOST_BETWEEN, LossReason.NO_REPLIES, LossReason.HIDDEN)
+_BY_OUTGOING_RULE = (LossReason.NOT_SENT, LossReason.STUCK, *_EITHER_HOST)
+_BY_INCOMING_RULE = (LossReason.NOT_DELIVERED, *_EITHER_HOST)
 
 
-class _Rule(NamedTuple):
+class _FirewallRule(NamedTuple):
     """A rule that may stop tunnel packets."""
 
     host: str
@@ -40,69 +40,78 @@ class _Rule(NamedTuple):
     def sentence(self) -> Text:
         return phrase("trace_answer.rule_drops" if self.certain else "trace_answer.rule_may_drop", host=self.host, rule=self.text)
 
-    def explains(self, place: Place | None) -> bool:
-        return place in (_BY_OUTGOING_RULE if self.outgoing else _BY_INCOMING_RULE)
+    def explains(self, reason: LossReason | None) -> bool:
+        return reason in (_BY_OUTGOING_RULE if self.outgoing else _BY_INCOMING_RULE)
 
 
-def with_tunnel_rule(verdict: Verdict, ends: Sequence[Sequence[Site]], findings: Iterable[Finding], host_rule: HostRule) -> Verdict:
-    """The verdict with the rule that stops its tunnel packets: as the reason, or as a second fault if packets end earlier.
+def add_firewall_rule(
+    result: TraceResult, endpoints: Sequence[Sequence[Attachment]], findings: Iterable[Finding], host_rule: HostRule
+) -> TraceResult:
+    """The result with the rule that stops its tunnel packets: as the cause, or as a second fault if packets are lost earlier.
 
-    ends      the sites of the sender and of the receiver
-    findings  of the firewall check, including those that did not fail
+    endpoints  the attachments of the source and of the destination
+    findings   of the firewall check, including those that did not fail
     """
     findings = list(findings)
-    failing = _failing_way(verdict)
-    start, goal = (_site_taken(sites, verdict, failing) for sites in ends)
-    if verdict.place is None or start is None or goal is None or start.host == goal.host:
-        return verdict
+    failing = _failing_direction(result)
+    source, destination = (_attachment_in_use(attachments, result, failing) for attachments in endpoints)
+    if result.reason is None or source is None or destination is None or source.host == destination.host:
+        return result
     rules = {
-        "there": list(_rules(start, goal, findings, host_rule)),
-        "back": list(_rules(goal, start, findings, host_rule)),
+        Direction.FORWARD: list(_find_tunnel_rules(source, destination, findings, host_rule)),
+        Direction.RETURN: list(_find_tunnel_rules(destination, source, findings, host_rule)),
     }
     for rule in rules[failing]:
-        if rule.explains(verdict.place):
-            return replace(verdict.adding(rule.sentence), fix=rule.remedy or verdict.fix)
-    for way, receiver in (("there", goal), ("back", start)):
-        certain = [rule for rule in rules[way] if rule.certain]
-        if certain and not _gets_to(receiver, way, verdict):
-            return _with_rule_further_on(verdict, certain[0])
-    return verdict
+        if rule.explains(result.reason):
+            return replace(result.with_sentence(rule.sentence), fix=rule.remedy or result.fix)
+    for direction, receiver in ((Direction.FORWARD, destination), (Direction.RETURN, source)):
+        certain = [rule for rule in rules[direction] if rule.certain]
+        if certain and not _packets_reach(receiver, direction, result):
+            return _add_rule_as_second_fault(result, certain[0])
+    return result
 
 
-def _failing_way(verdict: Verdict) -> Way:
-    return next((hop.way for hop in verdict.hops if hop.seen is False), "there")
+def _failing_direction(result: TraceResult) -> Direction:
+    """The direction of the first hop that missed the packets; forward if none did."""
+    return next((observation.direction for observation in result.observations if observation.seen is False), Direction.FORWARD)
 
 
-def _site_taken(sites: Sequence[Site], verdict: Verdict, way: Way) -> Site | None:
-    """A VM's only site, or the uplink that the packets take."""
-    if len(sites) == 1:
-        return sites[0]
-    hosts = {*verdict.hosts, *(hop.host for hop in verdict.hops if hop.way == way)}
-    return next((site for site in sites if site.where in hosts), None)
+def _attachment_in_use(attachments: Sequence[Attachment], result: TraceResult, direction: Direction) -> Attachment | None:
+    """A VM's tap, or the uplink that the packets of this direction take."""
+    if len(attachments) == 1:
+        return attachments[0]
+    hosts = {*result.hosts, *(observation.host for observation in result.observations if observation.direction == direction)}
+    return next((attachment for attachment in attachments if attachment.host_label in hosts), None)
 
 
-def _gets_to(receiver: Site, way: str, verdict: Verdict) -> bool:
-    return any(hop.seen and (hop.way, hop.host) == (way, receiver.where) for hop in verdict.hops)
+def _packets_reach(receiver: Attachment, direction: Direction, result: TraceResult) -> bool:
+    """Whether the packets of a direction were seen on the receiver's host."""
+    return any(
+        observation.seen and (observation.direction, observation.host) == (direction, receiver.host_label)
+        for observation in result.observations
+    )
 
 
-def _with_rule_further_on(verdict: Verdict, rule: _Rule) -> Verdict:
-    """A sender whose packets are all lost soon backs off, so its silence is no fault beside a rule that stops them."""
-    if verdict.place not in MUTE:
-        return verdict.within("also", other=rule.sentence)
-    answer = phrase("trace_answer.backed_off", rule=rule.sentence, silence=verdict.fault)
-    return replace(verdict, answer=answer, fix=rule.remedy or verdict.fix, hosts=(rule.host,))
+def _add_rule_as_second_fault(result: TraceResult, rule: _FirewallRule) -> TraceResult:
+    """Add a rule further along the path. A sender whose packets are all lost soon backs off, so the rule replaces its silence."""
+    if result.reason not in SENDER_SILENT:
+        return result.wrapped_in("also", other=rule.sentence)
+    answer = phrase("trace_answer.backed_off", rule=rule.sentence, silence=result.fault)
+    return replace(result, answer=answer, fix=rule.remedy or result.fix, hosts=(rule.host,))
 
 
-def _rules(sender: Site, receiver: Site, findings: Iterable[Finding], host_rule: HostRule) -> Iterator[_Rule]:
+def _find_tunnel_rules(
+    sender: Attachment, receiver: Attachment, findings: Iterable[Finding], host_rule: HostRule
+) -> Iterator[_FirewallRule]:
     """The rules that may stop tunnel packets in this direction. Only a certain one has a remedy."""
     addresses = {"source": min(sender.tunnel_addresses, default=""), "destination": min(receiver.tunnel_addresses, default="")}
     for finding in findings:
         outgoing = finding.subject.key.endswith(" out")
-        site = sender if outgoing else receiver
-        firewall = site.facts and site.facts["firewall"]
-        if (finding.subject.name, finding.subject.host) != ("tunnel", site.host) or not firewall:
+        attachment = sender if outgoing else receiver
+        firewall = attachment.facts and attachment.facts["firewall"]
+        if (finding.subject.name, finding.subject.host) != ("tunnel", attachment.host) or not firewall:
             continue
         protocol, _slash, port = finding.subject.key.removesuffix(" out").partition("/")
         text, certain = host_rule(firewall, {**addresses, "protocol": protocol, "port": int(port) if port else None, "outgoing": outgoing})
         if text:
-            yield _Rule(site.host, outgoing, text, certain, finding.remedy if certain else "")
+            yield _FirewallRule(attachment.host, outgoing, text, certain, finding.remedy if certain else "")

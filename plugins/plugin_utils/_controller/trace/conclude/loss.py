@@ -1,236 +1,227 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Turn a loss into a verdict: its sentences, fix, hosts and checks. PRIVATE to the collection: may change without notice."""
+"""Describe a loss: its sentences, its fix, the hosts to look at, and the checks that can explain it."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass, replace
 
-from ..endpoints.attachment import Site
-from ..localize import uplinks
-from ..localize.drop_reason import MTU_CHECKS, MUTE, Loss, Place
-from ..localize.trace import BGP, FLOWS, Hops, Walk, all_seen, unchecked_among
-from ..observe.flows import SMALL, forwarding, largest_in
-from ..observe.measurements import Dependency, Direction
-from ..observe.tools import can_probe
+from ..direction import Direction
+from ..localize.localization import Lost
+from ..localize.loss_reason import MTU_CHECKS, SENDER_SILENT, LossReason
+from ..observe.attachment import Attachment
+from ..observe.flows import SMALL_BYTES, forwarding_flows, largest_frame_size
+from ..observe.observation import BGP, FLOWS, all_seen, in_direction, only_seen, only_unchecked
+from ..observe.probes import can_probe
 from ..phrases import Text, phrase
-from .result import Verdict
+from .result import TraceResult
+from .suspects import Suspects, find_suspects
 
-# Places on the way back whose own sentence makes clear that the forward path works, or that do not prove a broken return path.
-_NOT_ONLY_THE_WAY_BACK = (Place.NEVER_CAME, Place.AT_UPLINK, Place.HIDDEN, Place.LOSSY, Place.REPLIES_IGNORED, Place.NO_REPLY)
-
-
-@dataclass(frozen=True)
-class _Fault:
-    walk: Walk  # the direction in which packets end
-    loss: Loss
-    hops: Hops  # of both directions
-
-    @property
-    def place(self) -> Place:
-        return self.loss.place
-
-    @property
-    def direction(self) -> Direction:
-        return self.walk.direction
-
-    @property
-    def sites(self) -> tuple[Site, Site]:
-        """The site that the wording calls a, and the other one."""
-        sender, receiver = self.direction.sender, self.direction.receiver
-        return (receiver, sender) if self.loss.at_receiver else (sender, receiver)
-
-    @property
-    def dependency(self) -> Dependency | None:
-        simulation = self.loss.simulation
-        return self.direction.hosts_behind(simulation.decision) if simulation else None
-
-    @property
-    def why_unchecked(self) -> Text:
-        """The reason of the first hop that could not be checked."""
-        return next((hop.why for hop in unchecked_among(self.hops)), "")
+# Losses on the return path that do not prove it broken, or whose own sentence says that the forward path works.
+_NOT_ONLY_RETURN_PATH = (
+    LossReason.NEVER_CAME,
+    LossReason.AT_UPLINK,
+    LossReason.HIDDEN,
+    LossReason.LOSSY,
+    LossReason.REPLIES_IGNORED,
+    LossReason.NO_REPLY,
+)
 
 
-def broken(walk: Walk, loss: Loss, hops: Hops | None = None, reached: bool = False) -> Verdict:
-    """The verdict for packets that end at a place.
-
-    hops     of both directions, if they are more than those of the walk
-    reached  the forward path works, even if not all of its hops were seen
-    """
-    direction = walk.direction
-    loss = replace(loss, place=uplinks.refined(loss, direction.receiver))
-    fault = _Fault(walk, loss, hops or walk.hops)
-    values = _values(fault)
-    sentences = (phrase(f"trace_answer.{loss.place.key}", **values), *_comparison(fault), *_hints(fault), *walk.doubts)
-    return Verdict(
+def describe_loss(lost: Lost) -> TraceResult:
+    """The result "broken" for a loss."""
+    values = _template_values(lost)
+    fault = (phrase(f"trace_answer.{lost.reason.key}", **values), *_describe_agreement(lost), *_describe_hints(lost), *lost.trace.caveats)
+    return TraceResult(
         outcome="broken",
-        answer=(*_lead(fault, reached), *sentences),
-        hops=fault.hops,
-        hosts=_hosts(fault),
-        place=loss.place,
-        fault=sentences,
-        fix=loss.fix or phrase(f"trace_fix.{_fix_key(fault)}", **values),
-        checks=_checks(fault),
-        simulation=loss.simulation,
+        answer=(*_describe_progress(lost), *fault),
+        observations=lost.observations,
+        hosts=_hosts_to_inspect(lost),
+        reason=lost.reason,
+        fault=fault,
+        fix=lost.loss.fix or phrase(f"trace_fix.{_choose_fix(lost)}", **values),
+        checks=_explaining_checks(lost),
+        expected=lost.loss.expected,
     )
 
 
-def _values(fault: _Fault) -> dict[str, object]:
-    """The values that the sentence and the fix of any place may use."""
-    (a, b), loss = fault.sites, fault.loss
-    no_reason = phrase("drop.unknown") if fault.place is Place.DROPPED else ""
+def _subject_and_peer(lost: Lost) -> tuple[Attachment, Attachment]:
+    """The attachment that the sentences are about, and the other one. It is the sender, unless the receiver's tap or port is at fault."""
+    sender, receiver = lost.trace.measured.sender, lost.trace.measured.receiver
+    return (receiver, sender) if lost.loss.at_receiver else (sender, receiver)
+
+
+def _suspects(lost: Lost) -> Suspects | None:
+    expected = lost.loss.expected
+    return find_suspects(lost.trace.measured, expected.decision) if expected else None
+
+
+def _why_unchecked(lost: Lost) -> Text:
+    """Why the first hop that could not be checked could not; empty if all were."""
+    return next((observation.why_unchecked for observation in only_unchecked(lost.observations)), "")
+
+
+def _template_values(lost: Lost) -> dict[str, object]:
+    """The values that the sentence and the fix of any reason may use. In en.yml, a and b are endpoints, and x and y their hosts."""
+    subject, peer = _subject_and_peer(lost)
+    loss = lost.loss
+    default_detail = phrase("drop.unknown") if lost.reason is LossReason.DROPPED else ""
     return {
-        "a": a.name,
-        "b": b.name,
-        "x": a.where,
-        "y": b.where,
-        "tap": a.interface,
-        "other_tap": b.interface,
-        "port": a.end["port"],
-        "other_port": b.end["port"],
-        "last": fault.hops[-1].host,
-        "seconds": round(a.seconds),
-        "reason": loss.reason or no_reason,
+        "a": subject.name,
+        "b": peer.name,
+        "x": subject.host_label,
+        "y": peer.host_label,
+        "tap": subject.interface,
+        "other_tap": peer.interface,
+        "port": subject.endpoint["port"],
+        "other_port": peer.endpoint["port"],
+        "last": lost.observations[-1].host,
+        "seconds": round(subject.seconds),
+        "reason": loss.detail or default_detail,
         "address": loss.address,
         "peers": ", ".join(loss.peers) or phrase("hop.nowhere"),
         "mtu": str(loss.mtu),
         "percent": str(loss.percent),
         "total": loss.sample,
         "replies": phrase("trace_answer.replies", n=loss.answered, total=loss.sample),
-        "option": _option(fault),
-        "why": fault.why_unchecked,
+        "option": _suggest_tool(lost),
+        "why": _why_unchecked(lost),
     }
 
 
-def _option(fault: _Fault) -> str:
-    """The opt-in tool that would tell more, if there is one."""
-    direction = fault.direction
-    if fault.place in MUTE and can_probe(direction.sender.end, direction.receiver.end, direction.service):
+def _suggest_tool(lost: Lost) -> str:
+    """The option for the opt-in tool that would show more; empty if there is none."""
+    measured = lost.trace.measured
+    if lost.reason in SENDER_SILENT and can_probe(measured.sender.endpoint, measured.receiver.endpoint, measured.service):
         return "-e midonet_probe=true"
-    if fault.place is Place.HIDDEN and not direction.context.captured:
+    if lost.reason is LossReason.HIDDEN and not measured.context.captured:
         return "-e midonet_capture=true"
     return ""
 
 
-def _fix_key(fault: _Fault) -> str:
-    direction, simulation = fault.direction, fault.loss.simulation
-    if fault.place is Place.DROPPED and simulation and simulation.reaches:
+def _choose_fix(lost: Lost) -> str:
+    """The entry of trace_fix in en.yml: that of the reason, unless a more exact one applies."""
+    measured, expected = lost.trace.measured, lost.loss.expected
+    if lost.reason is LossReason.DROPPED and expected and expected.reaches:
         return "drops_anyway"
-    if fault.place is Place.LOST_BETWEEN and fault.loss.large:
+    if lost.reason is LossReason.LOST_BETWEEN and lost.loss.is_large:
         return "maybe_too_large"
-    if fault.place is Place.HIDDEN and direction.sender.outside and fault.why_unchecked == phrase("unseen.no_flow"):
+    if lost.reason is LossReason.HIDDEN and measured.sender.outside and _why_unchecked(lost) == phrase("unseen.no_flow"):
         return "hidden_outside"
-    if (fault.place, direction.way) == (Place.NEVER_CAME, "back"):
+    if lost.reason is LossReason.NEVER_CAME and not measured.is_forward:
         return "no_way_in"
-    return fault.place.key
+    return lost.reason.key
 
 
-def _hosts(fault: _Fault) -> tuple[str, ...]:
-    a, b = fault.sites
-    if fault.place.is_between_hosts:
-        return tuple(dict.fromkeys([a.where, b.where]))
-    if fault.dependency:
-        return fault.dependency.hosts
-    if fault.place is Place.WRONG_MAC:
-        return (a.where,)
-    # Routes are learnt on the gateway, wherever packets end for want of them.
-    if fault.place in (Place.REFUSED, Place.NO_PREFIXES):
-        return (b.where,)
-    return (fault.hops[-1].host,)
+def _hosts_to_inspect(lost: Lost) -> tuple[str, ...]:
+    """The hosts on which, or between which, the fault lies. Usually that is the host of the last observation."""
+    subject, peer = _subject_and_peer(lost)
+    if lost.reason.is_between_hosts:
+        return tuple(dict.fromkeys([subject.host_label, peer.host_label]))
+    if suspects := _suspects(lost):
+        return suspects.hosts
+    if lost.reason is LossReason.WRONG_MAC:
+        return (subject.host_label,)
+    # Routes are learnt on the gateway, wherever packets are dropped for want of them.
+    if lost.reason in (LossReason.REFUSED, LossReason.NO_PREFIXES):
+        return (peer.host_label,)
+    return (lost.observations[-1].host,)
 
 
-def _lead(fault: _Fault, reached: bool) -> Iterator[Text]:
+def _describe_progress(lost: Lost) -> Iterator[Text]:
     """Sentences that say how far packets get before the fault."""
-    direction = fault.direction
-    sender, receiver = direction.sender, direction.receiver
-    forward = [hop for hop in fault.hops if hop.way == "there"]
-    forward_works = reached or (bool(forward) and all_seen(forward))
-    if direction.way == "back" and forward_works:
+    measured = lost.trace.measured
+    sender, receiver = measured.sender, measured.receiver
+    forward = in_direction(lost.observations, Direction.FORWARD)
+    forward_works = lost.forward_works or (bool(forward) and all_seen(forward))
+    if not measured.is_forward and forward_works:
         yield phrase("trace_answer.leaves" if sender.outside else "trace_answer.reaches", a=receiver.name, b=sender.name)
-        if fault.place not in _NOT_ONLY_THE_WAY_BACK:
+        if lost.reason not in _NOT_ONLY_RETURN_PATH:
             yield phrase("trace_answer.way_back")
-    if fault.loss.at_receiver and not direction.is_local and fault.walk.was_seen(receiver, FLOWS):
-        yield phrase("trace_answer.reaches", a=sender.name, b=receiver.where)
+    if lost.loss.at_receiver and not measured.is_local and lost.trace.was_seen(receiver, FLOWS):
+        yield phrase("trace_answer.reaches", a=sender.name, b=receiver.host_label)
 
 
-def _comparison(fault: _Fault) -> Iterator[Text]:
-    """A sentence about whether the agent that drops the packets does what the virtual topology says."""
-    simulation, direction = fault.loss.simulation, fault.direction
-    if simulation is None or fault.place is not Place.DROPPED:
+def _describe_agreement(lost: Lost) -> Iterator[Text]:
+    """A sentence on whether the agent that drops the packets does what the virtual topology says."""
+    expected, flows = lost.loss.expected, lost.trace.measured.entering_flows
+    if expected is None or lost.reason is not LossReason.DROPPED:
         return
-    if simulation.reaches:
-        yield phrase("trace_answer.drops_anyway", traffic=str(simulation.traffic.simulated))
-    elif forwarding(direction.entering) != direction.entering:
+    has_drop_flow = len(forwarding_flows(flows)) < len(flows)
+    if expected.reaches:
+        yield phrase("trace_answer.drops_anyway", traffic=str(expected.traffic.simulated))
+    elif has_drop_flow:
         yield phrase("trace_answer.drop_flow_agrees")
     else:
         yield phrase("trace_answer.topology_agrees")
 
 
-def _hints(fault: _Fault) -> Iterator[Text]:
-    """Sentences about what else on the two hosts points to a reason."""
-    direction, place = fault.direction, fault.place
-    sender, receiver = direction.sender, direction.receiver
-    more_is_known = sender.tested_mtu or fault.walk.doubts
-    if place in (Place.LOST_BETWEEN, Place.LOSSY) and fault.loss.large and not more_is_known:
+def _describe_hints(lost: Lost) -> Iterator[Text]:
+    """Sentences about what else on the two hosts points to a cause."""
+    measured, reason = lost.trace.measured, lost.reason
+    sender, receiver = measured.sender, measured.receiver
+    more_is_known = sender.tested_mtu or lost.trace.caveats
+    if reason in (LossReason.LOST_BETWEEN, LossReason.LOSSY) and lost.loss.is_large and not more_is_known:
         yield phrase("trace_answer.large")
-    if place in (Place.NEVER_LEFT, Place.NEVER_CAME) and direction.service.protocol and direction.way == "there":
-        yield phrase("trace_answer.only_service", traffic=str(direction.service))
-    if place in (Place.LOST_BETWEEN, Place.NOT_SENT):
-        yield from _underlay_hints(sender, receiver)
-    if place in (Place.LOST_BETWEEN, Place.NOT_DELIVERED) and receiver.drops_by_reverse_path:
-        yield phrase("trace_answer.rp_filter", x=sender.where, y=receiver.where)
-    if place in (Place.DROPPED, Place.STUCK):
-        yield from _nat_hints(fault)
+    if reason in (LossReason.NEVER_LEFT, LossReason.NEVER_CAME) and measured.service.protocol and measured.is_forward:
+        yield phrase("trace_answer.only_service", traffic=str(measured.service))
+    if reason in (LossReason.LOST_BETWEEN, LossReason.NOT_SENT):
+        yield from _describe_underlay_hints(sender, receiver)
+    if reason in (LossReason.LOST_BETWEEN, LossReason.NOT_DELIVERED) and receiver.drops_by_reverse_path:
+        yield phrase("trace_answer.rp_filter", x=sender.host_label, y=receiver.host_label)
+    if reason in (LossReason.DROPPED, LossReason.STUCK):
+        yield from _describe_nat_hint(lost)
 
 
-def _underlay_hints(sender: Site, receiver: Site) -> Iterator[Text]:
+def _describe_underlay_hints(sender: Attachment, receiver: Attachment) -> Iterator[Text]:
+    """Sentences about a permanent ARP entry for the other host, and about a route that is direct in only one direction."""
     if address := sender.static_neighbour(receiver):
-        yield phrase("trace_answer.static_arp", x=sender.where, address=address)
-    out, home = sender.route_to(receiver), receiver.route_to(sender)
-    if out is None or home is None:
+        yield phrase("trace_answer.static_arp", x=sender.host_label, address=address)
+    route, return_route = sender.route_to(receiver), receiver.route_to(sender)
+    if route is None or return_route is None:
         return
-    if home["gateway"] and not out["gateway"]:
-        yield phrase("trace_answer.on_link", x=sender.where, y=receiver.where, network=out["destination"], link=out["link"])
+    if return_route["gateway"] and not route["gateway"]:
+        yield phrase("trace_answer.on_link", x=sender.host_label, y=receiver.host_label, network=route["destination"], link=route["link"])
 
 
-def _nat_hints(fault: _Fault) -> Iterator[Text]:
-    """Replies to source NAT that enter by another gateway than the requests left by need the state of that one."""
-    gateway, vm = fault.direction.sender, fault.direction.receiver
-    forward_hosts = [hop.host for hop in fault.hops if hop.way == "there"]
-    replies_to_nat = fault.direction.way == "back" and gateway.outside and not vm.end["floating"]
-    if replies_to_nat and forward_hosts and forward_hosts[-1] != gateway.where:
-        yield phrase("trace_answer.nat_state", x=gateway.where, y=forward_hosts[-1])
+def _describe_nat_hint(lost: Lost) -> Iterator[Text]:
+    """A sentence if replies to source NAT enter by another gateway than the requests left by, which then needs the NAT state."""
+    measured = lost.trace.measured
+    gateway, vm = measured.sender, measured.receiver
+    forward = in_direction(lost.observations, Direction.FORWARD)
+    are_replies_to_snat = not measured.is_forward and gateway.outside and not vm.endpoint["floating"]
+    if are_replies_to_snat and forward and forward[-1].host != gateway.host_label:
+        yield phrase("trace_answer.nat_state", x=gateway.host_label, y=forward[-1].host)
 
 
-def _checks(fault: _Fault) -> tuple[str, ...]:
-    """Prefixes of the checks whose failures can explain the place. An exact fix means that the reason is known already."""
-    place = fault.place
-    if fault.dependency:
-        return fault.dependency.checks
-    checks = [] if fault.loss.fix else _checks_of_place(fault)
-    if place is Place.TAP_DROPS and not fault.loss.reason:
+def _explaining_checks(lost: Lost) -> tuple[str, ...]:
+    """Prefixes of the checks whose failures can explain the loss. With an exact fix, its cause is known already."""
+    if suspects := _suspects(lost):
+        return suspects.checks
+    checks = [] if lost.loss.fix else _checks_for_reason(lost)
+    if lost.reason is LossReason.TAP_DROPS and not lost.loss.detail:
         checks.append("agent.process")
-    if place.is_between_hosts and not _loses_small_packets(fault):
+    if lost.reason.is_between_hosts and not _loses_small_packets(lost):
         checks += MTU_CHECKS
     return tuple(checks)
 
 
-def _checks_of_place(fault: _Fault) -> list[str]:
-    ruled_out = set()
-    if any(hop.evidence == BGP and hop.seen for hop in fault.hops):
-        ruled_out.add("bgp.")
+def _checks_for_reason(lost: Lost) -> list[str]:
+    """The reason's own checks, without those that the trace has ruled out or made redundant."""
+    left_out = set()
+    if any(observation.evidence == BGP for observation in only_seen(lost.observations)):
+        left_out.add("bgp.")
     # Beside a capture or the packets' size, the tunnel checks only repeat the loss, with a less exact fix.
-    if fault.direction.lost or fault.loss.large:
-        ruled_out.add("overlay.tunnel")
-    checks = [check for check in fault.place.checks if check not in ruled_out]
-    if "overlay.tunnel" in fault.place.checks:
+    if lost.trace.measured.lost_packets or lost.loss.is_large:
+        left_out.add("overlay.tunnel")
+    checks = [check for check in lost.reason.checks if check not in left_out]
+    if "overlay.tunnel" in lost.reason.checks:
         checks.append("overlay.tunnel.udp_port")
     return checks
 
 
-def _loses_small_packets(fault: _Fault) -> bool:
+def _loses_small_packets(lost: Lost) -> bool:
     """Whether all packets are lost although they are too small for any MTU to matter."""
-    direction = fault.direction
-    largest = max((packet.size for packet in direction.lost), default=largest_in(direction.sent))
-    return fault.place in (Place.LOST_BETWEEN, Place.NOT_SENT) and 0 < largest < SMALL / 2
+    measured = lost.trace.measured
+    largest = max((packet.size for packet in measured.lost_packets), default=largest_frame_size(measured.sent_flows))
+    return lost.reason in (LossReason.LOST_BETWEEN, LossReason.NOT_SENT) and 0 < largest < SMALL_BYTES / 2

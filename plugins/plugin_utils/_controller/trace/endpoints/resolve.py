@@ -1,19 +1,21 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Find a VM by whatever a person knows of it. PRIVATE to the collection: may change without notice."""
+"""Find a VM, or another endpoint, by any name or address that a person knows."""
 
 from __future__ import annotations
 
 import ipaddress
 from collections.abc import Iterable, Iterator, Mapping
 from itertools import chain
-from typing import Any, Literal, TypedDict
+from typing import Any, TypedDict
 
 from .....module_utils._host.facts.topology import Host, Lease, NeutronObjects, NeutronPort, Port, Topology
 from .....module_utils._host.parsers._parsed import blank
+from ...network.addresses import is_ipv4
+from ...network.endpoint import EndpointKind
 from ...network.ip import is_in_network
 from ...texts import t
-from ...topology.explain import names as words
+from ...topology.explain import names as object_names
 from ...topology.index import VirtualTopology
 from . import vm_macs
 from .subnets import subnets_of
@@ -21,21 +23,19 @@ from .subnets import subnets_of
 # Any address outside.
 EXTERNAL = "external"
 
-# An address is one of the cloud's that no VM has: a router's, a load balancer's, or one behind an extra route.
-Kind = Literal["vm", "outside", "address", "dhcp", "metadata"]
-_KEYWORDS: dict[str, Kind] = {EXTERNAL: "outside", "dhcp": "dhcp", "metadata": "metadata"}
+_KEYWORDS: dict[str, EndpointKind] = {EXTERNAL: "outside", "dhcp": "dhcp", "metadata": "metadata"}
 
-_CANDIDATES = 4  # that are listed for an ambiguous name
+_MAX_CANDIDATES = 4  # that are listed for an ambiguous name
 _NO_NEUTRON = blank(NeutronObjects)
-_NO_TWIN: NeutronPort = {**blank(NeutronPort), "id": "", "address_pairs": []}
+_NO_NEUTRON_PORT: NeutronPort = {**blank(NeutronPort), "id": "", "address_pairs": []}
 
 
-class End(TypedDict):
-    """One end of a path. Of an address outside of the cloud everything but asked and addresses is empty."""
+class ResolvedEndpoint(TypedDict):
+    """One endpoint of a trace, with its port and host. Outside the cloud, everything but `asked` and `addresses` is empty."""
 
     asked: str  # as the person wrote it
-    kind: Kind
-    role: str  # what an end of the kind "address" is, such as "an address of router r1"
+    kind: EndpointKind  # "address": one of the cloud's that no VM has, such as a router's, a VIP, or one behind an extra route
+    role: str  # what an endpoint of the kind "address" is, such as "an address of router r1"
     outside: bool  # beyond the uplinks
     port: str  # UUID of the virtual port
     names: list[str]  # of the port in Neutron, of the VM in DHCP
@@ -58,98 +58,102 @@ class End(TypedDict):
     troubles: list[str]  # why it has no network as far as MidoNet tells, and what Neutron says differently
 
 
-class NotFound(Exception):
-    """Nothing, or more than one thing, is called so. One line."""
+class EndpointNotFound(Exception):
+    """No endpoint has this name, or several do. The message is one line for the user."""
 
 
-def find(topology: Topology, asked: str) -> End:
-    """The VM, or the address outside, that is called so.
+def resolve_endpoint(topology: Topology, asked: str) -> ResolvedEndpoint:
+    """The VM, service or address that has this name.
 
     asked  an address, a floating address, a MAC address, the UUID of a port, a tap, a name; "external" for any address outside;
            "dhcp" and "metadata" for these services
 
-    Raises NotFound.
+    Raises EndpointNotFound.
     """
     text = asked.strip().lower()
     if text in _KEYWORDS:
-        return _without_port(asked, _KEYWORDS[text], [])
-    machines = _Machines(topology).all()
-    found = [machine for machine in machines if text in _names_of(machine)]
+        return _endpoint_without_port(asked, _KEYWORDS[text], [])
+    vms = _VmIndex(topology).all()
+    found = [vm for vm in vms if text in _all_names_of(vm)]
     if len(found) == 1:
-        return {**found[0], "asked": asked, "security_group_names": _group_names(topology, found[0])}
+        return {**found[0], "asked": asked, "security_group_names": _security_group_names(topology, found[0])}
     if found:
-        raise NotFound(t("locate.ambiguous", vm=asked, n=len(found), ports="; ".join(map(_candidate, found[:_CANDIDATES]))))
-    if role := _role_of_address(topology, text):
-        return {**_without_port(asked, "address", [text]), "role": role}
-    for reason in _near_misses(topology, asked, text):
-        raise NotFound(reason)
-    return _without_port(asked, "outside", [_outside_address(topology, asked, knows_vms=bool(machines))])
+        raise EndpointNotFound(
+            t("locate.ambiguous", vm=asked, n=len(found), ports="; ".join(map(_describe_candidate, found[:_MAX_CANDIDATES])))
+        )
+    if role := _describe_cloud_address(topology, text):
+        return {**_endpoint_without_port(asked, "address", [text]), "role": role}
+    for reason in _explain_near_misses(topology, asked, text):
+        raise EndpointNotFound(reason)
+    return _endpoint_without_port(asked, "outside", [_outside_address(topology, asked, knows_vms=bool(vms))])
 
 
-def all_vms(topology: Topology) -> list[End]:
-    """An end for each port that find() knows."""
-    return _Machines(topology).all()
+def all_vms(topology: Topology) -> list[ResolvedEndpoint]:
+    """An endpoint for each port that resolve_endpoint() can find."""
+    return _VmIndex(topology).all()
 
 
-def has_site(end: End) -> bool:
+def has_attachment(endpoint: ResolvedEndpoint) -> bool:
     """Whether its packets can be seen on a tap or an uplink."""
-    return end["kind"] in ("vm", "outside")
+    return endpoint["kind"] in ("vm", "outside")
 
 
-def needs_search(topology: Topology, names: Iterable[str]) -> bool:
-    """Whether the DHCP entries and MAC tables of all networks must be read to find these ends. Neutron's objects make that needless."""
-    if _neutron_knows_all(topology):
+def needs_address_search(topology: Topology, names: Iterable[str]) -> bool:
+    """Whether the DHCP entries and MAC tables of all networks must be read to resolve these names. With Neutron's ports they need not."""
+    if _neutron_has_all_ports(topology):
         return False
     try:
-        ends = [find(topology, name) for name in names]
-    except NotFound:
+        endpoints = [resolve_endpoint(topology, name) for name in names]
+    except EndpointNotFound:
         return True
     # An address that Neutron does not know may be that of a VM which was made without it.
-    return any(end["addresses"] if end["outside"] else end["kind"] == "vm" and not end["mac"] for end in ends)
+    return any(endpoint["addresses"] if endpoint["outside"] else endpoint["kind"] == "vm" and not endpoint["mac"] for endpoint in endpoints)
 
 
-def _neutron_knows_all(topology: Topology) -> bool:
-    twins = {port["id"] for port in _neutron(topology)["ports"] or ()}
+def _neutron_has_all_ports(topology: Topology) -> bool:
+    """Whether Neutron has a port for every bound port of a bridge."""
+    neutron_ports = {port["id"] for port in _neutron_objects(topology)["ports"] or ()}
     bound = {port["vif"] or port["id"] for port in topology["all_ports"] or () if port["kind"] == "bridge" and port["host_id"]}
-    return bool(twins) and bound <= twins
+    return bool(neutron_ports) and bound <= neutron_ports
 
 
-def _role_of_address(topology: Topology, address: str) -> str:
-    """What an address of the cloud is that no port of a bridge has; empty for any other."""
+def _describe_cloud_address(topology: Topology, address: str) -> str:
+    """What an address is, if it is a router's or lies behind an extra route; else empty."""
     virtual = VirtualTopology(topology)
     for port in virtual.ports.values():
         if port["address"] == address and not port["container"]:
-            return t("locate.role_address", device=words.device(virtual, str(port["device"])))
+            return t("locate.role_address", device=object_names.device(virtual, str(port["device"])))
     for router in virtual.neutron["routers"] or ():
         for route in router["routes"]:
             if route["destination"] != "0.0.0.0/0" and is_in_network(route["destination"], address):
-                return t("locate.role_routed", device=words.device(virtual, router["id"]), gateway=route["gateway"])
+                return t("locate.role_routed", device=object_names.device(virtual, router["id"]), gateway=route["gateway"])
     return ""
 
 
-def _candidate(machine: End) -> str:
-    return t("locate.candidate", port=machine["port"], network=machine["network_name"] or machine["network"])
+def _describe_candidate(vm: ResolvedEndpoint) -> str:
+    return t("locate.candidate", port=vm["port"], network=vm["network_name"] or vm["network"])
 
 
-def _group_names(topology: Topology, machine: End) -> list[str]:
+def _security_group_names(topology: Topology, vm: ResolvedEndpoint) -> list[str]:
+    """The names of a VM's security groups; the UUID where a name is unknown."""
     names = {}
-    for side in filter(None, (topology["neutron_copy"], _neutron(topology))):
-        names.update(_names(side["security_groups"]))
-    return [names.get(group, group) for group in machine["security_groups"] or ()]
+    for side in filter(None, (topology["neutron_copy"], _neutron_objects(topology))):
+        names.update(_names_by_id(side["security_groups"]))
+    return [names.get(group, group) for group in vm["security_groups"] or ()]
 
 
-def _near_misses(topology: Topology, asked: str, text: str) -> Iterator[str]:
-    """Why an object that is called so is no VM. `text` is the name in lower case."""
-    neutron = _neutron(topology)
+def _explain_near_misses(topology: Topology, asked: str, text: str) -> Iterator[str]:
+    """For each object that has this name and is no VM, a sentence that says so. `text` is the name in lower case."""
+    neutron = _neutron_objects(topology)
     for floating in neutron["floating_ips"] or ():
         if floating["address"] == text and not floating["port"]:
             yield t("locate.not_attached", vm=asked)
     for port in neutron["ports"] or ():
-        if text in _lower([port["id"], port["mac"], port["name"], *(port["addresses"] or ())]):
+        if text in _lowercase_set([port["id"], port["mac"], port["name"], *(port["addresses"] or ())]):
             key = "locate.only_neutron" if _should_exist(topology, port) else "locate.no_vm"
             yield t(key, vm=asked, port=port["id"], owner=port["kind"])
     for lease in topology["leases"] or ():
-        if text in _lower([lease["address"], lease["mac"], lease["name"]]):
+        if text in _lowercase_set([lease["address"], lease["mac"], lease["name"]]):
             yield t("locate.only_lease", vm=asked, mac=lease["mac"])
 
 
@@ -157,61 +161,62 @@ def _should_exist(topology: Topology, port: NeutronPort) -> bool:
     """Whether MidoNet makes a port with the ID of this one of Neutron's. It makes none for a floating IP, or on an uplink network."""
     if port["kind"] == "network:floatingip":
         return False
-    return port["kind"] != "network:router_interface" or port["network"] in _names(topology["bridges"])
+    return port["kind"] != "network:router_interface" or port["network"] in _names_by_id(topology["bridges"])
 
 
 def _outside_address(topology: Topology, asked: str, knows_vms: bool) -> str:
-    """The address, if it is known to be none of the cloud's. Raises NotFound."""
+    """The normalised address, if it is known not to be one of the cloud's. Raises EndpointNotFound."""
     try:
         address = str(ipaddress.ip_address(asked.strip()))
     except ValueError:
-        raise NotFound(t("locate.no_port", vm=asked) + _doubt(topology)) from None
+        raise EndpointNotFound(t("locate.no_port", vm=asked) + _describe_unread_sources(topology)) from None
     inside = next((subnet.network for subnet in subnets_of(topology) if is_in_network(subnet.network, address)), None)
     if inside or not knows_vms or not _knows_addresses(topology):
-        raise NotFound(t("locate.no_address", vm=asked, network=inside) + _doubt(topology))
+        raise EndpointNotFound(t("locate.no_address", vm=asked, network=inside) + _describe_unread_sources(topology))
     return address
 
 
 def _knows_addresses(topology: Topology) -> bool:
-    return topology["leases"] is not None or bool(_neutron(topology)["ports"])
+    """Whether the addresses of VMs were read, from DHCP or from Neutron."""
+    return topology["leases"] is not None or bool(_neutron_objects(topology)["ports"])
 
 
-def names_by_id(topology: Topology) -> dict[str, str]:
-    """What a person calls each host, network, router and chain, by UUID. A port is "of" its VM, router or network."""
-    machines = _Machines(topology)
-    routers, networks = _names(topology["routers"]), _names(topology["bridges"])
-    names = {**routers, **networks, **_names(topology["hosts"]), **_names(topology["chains"])}
-    for port in machines.ports.values():
+def labels_by_id(topology: Topology) -> dict[str, str]:
+    """By UUID, what the screen calls each host, network, router, chain and port. A port is named after its VM, router or network."""
+    vms = _VmIndex(topology)
+    routers, networks = _names_by_id(topology["routers"]), _names_by_id(topology["bridges"])
+    names = {**routers, **networks, **_names_by_id(topology["hosts"]), **_names_by_id(topology["chains"])}
+    for port in vms.ports.values():
         if port["device"] in routers:
             names[port["id"]] = t("owner.router", name=routers[port["device"]], address=port["address"])
         elif port["device"] in networks:
             names[port["id"]] = t("owner.network", name=networks[port["device"]])
-    for machine in machines.all():
-        known = _known([*machine["addresses"], *machine["names"], machine["interface"]])
-        if known and machine["kind"] == "vm":
-            names[machine["port"]] = t("owner.vm", name=known[0])
+    for vm in vms.all():
+        known = _distinct_values([*vm["addresses"], *vm["names"], vm["interface"]])
+        if known and vm["kind"] == "vm":
+            names[vm["port"]] = t("owner.vm", name=known[0])
     return names
 
 
-def _names(objects: Iterable[Mapping[str, Any]] | None) -> dict[str, str]:
+def _names_by_id(objects: Iterable[Mapping[str, Any]] | None) -> dict[str, str]:
     """Names by UUID. An object without one goes by its UUID."""
     return {named["id"]: named["name"] or named["id"] for named in objects or ()}
 
 
-def inventory_name(end: End, topology: Topology, addresses: Mapping[str, str | None]) -> str | None:
-    """The inventory's name of the host that an end is bound to; None when it cannot be told.
+def find_inventory_name(endpoint: ResolvedEndpoint, topology: Topology, addresses: Mapping[str, str | None]) -> str | None:
+    """The inventory name of the host that an endpoint is bound to, matched by name, then by address; None if there is none.
 
-    addresses  of each host of the inventory, the address that Ansible uses, if it is told
+    addresses  by inventory name, the address that Ansible connects to, if one is set
     """
-    host = next((host for host in topology["hosts"] or () if host["id"] == end["host_id"]), None)
+    host = next((host for host in topology["hosts"] or () if host["id"] == endpoint["host_id"]), None)
     if host is None:
         return None
-    by_name = (name for name in addresses if _short(name) == _short(host["name"]))
+    by_name = (name for name in addresses if _short_name(name) == _short_name(host["name"]))
     by_address = (name for name, address in addresses.items() if address in host["addresses"])
     return next(chain(by_name, by_address), None)
 
 
-def _neutron(topology: Topology) -> NeutronObjects:
+def _neutron_objects(topology: Topology) -> NeutronObjects:
     """Neutron's own lists, else MidoNet's copy, whose status of a port is not kept up to date."""
     neutron, copy = topology["neutron"], topology["neutron_copy"]
     if neutron and neutron["ports"]:
@@ -223,12 +228,13 @@ def _neutron(topology: Topology) -> NeutronObjects:
     return without_status
 
 
-def _short(name: str | None) -> str:
+def _short_name(name: str | None) -> str:
+    """A host name without its domain, in lower case."""
     return (name or "").partition(".")[0].lower()
 
 
-def _without_port(asked: str, kind: Kind, addresses: list[str]) -> End:
-    return End(
+def _endpoint_without_port(asked: str, kind: EndpointKind, addresses: list[str]) -> ResolvedEndpoint:
+    return ResolvedEndpoint(
         asked=asked,
         kind=kind,
         role="",
@@ -255,50 +261,51 @@ def _without_port(asked: str, kind: Kind, addresses: list[str]) -> End:
     )
 
 
-class _Machines:
+class _VmIndex:
     """Joins what the listings say about each VM."""
 
     def __init__(self, topology: Topology) -> None:
         self._virtual = VirtualTopology(topology)
         self.ports = self._virtual.ports
-        self._macs = vm_macs.by_port(topology)
-        self._leases = _leases(topology)
-        self._twins = {port["id"]: port for port in _neutron(topology)["ports"] or ()}
-        self._floating = _floating_addresses(topology)
+        self._macs = vm_macs.find_macs_by_port(topology)
+        self._leases = _leases_by_bridge_and_mac(topology)
+        self._neutron_ports = {port["id"]: port for port in _neutron_objects(topology)["ports"] or ()}
+        self._floating = _floating_addresses_by_port(topology)
         self._hosts: dict[str | None, Host] = {host["id"]: host for host in topology["hosts"] or ()}
         self._networks = {bridge["id"]: bridge["name"] for bridge in topology["bridges"] or ()}
-        self._routers = _routers(self._virtual)
+        self._routers = _router_names_by_network(self._virtual)
 
-    def all(self) -> list[End]:
-        return [self._machine(port) for port in self.ports.values() if self._has_machine(port)]
+    def all(self) -> list[ResolvedEndpoint]:
+        return [self._describe(port) for port in self.ports.values() if self._is_endpoint(port)]
 
-    def _has_machine(self, port: Port) -> bool:
+    def _is_endpoint(self, port: Port) -> bool:
         """Whether it is a port of a bridge that is bound, belongs to a port of Neutron, or has a tap."""
-        return port["kind"] == "bridge" and any((port["host_id"], port["vif"], port["id"] in self._twins, port["id"] in self._macs))
+        return port["kind"] == "bridge" and any((port["host_id"], port["vif"], port["id"] in self._neutron_ports, port["id"] in self._macs))
 
-    def _role(self, port: Port) -> str:
-        """Empty for the port of a VM. That of a router or a load balancer is linked to it."""
+    def _describe_peer(self, port: Port) -> str:
+        """What a port is if it is linked to a router or load balancer; empty for the port of a VM."""
         peer = self._virtual.peer(port)
-        return t("locate.role_address", device=words.device(self._virtual, str(peer["device"]))) if peer else ""
+        return t("locate.role_address", device=object_names.device(self._virtual, str(peer["device"]))) if peer else ""
 
-    def _machine(self, port: Port) -> End:
+    def _describe(self, port: Port) -> ResolvedEndpoint:
+        """The endpoint on a port, from MidoNet's listings and Neutron's port."""
         neutron_id = port["vif"] or port["id"]
-        twin = self._twins.get(neutron_id, _NO_TWIN)
+        neutron_port = self._neutron_ports.get(neutron_id, _NO_NEUTRON_PORT)
         network = port["device"] or ""
-        mac = self._macs.get(port["id"], twin["mac"])
+        mac = self._macs.get(port["id"], neutron_port["mac"])
         leases = self._leases.get((network, mac), [])
-        leased = _known(lease["address"] for lease in leases)
+        leased = _distinct_values(lease["address"] for lease in leases)
         host = self._hosts.get(port["host_id"])
-        role = self._role(port)
-        return End(
+        role = self._describe_peer(port)
+        return ResolvedEndpoint(
             asked="",
             kind="address" if role else "vm",
             role=role,
             outside=False,
             port=port["id"],
-            names=_known([twin["name"], *(lease["name"] for lease in leases)]),
+            names=_distinct_values([neutron_port["name"], *(lease["name"] for lease in leases)]),
             mac=mac,
-            addresses=_known([*(twin["addresses"] or ()), *leased]),
+            addresses=_distinct_values([*(neutron_port["addresses"] or ()), *leased]),
             floating=self._floating.get(neutron_id, []),
             interface=port["interface"],
             host_id=port["host_id"],
@@ -309,15 +316,15 @@ class _Machines:
             routers=sorted(self._routers.get(network, ())),
             admin_up=port["admin_up"],
             active=None if role else port["active"],
-            status=twin["status"],
-            security_groups=twin["security_groups"],
+            status=neutron_port["status"],
+            security_groups=neutron_port["security_groups"],
             security_group_names=[],
             filtered=bool(port.get("in_filter") or port.get("out_filter")),
-            troubles=_troubles(port, host) + _disagreements(port, twin, mac, leased),
+            troubles=_find_port_problems(port, host) + _compare_with_neutron(port, neutron_port, mac, leased),
         )
 
 
-def _leases(topology: Topology) -> dict[tuple[str, str | None], list[Lease]]:
+def _leases_by_bridge_and_mac(topology: Topology) -> dict[tuple[str, str | None], list[Lease]]:
     """DHCP entries by bridge and MAC address."""
     leases: dict[tuple[str, str | None], list[Lease]] = {}
     for lease in topology["leases"] or ():
@@ -325,10 +332,10 @@ def _leases(topology: Topology) -> dict[tuple[str, str | None], list[Lease]]:
     return leases
 
 
-def _floating_addresses(topology: Topology) -> dict[str, list[str]]:
+def _floating_addresses_by_port(topology: Topology) -> dict[str, list[str]]:
     """By Neutron's port. Where Neutron and MidoNet's copy disagree, packets go where the copy says."""
     owners = {}
-    for side in filter(None, (_neutron(topology), topology["neutron_copy"])):
+    for side in filter(None, (_neutron_objects(topology), topology["neutron_copy"])):
         for floating in side["floating_ips"] or ():
             if floating["port"] and floating["address"]:
                 owners[floating["address"]] = floating["port"]
@@ -338,8 +345,8 @@ def _floating_addresses(topology: Topology) -> dict[str, list[str]]:
     return addresses
 
 
-def _troubles(port: Port, host: Host | None) -> list[str]:
-    """Why a VM has no network, by MidoNet's own word."""
+def _find_port_problems(port: Port, host: Host | None) -> list[str]:
+    """Sentences on why the VM on a port has no network, according to MidoNet's API."""
     found = [t("locate.port_down")] if port["admin_up"] is False else []
     if port["peer"]:
         return found
@@ -352,51 +359,60 @@ def _troubles(port: Port, host: Host | None) -> list[str]:
     return found
 
 
-def _disagreements(port: Port, twin: NeutronPort, mac: str | None, given: list[str]) -> list[str]:
-    """What Neutron has otherwise than MidoNet. What either does not tell is no disagreement."""
+def _compare_with_neutron(port: Port, neutron_port: NeutronPort, mac: str | None, leased: list[str]) -> list[str]:
+    """Sentences on where Neutron and MidoNet disagree about a port. A value that either side lacks is no disagreement."""
     found = []
-    if twin["mac"] not in (None, "", mac):
-        found.append(t("locate.other_mac", neutron=twin["mac"], midonet=mac))
-    missing = [address for address in twin["addresses"] or () if ":" not in address and address not in given]
-    if given and missing:
-        found.append(t("locate.other_address", neutron=", ".join(missing), midonet=", ".join(given)))
-    if twin["status"] == "active" and not (port["host_id"] or port["peer"]):
+    if neutron_port["mac"] not in (None, "", mac):
+        found.append(t("locate.other_mac", neutron=neutron_port["mac"], midonet=mac))
+    missing = [address for address in neutron_port["addresses"] or () if ":" not in address and address not in leased]
+    if leased and missing:
+        found.append(t("locate.other_address", neutron=", ".join(missing), midonet=", ".join(leased)))
+    if neutron_port["status"] == "active" and not (port["host_id"] or port["peer"]):
         found.append(t("locate.active_in_neutron"))
-    elif twin["status"] == "down" and port["active"]:
+    elif neutron_port["status"] == "down" and port["active"]:
         found.append(t("locate.down_in_neutron"))
     return found
 
 
-def _routers(topology: VirtualTopology) -> dict[str | None, set[str]]:
+def _router_names_by_network(topology: VirtualTopology) -> dict[str | None, set[str]]:
     """By network, the names of the routers that it is linked to. MidoNet makes a load balancer as a router, but it is none."""
     routers: dict[str | None, set[str]] = {}
     for port in topology.ports.values():
         peer = topology.peer(port)
         if peer and (port["kind"], peer["kind"]) == ("bridge", "router"):
-            device = words.device(topology, str(peer["device"]))
+            device = object_names.device(topology, str(peer["device"]))
             if device.kind == "router":
                 routers.setdefault(port["device"], set()).add(device.name)
     return routers
 
 
-def _known(values: Iterable[str | None]) -> list[str]:
+def _distinct_values(values: Iterable[str | None]) -> list[str]:
+    """The values that are not empty, without duplicates, in their order."""
     return list(dict.fromkeys(filter(None, values)))
 
 
-def _lower(names: Iterable[str | None]) -> set[str]:
-    return set(map(str.lower, _known(names)))
+def _lowercase_set(names: Iterable[str | None]) -> set[str]:
+    return set(map(str.lower, _distinct_values(names)))
 
 
-def _names_of(end: End) -> set[str]:
-    return _lower([end["port"], end["mac"], end["interface"], *end["names"], *end["addresses"], *end["floating"]])
+def _all_names_of(endpoint: ResolvedEndpoint) -> set[str]:
+    """Everything that a person may call an endpoint, in lower case."""
+    return _lowercase_set(
+        [endpoint["port"], endpoint["mac"], endpoint["interface"], *endpoint["names"], *endpoint["addresses"], *endpoint["floating"]]
+    )
 
 
-def _doubt(topology: Topology) -> str:
-    """What was not asked, so that the answer may be elsewhere."""
+def _describe_unread_sources(topology: Topology) -> str:
+    """A remark in parentheses on the listings that were not read, and may hold the answer; empty if all were."""
     is_missing = {
         "no_ports": topology["all_ports"] is None,
         "no_leases": not _knows_addresses(topology),
-        "no_neutron": _neutron(topology) is _NO_NEUTRON,
+        "no_neutron": _neutron_objects(topology) is _NO_NEUTRON,
     }
     missing = [t(f"locate.{key}") for key in is_missing if is_missing[key]]
     return f" ({'; '.join(missing)})" if missing else ""
+
+
+def ipv4_addresses(endpoint: ResolvedEndpoint) -> list[str]:
+    """Its fixed IPv4 addresses, then its floating ones."""
+    return list(filter(is_ipv4, (*endpoint["addresses"], *endpoint["floating"])))

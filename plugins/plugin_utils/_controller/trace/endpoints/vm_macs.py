@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The MAC address of the VM behind each bridge port. PRIVATE to the collection: may change without notice.
+"""The MAC address of the VM behind each bridge port.
 
 A bridge's MAC table forgets a VM about half a minute after its last packet, which is just when somebody looks for it. Its DHCP entry
 stays, and libvirt gives its tap the same MAC address apart from the first byte.
@@ -17,65 +17,67 @@ from .....module_utils._host.facts.topology import Port, Topology
 _TAP_NAME_LENGTH = 11  # characters of a port's UUID in the name that Nova gives its tap
 
 
-def by_port(topology: Topology) -> dict[str, str]:
+def find_macs_by_port(topology: Topology) -> dict[str, str]:
     """MAC addresses by the UUID of their port. Ports whose VM cannot be told for certain are left out."""
     learned = {entry["port"]: entry["mac"] for entry in topology["table_entries"] or () if entry["port"] and entry["mac"]}
-    candidates = set(_candidates(topology, learned))
+    candidates = set(_candidate_pairs(topology, learned))
     macs_of_port = Counter(port for port, _mac in candidates)
     ports_of_mac = Counter(mac for _port, mac in candidates)
     certain = {port: mac for port, mac in candidates if macs_of_port[port] == ports_of_mac[mac] == 1}
     return {**certain, **learned}
 
 
-def _candidates(topology: Topology, learned: Mapping[str, str]) -> Iterator[tuple[str, str]]:
+def _candidate_pairs(topology: Topology, learned: Mapping[str, str]) -> Iterator[tuple[str, str]]:
     """Each port that the MAC tables lack, with each MAC address from DHCP that fits its tap."""
-    silent_macs = _silent_macs(topology, set(learned.values()))
-    taps = _Taps(topology)
+    unlearned_macs = _unlearned_macs(topology, set(learned.values()))
+    taps = _TapMacs(topology)
     for port in topology["all_ports"] or ():
         if port["kind"] != "bridge" or port["peer"] or port["id"] in learned:
             continue
-        for tail in taps.tails_for(port):
-            for mac in silent_macs[port["device"], tail]:
+        for suffix in taps.suffixes_for(port):
+            for mac in unlearned_macs[port["device"], suffix]:
                 yield port["id"], mac
 
 
-def _silent_macs(topology: Topology, learned: set[str]) -> defaultdict[tuple[str | None, str], set[str]]:
-    """The MAC addresses that only DHCP knows, by bridge and tail."""
+def _unlearned_macs(topology: Topology, learned: set[str]) -> defaultdict[tuple[str | None, str], set[str]]:
+    """The MAC addresses that DHCP has and no MAC table has, by bridge and suffix."""
     macs: defaultdict[tuple[str | None, str], set[str]] = defaultdict(set)
     for lease in topology["leases"] or ():
         if lease["mac"] not in learned:
-            macs[lease["bridge"], _tail(lease["mac"])].add(lease["mac"])
+            macs[lease["bridge"], _mac_suffix(lease["mac"])].add(lease["mac"])
     return macs
 
 
-class _Taps:
+class _TapMacs:
     """What the agents have told NSDB about their taps."""
 
     def __init__(self, topology: Topology) -> None:
-        self._tails: dict[str, dict[str | None, str]] = defaultdict(dict)  # by name, then by host
+        self._suffixes: dict[str, dict[str | None, str]] = defaultdict(dict)  # by name, then by host
         for interface in topology["interfaces"] or ():
             if interface["mac"]:
-                self._tails[interface["name"]][interface["host"]] = _tail(interface["mac"])
-        self._tails_by_host = {host["id"]: set(filter(None, map(_tail_in_address, host["addresses"]))) for host in topology["hosts"] or ()}
+                self._suffixes[interface["name"]][interface["host"]] = _mac_suffix(interface["mac"])
+        self._suffixes_by_host = {
+            host["id"]: set(filter(None, map(_mac_suffix_from_link_local, host["addresses"]))) for host in topology["hosts"] or ()
+        }
 
-    def tails_for(self, port: Port) -> set[str]:
-        """The tail of the MAC address of the port's tap. If the interfaces were not listed, those of all on its host."""
+    def suffixes_for(self, port: Port) -> set[str]:
+        """The suffixes that the MAC address of a port's tap may have. If the tap was not listed, those of all interfaces of its host."""
         name = port["interface"] or f"tap{port['id'][:_TAP_NAME_LENGTH]}"
-        listed = self._tails.get(name, {})
+        listed = self._suffixes.get(name, {})
         if not port["host_id"]:
             return set(listed.values())
         if port["host_id"] in listed:
             return {listed[port["host_id"]]}
-        return self._tails_by_host.get(port["host_id"], set())
+        return self._suffixes_by_host.get(port["host_id"], set())
 
 
-def _tail(mac: str) -> str:
-    """The last five bytes, in hexadecimal."""
+def _mac_suffix(mac: str) -> str:
+    """The last five bytes of a MAC address, in hexadecimal. A VM and its tap share them."""
     return mac.replace(":", "")[2:]
 
 
-def _tail_in_address(text: str) -> str | None:
-    """The same of the MAC address from which a link-local IPv6 address was made (RFC 4291, appendix A); None for other addresses."""
+def _mac_suffix_from_link_local(text: str) -> str | None:
+    """The suffix of the MAC address from which a link-local IPv6 address was made (RFC 4291, appendix A); None for other addresses."""
     try:
         address = ipaddress.IPv6Address(text)
     except ValueError:

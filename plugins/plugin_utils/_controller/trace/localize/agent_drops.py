@@ -1,89 +1,108 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Why an agent drops packets: the virtual topology, its tracer, or what the simulation cannot know. PRIVATE to the collection."""
+"""Why an agent drops packets: the virtual topology, its own trace, or a state that the simulation cannot know."""
 
 from __future__ import annotations
 
 from dataclasses import replace
 
 from ...topology.explain.remedies import Command
-from ..endpoints.attachment import Site
-from ..observe.measurements import Direction
+from ..direction import Direction
+from ..observe.attachment import Attachment
+from ..observe.measurements import Measurements
 from ..phrases import Text, phrase
-from .drop_reason import Loss, Place
+from .loss_reason import Loss, LossReason
 
 
-def why_dropped(direction: Direction) -> Loss:
-    """The loss in the sender's agent. It has a reason if one is known, and a fix if that is certain."""
-    for explanation in (_by_topology, _by_tracer, _disabled_port, _no_tunnel_zone, _foreign_mac, _no_router_mac):
-        if loss := explanation(direction):
+def explain_agent_drop(measured: Measurements) -> Loss:
+    """The loss in the sender's agent, with the first explanation that applies. It has a fix only if the explanation is certain."""
+    explanations = (
+        _explain_by_topology,
+        _explain_by_mm_trace,
+        _explain_by_disabled_port,
+        _explain_by_missing_tunnel_zone,
+        _explain_by_foreign_mac,
+        _explain_by_unknown_router_mac,
+    )
+    for explain in explanations:
+        if loss := explain(measured):
             return loss
-    return _compared(direction, Loss(Place.DROPPED))
+    return _note_contradiction(measured, Loss(LossReason.DROPPED))
 
 
-def _dropped(reason: Text, fix: Text = "") -> Loss:
-    return Loss(Place.DROPPED, reason=reason, fix=fix)
+def _agent_drop(detail: Text, fix: Text = "") -> Loss:
+    return Loss(LossReason.DROPPED, detail=detail, fix=fix)
 
 
-def _compared(direction: Direction, loss: Loss) -> Loss:
-    """The loss with a simulation that contradicts it, if the packets are known well enough for that."""
-    simulation = direction.simulation
-    is_contradicted = simulation.reaches and not simulation.traffic.is_assumed and direction.way == "there"
-    return replace(loss, simulation=simulation) if is_contradicted else loss
+def _note_contradiction(measured: Measurements, loss: Loss) -> Loss:
+    """The loss with the simulation attached, if that delivers these very packets. The answer then says that the agent disagrees."""
+    expected = measured.expected
+    is_contradicted = expected.reaches and not expected.traffic.is_assumed and measured.is_forward
+    return replace(loss, expected=expected) if is_contradicted else loss
 
 
-def _by_topology(direction: Direction) -> Loss | None:
-    simulation = direction.simulation
-    if simulation.decision is None or simulation.loses_reply != (direction.way == "back"):
+def _explain_by_topology(measured: Measurements) -> Loss | None:
+    """The loss if the simulation stops the traffic too, and in the same direction."""
+    expected = measured.expected
+    stopped_direction = Direction.RETURN if expected.loses_reply else Direction.FORWARD
+    if expected.decision is None or stopped_direction is not measured.direction:
         return None
-    return replace(_dropped(simulation.decision.text, simulation.decision.fix), simulation=simulation)
+    return replace(_agent_drop(expected.decision.text, expected.decision.fix), expected=expected)
 
 
-def _by_tracer(direction: Direction) -> Loss | None:
-    traced = direction.traced
-    return _compared(direction, _dropped(traced.dropped, traced.fix)) if traced.dropped else None
+def _explain_by_mm_trace(measured: Measurements) -> Loss | None:
+    traced = measured.agent_trace
+    return _note_contradiction(measured, _agent_drop(traced.drop_reason, traced.fix)) if traced.drop_reason else None
 
 
-def disabled_end(direction: Direction) -> Site | None:
-    """The VM whose port is administratively down."""
-    return next((site for site in (direction.sender, direction.receiver) if site.end["admin_up"] is False and not site.outside), None)
-
-
-def _disabled_port(direction: Direction) -> Loss | None:
-    site = disabled_end(direction)
-    if site is None:
-        return None
-    return _dropped(phrase("drop.port_down", vm=site.name), phrase("trace_fix.port_down", port=Command.of(site.end["port"])))
-
-
-def _no_tunnel_zone(direction: Direction) -> Loss | None:
-    if direction.is_local or not direction.context.topology["members"]:
-        return None
-    for site in (direction.receiver, direction.sender):
-        if site.end["host_id"] and not site.tunnel_addresses:
-            zones = {member["zone"] for member in direction.context.topology["members"]}
-            zone = zones.pop() if len(zones) == 1 else "ZONE"
-            fix = phrase("trace_fix.no_zone", x=site.where, host_id=Command.of(site.end["host_id"]), zone=Command.of(zone))
-            return _dropped(phrase("drop.no_zone", host=site.where), fix)
+def find_disabled_vm(measured: Measurements) -> Attachment | None:
+    """The sender or receiver, if it is a VM whose port is administratively down."""
+    for attachment in (measured.sender, measured.receiver):
+        if attachment.endpoint["admin_up"] is False and not attachment.outside:
+            return attachment
     return None
 
 
-def _foreign_mac(direction: Direction) -> Loss | None:
-    sender = direction.sender
-    mac = direction.other_mac("from_mac", sender)
+def _explain_by_disabled_port(measured: Measurements) -> Loss | None:
+    vm = find_disabled_vm(measured)
+    if vm is None:
+        return None
+    return _agent_drop(phrase("drop.port_down", vm=vm.name), phrase("trace_fix.port_down", port=Command.of(vm.endpoint["port"])))
+
+
+def _explain_by_missing_tunnel_zone(measured: Measurements) -> Loss | None:
+    """The loss if one of the two hosts is in no tunnel zone."""
+    members = measured.context.topology["members"]
+    if measured.is_local or not members:
+        return None
+    zones = {member["zone"] for member in members}
+    zone = zones.pop() if len(zones) == 1 else "ZONE"
+    for attachment in (measured.receiver, measured.sender):
+        host, host_id = attachment.host_label, attachment.endpoint["host_id"]
+        if host_id and not attachment.tunnel_addresses:
+            fix = phrase("trace_fix.no_zone", x=host, host_id=Command.of(host_id), zone=Command.of(zone))
+            return _agent_drop(phrase("drop.no_zone", host=host), fix)
+    return None
+
+
+def _explain_by_foreign_mac(measured: Measurements) -> Loss | None:
+    """The loss if the sender uses a source MAC address that is not its port's."""
+    sender = measured.sender
+    mac = measured.unexpected_mac("from_mac", sender)
     if not mac:
         return None
     # Only a port with filters has the anti-spoofing rules that make this certain.
-    address = next(iter(sender.end["addresses"]), "ADDRESS")
-    options = Command.of("--allowed-address", f"ip-address={address},mac-address={mac}", sender.end["port"])
+    address = next(iter(sender.endpoint["addresses"]), "ADDRESS")
+    options = Command.of("--allowed-address", f"ip-address={address},mac-address={mac}", sender.endpoint["port"])
     fix = phrase("trace_fix.foreign_mac", vm=sender.name, options=options)
-    return _dropped(phrase("drop.foreign_mac", mac=mac), fix if sender.end["filtered"] else "")
+    return _agent_drop(phrase("drop.foreign_mac", mac=mac), fix if sender.endpoint["filtered"] else "")
 
 
-def _no_router_mac(direction: Direction) -> Loss | None:
-    if direction.is_bridged or direction.sender.outside:
+def _explain_by_unknown_router_mac(measured: Measurements) -> Loss | None:
+    """The loss if the sender addresses routed packets to a MAC address that no router port has."""
+    if measured.is_bridged or measured.sender.outside:
         return None
-    macs = set(filter(None, direction.macs("to_mac")))
-    if macs - {direction.receiver.end["mac"]} and macs.isdisjoint(port["mac"] for port in direction.context.ports):
-        return _dropped(phrase("drop.no_router_mac", vm=direction.sender.name, mac=min(macs)))
+    macs = set(filter(None, measured.macs_in_frames("to_mac")))
+    if macs - {measured.receiver.endpoint["mac"]} and macs.isdisjoint(port["mac"] for port in measured.context.ports):
+        return _agent_drop(phrase("drop.no_router_mac", vm=measured.sender.name, mac=min(macs)))
     return None

@@ -1,9 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Follow single packets through the captures of a trace. PRIVATE to the collection: may change without notice.
+"""Localize a loss by following single packets through the captures.
 
-Captures say exactly which packets were lost between which two points, whatever else is on the path. trails.py finds each packet in
-them, losses.py names where packets are lost, answers.py what the receiver does with the others, and silences.py why there are none.
+Captures show exactly which packets were lost between which two points, whatever else is on the path. capture_losses.py names where they
+are lost, capture_replies.py what the receiver does with the others, and capture_silence.py why there are none.
 """
 
 from __future__ import annotations
@@ -13,145 +13,164 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from ...network.packet import TCP, UDP
-from ..conclude.loss import broken
-from ..conclude.result import Verdict
-from ..observe.capture import ECHO, ECHO_REPLY, RST, SYN, Capture, Packet
-from ..observe.flows import SOME
-from ..observe.measurements import Direction
-from ..observe.packet_traces import DELIVERED, LEFT, Trail, delivered, is_between, packets_of, sent_on, trails_of, walk_of
+from ..observe.capture import UNKNOWN_MAC, Capture, CapturedPacket
+from ..observe.flows import MIN_COUNTED_PACKETS
+from ..observe.measurements import Measurements
+from ..observe.packet_traces import PacketTrace, Point, captured_at_sender, delivered_only, is_traced_packet, packets_at, trace_packets
 from ..phrases import Text, phrase
-from .capture_losses import LEAST, Sample, losses_of
-from .capture_replies import device_drops, unanswered
-from .capture_silence import nothing_sent, nothing_sent_back
-from .dead_ends import works
-from .drop_reason import Loss, Place
-from .hops import walk_flows
-from .trace import Walk
+from .capture_losses import MIN_CAPTURED_PACKETS, PacketSample, find_captured_losses, summarize_packet_traces
+from .capture_replies import check_tap_queue_drops, find_unanswered
+from .capture_silence import explain_silent_receiver, explain_silent_sender
+from .hops import trace_by_flows
+from .localization import Localization, Lost, delivered, lost
+from .loss_reason import Loss, LossReason
+from .trace import Trace
 
-_SINGLE_SHARE = 0.05  # of its service, from which a single lost packet is worth a doubt
-_RETRY_S = 0.5  # a packet that is sent this long after its acknowledgement did not cross it
+_NOTABLE_SHARE = 0.05  # of its service, from which a single lost packet is worth a caveat
+_RETRANSMISSION_S = 0.5  # a segment that is sent this long after its acknowledgement did not merely cross it on the wire
 
 
-def by_captures(forward: Sequence[Direction], backward: Sequence[Direction]) -> Verdict | None:
-    """Where packets end according to the captures; None if they cannot tell. Each sequence has one direction for every uplink."""
-    there = trails_of(forward, is_between)
-    back = _trails_back(there, backward)
-    if not there:
-        return next(losses_of(back), None) or nothing_sent(forward)
-    walk, arrived = walk_of(there), delivered(there)
-    faults = [*losses_of(there), *unanswered(there, backward), *losses_of(back, walk.hops if arrived else ())]
+def localize_by_captures(forward_paths: Sequence[Measurements], return_paths: Sequence[Measurements]) -> Localization | None:
+    """Where packets are lost according to the captures; None if they cannot tell. Each sequence has one entry for every uplink."""
+    requests = trace_packets(forward_paths, is_traced_packet)
+    replies = _trace_replies(requests, return_paths)
+    if not requests:
+        return next(find_captured_losses(replies), None) or explain_silent_sender(forward_paths)
+    forward, arrived = summarize_packet_traces(requests), delivered_only(requests)
+    faults = [
+        *find_captured_losses(requests),
+        *find_unanswered(requests, return_paths),
+        *find_captured_losses(replies, forward.observations if arrived else ()),
+    ]
     if faults:
-        return faults[0].with_second(faults[1]) if len(faults) > 1 else faults[0]
+        return replace(faults[0], further_faults=tuple(faults[1:2]))
     if not arrived:
-        return _lost_after_leaving(there, walk)
-    if delivered(back):
-        return _there_and_back(there, back)
-    only_probes = all(packet.is_probe for packet in packets_of(arrived, DELIVERED))
-    return nothing_sent_back(walk, backward, walk.direction.service) if only_probes and not back else None
-
-
-def are_exact(forward: Sequence[Direction]) -> bool:
-    """Whether the captures ran to the end, and their packets can be told apart."""
-    if any(results.is_cut_short for results in forward[0].context.tools.values()):
-        return False
-    identities = [packet.identity for direction in forward for packet in sent_on(direction, is_between)]
-    return 2 * len(set(identities)) > len(identities)
-
-
-def _trails_back(there: Sequence[Trail], backward: Sequence[Direction]) -> list[Trail]:
-    """The trails of the packets that answer those of the forward path."""
-    awaited = {packet.reverse_flow for packet in packets_of(delivered(there), DELIVERED)}
-    sender_asks = any(packet.asks for packet in packets_of(there))
-
-    def is_answer(direction: Direction, packet: Packet) -> bool:
-        # The receiver's own pings only count as the way back if the sender does nothing but answer them.
-        if packet.is_error or (sender_asks and packet.icmp_type == ECHO):
-            return False
-        return packet.flow in awaited or (packet.continues and is_between(direction, packet))
-
-    return trails_of(backward, is_answer)
-
-
-def _lost_after_leaving(there: Sequence[Trail], captured: Walk) -> Verdict | None:
-    """Without captures on the receiver's host, its flows can show that nothing arrives."""
-    if {trail.last for trail in there} != {LEFT}:
-        return None
-    walk = walk_flows(there[0].direction)
-    if walk.loss is None or walk.place is not Place.LOST_BETWEEN:
-        return None
-    at_sender = tuple(hop for hop in captured.hops if hop.host == walk.direction.sender.where)
-    return broken(replace(walk, hops=at_sender + walk.hops[-1:]), walk.loss)
-
-
-def _there_and_back(there: Sequence[Trail], back: Sequence[Trail]) -> Verdict:
-    """The verdict when packets and their answers pass every point."""
-    forward, backward = walk_of(delivered(there)), walk_of(delivered(back))
-    sent, home = packets_of(there), packets_of(delivered(back), DELIVERED)
-    backward = backward.then(device_drops(backward.direction, 0))
-    hops = forward.hops + backward.hops
-    if loss := backward.loss or _discarded_by_sender(forward.direction, backward.direction, sent, home):
-        return broken(backward, loss, hops)
-    own = [packet for packet in sent if not packet.is_probe]
-    if not own and forward.direction.service.port and all(packet.flags & RST for packet in home):
-        return broken(forward, Loss(Place.REFUSED), hops)
-    doubts = [*_few_lost(there), *_few_lost(back), *_one_way(there, back), *_only_replies(forward.direction, own)]
-    return works(forward, backward, doubts, "works" if own else "works_probes_only")
-
-
-def _discarded_by_sender(forward: Direction, backward: Direction, sent: Sequence[Packet], home: Sequence[Packet]) -> Loss | None:
-    """The loss of answers that pass the sender's tap."""
-    if not forward.sender.outside and (mac := _flooded_to(sent, home)):
-        return Loss(Place.WRONG_MAC, address=mac)
-    tcp = [packet for packet in sent if packet.protocol == TCP and not packet.is_probe]
-    same_clock = forward.sender.host == backward.receiver.host
-    if _leaves_handshakes_open(tcp, home) or (same_clock and _repeats_acknowledged_data(tcp, home)):
-        return Loss(Place.REPLIES_IGNORED)
+        return _find_tunnel_loss_by_flows(requests, forward)
+    if delivered_only(replies):
+        return _check_completed_round_trip(requests, replies)
+    only_probes_arrive = all(packet.is_probe for packet in packets_at(arrived, Point.RECEIVER_TAP))
+    if only_probes_arrive and not replies:
+        return explain_silent_receiver(forward, return_paths, forward.measured.service)
     return None
 
 
-def _flooded_to(sent: Sequence[Packet], home: Sequence[Packet]) -> str:
-    """A bridge floods packets for an unknown MAC address, so they reach the tap, and the VM discards them. Returns that address."""
-    macs, own_macs = {packet.to_mac for packet in home}, {packet.from_mac for packet in sent}
-    if "-" in macs | own_macs or macs & own_macs or any(packet.data for packet in sent):
+def captures_are_reliable(forward_paths: Sequence[Measurements]) -> bool:
+    """Whether the captures ran to the end, and most of their packets can be told apart."""
+    if any(results.is_cut_short for results in forward_paths[0].context.tools.values()):
+        return False
+    identities = [packet.identity for path in forward_paths for packet in captured_at_sender(path, is_traced_packet)]
+    return 2 * len(set(identities)) > len(identities)
+
+
+def _trace_replies(requests: Sequence[PacketTrace], return_paths: Sequence[Measurements]) -> list[PacketTrace]:
+    """Follow the packets that answer the requests, or continue their connections."""
+    awaited_flows = {packet.reverse_flow for packet in packets_at(delivered_only(requests), Point.RECEIVER_TAP)}
+    sender_has_requests = any(packet.expects_reply for packet in packets_at(requests, Point.SENDER_TAP))
+
+    def is_reply(measured: Measurements, packet: CapturedPacket) -> bool:
+        # The receiver's own pings count as the return path only if the sender does nothing but answer them.
+        if packet.is_icmp_error or (sender_has_requests and packet.is_echo_request):
+            return False
+        return packet.flow in awaited_flows or (packet.is_reply_or_established and is_traced_packet(measured, packet))
+
+    return trace_packets(return_paths, is_reply)
+
+
+def _find_tunnel_loss_by_flows(requests: Sequence[PacketTrace], captured: Trace) -> Lost | None:
+    """The loss if captures see the packets enter the tunnel, and the receiver's host, which has no capture, has no flow for them."""
+    if {request.last_seen for request in requests} != {Point.TUNNEL_ENTRY}:
+        return None
+    by_flows = trace_by_flows(requests[0].measured)
+    if by_flows.loss is None or by_flows.reason is not LossReason.LOST_BETWEEN:
+        return None
+    host = by_flows.measured.sender.host_label
+    at_sender = tuple(observation for observation in captured.observations if observation.host == host)
+    return lost(replace(by_flows, observations=(*at_sender, by_flows.observations[-1])), by_flows.loss)
+
+
+def _check_completed_round_trip(requests: Sequence[PacketTrace], replies: Sequence[PacketTrace]) -> Localization:
+    """Requests and replies pass every capture point. Check whether the sender's VM gets the replies and accepts them."""
+    forward = summarize_packet_traces(delivered_only(requests))
+    back = summarize_packet_traces(delivered_only(replies))
+    back = back.extend(check_tap_queue_drops(back.measured, unanswered=0))
+    observations = forward.observations + back.observations
+    sent = packets_at(requests, Point.SENDER_TAP)
+    received = packets_at(delivered_only(replies), Point.RECEIVER_TAP)
+    if loss := back.loss or _find_discarded_replies(forward.measured, back.measured, sent, received):
+        return lost(back, loss, observations)
+    own_traffic = [packet for packet in sent if not packet.is_probe]
+    if not own_traffic and forward.measured.service.port and all(packet.is_reset for packet in received):
+        return lost(forward, Loss(LossReason.REFUSED), observations)
+    caveats = [
+        *_small_loss_caveat(requests),
+        *_small_loss_caveat(replies),
+        *_one_way_udp_caveat(requests, replies),
+        *_only_echo_replies_caveat(forward.measured, own_traffic),
+    ]
+    return delivered(forward, back, caveats, "works" if own_traffic else "works_probes_only")
+
+
+def _find_discarded_replies(
+    forward: Measurements, back: Measurements, sent: Sequence[CapturedPacket], received: Sequence[CapturedPacket]
+) -> Loss | None:
+    """The loss if replies pass the sender's tap, and the sender acts as if they had not."""
+    if not forward.sender.outside and (mac := _find_foreign_destination_mac(sent, received)):
+        return Loss(LossReason.WRONG_MAC, address=mac)
+    segments = [packet for packet in sent if packet.protocol == TCP and not packet.is_probe]
+    same_clock = forward.sender.host == back.receiver.host
+    if _leaves_handshakes_open(segments, received) or (same_clock and _retransmits_acknowledged_data(segments, received)):
+        return Loss(LossReason.REPLIES_IGNORED)
+    return None
+
+
+def _find_foreign_destination_mac(sent: Sequence[CapturedPacket], received: Sequence[CapturedPacket]) -> str:
+    """The MAC address that replies go to, if it is not the sender's; else empty. The bridge floods them, and the VM discards them."""
+    addressed_to = {packet.to_mac for packet in received}
+    own_macs = {packet.from_mac for packet in sent}
+    macs_are_unknown = UNKNOWN_MAC in addressed_to | own_macs
+    connection_works = any(packet.payload_size for packet in sent)
+    if macs_are_unknown or connection_works or not addressed_to.isdisjoint(own_macs):
         return ""
-    return min(macs)
+    return min(addressed_to)
 
 
-def _leaves_handshakes_open(tcp: Sequence[Packet], home: Sequence[Packet]) -> bool:
-    accepted = {packet.ports[::-1] for packet in home if packet.flags & SYN}
-    continued = {packet.ports for packet in tcp if not packet.opens}
-    finished = [packet.ports in continued for packet in tcp if packet.opens and packet.ports in accepted]
-    return finished.count(False) >= max(SOME, len(finished) / 2)
+def _leaves_handshakes_open(segments: Sequence[CapturedPacket], received: Sequence[CapturedPacket]) -> bool:
+    """Whether the sender gets SYN-ACKs, and for at least half of them sends nothing further."""
+    accepted = {packet.reverse_ports for packet in received if packet.has_syn_flag}
+    continued = {segment.ports for segment in segments if not segment.is_syn}
+    accepted_syns = [segment for segment in segments if segment.is_syn and segment.ports in accepted]
+    abandoned = [syn for syn in accepted_syns if syn.ports not in continued]
+    return len(abandoned) >= max(MIN_COUNTED_PACKETS, len(accepted_syns) / 2)
 
 
-def _repeats_acknowledged_data(tcp: Sequence[Packet], home: Sequence[Packet]) -> bool:
-    # A keep-alive repeats one byte.
-    data = [packet for packet in tcp if packet.data > 1]
-    acknowledgements = Capture(list(home)).answers(data, (0, 0))
-    delays = [packet.time - reply.time for packet, reply in zip(data, acknowledgements, strict=True) if reply]
-    return sum(delay > _RETRY_S for delay in delays) >= LEAST
+def _retransmits_acknowledged_data(segments: Sequence[CapturedPacket], received: Sequence[CapturedPacket]) -> bool:
+    """Whether the sender sends data again long after its acknowledgement has passed the tap."""
+    with_data = [segment for segment in segments if segment.payload_size > 1]  # a keep-alive repeats one byte
+    acknowledgements = Capture(list(received)).find_replies(with_data, window=(0, 0))
+    delays = [segment.time - ack.time for segment, ack in zip(with_data, acknowledgements, strict=True) if ack]
+    return sum(delay > _RETRANSMISSION_S for delay in delays) >= MIN_CAPTURED_PACKETS
 
 
-def _few_lost(trails: Sequence[Trail]) -> Iterator[Text]:
-    """A sentence about a loss that is too small to count."""
-    lost = packets_of(trail for trail in trails if trail.missed)
-    passed = packets_of(trail for trail in trails if not trail.missed)
-    direction = trails[0].direction
-    if Sample(direction, lost, passed).share(least=1) >= _SINGLE_SHARE:
-        yield phrase("trace_answer.few_lost", n=len(lost), total=len(trails), a=direction.sender.name)
+def _small_loss_caveat(packet_traces: Sequence[PacketTrace]) -> Iterator[Text]:
+    """A sentence about a loss of too few packets to count as a fault, if there is one."""
+    failed = [traced.packet for traced in packet_traces if traced.is_lost]
+    passed = [traced.packet for traced in packet_traces if not traced.is_lost]
+    measured = packet_traces[0].measured
+    if PacketSample(measured, failed, passed).failure_share(min_failures=1) >= _NOTABLE_SHARE:
+        yield phrase("trace_answer.few_lost", n=len(failed), total=len(packet_traces), a=measured.sender.name)
 
 
-def _one_way(there: Sequence[Trail], back: Sequence[Trail]) -> Iterator[Text]:
-    """A sentence about the busiest UDP service that gets no answer."""
-    answered = {trail.service for trail in back}
-    requests = (trail for trail in there if trail.packet.protocol == UDP and trail.packet.asks)
-    in_vain = Counter(trail.service for trail in requests if trail.service not in answered)
-    for service, count in in_vain.most_common(1):
-        if count >= SOME:
+def _one_way_udp_caveat(requests: Sequence[PacketTrace], replies: Sequence[PacketTrace]) -> Iterator[Text]:
+    """A sentence about the busiest UDP service that gets no reply, if there is one."""
+    answered = {reply.service for reply in replies}
+    datagrams = (request for request in requests if request.packet.protocol == UDP and request.packet.expects_reply)
+    unanswered = Counter(datagram.service for datagram in datagrams if datagram.service not in answered)
+    for service, count in unanswered.most_common(1):
+        if count >= MIN_COUNTED_PACKETS:
             yield phrase("trace_answer.maybe_one_way", traffic=str(service))
 
 
-def _only_replies(forward: Direction, own: Sequence[Packet]) -> Iterator[Text]:
-    """A sentence if the sender's own packets are all replies."""
-    if {packet.icmp_type for packet in own} == {ECHO_REPLY}:
+def _only_echo_replies_caveat(forward: Measurements, own_traffic: Sequence[CapturedPacket]) -> Iterator[Text]:
+    """A sentence if the sender only answers the receiver's pings, which says nothing of connections that it opens itself."""
+    if own_traffic and all(packet.is_echo_reply for packet in own_traffic):
         yield phrase("trace_answer.only_replies", a=forward.sender.name, b=forward.receiver.name)

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Weigh the flows and counters of the two directions against each other. PRIVATE to the collection: may change without notice."""
+"""Localize a loss from the flows and interface counters of both directions."""
 
 from __future__ import annotations
 
@@ -10,225 +10,182 @@ from dataclasses import replace
 from math import prod
 from typing import NamedTuple
 
-from .....module_utils._host.facts.path_flows import PathFlow
 from ...network.packet import ICMP, TCP
 from ...network.service import ANY, PING, Service
-from ..conclude.loss import broken
-from ..conclude.result import Verdict
+from ..observe import frame_sizes
 from ..observe.flows import (
-    FEW,
-    LOSS,
-    PING_LOSS,
-    SMALL,
-    SOME,
+    MIN_COUNTED_PACKETS,
+    MIN_LOSS_SHARE,
+    MIN_LOST_PACKETS,
+    MIN_PING_LOSS_SHARE,
+    SMALL_BYTES,
     Flows,
-    bytes_in,
-    least_packets_in,
+    count_min_packets,
+    count_packets,
+    flows_of_protocol,
+    flows_with_source,
     narrow_service,
-    of_protocol,
-    packets_in,
     protocols_in,
-    sizes_in,
-    unshared,
 )
-from ..observe.measurements import Direction
-from ..observe.tools import PROBE_REPLIES
+from ..observe.measurements import Measurements
+from ..observe.observation import FLOWS, Observations, all_seen
 from ..phrases import Text, phrase
 from . import agent_drops, taps
-from .dead_ends import stopped, stopped_back, works
-from .drop_reason import MUTE, PARTIAL, Loss, Place
-from .hops import TAP_HOPS, held_back, walk_flows
-from .trace import FLOWS, Hops, Step, Walk, all_seen, missed
-from .tunnels import without_shared_flows
-from .uplinks import taken
+from .dead_ends import localize_forward_loss, localize_return_loss
+from .hops import TAP_OBSERVATIONS, check_sender_filter, trace_by_flows
+from .localization import Delivered, Localization, Lost, delivered, lost
+from .loss_reason import PARTIAL_LOSSES, SENDER_SILENT, Loss, LossReason
+from .trace import HopResult, Trace, missed
+from .tunnels import discount_wildcard_flows
+from .uplinks import choose_uplink
 
-_NO_ANSWER = (Place.NO_ANSWER, Place.NO_ANSWER_SEEN, Place.NO_REPLIES, Place.NEVER_CAME)
-_MOST_SERVICES = 10  # that are followed one by one
-
-# Frame sizes in bytes. An ICMP error quotes the start of the packet (RFC 792), or as much as fits (RFC 1812).
-_QUOTE, _SHORTEST_ERROR, _LONGEST_ERROR = 28, 70, 590
-_SYN, _SHORT_SYN = 74, 66  # with and without timestamps
-_RESETS = {54, 60}  # without and with padding
+_MISSING_REPLY = (LossReason.NO_ANSWER, LossReason.NO_ANSWER_SEEN, LossReason.NO_REPLIES, LossReason.NEVER_CAME)
+_MAX_SERVICES = 10  # that are traced one by one
 
 
-class _RoundTrip(NamedTuple):
-    """The walks there and back. A doubt about either belongs to both."""
+class _TracePair(NamedTuple):
+    """The traces of the forward and the return path. Both hold the caveats of either."""
 
-    there: Walk
-    back: Walk
+    forward: Trace
+    back: Trace
 
     @property
-    def forward(self) -> Direction:
-        return self.there.direction
+    def requests(self) -> Measurements:
+        return self.forward.measured
 
     @property
-    def backward(self) -> Direction:
-        return self.back.direction
+    def replies(self) -> Measurements:
+        return self.back.measured
 
     @property
-    def hops(self) -> Hops:
-        return self.there.hops + self.back.hops
+    def observations(self) -> Observations:
+        return self.forward.observations + self.back.observations
 
-    def doubting(self, *doubts: Text) -> _RoundTrip:
-        return _RoundTrip(self.there.doubting(*doubts), self.back.doubting(*doubts))
+    def with_caveats(self, *caveats: Text) -> _TracePair:
+        return _TracePair(self.forward.with_caveats(*caveats), self.back.with_caveats(*caveats))
 
 
-class _Pings(NamedTuple):
+class _PingCounts(NamedTuple):
     """The requests and replies that one host counted."""
 
-    asked: int
-    answered: int
+    requests: int
+    replies: int
 
     @property
     def unanswered(self) -> int:
-        return self.asked - self.answered
+        return self.requests - self.replies
 
 
-def by_flows(forward: Sequence[Direction], backward: Sequence[Direction], service: Service) -> Verdict:
-    """The verdict from flows and counters. Each sequence has one direction for every uplink."""
-    there = taken([walk_flows(replace(direction, service=service)) for direction in forward])
-    if there.loss:
-        return stopped(there, there.loss)
-    if verdict := _dropped_connections(there):
-        return verdict
-    requests = packets_in(there.direction.sent) or packets_in(unshared(there.direction.arrived))
-    back = taken([walk_flows(replace(direction, service=service, requests=requests)) for direction in backward])
-    doubts = there.doubts + back.doubts
-    trip = _RoundTrip(replace(there, doubts=doubts), replace(back, doubts=doubts))
+def localize_by_counters(forward_paths: Sequence[Measurements], return_paths: Sequence[Measurements], service: Service) -> Localization:
+    """Where the packets of a service are lost, according to flows and counters. Each sequence has one entry for every uplink."""
+    forward = choose_uplink([trace_by_flows(replace(path, service=service)) for path in forward_paths])
+    if forward.loss:
+        return localize_forward_loss(forward, forward.loss)
+    if dropped := _find_dropped_connections(forward):
+        return dropped
+    pending = forward.measured.sent_packets or count_packets(flows_with_source(forward.measured.arrived_flows))
+    back = choose_uplink([trace_by_flows(replace(path, service=service, pending_requests=pending)) for path in return_paths])
+    caveats = forward.caveats + back.caveats
+    traces = _TracePair(replace(forward, caveats=caveats), replace(back, caveats=caveats))
 
-    delivery = _delivery_of_requests(trip)
+    delivery = _check_request_delivery(traces)
     if delivery.loss:
-        return broken(trip.there.then(delivery), delivery.loss)
-    trip = trip.doubting(*delivery.doubts)
+        return lost(traces.forward.extend(delivery), delivery.loss)
+    traces = traces.with_caveats(*delivery.caveats)
     if back.loss:
-        return stopped_back(trip.there, trip.back, back.loss)
+        return localize_return_loss(traces.forward, traces.back, back.loss)
 
-    delivery = _delivery_of_replies(trip)
+    delivery = _check_reply_delivery(traces)
     if delivery.loss:
-        return broken(trip.back.then(delivery), delivery.loss, trip.hops + delivery.hops)
-    trip = trip.doubting(*delivery.doubts)
+        return lost(traces.back.extend(delivery), delivery.loss, traces.observations + delivery.observations)
+    traces = traces.with_caveats(*delivery.caveats)
 
     # A ping that works must not hide a connection that fails.
-    for part in _services_of(trip):
-        verdict = by_flows(forward, backward, part)
-        if doubt := _doubt_about(part, verdict):
-            trip = trip.doubting(doubt)
-        elif verdict.place:
-            return verdict if verdict.place in PARTIAL else verdict.only_for(part)
-    return _with_all_hops_passed(trip)
+    for one_service in _services_to_trace_separately(traces):
+        located = localize_by_counters(forward_paths, return_paths, one_service)
+        if caveat := _caveat_for_weak_evidence(one_service, located.reason):
+            traces = traces.with_caveats(caveat)
+        elif located.reason:
+            return located if located.reason in PARTIAL_LOSSES else replace(located, only_service=one_service)
+    return _look_for_partial_loss(traces)
 
 
-def _delivery_of_requests(trip: _RoundTrip) -> Step:
-    """Whether the receiver gets and accepts the packets that flows send to its tap."""
-    if trip.back.place in MUTE and trip.forward.wrong_mac:
-        return Step(loss=Loss(Place.WRONG_MAC, address=trip.forward.wrong_mac))
-    step = taps.delivery(trip.forward, answered=bool(trip.backward.entering) or not trip.back.loss)
-    if not step.loss and _is_rejected(trip.forward, trip.backward):
-        return step._replace(loss=Loss(Place.REJECTED))
-    return step
+def _check_request_delivery(traces: _TracePair) -> HopResult:
+    """Whether the receiver gets and accepts the requests that flows send to its tap."""
+    requests, replies = traces.requests, traces.replies
+    if traces.back.reason in SENDER_SILENT and requests.wrong_mac:
+        return HopResult(loss=Loss(LossReason.WRONG_MAC, address=requests.wrong_mac))
+    hop = taps.check_delivery(requests, answered=bool(replies.entering_flows) or not traces.back.loss)
+    if not hop.loss and frame_sizes.gets_only_icmp_errors(requests, replies):
+        return hop._replace(loss=Loss(LossReason.REJECTED))
+    return hop
 
 
-def _delivery_of_replies(trip: _RoundTrip) -> Step:
-    # A bridge floods packets for an unknown MAC address, so they reach the tap, and the VM discards them.
-    mac = trip.backward.wrong_mac
-    if mac and mac not in {flow["from_mac"] for flow in trip.forward.sent}:
-        return Step(loss=Loss(Place.WRONG_MAC, address=mac))
-    return taps.delivery(trip.backward, answered=True)
+def _check_reply_delivery(traces: _TracePair) -> HopResult:
+    """Whether the sender gets and accepts the replies that flows send to its tap."""
+    # A bridge floods frames for an unknown MAC address, so they reach the tap, and the VM discards them.
+    wrong_mac = traces.replies.wrong_mac
+    senders_macs = {flow["from_mac"] for flow in traces.requests.sent_flows}
+    if wrong_mac and wrong_mac not in senders_macs:
+        return HopResult(loss=Loss(LossReason.WRONG_MAC, address=wrong_mac))
+    return taps.check_delivery(traces.replies, answered=True)
 
 
 # New connections
 
 
-def _is_opening(flow: PathFlow) -> bool:
-    """Whether it is the flow of one TCP connection, and has carried nothing but SYNs. The packet that creates it is not counted."""
-    is_one_connection = flow["protocol"] == TCP and bool(flow["from_port"])
-    return is_one_connection and (flow["mean_bytes"] == _SYN or flow["packets"] == 0)
-
-
-def _dropped_connections(there: Walk) -> Verdict | None:
-    """The verdict when the agent drops new connections to a port while older ones go on."""
-    direction = there.direction
-    ports = {flow["to_port"] for flow in direction.sent}
-    dropped = [flow for flow in filter(_is_opening, direction.used) if not flow["out_ports"] and flow["to_port"] in ports]
-    if least_packets_in(dropped) < 2:
+def _find_dropped_connections(forward: Trace) -> Lost | None:
+    """The loss if the agent drops new TCP connections to a port, while it still forwards older ones to that port."""
+    measured = forward.measured
+    working_ports = {flow["to_port"] for flow in measured.sent_flows}
+    attempts = filter(frame_sizes.is_connection_attempt, measured.active_flows)
+    dropped = [flow for flow in attempts if not flow["out_ports"] and flow["to_port"] in working_ports]
+    if count_min_packets(dropped) < 2:
         return None
-    direction = replace(direction, service=Service(TCP, dropped[0]["to_port"]))
-    loss = agent_drops.why_dropped(direction)
-    walk = Walk(direction, there.hops[:TAP_HOPS]).then(missed(direction, direction.sender, phrase("hop.new_connections"), FLOWS, loss))
-    return broken(walk, loss).within("only_new")
+    measured = replace(measured, service=Service(TCP, dropped[0]["to_port"]))
+    loss = agent_drops.explain_agent_drop(measured)
+    up_to_tap = Trace(measured, forward.observations[:TAP_OBSERVATIONS])
+    trace = up_to_tap.extend(missed(measured, measured.sender, phrase("hop.new_connections"), FLOWS, loss))
+    return replace(lost(trace, loss), only_new_connections=True)
 
 
-def _has_unanswered_connections(trip: _RoundTrip) -> bool:
-    """Whether most new connections have no flow back. The hosts don't sample at the same instant, so the latest one may lack it."""
-    answered = {flow["to_port"] for flow in trip.backward.leaving}
-    if None in answered or trip.backward.sender.flows is None or trip.forward.receiver.outside:
+def _has_unanswered_connections(requests: Measurements, replies: Measurements) -> bool:
+    """Whether most connection attempts have no return flow. The hosts sample at different instants, so the latest one may lack it."""
+    answered_ports = {flow["to_port"] for flow in replies.tap_flows}
+    cannot_tell = None in answered_ports or replies.sender.flows is None or requests.receiver.outside
+    if cannot_tell:
         return False
-    opened = list(filter(_is_opening, trip.forward.sent))
-    unanswered = [flow for flow in opened if flow["from_port"] not in answered]
-    return least_packets_in(unanswered) >= SOME and 2 * len(unanswered) > len(opened)
-
-
-# ICMP errors
-
-
-def _is_rejected(forward: Direction, backward: Direction) -> bool:
-    """Whether all answers are ICMP errors."""
-    return protocols_in(backward.sent) <= {ICMP} and _gets_errors(forward, backward)
-
-
-def _gets_errors(forward: Direction, backward: Direction) -> bool:
-    """Whether the ICMP that comes back is errors. Flows often match any ICMP type, but an echo reply is as long as its request."""
-    return set() < _icmp_sizes(backward) <= _error_sizes(sizes_in(_requests(forward)), _icmp_sizes(forward))
-
-
-def _requests(forward: Direction) -> Flows:
-    if forward.sender.flows is not None:
-        return forward.sent
-    return [flow for flow in forward.arrived if flow["protocol"] not in (None, ICMP)]
-
-
-def _error_sizes(requests: set[int], pings: set[int]) -> set[int]:
-    """The mean frame sizes that ICMP errors about these requests can have, and replies to these pings cannot."""
-    if not requests:
-        return set()
-    sizes = {_SHORTEST_ERROR, *(min(size + _QUOTE, _LONGEST_ERROR) for size in requests)}
-    # Errors about several kinds of packets share a flow.
-    sizes.update(range(max(pings, default=min(requests)) + _QUOTE, max(sizes)))
-    return sizes - pings
-
-
-def _icmp_sizes(direction: Direction) -> set[int]:
-    """The mean frame size of each ICMP flow in use in this direction, whichever service is traced."""
-    flows = direction.sent if direction.pings_arrive else direction.used_by_any_service
-    return sizes_in(of_protocol(flows, ICMP))
+    attempts = list(filter(frame_sizes.is_connection_attempt, requests.sent_flows))
+    unanswered = [flow for flow in attempts if flow["from_port"] not in answered_ports]
+    return count_min_packets(unanswered) >= MIN_COUNTED_PACKETS and 2 * len(unanswered) > len(attempts)
 
 
 # One service among several
 
 
-def _services_of(trip: _RoundTrip) -> list[Service]:
-    """The kinds of traffic to follow one by one; none if one was asked for, or there is only one."""
-    if trip.forward.service != ANY:
+def _services_to_trace_separately(traces: _TracePair) -> list[Service]:
+    """The busiest services between the endpoints. Empty if one service was asked for, or only one is in use."""
+    requests, replies = traces.requests, traces.replies
+    if requests.service != ANY:
         return []
     packets: Counter[Service] = Counter()
-    for flow in trip.forward.used:
+    for flow in requests.active_flows:
         if flow["protocol"]:
-            packets[narrow_service(ANY, flow)] += least_packets_in([flow])
-    # Nobody answers the sender's own ICMP errors.
-    if _gets_errors(trip.backward, trip.forward):
+            packets[narrow_service(ANY, flow)] += count_min_packets([flow])
+    # If the sender's ICMP is errors about what the receiver sends, no reply to it is due.
+    if frame_sizes.gets_icmp_errors(replies, requests):
         del packets[PING]
-    answered = (Service(flow["protocol"], flow["from_port"]) for flow in trip.backward.sent)
+    answered = (Service(flow["protocol"], flow["from_port"]) for flow in replies.sent_flows)
     if len({*packets, *answered}) <= 1:
         return []
-    return [service for service, count in packets.most_common(_MOST_SERVICES) if count >= SOME]
+    return [service for service, count in packets.most_common(_MAX_SERVICES) if count >= MIN_COUNTED_PACKETS]
 
 
-def _doubt_about(service: Service, verdict: Verdict) -> Text:
-    """A sentence if the verdict on one service is too weak to count as a fault; else empty."""
-    # UDP need not have an answer.
-    if service.may_be_one_way and verdict.place in _NO_ANSWER:
+def _caveat_for_weak_evidence(service: Service, reason: LossReason | None) -> Text:
+    """A sentence if the loss of one service is too uncertain to count as a fault; else empty."""
+    if service.may_be_one_way and reason in _MISSING_REPLY:
         return phrase("trace_answer.maybe_one_way", traffic=str(service))
-    if verdict.place is Place.HIDDEN:
+    if reason is LossReason.HIDDEN:
         return phrase("trace_answer.maybe_service", traffic=str(service))
     return ""
 
@@ -236,143 +193,158 @@ def _doubt_about(service: Service, verdict: Verdict) -> Text:
 # Partial loss
 
 
-def _with_all_hops_passed(trip: _RoundTrip) -> Verdict:
-    """The verdict when some packets get there and back."""
-    there = held_back(trip.there, missing=False)
-    if there.loss:
-        return broken(there, there.loss)
-    back = held_back(replace(trip.back, doubts=there.doubts), missing=False)
+def _look_for_partial_loss(traces: _TracePair) -> Localization:
+    """Every hop saw some packets. Check whether a share of them is lost, or connections fail."""
+    forward = check_sender_filter(traces.forward, all_missing=False)
+    if forward.loss:
+        return lost(forward, forward.loss)
+    back = check_sender_filter(replace(traces.back, caveats=forward.caveats), all_missing=False)
     if back.loss:
-        return broken(back, back.loss, there.hops + back.hops)
-    trip = _RoundTrip(replace(there, doubts=back.doubts), back)
-    return _lossy_tunnel(trip) or _lost_pings(trip) or _failed_connections(trip) or _unbroken(trip)
+        return lost(back, back.loss, forward.observations + back.observations)
+    traces = _TracePair(replace(forward, caveats=back.caveats), back)
+    return _find_lossy_tunnel(traces) or _find_lost_pings(traces) or _find_failed_connections(traces) or _report_delivery(traces)
 
 
-def _lossy_tunnel(trip: _RoundTrip) -> Verdict | None:
-    """The verdict when the tunnel loses a part of the packets.
+def _find_lossy_tunnel(traces: _TracePair) -> Lost | None:
+    """The loss if the tunnel loses a share of the packets.
 
-    Each host counts over its own interval, and these cancel out in the product of both directions. Offloads change the number of
-    packets, so bytes must be missing too.
+    Each host counts over its own interval. The intervals cancel out in the product of both directions' shares, so that product is used.
+    Offloads change the number of packets, so bytes must be missing too.
     """
-    directions = (trip.forward, trip.backward)
-    same_hosts = (trip.forward.sender.host, trip.forward.receiver.host) == (trip.backward.receiver.host, trip.backward.sender.host)
-    if trip.forward.is_local or not same_hosts or not all(map(_is_fully_counted, directions)):
+    if not _tunnel_counts_are_comparable(traces.requests, traces.replies):
         return None
-    packet_share = prod(packets_in(direction.arrived) / packets_in(direction.sent) for direction in directions)
-    byte_share = prod(bytes_in(direction.arrived) / bytes_in(direction.sent) for direction in directions)
-    walk = min(trip, key=_share_arriving)
-    direction = walk.direction
-    lost = (1 - packet_share) * packets_in(direction.sent)
-    if max(packet_share, byte_share) > 1 - LOSS or lost < FEW:
+    both = (traces.requests, traces.replies)
+    arriving_packet_share = prod(measured.arrived_packets / measured.sent_packets for measured in both)
+    arriving_byte_share = prod(measured.arrived_bytes / measured.sent_bytes for measured in both)
+    worse = min(traces, key=_arriving_share)
+    measured = worse.measured
+    lost_packets = (1 - arriving_packet_share) * measured.sent_packets
+    if max(arriving_packet_share, arriving_byte_share) > 1 - MIN_LOSS_SHARE or lost_packets < MIN_LOST_PACKETS:
         return None
+    lost_are_large = measured.sent_bytes - measured.arrived_bytes >= SMALL_BYTES * lost_packets
     loss = Loss(
-        Place.TOO_LARGE if direction.sender.passes_small_only(direction.receiver) else Place.LOSSY,
-        large=bytes_in(direction.sent) - bytes_in(direction.arrived) >= SMALL * lost and byte_share < packet_share / 2,
-        percent=min(90, 10 * round(10 * (1 - packet_share))),
-        sample=packets_in(direction.sent),
+        LossReason.TOO_LARGE if measured.sender.passes_only_small_pings(measured.receiver) else LossReason.LOSSY,
+        is_large=lost_are_large and arriving_byte_share < arriving_packet_share / 2,
+        percent=min(90, 10 * round(10 * (1 - arriving_packet_share))),
+        sample=measured.sent_packets,
     )
-    first_there = next(hop for hop in walk.hops if hop.host == direction.receiver.where)
-    hops = tuple(hop._replace(seen=False) if hop is first_there else hop for hop in trip.hops)
-    return broken(walk, loss, hops)
+    return lost(worse, loss, _mark_tunnel_exit_missed(traces.observations, worse))
 
 
-def _is_fully_counted(direction: Direction) -> bool:
-    """A flow that was created between the samples has not counted everything."""
-    if not bytes_in(direction.sent) or not bytes_in(direction.arrived):
+def _tunnel_counts_are_comparable(requests: Measurements, replies: Measurements) -> bool:
+    """Whether both directions use the tunnel between the same two hosts, and both were fully counted."""
+    same_hosts = (requests.sender.host, requests.receiver.host) == (replies.receiver.host, replies.sender.host)
+    return not requests.is_local and same_hosts and _is_fully_counted(requests) and _is_fully_counted(replies)
+
+
+def _is_fully_counted(measured: Measurements) -> bool:
+    """Whether both hosts counted bytes, and the receiver's flows existed before the first sample. A newer flow has missed some."""
+    if not measured.sent_bytes or not measured.arrived_bytes:
         return False
-    return all(flow["more"] < flow["packets"] for flow in direction.arrived)
+    return all(flow["more"] < flow["packets"] for flow in measured.arrived_flows)
 
 
-def _share_arriving(walk: Walk) -> float:
-    direction = walk.direction
-    return packets_in(direction.arrived) / packets_in(direction.sent) * direction.sender.seconds / direction.receiver.seconds
+def _arriving_share(trace: Trace) -> float:
+    """The packet rate on the receiver's host, as a share of that on the sender's."""
+    measured = trace.measured
+    return measured.arrived_packets / measured.sent_packets * measured.sender.seconds / measured.receiver.seconds
 
 
-def _lost_pings(trip: _RoundTrip) -> Verdict | None:
-    """The verdict when one host counts fewer replies than pings."""
-    forward, backward = trip.forward, trip.backward
-    near = _short_of_replies(forward.sent, backward.arrived) if forward.sender.host == backward.receiver.host else None
-    far = _short_of_replies(forward.arrived, backward.sent) if forward.receiver.host == backward.sender.host else None
-    # The sender's host also misses the replies that the receiver never sent.
-    if near and (far is None or near.unanswered >= 2 * far.unanswered):
-        loss = Loss(Place.SOME_LOST, large=forward.sends_only_large, sample=near.asked, answered=near.answered)
-        return broken(trip.there, loss, trip.hops)
-    if far is None:
+def _mark_tunnel_exit_missed(observations: Observations, lossy: Trace) -> Observations:
+    """The observations, with the lossy direction's first one on the receiver's host marked as not seen."""
+    host = lossy.measured.receiver.host_label
+    tunnel_exit = next(observation for observation in lossy.observations if observation.host == host)
+    return tuple(observation._replace(seen=False) if observation is tunnel_exit else observation for observation in observations)
+
+
+def _find_lost_pings(traces: _TracePair) -> Lost | None:
+    """The loss if one host counts fewer replies than pings."""
+    requests, replies = traces.requests, traces.replies
+    at_sender = at_receiver = None
+    if requests.sender.host == replies.receiver.host:
+        at_sender = _count_unanswered_pings(requests.sent_flows, replies.arrived_flows)
+    if requests.receiver.host == replies.sender.host:
+        at_receiver = _count_unanswered_pings(requests.arrived_flows, replies.sent_flows)
+    # The sender's host also misses the replies that the receiver never sent, so it must miss clearly more to blame the path.
+    if at_sender and (at_receiver is None or at_sender.unanswered >= 2 * at_receiver.unanswered):
+        loss = Loss(LossReason.SOME_LOST, is_large=requests.sends_only_large, sample=at_sender.requests, answered=at_sender.replies)
+        return lost(traces.forward, loss, traces.observations)
+    if at_receiver is None:
         return None
-    if taps.missing_at_receiver(forward):
-        return broken(trip.there, Loss(Place.TAP_DROPS, reason=taps.shortfall(forward)))
-    place = Place.LOST_OUTSIDE if forward.receiver.outside else Place.FEW_ANSWERS
-    return broken(trip.there, Loss(place, sample=far.asked, answered=far.answered))
+    if taps.count_undelivered(requests):
+        return lost(traces.forward, Loss(LossReason.TAP_DROPS, detail=taps.describe_undelivered(requests)))
+    reason = LossReason.LOST_OUTSIDE if requests.receiver.outside else LossReason.FEW_ANSWERS
+    return lost(traces.forward, Loss(reason, sample=at_receiver.requests, answered=at_receiver.replies))
 
 
-def _short_of_replies(requests: Flows, replies: Flows) -> _Pings | None:
-    """The counts, if these flows carry only pings and some replies are missing."""
-    if protocols_in(requests + replies) != {ICMP}:
+def _count_unanswered_pings(request_flows: Flows, reply_flows: Flows) -> _PingCounts | None:
+    """The counts, if these flows carry only pings and some replies, but not all, are missing; else None."""
+    if protocols_in(request_flows + reply_flows) != {ICMP}:
         return None
-    pings = _Pings(packets_in(requests), packets_in(replies))
-    return pings if pings.answered and pings.unanswered >= max(SOME, PING_LOSS * pings.asked) else None
+    pings = _PingCounts(count_packets(request_flows), count_packets(reply_flows))
+    threshold = max(MIN_COUNTED_PACKETS, MIN_PING_LOSS_SHARE * pings.requests)
+    return pings if pings.replies and pings.unanswered >= threshold else None
+
+
+def _find_failed_connections(traces: _TracePair) -> Lost | None:
+    """The loss if the sizes of TCP packets show that no connection is established."""
+    requests, replies = traces.requests, traces.replies
+    only_tries_to_connect = requests.context.probed or frame_sizes.may_send_only_syns(requests)
+    if only_tries_to_connect and frame_sizes.sends_only_resets(replies):
+        return lost(traces.forward, Loss(LossReason.REFUSED), traces.observations)
+    if _has_unanswered_connections(requests, replies):
+        return lost(traces.forward, Loss(LossReason.NO_NEW_CONNECTIONS))
+    if frame_sizes.sends_only_syns(requests) and frame_sizes.sends_only_syns(replies):
+        back = discount_wildcard_flows(traces.back)
+        reason = LossReason.NO_HANDSHAKE if all_seen(back.observations) else LossReason.HIDDEN
+        return lost(back, Loss(reason), traces.forward.observations + back.observations)
+    return None
 
 
 # No proven loss
 
 
-def _tcp_sizes(direction: Direction) -> set[int]:
-    return sizes_in(of_protocol(direction.sent, TCP))
+def _report_delivery(traces: _TracePair) -> Delivered:
+    """The delivery, with caveats for what the counters cannot rule out."""
+    requests, replies = traces.requests, traces.replies
+    # A connection that gets beyond its SYN proves that the replies arrive, whatever else shares their flow.
+    back = traces.back if frame_sizes.has_established_connection(requests) else discount_wildcard_flows(traces.back)
+    only_probes = frame_sizes.sends_only_probe_replies(requests)
+    caveats = [*traces.forward.caveats, *_icmp_caveats(requests, replies)]
+    reply_flows_match_any_port = {flow["from_port"] for flow in replies.sent_flows} == {None}
+    if requests.service.port and reply_flows_match_any_port and not only_probes:
+        caveats.append(phrase("trace_answer.any_port", traffic=str(requests.service)))
+    if requests.context.probed:
+        return delivered(traces.forward, back, caveats, "works_probes_only" if only_probes else "works_probed")
+    return delivered(traces.forward, back, caveats, "works" if replies.tap_confirms_delivery else "works_busy")
 
 
-def _failed_connections(trip: _RoundTrip) -> Verdict | None:
-    """The verdict when the sizes of TCP packets show that no connection is established."""
-    asked, answered = _tcp_sizes(trip.forward), _tcp_sizes(trip.backward)
-    only_opens = trip.forward.context.probed or set() < asked <= {_SYN, _SHORT_SYN}
-    if only_opens and set() < answered <= _RESETS:
-        return broken(trip.there, Loss(Place.REFUSED), trip.hops)
-    if _has_unanswered_connections(trip):
-        return broken(trip.there, Loss(Place.NO_NEW_CONNECTIONS))
-    if asked == answered == {_SYN}:
-        back = without_shared_flows(trip.back)
-        return broken(back, Loss(Place.NO_HANDSHAKE if all_seen(back.hops) else Place.HIDDEN), trip.there.hops + back.hops)
-    return None
-
-
-def _unbroken(trip: _RoundTrip) -> Verdict:
-    forward = trip.forward
-    # A connection that gets beyond its SYN proves that the replies arrive.
-    back = without_shared_flows(trip.back) if _tcp_sizes(forward) <= {_SYN} else trip.back
-    names = {"a": forward.sender.name, "b": forward.receiver.name}
-    doubts = [*trip.there.doubts, *(phrase(f"trace_answer.{key}", **names) for key in _icmp_doubts(forward, trip.backward))]
-    only_probes = _sends_only_probes(forward)
-    match_any_port = {flow["from_port"] for flow in trip.backward.sent} == {None}
-    if forward.service.port and match_any_port and not only_probes:
-        doubts.append(phrase("trace_answer.any_port", traffic=str(forward.service)))
-    if forward.context.probed:
-        return works(trip.there, back, doubts, "works_probes_only" if only_probes else "works_probed")
-    return works(trip.there, back, doubts, "works" if trip.backward.is_delivered else "works_busy")
-
-
-def _sends_only_probes(forward: Direction) -> bool:
-    kinds = {(flow["protocol"], flow["mean_bytes"]) for flow in forward.sent}
-    return forward.context.probed and set() < kinds <= PROBE_REPLIES
-
-
-def _icmp_doubts(forward: Direction, backward: Direction) -> Iterator[str]:
-    """Keys of the sentences that apply when the ICMP packets of the two directions don't match."""
-    if forward.pings_arrive and backward.sent and not _icmp_sizes(backward):
-        yield "maybe_no_replies"
-    if forward.sent and _icmp_sizes(backward) and not _icmp_sizes(forward):
-        yield "maybe_rejected"
-    if _flowless_pings_fail(forward, backward):
-        yield "maybe_pings_fail"
+def _icmp_caveats(requests: Measurements, replies: Measurements) -> Iterator[Text]:
+    """A sentence for each sign that the ICMP packets of the two directions do not match."""
+    names = {"a": requests.sender.name, "b": requests.receiver.name}
+    sends_icmp, gets_icmp = bool(frame_sizes.icmp_sizes(requests)), bool(frame_sizes.icmp_sizes(replies))
+    if requests.flowless_pings_arrive and replies.sent_flows and not gets_icmp:
+        yield phrase("trace_answer.maybe_no_replies", **names)
+    if requests.sent_flows and gets_icmp and not sends_icmp:
+        yield phrase("trace_answer.maybe_rejected", **names)
+    if _flowless_pings_seem_unanswered(requests, replies):
+        yield phrase("trace_answer.maybe_pings_fail", **names)
     # Both VMs reply to probes and every ping has one reply, so as many ICMP packets should leave the sender as reach it.
-    out, home = packets_in(of_protocol(forward.sent, ICMP)), packets_in(of_protocol(backward.arrived, ICMP))
-    if forward.context.probed and 0 < out <= home - FEW:
-        yield "deaf_sender"
+    icmp_out = count_packets(flows_of_protocol(requests.sent_flows, ICMP))
+    icmp_in = count_packets(flows_of_protocol(replies.arrived_flows, ICMP))
+    if requests.context.probed and 0 < icmp_out <= icmp_in - MIN_LOST_PACKETS:
+        yield phrase("trace_answer.deaf_sender", **names)
 
 
-def _flowless_pings_fail(forward: Direction, backward: Direction) -> bool:
-    """Beside other traffic, pings without a flow only show as a surplus on the taps."""
-    if not forward.sent or forward.pings_arrive or not forward.may_leave_no_flow:
+def _flowless_pings_seem_unanswered(requests: Measurements, replies: Measurements) -> bool:
+    """Whether the sender also sends pings that leave no flow, and gets too few replies to them.
+
+    Beside other traffic, such pings show only as packets that a tap counted and no flow did.
+    """
+    if not requests.sent_flows or requests.flowless_pings_arrive or not requests.may_leave_no_flow:
         return False
-    pings = forward.sender.without_flow()
-    replies = min(backward.sender.without_flow(), packets_in(backward.arrived) - packets_in(backward.sent))
-    are_many = pings >= max(FEW, LOSS * forward.sender.in_flows("received"))
-    return are_many and replies <= (1 - LOSS) * pings - 1
+    pings = requests.sender.estimate_flowless_packets()
+    replies_sent = replies.sender.estimate_flowless_packets()
+    replies_arrived = replies.arrived_packets - replies.sent_packets  # the tunnel's flow counts them, the sending host's flows do not
+    are_many = pings >= max(MIN_LOST_PACKETS, MIN_LOSS_SHARE * requests.sender.packets_in_flows("received"))
+    return are_many and min(replies_sent, replies_arrived) <= (1 - MIN_LOSS_SHARE) * pings - 1

@@ -1,277 +1,326 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Name the place where captured packets are lost, and why. PRIVATE to the collection: may change without notice."""
+"""Between which two capture points packets are lost, and why."""
 
 from __future__ import annotations
 
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
 
 from ...network.packet import TCP
 from ...network.service import Service
-from ..conclude.loss import broken
-from ..conclude.result import Verdict
-from ..observe.capture import Capture, Packet, Sighting, found
-from ..observe.flows import LOSS, SMALL, any_shared, packets_in
-from ..observe.measurements import Direction
-from ..observe.packet_traces import (
-    CAME,
-    DELIVERED,
-    LEFT,
-    SENT,
-    Trail,
-    along,
-    main_service,
-    on_tap,
-    packets_of,
-    service_of,
-    tunnel_capture,
-    walk_of,
-)
+from ..observe.capture import Capture, CapturedPacket, Match, found_packets
+from ..observe.flows import MIN_LOSS_SHARE, SMALL_BYTES, any_wildcard_source
+from ..observe.measurements import Measurements
+from ..observe.observation import CAPTURE, Observation, Observations, only_seen
+from ..observe.packet_traces import PacketTrace, Point, on_path, packets_at, service_of, tap_capture_or_empty, tunnel_capture
 from ..phrases import Text, phrase
 from . import agent_drops, taps, tunnels
-from .dead_ends import stopped
-from .drop_reason import TAPS, Loss, Place
-from .hops import walk_flows
-from .trace import CAPTURE, Hops, Step, Walk
+from .dead_ends import localize_forward_loss
+from .hops import trace_by_flows
+from .localization import Localization, lost
+from .loss_reason import TAP_FAULTS, Loss, LossReason
+from .trace import HopResult, Trace
 
 # A loss counts from two packets and 2% of their service.
-LEAST, LEAST_SHARE = 2, 0.02
-_FRAME = 14  # bytes of an Ethernet header
+MIN_CAPTURED_PACKETS = 2
+MIN_CAPTURED_SHARE = 0.02
+_ETHERNET_HEADER = 14  # bytes
 
-# Places that flows can name, by the part of the path that they lie in.
-_AT_SENDER = (*TAPS, Place.TAP_FILTER, Place.WRONG_MAC, Place.DROPPED, Place.WRONG_HOST, Place.DETOUR)
-_AT_RECEIVER = (*TAPS, Place.WRONG_MAC, Place.DROPPED_THERE, Place.WRONG_PORT, Place.NO_AGENT_THERE)
-_IN_TUNNEL = (Place.LOST_BETWEEN, Place.TOO_LARGE, Place.NO_AGENT_THERE)
+# The reasons that flows can prove, by the part of the path that they lie in.
+_AT_SENDER = (*TAP_FAULTS, LossReason.TAP_FILTER, LossReason.WRONG_MAC, LossReason.DROPPED, LossReason.WRONG_HOST, LossReason.DETOUR)
+_AT_RECEIVER = (*TAP_FAULTS, LossReason.WRONG_MAC, LossReason.DROPPED_THERE, LossReason.WRONG_PORT, LossReason.NO_AGENT_THERE)
+_IN_TUNNEL = (LossReason.LOST_BETWEEN, LossReason.TOO_LARGE, LossReason.NO_AGENT_THERE)
 
-# ICMP errors by type and code, as named in icmp_error of en.yml (RFC 792, RFC 1812).
-_ERRORS = {0x300: "network", 0x301: "host", 0x303: "port", 0x304: "size", 0x309: "banned", 0x30A: "banned", 0x30D: "banned", 0xB00: "ttl"}
+# By ICMP type and code (RFC 792, RFC 1812), the entries of icmp_error in en.yml.
+_ICMP_ERRORS = {
+    (3, 0): "network",
+    (3, 1): "host",
+    (3, 3): "port",
+    (3, 4): "size",
+    (3, 9): "banned",
+    (3, 10): "banned",
+    (3, 13): "banned",
+    (11, 0): "ttl",
+}
 
 
 @dataclass(frozen=True)
-class Sample:
+class PacketSample:
     """Captured packets of one direction that failed at some point, and those that got past it."""
 
-    direction: Direction
-    failed: Sequence[Packet]
-    passed: Sequence[Packet]
+    measured: Measurements
+    failed: Sequence[CapturedPacket]
+    passed: Sequence[CapturedPacket]
 
-    def share(self, least: int = LEAST) -> float:
-        """The highest share of failures among the packets of one service, new connections apart; 0 if none has `least` of them."""
-        failed, passed = self._by_kind(self.failed), self._by_kind(self.passed)
-        return max((count / (count + passed[kind]) for kind, count in failed.items() if count >= least), default=0)
+    def failure_share(self, min_failures: int = MIN_CAPTURED_PACKETS) -> float:
+        """The highest share of failed packets in any service that has `min_failures` of them; else 0. SYNs are counted separately."""
+        failed, passed = self._count_by_kind(self.failed), self._count_by_kind(self.passed)
+        return max((count / (count + passed[kind]) for kind, count in failed.items() if count >= min_failures), default=0)
 
-    def _by_kind(self, packets: Sequence[Packet]) -> Counter[tuple[Service, bool]]:
-        return Counter((service_of(packet, self.direction), packet.opens) for packet in packets)
+    def _count_by_kind(self, packets: Sequence[CapturedPacket]) -> Counter[tuple[Service, bool]]:
+        """By service, and by whether they are SYNs."""
+        return Counter((service_of(packet, self.measured), packet.is_syn) for packet in packets)
 
     @cached_property
-    def alike(self) -> list[Packet]:
+    def passed_of_same_service(self) -> list[CapturedPacket]:
         """The packets that passed, of the services that have failures."""
-        services = {service_of(packet, self.direction) for packet in self.failed}
-        return [packet for packet in self.passed if service_of(packet, self.direction) in services]
+        failing_services = {service_of(packet, self.measured) for packet in self.failed}
+        return [packet for packet in self.passed if service_of(packet, self.measured) in failing_services]
+
+    @property
+    def is_partial_loss(self) -> bool:
+        return bool(self.passed_of_same_service)
 
     @property
     def size(self) -> int:
-        return len(self.failed) + len(self.alike)
+        """The number of packets in the services that have failures."""
+        return len(self.failed) + len(self.passed_of_same_service)
 
     @cached_property
-    def narrowed(self) -> Direction:
-        """The direction of the failed packets alone."""
-        return replace(self.direction, lost=tuple(self.failed), service=main_service(self.failed, self.direction))
+    def measured_for_failed(self) -> Measurements:
+        """The measurements, narrowed to the failed packets and their most common service."""
+        [(service, _count)] = Counter(service_of(packet, self.measured) for packet in self.failed).most_common(1)
+        return replace(self.measured, lost_packets=tuple(self.failed), service=service)
 
     @property
-    def _smallest_failed(self) -> int:
+    def _smallest_failed_size(self) -> int:
         return min(packet.wire_size for packet in self.failed)
 
     @property
-    def _largest_alike(self) -> int:
-        return max(packet.wire_size for packet in self.alike)
+    def _largest_passed_size(self) -> int:
+        return max(packet.wire_size for packet in self.passed_of_same_service)
 
     @property
     def only_large_fail(self) -> bool:
-        return bool(self.alike) and self._smallest_failed > max(SMALL // 2, self._largest_alike)
+        """Whether every failed packet is larger than all that passed, and large enough for an MTU to matter."""
+        return self.is_partial_loss and self._smallest_failed_size > max(SMALL_BYTES // 2, self._largest_passed_size)
 
     @property
-    def only_openings_fail(self) -> bool:
-        return {packet.opens for packet in self.failed} == {True} and {packet.opens for packet in self.alike} == {False}
+    def only_syns_fail(self) -> bool:
+        """Whether all new connections fail, while established ones pass."""
+        all_failed_are_syns = all(packet.is_syn for packet in self.failed)
+        return self.is_partial_loss and all_failed_are_syns and not any(packet.is_syn for packet in self.passed_of_same_service)
 
-    @property
-    def extent(self) -> tuple[Text, ...]:
-        """Which of the packets are affected, if not all are."""
+    def describe_affected(self) -> tuple[Text, ...]:
+        """A sentence about which packets fail, if not all do."""
         if self.only_large_fail:
-            return (phrase("trace_answer.sizes", lost=str(self._smallest_failed), passed=str(self._largest_alike)),)
-        if self.only_openings_fail:
+            return (phrase("trace_answer.sizes", lost=str(self._smallest_failed_size), passed=str(self._largest_passed_size)),)
+        if self.only_syns_fail:
             return (phrase("trace_answer.only_openings"),)
-        return (phrase("trace_answer.share", n=len(self.failed), total=self.size),) if self.alike else ()
+        return (phrase("trace_answer.share", n=len(self.failed), total=self.size),) if self.is_partial_loss else ()
 
-    def qualify(self, verdict: Verdict) -> Verdict:
-        """Say so if only other services than that of the failed packets get through."""
-        return verdict.only_for(self.narrowed.service) if self.passed and not self.alike else verdict
+    def limit_to_failing_service(self, located: Localization) -> Localization:
+        """Mark a loss as that of one service, if all of its packets fail while those of other services pass."""
+        if self.passed and not self.is_partial_loss:
+            return replace(located, only_service=self.measured_for_failed.service)
+        return located
 
 
 @dataclass(frozen=True)
-class _Stretch:
-    """Two points between which packets are lost."""
+class _LossySegment:
+    """The part of the path between two capture points in which packets are lost."""
 
-    last: int
-    missed: int
-    sample: Sample
-    split: bool  # all of the tunnel packets are fragmented
-
-    @property
-    def points(self) -> tuple[int, int]:
-        return self.last, self.missed
+    last_seen: Point
+    missed_at: Point
+    sample: PacketSample
+    outer_fragmented: bool  # the tunnel packets around all of the lost ones are fragmented
 
     @property
-    def direction(self) -> Direction:
-        return self.sample.narrowed
+    def points(self) -> tuple[Point, Point]:
+        return self.last_seen, self.missed_at
+
+    @property
+    def measured(self) -> Measurements:
+        return self.sample.measured_for_failed
 
 
-def losses_of(trails: Sequence[Trail], before: Hops = ()) -> Iterator[Verdict]:
-    """A verdict for each stretch that loses packets, in the order of the path. `before`: the hops of the forward path."""
-    by_stretch: dict[tuple[int, int, Direction], list[Trail]] = {}
-    for trail in trails:
-        if trail.missed:
-            by_stretch.setdefault((trail.last, trail.missed, trail.direction), []).append(trail)
-    for (last, missed, direction), lost in sorted(by_stretch.items(), key=lambda entry: entry[0][:2]):
-        same_way = along(trails, direction)
-        sample = Sample(direction, packets_of(lost), packets_of(trail for trail in same_way if trail.last >= missed))
-        if sample.share() >= LEAST_SHARE:
-            stretch = _Stretch(last, missed, sample, split=all(packet.split for packet in packets_of(lost, last)))
-            hops = walk_of(same_way if sample.alike else lost, last, missed).hops
-            yield _verdict(stretch, Walk(stretch.direction, hops), before)
+def summarize_packet_traces(
+    packet_traces: Sequence[PacketTrace], last_seen: Point = Point.RECEIVER_TAP, missed_at: Point | None = None
+) -> Trace:
+    """One trace for the path that most of these packets take, with an observation for each capture point up to `missed_at`."""
+    [(measured, _count)] = Counter(traced.measured for traced in packet_traces).most_common(1)
+    observations: list[Observation] = []
+    for point in filter(lambda point: point.is_tap or not measured.is_local, Point):
+        attachment = measured.sender if point <= Point.TUNNEL_ENTRY else measured.receiver
+        if point.is_tap:
+            # Packets were captured on the tap, so only the good news about its state can be true.
+            observations += only_seen(taps.check_tap(measured, attachment).observations)
+        packets = sum(traced.last_seen >= point for traced in on_path(packet_traces, measured))
+        observation = Observation(measured.direction, attachment.host_label, _name_point(point, measured), True, CAPTURE, packets)
+        if point == missed_at:
+            return Trace(measured, (*observations, observation._replace(seen=False)))
+        if point > last_seen:
+            observation = observation._replace(seen=None, packets=None, why_unchecked=phrase("unseen.capture", host=attachment.host_label))
+        observations.append(observation)
+    return Trace(measured, tuple(observations))
 
 
-def _verdict(stretch: _Stretch, captured: Walk, before: Hops) -> Verdict:
-    direction = stretch.direction
-    walk, loss = _located(stretch, captured)
-    answers = on_tap(direction, direction.sender).answers(direction.lost, direction.sender.window)
-    walk = walk.doubting(*first_icmp_error(answers))
-    if loss.place is Place.DETOUR:
-        return stopped(walk, loss)
-    return stretch.sample.qualify(broken(walk, loss, before + walk.hops))
+def _name_point(point: Point, measured: Measurements) -> Text:
+    names = {
+        Point.SENDER_TAP: phrase("hop.datapath_for", vm=measured.receiver.name),
+        Point.TUNNEL_ENTRY: phrase("hop.tunnel_in", host=measured.receiver.host_label),
+        Point.TUNNEL_EXIT: phrase("hop.wire", host=measured.sender.host_label),
+        Point.RECEIVER_TAP: phrase("hop.to", vm=measured.receiver.name),
+    }
+    return names[point]
 
 
-def _located(stretch: _Stretch, walk: Walk) -> tuple[Walk, Loss]:
-    """The walk to the place where the packets end, and the loss there."""
-    by_flows = walk_flows(stretch.direction)
-    if by_flows.loss and by_flows.place in set(_provable_by_flows(stretch)):
+def find_captured_losses(packet_traces: Sequence[PacketTrace], forward_observations: Observations = ()) -> Iterator[Localization]:
+    """One loss for each segment that loses enough packets, in the order of the path. `forward_observations` precede those of replies."""
+    lost_by_segment: dict[tuple[Point, Point, Measurements], list[PacketTrace]] = defaultdict(list)
+    for traced in packet_traces:
+        if traced.missed_at is not None:
+            lost_by_segment[traced.last_seen, traced.missed_at, traced.measured].append(traced)
+    for last_seen, missed_at, measured in sorted(lost_by_segment, key=lambda segment: segment[:2]):
+        failed = lost_by_segment[last_seen, missed_at, measured]
+        on_same_path = on_path(packet_traces, measured)
+        passed = [traced for traced in on_same_path if traced.last_seen >= missed_at]
+        sample = PacketSample(measured, packets_at(failed, Point.SENDER_TAP), packets_at(passed, Point.SENDER_TAP))
+        if sample.failure_share() < MIN_CAPTURED_SHARE:
+            continue
+        outer_fragmented = all(packet.outer_fragmented for packet in packets_at(failed, last_seen))
+        segment = _LossySegment(last_seen, missed_at, sample, outer_fragmented)
+        summary = summarize_packet_traces(on_same_path if sample.is_partial_loss else failed, last_seen, missed_at)
+        yield _localize_segment_loss(segment, Trace(segment.measured, summary.observations), forward_observations)
+
+
+def _localize_segment_loss(segment: _LossySegment, captured: Trace, forward_observations: Observations) -> Localization:
+    """The loss in a segment with its reason, and with the ICMP error that the sender got for the lost packets."""
+    measured = segment.measured
+    trace, loss = _find_reason(segment, captured)
+    replies = tap_capture_or_empty(measured, measured.sender).find_replies(measured.lost_packets, measured.sender.window)
+    trace = trace.with_caveats(*describe_icmp_error(replies))
+    if loss.reason is LossReason.DETOUR:
+        return localize_forward_loss(trace, loss)
+    return segment.sample.limit_to_failing_service(lost(trace, loss, forward_observations + trace.observations))
+
+
+def _find_reason(segment: _LossySegment, trace: Trace) -> tuple[Trace, Loss]:
+    """The trace up to a loss, and its reason: from flows if they prove one, else from the state of the hosts, else from the segment."""
+    by_flows = trace_by_flows(segment.measured)
+    if by_flows.loss and by_flows.reason in set(_reasons_provable_by_flows(segment)):
         return by_flows, by_flows.loss
-    if stretch.last == SENT:
-        walk = _at_sender(walk, stretch)
-    if stretch.missed == DELIVERED and not walk.loss:
-        walk = _at_receiver(walk, stretch)
-    loss = walk.loss or _unexplained(stretch, by_flows)
-    # The sentence of a lossy tunnel has the share already.
-    return walk if loss.place is Place.LOSSY else walk.doubting(*stretch.sample.extent), loss
+    if segment.last_seen is Point.SENDER_TAP:
+        trace = _inspect_sender(trace, segment)
+    if segment.missed_at is Point.RECEIVER_TAP and not trace.loss:
+        trace = _inspect_receiver(trace, segment)
+    loss = trace.loss or _default_loss(segment, by_flows)
+    if loss.reason is LossReason.LOSSY:  # its own sentence gives the share
+        return trace, loss
+    return trace.with_caveats(*segment.sample.describe_affected()), loss
 
 
-def _provable_by_flows(stretch: _Stretch) -> Iterator[Place]:
-    """The places within a stretch that flows can name more exactly than the captures."""
-    if stretch.last == SENT:
+def _reasons_provable_by_flows(segment: _LossySegment) -> Iterator[LossReason]:
+    """The reasons within a segment that flows can name more exactly than the captures."""
+    if segment.last_seen is Point.SENDER_TAP:
         yield from _AT_SENDER
-    if stretch.missed == DELIVERED:
+    if segment.missed_at is Point.RECEIVER_TAP:
         yield from _AT_RECEIVER
-    spans_the_tunnel = stretch.last < CAME <= stretch.missed and stretch.points != (LEFT, CAME)
-    if spans_the_tunnel and stretch.direction.sent and not stretch.direction.is_local:
+    includes_tunnel = segment.last_seen < Point.TUNNEL_EXIT <= segment.missed_at
+    is_only_tunnel = segment.points == (Point.TUNNEL_ENTRY, Point.TUNNEL_EXIT)
+    if includes_tunnel and not is_only_tunnel and segment.measured.sent_flows and not segment.measured.is_local:
         yield from _IN_TUNNEL
 
 
-def _unexplained(stretch: _Stretch, by_flows: Walk) -> Loss:
-    """The loss by the two points alone, when nothing on the hosts gives a reason."""
-    direction = stretch.direction
-    if stretch.points == (LEFT, CAME):
-        return _in_tunnel(stretch.sample)
-    if direction.is_local:
-        return Loss(Place.TAP_DROPS if direction.sent and not stretch.sample.alike else Place.STUCK)
-    if stretch.points == (SENT, LEFT):
-        return Loss(Place.NOT_SENT if direction.sent and not direction.pings_arrive else Place.STUCK)
-    if stretch.points == (CAME, DELIVERED):
-        return Loss(Place.TAP_DROPS if _flows_deliver(by_flows) else Place.NOT_DELIVERED)
-    return Loss(Place.HIDDEN)
+def _default_loss(segment: _LossySegment, by_flows: Trace) -> Loss:
+    """The loss that follows from the two capture points alone, when nothing on the hosts gives a reason."""
+    measured = segment.measured
+    if segment.points == (Point.TUNNEL_ENTRY, Point.TUNNEL_EXIT):
+        return _classify_tunnel_loss(segment.sample)
+    if measured.is_local:
+        return Loss(LossReason.TAP_DROPS if measured.sent_flows and not segment.sample.is_partial_loss else LossReason.STUCK)
+    if segment.points == (Point.SENDER_TAP, Point.TUNNEL_ENTRY):
+        return Loss(LossReason.NOT_SENT if measured.sent_flows and not measured.flowless_pings_arrive else LossReason.STUCK)
+    if segment.points == (Point.TUNNEL_EXIT, Point.RECEIVER_TAP):
+        return Loss(LossReason.TAP_DROPS if _flows_output_to_tap(by_flows) else LossReason.NOT_DELIVERED)
+    return Loss(LossReason.HIDDEN)
 
 
-def _in_tunnel(sample: Sample) -> Loss:
-    direction = sample.direction
-    large = min(packet.size for packet in sample.failed) > SMALL
-    if sample.only_large_fail or (large and direction.sender.passes_small_only(direction.receiver)):
-        return Loss(Place.TOO_LARGE, large=large)
-    if sample.alike:
-        return Loss(Place.LOSSY, large=large, percent=round(100 * len(sample.failed) / sample.size), sample=sample.size)
-    return Loss(Place.LOST_BETWEEN, large=large)
+def _classify_tunnel_loss(sample: PacketSample) -> Loss:
+    """Whether the tunnel loses the large packets, a share of all packets, or all of them."""
+    measured = sample.measured
+    is_large = min(packet.size for packet in sample.failed) > SMALL_BYTES
+    if sample.only_large_fail or (is_large and measured.sender.passes_only_small_pings(measured.receiver)):
+        return Loss(LossReason.TOO_LARGE, is_large=is_large)
+    if sample.is_partial_loss:
+        return Loss(LossReason.LOSSY, is_large=is_large, percent=round(100 * len(sample.failed) / sample.size), sample=sample.size)
+    return Loss(LossReason.LOST_BETWEEN, is_large=is_large)
 
 
-def _flows_deliver(by_flows: Walk) -> bool:
-    """Whether the flows have taken the packets out of the tunnel and sent them to the tap."""
-    direction = by_flows.direction
-    if by_flows.loss or any_shared(direction.arrived):
+def _flows_output_to_tap(by_flows: Trace) -> bool:
+    """Whether flows prove that they took nearly all of this sender's packets from the tunnel and sent them to the tap."""
+    measured = by_flows.measured
+    if by_flows.loss or any_wildcard_source(measured.arrived_flows):
         return False
-    return packets_in(direction.arrived) >= (1 - LOSS) * packets_in(direction.sent) > 0
+    return measured.sent_packets > 0 and measured.arrived_packets >= (1 - MIN_LOSS_SHARE) * measured.sent_packets
 
 
-def _at_sender(walk: Walk, stretch: _Stretch) -> Walk:
-    """The walk with what keeps the packets from leaving the sender's host, if something is known to."""
-    direction, some_pass = stretch.direction, bool(stretch.sample.alike)
-    filtered = taps.sender_filter(direction, missing=not some_pass)
-    if filtered.loss:
-        return walk.back_to(-1).then(filtered)
-    walk = walk.then(filtered)
-    if direction.wrong_mac:
-        return walk.ending(Loss(Place.WRONG_MAC, address=direction.wrong_mac))
-    peers = _peers_on_the_wire(direction)
-    if peers and direction.receiver.tunnel_addresses:
-        return walk.back_to(-1).then(tunnels.towards(direction, peers, CAPTURE))
-    return walk.then(taps.broken_receiver(direction) or Step(loss=_in_senders_host(direction, some_pass)))
+def _inspect_sender(trace: Trace, segment: _LossySegment) -> Trace:
+    """The trace with the fault that keeps the packets from leaving the sender's host, if one is found."""
+    measured, some_pass = segment.measured, segment.sample.is_partial_loss
+    tap_filter = taps.check_ingress_filter(measured, all_missing=not some_pass)
+    if tap_filter.loss:
+        return trace.replace_last(tap_filter)
+    trace = trace.extend(tap_filter)
+    if measured.wrong_mac:
+        return trace.with_loss(Loss(LossReason.WRONG_MAC, address=measured.wrong_mac))
+    destinations = _captured_tunnel_destinations(measured)
+    if destinations and measured.receiver.tunnel_addresses:
+        return trace.replace_last(tunnels.check_tunnel_destination(measured, destinations, CAPTURE))
+    return trace.extend(taps.find_receiver_fault(measured) or HopResult(loss=_find_loss_on_sender_host(measured, some_pass)))
 
 
-def _peers_on_the_wire(direction: Direction) -> set[str]:
+def _captured_tunnel_destinations(measured: Measurements) -> set[str]:
     """The tunnel addresses that the sender's host sent the lost packets to."""
-    sender = direction.sender
-    wire = tunnel_capture(direction, sender) or Capture()
-    copies = found(wire.copies(direction.lost, sender.window))
+    sender = measured.sender
+    capture = tunnel_capture(measured, sender) or Capture()
+    copies = found_packets(capture.find_copies(measured.lost_packets, sender.window))
     return {packet.tunnel_to for packet in copies if packet.tunnel_from in sender.tunnel_addresses}
 
 
-def _in_senders_host(direction: Direction, some_pass: bool) -> Loss | None:
+def _find_loss_on_sender_host(measured: Measurements, some_pass: bool) -> Loss | None:
+    """Why the sender's host does not forward the lost packets: its own MTU, no agent, or a drop by the agent. None if that is unknown."""
     # With segmentation offload, TCP packets may exceed the MTU.
-    smallest = min(0 if packet.protocol == TCP else packet.size for packet in direction.lost)
-    if not direction.is_local and (too_large := tunnels.exceeding_own_link(direction, smallest + _FRAME)):
+    smallest = min(0 if packet.protocol == TCP else packet.size for packet in measured.lost_packets)
+    if not measured.is_local and (too_large := tunnels.check_underlay_mtu(measured, smallest + _ETHERNET_HEADER)):
         return too_large
-    if direction.sent and not some_pass:
+    agent_forwards_them = bool(measured.sent_flows) and not some_pass
+    if agent_forwards_them:
         return None
-    if direction.sender.has_no_agent:
-        return Loss(Place.NO_AGENT)
-    dropped = agent_drops.why_dropped(direction)
-    return dropped if dropped.reason else None
+    if measured.sender.has_no_agent:
+        return Loss(LossReason.NO_AGENT)
+    dropped = agent_drops.explain_agent_drop(measured)
+    return dropped if dropped.detail else None
 
 
-def _at_receiver(walk: Walk, stretch: _Stretch) -> Walk:
-    """The walk with what keeps packets that have reached the receiver's host from its tap, if something is known to."""
-    direction = stretch.direction
-    receiver = direction.receiver
-    state = taps.receiver_tap(direction)
-    if state.loss:
-        return walk.back_to(-1).then(state)
+def _inspect_receiver(trace: Trace, segment: _LossySegment) -> Trace:
+    """The trace with the fault that keeps packets on the receiver's host from reaching its tap, if one is found."""
+    measured = segment.measured
+    receiver = measured.receiver
+    tap = taps.check_receiver_tap(measured)
+    if tap.loss:
+        return trace.replace_last(tap)
     mtu = receiver.mtu_of(receiver.interface)
-    if 0 < mtu < min(packet.wire_size for packet in direction.lost):
-        return walk.ending(Loss(Place.TAP_MTU, mtu=mtu))
-    # The capture's own hop stands for the tap.
-    walk = walk.then(taps.receiver_filter(direction, missing=not stretch.sample.alike)._replace(hops=()))
-    if walk.loss:
-        return walk
-    if direction.wrong_mac:
-        return walk.ending(Loss(Place.WRONG_MAC, address=direction.wrong_mac))
-    if stretch.split:
-        return walk.ending(Loss(Place.NOT_REASSEMBLED))
-    return walk.ending(Loss(Place.NO_AGENT_THERE)) if receiver.has_no_agent else walk
+    if 0 < mtu < min(packet.wire_size for packet in measured.lost_packets):
+        return trace.with_loss(Loss(LossReason.TAP_MTU, mtu=mtu))
+    tap_filter = taps.check_egress_filter(measured, all_missing=not segment.sample.is_partial_loss)
+    trace = trace.extend(tap_filter._replace(observations=()))  # the capture has observed the tap already
+    if trace.loss:
+        return trace
+    if measured.wrong_mac:
+        return trace.with_loss(Loss(LossReason.WRONG_MAC, address=measured.wrong_mac))
+    if segment.outer_fragmented:
+        return trace.with_loss(Loss(LossReason.NOT_REASSEMBLED))
+    return trace.with_loss(Loss(LossReason.NO_AGENT_THERE)) if receiver.has_no_agent else trace
 
 
-def first_icmp_error(answers: Iterable[Sighting]) -> tuple[Text, ...]:
-    """A sentence about the first ICMP error among the answers, if there is one."""
-    for answer in found(answers):
-        if answer.is_error:
-            error = phrase(f"icmp_error.{_ERRORS.get(answer.words[0], 'other')}", mtu=str(answer.words[3]))
-            return (phrase("trace_answer.icmp_error", sender=answer.source, error=error),)
+def describe_icmp_error(replies: Iterable[Match]) -> tuple[Text, ...]:
+    """A sentence about the first ICMP error among the replies, if there is one."""
+    for reply in found_packets(replies):
+        if reply.is_icmp_error:
+            error = phrase(f"icmp_error.{_ICMP_ERRORS.get(reply.icmp_type_and_code, 'other')}", mtu=str(reply.next_hop_mtu))
+            return (phrase("trace_answer.icmp_error", sender=reply.source, error=error),)
     return ()

@@ -1,155 +1,169 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What the receiver does with the captured packets that were delivered to it. PRIVATE to the collection."""
+"""What the receiver does with the captured packets that were delivered to it."""
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
-from ..conclude.loss import broken
-from ..conclude.result import Verdict
-from ..endpoints.attachment import Site
-from ..observe.capture import RST, Packet, Sighting
-from ..observe.flows import SOME
-from ..observe.measurements import Direction
-from ..observe.packet_traces import DELIVERED, Trail, along, delivered, is_between, on_tap, packets_of, tap_capture, walk_of
+from ..observe.attachment import Attachment
+from ..observe.capture import CapturedPacket, Match
+from ..observe.flows import MIN_COUNTED_PACKETS
+from ..observe.measurements import Measurements
+from ..observe.packet_traces import (
+    PacketTrace,
+    Point,
+    delivered_only,
+    is_traced_packet,
+    on_path,
+    packets_at,
+    tap_capture,
+    tap_capture_or_empty,
+)
 from ..phrases import phrase
 from . import taps
-from .capture_losses import LEAST, LEAST_SHARE, Sample, first_icmp_error
-from .capture_silence import nothing_sent_back
-from .drop_reason import Loss, Place
-from .trace import Step, Walk
+from .capture_losses import MIN_CAPTURED_PACKETS, MIN_CAPTURED_SHARE, PacketSample, describe_icmp_error, summarize_packet_traces
+from .capture_silence import explain_silent_receiver
+from .localization import Localization, Lost, lost
+from .loss_reason import Loss, LossReason
+from .trace import NOT_APPLICABLE, HopResult, Trace
 
-_SILENCES = (Place.NO_ANSWER_TO_ARP, Place.WRONG_ADDRESS)  # places that explain why a VM sends no answer
+_EXPLAIN_SILENCE = (LossReason.NO_ANSWER_TO_ARP, LossReason.WRONG_ADDRESS)  # these say why a VM sends no reply
 
 
-class _Exchange(NamedTuple):
-    """A delivered packet that asks for an answer, and the one that it got."""
+class _RequestAndReply(NamedTuple):
+    """A delivered packet that expects a reply, and the reply that it got."""
 
-    trail: Trail
-    reply: Packet | None
+    request: PacketTrace
+    reply: CapturedPacket | None
 
     @property
     def is_reset(self) -> bool:
-        return self.reply is not None and bool(self.reply.flags & RST)
+        return self.reply is not None and self.reply.is_reset
 
-    def is_accepted(self, resets_count: bool) -> bool:
-        """`resets_count`: a reset is a refusal even in an established connection."""
-        if self.reply is None or self.reply.is_error:
+    def is_accepted(self, any_reset_refuses: bool) -> bool:
+        """Whether the reply is positive. A reset refuses a SYN; with `any_reset_refuses`, it refuses data too."""
+        if self.reply is None or self.reply.is_icmp_error:
             return False
-        return not (self.is_reset and (resets_count or self.trail.packet.opens))
+        is_refused = self.is_reset and (any_reset_refuses or self.request.packet.is_syn)
+        return not is_refused
 
 
-def unanswered(there: Sequence[Trail], backward: Sequence[Direction]) -> Iterator[Verdict]:
-    """The verdict if the receiver ignores or refuses packets that were delivered to it."""
-    accepted, failed = _accepted_and_failed(_exchanges(there, backward))
+def find_unanswered(requests: Sequence[PacketTrace], return_paths: Sequence[Measurements]) -> Iterator[Localization]:
+    """One loss if the receiver ignores or refuses enough of the packets that were delivered to it; else nothing."""
+    accepted, failed = _split_by_outcome(_pair_with_replies(requests, return_paths))
     if not failed:
         return
-    trails = [exchange.trail for exchange in failed]
-    sample = Sample(trails[0].direction, packets_of(trails), packets_of(exchange.trail for exchange in accepted))
-    if sample.share() < LEAST_SHARE:
+    sample = PacketSample(failed[0].request.measured, [pair.request.packet for pair in failed], [pair.request.packet for pair in accepted])
+    if sample.failure_share() < MIN_CAPTURED_SHARE:
         return
-    walk = replace(walk_of(delivered(along(there, sample.direction))), direction=sample.narrowed)
-    refusals = [exchange.reply for exchange in failed if exchange.reply]
-    verdict = _refused(walk, sample, refusals) if refusals else _ignored(walk, sample, backward)
-    is_silence = verdict.place in (Place.NO_ANSWER, Place.NEVER_CAME)
-    if is_silence and all(trail.service.may_be_one_way for trail in trails):
-        yield verdict.as_one_way()
+    trace = summarize_packet_traces(delivered_only(on_path(requests, sample.measured)))
+    trace = replace(trace, measured=sample.measured_for_failed)
+    refusals = [pair.reply for pair in failed if pair.reply]
+    located = _localize_refusal(trace, sample, refusals) if refusals else _localize_silence(trace, sample, return_paths)
+    no_reply_is_due = all(pair.request.service.may_be_one_way for pair in failed)
+    if no_reply_is_due and isinstance(located, Lost) and located.reason in (LossReason.NO_ANSWER, LossReason.NEVER_CAME):
+        yield replace(located, may_be_one_way=True)
     else:
-        yield sample.qualify(verdict)
+        yield sample.limit_to_failing_service(located)
 
 
-def _accepted_and_failed(exchanges: Sequence[_Exchange]) -> tuple[list[_Exchange], list[_Exchange]]:
-    # Some applications end their connections with a reset, so resets only count if most data gets one.
-    resets = [exchange.is_reset for exchange in exchanges if exchange.trail.packet.data]
-    resets_count = 2 * sum(resets) > len(resets)
-    accepted: list[_Exchange] = []
-    failed: list[_Exchange] = []
-    for exchange in exchanges:
-        (accepted if exchange.is_accepted(resets_count) else failed).append(exchange)
-    # Beside other traffic that works, UDP need not have an answer.
-    if accepted and not any(exchange.reply for exchange in failed):
-        failed = [exchange for exchange in failed if not exchange.trail.service.may_be_one_way]
+def _split_by_outcome(pairs: Sequence[_RequestAndReply]) -> tuple[list[_RequestAndReply], list[_RequestAndReply]]:
+    """The accepted requests, and the failed ones."""
+    # Some applications end their connections with a reset, so resets of data count only if most data gets one.
+    with_data = [pair for pair in pairs if pair.request.packet.payload_size]
+    any_reset_refuses = 2 * sum(pair.is_reset for pair in with_data) > len(with_data)
+    accepted = [pair for pair in pairs if pair.is_accepted(any_reset_refuses)]
+    failed = [pair for pair in pairs if not pair.is_accepted(any_reset_refuses)]
+    # Beside other traffic that works, UDP without a reply is no failure.
+    if accepted and not any(pair.reply for pair in failed):
+        failed = [pair for pair in failed if not pair.request.service.may_be_one_way]
     return accepted, failed
 
 
-def _exchanges(trails: Sequence[Trail], backward: Sequence[Direction]) -> list[_Exchange]:
-    """The requests of which it is known whether they were answered."""
-    by_receiver: dict[Site, list[Trail]] = {}
-    for trail in _requests(trails):
-        by_receiver.setdefault(trail.direction.receiver, []).append(trail)
-    exchanges = []
-    for site, requests in by_receiver.items():
-        # The outside may answer through any uplink.
-        by_uplink = [_replies(direction, packets_of(requests, DELIVERED), site.window) for direction in backward]
-        for trail, *sightings in zip(requests, *by_uplink, strict=True):
-            if any(sightings) or None not in sightings:
-                exchanges.append(_Exchange(trail, next(filter(None, sightings), None)))
-    return exchanges
+def _pair_with_replies(packet_traces: Sequence[PacketTrace], return_paths: Sequence[Measurements]) -> list[_RequestAndReply]:
+    """Each answerable request with its reply. A request is left out if a capture may have missed the reply."""
+    by_receiver: dict[Attachment, list[PacketTrace]] = defaultdict(list)
+    for request in _answerable_requests(packet_traces):
+        by_receiver[request.measured.receiver].append(request)
+    pairs = []
+    for receiver, requests in by_receiver.items():
+        as_delivered = packets_at(requests, Point.RECEIVER_TAP)
+        # The outside may reply through any uplink.
+        replies_by_uplink = [_find_replies(path, as_delivered, receiver.window) for path in return_paths]
+        for request, *matches in zip(requests, *replies_by_uplink, strict=True):
+            reply = next(filter(None, matches), None)
+            if reply or None not in matches:
+                pairs.append(_RequestAndReply(request, reply))
+    return pairs
 
 
-def _requests(trails: Sequence[Trail]) -> Iterator[Trail]:
-    """Nobody answers a packet that lacks a fragment, or acknowledges data that follows a gap."""
-    lost = packets_of(trail for trail in trails if trail.missed)
-    incomplete = {packet.ident for packet in lost if packet.later_fragment}
-    stalled = {packet.ports for packet in lost if packet.data}
-    for trail in delivered(trails):
-        packet = trail.packet
-        follows_gap = packet.data and packet.ports in stalled
-        if packet.asks and packet.ident not in incomplete and not follows_gap:
-            yield trail
+def _answerable_requests(packet_traces: Sequence[PacketTrace]) -> Iterator[PacketTrace]:
+    """The delivered packets that expect a reply. None is due for a packet that lacks a fragment, or for data that follows a gap."""
+    lost_packets = [traced.packet for traced in packet_traces if traced.is_lost]
+    incomplete_ip_ids = {packet.ip_id for packet in lost_packets if packet.later_fragment}
+    stalled_connections = {packet.ports for packet in lost_packets if packet.payload_size}
+    for traced in delivered_only(packet_traces):
+        packet = traced.packet
+        follows_gap = packet.payload_size and packet.ports in stalled_connections
+        if packet.expects_reply and packet.ip_id not in incomplete_ip_ids and not follows_gap:
+            yield traced
 
 
-def _replies(backward: Direction, requests: Sequence[Packet], window: Sequence[float]) -> Sequence[Sighting]:
-    capture = tap_capture(backward, backward.sender)
-    return capture.answers(requests, window) if capture else [None] * len(requests)
+def _find_replies(return_path: Measurements, requests: Sequence[CapturedPacket], window: Sequence[float]) -> Sequence[Match]:
+    """For each request, its reply in the capture on the replying tap or uplink; None for all if there is no capture."""
+    capture = tap_capture(return_path, return_path.sender)
+    return capture.find_replies(requests, window) if capture else [None] * len(requests)
 
 
-def _refused(walk: Walk, sample: Sample, refusals: Sequence[Packet]) -> Verdict:
-    """The verdict for packets that got resets or ICMP errors."""
-    error = first_icmp_error(refusals)
-    walk = walk.doubting(*error, *sample.extent)
-    if not error:
-        return broken(walk, Loss(Place.REFUSED))
-    return broken(walk, Loss(Place.BOUNCED if walk.direction.receiver.outside else Place.REJECTED))
+def _localize_refusal(trace: Trace, sample: PacketSample, refusals: Sequence[CapturedPacket]) -> Lost:
+    """The loss of requests that got resets or ICMP errors."""
+    icmp_error = describe_icmp_error(refusals)
+    trace = trace.with_caveats(*icmp_error, *sample.describe_affected())
+    if not icmp_error:
+        return lost(trace, Loss(LossReason.REFUSED))
+    return lost(trace, Loss(LossReason.BOUNCED if trace.measured.receiver.outside else LossReason.REJECTED))
 
 
-def _ignored(walk: Walk, sample: Sample, backward: Sequence[Direction]) -> Verdict:
-    """The verdict for packets that got nothing back."""
-    direction = walk.direction
-    outside = direction.receiver.outside
-    if direction.wrong_mac:
-        return broken(walk, Loss(Place.WRONG_MAC, address=direction.wrong_mac))
-    step = device_drops(direction, len(sample.failed))
-    if step.loss:
-        return broken(walk.then(step), step.loss)
-    if sample.only_openings_fail and not outside:
-        return broken(walk, Loss(Place.NO_NEW_CONNECTIONS))
-    silence = None if sample.alike else nothing_sent_back(walk, backward, direction.service)
-    if silence and (outside or silence.place in _SILENCES):
+def _localize_silence(trace: Trace, sample: PacketSample, return_paths: Sequence[Measurements]) -> Localization:
+    """The loss of requests that got nothing back."""
+    measured = trace.measured
+    is_outside = measured.receiver.outside
+    if measured.wrong_mac:
+        return lost(trace, Loss(LossReason.WRONG_MAC, address=measured.wrong_mac))
+    queue = check_tap_queue_drops(measured, unanswered=len(sample.failed))
+    if queue.loss:
+        return lost(trace.extend(queue), queue.loss)
+    if sample.only_syns_fail and not is_outside:
+        return lost(trace, Loss(LossReason.NO_NEW_CONNECTIONS))
+    silence = None if sample.is_partial_loss else explain_silent_receiver(trace, return_paths, measured.service)
+    if silence and (is_outside or silence.reason in _EXPLAIN_SILENCE):
         return silence
     if sample.only_large_fail:
-        walk = walk.doubting(*sample.extent)
-    in_the_vm = Place.FEW_ANSWERS if sample.alike else Place.NO_ANSWER
-    return broken(walk, Loss(Place.LOST_OUTSIDE if outside else in_the_vm, sample=sample.size, answered=len(sample.alike)))
+        trace = trace.with_caveats(*sample.describe_affected())
+    reason_in_vm = LossReason.FEW_ANSWERS if sample.is_partial_loss else LossReason.NO_ANSWER
+    reason = LossReason.LOST_OUTSIDE if is_outside else reason_in_vm
+    return lost(trace, Loss(reason, sample=sample.size, answered=len(sample.passed_of_same_service)))
 
 
-def device_drops(direction: Direction, packets: int) -> Step:
-    """Whether the receiver's tap dropped this many packets after tcpdump saw them, as it does when the VM is not reading."""
-    counters = direction.receiver.counters
-    if counters is None or counters["dropped_out"] < max(LEAST, packets / 2):
-        return Step()
-    if counters["sent"] >= _seen_leaving(direction) - SOME:
-        return Step()
-    reason = phrase("drop.counted", n=counters["dropped_out"], total=counters["dropped_out"] + counters["sent"])
-    return taps.through(direction, direction.receiver, Loss(Place.TAP_DROPS, reason=reason))
+def check_tap_queue_drops(measured: Measurements, unanswered: int) -> HopResult:
+    """Whether the receiver's tap dropped the `unanswered` packets after tcpdump saw them, as it does when the VM is not reading."""
+    counters = measured.receiver.counters
+    if counters is None or counters["dropped_out"] < max(MIN_CAPTURED_PACKETS, unanswered / 2):
+        return NOT_APPLICABLE
+    ours_got_through = counters["sent"] >= _count_offered_to_tap(measured) - MIN_COUNTED_PACKETS
+    if ours_got_through:
+        return NOT_APPLICABLE
+    detail = phrase("drop.counted", n=counters["dropped_out"], total=counters["dropped_out"] + counters["sent"])
+    return taps.missed_at_tap(measured, measured.receiver, Loss(LossReason.TAP_DROPS, detail=detail))
 
 
-def _seen_leaving(direction: Direction) -> int:
-    """What the receiver's tap would have counted as sent, at least, had it dropped nothing."""
-    site = direction.receiver
-    start, end = site.window
-    captured = sum(start <= packet.time <= end and is_between(direction, packet) for packet in on_tap(direction, site).packets)
-    return max(captured, site.in_flows("sent"))
+def _count_offered_to_tap(measured: Measurements) -> int:
+    """A lower bound of the packets that the receiver's tap would have counted as sent, had it dropped none."""
+    receiver = measured.receiver
+    captured = tap_capture_or_empty(measured, receiver).packets
+    ours = [packet for packet in captured if receiver.is_in_window(packet.time) and is_traced_packet(measured, packet)]
+    return max(len(ours), receiver.packets_in_flows("sent"))

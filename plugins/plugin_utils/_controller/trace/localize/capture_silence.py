@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The verdict when the captures hold none of a direction's packets. PRIVATE to the collection: may change without notice."""
+"""Why the captures hold none of a direction's packets."""
 
 from __future__ import annotations
 
@@ -9,95 +9,89 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from ...network.service import Service
-from ..conclude.result import Verdict, unknown
-from ..observe.capture import ARP, Packet
-from ..observe.measurements import Direction
-from ..observe.packet_traces import is_between, on_tap, sent_on, tap_capture
+from ..observe.capture import CapturedPacket
+from ..observe.measurements import Measurements
+from ..observe.packet_traces import captured_at_sender, is_traced_packet, tap_capture, tap_capture_or_empty
 from ..phrases import phrase
-from .capture_losses import LEAST
-from .dead_ends import stopped, stopped_back
-from .drop_reason import MUTE, Loss, Place
-from .hops import walk_flows
-from .trace import Walk
-from .uplinks import taken
+from .capture_losses import MIN_CAPTURED_PACKETS
+from .dead_ends import localize_forward_loss, localize_return_loss
+from .hops import trace_by_flows
+from .localization import Inconclusive, Localization
+from .loss_reason import SENDER_SILENT, Loss, LossReason
+from .trace import Trace
+from .uplinks import choose_uplink
 
-_ARP_REQUEST, _ARP_REPLY = 1, 2
 
-
-def nothing_sent(forward: Sequence[Direction]) -> Verdict | None:
-    """For the forward path; None if the captures don't prove the silence. There is one direction for every uplink."""
-    if not _are_complete(forward):
+def explain_silent_sender(forward_paths: Sequence[Measurements]) -> Localization | None:
+    """Why the sender sends nothing to the receiver; None if the captures do not prove that it sends nothing."""
+    if not _have_complete_captures(forward_paths):
         return None
-    in_window = {_is_in_window(direction, packet) for direction in forward for packet in sent_on(direction, is_between)}
-    if True in in_window:
+    first = forward_paths[0]
+    sent = [(path.sender, packet) for path in forward_paths for packet in captured_at_sender(path, is_traced_packet)]
+    if any(sender.is_in_window(packet.time) for sender, packet in sent):
         return None
-    if in_window:
-        return unknown(phrase("trace_answer.sparse", a=forward[0].sender.name, b=forward[0].receiver.name), ())
-    walk = _silent_walk(forward, forward[0].service)
-    return stopped(walk, walk.loss) if walk.loss else None
+    if sent:  # it sends, but only while some captures were not running
+        return Inconclusive(why=phrase("trace_answer.sparse", a=first.sender.name, b=first.receiver.name), observations=())
+    trace = _trace_silent_direction(forward_paths, first.service)
+    return localize_forward_loss(trace, trace.loss) if trace.loss else None
 
 
-def nothing_sent_back(there: Walk, backward: Sequence[Direction], service: Service) -> Verdict | None:
-    """The same for the return path of one service."""
-    if not _are_complete(backward):
+def explain_silent_receiver(forward: Trace, return_paths: Sequence[Measurements], service: Service) -> Localization | None:
+    """Why the receiver sends no replies of a service; None if the captures do not prove that it sends none."""
+    if not _have_complete_captures(return_paths):
         return None
-    walk = _silent_walk(backward, service)
-    return stopped_back(there, walk, walk.loss) if walk.loss else None
+    back = _trace_silent_direction(return_paths, service)
+    return localize_return_loss(forward, back, back.loss) if back.loss else None
 
 
-def _are_complete(directions: Sequence[Direction]) -> bool:
-    captures = [tap_capture(direction, direction.sender) for direction in directions]
-    return all(capture and not capture.full for capture in captures)
+def _have_complete_captures(paths: Sequence[Measurements]) -> bool:
+    """Whether each sending tap or uplink has a capture that did not stop early."""
+    captures = [tap_capture(path, path.sender) for path in paths]
+    return all(capture and not capture.hit_limit for capture in captures)
 
 
-def _is_in_window(direction: Direction, packet: Packet) -> bool:
-    start, end = direction.sender.window
-    return start <= packet.time <= end
+def _trace_silent_direction(paths: Sequence[Measurements], service: Service) -> Trace:
+    """The trace of a direction that is proven to have no packets, with the reason that the sender's other packets suggest."""
+    trace = choose_uplink([trace_by_flows(replace(path, proven_silent=True, service=service)) for path in paths])
+    measured = trace.measured
+    if trace.reason not in (*SENDER_SILENT, LossReason.TAP_FILTER) or measured.sender.outside:
+        return trace
+    if address := _find_unanswered_arp(measured):
+        return trace.with_loss(Loss(LossReason.NO_ANSWER_TO_ARP, address=address))
+    if address := _find_foreign_source(measured):
+        return trace.with_loss(Loss(LossReason.WRONG_ADDRESS, address=address))
+    # tcpdump sees packets before the tap's filters do, so a filter cannot be why it saw none.
+    return trace.with_loss(Loss(LossReason.NEVER_LEFT)) if trace.reason is LossReason.TAP_FILTER else trace
 
 
-def _silent_walk(directions: Sequence[Direction], service: Service) -> Walk:
-    walk = taken([walk_flows(replace(direction, absent=True, service=service)) for direction in directions])
-    direction = walk.direction
-    if walk.place not in (*MUTE, Place.TAP_FILTER) or direction.sender.outside:
-        return walk
-    if address := _unanswered_arp(direction):
-        return walk.ending(Loss(Place.NO_ANSWER_TO_ARP, address=address))
-    if address := _foreign_source(direction):
-        return walk.ending(Loss(Place.WRONG_ADDRESS, address=address))
-    # tcpdump sees packets before the tap's filters do.
-    return walk.ending(Loss(Place.NEVER_LEFT)) if walk.place is Place.TAP_FILTER else walk
+def _packets_from_sender(measured: Measurements) -> list[CapturedPacket]:
+    """All captured packets that have the MAC address of the sender's port as their source."""
+    sender = measured.sender
+    return [packet for packet in tap_capture_or_empty(measured, sender).packets if packet.from_mac == sender.endpoint["mac"]]
 
 
-def _own_packets(direction: Direction) -> list[Packet]:
-    sender = direction.sender
-    return [packet for packet in on_tap(direction, sender).packets if packet.from_mac == sender.end["mac"]]
-
-
-def _is_arp(packet: Packet, operation: int) -> bool:
-    return packet.protocol == ARP and packet.words[0] == operation
-
-
-def _unanswered_arp(direction: Direction) -> str:
-    """The address of the receiver, or of the router towards it, that the sender asks for in vain; else empty."""
-    replied = {packet.source for packet in on_tap(direction, direction.sender).packets if _is_arp(packet, _ARP_REPLY)}
-    requests = (packet for packet in _own_packets(direction) if _is_arp(packet, _ARP_REQUEST))
+def _find_unanswered_arp(measured: Measurements) -> str:
+    """The next hop towards the receiver that the sender repeatedly asks for by ARP, without a reply; else empty."""
+    replied = {packet.source for packet in tap_capture_or_empty(measured, measured.sender).packets if packet.is_arp_reply}
+    requests = (packet for packet in _packets_from_sender(measured) if packet.is_arp_request)
     # A VM that asks for its own address only announces it.
     asked = Counter(packet.destination for packet in requests if packet.source != packet.destination)
-    wanted = _next_hops(direction) - replied
-    return next((address for address, count in asked.items() if address in wanted and count >= LEAST), "")
+    unresolved = _possible_next_hops(measured) - replied
+    return next((address for address, count in asked.items() if address in unresolved and count >= MIN_CAPTURED_PACKETS), "")
 
 
-def _next_hops(direction: Direction) -> set[str | None]:
-    addresses: set[str | None] = {*direction.receiver.addresses}
-    if not direction.is_bridged:
-        addresses.update(subnet.gateway for subnet in direction.context.subnets if subnet.bridge == direction.sender.end["network"])
+def _possible_next_hops(measured: Measurements) -> set[str | None]:
+    """The receiver's addresses and, for routed traffic, the gateways of the sender's network."""
+    addresses: set[str | None] = {*measured.receiver.addresses}
+    if not measured.is_bridged:
+        addresses.update(subnet.gateway for subnet in measured.context.subnets if subnet.bridge == measured.sender.endpoint["network"])
     return addresses
 
 
-def _foreign_source(direction: Direction) -> str:
-    """An address other than its own with which the sender sends to the receiver; else empty."""
-    for packet in _own_packets(direction):
-        is_for_receiver = packet.protocol != ARP and direction.means([packet.destination], direction.receiver)
-        if is_for_receiver and not direction.means([packet.source], direction.sender):
+def _find_foreign_source(measured: Measurements) -> str:
+    """A source address other than its own with which the sender sends to the receiver; else empty."""
+    for packet in _packets_from_sender(measured):
+        is_for_receiver = not packet.is_arp and measured.addresses_match([packet.destination], measured.receiver)
+        if is_for_receiver and not measured.addresses_match([packet.source], measured.sender):
             return packet.source
     return ""

@@ -1,132 +1,126 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The verdict for packets that stop at a hop, and for those that get there and back. PRIVATE to the collection."""
+"""What a hop that missed all packets proves, given the hops that could not be checked."""
 
 from __future__ import annotations
 
 from dataclasses import replace
 
-from ..conclude.loss import broken
-from ..conclude.result import Verdict, unknown
-from ..observe.flows import FEW, LOSS, bytes_in, narrow_service, packets_in, unshared
-from ..observe.measurements import Direction
-from ..phrases import Text, phrase
-from .drop_reason import MTU_CHECKS, MUTE, TUNNEL_CHECKS, Loss, Place
-from .trace import LINKS, Hops, Walk, all_seen, unchecked_among
-from .tunnels import without_shared_flows
+from ..observe.flows import MIN_LOSS_SHARE, MIN_LOST_PACKETS, flows_with_source, narrow_service
+from ..observe.measurements import Measurements
+from ..observe.observation import LINKS, Observations, all_seen, only_unchecked
+from ..phrases import phrase
+from .localization import Inconclusive, Localization, Lost, lost
+from .loss_reason import SENDER_SILENT, Loss, LossReason
+from .trace import Trace
+from .tunnels import discount_wildcard_flows
 
-# These follow from missing packets alone, so every earlier hop must have been seen.
-_CONCLUDED = (Place.SILENT, Place.LOST_BETWEEN, Place.NEVER_CAME, Place.AT_UPLINK)
-
-
-def stopped(walk: Walk, loss: Loss) -> Verdict:
-    """The verdict when no packets get beyond a hop of the forward path."""
-    if loss.place is Place.DETOUR:
-        return _detour(walk.direction, loss, walk.hops)
-    if loss.place in MUTE and walk.direction.context.probed:
-        # The sender need not answer anything to reach the receiver.
-        return _no_reply_to_probes(walk, walk.hops)
-    if loss.place in _CONCLUDED and _is_blind(walk, walk.hops):
-        return broken(walk, replace(loss, place=Place.HIDDEN))
-    return broken(walk, loss)
+# These reasons follow from missing packets alone, so they hold only if every earlier hop was checked.
+_INFERRED_FROM_ABSENCE = (LossReason.SILENT, LossReason.LOST_BETWEEN, LossReason.NEVER_CAME, LossReason.AT_UPLINK)
 
 
-def stopped_back(there: Walk, back: Walk, loss: Loss) -> Verdict:
-    """The verdict when no packets get beyond a hop of the return path."""
-    hops = there.hops + back.hops
-    if loss.place is Place.DETOUR:
-        return _detour(back.direction, loss, hops)
-    if loss.place in MUTE:
-        return _mute_receiver(there, back)
-    if loss.place in _CONCLUDED and (verdict := _hidden(there, back, loss, arrived=bool(there.direction.arrived))):
-        return verdict
-    verdict = broken(back, loss, hops)
-    return verdict.as_one_way() if loss.place is Place.NEVER_CAME and _may_be_one_way(there.direction) else verdict
+def localize_forward_loss(trace: Trace, loss: Loss) -> Localization:
+    """Localize a loss of all packets on the forward path."""
+    if loss.reason is LossReason.DETOUR:
+        return _report_detour(trace.measured, loss, trace.observations)
+    if loss.reason in SENDER_SILENT and trace.measured.context.probed:
+        # A sender that ignores our probes may still be able to reach the receiver.
+        return _report_ignored_probes(trace, trace.observations)
+    if loss.reason in _INFERRED_FROM_ABSENCE and _has_blind_spot(trace, trace.observations):
+        return lost(trace, replace(loss, reason=LossReason.HIDDEN))
+    return lost(trace, loss)
 
 
-def _detour(direction: Direction, loss: Loss, hops: Hops) -> Verdict:
-    sender, receiver = direction.sender, direction.receiver
-    return unknown(phrase("trace_answer.detour", a=sender.name, b=receiver.name, x=sender.where, gateway=loss.peers[0]), hops)
+def localize_return_loss(forward: Trace, back: Trace, loss: Loss) -> Localization:
+    """Localize a loss of all packets on the return path."""
+    observations = forward.observations + back.observations
+    if loss.reason is LossReason.DETOUR:
+        return _report_detour(back.measured, loss, observations)
+    if loss.reason in SENDER_SILENT:
+        return _localize_missing_replies(forward, back)
+    if loss.reason in _INFERRED_FROM_ABSENCE:
+        hidden = _loss_in_blind_spot(forward, back, loss, requests_seem_to_arrive=bool(forward.measured.arrived_flows))
+        if hidden:
+            return hidden
+    may_be_one_way = loss.reason is LossReason.NEVER_CAME and _sends_only_one_way_traffic(forward.measured)
+    return replace(lost(back, loss, observations), may_be_one_way=may_be_one_way)
 
 
-def _no_reply_to_probes(walk: Walk, hops: Hops) -> Verdict:
-    return unknown((phrase("trace_answer.maybe_no_reply", a=walk.direction.sender.name), *walk.doubts), hops)
+def _report_detour(measured: Measurements, loss: Loss, observations: Observations) -> Inconclusive:
+    """Packets between two VMs go to a gateway, and the trace does not follow them from there."""
+    sender, receiver = measured.sender, measured.receiver
+    why = phrase("trace_answer.detour", a=sender.name, b=receiver.name, x=sender.host_label, gateway=loss.peers[0])
+    return Inconclusive(why=why, observations=observations)
 
 
-def _is_blind(walk: Walk, hops: Hops) -> bool:
-    """Whether packets may have ended at one of the hops that could not be checked."""
-    evidence = {hop.evidence for hop in unchecked_among(hops)}
+def _report_ignored_probes(trace: Trace, observations: Observations) -> Inconclusive:
+    """The sender of this direction does not reply to our probes, so there are no packets to follow."""
+    why = phrase("trace_answer.maybe_no_reply", a=trace.measured.sender.name)
+    return Inconclusive(why=(why, *trace.caveats), observations=observations)
+
+
+def _has_blind_spot(trace: Trace, observations: Observations) -> bool:
+    """Whether packets may have been lost at a hop that could not be checked."""
+    missing_evidence = {observation.evidence for observation in only_unchecked(observations)}
     # Once flows show packets entering the tunnel, the state of the taps no longer matters.
-    if walk.place is Place.LOST_BETWEEN and walk.direction.sent:
-        evidence.discard(LINKS)
-    return bool(evidence)
+    if trace.reason is LossReason.LOST_BETWEEN and trace.measured.sent_flows:
+        missing_evidence.discard(LINKS)
+    return bool(missing_evidence)
 
 
-def _hidden(there: Walk, back: Walk, loss: Loss, arrived: bool) -> Verdict | None:
-    """The verdict if hops that could not be checked leave open where the replies end. `arrived`: the requests seem to."""
-    forward, hops = there.direction, there.hops + back.hops
-    # Earlier hops don't matter once the receiver's host has seen the packets go to the tap.
-    reached = forward.pings_arrive or (bool(unshared(forward.arrived)) and forward.is_delivered)
-    if not _is_blind(back, back.hops if reached else hops):
+def _loss_in_blind_spot(forward: Trace, back: Trace, loss: Loss, requests_seem_to_arrive: bool) -> Lost | None:
+    """A loss without an exact place, if hops that could not be checked leave open where the replies are lost; else None."""
+    observations = forward.observations + back.observations
+    forward_works = _requests_provably_arrive(forward.measured)
+    relevant = back.observations if forward_works else observations
+    if not _has_blind_spot(back, relevant):
         return None
-    is_only_the_way_back = reached or arrived or all_seen(there.hops)
-    return broken(back, replace(loss, place=Place.HIDDEN if is_only_the_way_back else Place.NO_REPLIES), hops, reached)
+    is_on_return_path = forward_works or requests_seem_to_arrive or all_seen(forward.observations)
+    reason = LossReason.HIDDEN if is_on_return_path else LossReason.NO_REPLIES
+    return lost(back, replace(loss, reason=reason), observations, forward_works)
 
 
-def _mute_receiver(there: Walk, back: Walk) -> Verdict:
-    """The verdict when the receiver sends nothing back."""
-    if there.direction.context.probed:
-        hops = there.hops + back.hops
-        if back.direction.sender.outside_flows("sent") >= FEW:
-            return broken(back, Loss(Place.NO_REPLY), hops)
-        return _no_reply_to_probes(back, hops)
-    there = without_shared_flows(there)
-    return _hidden(there, back, Loss(Place.HIDDEN), arrived=False) or _no_answer(there, there.hops + back.hops)
+def _requests_provably_arrive(requests: Measurements) -> bool:
+    """Whether the receiver's host saw this sender's packets go to the tap, so that earlier hops no longer matter."""
+    if requests.flowless_pings_arrive:
+        return True
+    return bool(flows_with_source(requests.arrived_flows)) and requests.tap_confirms_delivery
 
 
-def _no_answer(there: Walk, hops: Hops) -> Verdict:
-    direction = there.direction
-    sender, receiver = direction.sender, direction.receiver
-    sent, arrived = packets_in(direction.sent), packets_in(direction.arrived)
-    bytes_are_missing = bytes_in(direction.arrived) / receiver.seconds < (1 - LOSS) * bytes_in(direction.sent) / sender.seconds
-    if sent - arrived >= FEW and bytes_are_missing:
-        there = there.doubting(phrase("trace_answer.maybe_lossy", x=sender.where, y=receiver.where, n=arrived, total=sent))
-    # The VM is blamed only if its tap proves that the packets went in and that no answers came out.
-    is_proven = direction.is_delivered and receiver.outside_flows("received") <= arrived / 2
-    verdict = broken(there, Loss(Place.NO_ANSWER if is_proven else Place.NO_ANSWER_SEEN), hops)
-    return verdict.as_one_way() if _may_be_one_way(direction) else verdict
+def _localize_missing_replies(forward: Trace, back: Trace) -> Localization:
+    """Localize the loss when the receiver sends nothing back."""
+    if forward.measured.context.probed:
+        observations = forward.observations + back.observations
+        probes_were_delivered = back.measured.sender.packets_outside_flows("sent") >= MIN_LOST_PACKETS
+        if probes_were_delivered:
+            return lost(back, Loss(LossReason.NO_REPLY), observations)
+        return _report_ignored_probes(back, observations)
+    forward = discount_wildcard_flows(forward)
+    hidden = _loss_in_blind_spot(forward, back, Loss(LossReason.HIDDEN), requests_seem_to_arrive=False)
+    return hidden or _blame_silent_receiver(forward, forward.observations + back.observations)
 
 
-def _may_be_one_way(direction: Direction) -> bool:
-    return {flow["protocol"] is not None and narrow_service(direction.service, flow).may_be_one_way for flow in direction.sent} == {True}
+def _blame_silent_receiver(forward: Trace, observations: Observations) -> Lost:
+    """The requests reach the receiver's host, and no reply leaves the receiver."""
+    requests = forward.measured
+    if _some_seem_lost_in_tunnel(requests):
+        hosts = {"x": requests.sender.host_label, "y": requests.receiver.host_label}
+        forward = forward.with_caveats(phrase("trace_answer.maybe_lossy", **hosts, n=requests.arrived_packets, total=requests.sent_packets))
+    # The VM is blamed only if its tap proves that the requests went in and that no replies came out.
+    vm_sends_too_little = requests.receiver.packets_outside_flows("received") <= requests.arrived_packets / 2
+    reason = LossReason.NO_ANSWER if requests.tap_confirms_delivery and vm_sends_too_little else LossReason.NO_ANSWER_SEEN
+    return replace(lost(forward, Loss(reason), observations), may_be_one_way=_sends_only_one_way_traffic(requests))
 
 
-def works(there: Walk, back: Walk, doubts: list[Text], extent: str) -> Verdict:
-    """The verdict when no hop missed the packets. `extent` names the entry of trace_answer that says where the evidence ends."""
-    sender, receiver = there.direction.sender, there.direction.receiver
-    hops = there.hops + back.hops
-    without_agent = [site for site in (sender, receiver) if site.has_no_agent]
-    if without_agent:
-        doubts = [*doubts, phrase("trace_answer.old_flows", x=without_agent[0].where)]
-    if unchecked_among(hops):
-        return _partly_checked(there.direction, hops, doubts)
-    last = back.direction.receiver
-    values = {"a": sender.name, "b": receiver.name, "tap": last.interface, "x": last.where}
-    if doubts:
-        return unknown((phrase("trace_answer.some_work", **values), *doubts), hops)
-    return Verdict(
-        outcome="works",
-        answer=phrase("trace_answer.works_inside" if sender.outside else f"trace_answer.{extent}", **values),
-        hops=hops,
-        hosts=tuple(dict.fromkeys(hop.host for hop in hops)),
-        # If the tunnel works and no ping between the hosts does, the network only filters pings.
-        checks=tuple(check for check in TUNNEL_CHECKS + MTU_CHECKS if check != "underlay.ping.peer"),
-    )
+def _some_seem_lost_in_tunnel(measured: Measurements) -> bool:
+    """Whether clearly fewer packets arrive than were sent, and fewer bytes a second too."""
+    packets_are_missing = measured.sent_packets - measured.arrived_packets >= MIN_LOST_PACKETS
+    arrival_rate = measured.arrived_bytes / measured.receiver.seconds
+    lowest_normal_rate = (1 - MIN_LOSS_SHARE) * measured.sent_bytes / measured.sender.seconds
+    return packets_are_missing and arrival_rate < lowest_normal_rate
 
 
-def _partly_checked(direction: Direction, hops: Hops, doubts: list[Text]) -> Verdict:
-    sender, receiver = direction.sender, direction.receiver
-    blind = unchecked_among(hops)
-    verdict = unknown((phrase("trace_answer.unknown", n=len(blind), total=len(hops), why=blind[0].why), *doubts), hops)
-    tunnel_is_unseen = not direction.is_local and None in (sender.flows, receiver.flows)
-    return replace(verdict, hosts=(sender.where, receiver.where), checks=("underlay.firewall",)) if tunnel_is_unseen else verdict
+def _sends_only_one_way_traffic(measured: Measurements) -> bool:
+    """Whether all that the sender sends is of protocols that need no reply, such as most UDP."""
+    flows = measured.sent_flows
+    return bool(flows) and all(flow["protocol"] is not None and narrow_service(measured.service, flow).may_be_one_way for flow in flows)

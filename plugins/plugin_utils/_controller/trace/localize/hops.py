@@ -1,158 +1,163 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Follow one direction by flows and counters: one function for each hop, in the order of the path. PRIVATE to the collection."""
+"""Follow one direction by flows and counters: one function for each hop, in the order of the path."""
 
 from __future__ import annotations
 
 from collections.abc import Callable
 
-from ..observe.flows import FEW, SOME, forwarding, packets_in
-from ..observe.measurements import Direction
+from ..observe.flows import MIN_COUNTED_PACKETS, MIN_LOST_PACKETS, count_packets, forwarding_flows
+from ..observe.measurements import Measurements
+from ..observe.observation import CAPTURE, DATAPATH, FLOWS
 from ..phrases import Text, phrase
 from . import agent_drops, taps, tunnels
-from .drop_reason import Loss, Place
-from .trace import CAPTURE, DATAPATH, FLOWS, NOTHING, Step, Walk, missed, passed, unchecked
+from .loss_reason import Loss, LossReason
+from .trace import NOT_APPLICABLE, HopResult, Trace, missed, passed, unchecked
 
-# Places where a frame ends whose destination MAC address is not the receiver's.
-_MISDIRECTED = (Place.DROPPED, Place.WRONG_HOST, Place.DROPPED_THERE, Place.WRONG_PORT)
-# Places that a filter on the sender's tap looks like: the tap counts packets before its filters do, a flow after them.
-_BEHIND_THE_FILTER = (Place.NEVER_LEFT, Place.NEVER_CAME, Place.DROPPED, Place.LOST_BETWEEN)
-TAP_HOPS = 2  # the interface, and its port in the datapath
+# How the loss of a frame looks whose destination MAC address is not the receiver's.
+_MISDIRECTED = (LossReason.DROPPED, LossReason.WRONG_HOST, LossReason.DROPPED_THERE, LossReason.WRONG_PORT)
+# How a filter on the sender's tap looks: the tap counts packets before its filters do, a flow after them.
+_BEHIND_THE_FILTER = (LossReason.NEVER_LEFT, LossReason.NEVER_CAME, LossReason.DROPPED, LossReason.LOST_BETWEEN)
+TAP_OBSERVATIONS = 2  # the interface, and its port in the datapath
 
 
-def _out_of_sender(direction: Direction) -> Step:
+def _check_vm_sends(measured: Measurements) -> HopResult:
     """Whether the VM sends anything. The counters are those of the host's side: what it receives comes from the VM."""
-    site = direction.sender
-    if site.port is None or site.outside:
-        return NOTHING
-    place = phrase("hop.from", vm=site.name)
-    if site.counters is None:
+    sender = measured.sender
+    if sender.port is None or sender.outside:
+        return NOT_APPLICABLE
+    component = phrase("hop.from", vm=sender.name)
+    if sender.counters is None:
         # The readings of the two rounds can be a second apart, which proves no silence.
-        growth = site.port["delta"]
+        growth = sender.port["delta"]
         packets = growth["rx_packets"] if growth else None
-        return passed(direction, site, place, DATAPATH, packets) if packets else NOTHING
-    if site.counters["received"] > 0:
-        return passed(direction, site, place, FLOWS, site.counters["received"])
-    return missed(direction, site, place, FLOWS, Loss(Place.SILENT), 0)
+        return passed(measured, sender, component, DATAPATH, packets) if packets else NOT_APPLICABLE
+    if sender.counters["received"] > 0:
+        return passed(measured, sender, component, FLOWS, sender.counters["received"])
+    return missed(measured, sender, component, FLOWS, Loss(LossReason.SILENT), 0)
 
 
-def _into_datapath(direction: Direction) -> Step:
-    site = direction.sender
-    if direction.pings_are_counted:
-        return passed(direction, site, phrase("hop.datapath_in"), FLOWS, packets_in(direction.arrived))
-    if direction.is_unobserved:
-        return unchecked(direction, site, phrase("hop.datapath_in"), FLOWS, _why_unobserved(direction))
-    place = phrase("hop.datapath_for", vm=direction.receiver.name)
-    if direction.entering:
-        return passed(direction, site, place, FLOWS, packets_in(direction.entering))
-    return missed(direction, site, place, FLOWS, _why_nothing_enters(direction), 0)
+def _check_datapath_entry(measured: Measurements) -> HopResult:
+    """Whether a flow on the sender's host takes the packets from the tap."""
+    sender = measured.sender
+    if measured.flowless_pings_all_arrive:
+        return passed(measured, sender, phrase("hop.datapath_in"), FLOWS, measured.arrived_packets)
+    if measured.is_unobserved:
+        return unchecked(measured, sender, phrase("hop.datapath_in"), FLOWS, _why_unobserved(measured))
+    component = phrase("hop.datapath_for", vm=measured.receiver.name)
+    if measured.entering_flows:
+        return passed(measured, sender, component, FLOWS, count_packets(measured.entering_flows))
+    return missed(measured, sender, component, FLOWS, _why_nothing_enters(measured), 0)
 
 
-def _why_unobserved(direction: Direction) -> Text:
-    if not direction.is_flowless:
-        return direction.sender.why_no_flows()
-    return phrase("unseen.no_flow_or_capture" if direction.context.captured else "unseen.no_flow")
+def _why_unobserved(measured: Measurements) -> Text:
+    """Why the flows of the sender's host cannot show the packets."""
+    if not measured.may_be_flowless_pings:
+        return measured.sender.why_no_flows()
+    return phrase("unseen.no_flow_or_capture" if measured.context.captured else "unseen.no_flow")
 
 
-def _why_nothing_enters(direction: Direction) -> Loss:
-    if direction.sender.outside:
-        return Loss(Place.NEVER_CAME)
-    if direction.asks_by_arp:
-        return Loss(Place.NO_ANSWER_TO_ARP)
-    if direction.foreign_source:
-        return Loss(Place.WRONG_ADDRESS, address=direction.foreign_source)
-    return Loss(Place.NO_AGENT if direction.sender.has_no_agent else Place.NEVER_LEFT)
+def _why_nothing_enters(measured: Measurements) -> Loss:
+    """The most likely reason why no flow has the packets."""
+    if measured.sender.outside:
+        return Loss(LossReason.NEVER_CAME)
+    if measured.asks_by_arp:
+        return Loss(LossReason.NO_ANSWER_TO_ARP)
+    if measured.foreign_source:
+        return Loss(LossReason.WRONG_ADDRESS, address=measured.foreign_source)
+    return Loss(LossReason.NO_AGENT if measured.sender.has_no_agent else LossReason.NEVER_LEFT)
 
 
-def _through_agent(direction: Direction) -> Step:
-    """What the agent's tracer says of packets that no flow shows."""
-    if direction.is_unobserved and direction.traced.dropped:
-        return missed(direction, direction.sender, phrase("hop.simulation"), CAPTURE, agent_drops.why_dropped(direction))
-    return NOTHING
+def _check_agent_trace(measured: Measurements) -> HopResult:
+    """Whether mm-trace saw the agent drop packets that no flow shows."""
+    if measured.is_unobserved and measured.agent_trace.drop_reason:
+        return missed(measured, measured.sender, phrase("hop.simulation"), CAPTURE, agent_drops.explain_agent_drop(measured))
+    return NOT_APPLICABLE
 
 
-def _out_of_datapath(direction: Direction) -> Step:
+def _check_sender_forwards(measured: Measurements) -> HopResult:
     """Whether the flows of the sender's host forward the packets."""
-    if not direction.entering:
-        return NOTHING
-    place = phrase("hop.datapath_out")
-    if direction.sent:
-        return passed(direction, direction.sender, place, FLOWS, packets_in(direction.sent))
+    if not measured.entering_flows:
+        return NOT_APPLICABLE
+    component = phrase("hop.datapath_out")
+    if measured.sent_flows:
+        return passed(measured, measured.sender, component, FLOWS, measured.sent_packets)
     # The agent also drops packets for a port that is not active.
-    if step := taps.broken_receiver(direction):
-        return step
-    return missed(direction, direction.sender, place, FLOWS, agent_drops.why_dropped(direction), 0)
+    if hop := taps.find_receiver_fault(measured):
+        return hop
+    return missed(measured, measured.sender, component, FLOWS, agent_drops.explain_agent_drop(measured), 0)
 
 
-def _out_of_far_datapath(direction: Direction) -> Step:
-    """Whether the flows of the receiver's host forward them."""
-    if not direction.arrived:
-        return NOTHING
-    place = phrase("hop.datapath_out")
-    if flows := forwarding(direction.arrived):
-        return passed(direction, direction.receiver, place, FLOWS, packets_in(flows))
-    return missed(direction, direction.receiver, place, FLOWS, Loss(Place.DROPPED_THERE), 0)
+def _check_receiver_forwards(measured: Measurements) -> HopResult:
+    """Whether the flows of the receiver's host forward the packets."""
+    if not measured.arrived_flows:
+        return NOT_APPLICABLE
+    component = phrase("hop.datapath_out")
+    if flows := forwarding_flows(measured.arrived_flows):
+        return passed(measured, measured.receiver, component, FLOWS, count_packets(flows))
+    return missed(measured, measured.receiver, component, FLOWS, Loss(LossReason.DROPPED_THERE), 0)
 
 
-def _to_receiver(direction: Direction) -> Step:
-    site = direction.receiver
-    if not direction.arrived or site.port is None:
-        return NOTHING
-    place = phrase("hop.to", vm=site.name)
-    if flows := site.to_tap(direction.arrived):
-        return passed(direction, site, place, FLOWS, packets_in(flows))
-    return missed(direction, site, place, FLOWS, Loss(Place.WRONG_PORT), 0)
+def _check_output_port(measured: Measurements) -> HopResult:
+    """Whether the flows of the receiver's host output the packets to its tap, and not to another port."""
+    receiver = measured.receiver
+    if not measured.arrived_flows or receiver.port is None:
+        return NOT_APPLICABLE
+    component = phrase("hop.to", vm=receiver.name)
+    if flows := receiver.flows_to_tap(measured.arrived_flows):
+        return passed(measured, receiver, component, FLOWS, count_packets(flows))
+    return missed(measured, receiver, component, FLOWS, Loss(LossReason.WRONG_PORT), 0)
 
 
-_HOPS: tuple[Callable[[Direction], Step], ...] = (
-    taps.sender_tap,
-    _out_of_sender,
-    _into_datapath,
-    _through_agent,
-    _out_of_datapath,
-    tunnels.into_tunnel,
-    tunnels.out_of_tunnel,
-    tunnels.large_packets,
-    taps.receiver_tap,
-    _out_of_far_datapath,
-    _to_receiver,
+_HOP_CHECKS: tuple[Callable[[Measurements], HopResult], ...] = (
+    taps.check_sender_tap,
+    _check_vm_sends,
+    _check_datapath_entry,
+    _check_agent_trace,
+    _check_sender_forwards,
+    tunnels.check_tunnel_entry,
+    tunnels.check_tunnel_exit,
+    tunnels.check_large_packets,
+    taps.check_receiver_tap,
+    _check_receiver_forwards,
+    _check_output_port,
 )
 
 
-def walk_flows(direction: Direction) -> Walk:
-    """Look at each hop until packets end."""
-    walk = Walk(direction)
-    for hop in _HOPS:
-        walk = walk.then(hop(direction))
-        if walk.loss:
-            return _with_earlier_fault(walk)
-    return walk
+def trace_by_flows(measured: Measurements) -> Trace:
+    """Check each hop in turn, until one loses the packets."""
+    trace = Trace(measured)
+    for check_hop in _HOP_CHECKS:
+        trace = trace.extend(check_hop(measured))
+        if trace.loss:
+            return _look_for_earlier_cause(trace)
+    return trace
 
 
-def _with_earlier_fault(walk: Walk) -> Walk:
-    """The walk with its loss put down to a fault that the hops before it did not show."""
-    direction = walk.direction
-    if walk.place in _MISDIRECTED and direction.wrong_mac:
-        return walk.ending(Loss(Place.WRONG_MAC, address=direction.wrong_mac))
-    if walk.place in _BEHIND_THE_FILTER and not direction.used:
-        walk = held_back(walk, missing=True)
-    return _at_uplink(walk) if walk.place is Place.NEVER_CAME else walk
+def _look_for_earlier_cause(trace: Trace) -> Trace:
+    """The trace with a more exact loss, if a wrong MAC address, a filter on the tap or the uplink explains it."""
+    measured = trace.measured
+    if trace.reason in _MISDIRECTED and measured.wrong_mac:
+        return trace.with_loss(Loss(LossReason.WRONG_MAC, address=measured.wrong_mac))
+    if trace.reason in _BEHIND_THE_FILTER and not measured.active_flows:
+        trace = check_sender_filter(trace, all_missing=True)
+    return _check_uplink_drops(trace) if trace.reason is LossReason.NEVER_CAME else trace
 
 
-def held_back(walk: Walk, missing: bool) -> Walk:
-    """The walk, ending at the sender's tap if that drops its packets. `missing`: none of them was seen in the datapath."""
-    least = 1 if missing else SOME
-    if walk.direction.sender.outside_flows("received") < least:
-        return walk
-    step = taps.sender_filter(walk.direction, missing)
-    return walk.back_to(TAP_HOPS).then(step) if step.loss else walk.then(step)
+def check_sender_filter(trace: Trace, all_missing: bool) -> Trace:
+    """The trace, cut off at the sender's tap if that drops the packets. `all_missing`: none of them was seen in the datapath."""
+    min_unexplained = 1 if all_missing else MIN_COUNTED_PACKETS
+    if trace.measured.sender.packets_outside_flows("received") < min_unexplained:
+        return trace
+    hop = taps.check_ingress_filter(trace.measured, all_missing)
+    return trace.truncate(TAP_OBSERVATIONS).extend(hop) if hop.loss else trace.extend(hop)
 
 
-def _at_uplink(walk: Walk) -> Walk:
-    """The outside is not blamed while the uplink drops incoming packets."""
-    site = walk.direction.sender
-    if site.link is None or site.counters is None or site.counters["refused"] < FEW:
-        return walk
-    mtu = str(site.link["mtu"] or "")
-    walk = walk.doubting(phrase("trace_answer.maybe_uplink", tap=site.interface, x=site.where, n=site.counters["refused"], mtu=mtu))
-    return walk.ending(Loss(Place.AT_UPLINK))
+def _check_uplink_drops(trace: Trace) -> Trace:
+    """The trace with its loss at the uplink, if that drops incoming packets. The outside is then not blamed for sending none."""
+    uplink = trace.measured.sender
+    if uplink.link is None or uplink.counters is None or uplink.counters["refused"] < MIN_LOST_PACKETS:
+        return trace
+    mtu = str(uplink.link["mtu"] or "")
+    caveat = phrase("trace_answer.maybe_uplink", tap=uplink.interface, x=uplink.host_label, n=uplink.counters["refused"], mtu=mtu)
+    return trace.with_caveats(caveat).with_loss(Loss(LossReason.AT_UPLINK))

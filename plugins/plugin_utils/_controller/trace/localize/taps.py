@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The state of a tap or uplink, and the packets that it drops. PRIVATE to the collection: may change without notice."""
+"""The state of a tap or uplink, and the packets that it drops."""
 
 from __future__ import annotations
 
@@ -8,215 +8,229 @@ from typing import NamedTuple
 
 from ...network.packet import TCP
 from ...network.service import PROTOCOL_NAMES
-from ..endpoints.attachment import Site
-from ..observe.flows import LOSS, PING_LOSS, SOME, largest_in, packets_in
-from ..observe.measurements import Direction
+from ..observe.attachment import Attachment
+from ..observe.flows import MIN_COUNTED_PACKETS, MIN_LOSS_SHARE, MIN_PING_LOSS_SHARE, count_packets, largest_frame_size
+from ..observe.measurements import Measurements
+from ..observe.observation import API, DATAPATH, FLOWS, LINKS
 from ..phrases import Text, phrase
-from .drop_reason import Loss, Place
-from .trace import API, DATAPATH, FLOWS, LINKS, NOTHING, Step, doubt, missed, passed, unchecked
+from .loss_reason import Loss, LossReason
+from .trace import NOT_APPLICABLE, HopResult, missed, passed, suspected, unchecked
 
-_ETHERNET = 18  # bytes of a frame that the MTU does not count, with a VLAN tag
+_ETHERNET_OVERHEAD = 18  # bytes of a frame that the MTU does not count, with a VLAN tag
 
 
-class _Drops(NamedTuple):
+class _DropEvidence(NamedTuple):
     """Evidence that a tap drops the packets."""
 
-    reason: Text = ""
+    detail: Text = ""
     proven: bool = False
 
 
-def sender_tap(direction: Direction) -> Step:
-    return state_of(direction, direction.sender)
+def check_sender_tap(measured: Measurements) -> HopResult:
+    return check_tap(measured, measured.sender)
 
 
-def receiver_tap(direction: Direction) -> Step:
-    return state_of(direction, direction.receiver)
+def check_receiver_tap(measured: Measurements) -> HopResult:
+    return check_tap(measured, measured.receiver)
 
 
-def broken_receiver(direction: Direction) -> Step | None:
-    """The step at the receiving VM's tap, if that is broken. The sender's agent then has nowhere to send the packets."""
-    step = receiver_tap(direction)
-    return step if step.loss and not direction.receiver.outside else None
+def find_receiver_fault(measured: Measurements) -> HopResult | None:
+    """The hop at the receiving VM's tap, if that is broken; else None. The sender's agent then has nowhere to send the packets."""
+    hop = check_receiver_tap(measured)
+    return hop if hop.loss and not measured.receiver.outside else None
 
 
-def state_of(direction: Direction, site: Site) -> Step:
+def check_tap(measured: Measurements, attachment: Attachment) -> HopResult:
     """Whether a tap or uplink is bound, up, and in the datapath."""
-    step = _state(direction, site)
-    if step.loss is None:
-        return step
-    place = Place.UPLINK_DOWN if site.outside else step.loss.place
-    return step._replace(loss=Loss(place, at_receiver=site is direction.receiver))
+    hop = _check_link(measured, attachment)
+    if hop.loss is None:
+        return hop
+    reason = LossReason.UPLINK_DOWN if attachment.outside else hop.loss.reason
+    return hop._replace(loss=Loss(reason, at_receiver=attachment is measured.receiver))
 
 
-def _state(direction: Direction, site: Site) -> Step:
-    if not site.end["host_id"]:
-        return missed(direction, site, phrase("hop.binding", vm=site.name), API, Loss(Place.UNBOUND))
-    if site.links is None:
-        if site.end["alive"] and site.end["active"] is False:
-            return missed(direction, site, phrase("hop.plugged", tap=site.interface), API, Loss(Place.INACTIVE))
-        return unchecked(direction, site, site.interface, LINKS, site.why_unknown("links"))
-    if site.link is None:
-        return missed(direction, site, site.interface, LINKS, Loss(Place.NO_TAP))
-    if False in (site.link["admin_up"], site.link["carrier"]):
-        return missed(direction, site, site.interface, LINKS, Loss(Place.TAP_DOWN))
-    is_up, plugged = passed(direction, site, site.interface, LINKS), _plugged(direction, site)
-    return Step(is_up.hops + plugged.hops, plugged.loss)
+def _check_link(measured: Measurements, attachment: Attachment) -> HopResult:
+    """Whether a port is bound, and its interface exists, is up and is in the datapath."""
+    if not attachment.endpoint["host_id"]:
+        return missed(measured, attachment, phrase("hop.binding", vm=attachment.name), API, Loss(LossReason.UNBOUND))
+    if attachment.links is None:
+        if attachment.endpoint["alive"] and attachment.endpoint["active"] is False:
+            return missed(measured, attachment, phrase("hop.plugged", tap=attachment.interface), API, Loss(LossReason.INACTIVE))
+        return unchecked(measured, attachment, attachment.interface, LINKS, attachment.why_unknown("links"))
+    if attachment.link is None:
+        return missed(measured, attachment, attachment.interface, LINKS, Loss(LossReason.NO_TAP))
+    if False in (attachment.link["admin_up"], attachment.link["carrier"]):
+        return missed(measured, attachment, attachment.interface, LINKS, Loss(LossReason.TAP_DOWN))
+    is_up, plugged = passed(measured, attachment, attachment.interface, LINKS), _check_datapath_port(measured, attachment)
+    return HopResult(is_up.observations + plugged.observations, plugged.loss)
 
 
-def _plugged(direction: Direction, site: Site) -> Step:
-    place = phrase("hop.plugged", tap=site.interface)
-    datapath = site.facts and site.facts["datapath"]
+def _check_datapath_port(measured: Measurements, attachment: Attachment) -> HopResult:
+    """Whether an interface is a port of the datapath."""
+    component = phrase("hop.plugged", tap=attachment.interface)
+    datapath = attachment.facts and attachment.facts["datapath"]
     if not datapath or (datapath["exists"] and datapath["ports"] is None):
-        return unchecked(direction, site, place, DATAPATH, site.why_unknown("datapath"))
-    if site.port is None:
-        return missed(direction, site, place, DATAPATH, Loss(Place.NOT_PLUGGED))
-    return passed(direction, site, place, DATAPATH)
+        return unchecked(measured, attachment, component, DATAPATH, attachment.why_unknown("datapath"))
+    if attachment.port is None:
+        return missed(measured, attachment, component, DATAPATH, Loss(LossReason.NOT_PLUGGED))
+    return passed(measured, attachment, component, DATAPATH)
 
 
-def through(direction: Direction, site: Site, loss: Loss, packets: int | None = None) -> Step:
-    """The step for packets that do not get through a tap."""
-    return missed(direction, site, phrase("hop.through", tap=site.interface), FLOWS, loss, packets)
+def missed_at_tap(measured: Measurements, attachment: Attachment, loss: Loss, packets: int | None = None) -> HopResult:
+    """The hop for packets that do not get through a tap."""
+    return missed(measured, attachment, phrase("hop.through", tap=attachment.interface), FLOWS, loss, packets)
 
 
-def sender_filter(direction: Direction, missing: bool) -> Step:
-    """Whether a rule or queue of the sender's tap drops the packets. `missing`: none of them was seen beyond it."""
-    site = direction.sender
-    rule = _rule(direction, site, "ingress")
+def check_ingress_filter(measured: Measurements, all_missing: bool) -> HopResult:
+    """Whether a rule or queue of the sender's tap drops the packets. `all_missing`: none of them was seen beyond it."""
+    attachment = measured.sender
+    rule = _find_tap_rule(measured, attachment, "ingress")
     # A rule that drops them all cannot be the reason while some get through.
-    drops = _strongest(rule._replace(proven=rule.proven and missing), _counted_inbound(direction))
-    return _filter_step(direction, site, drops, Place.TAP_FILTER)
+    drops = _prefer_proof(rule._replace(proven=rule.proven and all_missing), _ingress_drop_counters(measured))
+    return _result_of_drops(measured, attachment, drops, LossReason.TAP_FILTER)
 
 
-def receiver_filter(direction: Direction, missing: bool) -> Step:
-    """The same for the receiver's tap."""
-    site = direction.receiver
-    drops = _strongest(_rule(direction, site, "egress"), _counted_outbound(direction, missing))
-    return _filter_step(direction, site, drops, Place.TAP_DROPS)
+def check_egress_filter(measured: Measurements, all_missing: bool) -> HopResult:
+    """Whether a rule or queue of the receiver's tap drops the packets. `all_missing`: none of them was seen beyond it."""
+    attachment = measured.receiver
+    drops = _prefer_proof(_find_tap_rule(measured, attachment, "egress"), _egress_drop_counters(measured, all_missing))
+    return _result_of_drops(measured, attachment, drops, LossReason.TAP_DROPS)
 
 
-def _strongest(rule: _Drops, counted: _Drops) -> _Drops:
-    return counted if counted.reason and not rule.proven else rule
+def _prefer_proof(rule: _DropEvidence, counted: _DropEvidence) -> _DropEvidence:
+    """The better evidence: a rule that certainly drops, else the drop counters, else a rule that may drop."""
+    return counted if counted.detail and not rule.proven else rule
 
 
-def _filter_step(direction: Direction, site: Site, drops: _Drops, place: Place) -> Step:
+def _result_of_drops(measured: Measurements, attachment: Attachment, drops: _DropEvidence, reason: LossReason) -> HopResult:
+    """A loss if the drops are proven, a caveat if they are only possible."""
     if drops.proven:
-        return through(direction, site, Loss(place, reason=drops.reason))
-    return _may_drop(site, drops.reason) if drops.reason else NOTHING
+        return missed_at_tap(measured, attachment, Loss(reason, detail=drops.detail))
+    return _tap_caveat(attachment, drops.detail) if drops.detail else NOT_APPLICABLE
 
 
-def _may_drop(site: Site, reason: Text) -> Step:
-    return doubt(phrase("trace_answer.maybe_tap", tap=site.interface, x=site.where, reason=reason))
+def _tap_caveat(attachment: Attachment, detail: Text) -> HopResult:
+    return suspected(phrase("trace_answer.maybe_tap", tap=attachment.interface, x=attachment.host_label, reason=detail))
 
 
-def _rule(direction: Direction, site: Site, hook: str) -> _Drops:
+def _find_tap_rule(measured: Measurements, attachment: Attachment, hook: str) -> _DropEvidence:
     """The nftables rule at a hook of the tap that may drop the packets."""
-    firewall = site.facts and site.facts["firewall"]
-    link_rule = direction.context.link_rule
+    firewall = attachment.facts and attachment.facts["firewall"]
+    link_rule = measured.context.link_rule
     if not firewall or link_rule is None:
-        return _Drops()
+        return _DropEvidence()
     packet = {
-        "link": site.interface,
-        "source": _address_at(direction, direction.sender, site),
-        "destination": _address_at(direction, direction.receiver, site),
-        "port": direction.service.port if direction.way == "there" else None,
+        "link": attachment.interface,
+        "source": _address_at(measured, measured.sender, attachment),
+        "destination": _address_at(measured, measured.receiver, attachment),
+        "port": measured.service.port if measured.is_forward else None,
     }
-    protocols = [name for number, name in PROTOCOL_NAMES.items() if direction.protocols & {number, None}]
-    verdicts = [link_rule(firewall, hook, {**packet, "protocol": protocol}) for protocol in protocols]
-    for rule, _certain in verdicts:
-        if rule:
-            return _Drops(phrase("drop.rule", rule=rule), all(certain for _rule, certain in verdicts))
-    return _Drops()
+    protocols = [name for number, name in PROTOCOL_NAMES.items() if measured.protocols & {number, None}]
+    matches = [link_rule(firewall, hook, {**packet, "protocol": protocol}) for protocol in protocols]
+    first_rule = next((rule for rule, _certain in matches if rule), None)
+    if first_rule is None:
+        return _DropEvidence()
+    return _DropEvidence(phrase("drop.rule", rule=first_rule), proven=all(certain for _rule, certain in matches))
 
 
-def _address_at(direction: Direction, owner: Site, tap: Site) -> str:
-    """The address that an end has in the packets on a tap or uplink; empty if it is not certain."""
-    if owner is tap or owner.outside or direction.is_bridged:
-        return _only(owner.end["addresses"])
-    return _only(owner.end["floating"]) if tap.outside else ""
+def _address_at(measured: Measurements, owner: Attachment, tap: Attachment) -> str:
+    """The address that an endpoint (`owner`) has in the packets on a tap or uplink; empty if NAT or several addresses leave it open."""
+    if owner is tap or owner.outside or measured.is_bridged:
+        return _only(owner.endpoint["addresses"])
+    return _only(owner.endpoint["floating"]) if tap.outside else ""
 
 
 def _only(addresses: list[str]) -> str:
+    """The address if there is exactly one; else empty."""
     return addresses[0] if len(addresses) == 1 else ""
 
 
-def _counted_inbound(direction: Direction) -> _Drops:
-    site = direction.sender
-    if site.counters is None:
-        return _Drops()
+def _ingress_drop_counters(measured: Measurements) -> _DropEvidence:
+    """What the drop counters of the sender's tap say about packets from the VM."""
+    attachment = measured.sender
+    if attachment.counters is None:
+        return _DropEvidence()
     # clsact counts both directions together. No more came in than is missing from the flows.
-    not_in_flows = site.outside_flows("received")
-    dropped = min(site.counters["dropped_in"] + site.counters["filtered"], not_in_flows)
-    return _counted(direction, dropped, not_in_flows + packets_in(direction.sent))
+    not_in_flows = attachment.packets_outside_flows("received")
+    dropped = min(attachment.counters["dropped_in"] + attachment.counters["filtered"], not_in_flows)
+    return _weigh_drop_count(measured, dropped, not_in_flows + measured.sent_packets)
 
 
-def _counted_outbound(direction: Direction, missing: bool) -> _Drops:
-    counters = direction.receiver.counters
+def _egress_drop_counters(measured: Measurements, all_missing: bool) -> _DropEvidence:
+    """What the drop counter of the receiver's tap says about packets to the VM."""
+    counters = measured.receiver.counters
     if counters is None:
-        return _Drops()
+        return _DropEvidence()
     dropped = counters["dropped_out"]
-    drops = _counted(direction, dropped, dropped + counters["sent"])
-    could_be_all_of_ours = missing and 0 < packets_in(direction.arrived) <= dropped
-    return drops._replace(proven=True) if drops.reason and could_be_all_of_ours else drops
+    drops = _weigh_drop_count(measured, dropped, dropped + counters["sent"])
+    could_be_all_of_ours = all_missing and 0 < measured.arrived_packets <= dropped
+    return drops._replace(proven=True) if drops.detail and could_be_all_of_ours else drops
 
 
-def _counted(direction: Direction, dropped: int, offered: int) -> _Drops:
-    if dropped < max(SOME, PING_LOSS * packets_in(direction.sent)):
-        return _Drops()
-    return _Drops(phrase("drop.counted", n=dropped, total=offered), dropped >= LOSS * offered)
+def _weigh_drop_count(measured: Measurements, dropped: int, offered: int) -> _DropEvidence:
+    """No evidence if the drops are few beside the traced packets; proof if they are a large share of all that the tap was `offered`."""
+    if dropped < max(MIN_COUNTED_PACKETS, MIN_PING_LOSS_SHARE * measured.sent_packets):
+        return _DropEvidence()
+    return _DropEvidence(phrase("drop.counted", n=dropped, total=offered), dropped >= MIN_LOSS_SHARE * offered)
 
 
-def missing_at_receiver(direction: Direction) -> int:
-    """How many of the packets that all flows send to the receiver's tap it did not count; 0 if that is few beside ours."""
-    if direction.receiver.outside or not direction.arrived:
+def count_undelivered(measured: Measurements) -> int:
+    """How many packets flows sent to the receiver's tap that the tap did not count; 0 if they are few beside the traced ones."""
+    if measured.receiver.outside or not measured.arrived_flows:
         return 0
-    missing = -direction.receiver.outside_flows("sent")
-    return missing if missing >= max(SOME, LOSS * packets_in(direction.arrived)) else 0
+    undelivered = -measured.receiver.packets_outside_flows("sent")
+    return undelivered if undelivered >= max(MIN_COUNTED_PACKETS, MIN_LOSS_SHARE * measured.arrived_packets) else 0
 
 
-def shortfall(direction: Direction) -> Text:
-    """That number as the reason for a loss."""
-    return phrase("drop.counted", n=missing_at_receiver(direction), total=direction.receiver.in_flows("sent"))
+def describe_undelivered(measured: Measurements) -> Text:
+    """The words for count_undelivered(), as the detail of a loss."""
+    return phrase("drop.counted", n=count_undelivered(measured), total=measured.receiver.packets_in_flows("sent"))
 
 
-def delivery(direction: Direction, answered: bool) -> Step:
-    """Whether the packets that flows send to the receiver's tap get through it. The tap also counts other traffic."""
-    site = direction.receiver
-    if site.port is None:
-        return NOTHING
-    ours = packets_in(site.to_tap(direction.arrived))
-    counted, packets = _by_counter(direction, ours, answered)
-    filtered = receiver_filter(direction, missing=not answered) if ours or direction.is_local else NOTHING
-    doubts = counted.doubts + filtered.doubts
-    loss = filtered.loss or counted.loss
-    if (counted.loss or not answered) and _exceeds_tap(direction):
-        loss = Loss(Place.TAP_MTU, mtu=site.mtu_of(site.interface))
+def check_delivery(measured: Measurements, answered: bool) -> HopResult:
+    """Whether the packets that flows send to the receiver's tap get through it. `answered`: replies to them were seen."""
+    receiver = measured.receiver
+    if receiver.port is None:
+        return NOT_APPLICABLE
+    offered = count_packets(receiver.flows_to_tap(measured.arrived_flows))
+    by_counter, packets_passed = _compare_tap_counter(measured, offered, answered)
+    by_filter = check_egress_filter(measured, all_missing=not answered) if offered or measured.is_local else NOT_APPLICABLE
+    caveats = by_counter.caveats + by_filter.caveats
+    loss = by_filter.loss or by_counter.loss
+    if (by_counter.loss or not answered) and _exceeds_tap_mtu(measured):
+        loss = Loss(LossReason.TAP_MTU, mtu=receiver.mtu_of(receiver.interface))
     if loss is None:
-        return Step(doubts=doubts)
-    return through(direction, site, loss, packets)._replace(doubts=doubts)
+        return HopResult(caveats=caveats)
+    return missed_at_tap(measured, receiver, loss, packets_passed)._replace(caveats=caveats)
 
 
-def _by_counter(direction: Direction, ours: int, answered: bool) -> tuple[Step, int | None]:
-    """What the counter of the receiver's tap says about our packets, and how many of them can have passed it."""
-    site, lost = direction.receiver, Step(loss=Loss(Place.TAP_DROPS))
-    if site.counters is None:
-        return NOTHING, None
-    # Some network cards update their counters only every two seconds.
-    expected = ours * (0.5 if site.outside else 1 - LOSS)
-    if site.counters["sent"] <= min(ours - SOME, expected):
-        return lost, site.counters["sent"]
-    missing = missing_at_receiver(direction)
-    if not missing:
-        return NOTHING, site.counters["sent"]
-    # A busy tap only shows that some packets are missing. They are ours if the answers are missing too, or the number fits.
-    if direction.way == "there":
-        step = NOTHING if answered else lost
-    else:
-        step = lost if missing <= ours + SOME else _may_drop(site, shortfall(direction))
-    return step, max(0, ours - missing)
+def _compare_tap_counter(measured: Measurements, offered: int, answered: bool) -> tuple[HopResult, int | None]:
+    """Compare the counter of the receiver's tap with the traced packets that flows `offered` to it.
+
+    Returns the result, and how many of these packets can have passed the tap. The tap also counts other traffic.
+    """
+    receiver, dropped = measured.receiver, HopResult(loss=Loss(LossReason.TAP_DROPS))
+    if receiver.counters is None:
+        return NOT_APPLICABLE, None
+    counted = receiver.counters["sent"]
+    # The network card of an uplink may update its counters only every two seconds.
+    lowest_normal_share = 0.5 if receiver.outside else 1 - MIN_LOSS_SHARE
+    if counted <= min(offered - MIN_COUNTED_PACKETS, offered * lowest_normal_share):
+        return dropped, counted
+    undelivered = count_undelivered(measured)
+    if not undelivered:
+        return NOT_APPLICABLE, counted
+    # A busy tap shows only that some packets are missing. They are ours if the replies are missing too, or if the number fits.
+    packets_passed = max(0, offered - undelivered)
+    if measured.is_forward:
+        return (NOT_APPLICABLE if answered else dropped), packets_passed
+    number_fits = undelivered <= offered + MIN_COUNTED_PACKETS
+    return (dropped if number_fits else _tap_caveat(receiver, describe_undelivered(measured))), packets_passed
 
 
-def _exceeds_tap(direction: Direction) -> bool:
-    mtu = direction.receiver.mtu_of(direction.receiver.interface)
+def _exceeds_tap_mtu(measured: Measurements) -> bool:
+    """Whether the sender's frames are too large for the receiver's tap."""
+    mtu = measured.receiver.mtu_of(measured.receiver.interface)
     # With segmentation offload, TCP packets may exceed the MTU.
-    largest = largest_in(flow for flow in direction.sent if flow["protocol"] not in (None, TCP))
-    return mtu > 0 and largest > mtu + _ETHERNET
+    largest = largest_frame_size(flow for flow in measured.sent_flows if flow["protocol"] not in (None, TCP))
+    return mtu > 0 and largest > mtu + _ETHERNET_OVERHEAD

@@ -1,105 +1,88 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The hops of one direction, up to the place where packets end. PRIVATE to the collection: may change without notice.
+"""The observations of one direction, up to the point where packets are lost.
 
-Each hop is seen, not seen, or could not be checked. Packets end before the first hop that did not see them; a hop that could not be
-checked makes the answer wider and never names a place.
+Packets are lost before the first point that provably did not see them. A point that could not be checked widens the answer, and is never
+named as the place of a loss.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from typing import NamedTuple
 
-from ..direction import Way
-from ..endpoints.attachment import Site
-from ..observe.measurements import Direction
+from ..observe.attachment import Attachment
+from ..observe.measurements import Measurements
+from ..observe.observation import Observation, Observations
 from ..phrases import Text
-from .drop_reason import Loss, Place
-
-# The commands whose output shows a hop.
-DATAPATH, FLOWS, LINKS = "overlay.datapath", "overlay.path", "underlay.ip_link"
-CAPTURE, API, BGP = "vm.undo", "topology.rest", "bgp.routes"
+from .loss_reason import Loss, LossReason
 
 
-class Hop(NamedTuple):
-    way: Way
-    host: str
-    place: Text
-    seen: bool | None  # None: it could not be checked
-    evidence: str  # ID of the command
-    packets: int | None = None  # between the two samples, at least
-    why: Text = ""  # why it could not be checked
+class HopResult(NamedTuple):
+    """The result of checking one hop."""
 
-
-Hops = tuple[Hop, ...]
-
-
-class Step(NamedTuple):
-    """What one look at a direction shows."""
-
-    hops: Hops = ()
+    observations: Observations = ()
     loss: Loss | None = None
-    doubts: tuple[Text, ...] = ()  # sentences about losses that are possible, but not proven
+    caveats: tuple[Text, ...] = ()  # sentences about losses that are possible, but not proven
 
 
-NOTHING = Step()
+NOT_APPLICABLE = HopResult()
 
 
-def passed(direction: Direction, site: Site, place: Text, evidence: str, packets: int | None = None) -> Step:
-    """A hop that saw the packets."""
-    return Step((Hop(direction.way, site.where, place, True, evidence, packets),))
+def passed(measured: Measurements, attachment: Attachment, component: Text, evidence: str, packets: int | None = None) -> HopResult:
+    """A hop on the attachment's host that saw the packets."""
+    return HopResult((Observation(measured.direction, attachment.host_label, component, True, evidence, packets),))
 
 
-def missed(direction: Direction, site: Site, place: Text, evidence: str, loss: Loss, packets: int | None = None) -> Step:
-    """A hop that provably did not."""
-    return Step((Hop(direction.way, site.where, place, False, evidence, packets),), loss)
+def missed(
+    measured: Measurements, attachment: Attachment, component: Text, evidence: str, loss: Loss, packets: int | None = None
+) -> HopResult:
+    """A hop on the attachment's host that provably did not see the packets."""
+    return HopResult((Observation(measured.direction, attachment.host_label, component, False, evidence, packets),), loss)
 
 
-def unchecked(direction: Direction, site: Site, place: Text, evidence: str, why: Text) -> Step:
-    return Step((Hop(direction.way, site.where, place, None, evidence, why=why),))
+def unchecked(measured: Measurements, attachment: Attachment, component: Text, evidence: str, why: Text) -> HopResult:
+    """A hop on the attachment's host that could not be checked."""
+    return HopResult((Observation(measured.direction, attachment.host_label, component, None, evidence, why_unchecked=why),))
 
 
-def doubt(text: Text) -> Step:
-    return Step(doubts=(text,))
-
-
-def all_seen(hops: Iterable[Hop]) -> bool:
-    return all(hop.seen for hop in hops)
-
-
-def unchecked_among(hops: Iterable[Hop]) -> list[Hop]:
-    return [hop for hop in hops if hop.seen is None]
+def suspected(caveat: Text) -> HopResult:
+    """A hop that may lose packets."""
+    return HopResult(caveats=(caveat,))
 
 
 @dataclass(frozen=True)
-class Walk:
-    """The steps along one direction so far."""
+class Trace:
+    """The hops of one direction that were checked so far."""
 
-    direction: Direction
-    hops: Hops = ()
+    measured: Measurements
+    observations: Observations = ()
     loss: Loss | None = None
-    doubts: tuple[Text, ...] = ()
+    caveats: tuple[Text, ...] = ()
 
     @property
-    def place(self) -> Place | None:
-        """Where packets end; None if they get through."""
-        return self.loss.place if self.loss else None
+    def reason(self) -> LossReason | None:
+        """Why packets are lost; None if they get through."""
+        return self.loss.reason if self.loss else None
 
-    def then(self, step: Step) -> Walk:
-        return Walk(self.direction, self.hops + step.hops, step.loss or self.loss, self.doubts + step.doubts)
+    def extend(self, hop: HopResult) -> Trace:
+        return Trace(self.measured, self.observations + hop.observations, hop.loss or self.loss, self.caveats + hop.caveats)
 
-    def ending(self, loss: Loss) -> Walk:
+    def with_loss(self, loss: Loss) -> Trace:
         return replace(self, loss=loss)
 
-    def doubting(self, *doubts: Text) -> Walk:
-        return replace(self, doubts=self.doubts + doubts)
+    def with_caveats(self, *caveats: Text) -> Trace:
+        return replace(self, caveats=self.caveats + caveats)
 
-    def back_to(self, hops: int) -> Walk:
-        """The walk with only its first hops; a negative number counts from the end."""
-        return replace(self, hops=self.hops[:hops], loss=None)
+    def truncate(self, length: int) -> Trace:
+        """The trace with only its first observations, and without its loss."""
+        return replace(self, observations=self.observations[:length], loss=None)
 
-    def was_seen(self, site: Site, *evidence: str) -> bool:
-        """Whether one of these commands saw the packets on a site's host."""
-        return any(hop.seen and hop.evidence in evidence and hop.host == site.where for hop in self.hops)
+    def replace_last(self, hop: HopResult) -> Trace:
+        """The trace with a more exact hop in place of its last observation."""
+        return self.truncate(-1).extend(hop)
+
+    def was_seen(self, attachment: Attachment, *evidence: str) -> bool:
+        """Whether one of these commands saw the packets on the attachment's host."""
+        on_host = (observation for observation in self.observations if observation.host == attachment.host_label)
+        return any(observation.seen and observation.evidence in evidence for observation in on_host)

@@ -1,169 +1,187 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The hops into and out of the tunnel between two hosts. PRIVATE to the collection: may change without notice."""
+"""The hops into and out of the tunnel between two hosts."""
 
 from __future__ import annotations
 
 from dataclasses import replace
 
 from ...network.packet import TCP
-from ..observe.flows import LARGE, LOSS, SMALL, SOME, any_shared, bytes_in, largest_in, packets_ever_in, packets_in, peers_of
-from ..observe.measurements import Direction
+from ..observe.flows import (
+    LARGE_BYTES,
+    MIN_COUNTED_PACKETS,
+    MIN_LOSS_SHARE,
+    SMALL_BYTES,
+    any_wildcard_source,
+    count_lifetime_packets,
+    largest_frame_size,
+    tunnel_destinations,
+)
+from ..observe.measurements import Measurements
+from ..observe.observation import FLOWS, Observation
 from ..phrases import phrase
 from . import taps
-from .drop_reason import Loss, Place
-from .trace import FLOWS, NOTHING, Hop, Step, Walk, doubt, missed, passed, unchecked
+from .loss_reason import Loss, LossReason
+from .trace import NOT_APPLICABLE, HopResult, Trace, missed, passed, suspected, unchecked
 
-_LEAST_OVERHEAD = 28  # bytes that a tunnel adds to a frame: IPv4, and GRE with a key
+_MIN_TUNNEL_OVERHEAD = 28  # bytes that a tunnel adds to a frame: IPv4, and GRE with a key
 # The least share of a shared flow's packets whose loss would stand out from the difference between two hosts' samples.
-_NOTICEABLE = 0.1
+_NOTICEABLE_SHARE = 0.1
 
 
-def into_tunnel(direction: Direction) -> Step:
-    if direction.is_local or not direction.entering:
-        return NOTHING
-    return towards(direction, peers_of(direction.sent), FLOWS)
+def check_tunnel_entry(measured: Measurements) -> HopResult:
+    """Whether the flows of the sender's host send the packets into the tunnel to the receiver's host."""
+    if measured.is_local or not measured.entering_flows:
+        return NOT_APPLICABLE
+    return check_tunnel_destination(measured, tunnel_destinations(measured.sent_flows), FLOWS)
 
 
-def towards(direction: Direction, peers: set[str], evidence: str) -> Step:
+def check_tunnel_destination(measured: Measurements, peers: set[str], evidence: str) -> HopResult:
     """Whether the tunnel addresses that the sender's host sends to include that of the receiver's host."""
-    sender, receiver = direction.sender, direction.receiver
-    place = phrase("hop.tunnel_in", host=receiver.where)
+    sender, receiver = measured.sender, measured.receiver
+    component = phrase("hop.tunnel_in", host=receiver.host_label)
     if peers & receiver.tunnel_addresses:
-        return passed(direction, sender, place, evidence)
-    if step := taps.broken_receiver(direction):
-        return step
-    if gateway := _gateway_among(direction, peers):
-        step = passed(direction, sender, phrase("hop.tunnel_in", host=gateway), evidence)
-        return step._replace(loss=Loss(Place.DETOUR, peers=(gateway,)))
+        return passed(measured, sender, component, evidence)
+    if hop := taps.find_receiver_fault(measured):
+        return hop
+    if gateway := _find_detour_gateway(measured, peers):
+        hop = passed(measured, sender, phrase("hop.tunnel_in", host=gateway), evidence)
+        return hop._replace(loss=Loss(LossReason.DETOUR, peers=(gateway,)))
     if not receiver.tunnel_addresses:
-        return unchecked(direction, sender, place, evidence, phrase("unseen.zone", host=receiver.where))
-    hosts = sorted(map(direction.context.owner_of, peers))
-    return missed(direction, sender, place, evidence, Loss(Place.WRONG_HOST, peers=tuple(hosts)))
+        return unchecked(measured, sender, component, evidence, phrase("unseen.zone", host=receiver.host_label))
+    hosts = sorted(map(measured.context.host_with_address, peers))
+    return missed(measured, sender, component, evidence, Loss(LossReason.WRONG_HOST, peers=tuple(hosts)))
 
 
-def _gateway_among(direction: Direction, peers: set[str]) -> str:
+def _find_detour_gateway(measured: Measurements, peers: set[str]) -> str:
     """The gateway among the peers, if routed packets between two VMs go there. They may leave the cloud and come back."""
-    if direction.is_bridged or direction.sender.outside or direction.receiver.outside:
+    if measured.is_bridged or measured.sender.outside or measured.receiver.outside:
         return ""
-    context = direction.context
-    return min(map(context.owner_of, peers & context.gateway_addresses), default="")
+    context = measured.context
+    return min(map(context.host_with_address, peers & context.gateway_addresses), default="")
 
 
-def out_of_tunnel(direction: Direction) -> Step:
+def check_tunnel_exit(measured: Measurements) -> HopResult:
     """Whether the flows of the receiver's host take the packets from the tunnel."""
-    sender, receiver = direction.sender, direction.receiver
-    if not receiver.end["host_id"]:
-        return NOTHING
+    sender, receiver = measured.sender, measured.receiver
+    if not receiver.endpoint["host_id"]:
+        return NOT_APPLICABLE
     if receiver.flows is None:
-        return unchecked(direction, receiver, phrase("hop.tunnel_out"), FLOWS, receiver.why_no_flows())
-    if direction.is_local:
-        return NOTHING
-    if not direction.arrived:
-        return _nothing_arrived(direction)
-    key = "hop.tunnel_shared" if any_shared(direction.arrived) else "hop.tunnel_from"
-    return passed(direction, receiver, phrase(key, host=sender.where), FLOWS, packets_in(direction.arrived))
+        return unchecked(measured, receiver, phrase("hop.tunnel_out"), FLOWS, receiver.why_no_flows())
+    if measured.is_local:
+        return NOT_APPLICABLE
+    if not measured.arrived_flows:
+        return _check_empty_tunnel_exit(measured)
+    key = "hop.tunnel_shared" if any_wildcard_source(measured.arrived_flows) else "hop.tunnel_from"
+    return passed(measured, receiver, phrase(key, host=sender.host_label), FLOWS, measured.arrived_packets)
 
 
-def _nothing_arrived(direction: Direction) -> Step:
-    sender, receiver = direction.sender, direction.receiver
-    if receiver.outside and not sender.end["floating"]:
-        return unchecked(direction, receiver, phrase("hop.tunnel_out"), FLOWS, phrase("unseen.nat", vm=sender.name))
+def _check_empty_tunnel_exit(measured: Measurements) -> HopResult:
+    """The hop when no flow on the receiver's host has the packets. That proves a loss only if they must have shown there."""
+    sender, receiver = measured.sender, measured.receiver
+    if receiver.outside and not sender.endpoint["floating"]:
+        return unchecked(measured, receiver, phrase("hop.tunnel_out"), FLOWS, phrase("unseen.nat", vm=sender.name))
     # Unless packets were seen to leave, a broken tap is the better explanation.
-    if not direction.entering and taps.receiver_tap(direction).loss:
-        return NOTHING
-    place = phrase("hop.tunnel_from", host=sender.where)
+    if not measured.entering_flows and taps.check_receiver_tap(measured).loss:
+        return NOT_APPLICABLE
+    component = phrase("hop.tunnel_from", host=sender.host_label)
     # The hosts don't sample at the same instant: the receiver may have counted these packets earlier, or just after.
-    if direction.sent and abs(packets_ever_in(direction.sent) - packets_ever_in(direction.arriving)) <= 1:
-        return unchecked(direction, receiver, place, FLOWS, phrase("unseen.sparse"))
-    return missed(direction, receiver, place, FLOWS, replace(_why_lost(direction), large=direction.sends_only_large), 0)
+    if measured.sent_flows and abs(count_lifetime_packets(measured.sent_flows) - count_lifetime_packets(measured.receiver_flows)) <= 1:
+        return unchecked(measured, receiver, component, FLOWS, phrase("unseen.sparse"))
+    return missed(measured, receiver, component, FLOWS, replace(_explain_tunnel_loss(measured), is_large=measured.sends_only_large), 0)
 
 
-def _why_lost(direction: Direction) -> Loss:
+def _explain_tunnel_loss(measured: Measurements) -> Loss:
+    """Why no packets come out of the tunnel: an MTU, a missing agent, or an unknown reason."""
     # With segmentation offload, TCP packets may exceed the MTU.
-    size = largest_in(flow for flow in direction.sent if flow["protocol"] != TCP)
-    if direction.sends_only_large and (loss := exceeding_own_link(direction, size)):
+    size = largest_frame_size(flow for flow in measured.sent_flows if flow["protocol"] != TCP)
+    if measured.sends_only_large and (loss := check_underlay_mtu(measured, size)):
         return loss
-    if largest_in(direction.sent) >= LARGE and direction.sender.passes_small_only(direction.receiver):
-        return Loss(Place.TOO_LARGE)
-    return Loss(Place.NO_AGENT_THERE if direction.receiver.has_no_agent else Place.LOST_BETWEEN)
+    if largest_frame_size(measured.sent_flows) >= LARGE_BYTES and measured.sender.passes_only_small_pings(measured.receiver):
+        return Loss(LossReason.TOO_LARGE)
+    return Loss(LossReason.NO_AGENT_THERE if measured.receiver.has_no_agent else LossReason.LOST_BETWEEN)
 
 
-def exceeding_own_link(direction: Direction, size: int) -> Loss | None:
-    """The loss of frames of this size (bytes) if, once in the tunnel, they don't fit through the interface of the sender's host."""
-    sender = direction.sender
-    route = sender.route_to(direction.receiver)
+def check_underlay_mtu(measured: Measurements, size: int) -> Loss | None:
+    """The loss if frames of this size (bytes), once in the tunnel, exceed the MTU of the sending host's own interface; else None."""
+    sender = measured.sender
+    route = sender.route_to(measured.receiver)
     if route is None or route["link"] is None:
         return None
     mtu = sender.mtu_of(route["link"])
-    if not 0 < mtu < size + _LEAST_OVERHEAD:
+    if not 0 < mtu < size + _MIN_TUNNEL_OVERHEAD:
         return None
-    return Loss(Place.TOO_LARGE, fix=phrase("trace_fix.own_mtu", x=sender.where, link=route["link"], mtu=str(mtu), size=str(size)))
+    fix = phrase("trace_fix.own_mtu", x=sender.host_label, link=route["link"], mtu=str(mtu), size=str(size))
+    return Loss(LossReason.TOO_LARGE, fix=fix)
 
 
-def large_packets(direction: Direction) -> Step:
+def check_large_packets(measured: Measurements) -> HopResult:
     """Whether only the small packets come out of the tunnel."""
-    sender, receiver = direction.sender, direction.receiver
-    sent, arrived = direction.sent, direction.arrived
-    if direction.is_local or not largest_in(arrived):
-        return NOTHING
-    loss = Loss(Place.TOO_LARGE, large=direction.sends_only_large)
-    too_large = missed(direction, receiver, phrase("hop.large", host=sender.where), FLOWS, loss)
-    pings_agree = sender.passes_small_only(receiver)
-    is_exact = pings_agree or not any_shared(arrived)
-    if is_exact and largest_in(sent) >= LARGE and largest_in(arrived) < SMALL:
+    sender, receiver = measured.sender, measured.receiver
+    size_sent, size_arrived = largest_frame_size(measured.sent_flows), largest_frame_size(measured.arrived_flows)
+    if measured.is_local or not size_arrived:
+        return NOT_APPLICABLE
+    loss = Loss(LossReason.TOO_LARGE, is_large=measured.sends_only_large)
+    too_large = missed(measured, receiver, phrase("hop.large", host=sender.host_label), FLOWS, loss)
+    pings_agree = sender.passes_only_small_pings(receiver)
+    sizes_are_trusted = pings_agree or not any_wildcard_source(measured.arrived_flows)
+    if sizes_are_trusted and size_sent >= LARGE_BYTES and size_arrived < SMALL_BYTES:
         return too_large
-    # Retransmissions are too rare to make the mean of a stalled connection large.
-    are_smaller = 2 * largest_in(arrived) < min(largest_in(sent), SMALL)
-    if not are_smaller or bytes_in(sent) - bytes_in(arrived) < 2 * LARGE:
-        return NOTHING
-    if pings_agree or _lacks_only_large(direction):
+    # A stalled connection retransmits too rarely to have a large mean size, so look for missing bytes as well.
+    arrive_much_smaller = 2 * size_arrived < min(size_sent, SMALL_BYTES)
+    two_large_packets_are_missing = measured.sent_bytes - measured.arrived_bytes >= 2 * LARGE_BYTES
+    if not (arrive_much_smaller and two_large_packets_are_missing):
+        return NOT_APPLICABLE
+    if pings_agree or _missing_packets_are_large(measured):
         return too_large
-    return doubt(phrase("trace_answer.maybe_large", x=sender.where, y=receiver.where))
+    return suspected(phrase("trace_answer.maybe_large", x=sender.host_label, y=receiver.host_label))
 
 
-def _lacks_only_large(direction: Direction) -> bool:
-    """Whether the missing bytes show that the missing packets are large."""
-    sent, arrived = direction.sent, direction.arrived
-    packets, size = packets_in(sent) - packets_in(arrived), bytes_in(sent) - bytes_in(arrived)
-    # Had other VMs sent the small ones, more bytes would be missing than the missing packets can hold.
-    are_ours = not any_shared(arrived) or size <= packets * largest_in(sent) * (1 + LOSS)
-    return are_ours and packets >= SOME and size >= packets * LARGE
+def _missing_packets_are_large(measured: Measurements) -> bool:
+    """Whether enough packets are missing, and the missing bytes show that they are large."""
+    missing_packets = measured.sent_packets - measured.arrived_packets
+    missing_bytes = measured.sent_bytes - measured.arrived_bytes
+    # If other VMs had sent the small packets that arrive, more bytes would be missing than the missing packets can hold.
+    bytes_fit_packets = missing_bytes <= missing_packets * largest_frame_size(measured.sent_flows) * (1 + MIN_LOSS_SHARE)
+    arrivals_are_ours = bytes_fit_packets or not any_wildcard_source(measured.arrived_flows)
+    return arrivals_are_ours and missing_packets >= MIN_COUNTED_PACKETS and missing_bytes >= missing_packets * LARGE_BYTES
 
 
-def without_shared_flows(walk: Walk) -> Walk:
-    """The walk with the hops on the receiver's host marked as not checked, if what they counted may be other traffic."""
-    if not _may_be_other_traffic(walk.direction):
-        return walk
-    host = walk.direction.receiver.where
+def discount_wildcard_flows(trace: Trace) -> Trace:
+    """The trace with the flows on the receiver's host marked as not checked, if what they counted may be other VMs' traffic."""
+    if not _may_be_other_traffic(trace.measured):
+        return trace
+    host = trace.measured.receiver.host_label
 
-    def doubted(hop: Hop) -> Hop:
-        if (hop.host, hop.evidence) != (host, FLOWS):
-            return hop
-        return hop._replace(seen=None, why=phrase("unseen.shared", host=host))
+    def as_unchecked(observation: Observation) -> Observation:
+        if (observation.host, observation.evidence) != (host, FLOWS):
+            return observation
+        return observation._replace(seen=None, why_unchecked=phrase("unseen.shared", host=host))
 
-    return replace(walk, hops=tuple(map(doubted, walk.hops)))
+    return replace(trace, observations=tuple(map(as_unchecked, trace.observations)))
 
 
-def _may_be_other_traffic(direction: Direction) -> bool:
-    """Whether everything that arrived may be other packets in a flow for any address."""
-    sent, arrived = direction.sent, direction.arrived
-    if not sent or not any_shared(arrived):
+def _may_be_other_traffic(measured: Measurements) -> bool:
+    """Whether all that a wildcard flow on the receiver's host counted may be the packets of other VMs."""
+    if not measured.sent_flows or not any_wildcard_source(measured.arrived_flows):
         return False
-    look_alike = largest_in(arrived) == largest_in(sent) and packets_in(arrived) < (1 + LOSS) * packets_in(sent) + SOME
-    if look_alike or _counts_agree(direction):
+    sent, arrived = measured.sent_packets, measured.arrived_packets
+    same_size = largest_frame_size(measured.arrived_flows) == largest_frame_size(measured.sent_flows)
+    hardly_more_arrive = arrived < (1 + MIN_LOSS_SHARE) * sent + MIN_COUNTED_PACKETS
+    if (same_size and hardly_more_arrive) or _host_totals_agree(measured):
         return False
-    counters = direction.sender.counters
-    all_of_the_tap_arrived = counters is not None and counters["received"] - packets_in(arrived) < packets_in(sent) / 2
-    return not (all_of_the_tap_arrived and direction.is_only_sender)
+    tap_counters = measured.sender.counters
+    all_from_tap_arrived = tap_counters is not None and tap_counters["received"] - arrived < sent / 2
+    return not (all_from_tap_arrived and measured.is_only_sender)
 
 
-def _counts_agree(direction: Direction) -> bool:
-    """Whether as many packets arrived for the receiver's port as the sender's host sent to it, ours and others together."""
-    sender = direction.sender
-    ours, everything = packets_in(direction.sent), sender.sent_along_with(direction.sent)
-    if everything is None or ours < max(SOME, _NOTICEABLE * everything):
+def _host_totals_agree(measured: Measurements) -> bool:
+    """Whether as many packets arrived for the receiver's port as all VMs of the sender's host sent to it, so ours are among them."""
+    sender = measured.sender
+    ours, total_sent = measured.sent_packets, sender.packets_to_same_port(measured.sent_flows)
+    if total_sent is None or ours < max(MIN_COUNTED_PACKETS, _NOTICEABLE_SHARE * total_sent):
         return False
-    arrived = packets_in(direction.arrived) * sender.seconds / direction.receiver.seconds
+    arrived_in_same_time = measured.arrived_packets * sender.seconds / measured.receiver.seconds
     # Packets that the agent forwards itself leave no flow on the sender's host, and could stand in for ours.
-    return abs(everything - arrived) + sender.forwarded_by_agent() <= ours / 2
+    uncertainty = abs(total_sent - arrived_in_same_time) + sender.estimate_flowless_on_host()
+    return uncertainty <= ours / 2

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Choose the uplink that traffic with the outside takes, and add BGP. PRIVATE to the collection: may change without notice."""
+"""Choose the uplink that traffic with the outside takes, and add BGP."""
 
 from __future__ import annotations
 
@@ -10,16 +10,17 @@ from typing import NamedTuple
 
 from .....module_utils._host.facts.bgp import Router
 from ...network.ip import is_in_network
-from ..endpoints.attachment import Site
+from ..observe.attachment import Attachment
+from ..observe.observation import BGP, CAPTURE, FLOWS, only_unchecked
 from ..phrases import Phrase, phrase
-from .drop_reason import Loss, Place
-from .trace import BGP, CAPTURE, FLOWS, Walk, missed, passed, unchecked_among
+from .loss_reason import Loss, LossReason
+from .trace import Trace, missed, passed
 
-_NO_PACKETS = (Place.NEVER_CAME, Place.AT_UPLINK, Place.LOST_BETWEEN)
-_ON_A_HOST = (Place.DROPPED, Place.STUCK, Place.DROPPED_THERE, Place.NOT_DELIVERED, Place.TAP_DROPS)
+_NO_PACKETS = (LossReason.NEVER_CAME, LossReason.AT_UPLINK, LossReason.LOST_BETWEEN)
+_ON_A_HOST = (LossReason.DROPPED, LossReason.STUCK, LossReason.DROPPED_THERE, LossReason.NOT_DELIVERED, LossReason.TAP_DROPS)
 
 
-class _Progress(NamedTuple):
+class _UplinkRank(NamedTuple):
     """The signs that packets take an uplink, strongest first."""
 
     entered: bool
@@ -30,69 +31,70 @@ class _Progress(NamedTuple):
     hops_seen: int
 
 
-def taken(walks: Sequence[Walk]) -> Walk:
-    """Of the walks through each uplink, the one that packets take, with what BGP announces. An idle gateway is never blamed."""
-    walk = max(walks, key=_progress)
-    return _inbound(walk, walks) if walk.direction.sender.outside else walk
+def choose_uplink(traces: Sequence[Trace]) -> Trace:
+    """Of the traces through each uplink, the one that packets take, with what BGP announces. An idle gateway is never blamed."""
+    trace = max(traces, key=_rank_uplink)
+    return _add_inbound_evidence(trace, traces) if trace.measured.sender.outside else trace
 
 
-def _progress(walk: Walk) -> _Progress:
-    carried = walk.was_seen(walk.direction.receiver, FLOWS, CAPTURE)
-    is_idle = walk.place is Place.WRONG_HOST or (walk.place is Place.UPLINK_DOWN and not carried)
-    return _Progress(
-        entered=bool(walk.direction.entering),
-        delivered=carried and not walk.loss,
+def _rank_uplink(trace: Trace) -> _UplinkRank:
+    """A sort key: the uplink with the strongest signs of carrying the traffic is greatest."""
+    carried = trace.was_seen(trace.measured.receiver, FLOWS, CAPTURE)
+    is_idle = trace.reason is LossReason.WRONG_HOST or (trace.reason is LossReason.UPLINK_DOWN and not carried)
+    return _UplinkRank(
+        entered=bool(trace.measured.entering_flows),
+        delivered=carried and not trace.loss,
         not_idle=not is_idle,
-        uplink_drops=walk.place is Place.AT_UPLINK,
-        may_be_hidden=bool(unchecked_among(walk.hops)) and not carried,
-        hops_seen=sum(hop.seen is True for hop in walk.hops),
+        uplink_drops=trace.reason is LossReason.AT_UPLINK,
+        may_be_hidden=bool(only_unchecked(trace.observations)) and not carried,
+        hops_seen=sum(observation.seen is True for observation in trace.observations),
     )
 
 
-def _inbound(walk: Walk, walks: Sequence[Walk]) -> Walk:
-    """The walk with what decides whether the outside sends packets to the cloud at all."""
-    direction = walk.direction
-    gateways = [other.direction.sender for other in walks]
-    nothing_enters = walk.loss is not None and not direction.entering
+def _add_inbound_evidence(trace: Trace, traces: Sequence[Trace]) -> Trace:
+    """The trace from the outside, with what decides whether packets are sent to the cloud at all: dead uplinks, and BGP."""
+    measured = trace.measured
+    gateways = [other.measured.sender for other in traces]
+    nothing_enters = trace.loss is not None and not measured.entering_flows
     if nothing_enters:
-        dead = [other.direction.sender for other in walks if other.place is Place.UPLINK_DOWN and other is not walk]
-        walk = walk.doubting(*(phrase("trace_answer.other_uplink", tap=site.interface, x=site.where) for site in dead))
-    return _with_announcement(walk, gateways, nothing_enters) if direction.receiver.end["floating"] else walk
+        dead = [other.measured.sender for other in traces if other.reason is LossReason.UPLINK_DOWN and other is not trace]
+        trace = trace.with_caveats(*(phrase("trace_answer.other_uplink", tap=uplink.interface, x=uplink.host_label) for uplink in dead))
+    return _check_announcement(trace, gateways, nothing_enters) if measured.receiver.endpoint["floating"] else trace
 
 
-def _with_announcement(walk: Walk, gateways: Sequence[Site], nothing_enters: bool) -> Walk:
-    """The walk with the announcement of the receiver's floating address as its first hop."""
-    direction = walk.direction
-    address = direction.receiver.end["floating"][0]
-    place = phrase("hop.announced", address=address)
-    announced = {_announces(gateway, address) for gateway in gateways}
+def _check_announcement(trace: Trace, gateways: Sequence[Attachment], nothing_enters: bool) -> Trace:
+    """The trace with the BGP announcement of the receiver's floating address as its first hop. If no gateway makes it, that is the loss."""
+    measured = trace.measured
+    address = measured.receiver.endpoint["floating"][0]
+    component = phrase("hop.announced", address=address)
+    announced = {_gateway_announces(gateway, address) for gateway in gateways}
     if nothing_enters and True not in announced:
-        walk = walk.doubting(*_bgp_obstacles(gateways))
-    if nothing_enters and announced == {False} and walk.place in _NO_PACKETS:
-        return walk.back_to(0).then(missed(direction, direction.sender, place, BGP, Loss(Place.NOT_ANNOUNCED, address=address)))
-    if _announces(direction.sender, address):
-        return replace(walk, hops=passed(direction, direction.sender, place, BGP).hops + walk.hops)
-    return walk
+        trace = trace.with_caveats(*_describe_bgp_obstacles(gateways))
+    if nothing_enters and announced == {False} and trace.reason in _NO_PACKETS:
+        return trace.truncate(0).extend(missed(measured, measured.sender, component, BGP, Loss(LossReason.NOT_ANNOUNCED, address=address)))
+    if _gateway_announces(measured.sender, address):
+        return replace(trace, observations=passed(measured, measured.sender, component, BGP).observations + trace.observations)
+    return trace
 
 
-def refined(loss: Loss, receiver: Site) -> Place:
-    """The place, made more exact for packets to the outside that are lost on a host."""
-    if not receiver.outside or loss.place not in _ON_A_HOST:
-        return loss.place
-    at_uplink = loss.place is Place.TAP_DROPS
-    if loss.reason:
-        return Place.UPLINK_DROPS if at_uplink else loss.place
-    if receiver.bgp_routers and all(map(_has_learnt_nothing, receiver.bgp_routers)):
-        return Place.NO_PREFIXES
-    return Place.NOT_OUT if at_uplink else loss.place
+def refine_reason_at_uplink(loss: Loss, receiver: Attachment) -> LossReason:
+    """The reason of a loss, made more exact if packets to the outside are lost on a host. Any other is returned as it is."""
+    if not receiver.outside or loss.reason not in _ON_A_HOST:
+        return loss.reason
+    at_uplink = loss.reason is LossReason.TAP_DROPS
+    if loss.detail:
+        return LossReason.UPLINK_DROPS if at_uplink else loss.reason
+    if receiver.bgp_routers and all(map(_has_learnt_no_prefixes, receiver.bgp_routers)):
+        return LossReason.NO_PREFIXES
+    return LossReason.NOT_OUT if at_uplink else loss.reason
 
 
-def _has_learnt_nothing(router: Router) -> bool:
+def _has_learnt_no_prefixes(router: Router) -> bool:
     peers = router["peers"]
     return bool(peers and not any(peer["prefixes_received"] for peer in peers))
 
 
-def _announces(gateway: Site, address: str) -> bool | None:
+def _gateway_announces(gateway: Attachment, address: str) -> bool | None:
     """Whether a gateway originates a route for the address and sends it to a peer; None: not known, or it has no BGP."""
     states = {_router_announces(router, address) for router in gateway.bgp_routers}
     if True in states:
@@ -101,6 +103,7 @@ def _announces(gateway: Site, address: str) -> bool | None:
 
 
 def _router_announces(router: Router, address: str) -> bool | None:
+    """Whether one BGP daemon announces a route for the address; None if its state is unknown, or a filter may stop it."""
     routes, peers = router["routes"], router["peers"]
     if routes is None or peers is None or not routes["complete"]:
         return None
@@ -111,10 +114,10 @@ def _router_announces(router: Router, address: str) -> bool | None:
     return None if router["filters_out"] else True
 
 
-def _bgp_obstacles(gateways: Sequence[Site]) -> Iterator[Phrase]:
+def _describe_bgp_obstacles(gateways: Sequence[Attachment]) -> Iterator[Phrase]:
     """Sentences about what the gateways' configuration does to hold announcements back."""
-    # A gateway with several uplinks is among the sites once for each.
-    for host, gateway in sorted({gateway.where: gateway for gateway in gateways}.items()):
+    # A gateway with several uplinks is in the list once for each.
+    for host, gateway in sorted({gateway.host_label: gateway for gateway in gateways}.items()):
         for router in gateway.bgp_routers:
             for peer in router["peers"] or ():
                 if peer["state"] == "idle_admin":

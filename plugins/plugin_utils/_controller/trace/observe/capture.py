@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read captured headers, and find a packet or its answer in another capture. PRIVATE to the collection: may change without notice.
+"""Parse captured headers, and find a packet or its reply in another capture.
 
 A packet is recognised by fields that address translation leaves alone: its IP identification (RFC 791), and its sequence numbers or length.
 """
@@ -8,31 +8,35 @@ A packet is recognised by fields that address translation leaves alone: its IP i
 from __future__ import annotations
 
 import re
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Callable, Hashable, Iterable, Sequence
 from dataclasses import dataclass, field
 from typing import Literal, NamedTuple
 
-from ...network.packet import ICMP, TCP, UDP
+from ...network.packet import ARP, ARP_REPLY, ARP_REQUEST, ECHO_REPLY, ECHO_REQUEST, ICMP, TCP, UDP
+from .probes import PROBE_ID
 
-ARP = 0x0806  # in place of an IP protocol
-PROBE = 0x4D44  # IP identification, ICMP identifier and TCP source port of probes
-SYN, RST, ACK = 0x02, 0x04, 0x10
-ECHO_REPLY, UNREACHABLE, ECHO, TIME_EXCEEDED = 0, 3, 8, 11
-_MORE_FRAGMENTS, _OFFSET = 0x2000, 0x1FFF
-_SEQUENCE = 2**32
+UNKNOWN_MAC = "-"  # in a capture without Ethernet headers
+
+_SYN, _RST, _ACK = 0x02, 0x04, 0x10
+_DESTINATION_UNREACHABLE, _TIME_EXCEEDED = 3, 11
+_MORE_FRAGMENTS, _FRAGMENT_OFFSET = 0x2000, 0x1FFF
+_IP_HEADER = 20  # bytes, without options
+_HEADER_WORDS = 7
+_SEQUENCE_SPACE = 2**32
 _FULL_SEGMENT = 1450  # bytes; the usual MTU of a VM behind VXLAN
 
-_ADDRESS, _WORD = r"([0-9]{1,3}(?:\.[0-9]{1,3}){3})", "([0-9]{1,5})"
-# POINT TIME FROM_MAC TO_MAC SOURCE DESTINATION PROTOCOL LENGTH,ID,FRAGMENT WORDS [TUNNEL_SOURCE TUNNEL_DESTINATION TUNNEL_FRAGMENT]
+_ADDRESS, _NUMBER = r"[0-9]{1,3}(?:\.[0-9]{1,3}){3}", "[0-9]{1,5}"
 _ROW = re.compile(
-    rf"^(\S+) ([0-9]{{1,12}}\.[0-9]{{1,9}}) (\S+) (\S+) {_ADDRESS} {_ADDRESS} {_WORD} {_WORD},{_WORD},{_WORD}"
-    rf" ([0-9]{{1,5}}(?:,[0-9]{{1,5}}){{0,6}})(?: {_ADDRESS} {_ADDRESS} {_WORD})?$",
+    r"^(?P<point>\S+) (?P<time>[0-9]{1,12}\.[0-9]{1,9}) (?P<from_mac>\S+) (?P<to_mac>\S+)"
+    rf" (?P<source>{_ADDRESS}) (?P<destination>{_ADDRESS}) (?P<protocol>{_NUMBER})"
+    rf" (?P<size>{_NUMBER}),(?P<ip_id>{_NUMBER}),(?P<fragment>{_NUMBER}) (?P<words>{_NUMBER}(?:,{_NUMBER}){{0,6}})"
+    rf"(?: (?P<tunnel_from>{_ADDRESS}) (?P<tunnel_to>{_ADDRESS}) (?P<tunnel_fragment>{_NUMBER}))?$",
     re.MULTILINE,
 )
 
 
-class Packet(NamedTuple):
+class CapturedPacket(NamedTuple):
     """The headers of one captured IPv4 or ARP packet."""
 
     time: float  # seconds since 1970, by the clock of the capturing host
@@ -40,71 +44,154 @@ class Packet(NamedTuple):
     to_mac: str
     source: str
     destination: str
-    protocol: int
+    protocol: int  # the IP protocol, or the EtherType of ARP
     size: int  # bytes, without the Ethernet header
-    ident: int
-    later_fragment: bool  # it has no header after IP's
-    words: tuple[int, ...]  # the first seven 16-bit words of that header; of an ICMP error, the fifth is the quoted IP identification
+    ip_id: int
+    later_fragment: bool  # it has no transport header
+    words: tuple[int, ...]  # the first seven 16-bit words of the transport header; only the properties below read them
     tunnel_from: str = ""
     tunnel_to: str = ""
-    split: bool = False  # the tunnel packet around it is fragmented
+    outer_fragmented: bool = False  # the tunnel packet around it is fragmented
+
+    # ARP
+
+    @property
+    def is_arp(self) -> bool:
+        return self.protocol == ARP
+
+    @property
+    def is_arp_request(self) -> bool:
+        return self.is_arp and self.words[0] == ARP_REQUEST
+
+    @property
+    def is_arp_reply(self) -> bool:
+        return self.is_arp and self.words[0] == ARP_REPLY
+
+    # ICMP (RFC 792)
+
+    @property
+    def icmp_type_and_code(self) -> tuple[int, int]:
+        return divmod(self.words[0], 256)
 
     @property
     def icmp_type(self) -> int | None:
-        return self.words[0] >> 8 if self.protocol == ICMP and not self.later_fragment else None
+        return self.icmp_type_and_code[0] if self.protocol == ICMP and not self.later_fragment else None
+
+    @property
+    def is_echo_request(self) -> bool:
+        return self.icmp_type == ECHO_REQUEST
+
+    @property
+    def is_echo_reply(self) -> bool:
+        return self.icmp_type == ECHO_REPLY
+
+    @property
+    def is_icmp_error(self) -> bool:
+        return self.icmp_type in (_DESTINATION_UNREACHABLE, _TIME_EXCEEDED)
+
+    @property
+    def echo_id(self) -> int:
+        return self.words[2]
+
+    @property
+    def echo_sequence(self) -> int:
+        return self.words[3]
+
+    @property
+    def next_hop_mtu(self) -> int:
+        """In bytes, of the error "fragmentation needed" (RFC 1191)."""
+        return self.words[3]
+
+    @property
+    def quoted_ip_id(self) -> int:
+        """The IP identification of the packet that an ICMP error is about. The collector puts it into the fifth word."""
+        return self.words[4]
+
+    # TCP (RFC 9293) and UDP (RFC 768)
 
     @property
     def ports(self) -> tuple[int, int]:
         """Source and destination port; the identifier of a ping as both; zeros if it has neither."""
-        if self.icmp_type in (ECHO, ECHO_REPLY):
-            return self.words[2], self.words[2]
+        if self.is_echo_request or self.is_echo_reply:
+            return self.echo_id, self.echo_id
         return (self.words[0], self.words[1]) if self.protocol in (TCP, UDP) else (0, 0)
 
     @property
-    def flags(self) -> int:
-        return self.words[6] & 0x3F if self.protocol == TCP and not self.later_fragment else 0
+    def reverse_ports(self) -> tuple[int, int]:
+        return self.ports[::-1]
 
     @property
-    def sequence(self) -> int:
+    def udp_length(self) -> int:
+        return self.words[2]
+
+    @property
+    def _has_tcp_header(self) -> bool:
+        return self.protocol == TCP and not self.later_fragment
+
+    @property
+    def tcp_flags(self) -> int:
+        return self.words[6] & 0x3F if self._has_tcp_header else 0
+
+    @property
+    def has_syn_flag(self) -> bool:
+        """Whether it is a SYN or a SYN-ACK."""
+        return bool(self.tcp_flags & _SYN)
+
+    @property
+    def is_syn(self) -> bool:
+        """Whether it asks for a new TCP connection: SYN without ACK."""
+        return self.tcp_flags & (_SYN | _ACK) == _SYN
+
+    @property
+    def is_reset(self) -> bool:
+        return bool(self.tcp_flags & _RST)
+
+    @property
+    def sequence_number(self) -> int:
         return self.words[2] << 16 | self.words[3]
 
     @property
-    def acknowledged(self) -> int:
+    def ack_number(self) -> int:
         return self.words[4] << 16 | self.words[5]
 
     @property
-    def data(self) -> int:
-        """Bytes of TCP payload."""
-        return max(0, self.size - 20 - 4 * (self.words[6] >> 12)) if self.protocol == TCP and not self.later_fragment else 0
+    def payload_size(self) -> int:
+        """Bytes of TCP payload; 0 for other protocols."""
+        if not self._has_tcp_header:
+            return 0
+        tcp_header = 4 * (self.words[6] >> 12)
+        return max(0, self.size - _IP_HEADER - tcp_header)
+
+    def contains_start_of(self, other: CapturedPacket) -> bool:
+        """Whether the data of another TCP segment begins within this one's data, after its first byte."""
+        return 0 < (other.sequence_number - self.sequence_number) % _SEQUENCE_SPACE < self.payload_size
+
+    def acknowledges(self, other: CapturedPacket) -> bool:
+        """Whether it acknowledges at least the first byte of another TCP segment."""
+        return 0 < (self.ack_number - other.sequence_number) % _SEQUENCE_SPACE < _SEQUENCE_SPACE // 2
+
+    # Any protocol
 
     @property
     def wire_size(self) -> int:
-        """The size, but no more than that of a full TCP segment: offloading cuts larger ones up."""
+        """The size, but no more than that of a full TCP segment: offloading splits larger ones before they are sent."""
         return min(self.size, _FULL_SEGMENT) if self.protocol == TCP else self.size
 
     @property
-    def is_error(self) -> bool:
-        return self.icmp_type in (UNREACHABLE, TIME_EXCEEDED)
+    def expects_reply(self) -> bool:
+        """Whether the receiver should reply. With UDP that is up to the application."""
+        is_udp_datagram = self.protocol == UDP and not self.later_fragment
+        return self.is_echo_request or self.is_syn or self.payload_size > 0 or is_udp_datagram
 
     @property
-    def opens(self) -> bool:
-        """Whether it asks for a new TCP connection."""
-        return self.flags & (SYN | ACK) == SYN
-
-    @property
-    def asks(self) -> bool:
-        """Whether the receiver should answer. With UDP that is up to the application."""
-        return self.icmp_type == ECHO or self.opens or self.data > 0 or (self.protocol == UDP and not self.later_fragment)
-
-    @property
-    def continues(self) -> bool:
+    def is_reply_or_established(self) -> bool:
         """Whether it is an echo reply, or a part of a TCP connection other than its first packet."""
-        return self.icmp_type == ECHO_REPLY or (self.protocol == TCP and not self.opens)
+        return self.is_echo_reply or (self.protocol == TCP and not self.is_syn)
 
     @property
     def is_probe(self) -> bool:
-        """Whether it is a probe, or the reply to one."""
-        return PROBE in self.ports
+        """Whether it is one of our probes, or the reply to one."""
+        return PROBE_ID in self.ports
 
     @property
     def flow(self) -> Hashable:
@@ -112,120 +199,145 @@ class Packet(NamedTuple):
 
     @property
     def reverse_flow(self) -> Hashable:
-        """The flow of its answers."""
-        return self.protocol, self.destination, self.source, self.ports[::-1]
-
-    def carries(self, other: Packet) -> bool:
-        """Whether the data of another TCP segment begins within this one's."""
-        return 0 < (other.sequence - self.sequence) % _SEQUENCE < self.data
+        """The flow of its replies."""
+        return self.protocol, self.destination, self.source, self.reverse_ports
 
     @property
     def identity(self) -> Hashable:
+        """The fields by which it is recognised in another capture. NAT changes none of them."""
         if self.later_fragment:
-            return self.protocol, self.ident
+            return self.protocol, self.ip_id
         if self.protocol == TCP:
-            return self.protocol, self.ident, self.sequence, self.flags & (SYN | RST), 0 if self.data else self.acknowledged
-        return self.protocol, self.ident, self.icmp_type, self.words[3 if self.protocol == ICMP else 2]
+            bare_ack = 0 if self.payload_size else self.ack_number
+            return self.protocol, self.ip_id, self.sequence_number, self.has_syn_flag, self.is_reset, bare_ack
+        return self.protocol, self.ip_id, self.icmp_type, self.echo_sequence if self.protocol == ICMP else self.udp_length
 
 
-# The copy or the answer that a capture holds; False: it has none; None: it was not running at the time.
-Sighting = Packet | Literal[False] | None
+# The result of searching a capture: the packet that was found; False: it has none; None: it was not running at the time.
+Match = CapturedPacket | Literal[False] | None
+_Finder = Callable[[CapturedPacket], CapturedPacket | None]
 
 
-def found(sightings: Iterable[Sighting]) -> list[Packet]:
-    return [sighting for sighting in sightings if sighting]
+def found_packets(matches: Iterable[Match]) -> list[CapturedPacket]:
+    return [match for match in matches if match]
 
 
 @dataclass(frozen=True)
 class Capture:
     """What one tcpdump saw."""
 
-    packets: list[Packet] = field(default_factory=list)
-    full: bool = False  # it reached its limit and stopped early
+    packets: list[CapturedPacket] = field(default_factory=list)
+    hit_limit: bool = False  # it reached its limit of packets and stopped early
 
-    def only(self, wanted: Callable[[Packet], bool]) -> Capture:
-        return Capture(list(filter(wanted, self.packets)), self.full)
+    def filter(self, is_wanted: Callable[[CapturedPacket], bool]) -> Capture:
+        return Capture(list(filter(is_wanted, self.packets)), self.hit_limit)
 
-    def select(self, wanted: Callable[[Packet], bool]) -> list[Packet]:
-        """The wanted packets and their later fragments, which get the ports of the first."""
-        first: dict[Hashable, Packet] = {}
+    def select_with_fragments(self, is_wanted: Callable[[CapturedPacket], bool]) -> list[CapturedPacket]:
+        """The wanted packets and their later fragments. Those have no ports, so they get the transport header of the first."""
+        first_fragments: dict[Hashable, CapturedPacket] = {}
         selected = []
         for packet in self.packets:
-            key = (packet.source, packet.destination, packet.protocol, packet.ident)
-            if not packet.later_fragment and wanted(packet):
-                first[key] = packet
+            datagram = (packet.source, packet.destination, packet.protocol, packet.ip_id)
+            if not packet.later_fragment and is_wanted(packet):
+                first_fragments[datagram] = packet
                 selected.append(packet)
-            elif packet.later_fragment and key in first:
-                selected.append(packet._replace(words=first[key].words))
+            elif packet.later_fragment and datagram in first_fragments:
+                selected.append(packet._replace(words=first_fragments[datagram].words))
         return selected
 
-    def copies(self, packets: Sequence[Packet], window: Sequence[float]) -> list[Sighting]:
-        """The same packets in this capture.
+    def find_copies(self, packets: Sequence[CapturedPacket], window: Sequence[float]) -> list[Match]:
+        """For each packet, the same packet in this capture. No captured packet is matched twice, unless it holds several segments.
 
         packets  from one other capture
-        window   two times by its clock, between which all captures were running
+        window   two times by that capture's clock, between which all captures were running
         """
-        unused: dict[Hashable, list[Packet]] = {}
-        for captured in reversed(self.packets):
-            unused.setdefault(captured.identity, []).append(captured)
-        segments = [captured for captured in self.packets if captured.data]
-
-        def copy(packet: Packet) -> Packet | None:
-            if unused.get(packet.identity):
-                return unused[packet.identity].pop()
-            # A receiving card may merge TCP segments.
-            return next((segment for segment in segments if segment.carries(packet)), None) if packet.data else None
-
-        return self._search(packets, window, copy)
-
-    def answers(self, packets: Sequence[Packet], window: Sequence[float]) -> list[Sighting]:
-        """The replies or ICMP errors that these packets got. The arguments are those of `copies`."""
-        replies: dict[Hashable, list[Packet]] = {}
+        unmatched: dict[Hashable, list[CapturedPacket]] = defaultdict(list)
         for captured in self.packets:
-            replies.setdefault(captured.reverse_flow, []).append(captured)
-        errors = {(captured.destination, captured.words[4]): captured for captured in self.packets if captured.is_error}
+            unmatched[captured.identity].append(captured)
+        segments = [captured for captured in self.packets if captured.payload_size]
 
-        def answer(packet: Packet) -> Packet | None:
-            back = replies.get(packet.flow, ())
-            return next((captured for captured in back if _answers(captured, packet)), None) or errors.get((packet.source, packet.ident))
+        def find_copy(packet: CapturedPacket) -> CapturedPacket | None:
+            if unmatched[packet.identity]:
+                return unmatched[packet.identity].pop(0)
+            if not packet.payload_size:
+                return None
+            # A receiving card may have merged it with the TCP segment before it.
+            return next((segment for segment in segments if segment.contains_start_of(packet)), None)
 
-        return self._search(packets, window, answer)
+        return self._match_each(packets, window, find_copy)
 
-    def _search(self, packets: Sequence[Packet], window: Sequence[float], find: Callable[[Packet], Packet | None]) -> list[Sighting]:
-        """A packet only counts as missing if it was sent within the window, or between two that were found."""
-        # Packets that look alike are told apart by number only, so those in the window get the first pick.
-        order = sorted(range(len(packets)), key=lambda place: not window[0] <= packets[place].time <= window[1])
-        matches = {place: find(packets[place]) for place in order}
-        alike = Counter(packet.identity for packet in packets)
-        times = [packet.time for place, packet in enumerate(packets) if matches[place] and alike[packet.identity] == 1]
-        first, last = min([window[0], *times]), max(times if self.full else [window[1], *times], default=0)
-        return [matches[place] or (False if first <= packet.time <= last else None) for place, packet in enumerate(packets)]
+    def find_replies(self, packets: Sequence[CapturedPacket], window: Sequence[float]) -> list[Match]:
+        """For each packet, its reply or ICMP error in this capture. The arguments are those of find_copies()."""
+        by_answered_flow: dict[Hashable, list[CapturedPacket]] = defaultdict(list)
+        for captured in self.packets:
+            by_answered_flow[captured.reverse_flow].append(captured)
+        errors = {(captured.destination, captured.quoted_ip_id): captured for captured in self.packets if captured.is_icmp_error}
+
+        def find_reply(packet: CapturedPacket) -> CapturedPacket | None:
+            replies = (captured for captured in by_answered_flow[packet.flow] if _is_reply_to(captured, packet))
+            return next(replies, None) or errors.get((packet.source, packet.ip_id))
+
+        return self._match_each(packets, window, find_reply)
+
+    def _match_each(self, packets: Sequence[CapturedPacket], window: Sequence[float], find: _Finder) -> list[Match]:
+        """Search for each packet. One that is not found is False if this capture was provably running when it was sent, else None."""
+        start, end = window
+        # Packets that look alike are told apart by their number only, so those in the window get the first pick.
+        in_window_first = sorted(range(len(packets)), key=lambda index: not start <= packets[index].time <= end)
+        found = {index: find(packets[index]) for index in in_window_first}
+
+        # A unique packet that was found proves that the capture was running at its time.
+        lookalikes = Counter(packet.identity for packet in packets)
+        proven_times = [packet.time for index, packet in enumerate(packets) if found[index] and lookalikes[packet.identity] == 1]
+        running_from = min([start, *proven_times])
+        running_until = max(proven_times if self.hit_limit else [end, *proven_times], default=0)
+
+        def not_found(packet: CapturedPacket) -> Match:
+            return False if running_from <= packet.time <= running_until else None
+
+        return [found[index] or not_found(packet) for index, packet in enumerate(packets)]
 
 
-def _answers(reply: Packet, packet: Packet) -> bool:
-    """Whether a packet with the reverse addresses and ports answers this one."""
-    if packet.protocol == ICMP:
-        return reply.icmp_type == ECHO_REPLY and reply.words[3] == packet.words[3]
-    if packet.protocol != TCP:
+def _is_reply_to(reply: CapturedPacket, request: CapturedPacket) -> bool:
+    """Whether a packet with the reverse addresses and ports answers this request, and not another one of its flow."""
+    if request.protocol == ICMP:
+        return reply.is_echo_reply and reply.echo_sequence == request.echo_sequence
+    if request.protocol != TCP:
         return True
-    if packet.opens:
-        return bool(reply.flags & (SYN | RST))
-    return bool(reply.flags & RST) or 0 < (reply.acknowledged - packet.sequence) % _SEQUENCE < _SEQUENCE // 2
+    if request.is_syn:
+        return reply.has_syn_flag or reply.is_reset
+    return reply.is_reset or reply.acknowledges(request)
 
 
 def parse_captures(text: str) -> tuple[dict[str, Capture], dict[str, str]]:
-    """By point, the captures that ran, and tcpdump's error for the others. `text` is from vm.undo; other lines are ignored."""
+    """By capture point, the captures that ran, and tcpdump's error for the others. `text` is from vm.undo; other lines are ignored."""
     errors = dict(re.findall(r"^(\S+) (tcpdump: .*)", text, re.MULTILINE))
-    full = set(re.findall(r"^(\S+) full$", text, re.MULTILINE))
-    captures = {point: Capture(full=point in full) for point in re.findall(r"^(\S+) ready$", text, re.MULTILINE) if point not in errors}
-    for point, time, from_mac, to_mac, source, destination, *numbers, words, tunnel_from, tunnel_to, outer in _ROW.findall(text):
-        protocol, size, ident, fragment = map(int, numbers)
-        header = (*map(int, words.split(",")), *[0] * 7)[:7]
-        tunnel = (tunnel_from, tunnel_to, bool(int(outer or 0) & _MORE_FRAGMENTS))
-        packet = Packet(
-            float(time), from_mac, to_mac, source, destination, protocol, size, ident, bool(fragment & _OFFSET), header, *tunnel
-        )
+    started = re.findall(r"^(\S+) ready$", text, re.MULTILINE)
+    hit_limit = set(re.findall(r"^(\S+) full$", text, re.MULTILINE))
+    captures = {point: Capture(hit_limit=point in hit_limit) for point in started if point not in errors}
+    for row in _ROW.finditer(text):
+        packet = _parse_packet(row)
         # The probes that vm.probe writes into a tap have not come along the path.
-        if point in captures and not (ident == PROBE and packet.is_probe):
-            captures[point].packets.append(packet)
+        was_injected = packet.ip_id == PROBE_ID and packet.is_probe
+        if row["point"] in captures and not was_injected:
+            captures[row["point"]].packets.append(packet)
     return captures, errors
+
+
+def _parse_packet(row: re.Match[str]) -> CapturedPacket:
+    words = [int(word) for word in row["words"].split(",")]
+    return CapturedPacket(
+        time=float(row["time"]),
+        from_mac=row["from_mac"],
+        to_mac=row["to_mac"],
+        source=row["source"],
+        destination=row["destination"],
+        protocol=int(row["protocol"]),
+        size=int(row["size"]),
+        ip_id=int(row["ip_id"]),
+        later_fragment=bool(int(row["fragment"]) & _FRAGMENT_OFFSET),
+        words=tuple(words + [0] * (_HEADER_WORDS - len(words))),
+        tunnel_from=row["tunnel_from"] or "",
+        tunnel_to=row["tunnel_to"] or "",
+        outer_fragmented=bool(int(row["tunnel_fragment"] or 0) & _MORE_FRAGMENTS),
+    )

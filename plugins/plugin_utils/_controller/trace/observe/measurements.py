@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What was observed of one direction of a trace. Nothing here changes or concludes. PRIVATE to the collection."""
+"""Everything that was measured of one direction of a trace."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, replace
 from functools import cached_property
 from operator import itemgetter
-from typing import Any, Literal, NamedTuple
+from typing import Any, Literal
 
 from .....module_utils._host.facts.path_flows import PathFlow
 from .....module_utils._host.facts.topology import Port, Topology
@@ -16,15 +16,26 @@ from ...network.ip import is_in_network, membership_test
 from ...network.packet import ICMP
 from ...network.service import ANY, Service
 from ...topology.links import is_uplink
-from ...topology.reachability import Decision
-from ..direction import Way
-from ..endpoints.attachment import Site
-from ..endpoints.subnets import Subnet, subnets_of
-from ..expected import Simulation, Simulator, Traffic
-from ..localize.drop_reason import AGENT_CHECKS, ROUTING_CHECKS
-from .capture import Packet
-from .flows import FEW, LARGE, SOME, Flows, any_shared, carries, forwarding, in_use, narrow_service, packets_in, protocols_in
-from .tools import Results
+from ..direction import Direction
+from ..endpoints.subnets import CloudSubnet, subnets_of
+from ..expected import Expectation, PathSimulator, Traffic
+from .attachment import Attachment
+from .capture import UNKNOWN_MAC, CapturedPacket
+from .flows import (
+    LARGE_BYTES,
+    MIN_COUNTED_PACKETS,
+    MIN_LOST_PACKETS,
+    Flows,
+    active_ip_flows,
+    any_wildcard_source,
+    carries,
+    count_bytes,
+    count_packets,
+    forwarding_flows,
+    narrow_service,
+    protocols_in,
+)
+from .tool_results import ToolResults
 
 # (firewall, hook, packet) → the rule of an interface that may stop the packet, and whether it certainly does.
 LinkRule = Callable[[Mapping[str, Any], str, Mapping[str, Any]], tuple[str, bool]]
@@ -34,21 +45,14 @@ MacField = Literal["from_mac", "to_mac"]
 _LOCAL_NETWORKS = ("224.0.0.0/3", "0.0.0.0/8", "169.254.0.0/16")
 
 
-class Dependency(NamedTuple):
-    """Hosts, and the prefixes of the checks that can fail there."""
-
-    hosts: tuple[str, ...]
-    checks: tuple[str, ...]
-
-
 @dataclass(frozen=True, eq=False)
-class Context:
+class TraceContext:
     """What all directions of a trace share."""
 
     topology: Topology
-    simulator: Simulator
+    simulator: PathSimulator
     hosts: Mapping[str | None, str]  # by UUID, the inventory name where that is known
-    tools: Mapping[str, Results]  # by inventory name
+    tools: Mapping[str, ToolResults]  # by inventory name
     link_rule: LinkRule | None
 
     @property
@@ -59,15 +63,15 @@ class Context:
     def captured(self) -> bool:
         return any(results.captured for results in self.tools.values())
 
-    def tools_at(self, site: Site) -> Results:
-        return self.tools.get(site.host, Results())
+    def tools_at(self, attachment: Attachment) -> ToolResults:
+        return self.tools.get(attachment.host, ToolResults())
 
     @property
     def ports(self) -> Iterable[Port]:
         return self.topology["all_ports"] or ()
 
     @cached_property
-    def subnets(self) -> list[Subnet]:
+    def subnets(self) -> list[CloudSubnet]:
         return subnets_of(self.topology)
 
     @cached_property
@@ -85,8 +89,8 @@ class Context:
     def _members(self) -> dict[str | None, str | None]:
         return {member["address"]: member["host_id"] for member in self.topology["members"] or ()}
 
-    def owner_of(self, tunnel_address: str) -> str:
-        """The name of the host that has it, else the address."""
+    def host_with_address(self, tunnel_address: str) -> str:
+        """The name of the host that has this tunnel address; the address itself if that is unknown."""
         return self.hosts.get(self._members.get(tunnel_address, ""), tunnel_address)
 
     def gateways_of(self, router: str) -> tuple[str, ...]:
@@ -96,211 +100,222 @@ class Context:
 
 
 @dataclass(frozen=True, eq=False)
-class Direction:
-    """The packets of one service from a sender to a receiver. On the way back, the sender is the trace's far end."""
+class Measurements:
+    """The flows, counters and captures of one service, from one tap or uplink to another.
 
-    way: Way
-    sender: Site
-    receiver: Site
+    On the return path, the sender is the destination of the trace. With several uplinks there is one of these for each.
+    """
+
+    direction: Direction
+    sender: Attachment
+    receiver: Attachment
     service: Service
-    context: Context
-    requests: int = 0  # on the way back: how many packets await a reply
-    absent: bool = False  # a capture proves that the sender sends none of the packets
-    lost: tuple[Packet, ...] = ()  # the packets that a capture saw it send in vain
+    context: TraceContext
+    pending_requests: int = 0  # on the return path: how many requests await a reply
+    proven_silent: bool = False  # a capture proves that the sender sends none of the packets
+    lost_packets: tuple[CapturedPacket, ...] = ()  # packets that a capture saw leave the sender, and that were lost
 
-    # The ends
+    # The endpoints
+
+    @property
+    def is_forward(self) -> bool:
+        return self.direction is Direction.FORWARD
 
     @property
     def is_local(self) -> bool:
-        """Whether both ends are on one host."""
+        """Whether both endpoints are on one host."""
         return self.sender.host == self.receiver.host
 
     @property
     def is_bridged(self) -> bool:
         """Whether packets pass no router, which might translate their addresses."""
-        ends = (self.sender.end, self.receiver.end)
-        by_floating_address = any(end["asked"] in end["floating"] for end in ends)
-        return self.sender.end["network"] == self.receiver.end["network"] and not by_floating_address
+        endpoints = (self.sender.endpoint, self.receiver.endpoint)
+        by_floating_address = any(endpoint["asked"] in endpoint["floating"] for endpoint in endpoints)
+        return self.sender.endpoint["network"] == self.receiver.endpoint["network"] and not by_floating_address
 
     @property
     def is_on_link(self) -> bool:
-        """Whether the sender addresses its frames to the receiver itself."""
-        addresses = [*self.sender.end["addresses"][:1], *self.receiver.end["addresses"][:1]]
-        if not self.is_bridged or len(addresses) != 2:
+        """Whether both are in one subnet of one bridge, so that the sender addresses its frames to the receiver itself."""
+        own, others = self.sender.endpoint["addresses"], self.receiver.endpoint["addresses"]
+        if not (self.is_bridged and own and others):
             return False
-        return any(
-            is_in_network(subnet.network, addresses[0]) and is_in_network(subnet.network, addresses[1]) for subnet in self.context.subnets
-        )
+        return any(is_in_network(subnet.network, own[0]) and is_in_network(subnet.network, others[0]) for subnet in self.context.subnets)
 
-    def means(self, addresses: list[str], site: Site) -> bool:
-        """Whether the addresses of a flow mean an end. A flow for any address does, and so does each when a VM's own are not known."""
-        if site.addresses:
-            return not addresses or not site.addresses.isdisjoint(addresses)
-        if not site.outside:
+    def addresses_match(self, addresses: list[str], attachment: Attachment) -> bool:
+        """Whether the source or destination addresses of a flow or packet can be those of an endpoint. An empty list is a wildcard."""
+        if attachment.addresses:
+            return not addresses or not attachment.addresses.isdisjoint(addresses)
+        if not attachment.outside:  # a VM whose addresses are unknown may have any
             return True
-        floating = {*self.sender.end["floating"], *self.receiver.end["floating"]}
+        # "The outside" has every address that is not the cloud's.
+        floating = {*self.sender.endpoint["floating"], *self.receiver.endpoint["floating"]}
         return floating.isdisjoint(addresses) and not any(map(self.context.is_inside, addresses))
 
-    def _is_ours(self, flow: PathFlow) -> bool:
-        is_between = self.means(flow["sources"], self.sender) and self.means(flow["destinations"], self.receiver)
-        return is_between and carries(flow, self.service, self.way)
+    def _is_traced_flow(self, flow: PathFlow) -> bool:
+        is_between = self.addresses_match(flow["sources"], self.sender) and self.addresses_match(flow["destinations"], self.receiver)
+        return is_between and carries(flow, self.service, self.direction)
 
-    def _flows_at(self, site: Site) -> Iterable[PathFlow]:
-        return filter(self._is_ours, site.flows or ())
+    def _flows_at(self, attachment: Attachment) -> Iterable[PathFlow]:
+        return filter(self._is_traced_flow, attachment.flows or ())
 
     # The sender's host
 
     @cached_property
-    def leaving(self) -> Flows:
-        """The flows that take packets from the sender's tap, used or not."""
-        return list(filter(self.sender.takes_from_tap, self._flows_at(self.sender)))
+    def tap_flows(self) -> Flows:
+        """The flows that take the traced packets from the sender's tap, active or idle."""
+        return list(filter(self.sender.matches_tap, self._flows_at(self.sender)))
 
     @cached_property
-    def used(self) -> Flows:
-        """Those of them that IP packets used between the samples."""
-        return in_use(self.leaving)
+    def active_flows(self) -> Flows:
+        """The flows from the sender's tap that IP packets used between the two samples."""
+        return active_ip_flows(self.tap_flows)
 
     @property
-    def entering(self) -> Flows:
-        """The flows that show the packets entering the datapath."""
-        return [] if self.absent else self.used
+    def entering_flows(self) -> Flows:
+        """The flows that show the traced packets entering the datapath. A capture that proves silence overrules them."""
+        return [] if self.proven_silent else self.active_flows
 
     @cached_property
-    def used_by_any_service(self) -> Flows:
-        return replace(self, service=ANY).used
+    def active_flows_of_any_service(self) -> Flows:
+        return replace(self, service=ANY).active_flows
 
     @cached_property
-    def sent(self) -> Flows:
-        """The flows that forward the packets; for pings without any, those that stand in for them."""
-        return self.arrived if self.pings_are_counted else forwarding(self.entering)
+    def sent_flows(self) -> Flows:
+        """The flows that forward the packets on the sender's host. For pings that leave none there, the receiver's flows stand in."""
+        return self.arrived_flows if self.flowless_pings_all_arrive else forwarding_flows(self.entering_flows)
+
+    @property
+    def sent_packets(self) -> int:
+        """How many packets the sender's host forwarded between the two samples; a lower bound."""
+        return count_packets(self.sent_flows)
+
+    @property
+    def sent_bytes(self) -> int:
+        """The bytes of `sent_packets`."""
+        return count_bytes(self.sent_flows)
 
     @property
     def sends_only_large(self) -> bool:
-        return min((flow["mean_bytes"] for flow in self.sent), default=0) >= LARGE
+        """Whether every flow's frames are large enough to exceed the MTU of a path."""
+        return min((flow["mean_bytes"] for flow in self.sent_flows), default=0) >= LARGE_BYTES
 
     @property
     def asks_by_arp(self) -> bool:
-        return any(flow["active"] and flow["arp"] for flow in self.leaving)
+        """Whether the sender sent ARP for the receiver between the two samples."""
+        return any(flow["active"] and flow["arp"] for flow in self.tap_flows)
 
     @cached_property
     def foreign_source(self) -> str:
         """An address other than its own with which the sender's port sends to the receiver; empty if there is none."""
         if self.sender.outside:
             return ""
-        for flow in filter(self.sender.takes_from_tap, in_use(self.sender.flows or ())):
+        for flow in filter(self.sender.matches_tap, active_ip_flows(self.sender.flows or ())):
             is_foreign = flow["sources"] and self.sender.addresses.isdisjoint(flow["sources"])
-            if is_foreign and self.means(flow["destinations"], self.receiver):
+            if is_foreign and self.addresses_match(flow["destinations"], self.receiver):
                 return flow["sources"][0]
         return ""
 
-    def macs(self, field: MacField) -> set[str | None]:
+    def macs_in_frames(self, field: MacField) -> set[str | None]:
         """The MAC addresses in the sender's frames; None stands for a flow that matches any."""
-        captured = {getattr(packet, field) for packet in self.lost} - {"-"}
-        return captured or {flow[field] for flow in self.used}
+        captured = {getattr(packet, field) for packet in self.lost_packets} - {UNKNOWN_MAC}
+        return captured or {flow[field] for flow in self.active_flows}
 
-    def other_mac(self, field: MacField, site: Site) -> str:
-        """The MAC address that the sender's frames have in place of the site's own; empty if there is none."""
-        macs = self.macs(field)
-        if site.end["mac"] and macs.isdisjoint((site.end["mac"], None)):
+    def unexpected_mac(self, field: MacField, attachment: Attachment) -> str:
+        """The MAC address that the sender's frames have in place of the attachment's own; empty if some may have the right one."""
+        macs = self.macs_in_frames(field)
+        if attachment.endpoint["mac"] and macs.isdisjoint((attachment.endpoint["mac"], None)):
             return min(map(str, macs), default="")
         return ""
 
     @property
     def wrong_mac(self) -> str:
         """The MAC address that the sender uses for a neighbour in its subnet, if it is not that of the neighbour's port."""
-        return self.other_mac("to_mac", self.receiver) if self.is_on_link else ""
+        return self.unexpected_mac("to_mac", self.receiver) if self.is_on_link else ""
 
     @property
-    def traced(self) -> Results:
-        """The tools' results that hold the agent's own account of these packets. Only the forward path has a tracer."""
-        return self.context.tools_at(self.sender) if self.way == "there" else Results()
+    def agent_trace(self) -> ToolResults:
+        """The tool results with mm-trace's account of these packets. Only the forward path has a tracer."""
+        return self.context.tools_at(self.sender) if self.is_forward else ToolResults()
 
     # What the topology should do with the packets
 
     @property
-    def simulation(self) -> Simulation:
-        """Of the request and its reply, whichever of them this direction is."""
+    def expected(self) -> Expectation:
+        """What the virtual topology should do with this traffic: both with the request and with its reply."""
         return self.context.simulator.simulate(self._traffic)
 
     @cached_property
     def _traffic(self) -> Traffic:
-        """The packets that were seen, else those that were asked for."""
-        if self.lost:
-            return self._traffic_between(self.service, [self.lost[0].source], [self.lost[0].destination])
-        flows = filter(self._may_be_of_a_request, self.sent) if self.sent else self.entering
+        """The traffic to simulate: a lost packet, else that of the busiest flow, else the service that was asked for."""
+        if self.lost_packets:
+            return self._traffic_between(self.service, [self.lost_packets[0].source], [self.lost_packets[0].destination])
+        flows = filter(self._may_be_of_a_request, self.sent_flows) if self.sent_flows else self.entering_flows
         busiest = max(flows, key=itemgetter("more"), default=None)
         if busiest is None:
             return Traffic(self.service)
-        return self._traffic_between(narrow_service(self.service, busiest, self.way), busiest["sources"], busiest["destinations"])
+        return self._traffic_between(narrow_service(self.service, busiest, self.direction), busiest["sources"], busiest["destinations"])
 
     def _may_be_of_a_request(self, flow: PathFlow) -> bool:
-        """The sender may also answer the receiver's own connections, which come from a higher port than they go to."""
+        """Whether a flow may carry the sender's requests. Its replies to the receiver's connections go from a lower to a higher port."""
         return bool(self.service.port) or (flow["to_port"] or 0) <= (flow["from_port"] or 0)
 
     def _traffic_between(self, service: Service, sources: list[str], destinations: list[str]) -> Traffic:
-        """A flow has an address and its translation. The outside can only reach a VM by the address that the simulation chooses."""
+        """The traffic with these addresses. Each list has an address as it was sent and, after NAT, as it was translated."""
         if self.sender.outside:
             return Traffic(service, outside=next(iter(sources), ""))
         if self.receiver.outside:
             return Traffic(service, outside=next(iter(destinations), ""))
-        floating = [address for address in destinations if address in self.receiver.end["floating"]]
-        return Traffic(service, dialled=next(iter(floating or destinations), "") if self.way == "there" else "")
-
-    def hosts_behind(self, decision: Decision | None) -> Dependency | None:
-        """Where to look further if the topology only reflects the state of hosts: a port that is not active, or learnt routes."""
-        if decision is None:
-            return None
-        for site in (self.sender, self.receiver):
-            if site.is_unplugged and site.end["port"] == decision.subject.id:
-                return Dependency((site.where,), AGENT_CHECKS)
-        gateways = self.context.gateways_of(decision.subject.id)
-        return Dependency(gateways, ROUTING_CHECKS) if gateways and (self.sender.outside or self.receiver.outside) else None
+        floating = [address for address in destinations if address in self.receiver.endpoint["floating"]]
+        return Traffic(service, dialled=next(iter(floating or destinations), "") if self.is_forward else "")
 
     # Pings that leave no flow
 
     @property
     def may_leave_no_flow(self) -> bool:
-        """Connection tracking and NAT read the ICMP identifier, which the kernel cannot match: the agent forwards each ping itself."""
-        earlier_pings_left_one = any(flow["protocol"] == ICMP and not flow["arp"] for flow in forwarding(self.leaving))
+        """Whether the packets may be pings that the agent forwards itself, without a flow in the kernel.
+
+        It does so behind connection tracking or NAT: both read the ICMP identifier, which the kernel cannot match.
+        """
+        earlier_pings_left_one = any(flow["protocol"] == ICMP and not flow["arp"] for flow in forwarding_flows(self.tap_flows))
         if earlier_pings_left_one or self.service.protocol not in (None, ICMP):
             return False
-        return self.sender.end["filtered"] or self.receiver.end["filtered"] or not self.is_bridged
+        return self.sender.endpoint["filtered"] or self.receiver.endpoint["filtered"] or not self.is_bridged
 
     @property
-    def _is_quiet(self) -> bool:
-        """Whether the sender's tap received too little for the packets to be among it, and none reached the other host."""
-        if self.sender.counters is None or in_use(self._from_tunnel):
+    def _tap_is_quiet(self) -> bool:
+        """Whether the sender's tap counted too few packets for flowless pings to be among them, and none reached the other host."""
+        if self.sender.counters is None or active_ip_flows(self._tunnel_flows):
             return False
-        expected = self.requests / 2 if self.requests >= FEW else 0
-        return self.sender.outside_flows("received") <= expected
+        too_few = self.pending_requests / 2 if self.pending_requests >= MIN_LOST_PACKETS else 0
+        return self.sender.packets_outside_flows("received") <= too_few
 
     @cached_property
-    def is_flowless(self) -> bool:
+    def may_be_flowless_pings(self) -> bool:
         """Whether no flow shows the packets on the sender's host, and yet they may be pings that the agent forwards."""
-        if self.absent or self.sender.flows is None or self.used:
+        if self.proven_silent or self.sender.flows is None or self.active_flows:
             return False
-        return self.may_leave_no_flow and not self._is_quiet and not self.foreign_source
+        return self.may_leave_no_flow and not self._tap_is_quiet and not self.foreign_source
 
     @property
     def is_unobserved(self) -> bool:
         """Whether the flows of the sender's host cannot tell anything about the packets."""
-        return self.is_flowless or (self.sender.flows is None and not self.absent)
+        return self.may_be_flowless_pings or (self.sender.flows is None and not self.proven_silent)
 
     @cached_property
-    def pings_arrive(self) -> bool:
+    def flowless_pings_arrive(self) -> bool:
         """Whether pings reach the receiver's host, although they left no flow on the sender's."""
-        if not self.is_flowless or self.used_by_any_service:
+        if not self.may_be_flowless_pings or self.active_flows_of_any_service:
             return False
-        return packets_in(self._received) > SOME and self.is_only_sender
+        return count_packets(self._active_receiver_flows) > MIN_COUNTED_PACKETS and self.is_only_sender
 
     @cached_property
-    def pings_are_counted(self) -> bool:
-        """Whether all of these pings arrive: the tap's counter agrees, or every request has its reply."""
-        if not self.pings_arrive:
+    def flowless_pings_all_arrive(self) -> bool:
+        """Whether the receiver's host counts as many flowless pings as the sender's tap does, or as there are requests to answer."""
+        if not self.flowless_pings_arrive:
             return False
-        arrived = packets_in(self._received)
-        tap_agrees = self.sender.counters is not None and abs(self.sender.without_flow() - arrived) < SOME
-        return tap_agrees or abs(self.requests - arrived) <= 1
+        arrived = count_packets(self._active_receiver_flows)
+        tap_agrees = self.sender.counters is not None and abs(self.sender.estimate_flowless_packets() - arrived) < MIN_COUNTED_PACKETS
+        return tap_agrees or abs(self.pending_requests - arrived) <= 1
 
     # The receiver's host
 
@@ -310,49 +325,59 @@ class Direction:
         if flow["sources"] or flow["destinations"]:
             return from_sender if self.sender.outside else flow["tunnel_from"] is not None
         # A flow for any address serves one host and one port.
-        for_another_port = self.receiver.port and flow["out_ports"] and not self.receiver.to_tap([flow])
+        for_another_port = self.receiver.port and flow["out_ports"] and not self.receiver.flows_to_tap([flow])
         return from_sender and not for_another_port
 
     @cached_property
-    def _from_tunnel(self) -> Flows:
+    def _tunnel_flows(self) -> Flows:
         return list(filter(self._comes_from_tunnel, self._flows_at(self.receiver)))
 
     @cached_property
-    def arriving(self) -> Flows:
-        """The flows that take the packets on the receiver's host, used or not."""
+    def receiver_flows(self) -> Flows:
+        """The flows that take the traced packets on the receiver's host, active or idle."""
         if self.is_local:
             return [flow for flow in self._flows_at(self.receiver) if not flow["tunnel_from"]]
-        return self._from_tunnel
+        return self._tunnel_flows
 
     @cached_property
-    def _received(self) -> Flows:
-        return in_use(self.arriving)
+    def _active_receiver_flows(self) -> Flows:
+        return active_ip_flows(self.receiver_flows)
 
     @cached_property
-    def arrived(self) -> Flows:
-        """Those of them that IP packets used between the samples."""
-        if self.pings_are_counted:
-            return [{**flow, "protocol": ICMP} for flow in self._received]
-        return self._received
+    def arrived_flows(self) -> Flows:
+        """The receiver's flows that IP packets used between the two samples."""
+        if self.flowless_pings_all_arrive:
+            return [{**flow, "protocol": ICMP} for flow in self._active_receiver_flows]
+        return self._active_receiver_flows
+
+    @property
+    def arrived_packets(self) -> int:
+        """How many packets the receiver's host counted between the two samples; a lower bound."""
+        return count_packets(self.arrived_flows)
+
+    @property
+    def arrived_bytes(self) -> int:
+        """The bytes of `arrived_packets`."""
+        return count_bytes(self.arrived_flows)
 
     @property
     def is_only_sender(self) -> bool:
         """Whether the packets that arrived are the sender's: their flows say so, or its host's other taps received too few."""
-        if not any_shared(self._received):
+        if not any_wildcard_source(self._active_receiver_flows):
             return True
         if not (self.sender.datapath_ports and self.sender.counters) or self.sender.outside:
             return False
-        return 2 * self.sender.received_on_other_taps() < packets_in(self._received)
+        return 2 * self.sender.received_on_other_taps() < count_packets(self._active_receiver_flows)
 
     @property
-    def is_delivered(self) -> bool:
-        """Whether packets provably pass the receiver's tap: its counter agrees with the flows, and has little else."""
+    def tap_confirms_delivery(self) -> bool:
+        """Whether the packets provably pass the receiver's tap: its counter is above zero, and they make up at least half of it."""
         if self.receiver.counters is None:
             return False
-        arrived = packets_in(self.arrived)
-        return 0 < self.receiver.outside_flows("sent") + arrived <= 2 * arrived + SOME
+        ours_and_unexplained = self.arrived_packets + self.receiver.packets_outside_flows("sent")
+        return 0 < ours_and_unexplained <= 2 * self.arrived_packets + MIN_COUNTED_PACKETS
 
     @property
     def protocols(self) -> set[int | None]:
         """The IP protocols of the packets; None stands for any."""
-        return protocols_in(self.sent) or {self.service.protocol}
+        return protocols_in(self.sent_flows) or {self.service.protocol}

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read the log of an agent's tracer (mm-trace): what the simulation did with a packet. PRIVATE to the collection."""
+"""Parse the log of an agent's tracer (mm-trace), which says what the agent did with a packet."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from typing import NamedTuple
 from ...texts import t
 
 
-class Simulation(NamedTuple):
+class AgentTrace(NamedTuple):
     """What the agent did with the traced packets."""
 
     lines: list[str]  # the steps of one packet, for people
@@ -20,14 +20,14 @@ class Simulation(NamedTuple):
     fix: str = ""  # empty unless the log names the chain that dropped them
 
 
-class _Stage(NamedTuple):
+class _LogPattern(NamedTuple):
     name: str
     pattern: str  # the agent's message; a group is the object that it is about
     text: str  # key of its explanation
     drops: bool
 
 
-class _Step(NamedTuple):
+class _LogStep(NamedTuple):
     stage: str
     text: str
     drops: bool
@@ -38,27 +38,27 @@ _MOST_PACKETS = 50
 _UUID = r"([0-9a-f-]{36})"
 # The messages are those in the sources of MidoNet 2015.06 and 5.6: Coordinator,
 # Port, Filters, Bridge, RouterBase, FlowTranslator, PacketWorkflow.
-_STAGES = (
-    _Stage("port", rf"(?:ingresses port: |ingressing \w*Port \[id=){_UUID}", "enters", False),
-    _Stage("port", rf"gressing \w*Port \[id={_UUID} active=\w+ adminStateUp=false", "port_down", True),
-    _Stage("filter", r"(?:Filters|chain|on port \S+) returned:? ACCEPT", "accepted", False),
-    _Stage(
+_LOG_PATTERNS = (
+    _LogPattern("port", rf"(?:ingresses port: |ingressing \w*Port \[id=){_UUID}", "enters", False),
+    _LogPattern("port", rf"gressing \w*Port \[id={_UUID} active=\w+ adminStateUp=false", "port_down", True),
+    _LogPattern("filter", r"(?:Filters|chain|on port \S+) returned:? ACCEPT", "accepted", False),
+    _LogPattern(
         "filter",
         r"returned:? (?:DROP|REJECT)|due to egress filter|PostRouting (?:DROP|REJECT)",
         "refused",
         True,
     ),
-    _Stage("bridge", rf"Bridge {_UUID} is (?:administratively )?down", "bridge_down", True),
-    _Stage("bridge", r"MAC (\S+), VLAN \S+ is not learned", "flooded", False),
-    _Stage("bridge", rf"on port {_UUID}: [Ff]orward", "forwarded", False),
-    _Stage("router", rf"Router {_UUID} (?:state is|is administratively) down", "router_down", True),
-    _Stage("router", r"No route to network\D+([0-9.]+)", "no_route", True),
-    _Stage("router", r"(BLACKHOLE|REJECT) route", "dead_route", True),
-    _Stage("router", r"(?:mac|MAC) unknown|ARP timeout at router", "no_arp", True),
-    _Stage("router", r"(?:routing packet to|Forwarding packet to MAC) (\S+)", "routed", False),
-    _Stage("output", r"towards local dp port (\d+)", "local", False),
-    _Stage("output", r"towards remote host (\S+)", "remote", False),
-    _Stage("flow", r"skipping flow creation", "no_flow", False),
+    _LogPattern("bridge", rf"Bridge {_UUID} is (?:administratively )?down", "bridge_down", True),
+    _LogPattern("bridge", r"MAC (\S+), VLAN \S+ is not learned", "flooded", False),
+    _LogPattern("bridge", rf"on port {_UUID}: [Ff]orward", "forwarded", False),
+    _LogPattern("router", rf"Router {_UUID} (?:state is|is administratively) down", "router_down", True),
+    _LogPattern("router", r"No route to network\D+([0-9.]+)", "no_route", True),
+    _LogPattern("router", r"(BLACKHOLE|REJECT) route", "dead_route", True),
+    _LogPattern("router", r"(?:mac|MAC) unknown|ARP timeout at router", "no_arp", True),
+    _LogPattern("router", r"(?:routing packet to|Forwarding packet to MAC) (\S+)", "routed", False),
+    _LogPattern("output", r"towards local dp port (\d+)", "local", False),
+    _LogPattern("output", r"towards remote host (\S+)", "remote", False),
+    _LogPattern("flow", r"skipping flow creation", "no_flow", False),
 )
 # Each with the words of 5.x, then those of 2015.06.
 _CHAIN = re.compile(rf"(?:Testing against Chain \[name=|Processing chain with name )(.{{1,200}}?) (?:id=|and ID ){_UUID}")
@@ -69,8 +69,8 @@ _DROPPING_RULE = re.compile(
 _NEUTRON_CHAIN = re.compile(rf"OS_PORT_{_UUID}_(INBOUND|OUTBOUND|ANTI_SPOOF)")
 
 
-def read(log: str, addresses: Sequence[Sequence[str]], names: Mapping[str, str]) -> Simulation:
-    """The simulation of the packets between two ends. Other people's tracers write to the same log.
+def parse_agent_trace(log: str, addresses: Sequence[Sequence[str]], names: Mapping[str, str]) -> AgentTrace:
+    """What the agent did with the packets between two endpoints. Other people's tracers write to the same log.
 
     addresses  the IPv4 addresses of the sender and of the receiver; an empty list stands for any
     names      what to call an object in place of its UUID
@@ -78,26 +78,26 @@ def read(log: str, addresses: Sequence[Sequence[str]], names: Mapping[str, str])
     by_cookie: dict[str, list[str]] = defaultdict(list)
     for cookie, message in re.findall(r"\[cookie:(\d+)\] *(.{0,1000})", log):
         by_cookie[cookie].append(message)
-    packets = [messages for messages in by_cookie.values() if _is_between(messages, addresses)]
+    packets = [messages for messages in by_cookie.values() if _matches_endpoints(messages, addresses)]
     if not packets:
-        return Simulation([t("tool.not_simulated")])
+        return AgentTrace([t("tool.not_simulated")])
 
-    journeys = [list(_steps(messages, names)) for messages in packets[:_MOST_PACKETS]]
-    longest = dict.fromkeys(f"{t(f'stage.{step.stage}')}: {step.text}" for step in max(journeys, key=len))
+    steps_by_packet = [list(_parse_steps(messages, names)) for messages in packets[:_MOST_PACKETS]]
+    longest = dict.fromkeys(f"{t(f'stage.{step.stage}')}: {step.text}" for step in max(steps_by_packet, key=len))
     lines = [t("tool.simulated", n=len(packets)), *longest]
-    first_drop, *other_drops = {_drop(journey) for journey in journeys}
+    first_drop, *other_drops = {_dropping_step(steps) for steps in steps_by_packet}
     if first_drop is None or other_drops:
-        return Simulation(lines)
-    return Simulation(lines, first_drop.text, first_drop.fix)
+        return AgentTrace(lines)
+    return AgentTrace(lines, first_drop.text, first_drop.fix)
 
 
-def _is_between(messages: list[str], addresses: Sequence[Sequence[str]]) -> bool:
-    """Whether a packet's match, the first thing that is logged of it, goes from the first end to the second."""
+def _matches_endpoints(messages: list[str], addresses: Sequence[Sequence[str]]) -> bool:
+    """Whether a packet's match, the first thing that is logged of it, goes from the first endpoint to the second."""
     match = re.search(r"NetworkSrc=([0-9.]+), NetworkDst=([0-9.]+)", " ".join(messages))
     return match is not None and all(not own or logged in own for logged, own in zip(match.groups(), addresses, strict=False))
 
 
-def _steps(messages: list[str], names: Mapping[str, str]) -> Iterator[_Step]:
+def _parse_steps(messages: list[str], names: Mapping[str, str]) -> Iterator[_LogStep]:
     """The steps of one packet. 5.x logs the filter's verdict after the rule that matched; 2015.06 may log only the rule."""
     chains: dict[str, str] = {}
     rule_is_known = False
@@ -106,27 +106,28 @@ def _steps(messages: list[str], names: Mapping[str, str]) -> Iterator[_Step]:
             chains[chain[2]] = chain[1]
         if matched := _DROPPING_RULE.search(message):
             chain_id, action, condition = matched.groups()
-            yield _rule_step(chain_id, names.get(chain_id) or chains.get(chain_id, chain_id), f"{action} ({condition.strip()})", names)
+            yield _describe_rule(chain_id, names.get(chain_id) or chains.get(chain_id, chain_id), f"{action} ({condition.strip()})", names)
             rule_is_known = True
-        for stage in _STAGES:
+        for stage in _LOG_PATTERNS:
             found = re.search(stage.pattern, message)
             repeats_rule = stage.text == "refused" and rule_is_known
             if found and not repeats_rule:
                 what = "".join(found.groups())
-                yield _Step(stage.name, t(f"simulation.{stage.text}", what=names.get(what, what)), stage.drops)
+                yield _LogStep(stage.name, t(f"simulation.{stage.text}", what=names.get(what, what)), stage.drops)
 
 
-def _rule_step(chain_id: str, chain: str, rule: str, names: Mapping[str, str]) -> _Step:
+def _describe_rule(chain_id: str, chain: str, rule: str, names: Mapping[str, str]) -> _LogStep:
+    """The step for a rule that dropped a packet, with its fix. A chain that Neutron made is named after its port."""
     neutron = _NEUTRON_CHAIN.fullmatch(chain)
     if neutron is None:
-        return _Step("filter", t("simulation.rule", chain=chain, rule=rule), True, t("trace_fix.chain", chain=chain_id))
+        return _LogStep("filter", t("simulation.rule", chain=chain, rule=rule), True, t("trace_fix.chain", chain=chain_id))
     port, kind = neutron[1], neutron[2].lower()
     text = t(f"simulation.neutron_{kind}", what=names.get(port, port))
-    return _Step("filter", text, True, t(f"trace_fix.neutron_{kind}", port=port))
+    return _LogStep("filter", text, True, t(f"trace_fix.neutron_{kind}", port=port))
 
 
-def _drop(journey: list[_Step]) -> _Step | None:
+def _dropping_step(steps: list[_LogStep]) -> _LogStep | None:
     """The step that dropped a packet. A flooded packet is refused by some ports and still leaves through others."""
-    if any(step.stage == "output" for step in journey):
+    if any(step.stage == "output" for step in steps):
         return None
-    return next((step for step in journey if step.drops), None)
+    return next((step for step in steps if step.drops), None)

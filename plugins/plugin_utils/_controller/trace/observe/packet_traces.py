@@ -1,190 +1,175 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Where each captured packet was seen, and where it was missed. PRIVATE to the collection: may change without notice."""
+"""Where each captured packet was seen, and where it was missed."""
 
 from __future__ import annotations
 
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Sequence
+from enum import IntEnum
 from functools import partial
 from typing import NamedTuple, cast
 
 from ...network.packet import TCP, UDP
 from ...network.service import Service
-from ..endpoints.attachment import Site
-from ..localize import taps
-from ..localize.trace import CAPTURE, Hop, Walk
-from ..phrases import Text, phrase
-from .capture import ARP, Capture, Packet, Sighting
-from .measurements import Direction
+from .attachment import Attachment
+from .capture import Capture, CapturedPacket, Match
+from .measurements import Measurements
 
-# The points that a packet passes: the sender's tap, the tunnel interfaces of both hosts, and the receiver's tap.
-SENT, LEFT, CAME, DELIVERED = range(4)
-_SCAN = 3  # an unnamed outside address that sends no more packets than this is a passing scanner
+_SCANNER_PACKETS = 3  # an unnamed outside address that sends no more packets than this is a passing scanner
 
-Wanted = Callable[[Direction, Packet], bool]
+PacketFilter = Callable[[Measurements, CapturedPacket], bool]
 
 
-class Trail(NamedTuple):
-    """One packet on its way."""
+class Point(IntEnum):
+    """The capture points, in the order in which a packet passes them."""
 
-    direction: Direction  # between the sites that it uses
-    sightings: tuple[Sighting, ...]  # at each point
+    SENDER_TAP = 0
+    TUNNEL_ENTRY = 1  # the underlay interface of the sender's host
+    TUNNEL_EXIT = 2  # that of the receiver's host
+    RECEIVER_TAP = 3
 
     @property
-    def last(self) -> int:
-        """The last point that saw it."""
-        return max(point for point, sighting in enumerate(self.sightings) if sighting)
+    def is_tap(self) -> bool:
+        return self in (Point.SENDER_TAP, Point.RECEIVER_TAP)
+
+
+class PacketTrace(NamedTuple):
+    """One packet, followed through the captures."""
+
+    measured: Measurements  # of the path that it takes
+    matches: tuple[Match, ...]  # its copy at each Point
 
     @property
-    def missed(self) -> int | None:
-        """The next point that provably did not."""
-        return next((point for point in range(self.last, DELIVERED + 1) if self.sightings[point] is False), None)
+    def last_seen(self) -> Point:
+        return max(point for point in Point if self.matches[point])
 
     @property
-    def packet(self) -> Packet:
+    def missed_at(self) -> Point | None:
+        """The first point after `last_seen` that provably did not see the packet."""
+        return next((point for point in Point if point > self.last_seen and self.matches[point] is False), None)
+
+    @property
+    def is_lost(self) -> bool:
+        return self.missed_at is not None
+
+    @property
+    def packet(self) -> CapturedPacket:
         """The packet as it was sent."""
-        return self.at(SENT)
+        return self.seen_at(Point.SENDER_TAP)
 
     @property
     def service(self) -> Service:
-        return service_of(self.packet, self.direction)
+        return service_of(self.packet, self.measured)
 
-    def at(self, point: int) -> Packet:
-        """The packet as a point saw it, which it must have."""
-        return cast("Packet", self.sightings[point])
-
-
-def delivered(trails: Iterable[Trail]) -> list[Trail]:
-    return [trail for trail in trails if trail.last == DELIVERED]
+    def seen_at(self, point: Point) -> CapturedPacket:
+        """The packet as it was captured at a point that is known to have seen it."""
+        return cast("CapturedPacket", self.matches[point])
 
 
-def packets_of(trails: Iterable[Trail], point: int = SENT) -> list[Packet]:
-    return [trail.at(point) for trail in trails]
+def delivered_only(packet_traces: Iterable[PacketTrace]) -> list[PacketTrace]:
+    return [traced for traced in packet_traces if traced.last_seen is Point.RECEIVER_TAP]
 
 
-def along(trails: Iterable[Trail], direction: Direction) -> list[Trail]:
-    return [trail for trail in trails if trail.direction is direction]
+def packets_at(packet_traces: Iterable[PacketTrace], point: Point) -> list[CapturedPacket]:
+    return [traced.seen_at(point) for traced in packet_traces]
 
 
-def tap_capture(direction: Direction, site: Site) -> Capture | None:
-    """The capture on a site's tap or uplink."""
-    return _capture(direction, site, lambda kind, link: kind != "bgp" and link == site.interface)
+def on_path(packet_traces: Iterable[PacketTrace], measured: Measurements) -> list[PacketTrace]:
+    """The packets that use this sender and this receiver. With several uplinks, others may not."""
+    return [traced for traced in packet_traces if traced.measured is measured]
 
 
-def tunnel_capture(direction: Direction, site: Site) -> Capture | None:
-    """The capture on the tunnel interface of its host."""
-    return _capture(direction, site, lambda kind, _peer: kind == "tunnel")
+def tap_capture(measured: Measurements, attachment: Attachment) -> Capture | None:
+    """The capture on a tap or uplink."""
+    return _find_capture(measured, attachment, lambda kind, link: kind != "bgp" and link == attachment.interface)
 
 
-def _capture(direction: Direction, site: Site, is_wanted: Callable[[str, str], bool]) -> Capture | None:
-    # Without the window, a capture proves no loss.
-    if not site.window:
+def tap_capture_or_empty(measured: Measurements, attachment: Attachment) -> Capture:
+    return tap_capture(measured, attachment) or Capture()
+
+
+def tunnel_capture(measured: Measurements, attachment: Attachment) -> Capture | None:
+    """The capture on the underlay interface of an attachment's host."""
+    return _find_capture(measured, attachment, lambda kind, _peer: kind == "tunnel")
+
+
+def _find_capture(measured: Measurements, attachment: Attachment, is_wanted: Callable[[str, str], bool]) -> Capture | None:
+    """The first capture on the attachment's host whose label, KIND:NAME, is wanted."""
+    if not attachment.window:  # a capture proves no loss unless it is known when it ran
         return None
-    for point, capture in direction.context.tools_at(site).captures.items():
-        kind, _colon, name = point.partition(":")
+    for label, capture in measured.context.tools_at(attachment).captures.items():
+        kind, _colon, name = label.partition(":")
         if is_wanted(kind, name):
             return capture
     return None
 
 
-def on_tap(direction: Direction, site: Site) -> Capture:
-    """The capture on a site's tap or uplink; an empty one if there is none."""
-    return tap_capture(direction, site) or Capture()
-
-
-def is_between(direction: Direction, packet: Packet) -> bool:
-    """Whether a packet is of the traced service, and goes from the sender to the receiver."""
-    if packet.protocol == ARP or packet.is_error:
-        return False
-    if direction.service.port not in (None, service_of(packet, direction).port):
-        return False
-    return direction.means([packet.source], direction.sender) and direction.means([packet.destination], direction.receiver)
-
-
-def sent_on(direction: Direction, wanted: Wanted) -> list[Packet]:
-    """The wanted packets on the sender's tap or uplink."""
-    sender = direction.sender
-    sent = on_tap(direction, sender).select(partial(wanted, direction))
-    from_anywhere = direction.way == "there" and sender.outside and not sender.addresses
-    if not from_anywhere:
-        return sent
-    sources = Counter(packet.source for packet in sent)
-    return [packet for packet in sent if sources[packet.source] > _SCAN]
-
-
-def trails_of(directions: Sequence[Direction], wanted: Wanted) -> list[Trail]:
-    """The wanted packets of each sending site that got furthest or were provably lost."""
-    by_sender: dict[Site, list[Direction]] = {}
-    for direction in directions:
-        by_sender.setdefault(direction.sender, []).append(direction)
-    trails = []
-    for options in by_sender.values():
-        trails += _closest(options, sent_on(options[0], wanted))
-    furthest = max([LEFT, *(trail.last for trail in trails)])
-    return [trail for trail in trails if trail.last == furthest or trail.missed]
-
-
-def _closest(options: Sequence[Direction], sent: Sequence[Packet]) -> list[Trail]:
-    """The trail of each packet towards the site that it got closest to; in doubt, the one that most packets got close to."""
-    by_receiver = [_towards(direction, sent) for direction in options]
-    by_receiver.sort(key=lambda trails: -sum(trail.last for trail in trails))
-    return [max(choices, key=lambda trail: (trail.last, trail.missed is None)) for choices in zip(*by_receiver, strict=True)]
-
-
-def _towards(direction: Direction, sent: Sequence[Packet]) -> list[Trail]:
-    """The trails of packets towards one site. Each capture also holds the other direction, whose packets may look alike."""
-    sender, receiver = direction.sender, direction.receiver
-    goals = receiver.addresses.union(packet.destination for packet in sent)
-
-    def sightings(capture: Capture | None, is_ours: Callable[[Packet], bool]) -> Sequence[Sighting]:
-        return capture.only(is_ours).copies(sent, sender.window) if capture and sent else [None] * len(sent)
-
-    def in_tunnel(site: Site) -> Sequence[Sighting]:
-        capture = None if direction.is_local else tunnel_capture(direction, site)
-        return sightings(capture, lambda packet: packet.tunnel_to in receiver.tunnel_addresses)
-
-    at_tap = sightings(tap_capture(direction, receiver), lambda packet: packet.destination in goals)
-    return [Trail(direction, points) for points in zip(sent, in_tunnel(sender), in_tunnel(receiver), at_tap, strict=True)]
-
-
-def service_of(packet: Packet, direction: Direction) -> Service:
-    """The protocol, and the port at the trace's receiver."""
+def service_of(packet: CapturedPacket, measured: Measurements) -> Service:
+    """The packet's protocol, and its port at the destination of the trace."""
     if packet.protocol not in (TCP, UDP):
         return Service(packet.protocol)
     source_port, destination_port = packet.ports
-    port = destination_port if direction.way == "there" else source_port
+    port = destination_port if measured.is_forward else source_port
     return Service(packet.protocol, port or None)
 
 
-def main_service(packets: Sequence[Packet], direction: Direction) -> Service:
-    return Counter(service_of(packet, direction) for packet in packets).most_common(1)[0][0]
+def is_traced_packet(measured: Measurements, packet: CapturedPacket) -> bool:
+    """Whether a packet is of the traced service, and goes from the sender to the receiver."""
+    if packet.is_arp or packet.is_icmp_error:
+        return False
+    if measured.service.port not in (None, service_of(packet, measured).port):
+        return False
+    return measured.addresses_match([packet.source], measured.sender) and measured.addresses_match([packet.destination], measured.receiver)
 
 
-def walk_of(trails: Sequence[Trail], last: int = DELIVERED, missed: int | None = None) -> Walk:
-    """The walk that most of these packets take, with its hops up to the point that missed some of them."""
-    direction = Counter(trail.direction for trail in trails).most_common(1)[0][0]
-    reach = [trail.last for trail in along(trails, direction)]
-    hops: list[Hop] = []
-    for point in (SENT, DELIVERED) if direction.is_local else (SENT, LEFT, CAME, DELIVERED):
-        site = direction.sender if point < CAME else direction.receiver
-        if point in (SENT, DELIVERED):
-            # The state of a tap does not matter once packets have passed it.
-            hops += [hop for hop in taps.state_of(direction, site).hops if hop.seen]
-        hop = Hop(direction.way, site.where, _name_of(point, direction), point != missed, CAPTURE, sum(got >= point for got in reach))
-        if last < point != missed:
-            hop = hop._replace(seen=None, packets=None, why=phrase("unseen.capture", host=site.where))
-        hops.append(hop)
-        if point == missed:
-            break
-    return Walk(direction, tuple(hops))
+def captured_at_sender(measured: Measurements, is_wanted: PacketFilter) -> list[CapturedPacket]:
+    """The wanted packets on the sender's tap or uplink. Scanners are left out if the source is any outside address."""
+    sender = measured.sender
+    sent = tap_capture_or_empty(measured, sender).select_with_fragments(partial(is_wanted, measured))
+    source_is_anyone = measured.is_forward and sender.outside and not sender.addresses
+    if not source_is_anyone:
+        return sent
+    packets_by_source = Counter(packet.source for packet in sent)
+    return [packet for packet in sent if packets_by_source[packet.source] > _SCANNER_PACKETS]
 
 
-def _name_of(point: int, direction: Direction) -> Text:
-    names = {
-        SENT: phrase("hop.datapath_for", vm=direction.receiver.name),
-        LEFT: phrase("hop.tunnel_in", host=direction.receiver.where),
-        CAME: phrase("hop.wire", host=direction.sender.where),
-        DELIVERED: phrase("hop.to", vm=direction.receiver.name),
-    }
-    return names[point]
+def trace_packets(paths: Sequence[Measurements], is_wanted: PacketFilter) -> list[PacketTrace]:
+    """Follow the wanted packets of each sending tap or uplink. Returns those that got furthest, and those that were provably lost."""
+    paths_by_sender: dict[Attachment, list[Measurements]] = defaultdict(list)
+    for path in paths:
+        paths_by_sender[path.sender].append(path)
+    packet_traces = []
+    for own_paths in paths_by_sender.values():
+        packet_traces += _trace_along_best_path(own_paths, captured_at_sender(own_paths[0], is_wanted))
+    furthest = max([Point.TUNNEL_ENTRY, *(traced.last_seen for traced in packet_traces)])
+    return [traced for traced in packet_traces if traced.last_seen == furthest or traced.is_lost]
+
+
+def _trace_along_best_path(paths: Sequence[Measurements], sent: Sequence[CapturedPacket]) -> list[PacketTrace]:
+    """For each packet, its trace along the path on which it got furthest. There is one path for each uplink that it may leave by."""
+    traces_by_path = [_match_captures(path, sent) for path in paths]
+    # On a tie, max() takes the first: the path on which the packets as a whole got furthest.
+    traces_by_path.sort(key=lambda packet_traces: -sum(traced.last_seen for traced in packet_traces))
+    candidates_by_packet = zip(*traces_by_path, strict=True)
+    return [max(candidates, key=lambda traced: (traced.last_seen, not traced.is_lost)) for candidates in candidates_by_packet]
+
+
+def _match_captures(measured: Measurements, sent: Sequence[CapturedPacket]) -> list[PacketTrace]:
+    """Look for each sent packet at the three later capture points of one path."""
+    sender, receiver = measured.sender, measured.receiver
+    destinations = receiver.addresses.union(packet.destination for packet in sent)
+
+    # Each capture also holds the opposite direction, whose packets may look alike.
+    def find_copies(capture: Capture | None, is_our_direction: Callable[[CapturedPacket], bool]) -> Sequence[Match]:
+        if capture is None or not sent:
+            return [None] * len(sent)
+        return capture.filter(is_our_direction).find_copies(sent, sender.window)
+
+    def find_in_tunnel(attachment: Attachment) -> Sequence[Match]:
+        capture = None if measured.is_local else tunnel_capture(measured, attachment)
+        return find_copies(capture, lambda packet: packet.tunnel_to in receiver.tunnel_addresses)
+
+    at_receiver = find_copies(tap_capture(measured, receiver), lambda packet: packet.destination in destinations)
+    matches_by_packet = zip(sent, find_in_tunnel(sender), find_in_tunnel(receiver), at_receiver, strict=True)
+    return [PacketTrace(measured, matches) for matches in matches_by_packet]

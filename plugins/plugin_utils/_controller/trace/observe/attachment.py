@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The place where an end's traffic enters and leaves the cloud, with its host's facts. PRIVATE to the collection."""
+"""The tap or uplink at which an endpoint's traffic enters and leaves the cloud, with the facts of its host."""
 
 from __future__ import annotations
 
@@ -21,9 +21,9 @@ from ...commands import with_labels
 from ...network.ip import is_in_network
 from ...texts import t
 from ...topology.links import is_uplink
-from ..observe.flows import Flows, packets_in
+from ..endpoints.resolve import EXTERNAL, ResolvedEndpoint
 from ..phrases import Text, phrase
-from .resolve import EXTERNAL, End
+from .flows import Flows, count_packets
 
 Side = Literal["received", "sent"]  # as the host counts: it receives what the VM sends
 
@@ -31,44 +31,45 @@ _UNSAMPLED = PathFlows(seconds=0, window=[], counters=[], flows=None, unread="",
 
 
 @dataclass(frozen=True, eq=False)
-class Site:
+class Attachment:
     """A tap or an uplink."""
 
-    end: End
+    endpoint: ResolvedEndpoint
     host: str  # inventory name; empty if the host is not in the inventory
     facts: HostFacts | None  # None if the host did not answer
     tunnel_addresses: frozenset[str]
 
     @property
     def name(self) -> str:
-        return t("hop.outside") if self.end["asked"] == EXTERNAL else self.end["asked"]
+        """What the screen calls the endpoint."""
+        return t("hop.outside") if self.endpoint["asked"] == EXTERNAL else self.endpoint["asked"]
 
     @property
-    def where(self) -> str:
+    def host_label(self) -> str:
         """The best known name of its host."""
-        return self.host or self.end["host"] or t("hop.unknown_host")
+        return self.host or self.endpoint["host"] or t("hop.unknown_host")
 
     @property
     def outside(self) -> bool:
-        return self.end["outside"]
+        return self.endpoint["outside"]
 
     @property
     def interface(self) -> str:
-        return self.end["interface"] or ""
+        return self.endpoint["interface"] or ""
 
     @property
     def addresses(self) -> set[str]:
-        """Fixed and floating ones."""
-        return {*self.end["addresses"], *self.end["floating"]}
+        """The endpoint's fixed and floating addresses."""
+        return {*self.endpoint["addresses"], *self.endpoint["floating"]}
 
     @property
     def has_no_agent(self) -> bool:
-        return self.end["alive"] is False
+        return self.endpoint["alive"] is False
 
     @property
     def is_unplugged(self) -> bool:
         """Whether its port is enabled, and yet not bound or not active."""
-        return self.end["admin_up"] is not False and (not self.end["host_id"] or self.end["active"] is False)
+        return self.endpoint["admin_up"] is not False and (not self.endpoint["host_id"] or self.endpoint["active"] is False)
 
     # Interfaces
 
@@ -85,7 +86,7 @@ class Site:
         return self.links.get(self.interface) if self.links else None
 
     def mtu_of(self, interface: str) -> int:
-        """0 if it is not known."""
+        """The MTU of one of the host's interfaces; 0 if it is not known."""
         if not self.links or interface not in self.links:
             return 0
         return self.links[interface]["mtu"] or 0
@@ -107,11 +108,11 @@ class Site:
         """All taps and uplinks in the host's datapath."""
         return [port for port in self.datapath_ports.values() if port["kind"] == "netdev"]
 
-    def takes_from_tap(self, flow: PathFlow) -> bool:
+    def matches_tap(self, flow: PathFlow) -> bool:
         """Whether a flow is for packets from the tap. If its port is not known, every flow for local packets may be."""
         return flow["in_port"] == self.port["number"] if self.port else not flow["tunnel_from"]
 
-    def to_tap(self, flows: Iterable[PathFlow]) -> Flows:
+    def flows_to_tap(self, flows: Iterable[PathFlow]) -> Flows:
         """The flows that output to the tap."""
         if self.port is None:
             return []
@@ -120,27 +121,33 @@ class Site:
     # Flows and counters
 
     @cached_property
-    def sample(self) -> PathFlows:
+    def flow_sample(self) -> PathFlows:
+        """The host's flows and counters, read twice a few seconds apart; empty if they were not read."""
         return (self.facts and self.facts["path_flows"]) or _UNSAMPLED
 
     @property
     def flows(self) -> Flows | None:
-        """The host's flows between the two ends; None if they are not known."""
-        return self.sample["flows"]
+        """The host's flows between the two endpoints; None if they are not known."""
+        return self.flow_sample["flows"]
 
     @property
     def seconds(self) -> float:
         """Time between the two samples of flows."""
-        return max(1.0, self.sample["seconds"])
+        return max(1.0, self.flow_sample["seconds"])
 
     @property
     def window(self) -> list[float]:
         """When the counters were read, by the host's clock: two times, or none. All captures were running meanwhile."""
-        return self.sample["window"] if len(self.sample["window"]) == 2 else []
+        return self.flow_sample["window"] if len(self.flow_sample["window"]) == 2 else []
+
+    def is_in_window(self, time: float) -> bool:
+        """Whether a time, by the host's clock, lies within `window`."""
+        start, end = self.window
+        return start <= time <= end
 
     @cached_property
     def _counters_by_link(self) -> dict[str, Counters]:
-        return {counters["link"]: counters for counters in self.sample["counters"]}
+        return {counters["link"]: counters for counters in self.flow_sample["counters"]}
 
     @property
     def counters(self) -> Counters | None:
@@ -151,52 +158,53 @@ class Site:
         counters = self._counters_by_link.get(port["name"])
         return counters["received"] if counters else 0
 
-    def _total(self, port: DatapathPort, side: Side) -> int:
+    def _port_total(self, port: DatapathPort, side: Side) -> int:
         """Packets of all flows of a port; 0 if flows were not totalled."""
-        return sum(totals[side] for totals in self.sample["ports"] if totals["number"] == port["number"])
+        return sum(totals[side] for totals in self.flow_sample["ports"] if totals["number"] == port["number"])
 
-    def in_flows(self, side: Side) -> int:
-        """The tap's packets that flows counted between the samples, whoever they were for; a lower bound."""
+    def packets_in_flows(self, side: Side) -> int:
+        """How many of the tap's packets any flow counted between the two samples; a lower bound."""
         if self.port is None:
             return 0
         flows = self.flows or []
-        listed = self.to_tap(flows) if side == "sent" else filter(self.takes_from_tap, flows)
-        return max(self._total(self.port, side), packets_in(listed))
+        listed = self.flows_to_tap(flows) if side == "sent" else filter(self.matches_tap, flows)
+        return max(self._port_total(self.port, side), count_packets(listed))
 
-    def outside_flows(self, side: Side) -> int:
-        """The tap's packets that no flow counted; an upper bound, negative if the tap lost some, and 0 without counters."""
-        return self.counters[side] - self.in_flows(side) if self.counters else 0
+    def packets_outside_flows(self, side: Side) -> int:
+        """How many packets the tap counted beyond those of its flows; an upper bound. Negative if the tap lost some, 0 without counters."""
+        return self.counters[side] - self.packets_in_flows(side) if self.counters else 0
 
-    def without_flow(self) -> float:
+    def estimate_flowless_packets(self) -> float:
         """An estimate of the packets from the VM that left no flow."""
-        return self._scaled(self.counters["received"]) - self.in_flows("received") if self.counters else 0
+        return self._scale_to_sample(self.counters["received"]) - self.packets_in_flows("received") if self.counters else 0
 
-    def forwarded_by_agent(self) -> float:
-        """The same estimate for all VMs and uplinks of the host together."""
-        return max(0, sum(self._scaled(self._received_on(tap)) - self._total(tap, "received") for tap in self.taps))
+    def estimate_flowless_on_host(self) -> float:
+        """An estimate of the packets from all VMs and uplinks of the host that left no flow."""
+        return max(0, sum(self._scale_to_sample(self._received_on(tap)) - self._port_total(tap, "received") for tap in self.taps))
 
     def received_on_other_taps(self) -> int:
+        """How many packets the host's other VMs and uplinks sent while flows were sampled."""
         return sum(self._received_on(tap) for tap in self.taps if tap is not self.port)
 
-    def _scaled(self, packets: int) -> float:
+    def _scale_to_sample(self, packets: int) -> float:
         """A count over the window of the counters, scaled down to the shorter time between the samples of flows."""
         if not self.window:
             return packets
-        start, end = self.window
-        return packets / max(1, (end - start) / self.seconds)
+        start, stop = self.window
+        return packets / max(1, (stop - start) / self.seconds)
 
-    def sent_along_with(self, flows: Flows) -> int | None:
+    def packets_to_same_port(self, flows: Flows) -> int | None:
         """Packets that all of the host's flows sent to the same virtual port as these; None if flows were not totalled.
 
         Records without totals by tunnel key only show what went into the same tunnel port, for any destination.
         """
-        if not self.sample["ports"]:
+        if not self.flow_sample["ports"]:
             return None
-        if self.sample["tunnel_keys"]:
+        if self.flow_sample["tunnel_keys"]:
             keys = set(chain.from_iterable(flow["tunnel_keys"] for flow in flows))
-            return sum(totals["sent"] for totals in self.sample["tunnel_keys"] if totals["key"] in keys)
+            return sum(totals["sent"] for totals in self.flow_sample["tunnel_keys"] if totals["key"] in keys)
         ports = set(chain.from_iterable(flow["out_ports"] for flow in flows))
-        return sum(totals["sent"] for totals in self.sample["ports"] if totals["number"] in ports)
+        return sum(totals["sent"] for totals in self.flow_sample["ports"] if totals["number"] in ports)
 
     # The underlay
 
@@ -209,19 +217,21 @@ class Site:
 
     @property
     def tested_mtu(self) -> bool:
+        """Whether the host sent full-size pings to its peers."""
         return bool(self._pings("ping_full_size"))
 
-    def passes_small_only(self, other: Site) -> bool:
+    def passes_only_small_pings(self, other: Attachment) -> bool:
         """Whether pings to the other's tunnel address get through, and full-size ones do not."""
         small = {replied for peer, replied in self._pings("ping") if peer in other.tunnel_addresses}
         full = {replied for peer, replied in self._pings("ping_full_size") if peer in other.tunnel_addresses}
         return True in small and full == {False}
 
-    def _routes_to(self, other: Site) -> list[Route]:
+    def _routes_to(self, other: Attachment) -> list[Route]:
+        """The host's routes that cover the tunnel address of the other attachment's host."""
         routes = self.facts and self.facts["routes"]
         return [route for route in routes or () if _leads_to(route, other.tunnel_addresses)]
 
-    def route_to(self, other: Site) -> Route | None:
+    def route_to(self, other: Attachment) -> Route | None:
         """The host's route to the other's tunnel address; None if it has no unicast route, or policy rules may choose another."""
         routes = self._routes_to(other)
         if self.facts is None or not routes or len(other.tunnel_addresses) != 1:
@@ -231,7 +241,7 @@ class Site:
         best = max(routes, key=_precedence)
         return best if best["type"] == "unicast" else None
 
-    def static_neighbour(self, other: Site) -> str:
+    def static_neighbour(self, other: Attachment) -> str:
         """The other's tunnel address, or a router towards it, for which the host has a permanent ARP entry; else empty."""
         neighbours = self.facts and self.facts["neighbours"]
         next_hops = other.tunnel_addresses.union(route["gateway"] for route in self._routes_to(other))
@@ -242,6 +252,7 @@ class Site:
 
     @property
     def drops_by_reverse_path(self) -> bool:
+        """Whether the host's reverse path filter (rp_filter) dropped packets during the run."""
         stack = self.facts and self.facts["stack"]
         growth = stack and stack["delta"]
         return bool(growth and growth["reverse_path_drops"])
@@ -257,21 +268,22 @@ class Site:
         """Why a part of the host's facts is missing."""
         if self.facts is None:
             was_asked = self.host or self.outside
-            return phrase("unseen.silent" if was_asked else "unseen.inventory", host=self.where)
+            return phrase("unseen.silent" if was_asked else "unseen.inventory", host=self.host_label)
         about = self.facts["about"].get(subsystem)
         if about and about["reason"]:
-            return f"{self.where}: {with_labels(about['reason'])}"
-        return phrase("unseen.other", host=self.where)
+            return f"{self.host_label}: {with_labels(about['reason'])}"
+        return phrase("unseen.other", host=self.host_label)
 
     def why_no_flows(self) -> Text:
+        """Why the host's flows are not known."""
         if self.facts is None or self.facts["datapath"] is None:
             return self.why_unknown("datapath")
-        if self.sample["unread"]:
-            return f"{self.where}: {self.sample['unread']}"
+        if self.flow_sample["unread"]:
+            return f"{self.host_label}: {self.flow_sample['unread']}"
         about = self.facts["about"].get("path_flows")
         was_skipped = about is not None and about["state"] == "not_applicable"
-        if was_skipped or self.sample is not _UNSAMPLED:
-            return phrase("unseen.flows", n=self.facts["datapath"]["flows"] or 0, host=self.where)
+        if was_skipped or self.flow_sample is not _UNSAMPLED:
+            return phrase("unseen.flows", n=self.facts["datapath"]["flows"] or 0, host=self.host_label)
         return self.why_unknown("path_flows")
 
 
@@ -280,40 +292,42 @@ def _leads_to(route: Route, addresses: Iterable[str]) -> bool:
 
 
 def _precedence(route: Route) -> tuple[int, int]:
+    """A sort key for routes: the longest prefix is greatest, then the lowest metric."""
     _network, _slash, length = route["destination"].partition("/")
     return int(length or 0), -route["metric"]
 
 
-def sites(topology: Topology, facts: Mapping[str, HostFacts], end: End, host: str | None) -> list[Site]:
+def find_attachments(topology: Topology, facts: Mapping[str, HostFacts], endpoint: ResolvedEndpoint, host: str | None) -> list[Attachment]:
     """The tap of a VM; for the outside every uplink, also on gateways that did not answer.
 
     facts  of the hosts that answered, by inventory name
     host   the inventory name of the VM's host
     """
-    if not end["outside"]:
-        return [_site(topology, facts, end, host or "")]
-    names = inventory_names(facts)
+    if not endpoint["outside"]:
+        return [_build_attachment(topology, facts, endpoint, host or "")]
+    names = inventory_names_by_host_id(facts)
     hosts = {host["id"]: host for host in topology["hosts"] or ()}
     found = []
     for port in topology["all_ports"] or ():
         if is_uplink(port) and port["host_id"] in hosts:
             gateway = hosts[port["host_id"]]
-            found.append(_site(topology, facts, _at_uplink(end, port, gateway), names.get(gateway["id"], "")))
+            found.append(_build_attachment(topology, facts, _endpoint_at_uplink(endpoint, port, gateway), names.get(gateway["id"], "")))
     return found
 
 
-def inventory_names(facts: Mapping[str, HostFacts]) -> dict[str | None, str]:
+def inventory_names_by_host_id(facts: Mapping[str, HostFacts]) -> dict[str | None, str]:
     """The inventory names of the hosts that answered, by the UUIDs of their agents."""
     return {host["agent"]["host_id"]: name for name, host in facts.items() if host["agent"]}
 
 
-def _site(topology: Topology, facts: Mapping[str, HostFacts], end: End, host: str) -> Site:
-    members = topology["members"] if end["host_id"] else None
-    addresses = (member["address"] for member in members or () if member["host_id"] == end["host_id"])
-    return Site(end, host, facts.get(host), frozenset(filter(None, addresses)))
+def _build_attachment(topology: Topology, facts: Mapping[str, HostFacts], endpoint: ResolvedEndpoint, host: str) -> Attachment:
+    members = topology["members"] if endpoint["host_id"] else None
+    addresses = (member["address"] for member in members or () if member["host_id"] == endpoint["host_id"])
+    return Attachment(endpoint, host, facts.get(host), frozenset(filter(None, addresses)))
 
 
-def _at_uplink(outside: End, uplink: Port, gateway: Host) -> End:
+def _endpoint_at_uplink(outside: ResolvedEndpoint, uplink: Port, gateway: Host) -> ResolvedEndpoint:
+    """The outside endpoint, with the port and host of one uplink."""
     return {
         **outside,
         "port": uplink["id"],

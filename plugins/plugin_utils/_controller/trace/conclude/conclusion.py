@@ -1,0 +1,77 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The one place that turns what counters or captures localized into an outcome."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from ..localize.localization import Delivered, Localization, Lost
+from ..localize.loss_reason import MTU_CHECKS, SENDER_SILENT, TUNNEL_CHECKS, LossReason
+from ..observe.observation import end_on_forward_path, only_unchecked
+from ..phrases import phrase
+from .loss import describe_loss
+from .result import TraceResult, unknown_result
+
+
+def conclude(located: Localization) -> TraceResult:
+    """The result of the measurements alone, before it is compared with the virtual topology."""
+    if isinstance(located, Lost):
+        result = _conclude_loss(located)
+    elif isinstance(located, Delivered):
+        result = _conclude_delivery(located)
+    else:
+        result = unknown_result(located.why, located.observations)
+    if located.only_service is not None:
+        result = result.wrapped_in("one_service", traffic=str(located.only_service))
+    for further_fault in located.further_faults:
+        result = result.with_second_fault(conclude(further_fault))
+    return result
+
+
+def _conclude_loss(lost: Lost) -> TraceResult:
+    """A loss is "broken", unless all that is missing is a reply that the protocol does not require."""
+    result = describe_loss(lost)
+    if lost.only_new_connections:
+        return result.wrapped_in("only_new")
+    if lost.may_be_one_way:
+        return replace(result.with_sentence(phrase("trace_answer.one_way")), outcome="unknown")
+    return result
+
+
+def _conclude_delivery(delivered: Delivered) -> TraceResult:
+    """A delivery "works" only if every hop was checked and there is no caveat."""
+    if only_unchecked(delivered.observations):
+        return _conclude_partly_checked(delivered)
+    sender, receiver = delivered.forward.measured.sender, delivered.forward.measured.receiver
+    last_seen_at = delivered.back.measured.receiver
+    values = {"a": sender.name, "b": receiver.name, "tap": last_seen_at.interface, "x": last_seen_at.host_label}
+    if delivered.caveats:
+        return unknown_result((phrase("trace_answer.some_work", **values), *delivered.caveats), delivered.observations)
+    return TraceResult(
+        outcome="works",
+        answer=phrase("trace_answer.works_inside" if sender.outside else f"trace_answer.{delivered.extent}", **values),
+        observations=delivered.observations,
+        hosts=tuple(dict.fromkeys(observation.host for observation in delivered.observations)),
+        # If the tunnel works and no ping between the hosts does, the network only filters pings.
+        checks=tuple(check for check in TUNNEL_CHECKS + MTU_CHECKS if check != "underlay.ping.peer"),
+    )
+
+
+def _conclude_partly_checked(delivered: Delivered) -> TraceResult:
+    """No hop missed the packets, but some could not be checked. If the tunnel is among them, a firewall may still explain a fault."""
+    measured, observations = delivered.forward.measured, delivered.observations
+    unchecked = only_unchecked(observations)
+    answer = phrase("trace_answer.unknown", n=len(unchecked), total=len(observations), why=unchecked[0].why_unchecked)
+    result = unknown_result((answer, *delivered.caveats), observations)
+    tunnel_is_unchecked = not measured.is_local and None in (measured.sender.flows, measured.receiver.flows)
+    if tunnel_is_unchecked:
+        return replace(result, hosts=(measured.sender.host_label, measured.receiver.host_label), checks=("underlay.firewall",))
+    return result
+
+
+def discount_silence(result: TraceResult) -> TraceResult:
+    """The result when probes were asked for and cannot be sent. The user may have relied on them, so a silent sender proves nothing."""
+    if result.reason in (*SENDER_SILENT, LossReason.NEVER_CAME) and end_on_forward_path(result.observations):
+        return replace(result.wrapped_in("no_probes"), outcome="unknown", checks=())
+    return result

@@ -1,0 +1,58 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Choose between what captures and counters say."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from ..observe.measurements import Measurements
+from ..observe.observation import end_on_forward_path
+from . import taps
+from .by_captures import captures_are_reliable, localize_by_captures
+from .by_counters import localize_by_counters
+from .localization import Delivered, Localization, lost
+from .loss_reason import SENDER_SILENT, LossReason
+from .trace import Trace
+
+# Losses that counters can prove where a capture was too short or too uniform to show them.
+_PROVEN_BY_COUNTERS = (LossReason.DROPPED, LossReason.NO_NEW_CONNECTIONS, LossReason.LOSSY, LossReason.TAP_DROPS, LossReason.TAP_FILTER)
+# Losses before the receiver's tap that say nothing about it.
+_BEFORE_RECEIVER_TAP = (
+    *SENDER_SILENT,
+    LossReason.TAP_FILTER,
+    LossReason.WRONG_ADDRESS,
+    LossReason.NO_AGENT,
+    LossReason.NOT_SENT,
+    LossReason.LOST_BETWEEN,
+    LossReason.LOSSY,
+    LossReason.TOO_LARGE,
+    LossReason.HIDDEN,
+)
+
+
+def localize_loss(forward_paths: Sequence[Measurements], return_paths: Sequence[Measurements]) -> Localization:
+    """Where requests or replies are lost, by all that was measured. Each sequence has one entry for every uplink."""
+    located = _prefer_captures(forward_paths, return_paths)
+    return _add_receiver_fault(located, forward_paths[0]) if len(forward_paths) == 1 else located
+
+
+def _prefer_captures(forward_paths: Sequence[Measurements], return_paths: Sequence[Measurements]) -> Localization:
+    """What the captures say. Counters decide if the captures cannot tell, or show only a delivery and may have missed a loss."""
+    by_captures = localize_by_captures(forward_paths, return_paths)
+    shows_only_delivery = isinstance(by_captures, Delivered) and by_captures.is_proven
+    if by_captures and (not shows_only_delivery or captures_are_reliable(forward_paths)):
+        return by_captures
+    by_counters = localize_by_counters(forward_paths, return_paths, forward_paths[0].service)
+    return by_counters if by_captures is None or by_counters.reason in _PROVEN_BY_COUNTERS else by_captures
+
+
+def _add_receiver_fault(located: Localization, forward: Measurements) -> Localization:
+    """Add a broken tap of the receiver as a further fault, if packets are lost before they get that far."""
+    if located.reason not in _BEFORE_RECEIVER_TAP or not end_on_forward_path(located.observations):
+        return located
+    tap = taps.find_receiver_fault(forward)
+    if tap is None or tap.loss is None:
+        return located
+    return replace(located, further_faults=(*located.further_faults, lost(Trace(forward).extend(tap), tap.loss)))

@@ -1,0 +1,69 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The frames of probes.
+
+A host cannot send as one of its VMs. It can, however, hand a VM a request that seems to come from the other VM, and the reply then
+travels the real path.
+"""
+
+from __future__ import annotations
+
+import ipaddress
+import struct
+
+from ...network.packet import ECHO_REQUEST, ICMP, IPV4, TCP
+from ...network.service import Service
+from ..endpoints.resolve import ResolvedEndpoint
+
+PROBE_ID = 0x4D44  # "MD": the IP identification, ICMP identifier and TCP source port of probes
+
+_SOURCE_MAC = "020000004d44"
+_IP_HEADER = _TCP_HEADER = 20  # bytes
+_TTL = 1  # so that a VM that routes does not pass a probe on
+# Where each header has its checksum, in bytes from its start.
+_IP_CHECKSUM_AT, _TCP_CHECKSUM_AT, _ICMP_CHECKSUM_AT = 10, 16, 2
+
+
+def can_probe(source: ResolvedEndpoint, destination: ResolvedEndpoint, service: Service) -> bool:
+    """Whether probes can stand in for this traffic: pings or one TCP port, between the fixed addresses of two VMs."""
+    for endpoint in (source, destination):
+        if endpoint["kind"] != "vm" or endpoint["asked"] in endpoint["floating"]:
+            return False
+    return service.protocol in (None, ICMP) or (service.protocol == TCP and bool(service.port))
+
+
+def build_probe_frame(to_mac: str, source: str, destination: str, tcp_ports: tuple[int, int] | None) -> str:
+    """An Ethernet frame in hexadecimal: a TCP SYN from one port to the other, or without ports an echo request. `to_mac` has no colons."""
+    addresses = ipaddress.IPv4Address(source).packed + ipaddress.IPv4Address(destination).packed
+    if tcp_ports:
+        packet = _build_ipv4(TCP, addresses, _build_syn(addresses, tcp_ports))
+    else:
+        packet = _build_ipv4(ICMP, addresses, _build_echo_request())
+    return f"{to_mac}{_SOURCE_MAC}{IPV4:04x}{packet.hex()}"
+
+
+def _build_ipv4(protocol: int, addresses: bytes, payload: bytes) -> bytes:
+    """An IPv4 packet (RFC 791). `addresses` is the source followed by the destination."""
+    version_and_header_length = 0x45
+    header = struct.pack("!BxHH2xBB2x", version_and_header_length, _IP_HEADER + len(payload), PROBE_ID, _TTL, protocol) + addresses
+    return _insert_checksum(header, _IP_CHECKSUM_AT) + payload
+
+
+def _build_syn(addresses: bytes, ports: tuple[int, int]) -> bytes:
+    """A TCP SYN without options (RFC 9293)."""
+    sequence, acknowledged, data_offset, syn_flag, window = 1, 0, 0x50, 0x02, 1024
+    header = struct.pack("!HHIIBBH4x", *ports, sequence, acknowledged, data_offset, syn_flag, window)
+    pseudo_header = addresses + struct.pack("!HH", TCP, _TCP_HEADER)
+    return _insert_checksum(header, _TCP_CHECKSUM_AT, pseudo_header)
+
+
+def _build_echo_request() -> bytes:
+    """An echo request with the sequence number 1 and 24 bytes of zeros (RFC 792)."""
+    return _insert_checksum(struct.pack("!B3xHH24x", ECHO_REQUEST, PROBE_ID, 1), _ICMP_CHECKSUM_AT)
+
+
+def _insert_checksum(data: bytes, offset: int, pseudo_header: bytes = b"") -> bytes:
+    """The data with its Internet checksum (RFC 1071) at the offset."""
+    # The one's complement sum of 16-bit words equals the whole number modulo 0xFFFF.
+    checksum = -int.from_bytes(pseudo_header + data) % 0xFFFF
+    return data[:offset] + checksum.to_bytes(2) + data[offset + 2 :]
