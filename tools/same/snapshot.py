@@ -186,7 +186,8 @@ def _traces_in(record: Path, name: str, facts: Mapping[str, Any]) -> dict[str, A
             result = OfflineTrace().result(record, options)
         return {f"{name} trace": result, **recorder.results}
     topologies = [host["topology"] for host in facts.values() if host["topology"]]
-    ports = sorted(vm["port"] for topology in topologies[:1] for vm in trace.all_vms(topology) if vm["kind"] == "vm")[:_TRACED_VMS]
+    endpoints = trace.all_port_endpoints(topologies[0]) if topologies else []
+    ports = sorted(endpoint["port"] for endpoint in endpoints if endpoint["kind"] == "vm")[:_TRACED_VMS]
     pairs = permutations([*ports, "external"], 2)
     with mock.patch.object(pipeline, "diagnose", return_value=pipeline.diagnose(Record.open(record))):
         return {f"{name} {a} to {b}": OfflineTrace().result(record, {"midonet_from": a, "midonet_to": b}) for a, b in pairs}

@@ -179,7 +179,7 @@ class ActionModule(FleetAction):
 
         verdict = trace.diagnose_trace(topology, facts, start, goal, service, tool_results, link_rule)
         if record.manifest.get("probe") and not trace.can_probe(source, destination, service):
-            verdict = trace.discount_silence(verdict)
+            verdict = trace.downgrade_silence_without_probes(verdict)
         verdict, causes = trace.match_causes(verdict, endpoints, diagnosis["causes"])
         firewall_is_a_cause = any(finding["check"] == _FIREWALL_CHECK for finding in _findings_of(causes))
         if not firewall_is_a_cause:

@@ -128,7 +128,7 @@ def _questions(topology: VirtualTopology, given: Mapping[str, str]) -> list[Ques
     destination = _find(topology.facts, given["to"])
     if given["from"] == _ALL:
         running = {port["id"] for port in Cloud(topology).running} - {destination["port"]}
-        sources = [end for end in trace.all_vms(topology.facts) if end["port"] in running]
+        sources = [end for end in trace.all_port_endpoints(topology.facts) if end["port"] in running]
     else:
         sources = [_find(topology.facts, given["from"])]
     return [build_question(topology, source, destination, traffic) for source in sources]

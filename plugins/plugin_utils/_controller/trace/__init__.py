@@ -9,12 +9,15 @@ expected   what the virtual topology should do with the traffic
 observe    what flows, counters, captures and mm-trace show; no conclusions
 localize   from those measurements to the point of a loss and its reason
 conclude   the outcome, its comparison with the topology, its causes, and its wording
+
+A path is one direction between one tap or uplink and another, and Measurements holds what is known of it. A Trace is the Observations
+along one path, and a PacketTrace follows a single captured packet.
 """
 
 from __future__ import annotations
 
 from .conclude.causes import match_causes
-from .conclude.conclusion import discount_silence
+from .conclude.conclusion import downgrade_silence_without_probes
 from .conclude.firewall import add_firewall_rule
 from .conclude.rendering import RenderedResult, render_expectation, render_result
 from .conclude.result import TraceResult
@@ -22,7 +25,7 @@ from .diagnose import diagnose_trace
 from .endpoints.resolve import (
     EndpointNotFound,
     ResolvedEndpoint,
-    all_vms,
+    all_port_endpoints,
     find_inventory_name,
     has_attachment,
     labels_by_id,
@@ -46,10 +49,10 @@ __all__ = [
     "ToolResults",
     "TraceResult",
     "add_firewall_rule",
-    "all_vms",
+    "all_port_endpoints",
     "can_probe",
     "diagnose_trace",
-    "discount_silence",
+    "downgrade_silence_without_probes",
     "find_attachments",
     "find_inventory_name",
     "further_params",

@@ -53,7 +53,7 @@ def diagnose_trace(
         return diagnose_by_topology(forward_paths[0])
 
     measured_result = conclude(localize_loss(forward_paths, return_paths))
-    busiest_path = max(forward_paths, key=lambda path: len(path.active_flows))
+    busiest_path = max(forward_paths, key=lambda path: len(path.active_sender_flows))
     return compare_with_topology(measured_result, busiest_path)
 
 

@@ -69,7 +69,7 @@ class Expectation:
         return self.decision is not None and self.answer.journey.reply is not None
 
     @property
-    def is_filtered(self) -> bool:
+    def rule_drops_request(self) -> bool:
         """Whether a rule drops the request, so that other traffic may pass."""
         request = self.answer.journey.request
         if self.decision is None or self.loses_reply or request is None:

@@ -691,7 +691,7 @@ def test_only_the_receiver_has_to_reply_to_probes(host: str, outcome: str) -> No
 def test_silence_proves_nothing_if_probes_could_not_be_made() -> None:
     facts = healthy()
     flows_of(facts, "c1").clear()
-    assert trace.discount_silence(verdict(facts)).outcome == "unknown"
+    assert trace.downgrade_silence_without_probes(verdict(facts)).outcome == "unknown"
 
 
 def test_the_api_stands_in_for_a_silent_host() -> None:

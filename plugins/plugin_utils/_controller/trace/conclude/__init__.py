@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""From a Localization to the answer of a trace. Only this package decides the outcome, the hosts to look at, and the fix.
+"""From a Localization to the answer of a trace. Only this package decides the outcome and the hosts to look at.
 
 conclusion  conclude(): the result of the measurements; loss describes a loss
 comparison  compares that with the virtual topology

@@ -23,18 +23,18 @@ def match_causes(result: TraceResult, endpoints: Iterable[ResolvedEndpoint], cau
     """
     taps, hosts = {endpoint["interface"] for endpoint in endpoints}, set(result.hosts)
     if result.outcome == "works":
-        about_all_hosts = [cause for cause in causes if hosts <= _hosts_explained_by(cause, result, taps)]
+        about_all_hosts = [cause for cause in causes if hosts <= _hosts_of_relevant_findings(cause, result, taps)]
         if not about_all_hosts or len(hosts) < 2:
             return result, []
         answer = phrase("trace_answer.impaired", x=result.hosts[0], y=result.hosts[1])
-        return replace(result, outcome="broken", reason=LossReason.IMPAIRED, answer=answer), about_all_hosts
-    matching = [cause for cause in causes if hosts & _hosts_explained_by(cause, result, taps)]
+        return replace(result, outcome="broken", reason=LossReason.TUNNEL_IMPAIRED, answer=answer), about_all_hosts
+    matching = [cause for cause in causes if hosts & _hosts_of_relevant_findings(cause, result, taps)]
     if matching and result.reason is None:  # no loss was seen, but the tunnel could not be checked
         result = replace(result, answer=phrase("trace_answer.likely_tunnel", x=result.hosts[0], y=result.hosts[1]))
     return result, matching
 
 
-def _hosts_explained_by(cause: Cause, result: TraceResult, taps: set[str | None]) -> set[str]:
+def _hosts_of_relevant_findings(cause: Cause, result: TraceResult, taps: set[str | None]) -> set[str]:
     """The hosts in those of a cause's findings that can explain the result."""
     hosts = set()
     for finding in cause["findings"]:
@@ -60,7 +60,7 @@ def _stops_this_tunnel(subject: Mapping[str, str], result: TraceResult) -> bool:
     """Whether a firewall's finding is about tunnel packets, and in the direction in which they are lost if that is known."""
     if subject["name"] != "tunnel":
         return False
-    if result.reason is not LossReason.LOST_BETWEEN:
+    if result.reason is not LossReason.ALL_LOST_IN_TUNNEL:
         return True
     sending_host, receiving_host = result.hosts[0], result.hosts[-1]
     is_outgoing = subject["key"].endswith(" out")

@@ -13,20 +13,32 @@ from ..localize.localization import lost
 from ..localize.loss_reason import TAP_FAULTS, Loss, LossReason
 from ..localize.trace import Trace, missed
 from ..observe.measurements import Measurements
-from ..observe.observation import API, all_seen, end_on_forward_path, only_seen, only_unchecked
+from ..observe.observation import API, all_seen, only_seen, only_unchecked, stop_on_forward_path
 from ..phrases import Text, phrase
 from .conclusion import conclude
 from .result import TraceResult, unknown_result
 from .suspects import Suspects, find_suspects
 
 # Faults of a host that show in the topology too.
-_REFLECTED_IN_TOPOLOGY = (*TAP_FAULTS, LossReason.NO_AGENT, LossReason.AGENT_GONE, LossReason.NO_AGENT_THERE, LossReason.NOT_ANNOUNCED)
+_REFLECTED_IN_TOPOLOGY = (
+    *TAP_FAULTS,
+    LossReason.SENDER_AGENT_DOWN,
+    LossReason.SENDER_AGENT_DOWN_UNTRACED,
+    LossReason.RECEIVER_AGENT_DOWN,
+    LossReason.NOT_ANNOUNCED,
+)
 # Losses that the topology cannot cause, and that are therefore a fault of their own.
-_INDEPENDENT = (*_REFLECTED_IN_TOPOLOGY, LossReason.TAP_FILTER, LossReason.WRONG_ADDRESS, LossReason.TOO_LARGE, LossReason.LOSSY)
+_INDEPENDENT = (
+    *_REFLECTED_IN_TOPOLOGY,
+    LossReason.SENDER_TAP_DROPS,
+    LossReason.WRONG_SOURCE_IP,
+    LossReason.PATH_MTU_EXCEEDED,
+    LossReason.SOME_LOST_IN_TUNNEL,
+)
 # These are too, if flows show the packets entering the tunnel.
-_IN_TUNNEL = (LossReason.NOT_SENT, LossReason.LOST_BETWEEN)
+_INDEPENDENT_IF_FORWARDED = (LossReason.NOT_ON_WIRE, LossReason.ALL_LOST_IN_TUNNEL)
 # Flows that forward packets elsewhere than to the receiver do not contradict a topology that stops them.
-_MISROUTED = (LossReason.DETOUR, LossReason.WRONG_HOST)
+_MISROUTED = (LossReason.DETOUR_VIA_GATEWAY, LossReason.TUNNELLED_TO_WRONG_HOST)
 
 
 def compare_with_topology(result: TraceResult, forward: Measurements) -> TraceResult:
@@ -37,13 +49,13 @@ def compare_with_topology(result: TraceResult, forward: Measurements) -> TraceRe
     if expected.decision:
         compared = _compare_with_blocking_topology(result, forward, expected.decision)
     elif expected.reaches:
-        compared = _note_topology_delivers(result, expected)
+        compared = _prepend_topology_delivers(result, expected)
     else:
-        compared = _add_disabled_port(_note_untested_filters(result, forward), forward)
+        compared = _add_disabled_port(_downgrade_if_groups_untested(result, forward), forward)
     return replace(compared, expected=expected)
 
 
-def _note_topology_delivers(result: TraceResult, expected: Expectation) -> TraceResult:
+def _prepend_topology_delivers(result: TraceResult, expected: Expectation) -> TraceResult:
     """Unless the path works anyway, open the answer with the news that the virtual topology is not at fault."""
     if result.outcome == "works":
         return result
@@ -55,14 +67,14 @@ def _compare_with_blocking_topology(result: TraceResult, forward: Measurements, 
     """The result when the topology stops the traffic, or may."""
     expected = forward.expected
     is_forwarded = bool(forward.sent_flows) or forward.flowless_pings_arrive or result.outcome == "works"
-    if expected.is_filtered and expected.traffic.is_assumed and is_forwarded:
+    if expected.rule_drops_request and expected.traffic.is_assumed and is_forwarded:
         return result  # the packets that pass are not those that were simulated
     if _is_same_fault(result, forward, decision):
         return result
     # Probes travel as replies, which security groups let through, so they contradict nothing.
-    if not forward.context.probed and _packets_pass_anyway(result, forward):
-        return _note_contradiction(result, forward, decision)
-    return _combine(result, forward, _conclude_blocked(result, forward, decision))
+    if not forward.context.probed and _packets_pass_despite_topology(result, forward):
+        return _report_agent_ignores_topology(result, forward, decision)
+    return _merge_with_blocked(result, forward, _conclude_blocked(result, forward, decision))
 
 
 def _is_same_fault(result: TraceResult, forward: Measurements, decision: Decision) -> bool:
@@ -71,15 +83,18 @@ def _is_same_fault(result: TraceResult, forward: Measurements, decision: Decisio
     return suspects is not None and result.reason in _REFLECTED_IN_TOPOLOGY and not set(suspects.hosts).isdisjoint(result.hosts)
 
 
-def _packets_pass_anyway(result: TraceResult, forward: Measurements) -> bool:
+def _packets_pass_despite_topology(result: TraceResult, forward: Measurements) -> bool:
     """Whether packets were seen beyond the point where the topology stops them."""
     every_hop_saw_them = result.reason is None and bool(result.observations) and all_seen(result.observations)
     if every_hop_saw_them:
-        return not end_on_forward_path(result.observations)
-    return forward.expected.is_filtered and bool(forward.sent_flows) and result.reason not in _MISROUTED
+        # The topology may stop only the reply, so it takes a whole round trip to contradict it.
+        replies_were_seen = not stop_on_forward_path(result.observations)
+        return replies_were_seen
+    agent_forwards_to_receiver = bool(forward.sent_flows) and result.reason not in _MISROUTED
+    return forward.expected.rule_drops_request and agent_forwards_to_receiver
 
 
-def _note_contradiction(result: TraceResult, forward: Measurements, decision: Decision) -> TraceResult:
+def _report_agent_ignores_topology(result: TraceResult, forward: Measurements, decision: Decision) -> TraceResult:
     """Say that the agent forwards what the topology stops. A path that seemed to work becomes "unknown"."""
     if forward.expected.is_certain:
         sentence = phrase("trace_answer.forwards_anyway", x=forward.sender.host_label, reason=decision.text)
@@ -96,7 +111,7 @@ def _conclude_blocked(result: TraceResult, forward: Measurements, decision: Deci
     key = "trace_answer.blocked" if expected.is_certain else "trace_answer.may_block"
     fault: tuple[Text, ...] = (phrase(key, summary=expected.answer.summary),)
     service_is_implied = forward.receiver.endpoint["kind"] in ("dhcp", "metadata")
-    if expected.is_filtered and expected.traffic.is_assumed and not service_is_implied:
+    if expected.rule_drops_request and expected.traffic.is_assumed and not service_is_implied:
         fault += (phrase("trace_answer.assumed", traffic=str(expected.traffic.simulated)),)
     suspects = find_suspects(forward, decision) or Suspects((forward.sender.host_label,), ())
     return TraceResult(
@@ -104,20 +119,20 @@ def _conclude_blocked(result: TraceResult, forward: Measurements, decision: Deci
         answer=fault,
         observations=only_seen(result.observations),
         hosts=suspects.hosts,
-        reason=LossReason.BLOCKED,
+        reason=LossReason.BLOCKED_BY_TOPOLOGY,
         fault=fault,
         fix=decision.fix,
         checks=suspects.checks,
     )
 
 
-def _combine(result: TraceResult, forward: Measurements, blocked: TraceResult) -> TraceResult:
+def _merge_with_blocked(result: TraceResult, forward: Measurements, blocked: TraceResult) -> TraceResult:
     """The topology's result (`blocked`) in place of the measured one, or as a second fault if the measured one is independent of it."""
-    is_lost_in_tunnel = result.reason in _IN_TUNNEL and bool(forward.sent_flows)
+    is_lost_in_tunnel = result.reason in _INDEPENDENT_IF_FORWARDED and bool(forward.sent_flows)
     return result.with_second_fault(blocked) if result.reason in _INDEPENDENT or is_lost_in_tunnel else blocked
 
 
-def _note_untested_filters(result: TraceResult, forward: Measurements) -> TraceResult:
+def _downgrade_if_groups_untested(result: TraceResult, forward: Measurements) -> TraceResult:
     """Turn "works" into "unknown" if nothing has tested the security groups: probes pass them as replies, and the simulation failed."""
     is_filtered = forward.sender.endpoint["filtered"] or forward.receiver.endpoint["filtered"]
     if result.outcome == "works" and forward.context.probed and is_filtered:
@@ -134,7 +149,7 @@ def _add_disabled_port(result: TraceResult, forward: Measurements) -> TraceResul
     loss = Loss(LossReason.PORT_DOWN, at_receiver=vm is forward.receiver)
     trace = Trace(forward).extend(missed(forward, vm, phrase("hop.enabled", vm=vm.name), API, loss))
     port_down = conclude(lost(trace, loss, only_seen(result.observations) + trace.observations))
-    return _combine(result, forward, port_down)
+    return _merge_with_blocked(result, forward, port_down)
 
 
 def diagnose_by_topology(forward: Measurements) -> TraceResult:
@@ -144,11 +159,11 @@ def diagnose_by_topology(forward: Measurements) -> TraceResult:
     if trace.loss:
         result = conclude(lost(trace, trace.loss))
     elif expected.reaches:
-        result = _conclude_simulated_delivery(trace)
+        result = _conclude_without_traffic(trace)
     else:
         result = unknown_result(phrase("trace_answer.not_simulated", summary=expected.answer.summary), trace.observations)
     if expected.decision and not _is_same_fault(result, forward, expected.decision):
-        result = _combine(result, forward, _conclude_blocked(result, forward, expected.decision))
+        result = _merge_with_blocked(result, forward, _conclude_blocked(result, forward, expected.decision))
     return replace(result, expected=expected)
 
 
@@ -158,11 +173,11 @@ def _check_sending_vm(forward: Measurements) -> Trace:
         return Trace(forward)
     trace = Trace(forward).extend(taps.check_sender_tap(forward))
     if trace.loss is None and forward.sender.has_no_agent:
-        return trace.extend(missed(forward, forward.sender, phrase("hop.agent"), API, Loss(LossReason.AGENT_GONE)))
+        return trace.extend(missed(forward, forward.sender, phrase("hop.agent"), API, Loss(LossReason.SENDER_AGENT_DOWN_UNTRACED)))
     return trace
 
 
-def _conclude_simulated_delivery(trace: Trace) -> TraceResult:
+def _conclude_without_traffic(trace: Trace) -> TraceResult:
     """The topology delivers. That proves DHCP, which the agent answers itself; any other destination may still be dead."""
     sender, receiver, expected = trace.measured.sender, trace.measured.receiver, trace.measured.expected
     kind = receiver.endpoint["kind"]

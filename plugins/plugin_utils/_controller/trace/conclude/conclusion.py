@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The one place that turns what counters or captures localized into an outcome."""
+"""The outcome of a Localization, whether counters or captures made it."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from dataclasses import replace
 
 from ..localize.localization import Delivered, Localization, Lost
 from ..localize.loss_reason import MTU_CHECKS, SENDER_SILENT, TUNNEL_CHECKS, LossReason
-from ..observe.observation import end_on_forward_path, only_unchecked
+from ..observe.observation import only_unchecked, stop_on_forward_path
 from ..phrases import phrase
 from .loss import describe_loss
 from .result import TraceResult, unknown_result
@@ -64,14 +64,14 @@ def _conclude_partly_checked(delivered: Delivered) -> TraceResult:
     unchecked = only_unchecked(observations)
     answer = phrase("trace_answer.unknown", n=len(unchecked), total=len(observations), why=unchecked[0].why_unchecked)
     result = unknown_result((answer, *delivered.caveats), observations)
-    tunnel_is_unchecked = not measured.is_local and None in (measured.sender.flows, measured.receiver.flows)
+    tunnel_is_unchecked = not measured.is_same_host and None in (measured.sender.flows, measured.receiver.flows)
     if tunnel_is_unchecked:
         return replace(result, hosts=(measured.sender.host_label, measured.receiver.host_label), checks=("underlay.firewall",))
     return result
 
 
-def discount_silence(result: TraceResult) -> TraceResult:
+def downgrade_silence_without_probes(result: TraceResult) -> TraceResult:
     """The result when probes were asked for and cannot be sent. The user may have relied on them, so a silent sender proves nothing."""
-    if result.reason in (*SENDER_SILENT, LossReason.NEVER_CAME) and end_on_forward_path(result.observations):
+    if result.reason in (*SENDER_SILENT, LossReason.NOTHING_FROM_OUTSIDE) and stop_on_forward_path(result.observations):
         return replace(result.wrapped_in("no_probes"), outcome="unknown", checks=())
     return result

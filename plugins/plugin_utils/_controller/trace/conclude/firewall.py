@@ -22,9 +22,9 @@ from .result import TraceResult
 HostRule = Callable[[Mapping[str, Any], Mapping[str, Any]], tuple[str, bool]]
 
 # The losses that a rule on the sender's host can explain, and those that one on the receiver's can.
-_EITHER_HOST = (LossReason.LOSSY, LossReason.LOST_BETWEEN, LossReason.NO_REPLIES, LossReason.HIDDEN)
-_BY_OUTGOING_RULE = (LossReason.NOT_SENT, LossReason.STUCK, *_EITHER_HOST)
-_BY_INCOMING_RULE = (LossReason.NOT_DELIVERED, *_EITHER_HOST)
+_EITHER_HOST = (LossReason.SOME_LOST_IN_TUNNEL, LossReason.ALL_LOST_IN_TUNNEL, LossReason.UNLOCATED_EITHER_DIRECTION, LossReason.UNLOCATED)
+_BY_OUTGOING_RULE = (LossReason.NOT_ON_WIRE, LossReason.LOST_IN_SENDER_HOST, *_EITHER_HOST)
+_BY_INCOMING_RULE = (LossReason.LOST_IN_RECEIVER_HOST, *_EITHER_HOST)
 
 
 class _FirewallRule(NamedTuple):

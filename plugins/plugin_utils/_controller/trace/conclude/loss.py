@@ -19,28 +19,33 @@ from .suspects import Suspects, find_suspects
 
 # Losses on the return path that do not prove it broken, or whose own sentence says that the forward path works.
 _NOT_ONLY_RETURN_PATH = (
-    LossReason.NEVER_CAME,
-    LossReason.AT_UPLINK,
-    LossReason.HIDDEN,
-    LossReason.LOSSY,
+    LossReason.NOTHING_FROM_OUTSIDE,
+    LossReason.UPLINK_DROPS_INCOMING,
+    LossReason.UNLOCATED,
+    LossReason.SOME_LOST_IN_TUNNEL,
     LossReason.REPLIES_IGNORED,
-    LossReason.NO_REPLY,
+    LossReason.PROBES_UNANSWERED,
 )
 
 
 def describe_loss(lost: Lost) -> TraceResult:
     """The result "broken" for a loss."""
     values = _template_values(lost)
-    fault = (phrase(f"trace_answer.{lost.reason.key}", **values), *_describe_agreement(lost), *_describe_hints(lost), *lost.trace.caveats)
+    fault = (
+        phrase(f"trace_answer.{lost.reason.key}", **values),
+        *_describe_agent_versus_topology(lost),
+        *_describe_hints(lost),
+        *lost.trace.caveats,
+    )
     return TraceResult(
         outcome="broken",
-        answer=(*_describe_progress(lost), *fault),
+        answer=(*_describe_how_far_packets_get(lost), *fault),
         observations=lost.observations,
         hosts=_hosts_to_inspect(lost),
         reason=lost.reason,
         fault=fault,
         fix=lost.loss.fix or phrase(f"trace_fix.{_choose_fix(lost)}", **values),
-        checks=_explaining_checks(lost),
+        checks=_checks_that_can_explain(lost),
         expected=lost.loss.expected,
     )
 
@@ -51,7 +56,8 @@ def _subject_and_peer(lost: Lost) -> tuple[Attachment, Attachment]:
     return (receiver, sender) if lost.loss.at_receiver else (sender, receiver)
 
 
-def _suspects(lost: Lost) -> Suspects | None:
+def _topology_suspects(lost: Lost) -> Suspects | None:
+    """The hosts to look at if the simulation explains the loss by an inactive port or a route that was not learnt; else None."""
     expected = lost.loss.expected
     return find_suspects(lost.trace.measured, expected.decision) if expected else None
 
@@ -65,7 +71,7 @@ def _template_values(lost: Lost) -> dict[str, object]:
     """The values that the sentence and the fix of any reason may use. In en.yml, a and b are endpoints, and x and y their hosts."""
     subject, peer = _subject_and_peer(lost)
     loss = lost.loss
-    default_detail = phrase("drop.unknown") if lost.reason is LossReason.DROPPED else ""
+    default_detail = phrase("drop.unknown") if lost.reason is LossReason.SENDER_AGENT_DROPS else ""
     return {
         "a": subject.name,
         "b": peer.name,
@@ -94,7 +100,7 @@ def _suggest_tool(lost: Lost) -> str:
     measured = lost.trace.measured
     if lost.reason in SENDER_SILENT and can_probe(measured.sender.endpoint, measured.receiver.endpoint, measured.service):
         return "-e midonet_probe=true"
-    if lost.reason is LossReason.HIDDEN and not measured.context.captured:
+    if lost.reason is LossReason.UNLOCATED and not measured.context.captured:
         return "-e midonet_capture=true"
     return ""
 
@@ -102,13 +108,13 @@ def _suggest_tool(lost: Lost) -> str:
 def _choose_fix(lost: Lost) -> str:
     """The entry of trace_fix in en.yml: that of the reason, unless a more exact one applies."""
     measured, expected = lost.trace.measured, lost.loss.expected
-    if lost.reason is LossReason.DROPPED and expected and expected.reaches:
+    if lost.reason is LossReason.SENDER_AGENT_DROPS and expected and expected.reaches:
         return "drops_anyway"
-    if lost.reason is LossReason.LOST_BETWEEN and lost.loss.is_large:
+    if lost.reason is LossReason.ALL_LOST_IN_TUNNEL and lost.loss.is_large:
         return "maybe_too_large"
-    if lost.reason is LossReason.HIDDEN and measured.sender.outside and _why_unchecked(lost) == phrase("unseen.no_flow"):
+    if lost.reason is LossReason.UNLOCATED and measured.sender.outside and _why_unchecked(lost) == phrase("unseen.no_flow"):
         return "hidden_outside"
-    if lost.reason is LossReason.NEVER_CAME and not measured.is_forward:
+    if lost.reason is LossReason.NOTHING_FROM_OUTSIDE and not measured.is_forward:
         return "no_way_in"
     return lost.reason.key
 
@@ -118,17 +124,17 @@ def _hosts_to_inspect(lost: Lost) -> tuple[str, ...]:
     subject, peer = _subject_and_peer(lost)
     if lost.reason.is_between_hosts:
         return tuple(dict.fromkeys([subject.host_label, peer.host_label]))
-    if suspects := _suspects(lost):
+    if suspects := _topology_suspects(lost):
         return suspects.hosts
-    if lost.reason is LossReason.WRONG_MAC:
+    if lost.reason is LossReason.WRONG_DESTINATION_MAC:
         return (subject.host_label,)
     # Routes are learnt on the gateway, wherever packets are dropped for want of them.
-    if lost.reason in (LossReason.REFUSED, LossReason.NO_PREFIXES):
+    if lost.reason in (LossReason.REFUSED_BY_RESET, LossReason.NO_BGP_ROUTES):
         return (peer.host_label,)
     return (lost.observations[-1].host,)
 
 
-def _describe_progress(lost: Lost) -> Iterator[Text]:
+def _describe_how_far_packets_get(lost: Lost) -> Iterator[Text]:
     """Sentences that say how far packets get before the fault."""
     measured = lost.trace.measured
     sender, receiver = measured.sender, measured.receiver
@@ -138,14 +144,14 @@ def _describe_progress(lost: Lost) -> Iterator[Text]:
         yield phrase("trace_answer.leaves" if sender.outside else "trace_answer.reaches", a=receiver.name, b=sender.name)
         if lost.reason not in _NOT_ONLY_RETURN_PATH:
             yield phrase("trace_answer.way_back")
-    if lost.loss.at_receiver and not measured.is_local and lost.trace.was_seen(receiver, FLOWS):
+    if lost.loss.at_receiver and not measured.is_same_host and lost.trace.was_seen(receiver, FLOWS):
         yield phrase("trace_answer.reaches", a=sender.name, b=receiver.host_label)
 
 
-def _describe_agreement(lost: Lost) -> Iterator[Text]:
+def _describe_agent_versus_topology(lost: Lost) -> Iterator[Text]:
     """A sentence on whether the agent that drops the packets does what the virtual topology says."""
     expected, flows = lost.loss.expected, lost.trace.measured.entering_flows
-    if expected is None or lost.reason is not LossReason.DROPPED:
+    if expected is None or lost.reason is not LossReason.SENDER_AGENT_DROPS:
         return
     has_drop_flow = len(forwarding_flows(flows)) < len(flows)
     if expected.reaches:
@@ -160,22 +166,23 @@ def _describe_hints(lost: Lost) -> Iterator[Text]:
     """Sentences about what else on the two hosts points to a cause."""
     measured, reason = lost.trace.measured, lost.reason
     sender, receiver = measured.sender, measured.receiver
-    more_is_known = sender.tested_mtu or lost.trace.caveats
-    if reason in (LossReason.LOST_BETWEEN, LossReason.LOSSY) and lost.loss.is_large and not more_is_known:
+    more_is_known = sender.sent_full_size_pings or lost.trace.caveats
+    if reason in (LossReason.ALL_LOST_IN_TUNNEL, LossReason.SOME_LOST_IN_TUNNEL) and lost.loss.is_large and not more_is_known:
         yield phrase("trace_answer.large")
-    if reason in (LossReason.NEVER_LEFT, LossReason.NEVER_CAME) and measured.service.protocol and measured.is_forward:
+    nothing_was_seen = reason in (LossReason.NOTHING_SENT_TO_RECEIVER, LossReason.NOTHING_FROM_OUTSIDE)
+    if nothing_was_seen and measured.service.protocol and measured.is_forward:
         yield phrase("trace_answer.only_service", traffic=str(measured.service))
-    if reason in (LossReason.LOST_BETWEEN, LossReason.NOT_SENT):
+    if reason in (LossReason.ALL_LOST_IN_TUNNEL, LossReason.NOT_ON_WIRE):
         yield from _describe_underlay_hints(sender, receiver)
-    if reason in (LossReason.LOST_BETWEEN, LossReason.NOT_DELIVERED) and receiver.drops_by_reverse_path:
+    if reason in (LossReason.ALL_LOST_IN_TUNNEL, LossReason.LOST_IN_RECEIVER_HOST) and receiver.drops_by_reverse_path:
         yield phrase("trace_answer.rp_filter", x=sender.host_label, y=receiver.host_label)
-    if reason in (LossReason.DROPPED, LossReason.STUCK):
+    if reason in (LossReason.SENDER_AGENT_DROPS, LossReason.LOST_IN_SENDER_HOST):
         yield from _describe_nat_hint(lost)
 
 
 def _describe_underlay_hints(sender: Attachment, receiver: Attachment) -> Iterator[Text]:
     """Sentences about a permanent ARP entry for the other host, and about a route that is direct in only one direction."""
-    if address := sender.static_neighbour(receiver):
+    if address := sender.permanent_arp_entry_for(receiver):
         yield phrase("trace_answer.static_arp", x=sender.host_label, address=address)
     route, return_route = sender.route_to(receiver), receiver.route_to(sender)
     if route is None or return_route is None:
@@ -194,14 +201,18 @@ def _describe_nat_hint(lost: Lost) -> Iterator[Text]:
         yield phrase("trace_answer.nat_state", x=gateway.host_label, y=forward[-1].host)
 
 
-def _explaining_checks(lost: Lost) -> tuple[str, ...]:
-    """Prefixes of the checks whose failures can explain the loss. With an exact fix, its cause is known already."""
-    if suspects := _suspects(lost):
+def _checks_that_can_explain(lost: Lost) -> tuple[str, ...]:
+    """Prefixes of the checks whose failures can explain the loss."""
+    if suspects := _topology_suspects(lost):
         return suspects.checks
-    checks = [] if lost.loss.fix else _checks_for_reason(lost)
-    if lost.reason is LossReason.TAP_DROPS and not lost.loss.detail:
+    cause_is_known = bool(lost.loss.fix)
+    checks = [] if cause_is_known else _checks_for_reason(lost)
+    # Without a rule or a drop counter to blame, a stopped agent remains a possible cause.
+    tap_drop_is_unexplained = lost.reason is LossReason.RECEIVER_TAP_DROPS and not lost.loss.detail
+    if tap_drop_is_unexplained:
         checks.append("agent.process")
-    if lost.reason.is_between_hosts and not _loses_small_packets(lost):
+    may_be_mtu = lost.reason.is_between_hosts and not _loses_small_packets(lost)
+    if may_be_mtu:
         checks += MTU_CHECKS
     return tuple(checks)
 
@@ -224,4 +235,4 @@ def _loses_small_packets(lost: Lost) -> bool:
     """Whether all packets are lost although they are too small for any MTU to matter."""
     measured = lost.trace.measured
     largest = max((packet.size for packet in measured.lost_packets), default=largest_frame_size(measured.sent_flows))
-    return lost.reason in (LossReason.LOST_BETWEEN, LossReason.NOT_SENT) and 0 < largest < SMALL_BYTES / 2
+    return lost.reason in (LossReason.ALL_LOST_IN_TUNNEL, LossReason.NOT_ON_WIRE) and 0 < largest < SMALL_BYTES / 2

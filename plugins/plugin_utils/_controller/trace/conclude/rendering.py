@@ -46,7 +46,7 @@ class RenderedExpectation(TypedDict):
 
 class RenderedResult(TypedDict):
     outcome: TraceOutcome
-    kind: str  # the key of the LossReason; empty if nothing is broken
+    kind: str  # the key of the LossReason; empty if no loss was seen
     answer: str
     fault: str
     fix: str

@@ -85,10 +85,10 @@ def resolve_endpoint(topology: Topology, asked: str) -> ResolvedEndpoint:
         return {**_endpoint_without_port(asked, "address", [text]), "role": role}
     for reason in _explain_near_misses(topology, asked, text):
         raise EndpointNotFound(reason)
-    return _endpoint_without_port(asked, "outside", [_outside_address(topology, asked, knows_vms=bool(vms))])
+    return _endpoint_without_port(asked, "outside", [_parse_outside_address(topology, asked, knows_vms=bool(vms))])
 
 
-def all_vms(topology: Topology) -> list[ResolvedEndpoint]:
+def all_port_endpoints(topology: Topology) -> list[ResolvedEndpoint]:
     """An endpoint for each port that resolve_endpoint() can find."""
     return _VmIndex(topology).all()
 
@@ -150,33 +150,33 @@ def _explain_near_misses(topology: Topology, asked: str, text: str) -> Iterator[
             yield t("locate.not_attached", vm=asked)
     for port in neutron["ports"] or ():
         if text in _lowercase_set([port["id"], port["mac"], port["name"], *(port["addresses"] or ())]):
-            key = "locate.only_neutron" if _should_exist(topology, port) else "locate.no_vm"
+            key = "locate.only_neutron" if _should_exist_in_midonet(topology, port) else "locate.no_vm"
             yield t(key, vm=asked, port=port["id"], owner=port["kind"])
     for lease in topology["leases"] or ():
         if text in _lowercase_set([lease["address"], lease["mac"], lease["name"]]):
             yield t("locate.only_lease", vm=asked, mac=lease["mac"])
 
 
-def _should_exist(topology: Topology, port: NeutronPort) -> bool:
+def _should_exist_in_midonet(topology: Topology, port: NeutronPort) -> bool:
     """Whether MidoNet makes a port with the ID of this one of Neutron's. It makes none for a floating IP, or on an uplink network."""
     if port["kind"] == "network:floatingip":
         return False
     return port["kind"] != "network:router_interface" or port["network"] in _names_by_id(topology["bridges"])
 
 
-def _outside_address(topology: Topology, asked: str, knows_vms: bool) -> str:
+def _parse_outside_address(topology: Topology, asked: str, knows_vms: bool) -> str:
     """The normalised address, if it is known not to be one of the cloud's. Raises EndpointNotFound."""
     try:
         address = str(ipaddress.ip_address(asked.strip()))
     except ValueError:
         raise EndpointNotFound(t("locate.no_port", vm=asked) + _describe_unread_sources(topology)) from None
     inside = next((subnet.network for subnet in subnets_of(topology) if is_in_network(subnet.network, address)), None)
-    if inside or not knows_vms or not _knows_addresses(topology):
+    if inside or not knows_vms or not _vm_addresses_were_read(topology):
         raise EndpointNotFound(t("locate.no_address", vm=asked, network=inside) + _describe_unread_sources(topology))
     return address
 
 
-def _knows_addresses(topology: Topology) -> bool:
+def _vm_addresses_were_read(topology: Topology) -> bool:
     """Whether the addresses of VMs were read, from DHCP or from Neutron."""
     return topology["leases"] is not None or bool(_neutron_objects(topology)["ports"])
 
@@ -282,7 +282,7 @@ class _VmIndex:
         """Whether it is a port of a bridge that is bound, belongs to a port of Neutron, or has a tap."""
         return port["kind"] == "bridge" and any((port["host_id"], port["vif"], port["id"] in self._neutron_ports, port["id"] in self._macs))
 
-    def _describe_peer(self, port: Port) -> str:
+    def _describe_linked_device(self, port: Port) -> str:
         """What a port is if it is linked to a router or load balancer; empty for the port of a VM."""
         peer = self._virtual.peer(port)
         return t("locate.role_address", device=object_names.device(self._virtual, str(peer["device"]))) if peer else ""
@@ -296,7 +296,7 @@ class _VmIndex:
         leases = self._leases.get((network, mac), [])
         leased = _distinct_values(lease["address"] for lease in leases)
         host = self._hosts.get(port["host_id"])
-        role = self._describe_peer(port)
+        role = self._describe_linked_device(port)
         return ResolvedEndpoint(
             asked="",
             kind="address" if role else "vm",
@@ -406,7 +406,7 @@ def _describe_unread_sources(topology: Topology) -> str:
     """A remark in parentheses on the listings that were not read, and may hold the answer; empty if all were."""
     is_missing = {
         "no_ports": topology["all_ports"] is None,
-        "no_leases": not _knows_addresses(topology),
+        "no_leases": not _vm_addresses_were_read(topology),
         "no_neutron": _neutron_objects(topology) is _NO_NEUTRON,
     }
     missing = [t(f"locate.{key}") for key in is_missing if is_missing[key]]

@@ -27,14 +27,14 @@ def explain_agent_drop(measured: Measurements) -> Loss:
     for explain in explanations:
         if loss := explain(measured):
             return loss
-    return _note_contradiction(measured, Loss(LossReason.DROPPED))
+    return _attach_contradicting_simulation(measured, Loss(LossReason.SENDER_AGENT_DROPS))
 
 
 def _agent_drop(detail: Text, fix: Text = "") -> Loss:
-    return Loss(LossReason.DROPPED, detail=detail, fix=fix)
+    return Loss(LossReason.SENDER_AGENT_DROPS, detail=detail, fix=fix)
 
 
-def _note_contradiction(measured: Measurements, loss: Loss) -> Loss:
+def _attach_contradicting_simulation(measured: Measurements, loss: Loss) -> Loss:
     """The loss with the simulation attached, if that delivers these very packets. The answer then says that the agent disagrees."""
     expected = measured.expected
     is_contradicted = expected.reaches and not expected.traffic.is_assumed and measured.is_forward
@@ -51,8 +51,8 @@ def _explain_by_topology(measured: Measurements) -> Loss | None:
 
 
 def _explain_by_mm_trace(measured: Measurements) -> Loss | None:
-    traced = measured.agent_trace
-    return _note_contradiction(measured, _agent_drop(traced.drop_reason, traced.fix)) if traced.drop_reason else None
+    traced = measured.mm_trace_results
+    return _attach_contradicting_simulation(measured, _agent_drop(traced.drop_reason, traced.fix)) if traced.drop_reason else None
 
 
 def find_disabled_vm(measured: Measurements) -> Attachment | None:
@@ -73,7 +73,7 @@ def _explain_by_disabled_port(measured: Measurements) -> Loss | None:
 def _explain_by_missing_tunnel_zone(measured: Measurements) -> Loss | None:
     """The loss if one of the two hosts is in no tunnel zone."""
     members = measured.context.topology["members"]
-    if measured.is_local or not members:
+    if measured.is_same_host or not members:
         return None
     zones = {member["zone"] for member in members}
     zone = zones.pop() if len(zones) == 1 else "ZONE"

@@ -47,7 +47,7 @@ def localize_by_captures(forward_paths: Sequence[Measurements], return_paths: Se
     if not arrived:
         return _find_tunnel_loss_by_flows(requests, forward)
     if delivered_only(replies):
-        return _check_completed_round_trip(requests, replies)
+        return _check_sender_accepts_replies(requests, replies)
     only_probes_arrive = all(packet.is_probe for packet in packets_at(arrived, Point.RECEIVER_TAP))
     if only_probes_arrive and not replies:
         return explain_silent_receiver(forward, return_paths, forward.measured.service)
@@ -56,7 +56,7 @@ def localize_by_captures(forward_paths: Sequence[Measurements], return_paths: Se
 
 def captures_are_reliable(forward_paths: Sequence[Measurements]) -> bool:
     """Whether the captures ran to the end, and most of their packets can be told apart."""
-    if any(results.is_cut_short for results in forward_paths[0].context.tools.values()):
+    if any(results.a_capture_hit_its_limit for results in forward_paths[0].context.tools.values()):
         return False
     identities = [packet.identity for path in forward_paths for packet in captured_at_sender(path, is_traced_packet)]
     return 2 * len(set(identities)) > len(identities)
@@ -81,14 +81,14 @@ def _find_tunnel_loss_by_flows(requests: Sequence[PacketTrace], captured: Trace)
     if {request.last_seen for request in requests} != {Point.TUNNEL_ENTRY}:
         return None
     by_flows = trace_by_flows(requests[0].measured)
-    if by_flows.loss is None or by_flows.reason is not LossReason.LOST_BETWEEN:
+    if by_flows.loss is None or by_flows.reason is not LossReason.ALL_LOST_IN_TUNNEL:
         return None
     host = by_flows.measured.sender.host_label
     at_sender = tuple(observation for observation in captured.observations if observation.host == host)
     return lost(replace(by_flows, observations=(*at_sender, by_flows.observations[-1])), by_flows.loss)
 
 
-def _check_completed_round_trip(requests: Sequence[PacketTrace], replies: Sequence[PacketTrace]) -> Localization:
+def _check_sender_accepts_replies(requests: Sequence[PacketTrace], replies: Sequence[PacketTrace]) -> Localization:
     """Requests and replies pass every capture point. Check whether the sender's VM gets the replies and accepts them."""
     forward = summarize_packet_traces(delivered_only(requests))
     back = summarize_packet_traces(delivered_only(replies))
@@ -100,7 +100,7 @@ def _check_completed_round_trip(requests: Sequence[PacketTrace], replies: Sequen
         return lost(back, loss, observations)
     own_traffic = [packet for packet in sent if not packet.is_probe]
     if not own_traffic and forward.measured.service.port and all(packet.is_reset for packet in received):
-        return lost(forward, Loss(LossReason.REFUSED), observations)
+        return lost(forward, Loss(LossReason.REFUSED_BY_RESET), observations)
     caveats = [
         *_small_loss_caveat(requests),
         *_small_loss_caveat(replies),
@@ -115,7 +115,7 @@ def _find_discarded_replies(
 ) -> Loss | None:
     """The loss if replies pass the sender's tap, and the sender acts as if they had not."""
     if not forward.sender.outside and (mac := _find_foreign_destination_mac(sent, received)):
-        return Loss(LossReason.WRONG_MAC, address=mac)
+        return Loss(LossReason.WRONG_DESTINATION_MAC, address=mac)
     segments = [packet for packet in sent if packet.protocol == TCP and not packet.is_probe]
     same_clock = forward.sender.host == back.receiver.host
     if _leaves_handshakes_open(segments, received) or (same_clock and _retransmits_acknowledged_data(segments, received)):

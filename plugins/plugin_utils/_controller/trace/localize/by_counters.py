@@ -13,6 +13,7 @@ from typing import NamedTuple
 from ...network.packet import ICMP, TCP
 from ...network.service import ANY, PING, Service
 from ..observe import frame_sizes
+from ..observe.attachment import FROM_VM
 from ..observe.flows import (
     MIN_COUNTED_PACKETS,
     MIN_LOSS_SHARE,
@@ -36,10 +37,15 @@ from .hops import TAP_OBSERVATIONS, check_sender_filter, trace_by_flows
 from .localization import Delivered, Localization, Lost, delivered, lost
 from .loss_reason import PARTIAL_LOSSES, SENDER_SILENT, Loss, LossReason
 from .trace import HopResult, Trace, missed
-from .tunnels import discount_wildcard_flows
+from .tunnels import mark_shared_flows_unchecked
 from .uplinks import choose_uplink
 
-_MISSING_REPLY = (LossReason.NO_ANSWER, LossReason.NO_ANSWER_SEEN, LossReason.NO_REPLIES, LossReason.NEVER_CAME)
+_MISSING_REPLY = (
+    LossReason.VM_DOES_NOT_REPLY,
+    LossReason.VM_OR_TAP_SILENT,
+    LossReason.UNLOCATED_EITHER_DIRECTION,
+    LossReason.NOTHING_FROM_OUTSIDE,
+)
 _MAX_SERVICES = 10  # that are traced one by one
 
 
@@ -101,9 +107,9 @@ def localize_by_counters(forward_paths: Sequence[Measurements], return_paths: Se
     traces = traces.with_caveats(*delivery.caveats)
 
     # A ping that works must not hide a connection that fails.
-    for one_service in _services_to_trace_separately(traces):
+    for one_service in _busiest_services(traces):
         located = localize_by_counters(forward_paths, return_paths, one_service)
-        if caveat := _caveat_for_weak_evidence(one_service, located.reason):
+        if caveat := _caveat_for_uncertain_loss(one_service, located.reason):
             traces = traces.with_caveats(caveat)
         elif located.reason:
             return located if located.reason in PARTIAL_LOSSES else replace(located, only_service=one_service)
@@ -113,21 +119,21 @@ def localize_by_counters(forward_paths: Sequence[Measurements], return_paths: Se
 def _check_request_delivery(traces: _TracePair) -> HopResult:
     """Whether the receiver gets and accepts the requests that flows send to its tap."""
     requests, replies = traces.requests, traces.replies
-    if traces.back.reason in SENDER_SILENT and requests.wrong_mac:
-        return HopResult(loss=Loss(LossReason.WRONG_MAC, address=requests.wrong_mac))
+    if traces.back.reason in SENDER_SILENT and requests.wrong_destination_mac:
+        return HopResult(loss=Loss(LossReason.WRONG_DESTINATION_MAC, address=requests.wrong_destination_mac))
     hop = taps.check_delivery(requests, answered=bool(replies.entering_flows) or not traces.back.loss)
     if not hop.loss and frame_sizes.gets_only_icmp_errors(requests, replies):
-        return hop._replace(loss=Loss(LossReason.REJECTED))
+        return hop._replace(loss=Loss(LossReason.REJECTED_BY_ICMP))
     return hop
 
 
 def _check_reply_delivery(traces: _TracePair) -> HopResult:
     """Whether the sender gets and accepts the replies that flows send to its tap."""
     # A bridge floods frames for an unknown MAC address, so they reach the tap, and the VM discards them.
-    wrong_mac = traces.replies.wrong_mac
+    wrong_mac = traces.replies.wrong_destination_mac
     senders_macs = {flow["from_mac"] for flow in traces.requests.sent_flows}
     if wrong_mac and wrong_mac not in senders_macs:
-        return HopResult(loss=Loss(LossReason.WRONG_MAC, address=wrong_mac))
+        return HopResult(loss=Loss(LossReason.WRONG_DESTINATION_MAC, address=wrong_mac))
     return taps.check_delivery(traces.replies, answered=True)
 
 
@@ -138,7 +144,7 @@ def _find_dropped_connections(forward: Trace) -> Lost | None:
     """The loss if the agent drops new TCP connections to a port, while it still forwards older ones to that port."""
     measured = forward.measured
     working_ports = {flow["to_port"] for flow in measured.sent_flows}
-    attempts = filter(frame_sizes.is_connection_attempt, measured.active_flows)
+    attempts = filter(frame_sizes.is_connection_attempt, measured.active_sender_flows)
     dropped = [flow for flow in attempts if not flow["out_ports"] and flow["to_port"] in working_ports]
     if count_min_packets(dropped) < 2:
         return None
@@ -151,7 +157,7 @@ def _find_dropped_connections(forward: Trace) -> Lost | None:
 
 def _has_unanswered_connections(requests: Measurements, replies: Measurements) -> bool:
     """Whether most connection attempts have no return flow. The hosts sample at different instants, so the latest one may lack it."""
-    answered_ports = {flow["to_port"] for flow in replies.tap_flows}
+    answered_ports = {flow["to_port"] for flow in replies.sender_flows}
     cannot_tell = None in answered_ports or replies.sender.flows is None or requests.receiver.outside
     if cannot_tell:
         return False
@@ -163,13 +169,13 @@ def _has_unanswered_connections(requests: Measurements, replies: Measurements) -
 # One service among several
 
 
-def _services_to_trace_separately(traces: _TracePair) -> list[Service]:
+def _busiest_services(traces: _TracePair) -> list[Service]:
     """The busiest services between the endpoints. Empty if one service was asked for, or only one is in use."""
     requests, replies = traces.requests, traces.replies
     if requests.service != ANY:
         return []
     packets: Counter[Service] = Counter()
-    for flow in requests.active_flows:
+    for flow in requests.active_sender_flows:
         if flow["protocol"]:
             packets[narrow_service(ANY, flow)] += count_min_packets([flow])
     # If the sender's ICMP is errors about what the receiver sends, no reply to it is due.
@@ -181,11 +187,11 @@ def _services_to_trace_separately(traces: _TracePair) -> list[Service]:
     return [service for service, count in packets.most_common(_MAX_SERVICES) if count >= MIN_COUNTED_PACKETS]
 
 
-def _caveat_for_weak_evidence(service: Service, reason: LossReason | None) -> Text:
+def _caveat_for_uncertain_loss(service: Service, reason: LossReason | None) -> Text:
     """A sentence if the loss of one service is too uncertain to count as a fault; else empty."""
     if service.may_be_one_way and reason in _MISSING_REPLY:
         return phrase("trace_answer.maybe_one_way", traffic=str(service))
-    if reason is LossReason.HIDDEN:
+    if reason is LossReason.UNLOCATED:
         return phrase("trace_answer.maybe_service", traffic=str(service))
     return ""
 
@@ -223,7 +229,9 @@ def _find_lossy_tunnel(traces: _TracePair) -> Lost | None:
         return None
     lost_are_large = measured.sent_bytes - measured.arrived_bytes >= SMALL_BYTES * lost_packets
     loss = Loss(
-        LossReason.TOO_LARGE if measured.sender.passes_only_small_pings(measured.receiver) else LossReason.LOSSY,
+        LossReason.PATH_MTU_EXCEEDED
+        if measured.sender.underlay_drops_large_pings_to(measured.receiver)
+        else LossReason.SOME_LOST_IN_TUNNEL,
         is_large=lost_are_large and arriving_byte_share < arriving_packet_share / 2,
         percent=min(90, 10 * round(10 * (1 - arriving_packet_share))),
         sample=measured.sent_packets,
@@ -234,10 +242,12 @@ def _find_lossy_tunnel(traces: _TracePair) -> Lost | None:
 def _tunnel_counts_are_comparable(requests: Measurements, replies: Measurements) -> bool:
     """Whether both directions use the tunnel between the same two hosts, and both were fully counted."""
     same_hosts = (requests.sender.host, requests.receiver.host) == (replies.receiver.host, replies.sender.host)
-    return not requests.is_local and same_hosts and _is_fully_counted(requests) and _is_fully_counted(replies)
+    if requests.is_same_host or not same_hosts:
+        return False
+    return _was_counted_for_whole_interval(requests) and _was_counted_for_whole_interval(replies)
 
 
-def _is_fully_counted(measured: Measurements) -> bool:
+def _was_counted_for_whole_interval(measured: Measurements) -> bool:
     """Whether both hosts counted bytes, and the receiver's flows existed before the first sample. A newer flow has missed some."""
     if not measured.sent_bytes or not measured.arrived_bytes:
         return False
@@ -267,13 +277,13 @@ def _find_lost_pings(traces: _TracePair) -> Lost | None:
         at_receiver = _count_unanswered_pings(requests.arrived_flows, replies.sent_flows)
     # The sender's host also misses the replies that the receiver never sent, so it must miss clearly more to blame the path.
     if at_sender and (at_receiver is None or at_sender.unanswered >= 2 * at_receiver.unanswered):
-        loss = Loss(LossReason.SOME_LOST, is_large=requests.sends_only_large, sample=at_sender.requests, answered=at_sender.replies)
+        loss = Loss(LossReason.SOME_PINGS_LOST, is_large=requests.sends_only_large, sample=at_sender.requests, answered=at_sender.replies)
         return lost(traces.forward, loss, traces.observations)
     if at_receiver is None:
         return None
     if taps.count_undelivered(requests):
-        return lost(traces.forward, Loss(LossReason.TAP_DROPS, detail=taps.describe_undelivered(requests)))
-    reason = LossReason.LOST_OUTSIDE if requests.receiver.outside else LossReason.FEW_ANSWERS
+        return lost(traces.forward, Loss(LossReason.RECEIVER_TAP_DROPS, detail=taps.describe_undelivered(requests)))
+    reason = LossReason.LOST_OUTSIDE if requests.receiver.outside else LossReason.VM_REPLIES_TO_SOME
     return lost(traces.forward, Loss(reason, sample=at_receiver.requests, answered=at_receiver.replies))
 
 
@@ -287,18 +297,27 @@ def _count_unanswered_pings(request_flows: Flows, reply_flows: Flows) -> _PingCo
 
 
 def _find_failed_connections(traces: _TracePair) -> Lost | None:
-    """The loss if the sizes of TCP packets show that no connection is established."""
-    requests, replies = traces.requests, traces.replies
+    """The loss if TCP connections are refused, ignored, or never completed."""
+    if _connections_are_refused(traces.requests, traces.replies):
+        return lost(traces.forward, Loss(LossReason.REFUSED_BY_RESET), traces.observations)
+    if _has_unanswered_connections(traces.requests, traces.replies):
+        return lost(traces.forward, Loss(LossReason.NEW_CONNECTIONS_IGNORED))
+    return _find_unfinished_handshakes(traces)
+
+
+def _connections_are_refused(requests: Measurements, replies: Measurements) -> bool:
+    """Whether the sender only tries to connect, and gets nothing but resets."""
     only_tries_to_connect = requests.context.probed or frame_sizes.may_send_only_syns(requests)
-    if only_tries_to_connect and frame_sizes.sends_only_resets(replies):
-        return lost(traces.forward, Loss(LossReason.REFUSED), traces.observations)
-    if _has_unanswered_connections(requests, replies):
-        return lost(traces.forward, Loss(LossReason.NO_NEW_CONNECTIONS))
-    if frame_sizes.sends_only_syns(requests) and frame_sizes.sends_only_syns(replies):
-        back = discount_wildcard_flows(traces.back)
-        reason = LossReason.NO_HANDSHAKE if all_seen(back.observations) else LossReason.HIDDEN
-        return lost(back, Loss(reason), traces.forward.observations + back.observations)
-    return None
+    return only_tries_to_connect and frame_sizes.sends_only_resets(replies)
+
+
+def _find_unfinished_handshakes(traces: _TracePair) -> Lost | None:
+    """The loss if only SYNs and SYN-ACKs flow. The sender is blamed only if every hop saw the SYN-ACKs on their way to it."""
+    if not (frame_sizes.sends_only_syn_sized(traces.requests) and frame_sizes.sends_only_syn_sized(traces.replies)):
+        return None
+    back = mark_shared_flows_unchecked(traces.back)
+    reason = LossReason.HANDSHAKE_UNFINISHED if all_seen(back.observations) else LossReason.UNLOCATED
+    return lost(back, Loss(reason), traces.forward.observations + back.observations)
 
 
 # No proven loss
@@ -308,7 +327,7 @@ def _report_delivery(traces: _TracePair) -> Delivered:
     """The delivery, with caveats for what the counters cannot rule out."""
     requests, replies = traces.requests, traces.replies
     # A connection that gets beyond its SYN proves that the replies arrive, whatever else shares their flow.
-    back = traces.back if frame_sizes.has_established_connection(requests) else discount_wildcard_flows(traces.back)
+    back = traces.back if frame_sizes.has_established_connection(requests) else mark_shared_flows_unchecked(traces.back)
     only_probes = frame_sizes.sends_only_probe_replies(requests)
     caveats = [*traces.forward.caveats, *_icmp_caveats(requests, replies)]
     reply_flows_match_any_port = {flow["from_port"] for flow in replies.sent_flows} == {None}
@@ -346,5 +365,5 @@ def _flowless_pings_seem_unanswered(requests: Measurements, replies: Measurement
     pings = requests.sender.estimate_flowless_packets()
     replies_sent = replies.sender.estimate_flowless_packets()
     replies_arrived = replies.arrived_packets - replies.sent_packets  # the tunnel's flow counts them, the sending host's flows do not
-    are_many = pings >= max(MIN_LOST_PACKETS, MIN_LOSS_SHARE * requests.sender.packets_in_flows("received"))
+    are_many = pings >= max(MIN_LOST_PACKETS, MIN_LOSS_SHARE * requests.sender.tap_packets_in_flows(FROM_VM))
     return are_many and min(replies_sent, replies_arrived) <= (1 - MIN_LOSS_SHARE) * pings - 1

@@ -14,8 +14,8 @@ from ...network.service import Service
 from ..observe.capture import Capture, CapturedPacket, Match, found_packets
 from ..observe.flows import MIN_LOSS_SHARE, SMALL_BYTES, any_wildcard_source
 from ..observe.measurements import Measurements
-from ..observe.observation import CAPTURE, Observation, Observations, only_seen
-from ..observe.packet_traces import PacketTrace, Point, on_path, packets_at, service_of, tap_capture_or_empty, tunnel_capture
+from ..observe.observation import TOOL_OUTPUT, Observation, Observations, only_seen
+from ..observe.packet_traces import PacketTrace, Point, packets_at, service_of, tap_capture_or_empty, traces_via, tunnel_capture
 from ..phrases import Text, phrase
 from . import agent_drops, taps, tunnels
 from .dead_ends import localize_forward_loss
@@ -30,9 +30,22 @@ MIN_CAPTURED_SHARE = 0.02
 _ETHERNET_HEADER = 14  # bytes
 
 # The reasons that flows can prove, by the part of the path that they lie in.
-_AT_SENDER = (*TAP_FAULTS, LossReason.TAP_FILTER, LossReason.WRONG_MAC, LossReason.DROPPED, LossReason.WRONG_HOST, LossReason.DETOUR)
-_AT_RECEIVER = (*TAP_FAULTS, LossReason.WRONG_MAC, LossReason.DROPPED_THERE, LossReason.WRONG_PORT, LossReason.NO_AGENT_THERE)
-_IN_TUNNEL = (LossReason.LOST_BETWEEN, LossReason.TOO_LARGE, LossReason.NO_AGENT_THERE)
+_AT_SENDER = (
+    *TAP_FAULTS,
+    LossReason.SENDER_TAP_DROPS,
+    LossReason.WRONG_DESTINATION_MAC,
+    LossReason.SENDER_AGENT_DROPS,
+    LossReason.TUNNELLED_TO_WRONG_HOST,
+    LossReason.DETOUR_VIA_GATEWAY,
+)
+_AT_RECEIVER = (
+    *TAP_FAULTS,
+    LossReason.WRONG_DESTINATION_MAC,
+    LossReason.RECEIVER_AGENT_DROPS,
+    LossReason.OUTPUT_TO_WRONG_PORT,
+    LossReason.RECEIVER_AGENT_DOWN,
+)
+_IN_TUNNEL = (LossReason.ALL_LOST_IN_TUNNEL, LossReason.PATH_MTU_EXCEEDED, LossReason.RECEIVER_AGENT_DOWN)
 
 # By ICMP type and code (RFC 792, RFC 1812), the entries of icmp_error in en.yml.
 _ICMP_ERRORS = {
@@ -143,13 +156,13 @@ def summarize_packet_traces(
     """One trace for the path that most of these packets take, with an observation for each capture point up to `missed_at`."""
     [(measured, _count)] = Counter(traced.measured for traced in packet_traces).most_common(1)
     observations: list[Observation] = []
-    for point in filter(lambda point: point.is_tap or not measured.is_local, Point):
+    for point in filter(lambda point: point.is_tap or not measured.is_same_host, Point):
         attachment = measured.sender if point <= Point.TUNNEL_ENTRY else measured.receiver
         if point.is_tap:
             # Packets were captured on the tap, so only the good news about its state can be true.
             observations += only_seen(taps.check_tap(measured, attachment).observations)
-        packets = sum(traced.last_seen >= point for traced in on_path(packet_traces, measured))
-        observation = Observation(measured.direction, attachment.host_label, _name_point(point, measured), True, CAPTURE, packets)
+        packets = sum(traced.last_seen >= point for traced in traces_via(packet_traces, measured))
+        observation = Observation(measured.direction, attachment.host_label, _name_point(point, measured), True, TOOL_OUTPUT, packets)
         if point == missed_at:
             return Trace(measured, (*observations, observation._replace(seen=False)))
         if point > last_seen:
@@ -176,7 +189,7 @@ def find_captured_losses(packet_traces: Sequence[PacketTrace], forward_observati
             lost_by_segment[traced.last_seen, traced.missed_at, traced.measured].append(traced)
     for last_seen, missed_at, measured in sorted(lost_by_segment, key=lambda segment: segment[:2]):
         failed = lost_by_segment[last_seen, missed_at, measured]
-        on_same_path = on_path(packet_traces, measured)
+        on_same_path = traces_via(packet_traces, measured)
         passed = [traced for traced in on_same_path if traced.last_seen >= missed_at]
         sample = PacketSample(measured, packets_at(failed, Point.SENDER_TAP), packets_at(passed, Point.SENDER_TAP))
         if sample.failure_share() < MIN_CAPTURED_SHARE:
@@ -193,7 +206,7 @@ def _localize_segment_loss(segment: _LossySegment, captured: Trace, forward_obse
     trace, loss = _find_reason(segment, captured)
     replies = tap_capture_or_empty(measured, measured.sender).find_replies(measured.lost_packets, measured.sender.window)
     trace = trace.with_caveats(*describe_icmp_error(replies))
-    if loss.reason is LossReason.DETOUR:
+    if loss.reason is LossReason.DETOUR_VIA_GATEWAY:
         return localize_forward_loss(trace, loss)
     return segment.sample.limit_to_failing_service(lost(trace, loss, forward_observations + trace.observations))
 
@@ -204,11 +217,11 @@ def _find_reason(segment: _LossySegment, trace: Trace) -> tuple[Trace, Loss]:
     if by_flows.loss and by_flows.reason in set(_reasons_provable_by_flows(segment)):
         return by_flows, by_flows.loss
     if segment.last_seen is Point.SENDER_TAP:
-        trace = _inspect_sender(trace, segment)
+        trace = _find_fault_at_sender(trace, segment)
     if segment.missed_at is Point.RECEIVER_TAP and not trace.loss:
-        trace = _inspect_receiver(trace, segment)
-    loss = trace.loss or _default_loss(segment, by_flows)
-    if loss.reason is LossReason.LOSSY:  # its own sentence gives the share
+        trace = _find_fault_at_receiver(trace, segment)
+    loss = trace.loss or _loss_from_capture_points(segment, by_flows)
+    if loss.reason is LossReason.SOME_LOST_IN_TUNNEL:  # its own sentence gives the share
         return trace, loss
     return trace.with_caveats(*segment.sample.describe_affected()), loss
 
@@ -221,33 +234,36 @@ def _reasons_provable_by_flows(segment: _LossySegment) -> Iterator[LossReason]:
         yield from _AT_RECEIVER
     includes_tunnel = segment.last_seen < Point.TUNNEL_EXIT <= segment.missed_at
     is_only_tunnel = segment.points == (Point.TUNNEL_ENTRY, Point.TUNNEL_EXIT)
-    if includes_tunnel and not is_only_tunnel and segment.measured.sent_flows and not segment.measured.is_local:
+    if includes_tunnel and not is_only_tunnel and segment.measured.sent_flows and not segment.measured.is_same_host:
         yield from _IN_TUNNEL
 
 
-def _default_loss(segment: _LossySegment, by_flows: Trace) -> Loss:
-    """The loss that follows from the two capture points alone, when nothing on the hosts gives a reason."""
+def _loss_from_capture_points(segment: _LossySegment, by_flows: Trace) -> Loss:
+    """The loss that follows from the two capture points, when no fault was found on the hosts. Flows show how far the datapath got."""
     measured = segment.measured
     if segment.points == (Point.TUNNEL_ENTRY, Point.TUNNEL_EXIT):
         return _classify_tunnel_loss(segment.sample)
-    if measured.is_local:
-        return Loss(LossReason.TAP_DROPS if measured.sent_flows and not segment.sample.is_partial_loss else LossReason.STUCK)
+    if measured.is_same_host:
+        forwarded_yet_all_lost = bool(measured.sent_flows) and not segment.sample.is_partial_loss
+        return Loss(LossReason.RECEIVER_TAP_DROPS if forwarded_yet_all_lost else LossReason.LOST_IN_SENDER_HOST)
     if segment.points == (Point.SENDER_TAP, Point.TUNNEL_ENTRY):
-        return Loss(LossReason.NOT_SENT if measured.sent_flows and not measured.flowless_pings_arrive else LossReason.STUCK)
+        own_flow_forwards = bool(measured.sent_flows) and not measured.flowless_pings_arrive
+        return Loss(LossReason.NOT_ON_WIRE if own_flow_forwards else LossReason.LOST_IN_SENDER_HOST)
     if segment.points == (Point.TUNNEL_EXIT, Point.RECEIVER_TAP):
-        return Loss(LossReason.TAP_DROPS if _flows_output_to_tap(by_flows) else LossReason.NOT_DELIVERED)
-    return Loss(LossReason.HIDDEN)
+        return Loss(LossReason.RECEIVER_TAP_DROPS if _flows_output_to_tap(by_flows) else LossReason.LOST_IN_RECEIVER_HOST)
+    return Loss(LossReason.UNLOCATED)
 
 
 def _classify_tunnel_loss(sample: PacketSample) -> Loss:
     """Whether the tunnel loses the large packets, a share of all packets, or all of them."""
     measured = sample.measured
     is_large = min(packet.size for packet in sample.failed) > SMALL_BYTES
-    if sample.only_large_fail or (is_large and measured.sender.passes_only_small_pings(measured.receiver)):
-        return Loss(LossReason.TOO_LARGE, is_large=is_large)
+    if sample.only_large_fail or (is_large and measured.sender.underlay_drops_large_pings_to(measured.receiver)):
+        return Loss(LossReason.PATH_MTU_EXCEEDED, is_large=is_large)
     if sample.is_partial_loss:
-        return Loss(LossReason.LOSSY, is_large=is_large, percent=round(100 * len(sample.failed) / sample.size), sample=sample.size)
-    return Loss(LossReason.LOST_BETWEEN, is_large=is_large)
+        percent = round(100 * len(sample.failed) / sample.size)
+        return Loss(LossReason.SOME_LOST_IN_TUNNEL, is_large=is_large, percent=percent, sample=sample.size)
+    return Loss(LossReason.ALL_LOST_IN_TUNNEL, is_large=is_large)
 
 
 def _flows_output_to_tap(by_flows: Trace) -> bool:
@@ -258,18 +274,18 @@ def _flows_output_to_tap(by_flows: Trace) -> bool:
     return measured.sent_packets > 0 and measured.arrived_packets >= (1 - MIN_LOSS_SHARE) * measured.sent_packets
 
 
-def _inspect_sender(trace: Trace, segment: _LossySegment) -> Trace:
+def _find_fault_at_sender(trace: Trace, segment: _LossySegment) -> Trace:
     """The trace with the fault that keeps the packets from leaving the sender's host, if one is found."""
     measured, some_pass = segment.measured, segment.sample.is_partial_loss
     tap_filter = taps.check_ingress_filter(measured, all_missing=not some_pass)
     if tap_filter.loss:
         return trace.replace_last(tap_filter)
     trace = trace.extend(tap_filter)
-    if measured.wrong_mac:
-        return trace.with_loss(Loss(LossReason.WRONG_MAC, address=measured.wrong_mac))
+    if measured.wrong_destination_mac:
+        return trace.with_loss(Loss(LossReason.WRONG_DESTINATION_MAC, address=measured.wrong_destination_mac))
     destinations = _captured_tunnel_destinations(measured)
     if destinations and measured.receiver.tunnel_addresses:
-        return trace.replace_last(tunnels.check_tunnel_destination(measured, destinations, CAPTURE))
+        return trace.replace_last(tunnels.check_tunnel_destination(measured, destinations, TOOL_OUTPUT))
     return trace.extend(taps.find_receiver_fault(measured) or HopResult(loss=_find_loss_on_sender_host(measured, some_pass)))
 
 
@@ -285,18 +301,18 @@ def _find_loss_on_sender_host(measured: Measurements, some_pass: bool) -> Loss |
     """Why the sender's host does not forward the lost packets: its own MTU, no agent, or a drop by the agent. None if that is unknown."""
     # With segmentation offload, TCP packets may exceed the MTU.
     smallest = min(0 if packet.protocol == TCP else packet.size for packet in measured.lost_packets)
-    if not measured.is_local and (too_large := tunnels.check_underlay_mtu(measured, smallest + _ETHERNET_HEADER)):
+    if not measured.is_same_host and (too_large := tunnels.check_underlay_mtu(measured, smallest + _ETHERNET_HEADER)):
         return too_large
     agent_forwards_them = bool(measured.sent_flows) and not some_pass
     if agent_forwards_them:
         return None
     if measured.sender.has_no_agent:
-        return Loss(LossReason.NO_AGENT)
+        return Loss(LossReason.SENDER_AGENT_DOWN)
     dropped = agent_drops.explain_agent_drop(measured)
     return dropped if dropped.detail else None
 
 
-def _inspect_receiver(trace: Trace, segment: _LossySegment) -> Trace:
+def _find_fault_at_receiver(trace: Trace, segment: _LossySegment) -> Trace:
     """The trace with the fault that keeps packets on the receiver's host from reaching its tap, if one is found."""
     measured = segment.measured
     receiver = measured.receiver
@@ -305,16 +321,16 @@ def _inspect_receiver(trace: Trace, segment: _LossySegment) -> Trace:
         return trace.replace_last(tap)
     mtu = receiver.mtu_of(receiver.interface)
     if 0 < mtu < min(packet.wire_size for packet in measured.lost_packets):
-        return trace.with_loss(Loss(LossReason.TAP_MTU, mtu=mtu))
+        return trace.with_loss(Loss(LossReason.TAP_MTU_EXCEEDED, mtu=mtu))
     tap_filter = taps.check_egress_filter(measured, all_missing=not segment.sample.is_partial_loss)
     trace = trace.extend(tap_filter._replace(observations=()))  # the capture has observed the tap already
     if trace.loss:
         return trace
-    if measured.wrong_mac:
-        return trace.with_loss(Loss(LossReason.WRONG_MAC, address=measured.wrong_mac))
+    if measured.wrong_destination_mac:
+        return trace.with_loss(Loss(LossReason.WRONG_DESTINATION_MAC, address=measured.wrong_destination_mac))
     if segment.outer_fragmented:
         return trace.with_loss(Loss(LossReason.NOT_REASSEMBLED))
-    return trace.with_loss(Loss(LossReason.NO_AGENT_THERE)) if receiver.has_no_agent else trace
+    return trace.with_loss(Loss(LossReason.RECEIVER_AGENT_DOWN)) if receiver.has_no_agent else trace
 
 
 def describe_icmp_error(replies: Iterable[Match]) -> tuple[Text, ...]:

@@ -9,7 +9,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
-from ..observe.attachment import Attachment
+from ..observe.attachment import TO_VM, Attachment
 from ..observe.capture import CapturedPacket, Match
 from ..observe.flows import MIN_COUNTED_PACKETS
 from ..observe.measurements import Measurements
@@ -18,10 +18,10 @@ from ..observe.packet_traces import (
     Point,
     delivered_only,
     is_traced_packet,
-    on_path,
     packets_at,
     tap_capture,
     tap_capture_or_empty,
+    traces_via,
 )
 from ..phrases import phrase
 from . import taps
@@ -31,7 +31,7 @@ from .localization import Localization, Lost, lost
 from .loss_reason import Loss, LossReason
 from .trace import NOT_APPLICABLE, HopResult, Trace
 
-_EXPLAIN_SILENCE = (LossReason.NO_ANSWER_TO_ARP, LossReason.WRONG_ADDRESS)  # these say why a VM sends no reply
+_EXPLAIN_SILENCE = (LossReason.ARP_UNANSWERED, LossReason.WRONG_SOURCE_IP)  # these say why a VM sends no reply
 
 
 class _RequestAndReply(NamedTuple):
@@ -60,12 +60,12 @@ def find_unanswered(requests: Sequence[PacketTrace], return_paths: Sequence[Meas
     sample = PacketSample(failed[0].request.measured, [pair.request.packet for pair in failed], [pair.request.packet for pair in accepted])
     if sample.failure_share() < MIN_CAPTURED_SHARE:
         return
-    trace = summarize_packet_traces(delivered_only(on_path(requests, sample.measured)))
+    trace = summarize_packet_traces(delivered_only(traces_via(requests, sample.measured)))
     trace = replace(trace, measured=sample.measured_for_failed)
     refusals = [pair.reply for pair in failed if pair.reply]
-    located = _localize_refusal(trace, sample, refusals) if refusals else _localize_silence(trace, sample, return_paths)
+    located = _localize_refusal(trace, sample, refusals) if refusals else _localize_ignored_requests(trace, sample, return_paths)
     no_reply_is_due = all(pair.request.service.may_be_one_way for pair in failed)
-    if no_reply_is_due and isinstance(located, Lost) and located.reason in (LossReason.NO_ANSWER, LossReason.NEVER_CAME):
+    if no_reply_is_due and isinstance(located, Lost) and located.reason in (LossReason.VM_DOES_NOT_REPLY, LossReason.NOTHING_FROM_OUTSIDE):
         yield replace(located, may_be_one_way=True)
     else:
         yield sample.limit_to_failing_service(located)
@@ -102,14 +102,14 @@ def _pair_with_replies(packet_traces: Sequence[PacketTrace], return_paths: Seque
 
 
 def _answerable_requests(packet_traces: Sequence[PacketTrace]) -> Iterator[PacketTrace]:
-    """The delivered packets that expect a reply. None is due for a packet that lacks a fragment, or for data that follows a gap."""
+    """The delivered packets that expect a reply. None is due for a packet that lacks a fragment, or on a connection that lost data."""
     lost_packets = [traced.packet for traced in packet_traces if traced.is_lost]
     incomplete_ip_ids = {packet.ip_id for packet in lost_packets if packet.later_fragment}
     stalled_connections = {packet.ports for packet in lost_packets if packet.payload_size}
     for traced in delivered_only(packet_traces):
         packet = traced.packet
-        follows_gap = packet.payload_size and packet.ports in stalled_connections
-        if packet.expects_reply and packet.ip_id not in incomplete_ip_ids and not follows_gap:
+        is_stalled = packet.payload_size and packet.ports in stalled_connections
+        if packet.expects_reply and packet.ip_id not in incomplete_ip_ids and not is_stalled:
             yield traced
 
 
@@ -124,27 +124,27 @@ def _localize_refusal(trace: Trace, sample: PacketSample, refusals: Sequence[Cap
     icmp_error = describe_icmp_error(refusals)
     trace = trace.with_caveats(*icmp_error, *sample.describe_affected())
     if not icmp_error:
-        return lost(trace, Loss(LossReason.REFUSED))
-    return lost(trace, Loss(LossReason.BOUNCED if trace.measured.receiver.outside else LossReason.REJECTED))
+        return lost(trace, Loss(LossReason.REFUSED_BY_RESET))
+    return lost(trace, Loss(LossReason.REJECTED_OUTSIDE if trace.measured.receiver.outside else LossReason.REJECTED_BY_ICMP))
 
 
-def _localize_silence(trace: Trace, sample: PacketSample, return_paths: Sequence[Measurements]) -> Localization:
+def _localize_ignored_requests(trace: Trace, sample: PacketSample, return_paths: Sequence[Measurements]) -> Localization:
     """The loss of requests that got nothing back."""
     measured = trace.measured
     is_outside = measured.receiver.outside
-    if measured.wrong_mac:
-        return lost(trace, Loss(LossReason.WRONG_MAC, address=measured.wrong_mac))
+    if measured.wrong_destination_mac:
+        return lost(trace, Loss(LossReason.WRONG_DESTINATION_MAC, address=measured.wrong_destination_mac))
     queue = check_tap_queue_drops(measured, unanswered=len(sample.failed))
     if queue.loss:
         return lost(trace.extend(queue), queue.loss)
     if sample.only_syns_fail and not is_outside:
-        return lost(trace, Loss(LossReason.NO_NEW_CONNECTIONS))
+        return lost(trace, Loss(LossReason.NEW_CONNECTIONS_IGNORED))
     silence = None if sample.is_partial_loss else explain_silent_receiver(trace, return_paths, measured.service)
     if silence and (is_outside or silence.reason in _EXPLAIN_SILENCE):
         return silence
     if sample.only_large_fail:
         trace = trace.with_caveats(*sample.describe_affected())
-    reason_in_vm = LossReason.FEW_ANSWERS if sample.is_partial_loss else LossReason.NO_ANSWER
+    reason_in_vm = LossReason.VM_REPLIES_TO_SOME if sample.is_partial_loss else LossReason.VM_DOES_NOT_REPLY
     reason = LossReason.LOST_OUTSIDE if is_outside else reason_in_vm
     return lost(trace, Loss(reason, sample=sample.size, answered=len(sample.passed_of_same_service)))
 
@@ -154,16 +154,16 @@ def check_tap_queue_drops(measured: Measurements, unanswered: int) -> HopResult:
     counters = measured.receiver.counters
     if counters is None or counters["dropped_out"] < max(MIN_CAPTURED_PACKETS, unanswered / 2):
         return NOT_APPLICABLE
-    ours_got_through = counters["sent"] >= _count_offered_to_tap(measured) - MIN_COUNTED_PACKETS
+    ours_got_through = counters[TO_VM] >= _count_offered_to_tap(measured) - MIN_COUNTED_PACKETS
     if ours_got_through:
         return NOT_APPLICABLE
-    detail = phrase("drop.counted", n=counters["dropped_out"], total=counters["dropped_out"] + counters["sent"])
-    return taps.missed_at_tap(measured, measured.receiver, Loss(LossReason.TAP_DROPS, detail=detail))
+    detail = phrase("drop.counted", n=counters["dropped_out"], total=counters["dropped_out"] + counters[TO_VM])
+    return taps.missed_at_tap(measured, measured.receiver, Loss(LossReason.RECEIVER_TAP_DROPS, detail=detail))
 
 
 def _count_offered_to_tap(measured: Measurements) -> int:
-    """A lower bound of the packets that the receiver's tap would have counted as sent, had it dropped none."""
+    """How many packets were handed to the receiver's tap, at least. Both tcpdump and the flows count them before the tap drops any."""
     receiver = measured.receiver
     captured = tap_capture_or_empty(measured, receiver).packets
     ours = [packet for packet in captured if receiver.is_in_window(packet.time) and is_traced_packet(measured, packet)]
-    return max(len(ours), receiver.packets_in_flows("sent"))
+    return max(len(ours), receiver.tap_packets_in_flows(TO_VM))

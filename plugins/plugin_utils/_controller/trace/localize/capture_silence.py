@@ -54,14 +54,14 @@ def _trace_silent_direction(paths: Sequence[Measurements], service: Service) -> 
     """The trace of a direction that is proven to have no packets, with the reason that the sender's other packets suggest."""
     trace = choose_uplink([trace_by_flows(replace(path, proven_silent=True, service=service)) for path in paths])
     measured = trace.measured
-    if trace.reason not in (*SENDER_SILENT, LossReason.TAP_FILTER) or measured.sender.outside:
+    if trace.reason not in (*SENDER_SILENT, LossReason.SENDER_TAP_DROPS) or measured.sender.outside:
         return trace
     if address := _find_unanswered_arp(measured):
-        return trace.with_loss(Loss(LossReason.NO_ANSWER_TO_ARP, address=address))
+        return trace.with_loss(Loss(LossReason.ARP_UNANSWERED, address=address))
     if address := _find_foreign_source(measured):
-        return trace.with_loss(Loss(LossReason.WRONG_ADDRESS, address=address))
+        return trace.with_loss(Loss(LossReason.WRONG_SOURCE_IP, address=address))
     # tcpdump sees packets before the tap's filters do, so a filter cannot be why it saw none.
-    return trace.with_loss(Loss(LossReason.NEVER_LEFT)) if trace.reason is LossReason.TAP_FILTER else trace
+    return trace.with_loss(Loss(LossReason.NOTHING_SENT_TO_RECEIVER)) if trace.reason is LossReason.SENDER_TAP_DROPS else trace
 
 
 def _packets_from_sender(measured: Measurements) -> list[CapturedPacket]:

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from ..observe.measurements import Measurements
-from ..observe.observation import end_on_forward_path
+from ..observe.observation import stop_on_forward_path
 from . import taps
 from .by_captures import captures_are_reliable, localize_by_captures
 from .by_counters import localize_by_counters
@@ -17,28 +17,34 @@ from .loss_reason import SENDER_SILENT, LossReason
 from .trace import Trace
 
 # Losses that counters can prove where a capture was too short or too uniform to show them.
-_PROVEN_BY_COUNTERS = (LossReason.DROPPED, LossReason.NO_NEW_CONNECTIONS, LossReason.LOSSY, LossReason.TAP_DROPS, LossReason.TAP_FILTER)
+_PROVEN_BY_COUNTERS = (
+    LossReason.SENDER_AGENT_DROPS,
+    LossReason.NEW_CONNECTIONS_IGNORED,
+    LossReason.SOME_LOST_IN_TUNNEL,
+    LossReason.RECEIVER_TAP_DROPS,
+    LossReason.SENDER_TAP_DROPS,
+)
 # Losses before the receiver's tap that say nothing about it.
 _BEFORE_RECEIVER_TAP = (
     *SENDER_SILENT,
-    LossReason.TAP_FILTER,
-    LossReason.WRONG_ADDRESS,
-    LossReason.NO_AGENT,
-    LossReason.NOT_SENT,
-    LossReason.LOST_BETWEEN,
-    LossReason.LOSSY,
-    LossReason.TOO_LARGE,
-    LossReason.HIDDEN,
+    LossReason.SENDER_TAP_DROPS,
+    LossReason.WRONG_SOURCE_IP,
+    LossReason.SENDER_AGENT_DOWN,
+    LossReason.NOT_ON_WIRE,
+    LossReason.ALL_LOST_IN_TUNNEL,
+    LossReason.SOME_LOST_IN_TUNNEL,
+    LossReason.PATH_MTU_EXCEEDED,
+    LossReason.UNLOCATED,
 )
 
 
 def localize_loss(forward_paths: Sequence[Measurements], return_paths: Sequence[Measurements]) -> Localization:
     """Where requests or replies are lost, by all that was measured. Each sequence has one entry for every uplink."""
-    located = _prefer_captures(forward_paths, return_paths)
+    located = _choose_captures_or_counters(forward_paths, return_paths)
     return _add_receiver_fault(located, forward_paths[0]) if len(forward_paths) == 1 else located
 
 
-def _prefer_captures(forward_paths: Sequence[Measurements], return_paths: Sequence[Measurements]) -> Localization:
+def _choose_captures_or_counters(forward_paths: Sequence[Measurements], return_paths: Sequence[Measurements]) -> Localization:
     """What the captures say. Counters decide if the captures cannot tell, or show only a delivery and may have missed a loss."""
     by_captures = localize_by_captures(forward_paths, return_paths)
     shows_only_delivery = isinstance(by_captures, Delivered) and by_captures.is_proven
@@ -50,7 +56,7 @@ def _prefer_captures(forward_paths: Sequence[Measurements], return_paths: Sequen
 
 def _add_receiver_fault(located: Localization, forward: Measurements) -> Localization:
     """Add a broken tap of the receiver as a further fault, if packets are lost before they get that far."""
-    if located.reason not in _BEFORE_RECEIVER_TAP or not end_on_forward_path(located.observations):
+    if located.reason not in _BEFORE_RECEIVER_TAP or not stop_on_forward_path(located.observations):
         return located
     tap = taps.find_receiver_fault(forward)
     if tap is None or tap.loss is None:

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from ..observe.attachment import FROM_VM, TO_VM
 from ..observe.flows import MIN_LOSS_SHARE, MIN_LOST_PACKETS, flows_with_source, narrow_service
 from ..observe.measurements import Measurements
 from ..observe.observation import LINKS, Observations, all_seen, only_unchecked
@@ -13,70 +14,75 @@ from ..phrases import phrase
 from .localization import Inconclusive, Localization, Lost, lost
 from .loss_reason import SENDER_SILENT, Loss, LossReason
 from .trace import Trace
-from .tunnels import discount_wildcard_flows
+from .tunnels import mark_shared_flows_unchecked
 
 # These reasons follow from missing packets alone, so they hold only if every earlier hop was checked.
-_INFERRED_FROM_ABSENCE = (LossReason.SILENT, LossReason.LOST_BETWEEN, LossReason.NEVER_CAME, LossReason.AT_UPLINK)
+_INFERRED_FROM_ABSENCE = (
+    LossReason.VM_SENDS_NOTHING,
+    LossReason.ALL_LOST_IN_TUNNEL,
+    LossReason.NOTHING_FROM_OUTSIDE,
+    LossReason.UPLINK_DROPS_INCOMING,
+)
 
 
 def localize_forward_loss(trace: Trace, loss: Loss) -> Localization:
     """Localize a loss of all packets on the forward path."""
-    if loss.reason is LossReason.DETOUR:
-        return _report_detour(trace.measured, loss, trace.observations)
+    if loss.reason is LossReason.DETOUR_VIA_GATEWAY:
+        return _inconclusive_after_detour(trace.measured, loss, trace.observations)
     if loss.reason in SENDER_SILENT and trace.measured.context.probed:
         # A sender that ignores our probes may still be able to reach the receiver.
-        return _report_ignored_probes(trace, trace.observations)
-    if loss.reason in _INFERRED_FROM_ABSENCE and _has_blind_spot(trace, trace.observations):
-        return lost(trace, replace(loss, reason=LossReason.HIDDEN))
+        return _inconclusive_without_probe_replies(trace, trace.observations)
+    if loss.reason in _INFERRED_FROM_ABSENCE and _unchecked_hop_may_lose_them(trace, trace.observations):
+        return lost(trace, replace(loss, reason=LossReason.UNLOCATED))
     return lost(trace, loss)
 
 
 def localize_return_loss(forward: Trace, back: Trace, loss: Loss) -> Localization:
     """Localize a loss of all packets on the return path."""
     observations = forward.observations + back.observations
-    if loss.reason is LossReason.DETOUR:
-        return _report_detour(back.measured, loss, observations)
+    if loss.reason is LossReason.DETOUR_VIA_GATEWAY:
+        return _inconclusive_after_detour(back.measured, loss, observations)
     if loss.reason in SENDER_SILENT:
         return _localize_missing_replies(forward, back)
     if loss.reason in _INFERRED_FROM_ABSENCE:
-        hidden = _loss_in_blind_spot(forward, back, loss, requests_seem_to_arrive=bool(forward.measured.arrived_flows))
+        hidden = _loss_at_unchecked_hop(forward, back, loss, requests_seem_to_arrive=bool(forward.measured.arrived_flows))
         if hidden:
             return hidden
-    may_be_one_way = loss.reason is LossReason.NEVER_CAME and _sends_only_one_way_traffic(forward.measured)
+    may_be_one_way = loss.reason is LossReason.NOTHING_FROM_OUTSIDE and _sends_only_one_way_traffic(forward.measured)
     return replace(lost(back, loss, observations), may_be_one_way=may_be_one_way)
 
 
-def _report_detour(measured: Measurements, loss: Loss, observations: Observations) -> Inconclusive:
+def _inconclusive_after_detour(measured: Measurements, loss: Loss, observations: Observations) -> Inconclusive:
     """Packets between two VMs go to a gateway, and the trace does not follow them from there."""
     sender, receiver = measured.sender, measured.receiver
     why = phrase("trace_answer.detour", a=sender.name, b=receiver.name, x=sender.host_label, gateway=loss.peers[0])
     return Inconclusive(why=why, observations=observations)
 
 
-def _report_ignored_probes(trace: Trace, observations: Observations) -> Inconclusive:
+def _inconclusive_without_probe_replies(trace: Trace, observations: Observations) -> Inconclusive:
     """The sender of this direction does not reply to our probes, so there are no packets to follow."""
     why = phrase("trace_answer.maybe_no_reply", a=trace.measured.sender.name)
     return Inconclusive(why=(why, *trace.caveats), observations=observations)
 
 
-def _has_blind_spot(trace: Trace, observations: Observations) -> bool:
+def _unchecked_hop_may_lose_them(trace: Trace, observations: Observations) -> bool:
     """Whether packets may have been lost at a hop that could not be checked."""
     missing_evidence = {observation.evidence for observation in only_unchecked(observations)}
     # Once flows show packets entering the tunnel, the state of the taps no longer matters.
-    if trace.reason is LossReason.LOST_BETWEEN and trace.measured.sent_flows:
+    if trace.reason is LossReason.ALL_LOST_IN_TUNNEL and trace.measured.sent_flows:
         missing_evidence.discard(LINKS)
     return bool(missing_evidence)
 
 
-def _loss_in_blind_spot(forward: Trace, back: Trace, loss: Loss, requests_seem_to_arrive: bool) -> Lost | None:
+def _loss_at_unchecked_hop(forward: Trace, back: Trace, loss: Loss, requests_seem_to_arrive: bool) -> Lost | None:
     """A loss without an exact place, if hops that could not be checked leave open where the replies are lost; else None."""
     observations = forward.observations + back.observations
     forward_works = _requests_provably_arrive(forward.measured)
     relevant = back.observations if forward_works else observations
-    if not _has_blind_spot(back, relevant):
+    if not _unchecked_hop_may_lose_them(back, relevant):
         return None
     is_on_return_path = forward_works or requests_seem_to_arrive or all_seen(forward.observations)
-    reason = LossReason.HIDDEN if is_on_return_path else LossReason.NO_REPLIES
+    reason = LossReason.UNLOCATED if is_on_return_path else LossReason.UNLOCATED_EITHER_DIRECTION
     return lost(back, replace(loss, reason=reason), observations, forward_works)
 
 
@@ -91,12 +97,12 @@ def _localize_missing_replies(forward: Trace, back: Trace) -> Localization:
     """Localize the loss when the receiver sends nothing back."""
     if forward.measured.context.probed:
         observations = forward.observations + back.observations
-        probes_were_delivered = back.measured.sender.packets_outside_flows("sent") >= MIN_LOST_PACKETS
+        probes_were_delivered = back.measured.sender.tap_count_minus_flows(TO_VM) >= MIN_LOST_PACKETS
         if probes_were_delivered:
-            return lost(back, Loss(LossReason.NO_REPLY), observations)
-        return _report_ignored_probes(back, observations)
-    forward = discount_wildcard_flows(forward)
-    hidden = _loss_in_blind_spot(forward, back, Loss(LossReason.HIDDEN), requests_seem_to_arrive=False)
+            return lost(back, Loss(LossReason.PROBES_UNANSWERED), observations)
+        return _inconclusive_without_probe_replies(back, observations)
+    forward = mark_shared_flows_unchecked(forward)
+    hidden = _loss_at_unchecked_hop(forward, back, Loss(LossReason.UNLOCATED), requests_seem_to_arrive=False)
     return hidden or _blame_silent_receiver(forward, forward.observations + back.observations)
 
 
@@ -107,8 +113,8 @@ def _blame_silent_receiver(forward: Trace, observations: Observations) -> Lost:
         hosts = {"x": requests.sender.host_label, "y": requests.receiver.host_label}
         forward = forward.with_caveats(phrase("trace_answer.maybe_lossy", **hosts, n=requests.arrived_packets, total=requests.sent_packets))
     # The VM is blamed only if its tap proves that the requests went in and that no replies came out.
-    vm_sends_too_little = requests.receiver.packets_outside_flows("received") <= requests.arrived_packets / 2
-    reason = LossReason.NO_ANSWER if requests.tap_confirms_delivery and vm_sends_too_little else LossReason.NO_ANSWER_SEEN
+    vm_sends_too_little = requests.receiver.tap_count_minus_flows(FROM_VM) <= requests.arrived_packets / 2
+    reason = LossReason.VM_DOES_NOT_REPLY if requests.tap_confirms_delivery and vm_sends_too_little else LossReason.VM_OR_TAP_SILENT
     return replace(lost(forward, Loss(reason), observations), may_be_one_way=_sends_only_one_way_traffic(requests))
 
 

@@ -6,23 +6,34 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
+from ..observe.attachment import FROM_VM
 from ..observe.flows import MIN_COUNTED_PACKETS, MIN_LOST_PACKETS, count_packets, forwarding_flows
 from ..observe.measurements import Measurements
-from ..observe.observation import CAPTURE, DATAPATH, FLOWS
+from ..observe.observation import DATAPATH, FLOWS, TOOL_OUTPUT
 from ..phrases import Text, phrase
 from . import agent_drops, taps, tunnels
 from .loss_reason import Loss, LossReason
 from .trace import NOT_APPLICABLE, HopResult, Trace, missed, passed, unchecked
 
 # How the loss of a frame looks whose destination MAC address is not the receiver's.
-_MISDIRECTED = (LossReason.DROPPED, LossReason.WRONG_HOST, LossReason.DROPPED_THERE, LossReason.WRONG_PORT)
+_MISDIRECTED = (
+    LossReason.SENDER_AGENT_DROPS,
+    LossReason.TUNNELLED_TO_WRONG_HOST,
+    LossReason.RECEIVER_AGENT_DROPS,
+    LossReason.OUTPUT_TO_WRONG_PORT,
+)
 # How a filter on the sender's tap looks: the tap counts packets before its filters do, a flow after them.
-_BEHIND_THE_FILTER = (LossReason.NEVER_LEFT, LossReason.NEVER_CAME, LossReason.DROPPED, LossReason.LOST_BETWEEN)
+_BEHIND_THE_FILTER = (
+    LossReason.NOTHING_SENT_TO_RECEIVER,
+    LossReason.NOTHING_FROM_OUTSIDE,
+    LossReason.SENDER_AGENT_DROPS,
+    LossReason.ALL_LOST_IN_TUNNEL,
+)
 TAP_OBSERVATIONS = 2  # the interface, and its port in the datapath
 
 
 def _check_vm_sends(measured: Measurements) -> HopResult:
-    """Whether the VM sends anything. The counters are those of the host's side: what it receives comes from the VM."""
+    """Whether the VM sends anything."""
     sender = measured.sender
     if sender.port is None or sender.outside:
         return NOT_APPLICABLE
@@ -32,9 +43,9 @@ def _check_vm_sends(measured: Measurements) -> HopResult:
         growth = sender.port["delta"]
         packets = growth["rx_packets"] if growth else None
         return passed(measured, sender, component, DATAPATH, packets) if packets else NOT_APPLICABLE
-    if sender.counters["received"] > 0:
-        return passed(measured, sender, component, FLOWS, sender.counters["received"])
-    return missed(measured, sender, component, FLOWS, Loss(LossReason.SILENT), 0)
+    if sender.counters[FROM_VM] > 0:
+        return passed(measured, sender, component, FLOWS, sender.counters[FROM_VM])
+    return missed(measured, sender, component, FLOWS, Loss(LossReason.VM_SENDS_NOTHING), 0)
 
 
 def _check_datapath_entry(measured: Measurements) -> HopResult:
@@ -42,7 +53,7 @@ def _check_datapath_entry(measured: Measurements) -> HopResult:
     sender = measured.sender
     if measured.flowless_pings_all_arrive:
         return passed(measured, sender, phrase("hop.datapath_in"), FLOWS, measured.arrived_packets)
-    if measured.is_unobserved:
+    if measured.sender_flows_prove_nothing:
         return unchecked(measured, sender, phrase("hop.datapath_in"), FLOWS, _why_unobserved(measured))
     component = phrase("hop.datapath_for", vm=measured.receiver.name)
     if measured.entering_flows:
@@ -60,18 +71,18 @@ def _why_unobserved(measured: Measurements) -> Text:
 def _why_nothing_enters(measured: Measurements) -> Loss:
     """The most likely reason why no flow has the packets."""
     if measured.sender.outside:
-        return Loss(LossReason.NEVER_CAME)
+        return Loss(LossReason.NOTHING_FROM_OUTSIDE)
     if measured.asks_by_arp:
-        return Loss(LossReason.NO_ANSWER_TO_ARP)
-    if measured.foreign_source:
-        return Loss(LossReason.WRONG_ADDRESS, address=measured.foreign_source)
-    return Loss(LossReason.NO_AGENT if measured.sender.has_no_agent else LossReason.NEVER_LEFT)
+        return Loss(LossReason.ARP_UNANSWERED)
+    if measured.foreign_source_ip:
+        return Loss(LossReason.WRONG_SOURCE_IP, address=measured.foreign_source_ip)
+    return Loss(LossReason.SENDER_AGENT_DOWN if measured.sender.has_no_agent else LossReason.NOTHING_SENT_TO_RECEIVER)
 
 
 def _check_agent_trace(measured: Measurements) -> HopResult:
     """Whether mm-trace saw the agent drop packets that no flow shows."""
-    if measured.is_unobserved and measured.agent_trace.drop_reason:
-        return missed(measured, measured.sender, phrase("hop.simulation"), CAPTURE, agent_drops.explain_agent_drop(measured))
+    if measured.sender_flows_prove_nothing and measured.mm_trace_results.drop_reason:
+        return missed(measured, measured.sender, phrase("hop.simulation"), TOOL_OUTPUT, agent_drops.explain_agent_drop(measured))
     return NOT_APPLICABLE
 
 
@@ -95,7 +106,7 @@ def _check_receiver_forwards(measured: Measurements) -> HopResult:
     component = phrase("hop.datapath_out")
     if flows := forwarding_flows(measured.arrived_flows):
         return passed(measured, measured.receiver, component, FLOWS, count_packets(flows))
-    return missed(measured, measured.receiver, component, FLOWS, Loss(LossReason.DROPPED_THERE), 0)
+    return missed(measured, measured.receiver, component, FLOWS, Loss(LossReason.RECEIVER_AGENT_DROPS), 0)
 
 
 def _check_output_port(measured: Measurements) -> HopResult:
@@ -106,7 +117,7 @@ def _check_output_port(measured: Measurements) -> HopResult:
     component = phrase("hop.to", vm=receiver.name)
     if flows := receiver.flows_to_tap(measured.arrived_flows):
         return passed(measured, receiver, component, FLOWS, count_packets(flows))
-    return missed(measured, receiver, component, FLOWS, Loss(LossReason.WRONG_PORT), 0)
+    return missed(measured, receiver, component, FLOWS, Loss(LossReason.OUTPUT_TO_WRONG_PORT), 0)
 
 
 _HOP_CHECKS: tuple[Callable[[Measurements], HopResult], ...] = (
@@ -130,24 +141,24 @@ def trace_by_flows(measured: Measurements) -> Trace:
     for check_hop in _HOP_CHECKS:
         trace = trace.extend(check_hop(measured))
         if trace.loss:
-            return _look_for_earlier_cause(trace)
+            return _refine_loss(trace)
     return trace
 
 
-def _look_for_earlier_cause(trace: Trace) -> Trace:
+def _refine_loss(trace: Trace) -> Trace:
     """The trace with a more exact loss, if a wrong MAC address, a filter on the tap or the uplink explains it."""
     measured = trace.measured
-    if trace.reason in _MISDIRECTED and measured.wrong_mac:
-        return trace.with_loss(Loss(LossReason.WRONG_MAC, address=measured.wrong_mac))
-    if trace.reason in _BEHIND_THE_FILTER and not measured.active_flows:
+    if trace.reason in _MISDIRECTED and measured.wrong_destination_mac:
+        return trace.with_loss(Loss(LossReason.WRONG_DESTINATION_MAC, address=measured.wrong_destination_mac))
+    if trace.reason in _BEHIND_THE_FILTER and not measured.active_sender_flows:
         trace = check_sender_filter(trace, all_missing=True)
-    return _check_uplink_drops(trace) if trace.reason is LossReason.NEVER_CAME else trace
+    return _check_uplink_drops(trace) if trace.reason is LossReason.NOTHING_FROM_OUTSIDE else trace
 
 
 def check_sender_filter(trace: Trace, all_missing: bool) -> Trace:
     """The trace, cut off at the sender's tap if that drops the packets. `all_missing`: none of them was seen in the datapath."""
     min_unexplained = 1 if all_missing else MIN_COUNTED_PACKETS
-    if trace.measured.sender.packets_outside_flows("received") < min_unexplained:
+    if trace.measured.sender.tap_count_minus_flows(FROM_VM) < min_unexplained:
         return trace
     hop = taps.check_ingress_filter(trace.measured, all_missing)
     return trace.truncate(TAP_OBSERVATIONS).extend(hop) if hop.loss else trace.extend(hop)
@@ -160,4 +171,4 @@ def _check_uplink_drops(trace: Trace) -> Trace:
         return trace
     mtu = str(uplink.link["mtu"] or "")
     caveat = phrase("trace_answer.maybe_uplink", tap=uplink.interface, x=uplink.host_label, n=uplink.counters["refused"], mtu=mtu)
-    return trace.with_caveats(caveat).with_loss(Loss(LossReason.AT_UPLINK))
+    return trace.with_caveats(caveat).with_loss(Loss(LossReason.UPLINK_DROPS_INCOMING))

@@ -27,7 +27,7 @@ class _Located:
 
 @dataclass(frozen=True, kw_only=True)
 class Lost(_Located):
-    """Packets are lost at a known point, or within a known part of the path."""
+    """Packets are lost. `loss` says why, and `trace` how far they get."""
 
     trace: Trace  # of the direction that loses them
     loss: Loss
@@ -65,7 +65,11 @@ Localization = Lost | Delivered | Inconclusive
 
 
 def lost(trace: Trace, loss: Loss, observations: Observations = (), forward_works: bool = False) -> Lost:
-    """A loss at the end of a trace. `observations` are those of both directions, if they are more than the trace's own."""
+    """A loss at the end of a trace. If the receiver is outside, the reason is replaced by its counterpart for an uplink.
+
+    observations   those of both directions, if they are more than the trace's own
+    forward_works  the requests are known to arrive
+    """
     refined = replace(loss, reason=refine_reason_at_uplink(loss, trace.measured.receiver))
     return Lost(trace=trace, loss=refined, observations=observations or trace.observations, forward_works=forward_works)
 

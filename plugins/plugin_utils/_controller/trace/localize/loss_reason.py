@@ -37,75 +37,75 @@ class LossReason(Enum):
     """Where and why packets are lost: its key in trace_answer and trace_fix of en.yml, and the checks that can explain it."""
 
     # At a tap or uplink.
-    UNBOUND = "unbound", AGENT_CHECKS
-    NO_TAP = "no_tap", AGENT_CHECKS
+    PORT_UNBOUND = "unbound", AGENT_CHECKS
+    TAP_MISSING = "no_tap", AGENT_CHECKS
     TAP_DOWN = "tap_down", AGENT_CHECKS
-    NOT_PLUGGED = "not_plugged", AGENT_CHECKS
-    INACTIVE = "inactive", AGENT_CHECKS  # the API says so, and the host did not answer
+    TAP_NOT_IN_DATAPATH = "not_plugged", AGENT_CHECKS
+    PORT_INACTIVE = "inactive", AGENT_CHECKS  # the API says so, and the host did not answer
     UPLINK_DOWN = "uplink_down", ROUTING_CHECKS + AGENT_CHECKS
 
     # In the virtual topology.
     PORT_DOWN = "port_down", ()
-    BLOCKED = "blocked", ()  # its wording is the simulation's
+    BLOCKED_BY_TOPOLOGY = "blocked", ()  # its wording is the simulation's
 
     # In the sender, or on its host.
-    SILENT = "silent", ()  # the VM sends nothing at all
+    VM_SENDS_NOTHING = "silent", ()
     NEVER_LEFT = (
         "never_left",
         ("agent.process.midolman", "overlay.datapath.upcalls", "overlay.datapath.lost"),
-    )  # it sends packets, but none to the receiver
-    TAP_FILTER = "tap_filter", ()
-    WRONG_ADDRESS = "wrong_address", ()  # it sends from an IP address that is not its port's
-    WRONG_MAC = "wrong_mac", ()  # it sends to a MAC address that is not the receiver's
-    NO_AGENT = "no_agent", AGENT_CHECKS  # it sends packets, and its agent has no session
-    AGENT_GONE = "agent_gone", AGENT_CHECKS  # the same, when no traffic was followed
-    NO_ANSWER_TO_ARP = "no_answer_to_arp", AGENT_CHECKS
-    DROPPED = "dropped", ("overlay.zone", *AGENT_CHECKS)  # by the agent
-    WRONG_HOST = "wrong_host", AGENT_CHECKS  # the tunnel goes to another host
-    STUCK = "stuck", ("underlay.firewall", "underlay.route", "underlay.link", *AGENT_CHECKS)  # somewhere inside the host
-    DETOUR = "detour", ()  # no fault: packets take a path that is not followed
+    )
+    SENDER_TAP_DROPS = "tap_filter", ()
+    WRONG_SOURCE_IP = "wrong_address", ()
+    WRONG_DESTINATION_MAC = "wrong_mac", ()
+    SENDER_AGENT_DOWN = "no_agent", AGENT_CHECKS  # it sends packets, and its agent has no session
+    SENDER_AGENT_DOWN_UNTRACED = "agent_gone", AGENT_CHECKS  # the same, when no traffic was followed
+    ARP_UNANSWERED = "no_answer_to_arp", AGENT_CHECKS
+    SENDER_AGENT_DROPS = "dropped", ("overlay.zone", *AGENT_CHECKS)
+    TUNNELLED_TO_WRONG_HOST = "wrong_host", AGENT_CHECKS
+    LOST_IN_SENDER_HOST = "stuck", ("underlay.firewall", "underlay.route", "underlay.link", *AGENT_CHECKS)
+    DETOUR_VIA_GATEWAY = "detour", ()  # no fault: packets take a path that is not followed
 
     # Between the hosts.
-    NOT_SENT = "not_sent", TUNNEL_CHECKS  # into the tunnel, but never onto the wire
-    LOST_BETWEEN = "lost_between", TUNNEL_CHECKS  # all of them
-    LOSSY = "lossy", TUNNEL_CHECKS  # a share of them
-    TOO_LARGE = "too_large", TUNNEL_CHECKS
-    SOME_LOST = "some_lost", TUNNEL_CHECKS  # a share of the pings, in either direction
-    IMPAIRED = "impaired", ()  # packets get through, and a cause of the diagnosis says that not all of them do
+    NOT_ON_WIRE = "not_sent", TUNNEL_CHECKS  # into the tunnel, but never onto the wire
+    ALL_LOST_IN_TUNNEL = "lost_between", TUNNEL_CHECKS
+    SOME_LOST_IN_TUNNEL = "lossy", TUNNEL_CHECKS
+    PATH_MTU_EXCEEDED = "too_large", TUNNEL_CHECKS
+    SOME_PINGS_LOST = "some_lost", TUNNEL_CHECKS  # a share of the pings, in either direction
+    TUNNEL_IMPAIRED = "impaired", ()  # no loss was seen, but the diagnosis has a cause between the two hosts
 
     # On the receiver's host.
-    NO_AGENT_THERE = "no_agent_there", TUNNEL_CHECKS + AGENT_CHECKS
+    RECEIVER_AGENT_DOWN = "no_agent_there", TUNNEL_CHECKS + AGENT_CHECKS
     NOT_REASSEMBLED = "not_reassembled", MTU_CHECKS
-    NOT_DELIVERED = "not_delivered", ("underlay.firewall", *AGENT_CHECKS)  # they reach its interface, but not the tap
-    DROPPED_THERE = "dropped_there", AGENT_CHECKS
-    WRONG_PORT = "wrong_port", AGENT_CHECKS
-    TAP_DROPS = "tap_drops", ("vm.",)
-    TAP_MTU = "tap_mtu", ()
+    LOST_IN_RECEIVER_HOST = "not_delivered", ("underlay.firewall", *AGENT_CHECKS)  # they reach its interface, but not the tap
+    RECEIVER_AGENT_DROPS = "dropped_there", AGENT_CHECKS
+    OUTPUT_TO_WRONG_PORT = "wrong_port", AGENT_CHECKS
+    RECEIVER_TAP_DROPS = "tap_drops", ("vm.",)
+    TAP_MTU_EXCEEDED = "tap_mtu", ()
 
     # In a VM.
-    NO_ANSWER = "no_answer", ()  # the tap proves that they went into the VM
-    NO_ANSWER_SEEN = "no_answer_seen", ()  # the same, but a filter on the tap cannot be ruled out
-    NO_REPLY = "no_reply", ()  # to our probes
-    FEW_ANSWERS = "few_answers", ()
-    REJECTED = "rejected", ()  # with ICMP errors
-    REFUSED = "refused", ()  # with TCP resets
-    NO_HANDSHAKE = "no_handshake", ()
-    NO_NEW_CONNECTIONS = "no_new_connections", ()
+    VM_DOES_NOT_REPLY = "no_answer", ()  # the tap proves that they went into the VM
+    VM_OR_TAP_SILENT = "no_answer_seen", ()  # the same, but a filter on the tap cannot be ruled out
+    PROBES_UNANSWERED = "no_reply", ()
+    VM_REPLIES_TO_SOME = "few_answers", ()
+    REJECTED_BY_ICMP = "rejected", ()
+    REFUSED_BY_RESET = "refused", ()
+    HANDSHAKE_UNFINISHED = "no_handshake", ()
+    NEW_CONNECTIONS_IGNORED = "no_new_connections", ()
     REPLIES_IGNORED = "replies_ignored", ()  # by the sender
 
     # At the edge of the cloud, or outside.
     NOT_ANNOUNCED = "not_announced", ROUTING_CHECKS
-    NO_PREFIXES = "no_prefixes", ROUTING_CHECKS
-    NOT_OUT = "not_out", ROUTING_CHECKS  # they reach the gateway, but do not leave its uplink
-    UPLINK_DROPS = "uplink_drops", ()
-    NEVER_CAME = "never_came", ROUTING_CHECKS  # nothing arrives from the outside
-    AT_UPLINK = "at_uplink", ROUTING_CHECKS  # nothing enters the datapath, and the uplink counts drops
+    NO_BGP_ROUTES = "no_prefixes", ROUTING_CHECKS
+    NOT_SENT_BY_UPLINK = "not_out", ROUTING_CHECKS  # they reach the gateway, but do not leave its uplink
+    UPLINK_DROPS_OUTGOING = "uplink_drops", ()
+    NOTHING_FROM_OUTSIDE = "never_came", ROUTING_CHECKS
+    UPLINK_DROPS_INCOMING = "at_uplink", ROUTING_CHECKS  # nothing enters the datapath, and the uplink counts drops
     LOST_OUTSIDE = "lost_outside", ()
-    BOUNCED = "bounced", ()  # ICMP errors come back from the outside
+    REJECTED_OUTSIDE = "bounced", ()  # ICMP errors come back from the outside
 
     # Somewhere among hops that could not be checked.
-    HIDDEN = "hidden", TUNNEL_CHECKS  # in a known direction
-    NO_REPLIES = "no_replies", TUNNEL_CHECKS  # in either direction
+    UNLOCATED = "hidden", TUNNEL_CHECKS  # in a known direction
+    UNLOCATED_EITHER_DIRECTION = "no_replies", TUNNEL_CHECKS
 
     def __init__(self, key: str, checks: tuple[str, ...]) -> None:
         self.key = key
@@ -113,19 +113,20 @@ class LossReason(Enum):
 
     @property
     def is_between_hosts(self) -> bool:
+        """Whether the loss was seen on the stretch between the two hosts, so that either may be at fault."""
         return self.checks == TUNNEL_CHECKS
 
 
 TAP_FAULTS = (
-    LossReason.UNBOUND,
-    LossReason.NO_TAP,
+    LossReason.PORT_UNBOUND,
+    LossReason.TAP_MISSING,
     LossReason.TAP_DOWN,
-    LossReason.NOT_PLUGGED,
-    LossReason.INACTIVE,
+    LossReason.TAP_NOT_IN_DATAPATH,
+    LossReason.PORT_INACTIVE,
     LossReason.UPLINK_DOWN,
 )
-SENDER_SILENT = (LossReason.SILENT, LossReason.NEVER_LEFT)
-PARTIAL_LOSSES = (LossReason.LOSSY, LossReason.SOME_LOST, LossReason.LOST_OUTSIDE, LossReason.FEW_ANSWERS)
+SENDER_SILENT = (LossReason.VM_SENDS_NOTHING, LossReason.NOTHING_SENT_TO_RECEIVER)
+PARTIAL_LOSSES = (LossReason.SOME_LOST_IN_TUNNEL, LossReason.SOME_PINGS_LOST, LossReason.LOST_OUTSIDE, LossReason.VM_REPLIES_TO_SOME)
 
 
 @dataclass(frozen=True)

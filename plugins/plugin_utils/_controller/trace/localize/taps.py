@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from ...network.packet import TCP
 from ...network.service import PROTOCOL_NAMES
-from ..observe.attachment import Attachment
+from ..observe.attachment import FROM_VM, TO_VM, Attachment
 from ..observe.flows import MIN_COUNTED_PACKETS, MIN_LOSS_SHARE, MIN_PING_LOSS_SHARE, count_packets, largest_frame_size
 from ..observe.measurements import Measurements
 from ..observe.observation import API, DATAPATH, FLOWS, LINKS
@@ -42,23 +42,23 @@ def find_receiver_fault(measured: Measurements) -> HopResult | None:
 
 def check_tap(measured: Measurements, attachment: Attachment) -> HopResult:
     """Whether a tap or uplink is bound, up, and in the datapath."""
-    hop = _check_link(measured, attachment)
+    hop = _check_bound_up_and_plugged(measured, attachment)
     if hop.loss is None:
         return hop
     reason = LossReason.UPLINK_DOWN if attachment.outside else hop.loss.reason
     return hop._replace(loss=Loss(reason, at_receiver=attachment is measured.receiver))
 
 
-def _check_link(measured: Measurements, attachment: Attachment) -> HopResult:
+def _check_bound_up_and_plugged(measured: Measurements, attachment: Attachment) -> HopResult:
     """Whether a port is bound, and its interface exists, is up and is in the datapath."""
     if not attachment.endpoint["host_id"]:
-        return missed(measured, attachment, phrase("hop.binding", vm=attachment.name), API, Loss(LossReason.UNBOUND))
+        return missed(measured, attachment, phrase("hop.binding", vm=attachment.name), API, Loss(LossReason.PORT_UNBOUND))
     if attachment.links is None:
         if attachment.endpoint["alive"] and attachment.endpoint["active"] is False:
-            return missed(measured, attachment, phrase("hop.plugged", tap=attachment.interface), API, Loss(LossReason.INACTIVE))
+            return missed(measured, attachment, phrase("hop.plugged", tap=attachment.interface), API, Loss(LossReason.PORT_INACTIVE))
         return unchecked(measured, attachment, attachment.interface, LINKS, attachment.why_unknown("links"))
     if attachment.link is None:
-        return missed(measured, attachment, attachment.interface, LINKS, Loss(LossReason.NO_TAP))
+        return missed(measured, attachment, attachment.interface, LINKS, Loss(LossReason.TAP_MISSING))
     if False in (attachment.link["admin_up"], attachment.link["carrier"]):
         return missed(measured, attachment, attachment.interface, LINKS, Loss(LossReason.TAP_DOWN))
     is_up, plugged = passed(measured, attachment, attachment.interface, LINKS), _check_datapath_port(measured, attachment)
@@ -72,7 +72,7 @@ def _check_datapath_port(measured: Measurements, attachment: Attachment) -> HopR
     if not datapath or (datapath["exists"] and datapath["ports"] is None):
         return unchecked(measured, attachment, component, DATAPATH, attachment.why_unknown("datapath"))
     if attachment.port is None:
-        return missed(measured, attachment, component, DATAPATH, Loss(LossReason.NOT_PLUGGED))
+        return missed(measured, attachment, component, DATAPATH, Loss(LossReason.TAP_NOT_IN_DATAPATH))
     return passed(measured, attachment, component, DATAPATH)
 
 
@@ -86,23 +86,23 @@ def check_ingress_filter(measured: Measurements, all_missing: bool) -> HopResult
     attachment = measured.sender
     rule = _find_tap_rule(measured, attachment, "ingress")
     # A rule that drops them all cannot be the reason while some get through.
-    drops = _prefer_proof(rule._replace(proven=rule.proven and all_missing), _ingress_drop_counters(measured))
-    return _result_of_drops(measured, attachment, drops, LossReason.TAP_FILTER)
+    drops = _choose_drop_evidence(rule._replace(proven=rule.proven and all_missing), _ingress_drop_evidence(measured))
+    return _loss_or_caveat(measured, attachment, drops, LossReason.SENDER_TAP_DROPS)
 
 
 def check_egress_filter(measured: Measurements, all_missing: bool) -> HopResult:
     """Whether a rule or queue of the receiver's tap drops the packets. `all_missing`: none of them was seen beyond it."""
     attachment = measured.receiver
-    drops = _prefer_proof(_find_tap_rule(measured, attachment, "egress"), _egress_drop_counters(measured, all_missing))
-    return _result_of_drops(measured, attachment, drops, LossReason.TAP_DROPS)
+    drops = _choose_drop_evidence(_find_tap_rule(measured, attachment, "egress"), _egress_drop_evidence(measured, all_missing))
+    return _loss_or_caveat(measured, attachment, drops, LossReason.RECEIVER_TAP_DROPS)
 
 
-def _prefer_proof(rule: _DropEvidence, counted: _DropEvidence) -> _DropEvidence:
+def _choose_drop_evidence(rule: _DropEvidence, counted: _DropEvidence) -> _DropEvidence:
     """The better evidence: a rule that certainly drops, else the drop counters, else a rule that may drop."""
     return counted if counted.detail and not rule.proven else rule
 
 
-def _result_of_drops(measured: Measurements, attachment: Attachment, drops: _DropEvidence, reason: LossReason) -> HopResult:
+def _loss_or_caveat(measured: Measurements, attachment: Attachment, drops: _DropEvidence, reason: LossReason) -> HopResult:
     """A loss if the drops are proven, a caveat if they are only possible."""
     if drops.proven:
         return missed_at_tap(measured, attachment, Loss(reason, detail=drops.detail))
@@ -136,38 +136,38 @@ def _find_tap_rule(measured: Measurements, attachment: Attachment, hook: str) ->
 def _address_at(measured: Measurements, owner: Attachment, tap: Attachment) -> str:
     """The address that an endpoint (`owner`) has in the packets on a tap or uplink; empty if NAT or several addresses leave it open."""
     if owner is tap or owner.outside or measured.is_bridged:
-        return _only(owner.endpoint["addresses"])
-    return _only(owner.endpoint["floating"]) if tap.outside else ""
+        return _sole_address(owner.endpoint["addresses"])
+    return _sole_address(owner.endpoint["floating"]) if tap.outside else ""
 
 
-def _only(addresses: list[str]) -> str:
+def _sole_address(addresses: list[str]) -> str:
     """The address if there is exactly one; else empty."""
     return addresses[0] if len(addresses) == 1 else ""
 
 
-def _ingress_drop_counters(measured: Measurements) -> _DropEvidence:
+def _ingress_drop_evidence(measured: Measurements) -> _DropEvidence:
     """What the drop counters of the sender's tap say about packets from the VM."""
     attachment = measured.sender
     if attachment.counters is None:
         return _DropEvidence()
     # clsact counts both directions together. No more came in than is missing from the flows.
-    not_in_flows = attachment.packets_outside_flows("received")
+    not_in_flows = attachment.tap_count_minus_flows(FROM_VM)
     dropped = min(attachment.counters["dropped_in"] + attachment.counters["filtered"], not_in_flows)
-    return _weigh_drop_count(measured, dropped, not_in_flows + measured.sent_packets)
+    return _evidence_from_drop_count(measured, dropped, not_in_flows + measured.sent_packets)
 
 
-def _egress_drop_counters(measured: Measurements, all_missing: bool) -> _DropEvidence:
+def _egress_drop_evidence(measured: Measurements, all_missing: bool) -> _DropEvidence:
     """What the drop counter of the receiver's tap says about packets to the VM."""
     counters = measured.receiver.counters
     if counters is None:
         return _DropEvidence()
     dropped = counters["dropped_out"]
-    drops = _weigh_drop_count(measured, dropped, dropped + counters["sent"])
+    drops = _evidence_from_drop_count(measured, dropped, dropped + counters[TO_VM])
     could_be_all_of_ours = all_missing and 0 < measured.arrived_packets <= dropped
     return drops._replace(proven=True) if drops.detail and could_be_all_of_ours else drops
 
 
-def _weigh_drop_count(measured: Measurements, dropped: int, offered: int) -> _DropEvidence:
+def _evidence_from_drop_count(measured: Measurements, dropped: int, offered: int) -> _DropEvidence:
     """No evidence if the drops are few beside the traced packets; proof if they are a large share of all that the tap was `offered`."""
     if dropped < max(MIN_COUNTED_PACKETS, MIN_PING_LOSS_SHARE * measured.sent_packets):
         return _DropEvidence()
@@ -178,13 +178,13 @@ def count_undelivered(measured: Measurements) -> int:
     """How many packets flows sent to the receiver's tap that the tap did not count; 0 if they are few beside the traced ones."""
     if measured.receiver.outside or not measured.arrived_flows:
         return 0
-    undelivered = -measured.receiver.packets_outside_flows("sent")
+    undelivered = -measured.receiver.tap_count_minus_flows(TO_VM)
     return undelivered if undelivered >= max(MIN_COUNTED_PACKETS, MIN_LOSS_SHARE * measured.arrived_packets) else 0
 
 
 def describe_undelivered(measured: Measurements) -> Text:
     """The words for count_undelivered(), as the detail of a loss."""
-    return phrase("drop.counted", n=count_undelivered(measured), total=measured.receiver.packets_in_flows("sent"))
+    return phrase("drop.counted", n=count_undelivered(measured), total=measured.receiver.tap_packets_in_flows(TO_VM))
 
 
 def check_delivery(measured: Measurements, answered: bool) -> HopResult:
@@ -194,11 +194,11 @@ def check_delivery(measured: Measurements, answered: bool) -> HopResult:
         return NOT_APPLICABLE
     offered = count_packets(receiver.flows_to_tap(measured.arrived_flows))
     by_counter, packets_passed = _compare_tap_counter(measured, offered, answered)
-    by_filter = check_egress_filter(measured, all_missing=not answered) if offered or measured.is_local else NOT_APPLICABLE
+    by_filter = check_egress_filter(measured, all_missing=not answered) if offered or measured.is_same_host else NOT_APPLICABLE
     caveats = by_counter.caveats + by_filter.caveats
     loss = by_filter.loss or by_counter.loss
     if (by_counter.loss or not answered) and _exceeds_tap_mtu(measured):
-        loss = Loss(LossReason.TAP_MTU, mtu=receiver.mtu_of(receiver.interface))
+        loss = Loss(LossReason.TAP_MTU_EXCEEDED, mtu=receiver.mtu_of(receiver.interface))
     if loss is None:
         return HopResult(caveats=caveats)
     return missed_at_tap(measured, receiver, loss, packets_passed)._replace(caveats=caveats)
@@ -209,10 +209,10 @@ def _compare_tap_counter(measured: Measurements, offered: int, answered: bool) -
 
     Returns the result, and how many of these packets can have passed the tap. The tap also counts other traffic.
     """
-    receiver, dropped = measured.receiver, HopResult(loss=Loss(LossReason.TAP_DROPS))
+    receiver, dropped = measured.receiver, HopResult(loss=Loss(LossReason.RECEIVER_TAP_DROPS))
     if receiver.counters is None:
         return NOT_APPLICABLE, None
-    counted = receiver.counters["sent"]
+    counted = receiver.counters[TO_VM]
     # The network card of an uplink may update its counters only every two seconds.
     lowest_normal_share = 0.5 if receiver.outside else 1 - MIN_LOSS_SHARE
     if counted <= min(offered - MIN_COUNTED_PACKETS, offered * lowest_normal_share):

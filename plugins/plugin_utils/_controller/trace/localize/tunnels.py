@@ -7,6 +7,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from ...network.packet import TCP
+from ..observe.attachment import FROM_VM
 from ..observe.flows import (
     LARGE_BYTES,
     MIN_COUNTED_PACKETS,
@@ -31,7 +32,7 @@ _NOTICEABLE_SHARE = 0.1
 
 def check_tunnel_entry(measured: Measurements) -> HopResult:
     """Whether the flows of the sender's host send the packets into the tunnel to the receiver's host."""
-    if measured.is_local or not measured.entering_flows:
+    if measured.is_same_host or not measured.entering_flows:
         return NOT_APPLICABLE
     return check_tunnel_destination(measured, tunnel_destinations(measured.sent_flows), FLOWS)
 
@@ -46,11 +47,11 @@ def check_tunnel_destination(measured: Measurements, peers: set[str], evidence: 
         return hop
     if gateway := _find_detour_gateway(measured, peers):
         hop = passed(measured, sender, phrase("hop.tunnel_in", host=gateway), evidence)
-        return hop._replace(loss=Loss(LossReason.DETOUR, peers=(gateway,)))
+        return hop._replace(loss=Loss(LossReason.DETOUR_VIA_GATEWAY, peers=(gateway,)))
     if not receiver.tunnel_addresses:
         return unchecked(measured, sender, component, evidence, phrase("unseen.zone", host=receiver.host_label))
     hosts = sorted(map(measured.context.host_with_address, peers))
-    return missed(measured, sender, component, evidence, Loss(LossReason.WRONG_HOST, peers=tuple(hosts)))
+    return missed(measured, sender, component, evidence, Loss(LossReason.TUNNELLED_TO_WRONG_HOST, peers=tuple(hosts)))
 
 
 def _find_detour_gateway(measured: Measurements, peers: set[str]) -> str:
@@ -68,15 +69,15 @@ def check_tunnel_exit(measured: Measurements) -> HopResult:
         return NOT_APPLICABLE
     if receiver.flows is None:
         return unchecked(measured, receiver, phrase("hop.tunnel_out"), FLOWS, receiver.why_no_flows())
-    if measured.is_local:
+    if measured.is_same_host:
         return NOT_APPLICABLE
     if not measured.arrived_flows:
-        return _check_empty_tunnel_exit(measured)
+        return _check_tunnel_exit_without_flow(measured)
     key = "hop.tunnel_shared" if any_wildcard_source(measured.arrived_flows) else "hop.tunnel_from"
     return passed(measured, receiver, phrase(key, host=sender.host_label), FLOWS, measured.arrived_packets)
 
 
-def _check_empty_tunnel_exit(measured: Measurements) -> HopResult:
+def _check_tunnel_exit_without_flow(measured: Measurements) -> HopResult:
     """The hop when no flow on the receiver's host has the packets. That proves a loss only if they must have shown there."""
     sender, receiver = measured.sender, measured.receiver
     if receiver.outside and not sender.endpoint["floating"]:
@@ -97,9 +98,9 @@ def _explain_tunnel_loss(measured: Measurements) -> Loss:
     size = largest_frame_size(flow for flow in measured.sent_flows if flow["protocol"] != TCP)
     if measured.sends_only_large and (loss := check_underlay_mtu(measured, size)):
         return loss
-    if largest_frame_size(measured.sent_flows) >= LARGE_BYTES and measured.sender.passes_only_small_pings(measured.receiver):
-        return Loss(LossReason.TOO_LARGE)
-    return Loss(LossReason.NO_AGENT_THERE if measured.receiver.has_no_agent else LossReason.LOST_BETWEEN)
+    if largest_frame_size(measured.sent_flows) >= LARGE_BYTES and measured.sender.underlay_drops_large_pings_to(measured.receiver):
+        return Loss(LossReason.PATH_MTU_EXCEEDED)
+    return Loss(LossReason.RECEIVER_AGENT_DOWN if measured.receiver.has_no_agent else LossReason.ALL_LOST_IN_TUNNEL)
 
 
 def check_underlay_mtu(measured: Measurements, size: int) -> Loss | None:
@@ -112,18 +113,18 @@ def check_underlay_mtu(measured: Measurements, size: int) -> Loss | None:
     if not 0 < mtu < size + _MIN_TUNNEL_OVERHEAD:
         return None
     fix = phrase("trace_fix.own_mtu", x=sender.host_label, link=route["link"], mtu=str(mtu), size=str(size))
-    return Loss(LossReason.TOO_LARGE, fix=fix)
+    return Loss(LossReason.PATH_MTU_EXCEEDED, fix=fix)
 
 
 def check_large_packets(measured: Measurements) -> HopResult:
     """Whether only the small packets come out of the tunnel."""
     sender, receiver = measured.sender, measured.receiver
     size_sent, size_arrived = largest_frame_size(measured.sent_flows), largest_frame_size(measured.arrived_flows)
-    if measured.is_local or not size_arrived:
+    if measured.is_same_host or not size_arrived:
         return NOT_APPLICABLE
-    loss = Loss(LossReason.TOO_LARGE, is_large=measured.sends_only_large)
+    loss = Loss(LossReason.PATH_MTU_EXCEEDED, is_large=measured.sends_only_large)
     too_large = missed(measured, receiver, phrase("hop.large", host=sender.host_label), FLOWS, loss)
-    pings_agree = sender.passes_only_small_pings(receiver)
+    pings_agree = sender.underlay_drops_large_pings_to(receiver)
     sizes_are_trusted = pings_agree or not any_wildcard_source(measured.arrived_flows)
     if sizes_are_trusted and size_sent >= LARGE_BYTES and size_arrived < SMALL_BYTES:
         return too_large
@@ -147,7 +148,7 @@ def _missing_packets_are_large(measured: Measurements) -> bool:
     return arrivals_are_ours and missing_packets >= MIN_COUNTED_PACKETS and missing_bytes >= missing_packets * LARGE_BYTES
 
 
-def discount_wildcard_flows(trace: Trace) -> Trace:
+def mark_shared_flows_unchecked(trace: Trace) -> Trace:
     """The trace with the flows on the receiver's host marked as not checked, if what they counted may be other VMs' traffic."""
     if not _may_be_other_traffic(trace.measured):
         return trace
@@ -171,14 +172,14 @@ def _may_be_other_traffic(measured: Measurements) -> bool:
     if (same_size and hardly_more_arrive) or _host_totals_agree(measured):
         return False
     tap_counters = measured.sender.counters
-    all_from_tap_arrived = tap_counters is not None and tap_counters["received"] - arrived < sent / 2
-    return not (all_from_tap_arrived and measured.is_only_sender)
+    all_from_tap_arrived = tap_counters is not None and tap_counters[FROM_VM] - arrived < sent / 2
+    return not (all_from_tap_arrived and measured.arrivals_are_from_sender)
 
 
 def _host_totals_agree(measured: Measurements) -> bool:
     """Whether as many packets arrived for the receiver's port as all VMs of the sender's host sent to it, so ours are among them."""
     sender = measured.sender
-    ours, total_sent = measured.sent_packets, sender.packets_to_same_port(measured.sent_flows)
+    ours, total_sent = measured.sent_packets, sender.packets_to_same_virtual_port(measured.sent_flows)
     if total_sent is None or ours < max(MIN_COUNTED_PACKETS, _NOTICEABLE_SHARE * total_sent):
         return False
     arrived_in_same_time = measured.arrived_packets * sender.seconds / measured.receiver.seconds

@@ -11,13 +11,19 @@ from typing import NamedTuple
 from .....module_utils._host.facts.bgp import Router
 from ...network.ip import is_in_network
 from ..observe.attachment import Attachment
-from ..observe.observation import BGP, CAPTURE, FLOWS, only_unchecked
+from ..observe.observation import BGP, FLOWS, TOOL_OUTPUT, only_unchecked
 from ..phrases import Phrase, phrase
 from .loss_reason import Loss, LossReason
 from .trace import Trace, missed, passed
 
-_NO_PACKETS = (LossReason.NEVER_CAME, LossReason.AT_UPLINK, LossReason.LOST_BETWEEN)
-_ON_A_HOST = (LossReason.DROPPED, LossReason.STUCK, LossReason.DROPPED_THERE, LossReason.NOT_DELIVERED, LossReason.TAP_DROPS)
+_NO_PACKETS = (LossReason.NOTHING_FROM_OUTSIDE, LossReason.UPLINK_DROPS_INCOMING, LossReason.ALL_LOST_IN_TUNNEL)
+_ON_A_HOST = (
+    LossReason.SENDER_AGENT_DROPS,
+    LossReason.LOST_IN_SENDER_HOST,
+    LossReason.RECEIVER_AGENT_DROPS,
+    LossReason.LOST_IN_RECEIVER_HOST,
+    LossReason.RECEIVER_TAP_DROPS,
+)
 
 
 class _UplinkRank(NamedTuple):
@@ -39,13 +45,13 @@ def choose_uplink(traces: Sequence[Trace]) -> Trace:
 
 def _rank_uplink(trace: Trace) -> _UplinkRank:
     """A sort key: the uplink with the strongest signs of carrying the traffic is greatest."""
-    carried = trace.was_seen(trace.measured.receiver, FLOWS, CAPTURE)
-    is_idle = trace.reason is LossReason.WRONG_HOST or (trace.reason is LossReason.UPLINK_DOWN and not carried)
+    carried = trace.was_seen(trace.measured.receiver, FLOWS, TOOL_OUTPUT)
+    is_idle = trace.reason is LossReason.TUNNELLED_TO_WRONG_HOST or (trace.reason is LossReason.UPLINK_DOWN and not carried)
     return _UplinkRank(
         entered=bool(trace.measured.entering_flows),
         delivered=carried and not trace.loss,
         not_idle=not is_idle,
-        uplink_drops=trace.reason is LossReason.AT_UPLINK,
+        uplink_drops=trace.reason is LossReason.UPLINK_DROPS_INCOMING,
         may_be_hidden=bool(only_unchecked(trace.observations)) and not carried,
         hops_seen=sum(observation.seen is True for observation in trace.observations),
     )
@@ -81,12 +87,12 @@ def refine_reason_at_uplink(loss: Loss, receiver: Attachment) -> LossReason:
     """The reason of a loss, made more exact if packets to the outside are lost on a host. Any other is returned as it is."""
     if not receiver.outside or loss.reason not in _ON_A_HOST:
         return loss.reason
-    at_uplink = loss.reason is LossReason.TAP_DROPS
+    at_uplink = loss.reason is LossReason.RECEIVER_TAP_DROPS
     if loss.detail:
-        return LossReason.UPLINK_DROPS if at_uplink else loss.reason
+        return LossReason.UPLINK_DROPS_OUTGOING if at_uplink else loss.reason
     if receiver.bgp_routers and all(map(_has_learnt_no_prefixes, receiver.bgp_routers)):
-        return LossReason.NO_PREFIXES
-    return LossReason.NOT_OUT if at_uplink else loss.reason
+        return LossReason.NO_BGP_ROUTES
+    return LossReason.NOT_SENT_BY_UPLINK if at_uplink else loss.reason
 
 
 def _has_learnt_no_prefixes(router: Router) -> bool:

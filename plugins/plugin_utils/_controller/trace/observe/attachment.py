@@ -8,7 +8,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from functools import cached_property
 from itertools import chain
-from typing import Literal
+from typing import Final, Literal
 
 from .....module_utils._host.facts import HostFacts
 from .....module_utils._host.facts.bgp import Router
@@ -25,7 +25,10 @@ from ..endpoints.resolve import EXTERNAL, ResolvedEndpoint
 from ..phrases import Text, phrase
 from .flows import Flows, count_packets
 
-Side = Literal["received", "sent"]  # as the host counts: it receives what the VM sends
+# The counters are those of the host's side of a tap: it receives what the VM sends. On an uplink, the outside is the "VM".
+Side = Literal["received", "sent"]
+FROM_VM: Final = "received"
+TO_VM: Final = "sent"
 
 _UNSAMPLED = PathFlows(seconds=0, window=[], counters=[], flows=None, unread="", ports=[], tunnel_keys=[])
 
@@ -108,7 +111,7 @@ class Attachment:
         """All taps and uplinks in the host's datapath."""
         return [port for port in self.datapath_ports.values() if port["kind"] == "netdev"]
 
-    def matches_tap(self, flow: PathFlow) -> bool:
+    def is_flow_from_tap(self, flow: PathFlow) -> bool:
         """Whether a flow is for packets from the tap. If its port is not known, every flow for local packets may be."""
         return flow["in_port"] == self.port["number"] if self.port else not flow["tunnel_from"]
 
@@ -154,46 +157,49 @@ class Attachment:
         """What the host's side of the tap counted while flows were sampled."""
         return self._counters_by_link.get(self.interface)
 
-    def _received_on(self, port: DatapathPort) -> int:
+    def _packets_received_on(self, port: DatapathPort) -> int:
         counters = self._counters_by_link.get(port["name"])
-        return counters["received"] if counters else 0
+        return counters[FROM_VM] if counters else 0
 
-    def _port_total(self, port: DatapathPort, side: Side) -> int:
+    def _flow_packets_of_port(self, port: DatapathPort, side: Side) -> int:
         """Packets of all flows of a port; 0 if flows were not totalled."""
         return sum(totals[side] for totals in self.flow_sample["ports"] if totals["number"] == port["number"])
 
-    def packets_in_flows(self, side: Side) -> int:
+    def tap_packets_in_flows(self, side: Side) -> int:
         """How many of the tap's packets any flow counted between the two samples; a lower bound."""
         if self.port is None:
             return 0
         flows = self.flows or []
-        listed = self.flows_to_tap(flows) if side == "sent" else filter(self.matches_tap, flows)
-        return max(self._port_total(self.port, side), count_packets(listed))
+        listed = self.flows_to_tap(flows) if side == TO_VM else filter(self.is_flow_from_tap, flows)
+        return max(self._flow_packets_of_port(self.port, side), count_packets(listed))
 
-    def packets_outside_flows(self, side: Side) -> int:
+    def tap_count_minus_flows(self, side: Side) -> int:
         """How many packets the tap counted beyond those of its flows; an upper bound. Negative if the tap lost some, 0 without counters."""
-        return self.counters[side] - self.packets_in_flows(side) if self.counters else 0
+        return self.counters[side] - self.tap_packets_in_flows(side) if self.counters else 0
 
     def estimate_flowless_packets(self) -> float:
         """An estimate of the packets from the VM that left no flow."""
-        return self._scale_to_sample(self.counters["received"]) - self.packets_in_flows("received") if self.counters else 0
+        return self._scale_to_flow_interval(self.counters[FROM_VM]) - self.tap_packets_in_flows(FROM_VM) if self.counters else 0
 
     def estimate_flowless_on_host(self) -> float:
         """An estimate of the packets from all VMs and uplinks of the host that left no flow."""
-        return max(0, sum(self._scale_to_sample(self._received_on(tap)) - self._port_total(tap, "received") for tap in self.taps))
+        flowless = 0.0
+        for tap in self.taps:
+            flowless += self._scale_to_flow_interval(self._packets_received_on(tap)) - self._flow_packets_of_port(tap, FROM_VM)
+        return max(0, flowless)
 
     def received_on_other_taps(self) -> int:
         """How many packets the host's other VMs and uplinks sent while flows were sampled."""
-        return sum(self._received_on(tap) for tap in self.taps if tap is not self.port)
+        return sum(self._packets_received_on(tap) for tap in self.taps if tap is not self.port)
 
-    def _scale_to_sample(self, packets: int) -> float:
+    def _scale_to_flow_interval(self, packets: int) -> float:
         """A count over the window of the counters, scaled down to the shorter time between the samples of flows."""
         if not self.window:
             return packets
         start, stop = self.window
         return packets / max(1, (stop - start) / self.seconds)
 
-    def packets_to_same_port(self, flows: Flows) -> int | None:
+    def packets_to_same_virtual_port(self, flows: Flows) -> int | None:
         """Packets that all of the host's flows sent to the same virtual port as these; None if flows were not totalled.
 
         Records without totals by tunnel key only show what went into the same tunnel port, for any destination.
@@ -216,11 +222,11 @@ class Attachment:
         return [(ping["peer"], bool(ping["received"])) for ping in probes[kind] or ()]
 
     @property
-    def tested_mtu(self) -> bool:
+    def sent_full_size_pings(self) -> bool:
         """Whether the host sent full-size pings to its peers."""
         return bool(self._pings("ping_full_size"))
 
-    def passes_only_small_pings(self, other: Attachment) -> bool:
+    def underlay_drops_large_pings_to(self, other: Attachment) -> bool:
         """Whether pings to the other's tunnel address get through, and full-size ones do not."""
         small = {replied for peer, replied in self._pings("ping") if peer in other.tunnel_addresses}
         full = {replied for peer, replied in self._pings("ping_full_size") if peer in other.tunnel_addresses}
@@ -229,7 +235,7 @@ class Attachment:
     def _routes_to(self, other: Attachment) -> list[Route]:
         """The host's routes that cover the tunnel address of the other attachment's host."""
         routes = self.facts and self.facts["routes"]
-        return [route for route in routes or () if _leads_to(route, other.tunnel_addresses)]
+        return [route for route in routes or () if _route_covers(route, other.tunnel_addresses)]
 
     def route_to(self, other: Attachment) -> Route | None:
         """The host's route to the other's tunnel address; None if it has no unicast route, or policy rules may choose another."""
@@ -238,10 +244,10 @@ class Attachment:
             return None
         if not all(rule["usual"] for rule in self.facts["routing_rules"] or ()):
             return None
-        best = max(routes, key=_precedence)
+        best = max(routes, key=_route_precedence)
         return best if best["type"] == "unicast" else None
 
-    def static_neighbour(self, other: Attachment) -> str:
+    def permanent_arp_entry_for(self, other: Attachment) -> str:
         """The other's tunnel address, or a router towards it, for which the host has a permanent ARP entry; else empty."""
         neighbours = self.facts and self.facts["neighbours"]
         next_hops = other.tunnel_addresses.union(route["gateway"] for route in self._routes_to(other))
@@ -287,11 +293,11 @@ class Attachment:
         return self.why_unknown("path_flows")
 
 
-def _leads_to(route: Route, addresses: Iterable[str]) -> bool:
+def _route_covers(route: Route, addresses: Iterable[str]) -> bool:
     return any(route["destination"] == "default" or is_in_network(route["destination"], address) for address in addresses)
 
 
-def _precedence(route: Route) -> tuple[int, int]:
+def _route_precedence(route: Route) -> tuple[int, int]:
     """A sort key for routes: the longest prefix is greatest, then the lowest metric."""
     _network, _slash, length = route["destination"].partition("/")
     return int(length or 0), -route["metric"]

@@ -213,7 +213,7 @@ class CapturedPacket(NamedTuple):
         return self.protocol, self.ip_id, self.icmp_type, self.echo_sequence if self.protocol == ICMP else self.udp_length
 
 
-# The result of searching a capture: the packet that was found; False: it has none; None: it was not running at the time.
+# The result of searching a capture: the packet that was found; False: it provably has none; None: it may have missed it.
 Match = CapturedPacket | Literal[False] | None
 _Finder = Callable[[CapturedPacket], CapturedPacket | None]
 
@@ -280,22 +280,28 @@ class Capture:
         return self._match_each(packets, window, find_reply)
 
     def _match_each(self, packets: Sequence[CapturedPacket], window: Sequence[float], find: _Finder) -> list[Match]:
-        """Search for each packet. One that is not found is False if this capture was provably running when it was sent, else None."""
+        """Call `find` for each packet. One that is not found is False if this capture provably ran when it was sent, else None."""
         start, end = window
-        # Packets that look alike are told apart by their number only, so those in the window get the first pick.
+        # `find` may use up a match, and identical packets compete for it. Those sent within the window must not lose out.
         in_window_first = sorted(range(len(packets)), key=lambda index: not start <= packets[index].time <= end)
         found = {index: find(packets[index]) for index in in_window_first}
-
-        # A unique packet that was found proves that the capture was running at its time.
-        lookalikes = Counter(packet.identity for packet in packets)
-        proven_times = [packet.time for index, packet in enumerate(packets) if found[index] and lookalikes[packet.identity] == 1]
-        running_from = min([start, *proven_times])
-        running_until = max(proven_times if self.hit_limit else [end, *proven_times], default=0)
+        running_from, running_until = self._proven_running_time(packets, [packets[index] for index in found if found[index]], window)
 
         def not_found(packet: CapturedPacket) -> Match:
             return False if running_from <= packet.time <= running_until else None
 
         return [found[index] or not_found(packet) for index, packet in enumerate(packets)]
+
+    def _proven_running_time(
+        self, sent: Sequence[CapturedPacket], matched: Sequence[CapturedPacket], window: Sequence[float]
+    ) -> tuple[float, float]:
+        """From when until when this capture provably ran: the window, widened to the unique packets that it has a match for."""
+        start, end = window
+        times_sent = Counter(packet.identity for packet in sent)
+        proven_times = [packet.time for packet in matched if times_sent[packet.identity] == 1]
+        if self.hit_limit:  # it may have stopped before the end of the window
+            return min([start, *proven_times]), max(proven_times, default=0)
+        return min([start, *proven_times]), max([end, *proven_times])
 
 
 def _is_reply_to(reply: CapturedPacket, request: CapturedPacket) -> bool:

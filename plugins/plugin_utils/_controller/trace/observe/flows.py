@@ -88,7 +88,7 @@ def largest_frame_size(flows: Iterable[PathFlow]) -> int:
     return max((flow["mean_bytes"] for flow in flows), default=0)
 
 
-def carries(flow: PathFlow, service: Service, direction: Direction) -> bool:
+def can_carry_service(flow: PathFlow, service: Service, direction: Direction) -> bool:
     """Whether a flow can carry packets of a service. ARP is part of every service."""
     if flow["arp"]:
         return True

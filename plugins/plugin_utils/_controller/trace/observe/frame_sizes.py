@@ -35,13 +35,13 @@ def _tcp_sizes(measured: Measurements) -> set[int]:
     return mean_frame_sizes(flows_of_protocol(measured.sent_flows, TCP))
 
 
-def sends_only_syns(measured: Measurements) -> bool:
+def sends_only_syn_sized(measured: Measurements) -> bool:
     """Whether the sender sends TCP, and all of it has the size of a SYN or SYN-ACK."""
     return _tcp_sizes(measured) == {_SYN}
 
 
 def may_send_only_syns(measured: Measurements) -> bool:
-    """Like sends_only_syns(), but it accepts SYNs without timestamps, which have the size of a bare ACK."""
+    """Whether the sender sends TCP, and all of it may be SYNs. Without timestamps, a SYN has the size of a bare ACK."""
     sizes = _tcp_sizes(measured)
     return bool(sizes) and sizes <= {_SYN, _SYN_WITHOUT_TIMESTAMPS}
 
@@ -64,7 +64,7 @@ def sends_only_probe_replies(measured: Measurements) -> bool:
 
 def icmp_sizes(measured: Measurements) -> set[int]:
     """The mean frame size of each active ICMP flow in this direction, whichever service is traced."""
-    flows = measured.sent_flows if measured.flowless_pings_arrive else measured.active_flows_of_any_service
+    flows = measured.sent_flows if measured.flowless_pings_arrive else measured.active_sender_flows_of_any_service
     return mean_frame_sizes(flows_of_protocol(flows, ICMP))
 
 

@@ -19,7 +19,7 @@ from ...topology.links import is_uplink
 from ..direction import Direction
 from ..endpoints.subnets import CloudSubnet, subnets_of
 from ..expected import Expectation, PathSimulator, Traffic
-from .attachment import Attachment
+from .attachment import FROM_VM, TO_VM, Attachment
 from .capture import UNKNOWN_MAC, CapturedPacket
 from .flows import (
     LARGE_BYTES,
@@ -28,7 +28,7 @@ from .flows import (
     Flows,
     active_ip_flows,
     any_wildcard_source,
-    carries,
+    can_carry_service,
     count_bytes,
     count_packets,
     forwarding_flows,
@@ -122,7 +122,7 @@ class Measurements:
         return self.direction is Direction.FORWARD
 
     @property
-    def is_local(self) -> bool:
+    def is_same_host(self) -> bool:
         """Whether both endpoints are on one host."""
         return self.sender.host == self.receiver.host
 
@@ -153,31 +153,31 @@ class Measurements:
 
     def _is_traced_flow(self, flow: PathFlow) -> bool:
         is_between = self.addresses_match(flow["sources"], self.sender) and self.addresses_match(flow["destinations"], self.receiver)
-        return is_between and carries(flow, self.service, self.direction)
+        return is_between and can_carry_service(flow, self.service, self.direction)
 
     def _flows_at(self, attachment: Attachment) -> Iterable[PathFlow]:
         return filter(self._is_traced_flow, attachment.flows or ())
 
-    # The sender's host
+    # The sender's host. Each list of flows is a part of the one before it: sender, active, entering, sent.
 
     @cached_property
-    def tap_flows(self) -> Flows:
+    def sender_flows(self) -> Flows:
         """The flows that take the traced packets from the sender's tap, active or idle."""
-        return list(filter(self.sender.matches_tap, self._flows_at(self.sender)))
+        return list(filter(self.sender.is_flow_from_tap, self._flows_at(self.sender)))
 
     @cached_property
-    def active_flows(self) -> Flows:
+    def active_sender_flows(self) -> Flows:
         """The flows from the sender's tap that IP packets used between the two samples."""
-        return active_ip_flows(self.tap_flows)
+        return active_ip_flows(self.sender_flows)
 
     @property
     def entering_flows(self) -> Flows:
         """The flows that show the traced packets entering the datapath. A capture that proves silence overrules them."""
-        return [] if self.proven_silent else self.active_flows
+        return [] if self.proven_silent else self.active_sender_flows
 
     @cached_property
-    def active_flows_of_any_service(self) -> Flows:
-        return replace(self, service=ANY).active_flows
+    def active_sender_flows_of_any_service(self) -> Flows:
+        return replace(self, service=ANY).active_sender_flows
 
     @cached_property
     def sent_flows(self) -> Flows:
@@ -202,14 +202,14 @@ class Measurements:
     @property
     def asks_by_arp(self) -> bool:
         """Whether the sender sent ARP for the receiver between the two samples."""
-        return any(flow["active"] and flow["arp"] for flow in self.tap_flows)
+        return any(flow["active"] and flow["arp"] for flow in self.sender_flows)
 
     @cached_property
-    def foreign_source(self) -> str:
+    def foreign_source_ip(self) -> str:
         """An address other than its own with which the sender's port sends to the receiver; empty if there is none."""
         if self.sender.outside:
             return ""
-        for flow in filter(self.sender.matches_tap, active_ip_flows(self.sender.flows or ())):
+        for flow in filter(self.sender.is_flow_from_tap, active_ip_flows(self.sender.flows or ())):
             is_foreign = flow["sources"] and self.sender.addresses.isdisjoint(flow["sources"])
             if is_foreign and self.addresses_match(flow["destinations"], self.receiver):
                 return flow["sources"][0]
@@ -218,7 +218,7 @@ class Measurements:
     def macs_in_frames(self, field: MacField) -> set[str | None]:
         """The MAC addresses in the sender's frames; None stands for a flow that matches any."""
         captured = {getattr(packet, field) for packet in self.lost_packets} - {UNKNOWN_MAC}
-        return captured or {flow[field] for flow in self.active_flows}
+        return captured or {flow[field] for flow in self.active_sender_flows}
 
     def unexpected_mac(self, field: MacField, attachment: Attachment) -> str:
         """The MAC address that the sender's frames have in place of the attachment's own; empty if some may have the right one."""
@@ -228,12 +228,12 @@ class Measurements:
         return ""
 
     @property
-    def wrong_mac(self) -> str:
+    def wrong_destination_mac(self) -> str:
         """The MAC address that the sender uses for a neighbour in its subnet, if it is not that of the neighbour's port."""
         return self.unexpected_mac("to_mac", self.receiver) if self.is_on_link else ""
 
     @property
-    def agent_trace(self) -> ToolResults:
+    def mm_trace_results(self) -> ToolResults:
         """The tool results with mm-trace's account of these packets. Only the forward path has a tracer."""
         return self.context.tools_at(self.sender) if self.is_forward else ToolResults()
 
@@ -242,24 +242,25 @@ class Measurements:
     @property
     def expected(self) -> Expectation:
         """What the virtual topology should do with this traffic: both with the request and with its reply."""
-        return self.context.simulator.simulate(self._traffic)
+        return self.context.simulator.simulate(self._traffic_to_simulate)
 
     @cached_property
-    def _traffic(self) -> Traffic:
+    def _traffic_to_simulate(self) -> Traffic:
         """The traffic to simulate: a lost packet, else that of the busiest flow, else the service that was asked for."""
         if self.lost_packets:
-            return self._traffic_between(self.service, [self.lost_packets[0].source], [self.lost_packets[0].destination])
-        flows = filter(self._may_be_of_a_request, self.sent_flows) if self.sent_flows else self.entering_flows
+            return self._traffic_with_addresses(self.service, [self.lost_packets[0].source], [self.lost_packets[0].destination])
+        flows = filter(self._may_carry_requests, self.sent_flows) if self.sent_flows else self.entering_flows
         busiest = max(flows, key=itemgetter("more"), default=None)
         if busiest is None:
             return Traffic(self.service)
-        return self._traffic_between(narrow_service(self.service, busiest, self.direction), busiest["sources"], busiest["destinations"])
+        service = narrow_service(self.service, busiest, self.direction)
+        return self._traffic_with_addresses(service, busiest["sources"], busiest["destinations"])
 
-    def _may_be_of_a_request(self, flow: PathFlow) -> bool:
+    def _may_carry_requests(self, flow: PathFlow) -> bool:
         """Whether a flow may carry the sender's requests. Its replies to the receiver's connections go from a lower to a higher port."""
         return bool(self.service.port) or (flow["to_port"] or 0) <= (flow["from_port"] or 0)
 
-    def _traffic_between(self, service: Service, sources: list[str], destinations: list[str]) -> Traffic:
+    def _traffic_with_addresses(self, service: Service, sources: list[str], destinations: list[str]) -> Traffic:
         """The traffic with these addresses. Each list has an address as it was sent and, after NAT, as it was translated."""
         if self.sender.outside:
             return Traffic(service, outside=next(iter(sources), ""))
@@ -276,37 +277,37 @@ class Measurements:
 
         It does so behind connection tracking or NAT: both read the ICMP identifier, which the kernel cannot match.
         """
-        earlier_pings_left_one = any(flow["protocol"] == ICMP and not flow["arp"] for flow in forwarding_flows(self.tap_flows))
+        earlier_pings_left_one = any(flow["protocol"] == ICMP and not flow["arp"] for flow in forwarding_flows(self.sender_flows))
         if earlier_pings_left_one or self.service.protocol not in (None, ICMP):
             return False
         return self.sender.endpoint["filtered"] or self.receiver.endpoint["filtered"] or not self.is_bridged
 
     @property
-    def _tap_is_quiet(self) -> bool:
-        """Whether the sender's tap counted too few packets for flowless pings to be among them, and none reached the other host."""
+    def _flowless_pings_ruled_out(self) -> bool:
+        """Whether flows explain nearly all that the sender's tap counted, and nothing reached the other host."""
         if self.sender.counters is None or active_ip_flows(self._tunnel_flows):
             return False
         too_few = self.pending_requests / 2 if self.pending_requests >= MIN_LOST_PACKETS else 0
-        return self.sender.packets_outside_flows("received") <= too_few
+        return self.sender.tap_count_minus_flows(FROM_VM) <= too_few
 
     @cached_property
     def may_be_flowless_pings(self) -> bool:
         """Whether no flow shows the packets on the sender's host, and yet they may be pings that the agent forwards."""
-        if self.proven_silent or self.sender.flows is None or self.active_flows:
+        if self.proven_silent or self.sender.flows is None or self.active_sender_flows:
             return False
-        return self.may_leave_no_flow and not self._tap_is_quiet and not self.foreign_source
+        return self.may_leave_no_flow and not self._flowless_pings_ruled_out and not self.foreign_source_ip
 
     @property
-    def is_unobserved(self) -> bool:
+    def sender_flows_prove_nothing(self) -> bool:
         """Whether the flows of the sender's host cannot tell anything about the packets."""
         return self.may_be_flowless_pings or (self.sender.flows is None and not self.proven_silent)
 
     @cached_property
     def flowless_pings_arrive(self) -> bool:
         """Whether pings reach the receiver's host, although they left no flow on the sender's."""
-        if not self.may_be_flowless_pings or self.active_flows_of_any_service:
+        if not self.may_be_flowless_pings or self.active_sender_flows_of_any_service:
             return False
-        return count_packets(self._active_receiver_flows) > MIN_COUNTED_PACKETS and self.is_only_sender
+        return count_packets(self._active_receiver_flows) > MIN_COUNTED_PACKETS and self.arrivals_are_from_sender
 
     @cached_property
     def flowless_pings_all_arrive(self) -> bool:
@@ -319,7 +320,7 @@ class Measurements:
 
     # The receiver's host
 
-    def _comes_from_tunnel(self, flow: PathFlow) -> bool:
+    def _is_senders_tunnel_flow(self, flow: PathFlow) -> bool:
         """Whether a flow of the receiver's host takes the packets from the tunnel."""
         from_sender = flow["tunnel_from"] in self.sender.tunnel_addresses
         if flow["sources"] or flow["destinations"]:
@@ -330,12 +331,12 @@ class Measurements:
 
     @cached_property
     def _tunnel_flows(self) -> Flows:
-        return list(filter(self._comes_from_tunnel, self._flows_at(self.receiver)))
+        return list(filter(self._is_senders_tunnel_flow, self._flows_at(self.receiver)))
 
     @cached_property
     def receiver_flows(self) -> Flows:
         """The flows that take the traced packets on the receiver's host, active or idle."""
-        if self.is_local:
+        if self.is_same_host:
             return [flow for flow in self._flows_at(self.receiver) if not flow["tunnel_from"]]
         return self._tunnel_flows
 
@@ -361,7 +362,7 @@ class Measurements:
         return count_bytes(self.arrived_flows)
 
     @property
-    def is_only_sender(self) -> bool:
+    def arrivals_are_from_sender(self) -> bool:
         """Whether the packets that arrived are the sender's: their flows say so, or its host's other taps received too few."""
         if not any_wildcard_source(self._active_receiver_flows):
             return True
@@ -371,10 +372,13 @@ class Measurements:
 
     @property
     def tap_confirms_delivery(self) -> bool:
-        """Whether the packets provably pass the receiver's tap: its counter is above zero, and they make up at least half of it."""
+        """Whether the packets provably pass the receiver's tap.
+
+        Of what the tap counted, apart from the packets of other flows, there must be some, and ours must be about half or more.
+        """
         if self.receiver.counters is None:
             return False
-        ours_and_unexplained = self.arrived_packets + self.receiver.packets_outside_flows("sent")
+        ours_and_unexplained = self.arrived_packets + self.receiver.tap_count_minus_flows(TO_VM)
         return 0 < ours_and_unexplained <= 2 * self.arrived_packets + MIN_COUNTED_PACKETS
 
     @property

@@ -14,7 +14,7 @@ from ..phrases import Text
 DATAPATH = "overlay.datapath"
 FLOWS = "overlay.path"
 LINKS = "underlay.ip_link"
-CAPTURE = "vm.undo"
+TOOL_OUTPUT = "vm.undo"  # it stops the opt-in tools, and prints what tcpdump and mm-trace saw
 API = "topology.rest"
 BGP = "bgp.routes"
 
@@ -50,6 +50,6 @@ def in_direction(observations: Iterable[Observation], direction: Direction) -> O
     return tuple(observation for observation in observations if observation.direction is direction)
 
 
-def end_on_forward_path(observations: Observations) -> bool:
-    """Whether the last observation is of the forward path, or there is none."""
+def stop_on_forward_path(observations: Observations) -> bool:
+    """Whether the observations never get to the return path: the last one is of the forward path, or there is none."""
     return not observations or observations[-1].direction is Direction.FORWARD

@@ -75,7 +75,7 @@ def packets_at(packet_traces: Iterable[PacketTrace], point: Point) -> list[Captu
     return [traced.seen_at(point) for traced in packet_traces]
 
 
-def on_path(packet_traces: Iterable[PacketTrace], measured: Measurements) -> list[PacketTrace]:
+def traces_via(packet_traces: Iterable[PacketTrace], measured: Measurements) -> list[PacketTrace]:
     """The packets that use this sender and this receiver. With several uplinks, others may not."""
     return [traced for traced in packet_traces if traced.measured is measured]
 
@@ -148,14 +148,14 @@ def trace_packets(paths: Sequence[Measurements], is_wanted: PacketFilter) -> lis
 
 def _trace_along_best_path(paths: Sequence[Measurements], sent: Sequence[CapturedPacket]) -> list[PacketTrace]:
     """For each packet, its trace along the path on which it got furthest. There is one path for each uplink that it may leave by."""
-    traces_by_path = [_match_captures(path, sent) for path in paths]
+    traces_by_path = [_find_at_later_points(path, sent) for path in paths]
     # On a tie, max() takes the first: the path on which the packets as a whole got furthest.
     traces_by_path.sort(key=lambda packet_traces: -sum(traced.last_seen for traced in packet_traces))
     candidates_by_packet = zip(*traces_by_path, strict=True)
     return [max(candidates, key=lambda traced: (traced.last_seen, not traced.is_lost)) for candidates in candidates_by_packet]
 
 
-def _match_captures(measured: Measurements, sent: Sequence[CapturedPacket]) -> list[PacketTrace]:
+def _find_at_later_points(measured: Measurements, sent: Sequence[CapturedPacket]) -> list[PacketTrace]:
     """Look for each sent packet at the three later capture points of one path."""
     sender, receiver = measured.sender, measured.receiver
     destinations = receiver.addresses.union(packet.destination for packet in sent)
@@ -167,7 +167,7 @@ def _match_captures(measured: Measurements, sent: Sequence[CapturedPacket]) -> l
         return capture.filter(is_our_direction).find_copies(sent, sender.window)
 
     def find_in_tunnel(attachment: Attachment) -> Sequence[Match]:
-        capture = None if measured.is_local else tunnel_capture(measured, attachment)
+        capture = None if measured.is_same_host else tunnel_capture(measured, attachment)
         return find_copies(capture, lambda packet: packet.tunnel_to in receiver.tunnel_addresses)
 
     at_receiver = find_copies(tap_capture(measured, receiver), lambda packet: packet.destination in destinations)

@@ -78,22 +78,25 @@ def _likely_destinations(sender: ResolvedEndpoint, receiver: ResolvedEndpoint) -
 def _plan_captures(senders: Sequence[Attachment], receivers: Sequence[Attachment], service: Service) -> Iterator[ToolTask]:
     """One task for each host, with all of its capture points."""
     points: dict[str, set[str]] = {}
-    for kind, attachments, others in (("from", senders, receivers), ("to", receivers, senders)):
+    for role, attachments, others in (("from", senders, receivers), ("to", receivers, senders)):
         for attachment in attachments:
-            points.setdefault(attachment.host, set()).update(_capture_points(kind, attachment, others))
+            points.setdefault(attachment.host, set()).update(_capture_points(role, attachment, others))
     params = _capture_filter(senders[0].endpoint, receivers[0].endpoint, service)
     for host, on_host in points.items():
         description = t("tool.capture", points=", ".join(map(label_capture_point, sorted(on_host))), n=_MAX_PACKETS)
         yield ToolTask(host, "vm.capture", {**params, "capture_points": sorted(filter(is_word, on_host))}, description)
 
 
-def _capture_points(kind: str, attachment: Attachment, others: Sequence[Attachment]) -> Iterator[str]:
-    """The labels, KIND:NAME, of an attachment's tap or uplink, and of the interface towards the other endpoint's host."""
+def _capture_points(role: str, attachment: Attachment, others: Sequence[Attachment]) -> Iterator[str]:
+    """The labels of the captures for one attachment, whose role is "from" or "to".
+
+    A VM has ROLE:TAP, and an uplink has uplink:LINK and bgp:LINK. Both have tunnel:PEER if the other endpoint is on another host.
+    """
     if attachment.outside:
         yield f"uplink:{attachment.interface}"
         yield f"bgp:{attachment.interface}"
     else:
-        yield f"{kind}:{attachment.interface}"
+        yield f"{role}:{attachment.interface}"
     for other in others:
         if other.host != attachment.host and other.tunnel_addresses:
             yield f"tunnel:{min(other.tunnel_addresses)}"

@@ -40,7 +40,7 @@ class ToolResults:
     probed: bool = False  # probes were asked for
 
     @property
-    def is_cut_short(self) -> bool:
+    def a_capture_hit_its_limit(self) -> bool:
         """Whether a capture stopped early."""
         return any(capture.hit_limit for capture in self.captures.values())
 
