@@ -29,6 +29,7 @@ TUNNEL_CHECKS = (
     "overlay.tunnel",
     "overlay.flow",
 )
+_UPCALL_CHECKS = ("agent.process.midolman", "overlay.datapath.upcalls", "overlay.datapath.lost")
 MTU_CHECKS = ("underlay.mtu", "overlay.mtu")
 ROUTING_CHECKS = ("bgp.", "topology.router", "topology.port.admin", "agent.process", "underlay.link")
 
@@ -50,10 +51,7 @@ class LossReason(Enum):
 
     # In the sender, or on its host.
     VM_SENDS_NOTHING = "silent", ()
-    NEVER_LEFT = (
-        "never_left",
-        ("agent.process.midolman", "overlay.datapath.upcalls", "overlay.datapath.lost"),
-    )
+    NOTHING_SENT_TO_RECEIVER = "never_left", _UPCALL_CHECKS
     SENDER_TAP_DROPS = "tap_filter", ()
     WRONG_SOURCE_IP = "wrong_address", ()
     WRONG_DESTINATION_MAC = "wrong_mac", ()

@@ -1,0 +1,43 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""`make same` passes over changed words, and over nothing else."""
+
+from __future__ import annotations
+
+import gzip
+import json
+from pathlib import Path
+from typing import Any
+
+import pytest
+from same.compare import report
+
+BEFORE = {"outcome": "faults", "hosts": ["gw1"], "title": "the way from gw1 loses 3 packets"}
+
+
+def changed_cases(directory: Path, after: dict[str, Any]) -> int:
+    for name, result in (("before", BEFORE), ("after", after)):
+        (directory / name).mkdir()
+        (directory / name / "record.json.gz").write_bytes(gzip.compress(json.dumps({"case": result}).encode()))
+    return report(directory / "before", directory / "after", ["inputs/record"])
+
+
+@pytest.mark.parametrize(
+    "change",
+    [
+        {"outcome": "healthy"},
+        {"hosts": ["gw2"]},
+        {"hosts": ["gw1", "gw2"]},
+        {"title": "the way from gw2 loses 3 packets"},
+        {"title": "the way from gw1 loses 4 packets"},
+        {"title": None},
+        {"new": 1},
+    ],
+)
+def test_a_changed_result_is_a_difference(change: dict[str, Any], tmp_path: Path) -> None:
+    assert changed_cases(tmp_path, BEFORE | change) == 1
+
+
+def test_a_rewording_is_listed(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    assert changed_cases(tmp_path, BEFORE | {"title": "the path from gw1 loses 3 packets"}) == 0
+    assert "wording: 'way' → 'path' (1)" in capsys.readouterr().out
