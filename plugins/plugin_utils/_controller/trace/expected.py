@@ -64,6 +64,11 @@ class Expectation:
         return self.answer.verdict in (Reachability.REACHES, Reachability.BLOCKED)
 
     @property
+    def is_answered_by_midonet(self) -> bool:
+        """Whether the request leaves by no port. If it reaches its destination all the same, MidoNet has answered it."""
+        return self.answer.journey.arrival is None
+
+    @property
     def loses_reply(self) -> bool:
         """Whether the request arrives, and the topology stops its reply."""
         return self.decision is not None and self.answer.journey.reply is not None

@@ -13,7 +13,7 @@ from ..localize.localization import lost
 from ..localize.loss_reason import TAP_FAULTS, Loss, LossReason
 from ..localize.trace import Trace, missed
 from ..observe.measurements import Measurements
-from ..observe.observation import API, all_seen, only_seen, only_unchecked, stop_on_forward_path
+from ..observe.observation import API, all_checked, all_seen, ends_on_forward_path, seen_observations
 from ..phrases import Text, phrase
 from .conclusion import conclude
 from .result import TraceResult, unknown_result
@@ -66,7 +66,7 @@ def _prepend_topology_delivers(result: TraceResult, expected: Expectation) -> Tr
 def _compare_with_blocking_topology(result: TraceResult, forward: Measurements, decision: Decision) -> TraceResult:
     """The result when the topology stops the traffic, or may."""
     expected = forward.expected
-    is_forwarded = bool(forward.sent_flows) or forward.flowless_pings_arrive or result.outcome == "works"
+    is_forwarded = bool(forward.sent_flows) or forward.some_flowless_pings_arrive or result.outcome == "works"
     if expected.rule_drops_request and expected.traffic.is_assumed and is_forwarded:
         return result  # the packets that pass are not those that were simulated
     if _is_same_fault(result, forward, decision):
@@ -88,7 +88,7 @@ def _packets_pass_despite_topology(result: TraceResult, forward: Measurements) -
     every_hop_saw_them = result.reason is None and bool(result.observations) and all_seen(result.observations)
     if every_hop_saw_them:
         # The topology may stop only the reply, so it takes a whole round trip to contradict it.
-        replies_were_seen = not stop_on_forward_path(result.observations)
+        replies_were_seen = not ends_on_forward_path(result.observations)
         return replies_were_seen
     agent_forwards_to_receiver = bool(forward.sent_flows) and result.reason not in _MISROUTED
     return forward.expected.rule_drops_request and agent_forwards_to_receiver
@@ -117,7 +117,7 @@ def _conclude_blocked(result: TraceResult, forward: Measurements, decision: Deci
     return TraceResult(
         outcome="broken" if expected.is_certain or decision.is_fault else "unknown",
         answer=fault,
-        observations=only_seen(result.observations),
+        observations=seen_observations(result.observations),
         hosts=suspects.hosts,
         reason=LossReason.BLOCKED_BY_TOPOLOGY,
         fault=fault,
@@ -148,18 +148,18 @@ def _add_disabled_port(result: TraceResult, forward: Measurements) -> TraceResul
         return result
     loss = Loss(LossReason.PORT_DOWN, at_receiver=vm is forward.receiver)
     trace = Trace(forward).extend(missed(forward, vm, phrase("hop.enabled", vm=vm.name), API, loss))
-    port_down = conclude(lost(trace, loss, only_seen(result.observations) + trace.observations))
+    port_down = conclude(lost(trace, loss, seen_observations(result.observations) + trace.observations))
     return _merge_with_blocked(result, forward, port_down)
 
 
 def diagnose_by_topology(forward: Measurements) -> TraceResult:
     """The result for a destination without a tap or uplink, such as DHCP or a load balancer. Only the sender's host is checked."""
     expected = forward.expected
-    trace = _check_sending_vm(forward)
+    trace = _check_sender_tap_and_agent(forward)
     if trace.loss:
         result = conclude(lost(trace, trace.loss))
     elif expected.reaches:
-        result = _conclude_without_traffic(trace)
+        result = _conclude_reachable_in_topology(trace)
     else:
         result = unknown_result(phrase("trace_answer.not_simulated", summary=expected.answer.summary), trace.observations)
     if expected.decision and not _is_same_fault(result, forward, expected.decision):
@@ -167,7 +167,7 @@ def diagnose_by_topology(forward: Measurements) -> TraceResult:
     return replace(result, expected=expected)
 
 
-def _check_sending_vm(forward: Measurements) -> Trace:
+def _check_sender_tap_and_agent(forward: Measurements) -> Trace:
     """Whether the sender has a working tap and an agent. The trace is empty if the sender is outside."""
     if forward.sender.outside:
         return Trace(forward)
@@ -177,13 +177,14 @@ def _check_sending_vm(forward: Measurements) -> Trace:
     return trace
 
 
-def _conclude_without_traffic(trace: Trace) -> TraceResult:
+def _conclude_reachable_in_topology(trace: Trace) -> TraceResult:
     """The topology delivers. That proves DHCP, which the agent answers itself; any other destination may still be dead."""
     sender, receiver, expected = trace.measured.sender, trace.measured.receiver, trace.measured.expected
     kind = receiver.endpoint["kind"]
     values = {"a": sender.name, "x": sender.host_label, "b": receiver.name, "traffic": str(expected.traffic.simulated)}
-    if kind == "dhcp" and not only_unchecked(trace.observations):
+    if kind == "dhcp" and all_checked(trace.observations):
         return TraceResult("works", phrase("trace_answer.dhcp_works", **values), trace.observations, (sender.host_label,))
     result = unknown_result(phrase(f"trace_answer.only_{kind}", **values), trace.observations)
-    router_answers_itself = kind == "address" and expected.answer.journey.arrival is None
+    # The fix tells the user to check the destination, and a virtual router has nothing to check.
+    router_answers_itself = kind == "address" and expected.is_answered_by_midonet
     return result if router_answers_itself else replace(result, fix=phrase(f"trace_fix.only_{kind}", **values))

@@ -8,7 +8,7 @@ from dataclasses import replace
 
 from ..localize.localization import Delivered, Localization, Lost
 from ..localize.loss_reason import MTU_CHECKS, SENDER_SILENT, TUNNEL_CHECKS, LossReason
-from ..observe.observation import only_unchecked, stop_on_forward_path
+from ..observe.observation import ends_on_forward_path, unchecked_observations
 from ..phrases import phrase
 from .loss import describe_loss
 from .result import TraceResult, unknown_result
@@ -41,7 +41,7 @@ def _conclude_loss(lost: Lost) -> TraceResult:
 
 def _conclude_delivery(delivered: Delivered) -> TraceResult:
     """A delivery "works" only if every hop was checked and there is no caveat."""
-    if only_unchecked(delivered.observations):
+    if unchecked_observations(delivered.observations):
         return _conclude_partly_checked(delivered)
     sender, receiver = delivered.forward.measured.sender, delivered.forward.measured.receiver
     last_seen_at = delivered.back.measured.receiver
@@ -50,7 +50,7 @@ def _conclude_delivery(delivered: Delivered) -> TraceResult:
         return unknown_result((phrase("trace_answer.some_work", **values), *delivered.caveats), delivered.observations)
     return TraceResult(
         outcome="works",
-        answer=phrase("trace_answer.works_inside" if sender.outside else f"trace_answer.{delivered.extent}", **values),
+        answer=phrase("trace_answer.works_inside" if sender.outside else f"trace_answer.{delivered.answer_key}", **values),
         observations=delivered.observations,
         hosts=tuple(dict.fromkeys(observation.host for observation in delivered.observations)),
         # If the tunnel works and no ping between the hosts does, the network only filters pings.
@@ -61,7 +61,7 @@ def _conclude_delivery(delivered: Delivered) -> TraceResult:
 def _conclude_partly_checked(delivered: Delivered) -> TraceResult:
     """No hop missed the packets, but some could not be checked. If the tunnel is among them, a firewall may still explain a fault."""
     measured, observations = delivered.forward.measured, delivered.observations
-    unchecked = only_unchecked(observations)
+    unchecked = unchecked_observations(observations)
     answer = phrase("trace_answer.unknown", n=len(unchecked), total=len(observations), why=unchecked[0].why_unchecked)
     result = unknown_result((answer, *delivered.caveats), observations)
     tunnel_is_unchecked = not measured.is_same_host and None in (measured.sender.flows, measured.receiver.flows)
@@ -72,6 +72,6 @@ def _conclude_partly_checked(delivered: Delivered) -> TraceResult:
 
 def downgrade_silence_without_probes(result: TraceResult) -> TraceResult:
     """The result when probes were asked for and cannot be sent. The user may have relied on them, so a silent sender proves nothing."""
-    if result.reason in (*SENDER_SILENT, LossReason.NOTHING_FROM_OUTSIDE) and stop_on_forward_path(result.observations):
+    if result.reason in (*SENDER_SILENT, LossReason.NOTHING_FROM_OUTSIDE) and ends_on_forward_path(result.observations):
         return replace(result.wrapped_in("no_probes"), outcome="unknown", checks=())
     return result

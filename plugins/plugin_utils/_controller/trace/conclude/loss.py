@@ -11,7 +11,7 @@ from ..localize.localization import Lost
 from ..localize.loss_reason import MTU_CHECKS, SENDER_SILENT, LossReason
 from ..observe.attachment import Attachment
 from ..observe.flows import SMALL_BYTES, forwarding_flows, largest_frame_size
-from ..observe.observation import BGP, FLOWS, all_seen, in_direction, only_seen, only_unchecked
+from ..observe.observation import BGP, FLOWS, all_seen, in_direction, seen_observations, unchecked_observations
 from ..observe.probes import can_probe
 from ..phrases import Text, phrase
 from .result import TraceResult
@@ -64,7 +64,7 @@ def _topology_suspects(lost: Lost) -> Suspects | None:
 
 def _why_unchecked(lost: Lost) -> Text:
     """Why the first hop that could not be checked could not; empty if all were."""
-    return next((observation.why_unchecked for observation in only_unchecked(lost.observations)), "")
+    return next((observation.why_unchecked for observation in unchecked_observations(lost.observations)), "")
 
 
 def _template_values(lost: Lost) -> dict[str, object]:
@@ -144,7 +144,7 @@ def _describe_how_far_packets_get(lost: Lost) -> Iterator[Text]:
         yield phrase("trace_answer.leaves" if sender.outside else "trace_answer.reaches", a=receiver.name, b=sender.name)
         if lost.reason not in _NOT_ONLY_RETURN_PATH:
             yield phrase("trace_answer.way_back")
-    if lost.loss.at_receiver and not measured.is_same_host and lost.trace.was_seen(receiver, FLOWS):
+    if lost.loss.at_receiver and not measured.is_same_host and lost.trace.was_seen_on_host(receiver, FLOWS):
         yield phrase("trace_answer.reaches", a=sender.name, b=receiver.host_label)
 
 
@@ -220,7 +220,7 @@ def _checks_that_can_explain(lost: Lost) -> tuple[str, ...]:
 def _checks_for_reason(lost: Lost) -> list[str]:
     """The reason's own checks, without those that the trace has ruled out or made redundant."""
     left_out = set()
-    if any(observation.evidence == BGP for observation in only_seen(lost.observations)):
+    if any(observation.evidence == BGP for observation in seen_observations(lost.observations)):
         left_out.add("bgp.")
     # Beside a capture or the packets' size, the tunnel checks only repeat the loss, with a less exact fix.
     if lost.trace.measured.lost_packets or lost.loss.is_large:

@@ -5,6 +5,6 @@
 combine       localize_loss(): captures where they can tell, else counters
 by_counters   flows and counters, hop by hop (hops, taps, tunnels, agent_drops), through the uplink that traffic takes (uplinks)
 by_captures   single packets (capture_losses, capture_replies, capture_silence)
-dead_ends     what missing packets prove when some hops could not be checked
+total_loss    what missing packets prove when some hops could not be checked
 localization  the result of both; trace and loss_reason have its parts
 """

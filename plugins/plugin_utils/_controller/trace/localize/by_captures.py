@@ -16,11 +16,11 @@ from ...network.packet import TCP, UDP
 from ..observe.capture import UNKNOWN_MAC, Capture, CapturedPacket
 from ..observe.flows import MIN_COUNTED_PACKETS
 from ..observe.measurements import Measurements
-from ..observe.packet_traces import PacketTrace, Point, captured_at_sender, delivered_only, is_traced_packet, packets_at, trace_packets
+from ..observe.packet_traces import PacketTrace, Point, captured_at_sender, delivered_packets, is_traced_packet, packets_at, trace_packets
 from ..phrases import Text, phrase
 from .capture_losses import MIN_CAPTURED_PACKETS, PacketSample, find_captured_losses, summarize_packet_traces
 from .capture_replies import check_tap_queue_drops, find_unanswered
-from .capture_silence import explain_silent_receiver, explain_silent_sender
+from .capture_silence import explain_missing_replies, explain_missing_requests
 from .hops import trace_by_flows
 from .localization import Localization, Lost, delivered, lost
 from .loss_reason import Loss, LossReason
@@ -35,8 +35,8 @@ def localize_by_captures(forward_paths: Sequence[Measurements], return_paths: Se
     requests = trace_packets(forward_paths, is_traced_packet)
     replies = _trace_replies(requests, return_paths)
     if not requests:
-        return next(find_captured_losses(replies), None) or explain_silent_sender(forward_paths)
-    forward, arrived = summarize_packet_traces(requests), delivered_only(requests)
+        return next(find_captured_losses(replies), None) or explain_missing_requests(forward_paths)
+    forward, arrived = summarize_packet_traces(requests), delivered_packets(requests)
     faults = [
         *find_captured_losses(requests),
         *find_unanswered(requests, return_paths),
@@ -46,11 +46,11 @@ def localize_by_captures(forward_paths: Sequence[Measurements], return_paths: Se
         return replace(faults[0], further_faults=tuple(faults[1:2]))
     if not arrived:
         return _find_tunnel_loss_by_flows(requests, forward)
-    if delivered_only(replies):
+    if delivered_packets(replies):
         return _check_sender_accepts_replies(requests, replies)
     only_probes_arrive = all(packet.is_probe for packet in packets_at(arrived, Point.RECEIVER_TAP))
     if only_probes_arrive and not replies:
-        return explain_silent_receiver(forward, return_paths, forward.measured.service)
+        return explain_missing_replies(forward, return_paths, forward.measured.service)
     return None
 
 
@@ -64,7 +64,7 @@ def captures_are_reliable(forward_paths: Sequence[Measurements]) -> bool:
 
 def _trace_replies(requests: Sequence[PacketTrace], return_paths: Sequence[Measurements]) -> list[PacketTrace]:
     """Follow the packets that answer the requests, or continue their connections."""
-    awaited_flows = {packet.reverse_flow for packet in packets_at(delivered_only(requests), Point.RECEIVER_TAP)}
+    awaited_flows = {packet.reverse_flow for packet in packets_at(delivered_packets(requests), Point.RECEIVER_TAP)}
     sender_has_requests = any(packet.expects_reply for packet in packets_at(requests, Point.SENDER_TAP))
 
     def is_reply(measured: Measurements, packet: CapturedPacket) -> bool:
@@ -90,12 +90,12 @@ def _find_tunnel_loss_by_flows(requests: Sequence[PacketTrace], captured: Trace)
 
 def _check_sender_accepts_replies(requests: Sequence[PacketTrace], replies: Sequence[PacketTrace]) -> Localization:
     """Requests and replies pass every capture point. Check whether the sender's VM gets the replies and accepts them."""
-    forward = summarize_packet_traces(delivered_only(requests))
-    back = summarize_packet_traces(delivered_only(replies))
+    forward = summarize_packet_traces(delivered_packets(requests))
+    back = summarize_packet_traces(delivered_packets(replies))
     back = back.extend(check_tap_queue_drops(back.measured, unanswered=0))
     observations = forward.observations + back.observations
     sent = packets_at(requests, Point.SENDER_TAP)
-    received = packets_at(delivered_only(replies), Point.RECEIVER_TAP)
+    received = packets_at(delivered_packets(replies), Point.RECEIVER_TAP)
     if loss := back.loss or _find_discarded_replies(forward.measured, back.measured, sent, received):
         return lost(back, loss, observations)
     own_traffic = [packet for packet in sent if not packet.is_probe]

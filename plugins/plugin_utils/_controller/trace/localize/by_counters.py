@@ -32,10 +32,10 @@ from ..observe.measurements import Measurements
 from ..observe.observation import FLOWS, Observations, all_seen
 from ..phrases import Text, phrase
 from . import agent_drops, taps
-from .dead_ends import localize_forward_loss, localize_return_loss
-from .hops import TAP_OBSERVATIONS, check_sender_filter, trace_by_flows
+from .hops import TAP_OBSERVATIONS, check_drops_at_sender_tap, trace_by_flows
 from .localization import Delivered, Localization, Lost, delivered, lost
 from .loss_reason import PARTIAL_LOSSES, SENDER_SILENT, Loss, LossReason
+from .total_loss import localize_forward_loss, localize_return_loss
 from .trace import HopResult, Trace, missed
 from .tunnels import mark_shared_flows_unchecked
 from .uplinks import choose_uplink
@@ -201,10 +201,10 @@ def _caveat_for_uncertain_loss(service: Service, reason: LossReason | None) -> T
 
 def _look_for_partial_loss(traces: _TracePair) -> Localization:
     """Every hop saw some packets. Check whether a share of them is lost, or connections fail."""
-    forward = check_sender_filter(traces.forward, all_missing=False)
+    forward = check_drops_at_sender_tap(traces.forward, all_missing=False)
     if forward.loss:
         return lost(forward, forward.loss)
-    back = check_sender_filter(replace(traces.back, caveats=forward.caveats), all_missing=False)
+    back = check_drops_at_sender_tap(replace(traces.back, caveats=forward.caveats), all_missing=False)
     if back.loss:
         return lost(back, back.loss, forward.observations + back.observations)
     traces = _TracePair(replace(forward, caveats=back.caveats), back)
@@ -342,7 +342,7 @@ def _icmp_caveats(requests: Measurements, replies: Measurements) -> Iterator[Tex
     """A sentence for each sign that the ICMP packets of the two directions do not match."""
     names = {"a": requests.sender.name, "b": requests.receiver.name}
     sends_icmp, gets_icmp = bool(frame_sizes.icmp_sizes(requests)), bool(frame_sizes.icmp_sizes(replies))
-    if requests.flowless_pings_arrive and replies.sent_flows and not gets_icmp:
+    if requests.some_flowless_pings_arrive and replies.sent_flows and not gets_icmp:
         yield phrase("trace_answer.maybe_no_replies", **names)
     if requests.sent_flows and gets_icmp and not sends_icmp:
         yield phrase("trace_answer.maybe_rejected", **names)
@@ -360,7 +360,7 @@ def _flowless_pings_seem_unanswered(requests: Measurements, replies: Measurement
 
     Beside other traffic, such pings show only as packets that a tap counted and no flow did.
     """
-    if not requests.sent_flows or requests.flowless_pings_arrive or not requests.may_leave_no_flow:
+    if not requests.sent_flows or requests.some_flowless_pings_arrive or not requests.may_leave_no_flow:
         return False
     pings = requests.sender.estimate_flowless_packets()
     replies_sent = replies.sender.estimate_flowless_packets()

@@ -14,14 +14,14 @@ from ...network.service import Service
 from ..observe.capture import Capture, CapturedPacket, Match, found_packets
 from ..observe.flows import MIN_LOSS_SHARE, SMALL_BYTES, any_wildcard_source
 from ..observe.measurements import Measurements
-from ..observe.observation import TOOL_OUTPUT, Observation, Observations, only_seen
+from ..observe.observation import TOOL_OUTPUT, Observation, Observations, seen_observations
 from ..observe.packet_traces import PacketTrace, Point, packets_at, service_of, tap_capture_or_empty, traces_via, tunnel_capture
 from ..phrases import Text, phrase
 from . import agent_drops, taps, tunnels
-from .dead_ends import localize_forward_loss
 from .hops import trace_by_flows
 from .localization import Localization, lost
 from .loss_reason import TAP_FAULTS, Loss, LossReason
+from .total_loss import localize_forward_loss
 from .trace import HopResult, Trace
 
 # A loss counts from two packets and 2% of their service.
@@ -160,7 +160,7 @@ def summarize_packet_traces(
         attachment = measured.sender if point <= Point.TUNNEL_ENTRY else measured.receiver
         if point.is_tap:
             # Packets were captured on the tap, so only the good news about its state can be true.
-            observations += only_seen(taps.check_tap(measured, attachment).observations)
+            observations += seen_observations(taps.check_tap(measured, attachment).observations)
         packets = sum(traced.last_seen >= point for traced in traces_via(packet_traces, measured))
         observation = Observation(measured.direction, attachment.host_label, _name_point(point, measured), True, TOOL_OUTPUT, packets)
         if point == missed_at:
@@ -247,7 +247,7 @@ def _loss_from_capture_points(segment: _LossySegment, by_flows: Trace) -> Loss:
         forwarded_yet_all_lost = bool(measured.sent_flows) and not segment.sample.is_partial_loss
         return Loss(LossReason.RECEIVER_TAP_DROPS if forwarded_yet_all_lost else LossReason.LOST_IN_SENDER_HOST)
     if segment.points == (Point.SENDER_TAP, Point.TUNNEL_ENTRY):
-        own_flow_forwards = bool(measured.sent_flows) and not measured.flowless_pings_arrive
+        own_flow_forwards = bool(measured.sent_flows) and not measured.some_flowless_pings_arrive
         return Loss(LossReason.NOT_ON_WIRE if own_flow_forwards else LossReason.LOST_IN_SENDER_HOST)
     if segment.points == (Point.TUNNEL_EXIT, Point.RECEIVER_TAP):
         return Loss(LossReason.RECEIVER_TAP_DROPS if _flows_output_to_tap(by_flows) else LossReason.LOST_IN_RECEIVER_HOST)

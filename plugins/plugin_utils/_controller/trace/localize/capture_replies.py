@@ -16,7 +16,7 @@ from ..observe.measurements import Measurements
 from ..observe.packet_traces import (
     PacketTrace,
     Point,
-    delivered_only,
+    delivered_packets,
     is_traced_packet,
     packets_at,
     tap_capture,
@@ -26,7 +26,7 @@ from ..observe.packet_traces import (
 from ..phrases import phrase
 from . import taps
 from .capture_losses import MIN_CAPTURED_PACKETS, MIN_CAPTURED_SHARE, PacketSample, describe_icmp_error, summarize_packet_traces
-from .capture_silence import explain_silent_receiver
+from .capture_silence import explain_missing_replies
 from .localization import Localization, Lost, lost
 from .loss_reason import Loss, LossReason
 from .trace import NOT_APPLICABLE, HopResult, Trace
@@ -60,7 +60,7 @@ def find_unanswered(requests: Sequence[PacketTrace], return_paths: Sequence[Meas
     sample = PacketSample(failed[0].request.measured, [pair.request.packet for pair in failed], [pair.request.packet for pair in accepted])
     if sample.failure_share() < MIN_CAPTURED_SHARE:
         return
-    trace = summarize_packet_traces(delivered_only(traces_via(requests, sample.measured)))
+    trace = summarize_packet_traces(delivered_packets(traces_via(requests, sample.measured)))
     trace = replace(trace, measured=sample.measured_for_failed)
     refusals = [pair.reply for pair in failed if pair.reply]
     located = _localize_refusal(trace, sample, refusals) if refusals else _localize_ignored_requests(trace, sample, return_paths)
@@ -106,7 +106,7 @@ def _answerable_requests(packet_traces: Sequence[PacketTrace]) -> Iterator[Packe
     lost_packets = [traced.packet for traced in packet_traces if traced.is_lost]
     incomplete_ip_ids = {packet.ip_id for packet in lost_packets if packet.later_fragment}
     stalled_connections = {packet.ports for packet in lost_packets if packet.payload_size}
-    for traced in delivered_only(packet_traces):
+    for traced in delivered_packets(packet_traces):
         packet = traced.packet
         is_stalled = packet.payload_size and packet.ports in stalled_connections
         if packet.expects_reply and packet.ip_id not in incomplete_ip_ids and not is_stalled:
@@ -139,7 +139,7 @@ def _localize_ignored_requests(trace: Trace, sample: PacketSample, return_paths:
         return lost(trace.extend(queue), queue.loss)
     if sample.only_syns_fail and not is_outside:
         return lost(trace, Loss(LossReason.NEW_CONNECTIONS_IGNORED))
-    silence = None if sample.is_partial_loss else explain_silent_receiver(trace, return_paths, measured.service)
+    silence = None if sample.is_partial_loss else explain_missing_replies(trace, return_paths, measured.service)
     if silence and (is_outside or silence.reason in _EXPLAIN_SILENCE):
         return silence
     if sample.only_large_fail:

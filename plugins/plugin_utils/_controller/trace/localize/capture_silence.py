@@ -14,15 +14,15 @@ from ..observe.measurements import Measurements
 from ..observe.packet_traces import captured_at_sender, is_traced_packet, tap_capture, tap_capture_or_empty
 from ..phrases import phrase
 from .capture_losses import MIN_CAPTURED_PACKETS
-from .dead_ends import localize_forward_loss, localize_return_loss
 from .hops import trace_by_flows
 from .localization import Inconclusive, Localization
 from .loss_reason import SENDER_SILENT, Loss, LossReason
+from .total_loss import localize_forward_loss, localize_return_loss
 from .trace import Trace
 from .uplinks import choose_uplink
 
 
-def explain_silent_sender(forward_paths: Sequence[Measurements]) -> Localization | None:
+def explain_missing_requests(forward_paths: Sequence[Measurements]) -> Localization | None:
     """Why the sender sends nothing to the receiver; None if the captures do not prove that it sends nothing."""
     if not _have_complete_captures(forward_paths):
         return None
@@ -36,7 +36,7 @@ def explain_silent_sender(forward_paths: Sequence[Measurements]) -> Localization
     return localize_forward_loss(trace, trace.loss) if trace.loss else None
 
 
-def explain_silent_receiver(forward: Trace, return_paths: Sequence[Measurements], service: Service) -> Localization | None:
+def explain_missing_replies(forward: Trace, return_paths: Sequence[Measurements], service: Service) -> Localization | None:
     """Why the receiver sends no replies of a service; None if the captures do not prove that it sends none."""
     if not _have_complete_captures(return_paths):
         return None
@@ -91,7 +91,7 @@ def _possible_next_hops(measured: Measurements) -> set[str | None]:
 def _find_foreign_source(measured: Measurements) -> str:
     """A source address other than its own with which the sender sends to the receiver; else empty."""
     for packet in _packets_from_sender(measured):
-        is_for_receiver = not packet.is_arp and measured.addresses_match([packet.destination], measured.receiver)
-        if is_for_receiver and not measured.addresses_match([packet.source], measured.sender):
+        is_for_receiver = not packet.is_arp and measured.may_be_addresses_of([packet.destination], measured.receiver)
+        if is_for_receiver and not measured.may_be_addresses_of([packet.source], measured.sender):
             return packet.source
     return ""

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from ..observe.measurements import Measurements
-from ..observe.observation import stop_on_forward_path
+from ..observe.observation import ends_on_forward_path
 from . import taps
 from .by_captures import captures_are_reliable, localize_by_captures
 from .by_counters import localize_by_counters
@@ -56,7 +56,7 @@ def _choose_captures_or_counters(forward_paths: Sequence[Measurements], return_p
 
 def _add_receiver_fault(located: Localization, forward: Measurements) -> Localization:
     """Add a broken tap of the receiver as a further fault, if packets are lost before they get that far."""
-    if located.reason not in _BEFORE_RECEIVER_TAP or not stop_on_forward_path(located.observations):
+    if located.reason not in _BEFORE_RECEIVER_TAP or not ends_on_forward_path(located.observations):
         return located
     tap = taps.find_receiver_fault(forward)
     if tap is None or tap.loss is None:

@@ -128,7 +128,7 @@ _HOP_CHECKS: tuple[Callable[[Measurements], HopResult], ...] = (
     _check_sender_forwards,
     tunnels.check_tunnel_entry,
     tunnels.check_tunnel_exit,
-    tunnels.check_large_packets,
+    tunnels.check_tunnel_mtu_loss,
     taps.check_receiver_tap,
     _check_receiver_forwards,
     _check_output_port,
@@ -151,11 +151,11 @@ def _refine_loss(trace: Trace) -> Trace:
     if trace.reason in _MISDIRECTED and measured.wrong_destination_mac:
         return trace.with_loss(Loss(LossReason.WRONG_DESTINATION_MAC, address=measured.wrong_destination_mac))
     if trace.reason in _BEHIND_THE_FILTER and not measured.active_sender_flows:
-        trace = check_sender_filter(trace, all_missing=True)
+        trace = check_drops_at_sender_tap(trace, all_missing=True)
     return _check_uplink_drops(trace) if trace.reason is LossReason.NOTHING_FROM_OUTSIDE else trace
 
 
-def check_sender_filter(trace: Trace, all_missing: bool) -> Trace:
+def check_drops_at_sender_tap(trace: Trace, all_missing: bool) -> Trace:
     """The trace, cut off at the sender's tap if that drops the packets. `all_missing`: none of them was seen in the datapath."""
     min_unexplained = 1 if all_missing else MIN_COUNTED_PACKETS
     if trace.measured.sender.tap_count_minus_flows(FROM_VM) < min_unexplained:

@@ -7,7 +7,7 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 
 from ...network.service import Service
-from ..observe.observation import Observations, only_unchecked
+from ..observe.observation import Observations, all_checked
 from ..phrases import Text, phrase
 from .loss_reason import Loss, LossReason
 from .trace import Trace
@@ -47,11 +47,11 @@ class Delivered(_Located):
     forward: Trace
     back: Trace
     caveats: tuple[Text, ...]
-    extent: str  # the entry of trace_answer in en.yml that says how far the evidence reaches
+    answer_key: str  # the entry of trace_answer in en.yml that says how far the evidence reaches
 
     @property
     def is_proven(self) -> bool:
-        return not self.caveats and not only_unchecked(self.observations)
+        return not self.caveats and all_checked(self.observations)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -74,11 +74,11 @@ def lost(trace: Trace, loss: Loss, observations: Observations = (), forward_work
     return Lost(trace=trace, loss=refined, observations=observations or trace.observations, forward_works=forward_works)
 
 
-def delivered(forward: Trace, back: Trace, caveats: list[Text], extent: str) -> Delivered:
+def delivered(forward: Trace, back: Trace, caveats: list[Text], answer_key: str) -> Delivered:
     """A delivery in both directions. On a host without an agent, only the flows that exist already carry the packets."""
     attachments = (forward.measured.sender, forward.measured.receiver)
     without_agent = [attachment for attachment in attachments if attachment.has_no_agent]
     if without_agent:
         caveats = [*caveats, phrase("trace_answer.old_flows", x=without_agent[0].host_label)]
     observations = forward.observations + back.observations
-    return Delivered(forward=forward, back=back, caveats=tuple(caveats), extent=extent, observations=observations)
+    return Delivered(forward=forward, back=back, caveats=tuple(caveats), answer_key=answer_key, observations=observations)

@@ -111,7 +111,7 @@ class LossReason(Enum):
 
     @property
     def is_between_hosts(self) -> bool:
-        """Whether the loss was seen on the stretch between the two hosts, so that either may be at fault."""
+        """Whether the tunnel may be what loses the packets, so that both hosts must be looked at."""
         return self.checks == TUNNEL_CHECKS
 
 

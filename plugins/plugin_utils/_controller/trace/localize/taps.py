@@ -106,10 +106,10 @@ def _loss_or_caveat(measured: Measurements, attachment: Attachment, drops: _Drop
     """A loss if the drops are proven, a caveat if they are only possible."""
     if drops.proven:
         return missed_at_tap(measured, attachment, Loss(reason, detail=drops.detail))
-    return _tap_caveat(attachment, drops.detail) if drops.detail else NOT_APPLICABLE
+    return _suspect_tap(attachment, drops.detail) if drops.detail else NOT_APPLICABLE
 
 
-def _tap_caveat(attachment: Attachment, detail: Text) -> HopResult:
+def _suspect_tap(attachment: Attachment, detail: Text) -> HopResult:
     return suspected(phrase("trace_answer.maybe_tap", tap=attachment.interface, x=attachment.host_label, reason=detail))
 
 
@@ -225,7 +225,7 @@ def _compare_tap_counter(measured: Measurements, offered: int, answered: bool) -
     if measured.is_forward:
         return (NOT_APPLICABLE if answered else dropped), packets_passed
     number_fits = undelivered <= offered + MIN_COUNTED_PACKETS
-    return (dropped if number_fits else _tap_caveat(receiver, describe_undelivered(measured))), packets_passed
+    return (dropped if number_fits else _suspect_tap(receiver, describe_undelivered(measured))), packets_passed
 
 
 def _exceeds_tap_mtu(measured: Measurements) -> bool:

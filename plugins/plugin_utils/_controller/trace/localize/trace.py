@@ -82,7 +82,7 @@ class Trace:
         """The trace with a more exact hop in place of its last observation."""
         return self.truncate(-1).extend(hop)
 
-    def was_seen(self, attachment: Attachment, *evidence: str) -> bool:
+    def was_seen_on_host(self, attachment: Attachment, *evidence: str) -> bool:
         """Whether one of these commands saw the packets on the attachment's host."""
         on_host = (observation for observation in self.observations if observation.host == attachment.host_label)
         return any(observation.seen and observation.evidence in evidence for observation in on_host)

@@ -116,26 +116,35 @@ def check_underlay_mtu(measured: Measurements, size: int) -> Loss | None:
     return Loss(LossReason.PATH_MTU_EXCEEDED, fix=fix)
 
 
-def check_large_packets(measured: Measurements) -> HopResult:
-    """Whether only the small packets come out of the tunnel."""
+def check_tunnel_mtu_loss(measured: Measurements) -> HopResult:
+    """A loss if only the small packets come out of the tunnel; a caveat if that is likely, but not proven."""
     sender, receiver = measured.sender, measured.receiver
-    size_sent, size_arrived = largest_frame_size(measured.sent_flows), largest_frame_size(measured.arrived_flows)
-    if measured.is_same_host or not size_arrived:
+    if measured.is_same_host or not largest_frame_size(measured.arrived_flows):
         return NOT_APPLICABLE
-    loss = Loss(LossReason.PATH_MTU_EXCEEDED, is_large=measured.sends_only_large)
-    too_large = missed(measured, receiver, phrase("hop.large", host=sender.host_label), FLOWS, loss)
-    pings_agree = sender.underlay_drops_large_pings_to(receiver)
-    sizes_are_trusted = pings_agree or not any_wildcard_source(measured.arrived_flows)
-    if sizes_are_trusted and size_sent >= LARGE_BYTES and size_arrived < SMALL_BYTES:
-        return too_large
-    # A stalled connection retransmits too rarely to have a large mean size, so look for missing bytes as well.
-    arrive_much_smaller = 2 * size_arrived < min(size_sent, SMALL_BYTES)
-    two_large_packets_are_missing = measured.sent_bytes - measured.arrived_bytes >= 2 * LARGE_BYTES
-    if not (arrive_much_smaller and two_large_packets_are_missing):
-        return NOT_APPLICABLE
-    if pings_agree or _missing_packets_are_large(measured):
-        return too_large
-    return suspected(phrase("trace_answer.maybe_large", x=sender.host_label, y=receiver.host_label))
+    is_likely = _missing_bytes_suggest_mtu_loss(measured)
+    is_confirmed = is_likely and (sender.underlay_drops_large_pings_to(receiver) or _missing_packets_are_large(measured))
+    if is_confirmed or _frame_sizes_show_mtu_loss(measured):
+        loss = Loss(LossReason.PATH_MTU_EXCEEDED, is_large=measured.sends_only_large)
+        return missed(measured, receiver, phrase("hop.large", host=sender.host_label), FLOWS, loss)
+    if is_likely:
+        return suspected(phrase("trace_answer.maybe_large", x=sender.host_label, y=receiver.host_label))
+    return NOT_APPLICABLE
+
+
+def _frame_sizes_show_mtu_loss(measured: Measurements) -> bool:
+    """Whether large frames are sent and only small ones arrive. A wildcard flow's size counts only if pings on the underlay agree."""
+    if any_wildcard_source(measured.arrived_flows) and not measured.sender.underlay_drops_large_pings_to(measured.receiver):
+        return False
+    return largest_frame_size(measured.sent_flows) >= LARGE_BYTES and largest_frame_size(measured.arrived_flows) < SMALL_BYTES
+
+
+def _missing_bytes_suggest_mtu_loss(measured: Measurements) -> bool:
+    """Whether much smaller frames arrive than were sent, and the bytes of two large ones are missing.
+
+    This finds a stalled connection, which retransmits too rarely for its mean frame size to be large.
+    """
+    arrive_much_smaller = 2 * largest_frame_size(measured.arrived_flows) < min(largest_frame_size(measured.sent_flows), SMALL_BYTES)
+    return arrive_much_smaller and measured.sent_bytes - measured.arrived_bytes >= 2 * LARGE_BYTES
 
 
 def _missing_packets_are_large(measured: Measurements) -> bool:
@@ -150,7 +159,7 @@ def _missing_packets_are_large(measured: Measurements) -> bool:
 
 def mark_shared_flows_unchecked(trace: Trace) -> Trace:
     """The trace with the flows on the receiver's host marked as not checked, if what they counted may be other VMs' traffic."""
-    if not _may_be_other_traffic(trace.measured):
+    if not _arrivals_may_be_from_other_vms(trace.measured):
         return trace
     host = trace.measured.receiver.host_label
 
@@ -162,18 +171,27 @@ def mark_shared_flows_unchecked(trace: Trace) -> Trace:
     return replace(trace, observations=tuple(map(as_unchecked, trace.observations)))
 
 
-def _may_be_other_traffic(measured: Measurements) -> bool:
+def _arrivals_may_be_from_other_vms(measured: Measurements) -> bool:
     """Whether all that a wildcard flow on the receiver's host counted may be the packets of other VMs."""
     if not measured.sent_flows or not any_wildcard_source(measured.arrived_flows):
         return False
-    sent, arrived = measured.sent_packets, measured.arrived_packets
+    are_ours = _size_and_count_match(measured) or _host_totals_agree(measured) or _sender_tap_accounts_for_arrivals(measured)
+    return not are_ours
+
+
+def _size_and_count_match(measured: Measurements) -> bool:
+    """Whether the packets that arrive have the size of those that were sent, and are not clearly more."""
     same_size = largest_frame_size(measured.arrived_flows) == largest_frame_size(measured.sent_flows)
-    hardly_more_arrive = arrived < (1 + MIN_LOSS_SHARE) * sent + MIN_COUNTED_PACKETS
-    if (same_size and hardly_more_arrive) or _host_totals_agree(measured):
+    return same_size and measured.arrived_packets < (1 + MIN_LOSS_SHARE) * measured.sent_packets + MIN_COUNTED_PACKETS
+
+
+def _sender_tap_accounts_for_arrivals(measured: Measurements) -> bool:
+    """Whether the arrivals are from the sender's tap, and so many that most of the traced packets must be among them."""
+    counters = measured.sender.counters
+    if counters is None or not measured.arrivals_are_from_sender:
         return False
-    tap_counters = measured.sender.counters
-    all_from_tap_arrived = tap_counters is not None and tap_counters[FROM_VM] - arrived < sent / 2
-    return not (all_from_tap_arrived and measured.arrivals_are_from_sender)
+    not_arrived = counters[FROM_VM] - measured.arrived_packets
+    return not_arrived < measured.sent_packets / 2
 
 
 def _host_totals_agree(measured: Measurements) -> bool:

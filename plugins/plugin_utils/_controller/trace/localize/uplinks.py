@@ -11,7 +11,7 @@ from typing import NamedTuple
 from .....module_utils._host.facts.bgp import Router
 from ...network.ip import is_in_network
 from ..observe.attachment import Attachment
-from ..observe.observation import BGP, FLOWS, TOOL_OUTPUT, only_unchecked
+from ..observe.observation import BGP, FLOWS, TOOL_OUTPUT, unchecked_observations
 from ..phrases import Phrase, phrase
 from .loss_reason import Loss, LossReason
 from .trace import Trace, missed, passed
@@ -45,14 +45,14 @@ def choose_uplink(traces: Sequence[Trace]) -> Trace:
 
 def _rank_uplink(trace: Trace) -> _UplinkRank:
     """A sort key: the uplink with the strongest signs of carrying the traffic is greatest."""
-    carried = trace.was_seen(trace.measured.receiver, FLOWS, TOOL_OUTPUT)
+    carried = trace.was_seen_on_host(trace.measured.receiver, FLOWS, TOOL_OUTPUT)
     is_idle = trace.reason is LossReason.TUNNELLED_TO_WRONG_HOST or (trace.reason is LossReason.UPLINK_DOWN and not carried)
     return _UplinkRank(
         entered=bool(trace.measured.entering_flows),
         delivered=carried and not trace.loss,
         not_idle=not is_idle,
         uplink_drops=trace.reason is LossReason.UPLINK_DROPS_INCOMING,
-        may_be_hidden=bool(only_unchecked(trace.observations)) and not carried,
+        may_be_hidden=bool(unchecked_observations(trace.observations)) and not carried,
         hops_seen=sum(observation.seen is True for observation in trace.observations),
     )
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What flows, counters, captures and mm-trace show. Nothing here knows the reasons of a loss or the outcome of a trace.
+"""What flows, counters, captures and mm-trace show. Nothing here knows a LossReason or the outcome of a trace.
 
 attachment     a tap or uplink, with the facts of its host
 measurements   everything that was measured of one direction; flows has the sums, and frame_sizes the guesses

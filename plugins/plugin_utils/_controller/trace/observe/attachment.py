@@ -238,7 +238,7 @@ class Attachment:
         return [route for route in routes or () if _route_covers(route, other.tunnel_addresses)]
 
     def route_to(self, other: Attachment) -> Route | None:
-        """The host's route to the other's tunnel address; None if it has no unicast route, or policy rules may choose another."""
+        """The host's unicast route to the other's tunnel address. None if there is none, if that host has several, or with policy rules."""
         routes = self._routes_to(other)
         if self.facts is None or not routes or len(other.tunnel_addresses) != 1:
             return None

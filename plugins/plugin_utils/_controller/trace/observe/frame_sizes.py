@@ -64,7 +64,7 @@ def sends_only_probe_replies(measured: Measurements) -> bool:
 
 def icmp_sizes(measured: Measurements) -> set[int]:
     """The mean frame size of each active ICMP flow in this direction, whichever service is traced."""
-    flows = measured.sent_flows if measured.flowless_pings_arrive else measured.active_sender_flows_of_any_service
+    flows = measured.sent_flows if measured.some_flowless_pings_arrive else measured.active_sender_flows_of_any_service
     return mean_frame_sizes(flows_of_protocol(flows, ICMP))
 
 

@@ -141,7 +141,7 @@ class Measurements:
             return False
         return any(is_in_network(subnet.network, own[0]) and is_in_network(subnet.network, others[0]) for subnet in self.context.subnets)
 
-    def addresses_match(self, addresses: list[str], attachment: Attachment) -> bool:
+    def may_be_addresses_of(self, addresses: list[str], attachment: Attachment) -> bool:
         """Whether the source or destination addresses of a flow or packet can be those of an endpoint. An empty list is a wildcard."""
         if attachment.addresses:
             return not addresses or not attachment.addresses.isdisjoint(addresses)
@@ -152,13 +152,15 @@ class Measurements:
         return floating.isdisjoint(addresses) and not any(map(self.context.is_inside, addresses))
 
     def _is_traced_flow(self, flow: PathFlow) -> bool:
-        is_between = self.addresses_match(flow["sources"], self.sender) and self.addresses_match(flow["destinations"], self.receiver)
+        is_between = self.may_be_addresses_of(flow["sources"], self.sender) and self.may_be_addresses_of(
+            flow["destinations"], self.receiver
+        )
         return is_between and can_carry_service(flow, self.service, self.direction)
 
     def _flows_at(self, attachment: Attachment) -> Iterable[PathFlow]:
         return filter(self._is_traced_flow, attachment.flows or ())
 
-    # The sender's host. Each list of flows is a part of the one before it: sender, active, entering, sent.
+    # The sender's host. Its flows are narrowed step by step: sender, active, entering, sent.
 
     @cached_property
     def sender_flows(self) -> Flows:
@@ -211,7 +213,7 @@ class Measurements:
             return ""
         for flow in filter(self.sender.is_flow_from_tap, active_ip_flows(self.sender.flows or ())):
             is_foreign = flow["sources"] and self.sender.addresses.isdisjoint(flow["sources"])
-            if is_foreign and self.addresses_match(flow["destinations"], self.receiver):
+            if is_foreign and self.may_be_addresses_of(flow["destinations"], self.receiver):
                 return flow["sources"][0]
         return ""
 
@@ -303,7 +305,7 @@ class Measurements:
         return self.may_be_flowless_pings or (self.sender.flows is None and not self.proven_silent)
 
     @cached_property
-    def flowless_pings_arrive(self) -> bool:
+    def some_flowless_pings_arrive(self) -> bool:
         """Whether pings reach the receiver's host, although they left no flow on the sender's."""
         if not self.may_be_flowless_pings or self.active_sender_flows_of_any_service:
             return False
@@ -311,12 +313,14 @@ class Measurements:
 
     @cached_property
     def flowless_pings_all_arrive(self) -> bool:
-        """Whether the receiver's host counts as many flowless pings as the sender's tap does, or as there are requests to answer."""
-        if not self.flowless_pings_arrive:
+        """Whether all pings that left no flow on the sender's host arrive. The tunnel's flow on the receiver's host does count them."""
+        if not self.some_flowless_pings_arrive:
             return False
         arrived = count_packets(self._active_receiver_flows)
         tap_agrees = self.sender.counters is not None and abs(self.sender.estimate_flowless_packets() - arrived) < MIN_COUNTED_PACKETS
-        return tap_agrees or abs(self.pending_requests - arrived) <= 1
+        # On the return path. One ping may be under way when the flows are sampled.
+        every_request_has_a_reply = abs(self.pending_requests - arrived) <= 1
+        return tap_agrees or every_request_has_a_reply
 
     # The receiver's host
 
@@ -346,7 +350,7 @@ class Measurements:
 
     @cached_property
     def arrived_flows(self) -> Flows:
-        """The receiver's flows that IP packets used between the two samples."""
+        """The receiver's flows that IP packets used between the two samples. Flows that stand in for flowless pings count as ICMP."""
         if self.flowless_pings_all_arrive:
             return [{**flow, "protocol": ICMP} for flow in self._active_receiver_flows]
         return self._active_receiver_flows
@@ -379,7 +383,8 @@ class Measurements:
         if self.receiver.counters is None:
             return False
         ours_and_unexplained = self.arrived_packets + self.receiver.tap_count_minus_flows(TO_VM)
-        return 0 < ours_and_unexplained <= 2 * self.arrived_packets + MIN_COUNTED_PACKETS
+        mostly_ours = ours_and_unexplained <= 2 * self.arrived_packets + MIN_COUNTED_PACKETS
+        return ours_and_unexplained > 0 and mostly_ours
 
     @property
     def protocols(self) -> set[int | None]:

@@ -38,11 +38,11 @@ def all_seen(observations: Iterable[Observation]) -> bool:
     return all(observation.seen for observation in observations)
 
 
-def only_seen(observations: Iterable[Observation]) -> Observations:
+def seen_observations(observations: Iterable[Observation]) -> Observations:
     return tuple(observation for observation in observations if observation.seen)
 
 
-def only_unchecked(observations: Iterable[Observation]) -> Observations:
+def unchecked_observations(observations: Iterable[Observation]) -> Observations:
     return tuple(observation for observation in observations if observation.seen is None)
 
 
@@ -50,6 +50,10 @@ def in_direction(observations: Iterable[Observation], direction: Direction) -> O
     return tuple(observation for observation in observations if observation.direction is direction)
 
 
-def stop_on_forward_path(observations: Observations) -> bool:
+def ends_on_forward_path(observations: Observations) -> bool:
     """Whether the observations never get to the return path: the last one is of the forward path, or there is none."""
     return not observations or observations[-1].direction is Direction.FORWARD
+
+
+def all_checked(observations: Iterable[Observation]) -> bool:
+    return not unchecked_observations(observations)

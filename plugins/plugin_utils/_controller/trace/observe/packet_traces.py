@@ -67,7 +67,7 @@ class PacketTrace(NamedTuple):
         return cast("CapturedPacket", self.matches[point])
 
 
-def delivered_only(packet_traces: Iterable[PacketTrace]) -> list[PacketTrace]:
+def delivered_packets(packet_traces: Iterable[PacketTrace]) -> list[PacketTrace]:
     return [traced for traced in packet_traces if traced.last_seen is Point.RECEIVER_TAP]
 
 
@@ -120,7 +120,9 @@ def is_traced_packet(measured: Measurements, packet: CapturedPacket) -> bool:
         return False
     if measured.service.port not in (None, service_of(packet, measured).port):
         return False
-    return measured.addresses_match([packet.source], measured.sender) and measured.addresses_match([packet.destination], measured.receiver)
+    return measured.may_be_addresses_of([packet.source], measured.sender) and measured.may_be_addresses_of(
+        [packet.destination], measured.receiver
+    )
 
 
 def captured_at_sender(measured: Measurements, is_wanted: PacketFilter) -> list[CapturedPacket]:

@@ -42,7 +42,7 @@ def plan_tools(endpoints: Sequence[Sequence[Attachment]], service: Service, opti
     if minutes and vms:
         tasks.append(ToolTask(vms[0].host, "vm.debug", {"debug_minutes": minutes}, t("tool.debug", n=minutes)))
     is_trace = len(endpoints) == 2 and all(endpoints)
-    for name, planner in (("mm_trace", _plan_mm_trace), ("capture", _plan_captures), ("probe", _plan_probes)):
+    for name, planner in (("mm_trace", _plan_mm_trace), ("capture", _plan_captures), ("probe", _plan_probe_injection)):
         if options[name] and is_trace:
             if not all(ipv4_addresses(attachment.endpoint) for attachment in vms):
                 raise ValueError(t("tool.needs_ipv4", tool=name))
@@ -125,7 +125,7 @@ def label_capture_point(point: str) -> str:
     return {"tunnel": t("tool.tunnel"), "bgp": f"{link} (BGP)"}.get(kind, link)
 
 
-def _plan_probes(senders: Sequence[Attachment], receivers: Sequence[Attachment], service: Service) -> Iterator[ToolTask]:
+def _plan_probe_injection(senders: Sequence[Attachment], receivers: Sequence[Attachment], service: Service) -> Iterator[ToolTask]:
     """One task for each host, which writes a probe into the tap of each VM so that it replies to the other."""
     sender, receiver = senders[0], receivers[0]
     if not can_probe(sender.endpoint, receiver.endpoint, service):

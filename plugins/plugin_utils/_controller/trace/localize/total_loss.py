@@ -9,7 +9,7 @@ from dataclasses import replace
 from ..observe.attachment import FROM_VM, TO_VM
 from ..observe.flows import MIN_LOSS_SHARE, MIN_LOST_PACKETS, flows_with_source, narrow_service
 from ..observe.measurements import Measurements
-from ..observe.observation import LINKS, Observations, all_seen, only_unchecked
+from ..observe.observation import LINKS, Observations, all_seen, unchecked_observations
 from ..phrases import phrase
 from .localization import Inconclusive, Localization, Lost, lost
 from .loss_reason import SENDER_SILENT, Loss, LossReason
@@ -67,7 +67,7 @@ def _inconclusive_without_probe_replies(trace: Trace, observations: Observations
 
 def _unchecked_hop_may_lose_them(trace: Trace, observations: Observations) -> bool:
     """Whether packets may have been lost at a hop that could not be checked."""
-    missing_evidence = {observation.evidence for observation in only_unchecked(observations)}
+    missing_evidence = {observation.evidence for observation in unchecked_observations(observations)}
     # Once flows show packets entering the tunnel, the state of the taps no longer matters.
     if trace.reason is LossReason.ALL_LOST_IN_TUNNEL and trace.measured.sent_flows:
         missing_evidence.discard(LINKS)
@@ -88,7 +88,7 @@ def _loss_at_unchecked_hop(forward: Trace, back: Trace, loss: Loss, requests_see
 
 def _requests_provably_arrive(requests: Measurements) -> bool:
     """Whether the receiver's host saw this sender's packets go to the tap, so that earlier hops no longer matter."""
-    if requests.flowless_pings_arrive:
+    if requests.some_flowless_pings_arrive:
         return True
     return bool(flows_with_source(requests.arrived_flows)) and requests.tap_confirms_delivery
 
