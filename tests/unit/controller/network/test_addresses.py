@@ -27,7 +27,7 @@ def test_the_unspecified_address_is_an_ipv4_address():
 
 
 def test_a_prefix_drops_the_host_bits():
-    assert ip.prefix(0x0A0001FF, 25) == 0x0A000180
+    assert ip.prefix(0x0A0001FF, 25) == ip.prefix(0x0A0001FF, 25, bits=32) == 0x0A000180
     assert ip.prefix(2**128 - 1, 64, bits=128) == 2**128 - 2**64
 
 
@@ -85,6 +85,7 @@ def test_loopback_and_the_wildcard_mean_the_host_itself():
         ("172.23.0.1", "mbgp1"),
         ("172.23.0.5", "bgp-1a2b3c4"),
         ("127.0.0.1", "eth0"),
+        ("127.1.1.1", "eth0"),
         ("169.254.1.1", "eth0"),
         ("224.0.0.5", "eth0"),
         ("0.0.0.0", "eth0"),

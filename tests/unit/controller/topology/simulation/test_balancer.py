@@ -93,6 +93,7 @@ def test_a_disabled_or_foreign_vip_is_an_ordinary_address(cloud, parts, part, fi
         ("pools", {"admin_up": False}),
         ("members", {"admin_up": False}),
         ("members", {"weight": 0}),
+        ("members", {"weight": None}),
         ("members", {"status": "inactive"}),
         ("members", {"pool": "other"}),
     ],

@@ -195,3 +195,12 @@ def test_the_port_that_snat_picks_decides_only_if_a_rule_splits_its_range(cloud,
     cloud.filter_out("r", rule("snat", targets=[UPLINK], target_ports=[[1024, 2047]], action="accept"))
     cloud.filter_out("db", rule("drop", source_ports=ports))
     assert [bool(outcome.deliveries) for outcome in cloud.outcomes("web", routed())] == arrivals
+
+
+def test_the_conditions_name_the_range_that_splits_the_ports_of_snat(cloud):
+    cloud.filter_out("r", rule("snat", targets=[UPLINK], target_ports=[[1024, 65535]], action="accept"))
+    cloud.filter_out("db", rule("drop", source_ports=[2048, None]))
+    assert [outcome.conditions for outcome in cloud.outcomes("web", routed())] == [
+        ("SNAT picks a source port from 2048 to 65535",),
+        ("SNAT picks a source port outside 2048 to 65535",),
+    ]

@@ -13,6 +13,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ne
     UDP,
     Packet,
 )
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation.nat import is_static
 
 from .support import (
     DB,
@@ -75,6 +76,11 @@ def test_static_nat_swaps_one_address_for_any_protocol_without_state(cloud, head
     assert delivered(request, "uplink").flow == sent.flow._replace(source=FLOATING)
     assert delivered(cloud.send("uplink", incoming(FLOATING, **headers)), "web").flow == incoming(WEB, **headers).flow
     assert not request.state.bindings
+
+
+def test_only_a_forward_rule_without_ports_is_static():
+    rules = [nat("snat", FLOATING), nat("dnat", WEB), nat("snat", UPLINK, (1024, 65535)), rule("rev_snat")]
+    assert list(map(is_static, rules)) == [True, True, False, False]
 
 
 def test_static_nat_takes_the_first_address_of_a_range(cloud):
@@ -152,6 +158,13 @@ def test_only_the_reply_of_the_connection_is_translated_back(cloud):
     request = cloud.send("web", routed(OUTSIDE))
     stranger = replace(from_upstream(delivered(request, "uplink").reply()), source_port=81)
     assert drop_reason(cloud.send("uplink", stranger, request.state)) == "for router"
+
+
+def test_the_binding_of_a_ping_admits_no_other_icmp(cloud):
+    add_snat(cloud)
+    request = cloud.send("web", ping(OUTSIDE))
+    timestamp = replace(from_upstream(delivered(request, "uplink").reply()), source_port=13)
+    assert drop_reason(cloud.send("uplink", timestamp, request.state)) == "for router"
 
 
 def test_a_binding_belongs_to_the_device_that_made_it(cloud):

@@ -119,7 +119,7 @@ def test_ipv6_crosses_a_bridge(cloud):
 
 def test_a_router_port_drops_ipv6_before_its_chain(cloud):
     cloud.filter_in("r-front", rule("drop"))
-    outcome = cloud.send("web", routed("fd00::12", ether_type=IPV6, source="fd00::11"))
+    outcome = cloud.send("web", routed("fd00::12", ether_type=0x86DD, source="fd00::11"))
     assert (drop_reason(outcome), outcome.endings[0].port) == ("not ipv4", "r-front")
 
 

@@ -148,6 +148,12 @@ def test_a_lower_weight_beats_a_longer_source(cloud, weight):
     assert taken_route(cloud.send("web", routed())) == lightest
 
 
+def test_weight_zero_beats_weight_one(cloud):
+    cloud.add_route(f"{DB}/32", type="blackhole", weight=1)
+    lightest = cloud.add_route(f"{DB}/32", port="r-back", weight=0)
+    assert taken_route(cloud.send("web", routed())) == lightest
+
+
 def test_a_route_for_another_source_yields_to_a_shorter_one(cloud):
     cloud.add_route(f"{DB}/32", source=f"{WEB2}/32", type="blackhole")
     assert receivers(cloud.send("web", routed())) == ["db"]
@@ -163,6 +169,11 @@ def test_equal_routes_give_one_outcome_each(cloud):
     assert [outcome.conditions for outcome in cloud.outcomes("web", routed(OUTSIDE))] == [
         (f"the flow's hash picks the route via {gateway}", f"{gateway} answers ARP") for gateway in (UPSTREAM, "203.0.113.253")
     ]
+
+
+def test_an_equal_route_without_a_gateway_is_named_by_its_port(cloud):
+    cloud.add_route("10.0.2.0/24", port="uplink", gateway=UPSTREAM)
+    assert cloud.outcomes("web", routed())[0].conditions == ("the flow's hash picks the route via r-back",)
 
 
 def test_without_a_route_the_network_is_unreachable(cloud):

@@ -13,6 +13,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
     Ending,
     Outcome,
     State,
+    simulate,
 )
 
 from .support import (
@@ -48,6 +49,11 @@ def test_outcomes_beyond_64_stand_as_one_that_is_not_simulated(cloud, ports, uns
     cloud.filter_in("r", rule("dnat", targets=[DB], target_ports=[[1, ports]], action="accept"))
     dispositions = [outcome.disposition for outcome in cloud.outcomes("web", routed())]
     assert dispositions == [Disposition.DELIVERED] * 64 + [Disposition.NOT_SIMULATED] * unsimulated
+
+
+def test_state_and_world_are_optional(cloud):
+    [outcome] = simulate(cloud.topology(), "web", routed(OUTSIDE))
+    assert receivers(outcome) == ["uplink"]
 
 
 def test_the_callers_state_is_not_changed(cloud):
