@@ -46,7 +46,7 @@
   become: false
   tags: [always]
   tasks:
-    - name: Find the devices on the way
+    - name: Find the devices on the path
       midonet.diagnostics.path:
         record: "{{ hostvars['localhost']['ansible_facts']['midonet_run']['record'] }}"
         state: way
@@ -60,7 +60,7 @@
       ansible.builtin.meta: end_play
       when: midonet_found is success or midonet_found.record | mandatory('the machines were not found, for the reason above')
 
-- name: Read the way
+- name: Read the path
   ansible.builtin.import_playbook: _way.yml
   vars: {midonet_run_round: 1}
 
@@ -84,7 +84,7 @@
       ansible.builtin.meta: end_play
       when: midonet_found is success or midonet_found.record | mandatory('the machines were not found, for the reason above')
 
-- name: Read what that way turned out to lack
+- name: Read what that path turned out to lack
   ansible.builtin.import_playbook: _way.yml
   vars: {midonet_run_round: 2}
 

@@ -9,7 +9,7 @@
   any_errors_fatal: false
   tags: [always]
   tasks:
-    - name: Read the virtual topology on the way
+    - name: Read the virtual topology on the path
       midonet.diagnostics.collect:
         record: "{{ hostvars['localhost']['ansible_facts']['midonet_run']['record'] }}"
         round: "{{ midonet_run_round }}"

@@ -44,7 +44,7 @@ def advice(listings: Cloud, asked: Sequence[Any] | None, folder: Path) -> list[t
         answer = reachability.ask(
             topology, build_question(topology, *(trace.resolve_endpoint(topology.facts, end) for end in ends), traffic)
         )
-        decision = answer.journey.decision if answer.journey else None
+        decision = answer.round_trip.decision if answer.round_trip else None
         return [] if answer.verdict is reachability.Reachability.REACHES else [(answer.summary, decision.fix if decision else "")]
     findings = list(pipeline.evaluate(real_neutron.write_record(listings, folder), "topology"))
     return [(finding.message, finding.remedy) for status in ("fail", "warn") for finding in findings if finding.status == status]

@@ -158,14 +158,14 @@ def _answered(topology: VirtualTopology, decider: Decider, asked: _Asked) -> dic
 
 def _answer(topology: VirtualTopology, decider: Decider, asked: Question) -> dict[str, Any]:
     answer = reachability.ask(topology, asked, decider=decider)
-    narration = reachability.narrate(topology, answer.journey)
-    decision = answer.journey.decision if answer.verdict is not Reachability.UNKNOWN else None
+    narration = reachability.narrate(topology, answer.round_trip)
+    decision = answer.round_trip.decision if answer.verdict is not Reachability.UNKNOWN else None
     return {
         "source": asked.source.label,
         "port": asked.source.port,
         "verdict": answer.verdict.value,
         "summary": answer.summary,
-        "conditions": list(answer.journey.conditions),
+        "conditions": list(answer.round_trip.conditions),
         "decision": decision and {**decision.subject._asdict(), "text": decision.text, "fix": decision.fix, "is_fault": decision.is_fault},
         "request": [_step(line) for line in narration.request],
         "reply": [_step(line) for line in narration.reply],

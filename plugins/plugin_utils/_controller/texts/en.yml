@@ -606,7 +606,7 @@ hop:
   datapath_in: into the datapath
   datapath_for: for {vm} into the datapath
   new_connections: new connections out of the datapath
-  simulation: through the agent
+  through_agent: through the agent
   agent: its agent
   datapath_out: out of the datapath
   tunnel_in: into the tunnel to {host}
@@ -683,7 +683,7 @@ owner:
   router: ['{address} of router {name}', 'of router {name}']
 
 # The steps in the agent's own trace (mm-trace).
-simulation:
+agent_trace:
   enters: enters at port {what}
   port_down: port {what} is administratively down
   accepted: accepted
@@ -726,8 +726,8 @@ tool:
   abandoned: '{tool} could not be undone: run `sh {directory}/undo` on this host'
   not_undone: 'not confirmed, and no timer was seen: run troubleshoot, which names whatever is left'
   packets: '{n} from {a} to {b}'
-  not_simulated: 'the agent traced no packet: packets that match an installed flow don''t reach the agent, so open a new connection'
-  simulated: 'packets traced by the agent: {n}'
+  none_traced: 'the agent traced no packet: packets that match an installed flow don''t reach the agent, so open a new connection'
+  traced: 'packets traced by the agent: {n}'
   will: '{host}: will {action}'
   would: '{host}: would {action}'
   ping: ping the other hosts on the path, to measure loss and MTU

@@ -52,7 +52,7 @@ class Expectation:
     @property
     def decision(self) -> Decision | None:
         """What stops the traffic, or may; None if it gets there and back, or was not simulated."""
-        return self.answer.journey.decision if self.answer.verdict in (Reachability.BLOCKED, Reachability.DEPENDS) else None
+        return self.answer.round_trip.decision if self.answer.verdict in (Reachability.BLOCKED, Reachability.DEPENDS) else None
 
     @property
     def reaches(self) -> bool:
@@ -66,17 +66,17 @@ class Expectation:
     @property
     def is_answered_by_midonet(self) -> bool:
         """Whether the request leaves by no port. If it reaches its destination all the same, MidoNet has answered it."""
-        return self.answer.journey.arrival is None
+        return self.answer.round_trip.arrival is None
 
     @property
     def loses_reply(self) -> bool:
         """Whether the request arrives, and the topology stops its reply."""
-        return self.decision is not None and self.answer.journey.reply is not None
+        return self.decision is not None and self.answer.round_trip.reply is not None
 
     @property
     def rule_drops_request(self) -> bool:
         """Whether a rule drops the request, so that other traffic may pass."""
-        request = self.answer.journey.request
+        request = self.answer.round_trip.request
         if self.decision is None or self.loses_reply or request is None:
             return False
         return any(ending.rule for ending in request.endings)
@@ -99,7 +99,7 @@ class PathSimulator:
         if traffic not in self._known:
             question = build_question(self.topology, self.source, self.destination, traffic)
             answer = reachability.ask(self.topology, question, decider=self._decider)
-            self._known[traffic] = Expectation(traffic, answer, reachability.narrate(self.topology, answer.journey))
+            self._known[traffic] = Expectation(traffic, answer, reachability.narrate(self.topology, answer.round_trip))
         return self._known[traffic]
 
 

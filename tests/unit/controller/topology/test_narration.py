@@ -18,7 +18,7 @@ def narrate(destination: str) -> reachability.Narration:
     topology = cloud.topology()
     web = reachability.vm(topology, "web", mac=MAC["web"], fixed=WEB)
     goal = reachability.outside() if destination == "outside" else reachability.vm(topology, "db", mac=MAC["db"], fixed=DB)
-    return reachability.narrate(topology, reachability.ask(topology, reachability.Question(web, goal)).journey)
+    return reachability.narrate(topology, reachability.ask(topology, reachability.Question(web, goal)).round_trip)
 
 
 def test_a_delivery_names_the_receivers_host():

@@ -47,7 +47,7 @@ def ask(topology: VirtualTopology, source: str, destination: str, service: Servi
 def test_what_the_healthy_cloud_allows(source, destination, service):
     answer = ask(recorded_cloud.topology(), source, destination, service)
     assert answer.verdict is Reachability.REACHES
-    assert all(journey.decision is None for journey in answer.journeys)
+    assert all(round_trip.decision is None for round_trip in answer.round_trips)
 
 
 @pytest.mark.parametrize(
@@ -90,12 +90,12 @@ def test_what_the_healthy_cloud_allows(source, destination, service):
 def test_the_deciding_object(variant, source, destination, service, subject, is_fault, fix):
     topology = recorded_cloud.topology(variant)
     answer = ask(topology, source, destination, service)
-    decision = answer.journey.decision
+    decision = answer.round_trip.decision
     assert answer.verdict is Reachability.BLOCKED
     assert str(decision.subject).startswith(subject)
     assert decision.is_fault is is_fault
     assert fix in decision.fix
-    narration = reachability.narrate(topology, answer.journey)
+    narration = reachability.narrate(topology, answer.round_trip)
     assert [line.text for line in (*narration.request, *narration.reply) if line.stops] == [decision.text]
 
 
@@ -114,7 +114,7 @@ def test_a_deleted_chain_is_noticed_without_the_rules_of_the_ports_that_use_it()
 
 def test_steps_show_each_rewrite():
     topology = recorded_cloud.topology()
-    narration = reachability.narrate(topology, ask(topology, "app1", "web1", HTTP).journey)
+    narration = reachability.narrate(topology, ask(topology, "app1", "web1", HTTP).round_trip)
     assert [(str(line.device), line.headers) for line in narration.request if line.headers] == [
         ("network beta-net", "tcp 10.0.1.11:49152 > 203.0.113.21:80"),
         ("router r-beta", "tcp 203.0.113.31:49152 > 203.0.113.21:80"),
@@ -126,8 +126,8 @@ def test_steps_show_each_rewrite():
 
 def test_each_pool_member_and_uplink_is_a_journey():
     topology = recorded_cloud.topology()
-    members = {journey.arrival.port for journey in ask(topology, "tool1", "10.0.1.50", HTTP).journeys}
-    uplinks = {journey.arrival.port for journey in ask(topology, "tool1", "outside").journeys}
+    members = {round_trip.arrival.port for round_trip in ask(topology, "tool1", "10.0.1.50", HTTP).round_trips}
+    uplinks = {round_trip.arrival.port for round_trip in ask(topology, "tool1", "outside").round_trips}
     assert members == {uuid("port:web1"), uuid("port:web2")}
     assert uplinks == {uuid("port:uplink:gw1"), uuid("port:uplink:gw2")}
 
@@ -214,6 +214,6 @@ def test_values_cannot_break_out_of_a_command():
     bodies = recorded_cloud.listings("blackhole-route")
     for route in bodies[f"/routers/{uuid('router:r-alpha')}/routes"]:
         route["id"] = "a` b"
-    fix = ask(recorded_cloud.topology_of(bodies), "web1", "db1", POSTGRES).journey.decision.fix
+    fix = ask(recorded_cloud.topology_of(bodies), "web1", "db1", POSTGRES).round_trip.decision.fix
     assert fix.count("`") == 2
     assert """delete route 'a'"'"' b'`""" in fix

@@ -58,7 +58,7 @@ def test_a_fault_is_one_problem_and_decides_the_trace(variant, question, words, 
     assert words in problem.text
     assert fix in problem.fix
     assert " ".join(problem.cli_query[2:]) == query
-    decision = ask(topology, *question).journey.decision
+    decision = ask(topology, *question).round_trip.decision
     assert (decision.text, decision.is_fault) == (problem.text, True)
 
 

@@ -5,13 +5,13 @@
     topology = VirtualTopology(facts["topology"])
     question = Question(vm(topology, web_port), vm(topology, db_port), Service(TCP, 5432))
     answer = ask(topology, question)        # verdict, summary, the deciding object and its fix
-    narrate(topology, answer.journey)       # the steps of the request and of its reply, as sentences
+    narrate(topology, answer.round_trip)    # the steps of the request and of its reply, as sentences
 
 question   who asks whom: vm(), address(), outside(), DHCP, METADATA
 way        way_params(): what the command topology.way must read for some questions, given only the lists of topology.rest and
            topology.neutron_copy. Without it, or topology.rules, the verdict is "unknown" and says what was not read.
            further_params(): for one more call, if the packet took an unexpected path; rounds 1 and 2 can each hold one.
-journey    does what the two endpoints would do (ARP, request, reply); each outcome is a RoundTrip
+round_trip does what the two endpoints would do (ARP, request, reply); each outcome is a RoundTrip
 next_hop   the routes that a VM is presumed to have
 decision   names the deciding object
 narration  the steps as sentences
@@ -22,9 +22,9 @@ from __future__ import annotations
 from ...network.endpoint import DHCP, METADATA, Endpoint, address, outside
 from ...network.service import PING, Service
 from .decision import Decider, Decision
-from .journey import Answer, Reachability, RoundTrip, ask
 from .narration import Line, Narration, narrate
 from .question import Question, vm
+from .round_trip import Answer, Reachability, RoundTrip, ask
 from .way import further_params, way_params
 
 __all__ = [

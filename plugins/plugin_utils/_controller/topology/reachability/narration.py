@@ -14,7 +14,7 @@ from ..index import Rule, VirtualTopology
 from ..simulation import Disposition, Ending, Outcome, Step, StepKind
 from ..simulation.nat import TYPES as NAT_TYPES
 from ..simulation.nat import is_static
-from .journey import RoundTrip
+from .round_trip import RoundTrip
 
 
 @dataclass(frozen=True)
@@ -33,14 +33,14 @@ class Narration:
     reply: list[Line]
 
 
-def narrate(topology: VirtualTopology, journey: RoundTrip) -> Narration:
+def narrate(topology: VirtualTopology, round_trip: RoundTrip) -> Narration:
     """If the round trip is blocked or unknown, its last line stops and gives the decision."""
-    request = _lines(topology, journey.request, journey.arrival)
-    reply = _lines(topology, journey.reply, None)
-    if journey.decision:
-        last = reply if journey.reply else request
-        device = last[-1].device if last else journey.decision.subject
-        last.append(Line(device, journey.decision.text, stops=True))
+    request = _lines(topology, round_trip.request, round_trip.arrival)
+    reply = _lines(topology, round_trip.reply, None)
+    if round_trip.decision:
+        last = reply if round_trip.reply else request
+        device = last[-1].device if last else round_trip.decision.subject
+        last.append(Line(device, round_trip.decision.text, stops=True))
     return Narration(request, reply)
 
 

@@ -13,8 +13,8 @@ from ...network.packet import ICMP, TCP, UDP
 from ..explain.security_groups import groups_of
 from ..index import NotSimulated, Port, VirtualTopology, group_by
 from ..links import device_of, floating_ips, nearest_uplinks, neighbours, shortest_paths
-from .journey import ask
 from .question import Question, destination_address
+from .round_trip import ask
 
 # With the lists and the logins, a trace stays within 60 requests.
 REQUESTS_PER_QUESTION = 38
@@ -62,7 +62,8 @@ def way_params(topology: VirtualTopology, questions: Sequence[Question]) -> Para
 
 def further_params(topology: VirtualTopology, questions: Sequence[Question]) -> Params | None:
     """For another call of topology.way: what the answers turned out to need, such as the chains of a pool member. None if nothing."""
-    unread = [journey.unread.split("/") for question in questions for journey in ask(topology, question).journeys if journey.unread]
+    round_trips = (round_trip for question in questions for round_trip in ask(topology, question).round_trips)
+    unread = [round_trip.unread.split("/") for round_trip in round_trips if round_trip.unread]
     if not unread:
         return None
     wanted = group_by(unread, lambda path: path[3] if len(path) > 3 else path[1])

@@ -76,7 +76,7 @@ def render_expectation(expected: Expectation) -> RenderedExpectation:
         verdict=answer.verdict.value,
         summary=answer.summary,
         steps=[*_render_steps(Direction.FORWARD, narration.request), *_render_steps(Direction.RETURN, narration.reply)],
-        conditions=list(answer.journey.conditions),
+        conditions=list(answer.round_trip.conditions),
         decided_by=decision.subject._asdict() if decision else None,
         is_fault=decision is not None and decision.is_fault,
         fix=decision.fix if decision else "",

@@ -82,7 +82,7 @@ def _why_nothing_enters(measured: Measurements) -> Loss:
 def _check_agent_trace(measured: Measurements) -> HopResult:
     """Whether mm-trace saw the agent drop packets that no flow shows."""
     if measured.sender_flows_prove_nothing and measured.mm_trace_results.drop_reason:
-        return missed(measured, measured.sender, phrase("hop.simulation"), TOOL_OUTPUT, agent_drops.explain_agent_drop(measured))
+        return missed(measured, measured.sender, phrase("hop.through_agent"), TOOL_OUTPUT, agent_drops.explain_agent_drop(measured))
     return NOT_APPLICABLE
 
 

@@ -80,11 +80,11 @@ def parse_agent_trace(log: str, addresses: Sequence[Sequence[str]], names: Mappi
         by_cookie[cookie].append(message)
     packets = [messages for messages in by_cookie.values() if _matches_endpoints(messages, addresses)]
     if not packets:
-        return AgentTrace([t("tool.not_simulated")])
+        return AgentTrace([t("tool.none_traced")])
 
     steps_by_packet = [list(_parse_steps(messages, names)) for messages in packets[:_MOST_PACKETS]]
     longest = dict.fromkeys(f"{t(f'stage.{step.stage}')}: {step.text}" for step in max(steps_by_packet, key=len))
-    lines = [t("tool.simulated", n=len(packets)), *longest]
+    lines = [t("tool.traced", n=len(packets)), *longest]
     first_drop, *other_drops = {_dropping_step(steps) for steps in steps_by_packet}
     if first_drop is None or other_drops:
         return AgentTrace(lines)
@@ -113,16 +113,16 @@ def _parse_steps(messages: list[str], names: Mapping[str, str]) -> Iterator[_Log
             repeats_rule = stage.text == "refused" and rule_is_known
             if found and not repeats_rule:
                 what = "".join(found.groups())
-                yield _LogStep(stage.name, t(f"simulation.{stage.text}", what=names.get(what, what)), stage.drops)
+                yield _LogStep(stage.name, t(f"agent_trace.{stage.text}", what=names.get(what, what)), stage.drops)
 
 
 def _describe_rule(chain_id: str, chain: str, rule: str, names: Mapping[str, str]) -> _LogStep:
     """The step for a rule that dropped a packet, with its fix. A chain that Neutron made is named after its port."""
     neutron = _NEUTRON_CHAIN.fullmatch(chain)
     if neutron is None:
-        return _LogStep("filter", t("simulation.rule", chain=chain, rule=rule), True, t("trace_fix.chain", chain=chain_id))
+        return _LogStep("filter", t("agent_trace.rule", chain=chain, rule=rule), True, t("trace_fix.chain", chain=chain_id))
     port, kind = neutron[1], neutron[2].lower()
-    text = t(f"simulation.neutron_{kind}", what=names.get(port, port))
+    text = t(f"agent_trace.neutron_{kind}", what=names.get(port, port))
     return _LogStep("filter", text, True, t(f"trace_fix.neutron_{kind}", port=port))
 
 

@@ -57,28 +57,28 @@ class RoundTrip:
 
 @dataclass(frozen=True)
 class Answer:
-    """journey: the one to show, which is a blocked one if there is any. summary: one sentence, without a full stop."""
+    """round_trip: the one to show, which is a blocked one if there is any. summary: one sentence, without a full stop."""
 
     verdict: Reachability
     summary: str
-    journey: RoundTrip
-    journeys: tuple[RoundTrip, ...]
+    round_trip: RoundTrip
+    round_trips: tuple[RoundTrip, ...]
 
 
 def ask(topology: VirtualTopology, question: Question, world: World | None = None, decider: Decider | None = None) -> Answer:
     """Whether the source reaches the destination, and if not, why. Never raises. Questions about one topology can share a decider."""
     conversation = _Conversation(topology, question, world or World(), decider or Decider(topology))
     try:
-        journeys = tuple(conversation.journeys())
+        round_trips = tuple(conversation.round_trips())
     except NotSimulated as error:
-        journeys = (replace(_unknown(str(error)), unread=error.unread),)
+        round_trips = (replace(_unknown(str(error)), unread=error.unread),)
     except MalformedAddress as error:
-        journeys = (_unknown(f"{str(error)[:60]!r} is not an address"),)
+        round_trips = (_unknown(f"{str(error)[:60]!r} is not an address"),)
     order = (Reachability.BLOCKED, Reachability.UNKNOWN, Reachability.REACHES)
-    shown = min(journeys, key=lambda journey: order.index(journey.verdict))
-    is_mixed = shown.verdict is Reachability.BLOCKED and any(journey.verdict is not Reachability.BLOCKED for journey in journeys)
+    shown = min(round_trips, key=lambda round_trip: order.index(round_trip.verdict))
+    is_mixed = shown.verdict is Reachability.BLOCKED and any(round_trip.verdict is not Reachability.BLOCKED for round_trip in round_trips)
     verdict = Reachability.DEPENDS if is_mixed else shown.verdict
-    return Answer(verdict, _summary(question, verdict, shown), shown, journeys)
+    return Answer(verdict, _summary(question, verdict, shown), shown, round_trips)
 
 
 def _unknown(why: str, request: Outcome | None = None, reply: Outcome | None = None) -> RoundTrip:
@@ -108,7 +108,7 @@ class _Conversation:
     world: World
     decider: Decider
 
-    def journeys(self) -> Iterator[RoundTrip]:
+    def round_trips(self) -> Iterator[RoundTrip]:
         source, destination, _service = self.question
         if source.kind == "outside":
             yield from self._send_from_outside()
