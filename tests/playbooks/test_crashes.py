@@ -3,41 +3,59 @@
 from __future__ import annotations
 
 import json
+import re
 import shutil
+import subprocess
+import sys
 
 import pytest
 
-from .conftest import ROOT, variants
+from .shop import COLLECTIONS, ROOT, variants
 
 # One host and one layer: enough to pass everywhere.
 LITTLE = ("--limit", "c1", "--tags", "underlay")
 
+COLLECTION = "ansible_collections/midonet/diagnostics"
 CRASH = 'raise RuntimeError("planted")\n'
 
 
-@pytest.fixture
-def broken(shop):
-    """A copy of the collection, and a function that plants a crash in one of its files."""
-    copy = shop.path / "collections" / "ansible_collections" / "midonet" / "diagnostics"
-    for name in ("meta", "plugins", "roles", "playbooks", "galaxy.yml"):
-        source = ROOT / name
-        if source.is_dir():
-            shutil.copytree(source, copy / name)
-        else:
-            shutil.copy(source, copy / name)
-    shop.collections = shop.path / "collections"
+@pytest.fixture(scope="module")
+def collections(tmp_path_factory):
+    """A collections path with a copy of ours."""
+    path = tmp_path_factory.mktemp("collections")
+    (path / COLLECTION).mkdir(parents=True)
+    shutil.copy(ROOT / "galaxy.yml", path / COLLECTION)
+    for name in ("meta", "plugins", "roles", "playbooks"):
+        shutil.copytree(ROOT / name, path / COLLECTION / name)
+    return path
 
-    def plant(path, after=None):
-        file = copy / "plugins" / path
-        text = file.read_text()
+
+@pytest.fixture
+def edit(shop, collections):
+    """A function that changes a file below plugins/ in the copy, for one test."""
+    shop.collections = collections
+    originals = {}
+
+    def change(path, changed):
+        file = collections / COLLECTION / "plugins" / path
+        originals[file] = file.read_text()
+        file.write_text(changed(originals[file]))
+
+    yield change
+    for file, text in originals.items():
+        file.write_text(text)
+
+
+def crashing(after=None):
+    """An edit that plants a crash in the function that begins with these words, or in the import."""
+
+    def plant(text):
         if after is None:
-            file.write_text(text.replace("from __future__ import annotations\n", "from __future__ import annotations\n" + CRASH, 1))
-        else:
-            assert after in text
-            start = text.index(after)
-            line = text.index(":\n", start) + 2
-            indent = " " * (4 + start - text.rindex("\n", 0, start) - 1)
-            file.write_text(text[:line] + indent + CRASH + text[line:])
+            return text.replace("from __future__ import annotations\n", "from __future__ import annotations\n" + CRASH, 1)
+        start = text.index(after)
+        line = text.index(":\n", start) + 2
+        indent = " " * (4 + start - text.rindex("\n", 0, start) - 1)
+        return text[:line] + indent + CRASH + text[line:]
 
     return plant
 
@@ -60,17 +78,13 @@ ENDS = [
     ("plugin_utils/_controller/actions/diagnose.py", None),
     ("plugin_utils/_controller/actions/verdict.py", "def act("),
     ("plugin_utils/_controller/actions/verdict.py", None),
-    ("plugin_utils/_controller/actions/options.py", None),
-    ("plugin_utils/_controller/pipeline.py", None),
-    ("plugin_utils/_controller/checks/evaluate.py", None),
-    ("plugin_utils/_controller/report/screen.py", None),
     ("module_utils/_host/facts/__init__.py", None),
 ]
 
 
 @pytest.mark.parametrize(("path", "after"), variants(GOES_ON))
-def test_the_report_is_still_written(shop, broken, path, after):
-    broken(path, after)
+def test_the_report_is_still_written(shop, edit, path, after):
+    edit(path, crashing(after))
     ended = shop.play("smoke", *LITTLE)
     assert ended.code == 4, ended.output
     assert "midonet.diagnostics hit an internal error" in ended.output
@@ -83,8 +97,8 @@ def test_the_report_is_still_written(shop, broken, path, after):
 
 
 @pytest.mark.parametrize(("path", "after"), variants(ENDS))
-def test_it_ends_with_one_line(shop, broken, path, after):
-    broken(path, after)
+def test_it_ends_with_one_line(shop, edit, path, after):
+    edit(path, crashing(after))
     ended = shop.play("smoke", *LITTLE)
     assert ended.code == 4, ended.output
     assert "midonet.diagnostics hit an internal error" in ended.output
@@ -92,20 +106,29 @@ def test_it_ends_with_one_line(shop, broken, path, after):
     assert "Traceback" not in ended.output
 
 
+def test_the_steps_are_not_imported_by_what_reports_their_crash():
+    """They are imported by load_action(), like the facts above, so a crash in their import ends in the same way."""
+    plugins = "ansible_collections.midonet.diagnostics.plugins"
+    program = f"import sys, {plugins}.action.verdict, {plugins}.callback.quiet, {plugins}.callback.screen; print(*sys.modules)"
+    loaded = subprocess.run([sys.executable, "-c", program], cwd=COLLECTIONS, capture_output=True, text=True, check=True).stdout
+    private = set(re.findall(r"\._(?:controller|host)\.(\S+)", loaded))
+    assert "actions.verdict" in private
+    assert not private & {"actions.options", "pipeline", "checks.evaluate", "report.screen"}
+
+
 @pytest.mark.parametrize(
     "path",
     [*(f"action/{name}.py" for name in ("record", "collect", "judge", "diagnose", "verdict")), "plugin_utils/_controller/actions/base.py"],
 )
-def test_not_even_an_action_that_cannot_be_imported_looks_like_a_finding(shop, broken, path):
-    broken(path)
+def test_not_even_an_action_that_cannot_be_imported_looks_like_a_finding(shop, edit, path):
+    edit(path, crashing())
     assert shop.play("smoke", *LITTLE).code not in (0, 2)
 
 
 @pytest.mark.parametrize("playbook", ["smoke", "gather"])
 @pytest.mark.newest_only
-def test_a_collector_that_runs_nowhere_is_not_blamed_on_hosts(shop, broken, playbook):
-    script = shop.collections / "ansible_collections/midonet/diagnostics/plugins/module_utils/_host/collector/shell/core.sh"
-    script.write_text(script.read_text().replace("umask 077\n", "exit 3\n"))
+def test_a_collector_that_runs_nowhere_is_not_blamed_on_hosts(shop, edit, playbook):
+    edit("module_utils/_host/collector/shell/core.sh", lambda text: text.replace("umask 077\n", "exit 3\n"))
     ended = shop.play(playbook, *LITTLE)
     assert ended.code == 4, ended.output
     assert "the collector does not run on the controller either" in ended.output

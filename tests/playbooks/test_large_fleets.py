@@ -6,7 +6,7 @@ import json
 import os
 import signal
 
-from .conftest import ROOT
+from .shop import ROOT
 
 DEMO = ("-i", str(ROOT / "inventories" / "demo"))
 HEALTHY = ("-e", f"midonet_replay={ROOT / 'inventories' / 'demo-healthy'}")

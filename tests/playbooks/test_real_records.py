@@ -8,9 +8,13 @@ from pathlib import Path
 import pytest
 from real_records import RealRecord, real_records
 
-from .conftest import Shop
+from .in_process import InProcess
+from .shop import Ended, Shop
+
+pytestmark = pytest.mark.newest_only
 
 RECORDS = real_records()
+ONE_OF_EACH_KIND = {(real.playbook, real.exit): real for real in RECORDS.values() if not real.known_wrong}
 
 
 def causes_in(record: Path) -> list[str]:
@@ -23,17 +27,25 @@ def case_of(name: str, real: RealRecord) -> object:
     return pytest.param(real, id=name, marks=pytest.mark.xfail(bool(real.known_wrong), reason=real.known_wrong, strict=True))
 
 
-@pytest.mark.newest_only
-@pytest.mark.parametrize("real", [case_of(name, real) for name, real in RECORDS.items()])
-def test_a_real_record_gets_its_truth(real: RealRecord, shop: Shop) -> None:
-    record = real.unpack(shop.path)
-    ended = shop.run("ansible-playbook", *real.arguments(record), COLUMNS="400")
+def assert_truth(real: RealRecord, record: Path, ended: Ended) -> None:
     screen = " ".join(ended.output.split())
     assert ended.code == real.exit, ended.output
     assert [words for words in real.says if words not in screen] == [], ended.output
     assert [words for words in real.never if words in screen] == [], ended.output
     if real.playbook == "analyse":
         assert causes_in(record) == sorted(real.causes)
+
+
+@pytest.mark.parametrize("real", [case_of(name, real) for name, real in RECORDS.items()])
+def test_a_real_record_gets_its_truth(real: RealRecord, in_process: InProcess) -> None:
+    record = real.unpack(in_process.path)
+    assert_truth(real, record, in_process.read_record(real.playbook, {**real.vars, "midonet_record": str(record)}))
+
+
+@pytest.mark.parametrize("real", ONE_OF_EACH_KIND.values(), ids=lambda real: f"{real.playbook}-{real.exit}")
+def test_the_playbook_tells_it_too(real: RealRecord, shop: Shop) -> None:
+    record = real.unpack(shop.path)
+    assert_truth(real, record, shop.run("ansible-playbook", *real.arguments(record), COLUMNS="400"))
 
 
 def test_every_record_has_a_truth() -> None:

@@ -1,72 +1,63 @@
-"""A user error gives a one-line message before any host is contacted, and never the exit code for faults."""
+"""A user error gives a one-line message before any host is contacted, and never the exit code for faults.
+
+The messages are tested without Ansible. With it, there is one test for each path that a refusal takes through the playbooks.
+"""
 
 from __future__ import annotations
 
 import pytest
 
-from .conftest import ROOT, variants
+from .shop import ROOT, Shop
 
 NO_GROUPS = "all: {children: {web: {hosts: {w1: }}}}"
-EMPTY_COMPUTE = "all: {children: {compute: {hosts: {}}, zookeeper: {hosts: {z1: {ansible_connection: local}}}}}"
 
 
 @pytest.mark.parametrize(
-    ("option", "said"),
-    variants(
-        [
-            ("midonet_host_deadlin=5", "midonet_host_deadlin is not an option of this collection; did you mean midonet_host_deadline?"),
-            ("midonet_host_deadline=abc", "midonet_host_deadline=abc is not a number of seconds from 1 to 3600"),
-            ("midonet_fail_on=fial", "did you mean fail?"),
-            ("midonet_layers=underlai", "did you mean underlay?"),
-            ("midonet_color=blue", "midonet_color=blue is not one of auto, always, never"),
-            ("midonet_compute_group=nova", "midonet_compute_group=nova: the group nova is not in the inventory"),
-            ("midonet_skip_evidence=underlay.ip_lnk", "there is no such command; did you mean underlay.ip_link?"),
-            ("midonet_waivers=nowhere.yml", "midonet_waivers=nowhere.yml: there is no such file"),
-            ("midonet_check_paths=nowhere.yml", "midonet_check_paths=nowhere.yml: there is no such file"),
-            ("midonet_record_dir=/proc/x", "/proc/x"),
-            ("overlay_tunnel_drop_fail_rati=1", "did you mean overlay_tunnel_drop_fail_ratio?"),
-            ("overlay_tunnel_drop_fail_ratio=much", "overlay_tunnel_drop_fail_ratio"),
-        ]
-    ),
+    ("name", "value", "said"),
+    [
+        ("midonet_host_deadlin", "5", "midonet_host_deadlin is not an option of this collection; did you mean midonet_host_deadline?"),
+        ("midonet_host_deadline", "abc", "midonet_host_deadline=abc is not a number of seconds from 1 to 3600"),
+        ("midonet_fail_on", "fial", "did you mean fail?"),
+        ("midonet_layers", "underlai", "did you mean underlay?"),
+        ("midonet_color", "blue", "midonet_color=blue is not one of auto, always, never"),
+        ("midonet_compute_group", "nova", "midonet_compute_group=nova: the group nova is not in the inventory"),
+        ("midonet_compute_group", "empty", "the group empty is empty"),
+        ("midonet_skip_evidence", "underlay.ip_lnk", "there is no such command; did you mean underlay.ip_link?"),
+        ("midonet_waivers", "nowhere.yml", "midonet_waivers=nowhere.yml: there is no such file"),
+        ("midonet_check_paths", "nowhere.yml", "midonet_check_paths=nowhere.yml: there is no such file"),
+        ("midonet_record_dir", "/proc/x", "/proc/x"),
+        ("midonet_minutes", "-1", "midonet_minutes=-1 is not a number of minutes from 0.05 to 120"),
+        ("midonet_wait", "soon", "midonet_wait=soon is not a number of seconds from 0 to 7200"),
+        ("midonet_wait", "60", "midonet_wait only works with smoke"),
+        ("overlay_tunnel_drop_fail_rati", "1", "did you mean overlay_tunnel_drop_fail_ratio?"),
+        ("overlay_tunnel_drop_fail_ratio", "much", "overlay_tunnel_drop_fail_ratio"),
+    ],
 )
-def test_options(shop, option, said):
-    ended = shop.play("troubleshoot", "-e", option)
-    assert ended.code == 4, ended.output
-    assert len(ended.lines) == 1, ended.output
-    assert ended.lines[0].startswith("ERROR: ")
-    assert said in ended.lines[0]
-    assert not shop.records()
+def test_options(in_process, name, value, said):
+    assert said in in_process.refusal("record", {"kind": "troubleshoot"}, {name: value})
 
 
 @pytest.mark.parametrize(
     ("playbook", "option", "said"),
     [
-        ("watch", "midonet_minutes=-1", "midonet_minutes=-1 is not a number of minutes from 0.05 to 120"),
-        ("smoke", "midonet_wait=soon", "midonet_wait=soon is not a number of seconds from 0 to 7200"),
-        ("troubleshoot", "midonet_wait=60", "midonet_wait only works with smoke"),
+        ("troubleshoot", "midonet_host_deadlin=5", "did you mean midonet_host_deadline?"),
+        ("watch", "midonet_compute_group=nova", "the group nova is not in the inventory"),
     ],
 )
-def test_times(shop, playbook, option, said):
+def test_a_wrong_option_ends_the_playbook_with_one_line(shop, playbook, option, said):
     ended = shop.play(playbook, "-e", option)
     assert (ended.code, len(ended.lines)) == (4, 1), ended.output
+    assert ended.lines[0].startswith("ERROR: ")
     assert said in ended.lines[0]
     assert not shop.records()
 
 
-@pytest.mark.parametrize(
-    ("inventory", "arguments", "said"),
-    [
-        (NO_GROUPS, [], "no host in any of the groups"),
-        ("all: {hosts: {}}", [], "no host in any of the groups"),
-        (NO_GROUPS, ["--limit", "w1"], "no host in any of the groups"),
-        (EMPTY_COMPUTE, ["-e", "midonet_compute_group=compute"], "the group compute is empty"),
-    ],
-)
-def test_inventories(shop, inventory, arguments, said):
+@pytest.mark.parametrize(("inventory", "arguments"), [("all: {hosts: {}}", []), (NO_GROUPS, ["--limit", "w1"])])
+def test_inventories(shop, inventory, arguments):
     (shop.path / "fleet.yml").write_text(inventory)
     ended = shop.play("troubleshoot", *arguments)
     assert ended.code == 4, ended.output
-    assert said in ended.output
+    assert "no host in any of the groups" in ended.output
 
 
 def test_a_limit_that_leaves_no_host_of_ours(shop):
@@ -97,86 +88,100 @@ def test_a_limit_that_matches_nothing(shop):
         ),
     ],
 )
-@pytest.mark.newest_only
-def test_checks_of_ones_own(shop, text, said):
-    (shop.path / "own.yml").write_text(text)
-    ended = shop.play("troubleshoot", "-e", "midonet_check_paths=own.yml")
-    assert ended.code == 4, ended.output
-    assert len(ended.lines) == 1, ended.output
-    assert "own.yml" in ended.lines[0]
-    assert said in ended.lines[0]
+def test_checks_of_ones_own(in_process, text, said):
+    (in_process.path / "own.yml").write_text(text)
+    line = in_process.refusal("record", {}, {"midonet_check_paths": "own.yml"})
+    assert "own.yml" in line
+    assert said in line
 
 
-@pytest.mark.newest_only
-def test_a_waiver_of_a_check_that_does_not_exist(shop):
-    (shop.path / "waivers.yml").write_text("- {check: underlay.link.carier, reason: known, until: 2099-01-01}\n")
-    ended = shop.play("troubleshoot", "-e", "midonet_waivers=waivers.yml")
-    assert ended.code == 4, ended.output
-    assert "waivers.yml: waiver 1: there is no check underlay.link.carier; did you mean underlay.link.carrier?" in ended.output
+def test_a_waiver_of_a_check_that_does_not_exist(in_process):
+    (in_process.path / "waivers.yml").write_text("- {check: underlay.link.carier, reason: known, until: 2099-01-01}\n")
+    line = in_process.refusal("record", {}, {"midonet_waivers": "waivers.yml"})
+    assert "waivers.yml: waiver 1: there is no check underlay.link.carier; did you mean underlay.link.carrier?" in line
 
 
 @pytest.mark.parametrize(
-    ("arguments", "said"),
+    ("state", "variables", "said"),
     [
-        ([], "no record specified"),
-        (["-e", "midonet_record=nowhere"], "nowhere does not exist"),
-        (["-e", "midonet_record=/"], "is not a record"),
+        ("reopen", {}, "no record specified"),
+        ("reopen", {"midonet_record": "nowhere"}, "nowhere does not exist"),
+        ("reopen", {"midonet_record": "/"}, "is not a record"),
+        ("merge", {}, "no records specified"),
+        ("merge", {"midonet_records": "text,text"}, "text is named twice"),
+        ("merge", {"midonet_records": "text"}, "text is neither a directory nor a readable archive"),
     ],
 )
-@pytest.mark.newest_only
-def test_records(shop, arguments, said):
-    ended = shop.run("ansible-playbook", "midonet.diagnostics.analyse", *arguments)
+def test_records(in_process, state, variables, said):
+    (in_process.path / "text").write_text("nonsense")
+    assert said in in_process.refusal("record", {"state": state}, variables)
+
+
+def test_a_missing_record_ends_the_playbook(shop):
+    ended = shop.run("ansible-playbook", "midonet.diagnostics.analyse")
     assert ended.code == 4, ended.output
-    assert said in ended.output
+    assert "no record specified" in ended.output
 
 
 @pytest.mark.parametrize(
-    ("arguments", "said"),
+    ("name", "said"),
     [
-        (["-e", "midonet_before=nowhere"], "nowhere does not exist"),
-        (["-e", "midonet_after=nowhere"], "midonet_before is missing"),
-        (["-e", "midonet_befor=nowhere"], "midonet_befor is not an option of this collection; did you mean midonet_before?"),
-        (["-e", "ansible_connection=nosuch"], "nosuch"),
+        ("midonet_before", "nowhere does not exist"),
+        ("midonet_after", "midonet_before is missing"),
+        ("midonet_befor", "midonet_befor is not an option of this collection; did you mean midonet_before?"),
     ],
 )
-def test_records_to_compare(shop, arguments, said):
-    ended = shop.run("ansible-playbook", "midonet.diagnostics.compare", *arguments)
+def test_records_to_compare(in_process, name, said):
+    assert said in in_process.refusal("compare", {}, {name: "nowhere"})
+
+
+@pytest.mark.parametrize(
+    ("option", "said"), [("midonet_before=nowhere", "nowhere does not exist"), ("ansible_connection=nosuch", "nosuch")]
+)
+def test_what_cannot_be_compared_is_no_finding(shop, option, said):
+    ended = shop.run("ansible-playbook", "midonet.diagnostics.compare", "-e", option)
     assert ended.code not in (0, 2), ended.output
     assert said in ended.output
 
 
-def test_debug_is_refused(shop):
+@pytest.mark.parametrize(
+    ("name", "value", "said"),
+    [
+        ("midonet_fail_on", "fial", "did you mean fail?"),
+        ("zookeeper_fail_on", "fial", "zookeeper_fail_on=fial is not one of fail, warn, never"),
+        ("zookeeper_fail_onn", "fail", "did you mean zookeeper_fail_on?"),
+        ("zookeeper_latency_fail_ms", "much", 'threshold zookeeper_latency_fail_ms: "much" is not a number'),
+        ("zookeeper_latency_fail_ms", [1], "is not a number"),
+    ],
+)
+def test_options_of_a_role_alone(in_process, name, value, said):
+    assert said in in_process.refusal("record", {"kind": "role", "roles": ["zookeeper"]}, {name: value})
+
+
+def test_debug_is_refused(tmp_path):
+    shop = Shop(tmp_path)  # Ansible prints from its first import on
     ended = shop.play("troubleshoot", ANSIBLE_DEBUG="1")
     assert ended.code == 4
     assert "ANSIBLE_DEBUG prints host output" in ended.output
     assert not shop.records()
 
 
-@pytest.mark.newest_only
-def test_records_to_merge(shop):
-    (shop.path / "text").write_text("nonsense")
-    for arguments, said in (
-        ([], "no records specified"),
-        (["-e", "midonet_records=text,text"], "text is named twice"),
-        (["-e", "midonet_records=text"], "text is neither a directory nor a readable archive"),
-    ):
-        ended = shop.run("ansible-playbook", "midonet.diagnostics.merge", *arguments)
-        assert ended.code == 4, ended.output
-        assert said in ended.output
-    assert not shop.records()
-
-
-@pytest.mark.parametrize("playbook", ["troubleshoot", "smoke", "gather", "analyse", "merge"])
-def test_what_ansible_cannot_do_is_no_finding(shop, playbook):
+def test_what_ansible_cannot_do_is_no_finding(shop):
     """The task that opens the record fails before our code begins, which Ansible ends with 2 by itself."""
-    ended = shop.play(playbook, "-e", "ansible_connection=nosuch")
+    ended = shop.play("troubleshoot", "-e", "ansible_connection=nosuch")
     assert ended.code not in (0, 2), ended.output
     assert "nosuch" in ended.output
     assert not shop.records()
 
 
-@pytest.mark.parametrize("playbook", ["troubleshoot", "smoke", "gather"])
-@pytest.mark.parametrize("option", ["ansible_become_method=nosuch", "ansible_host={{ nothing_of_this_name }}"])
+@pytest.mark.parametrize(
+    ("playbook", "option"),
+    [
+        ("troubleshoot", "ansible_become_method=nosuch"),
+        ("smoke", "ansible_host={{ nothing_of_this_name }}"),
+        ("gather", "ansible_become_method=nosuch"),
+    ],
+)
 def test_a_fleet_of_which_no_host_can_be_asked_is_no_finding(shop, playbook, option):
     ended = shop.play(playbook, "--become", "-e", option)
     assert ended.code not in (0, 2), ended.output

@@ -14,7 +14,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from .conftest import ROOT, Shop
+from .shop import ROOT, ForkServers, Shop
 
 pytestmark = pytest.mark.newest_only
 
@@ -24,9 +24,9 @@ OLDER = "/0/diagnosis.json"  # records/*/diagnosis.json also matches earlier run
 
 
 @pytest.fixture(scope="module")
-def record(tmp_path_factory: pytest.TempPathFactory) -> Path:
+def record(tmp_path_factory: pytest.TempPathFactory, fork_servers: ForkServers) -> Path:
     """The demo's record, analysed with all the example rules."""
-    shop = Shop(tmp_path_factory.mktemp("results"))
+    shop = Shop(tmp_path_factory.mktemp("results"), fork_servers)
     shutil.copytree(ROOT / "inventories" / "demo-record", shop.path / "record")
     rules = EXAMPLES / "rules"
     given = [f"midonet_waivers={rules / 'waivers.yml'}", f"midonet_check_paths={rules / 'site-checks.yml'}", f"@{rules / 'thresholds.yml'}"]

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from .conftest import ROOT, Shop, variants
+from .shop import ROOT, Shop
 
 DERIVED = ("diagnosis.json", "hosts.json", "findings", "report.html", "report.md", "junit.xml", "screen.txt")
 
@@ -31,7 +31,10 @@ ROLE = """
 
 @pytest.fixture(scope="module")
 def faulty_run(tmp_path_factory):
-    """The records directory of one run that finds faults, because no ZooKeeper runs here."""
+    """The records directory of one run that finds faults, because no ZooKeeper runs here.
+
+    It has a Python of its own, so that sets have another order in the runs that read its record.
+    """
     shop = Shop(tmp_path_factory.mktemp("run"))
     ended = shop.play("troubleshoot")
     assert ended.code == 2, ended.output
@@ -188,7 +191,7 @@ def test_a_limit_and_tags(shop):
 
 
 def test_a_host_in_two_groups_is_asked_once(shop):
-    ended = shop.play("gather", "-v")
+    ended = shop.play("gather", "-v", "--limit", "z1")
     assert ended.code == 0, ended.output
     asked = [line for line in ended.lines if line.startswith("ok: z1: Run the host's commands")]
     assert len(asked) == 1
@@ -215,7 +218,7 @@ def test_a_host_that_ansible_cannot_ask(shop):
     fleet = yaml.safe_load((shop.path / "fleet.yml").read_text())
     fleet["all"]["children"]["compute"]["hosts"]["c2"] = {"ansible_host": "{{ nothing_of_this_name }}"}
     (shop.path / "fleet.yml").write_text(yaml.safe_dump(fleet))
-    ended = shop.play("smoke", "--tags", "underlay")
+    ended = shop.play("smoke", "--limit", "c1,c2", "--tags", "underlay")
     assert ended.code in (0, 2), ended.output
     (record,) = shop.records()
     told = json.loads((record / "hosts" / "c2" / "host.json").read_text())
@@ -240,24 +243,12 @@ def test_a_role_alone(shop):
     assert "; fix: " in ended.output
 
 
-@pytest.mark.parametrize(
-    ("option", "said"),
-    variants(
-        [
-            ("midonet_fail_on=fial", "did you mean fail?"),
-            ("zookeeper_fail_on=fial", "zookeeper_fail_on=fial is not one of fail, warn, never"),
-            ("zookeeper_fail_onn=fail", "did you mean zookeeper_fail_on?"),
-            ("zookeeper_latency_fail_ms=much", 'threshold zookeeper_latency_fail_ms: "much" is not a number'),
-            ('{"zookeeper_latency_fail_ms": [1]}', "is not a number"),
-        ]
-    ),
-)
-def test_a_wrong_option_of_a_role_alone(shop, option, said):
+def test_a_wrong_option_of_a_role_alone(shop):
     (shop.path / "role.yml").write_text(ROLE)
     (shop.path / "web.yml").write_text("all: {children: {web: {hosts: {w1: }}}, vars: {ansible_connection: local}}")
-    ended = shop.run("ansible-playbook", "-i", "web.yml", "role.yml", "-e", option)
+    ended = shop.run("ansible-playbook", "-i", "web.yml", "role.yml", "-e", "zookeeper_fail_on=fial")
     assert ended.code == 2, ended.output
-    assert said in ended.output
+    assert "zookeeper_fail_on=fial is not one of fail, warn, never" in ended.output
 
 
 def test_facts_among_those_of_ansible(shop):

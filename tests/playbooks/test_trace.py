@@ -16,7 +16,8 @@ import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from recorded_cloud import uuid
 
-from .conftest import Ended, Shop, variants
+from .in_process import InProcess
+from .shop import Ended, Shop
 
 # The variant, the question, and the words that name the deciding object.
 FAULTS = [
@@ -36,51 +37,63 @@ FAULTS = [
 ]
 
 
-def question(words: str) -> list[str]:
-    return ["-e", json.dumps(dict(zip(("midonet_from", "midonet_to", "midonet_service"), words.split(), strict=False)))]
+def question(words: str) -> dict[str, str]:
+    return dict(zip(("midonet_from", "midonet_to", "midonet_service"), words.split(), strict=False))
 
 
 def screen(ended: Ended) -> str:
     return " ".join(ended.output.split())
 
 
-def record_of(variant: str, shop: Shop) -> list[str]:
-    """The arguments that name a record in which only the API was asked."""
-    record = Record.create(shop.path / "record", {"hosts": {"api1": {"groups": ["api"]}}})
+def record_of(variant: str, directory: Path) -> dict[str, str]:
+    """The variable that names a record in which only the API was asked."""
+    record = Record.create(directory / "record", {"hosts": {"api1": {"groups": ["api"]}}})
     record.write_answer("api1", ["api"], 1, "complete", "", recorded_cloud.outputs_of(recorded_cloud.listings(variant)))
-    return ["-e", f"midonet_record={record.path}"]
+    return {"midonet_record": str(record.path)}
 
 
-@pytest.mark.parametrize(("variant", "words", "decider"), variants(FAULTS))
-def test_the_deciding_object_is_named_from_a_record(variant: str, words: str, decider: str, shop: Shop) -> None:
-    ended = shop.play("trace", *record_of(variant, shop), *question(words), COLUMNS="400")
+@pytest.mark.parametrize(("variant", "words", "decider"), FAULTS)
+@pytest.mark.newest_only
+def test_the_deciding_object_is_named_from_a_record(variant: str, words: str, decider: str, in_process: InProcess) -> None:
+    ended = in_process.read_record("trace", record_of(variant, in_process.path) | question(words))
     answer = screen(ended).partition("stop")[2].partition("this traffic:")[2]
     assert (ended.code, decider in answer, " fix " in answer) == (2, True, True), ended.output
-    assert decider in (shop.path / "record" / "trace.html").read_text()
+    assert decider in (in_process.path / "record" / "trace.html").read_text()
 
 
 @pytest.mark.newest_only
-def test_an_inactive_uplink_is_not_taken(shop: Shop) -> None:
-    ended = shop.play("trace", *record_of("uplink-inactive", shop), *question("web1 external"), COLUMNS="400")
+def test_an_inactive_uplink_is_not_taken(in_process: InProcess) -> None:
+    ended = in_process.read_record("trace", record_of("uplink-inactive", in_process.path) | question("web1 external"))
     assert "is delivered to uplink eth2 on gw2" in screen(ended), ended.output
     assert "The virtual topology delivers icmp" in screen(ended)
 
 
 @pytest.mark.parametrize(
     ("variant", "vm", "code", "words"),
-    variants(
-        [
-            ("healthy", "203.0.113.21", 2, [uuid("port:web1"), "router r-alpha groups", "lets web1 reach DHCP", "is not confirmed"]),
-            ("healthy", "10.0.1.50", 0, ["It is no VM, but an address of load balancer"]),
-            ("healthy", "10.0.1.11", 4, ["matches 2 VMs"]),
-            ("no-default-route", "web2", 2, ["!! web2 cannot reach the outside", "no default route in MidoNet"]),
-        ]
-    ),
+    [
+        ("healthy", "203.0.113.21", 2, [uuid("port:web1"), "router r-alpha groups", "lets web1 reach DHCP", "is not confirmed"]),
+        ("healthy", "10.0.1.50", 0, ["It is no VM, but an address of load balancer"]),
+        ("healthy", "10.0.1.11", 4, ["matches 2 VMs"]),
+        ("no-default-route", "web2", 2, ["!! web2 cannot reach the outside", "no default route in MidoNet"]),
+    ],
 )
-def test_locate(variant: str, vm: str, code: int, words: list[str], shop: Shop) -> None:
-    ended = shop.play("locate", *record_of(variant, shop), "-e", f"midonet_vm={vm}", COLUMNS="400")
+@pytest.mark.newest_only
+def test_locate(variant: str, vm: str, code: int, words: list[str], in_process: InProcess) -> None:
+    ended = in_process.read_record("locate", record_of(variant, in_process.path) | {"midonet_vm": vm})
     assert [missing for missing in words if missing not in screen(ended)] == [], ended.output
     assert ended.code == code
+
+
+@pytest.mark.parametrize(
+    ("playbook", "variables", "code", "words"),
+    [
+        ("trace", question("web2 external icmp"), 2, "router r-alpha has a gateway in Neutron, but no default route"),
+        ("locate", {"midonet_vm": "10.0.1.11"}, 4, "matches 2 VMs"),
+    ],
+)
+def test_the_playbooks_read_a_record(playbook: str, variables: dict[str, str], code: int, words: str, shop: Shop) -> None:
+    ended = shop.play(playbook, "-e", json.dumps(record_of("no-default-route", shop.path) | variables), COLUMNS="400")
+    assert (ended.code, words in screen(ended)) == (code, True), ended.output
 
 
 @contextmanager
@@ -100,18 +113,18 @@ def with_more_networks(bodies: dict[str, Any], networks: int) -> dict[str, Any]:
 
 @pytest.mark.newest_only
 @pytest.mark.parametrize(
-    ("playbook", "arguments", "words"),
+    ("playbook", "variables", "words"),
     [
         ("trace", question("app1 web1 tcp/80"), "The virtual topology delivers tcp/80"),
         ("trace", question("external db1 tcp/22"), "no rule in the security groups of port db1"),
         ("trace", question("tool1 10.0.1.50 tcp/80"), "The virtual topology delivers tcp/80 from tool1 to 10.0.1.50"),
-        ("locate", ["-e", "midonet_vm=web1"], "lets web1 reach the outside"),
+        ("locate", {"midonet_vm": "web1"}, "lets web1 reach the outside"),
     ],
 )
-def test_a_large_cloud_is_asked_at_most_sixty_times(playbook: str, arguments: list[str], words: str, shop: Shop) -> None:
+def test_a_large_cloud_is_asked_at_most_sixty_times(playbook: str, variables: dict[str, str], words: str, shop: Shop) -> None:
     (shop.path / "fleet.yml").write_text("all: {children: {api: {hosts: {a1: , a2: , a3: }}}, vars: {ansible_connection: local}}")
     with api(shop.path, with_more_networks(recorded_cloud.listings(), 300)) as asked:
-        ended = shop.play(playbook, *arguments, COLUMNS="400")
+        ended = shop.play(playbook, "-e", json.dumps(variables), COLUMNS="400")
     assert words in screen(ended), ended.output
     assert len(asked) <= 60
 
@@ -122,5 +135,5 @@ def test_without_neutron_and_the_first_api_host_the_tables_are_searched(shop: Sh
     (shop.path / "fleet.yml").write_text(f"all: {{children: {{api: {{hosts: {{a1: {dead}, a2: {{ansible_connection: local}} }} }} }} }}")
     bodies = {path: [] if path.startswith("/neutron/") else body for path, body in recorded_cloud.listings().items()}
     with api(shop.path, bodies):
-        ended = shop.play("trace", *question("10.0.1.30 10.0.2.11 tcp/22"), COLUMNS="400")
+        ended = shop.play("trace", "-e", json.dumps(question("10.0.1.30 10.0.2.11 tcp/22")), COLUMNS="400")
     assert "The virtual topology stops this traffic" in screen(ended), ended.output

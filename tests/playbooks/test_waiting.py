@@ -8,7 +8,7 @@ import re
 import signal
 import time
 
-from .conftest import ROOT
+from .shop import ROOT
 
 DEMO = ("-i", str(ROOT / "inventories" / "demo"))
 
@@ -31,7 +31,7 @@ def test_smoke_waits_until_the_cloud_is_healthy(shop):
 
 
 def test_smoke_ends_with_the_fault_when_the_time_is_up(shop):
-    ended = shop.run("ansible-playbook", "midonet.diagnostics.smoke", *DEMO, "-e", "midonet_wait=1")
+    ended = shop.run("ansible-playbook", "midonet.diagnostics.smoke", *DEMO, "--limit", "compute1,compute2", "-e", "midonet_wait=1")
     assert ended.code == 2, ended.output
     assert re.search(r"(?m)^wait +time is up after \d+ s: .*not up: compute", ended.output), ended.output
     assert "eth1 has no carrier" in ended.output.partition("Diagnosis")[2]

@@ -35,6 +35,15 @@ def test_what_runs_once_stops_the_playbook_when_it_fails(name):
             assert play["tasks"][-1]["ansible.builtin.meta"] == "end_play"
 
 
+@pytest.mark.parametrize("name", [name for name in sorted(PLAYBOOKS) if not name.startswith("_") and name != "compare"])
+def test_every_playbook_begins_by_opening_the_record(name):
+    """So the refusals that tests/playbooks tries with one playbook hold for all."""
+    while "ansible.builtin.import_playbook" in (first := PLAYBOOKS[name][0]):
+        assert "when" not in first
+        name = first["ansible.builtin.import_playbook"].removesuffix(".yml")
+    assert name == "_open"
+
+
 @pytest.mark.parametrize("name", ["_collect_round_1", "_collect_round_2"])
 def test_every_group_is_asked(name):
     assert groups_in(PLAYBOOKS[name][-1]["hosts"]) == layers.GROUPS

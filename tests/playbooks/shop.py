@@ -1,0 +1,135 @@
+"""Run the playbooks as a user does, and look at exit code and output."""
+
+from __future__ import annotations
+
+import json
+import os
+import signal
+import subprocess
+import sys
+import tempfile
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+ROOT = Path(__file__).resolve().parents[2]
+COLLECTIONS = ROOT / ".build"
+PROGRAMS = Path(sys.executable).parent
+
+FLEET = """
+all:
+  children:
+    compute: {hosts: {c1: , c2: }}
+    gateway: {hosts: {g1: }}
+    zookeeper: {hosts: {z1: }}
+    cassandra: {hosts: {z1: }}
+    api: {hosts: {a1: }}
+  vars:
+    ansible_connection: local
+    ansible_python_interpreter: /nonexistent
+"""
+
+
+@dataclass(frozen=True)
+class Ended:
+    """How a run ended."""
+
+    code: int
+    output: str
+
+    @property
+    def lines(self) -> list[str]:
+        """The output, without blank lines and Ansible's own warnings."""
+        return [line for line in self.output.splitlines() if line.strip() and not line.startswith("[WARNING]")]
+
+
+class ForkServers:
+    """One fork_server.py for each combination of settings, started when it is first needed."""
+
+    def __init__(self, home: Path) -> None:
+        self._home = home
+        self._servers: dict[frozenset[tuple[str, str]], subprocess.Popen[str]] = {}
+
+    def run(self, argv: list[str], cwd: Path, environment: dict[str, str]) -> Ended:
+        server = self._server_for({**environment, "HOME": str(self._home)})
+        with tempfile.NamedTemporaryFile(dir=self._home) as output:
+            request = {"argv": argv, "cwd": str(cwd), "environment": environment, "output": output.name}
+            print(json.dumps(request), file=server.stdin, flush=True)
+            return Ended(int(server.stdout.readline()), output.read().decode("utf-8", "replace"))
+
+    def stop(self) -> None:
+        for server in self._servers.values():
+            server.communicate()
+
+    def _server_for(self, environment: dict[str, str]) -> subprocess.Popen[str]:
+        key = frozenset((name, value) for name, value in environment.items() if name != "PATH")
+        if key not in self._servers:
+            # A copy of the collection is there to be changed, so each run must load it anew.
+            options = [] if environment["ANSIBLE_COLLECTIONS_PATH"] == str(COLLECTIONS) else ["--only-ansible"]
+            command = [sys.executable, "-P", str(Path(__file__).with_name("fork_server.py")), *options]
+            pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE}
+            self._servers[key] = subprocess.Popen(command, cwd=self._home, env=environment, text=True, **pipes)
+        return self._servers[key]
+
+
+@dataclass
+class Shop:
+    """A directory to work in, with an inventory of this machine under five names. Without servers, every run starts a new Python."""
+
+    path: Path
+    servers: ForkServers | None = None
+    collections: Path = COLLECTIONS
+
+    def __post_init__(self) -> None:
+        (self.path / "fleet.yml").write_text(FLEET)
+
+    def run(self, program: str, *arguments: str, **environment: str) -> Ended:
+        """Run one of Ansible's programs; the environment of the caller does not count."""
+        if self.servers:
+            return self.servers.run([str(PROGRAMS / program), *arguments], self.path, self._environment(environment))
+        with self.start(program, *arguments, **environment) as process:
+            try:
+                output, _ = process.communicate(timeout=240)
+            except subprocess.TimeoutExpired:
+                os.killpg(process.pid, signal.SIGKILL)
+                raise
+        return Ended(process.returncode, output.decode("utf-8", "replace"))
+
+    def start(self, program: str, *arguments: str, stdout: Any = subprocess.PIPE, **environment: str) -> subprocess.Popen[bytes]:
+        """Begin to run it, in a new Python and a process group of its own."""
+        return subprocess.Popen(
+            [str(PROGRAMS / program), *arguments],
+            cwd=self.path,
+            env=self._environment(environment),
+            stdin=subprocess.DEVNULL,
+            stdout=stdout,
+            stderr=subprocess.STDOUT,
+            start_new_session=True,
+        )
+
+    def _environment(self, more: dict[str, str]) -> dict[str, str]:
+        return {
+            "HOME": str(self.path),
+            "PATH": os.environ["PATH"],
+            "LC_ALL": "C.UTF-8",
+            "ANSIBLE_COLLECTIONS_PATH": str(self.collections),
+            "ANSIBLE_STDOUT_CALLBACK": "midonet.diagnostics.quiet",
+            "ANSIBLE_LOCALHOST_WARNING": "False",
+            "ANSIBLE_INVENTORY_UNPARSED_WARNING": "False",
+            **more,
+        }
+
+    def play(self, name: str, *arguments: str, **environment: str) -> Ended:
+        """Run one of our playbooks on the fleet."""
+        return self.run("ansible-playbook", f"midonet.diagnostics.{name}", "-i", "fleet.yml", *arguments, **environment)
+
+    def records(self) -> list[Path]:
+        """The records that were made here, oldest first."""
+        return sorted((self.path / "records").glob("*"))
+
+
+def variants(cases: list[tuple[Any, ...]]) -> list[Any]:
+    """Parameters that take the same path through Ansible. The oldest ansible-core only runs the first and the last."""
+    return [cases[0], *(pytest.param(*case, marks=pytest.mark.newest_only) for case in cases[1:-1]), cases[-1]]
