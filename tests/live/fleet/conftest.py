@@ -21,9 +21,9 @@ PYTHON = str(Path(sys.executable).resolve())
 
 
 def ansibles() -> list[Path]:
-    """Ansible's bin directories, in this environment and in the repository's other virtual environments."""
+    """Ansible's bin directories, in this environment and in those of the other ansible-core versions."""
     places = [Path(sys.executable).parent, *(Path(p) for p in os.environ.get("MIDONET_TEST_ANSIBLES", "").split(":") if p)]
-    places += sorted(path / "bin" for path in ROOT.glob(".venv-*"))
+    places += sorted(path / "bin" for path in ROOT.glob(".venv-[0-9]*"))
     return [place for place in dict.fromkeys(places) if (place / "ansible-playbook").exists()]
 
 

@@ -13,6 +13,8 @@ import subprocess
 import sys
 import tempfile
 import time
+from collections.abc import Mapping
+from dataclasses import dataclass, field
 from pathlib import Path
 
 import pytest
@@ -128,50 +130,75 @@ COMMANDS = {
 }
 
 
-@pytest.fixture(params=_ansibles(), ids=lambda path: Path(path).parents[1].name)
-def ask(request, lab):
-    directory, port = lab
-    tmp_path = Path(tempfile.mkdtemp(dir=directory))
+@dataclass(frozen=True)
+class Question:
+    """One task for one host. host_vars and task are added to those of a plain login over SSH."""
 
-    def run(host_vars=None, task=None, commands=None, env=None, verbosity="", deadline=20, as_user=None):
-        (tmp_path / "actions").mkdir(exist_ok=True)
-        (tmp_path / "actions" / "ask.py").write_text(ACTION)
-        (tmp_path / "ansible.cfg").write_text("")
-        to = tmp_path / "answer.json"
-        to.unlink(missing_ok=True)
-        variables = {
-            "ansible_host": "127.0.0.1",
-            "ansible_port": port,
-            "ansible_user": FREE,
-            "ansible_ssh_private_key_file": f"{directory}/key",
-            "ansible_ssh_common_args": "-o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null",
-            "ansible_ssh_args": "-C -o ControlMaster=no",
-            **(host_vars or {}),
-        }
-        arguments = {"commands": commands or COMMANDS, "to": str(to), "deadline": deadline}
-        play = {"hosts": "all", "gather_facts": False, "tasks": [{"ask": arguments, **(task or {})}]}
-        (tmp_path / "play.yml").write_text(json.dumps([play]))
-        hosts = {"target": variables, "other": {"ansible_connection": "local"}}
-        (tmp_path / "inventory.yml").write_text(json.dumps({"all": {"hosts": hosts}}))
-        environment = {
+    host_vars: Mapping[str, object] = field(default_factory=dict)
+    task: Mapping[str, object] = field(default_factory=dict)
+    commands: Mapping[str, str] = field(default_factory=lambda: COMMANDS)
+    deadline: int = 20
+
+
+@dataclass(frozen=True)
+class Controller:
+    """One ansible-playbook, and the sshd that it reaches."""
+
+    program: Path
+    directory: Path
+    port: int
+
+    def ask(self, question: Question, **environment: str) -> dict:
+        return self.ask_each({"target": question}, **environment)["target"]
+
+    def ask_each(self, questions: Mapping[str, Question], *options: str, **environment: str) -> dict[str, dict]:
+        """Ask one after the other in a single run, each with a host of its own. "screen" and "seconds" are those of the whole run."""
+        work = Path(tempfile.mkdtemp(dir=self.directory))
+        (work / "actions").mkdir()
+        (work / "actions" / "ask.py").write_text(ACTION)
+        (work / "ansible.cfg").write_text("")
+        hosts = {"other": {"ansible_connection": "local"}}
+        plays = []
+        for name, question in questions.items():
+            hosts[name] = {**self._login(), **question.host_vars}
+            arguments = {"commands": question.commands, "to": str(work / f"{name}.json"), "deadline": question.deadline}
+            plays.append({"hosts": name, "gather_facts": False, "tasks": [{"ask": arguments, **question.task}]})
+        (work / "play.yml").write_text(json.dumps(plays))
+        (work / "inventory.yml").write_text(json.dumps({"all": {"hosts": hosts}}))
+        settings = {
             **os.environ,
-            "ANSIBLE_ACTION_PLUGINS": str(tmp_path / "actions"),
+            "ANSIBLE_ACTION_PLUGINS": str(work / "actions"),
             "ANSIBLE_COLLECTIONS_PATH": str(ROOT / ".build"),
             "ANSIBLE_HOST_KEY_CHECKING": "False",
-            "ANSIBLE_CONFIG": str(tmp_path / "ansible.cfg"),
+            "ANSIBLE_CONFIG": str(work / "ansible.cfg"),
             "ANSIBLE_TIMEOUT": "8",
-            **(env or {}),
+            **environment,
         }
-        command = [request.param, "-i", "inventory.yml", "-l", "target", "play.yml", *([verbosity] if verbosity else [])]
+        command = [self.program, "-i", "inventory.yml", "play.yml", *options]
         began = time.monotonic()
-        done = subprocess.run(command, cwd=tmp_path, env=environment, capture_output=True, text=True, check=False, timeout=120)
-        assert to.exists(), done.stdout + done.stderr
-        answer = json.loads(to.read_text())
-        answer.update(seconds=time.monotonic() - began, screen=done.stdout + done.stderr)
-        return answer
+        done = subprocess.run(command, cwd=work, env=settings, capture_output=True, text=True, check=False, timeout=240)
+        run = {"seconds": time.monotonic() - began, "screen": done.stdout + done.stderr}
+        assert all((work / f"{name}.json").exists() for name in questions), run["screen"]
+        return {name: {**json.loads((work / f"{name}.json").read_text()), **run} for name in questions}
 
-    run.core = request.param
-    return run
+    def has_paramiko(self) -> bool:
+        probe = "import paramiko, ansible.plugins.connection.paramiko_ssh"
+        return subprocess.run([self.program.with_name("python"), "-c", probe], capture_output=True, check=False).returncode == 0
+
+    def _login(self) -> dict[str, object]:
+        return {
+            "ansible_host": "127.0.0.1",
+            "ansible_port": self.port,
+            "ansible_user": FREE,
+            "ansible_ssh_private_key_file": f"{self.directory}/key",
+            "ansible_ssh_common_args": "-o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null",
+            "ansible_ssh_args": "-C -o ControlMaster=no",
+        }
+
+
+@pytest.fixture(scope="module", params=_ansibles(), ids=lambda path: Path(path).parents[1].name)
+def controller(request, lab):
+    return Controller(Path(request.param), *lab)
 
 
 BECOME = {"become": True, "environment": {"FLAVOUR": "very vanilla"}}
@@ -201,21 +228,20 @@ WAYS = {
 }
 
 
-def _skip_without_paramiko(core: str, way: str) -> None:
-    if way.startswith("paramiko"):
-        python = Path(core).parent / "python"
-        probe = "import paramiko, ansible.plugins.connection.paramiko_ssh"
-        if subprocess.run([python, "-c", probe], capture_output=True, check=False).returncode:
-            pytest.skip("this ansible-core has no paramiko connection, or paramiko is not installed")
+@pytest.fixture(scope="module", params=["True", "False"], ids=["pipelining", "no-pipelining"])
+def answers_by_way(request, controller):
+    has_paramiko = controller.has_paramiko()
+    questions = {way: Question(host_vars, task) for way, (host_vars, task, _user) in WAYS.items() if has_paramiko or "paramiko" not in way}
+    verbosity = ["-vvvvv"] if request.param == "True" else []
+    return controller.ask_each(questions, *verbosity, ANSIBLE_PIPELINING=request.param)
 
 
-@pytest.mark.parametrize("pipelining", ["True", "False"])
 @pytest.mark.parametrize("way", WAYS)
-def test_way(ask, way, pipelining):
-    _skip_without_paramiko(ask.core, way)
-    host_vars, task, user = WAYS[way]
-    verbosity = "-vvvvv" if pipelining == "True" else ""
-    answer = ask(host_vars, task, env={"ANSIBLE_PIPELINING": pipelining}, verbosity=verbosity)
+def test_way(answers_by_way, way):
+    if way not in answers_by_way:
+        pytest.skip("this ansible-core has no paramiko connection, or paramiko is not installed")
+    answer = answers_by_way[way]
+    _host_vars, _task, user = WAYS[way]
     assert answer.get("complete"), {key: value for key, value in answer.items() if key != "screen"} | {"screen": answer["screen"][-1500:]}
     outputs = answer["outputs"]
     assert outputs["who"][:4] == ["ok", 0, f"{user}\n", "CANARY-42\n"]
@@ -228,54 +254,60 @@ def test_way(ask, way, pipelining):
     assert "CANARY-42" not in answer["screen"]
 
 
-@pytest.mark.parametrize(
-    ("host_vars", "error", "reason"),
-    [
-        ({**SUDO_PASS, "ansible_become_password": "wrong"}, "HostFailed", "sudo: the password is wrong"),
-        ({"ansible_user": PASS}, "HostFailed", "sudo: a password is needed and none was given"),
-        ({**SU, "ansible_user": NONE, "ansible_become_password": "wrong"}, "HostFailed", "su: the password is wrong"),
-        ({"ansible_port": 9}, "NotReached", "onnection refused"),
-        ({"ansible_host": "no-such-host.invalid"}, "NotReached", "no-such-host.invalid"),
-        ({"ansible_user": NOBODY}, "NotReached", "Permission denied"),
-        ({**LOCAL, "ansible_become_user": NOBODY}, "HostFailed", "sudo: "),
-    ],
-)
-@pytest.mark.parametrize("verbosity", ["", "-vvvv"])
-def test_what_cannot_be_done_is_said_in_one_line(ask, host_vars, error, reason, verbosity):
-    answer = ask(host_vars, BECOME, verbosity=verbosity)
+OBSTACLES = {
+    "sudo-wrong-password": ({**SUDO_PASS, "ansible_become_password": "wrong"}, "HostFailed", "sudo: the password is wrong"),
+    "sudo-no-password": ({"ansible_user": PASS}, "HostFailed", "sudo: a password is needed and none was given"),
+    "su-wrong-password": ({**SU, "ansible_user": NONE, "ansible_become_password": "wrong"}, "HostFailed", "su: the password is wrong"),
+    "closed-port": ({"ansible_port": 9}, "NotReached", "onnection refused"),
+    "unknown-host": ({"ansible_host": "no-such-host.invalid"}, "NotReached", "no-such-host.invalid"),
+    "unknown-user": ({"ansible_user": NOBODY}, "NotReached", "Permission denied"),
+    "sudo-to-unknown-user": ({**LOCAL, "ansible_become_user": NOBODY}, "HostFailed", "sudo: "),
+}
+
+
+@pytest.fixture(scope="module", params=[[], ["-vvvv"]], ids=["quiet", "verbose"])
+def answers_by_obstacle(request, controller):
+    questions = {name: Question(host_vars, BECOME) for name, (host_vars, _error, _reason) in OBSTACLES.items()}
+    return controller.ask_each(questions, *request.param)
+
+
+@pytest.mark.parametrize("obstacle", OBSTACLES)
+def test_what_cannot_be_done_is_said_in_one_line(answers_by_obstacle, obstacle):
+    answer = answers_by_obstacle[obstacle]
+    _host_vars, error, reason = OBSTACLES[obstacle]
     assert (answer.get("error"), reason in answer["reason"]) == (error, True), answer["reason"]
     assert "\n" not in answer["reason"] and PASSWORD not in answer["reason"]
 
 
-def test_a_host_that_accepts_and_never_answers(ask):
+def test_a_host_that_accepts_and_never_answers(controller):
     with socket.socket() as silent:
         silent.bind(("127.0.0.1", 0))
         silent.listen()
-        answer = ask({"ansible_port": silent.getsockname()[1]}, env={"ANSIBLE_TIMEOUT": "60"}, deadline=2)
+        answer = controller.ask(Question({"ansible_port": silent.getsockname()[1]}, deadline=2), ANSIBLE_TIMEOUT="60")
     assert answer["error"] == "HostSlow" and "no answer within 7 s" in answer["reason"]
     assert answer["seconds"] < 15
 
 
-def test_commands_that_hang_keep_to_the_deadline(ask):
+def test_commands_that_hang_keep_to_the_deadline(controller):
     commands = {"first": "echo first", "hang": "trap '' TERM; sleep 77", "slow": "sleep 78", "never": "echo never"}
-    answer = ask({}, BECOME, commands=commands, deadline=4)
+    answer = controller.ask(Question(task=BECOME, commands=commands, deadline=4))
     states = {name: output[0] for name, output in answer["outputs"].items()}
     assert states == {"first": "ok", "hang": "timeout", "slow": "timeout", "never": "not_run"}
     assert answer["complete"]
 
 
-def test_delegation_and_refusals(ask):
-    assert ask({}, {"delegate_to": "other"})["outputs"]["who"][2] == "root\n"
-    answer = ask({}, {}, env={"ANSIBLE_DEBUG": "1"})
+def test_delegation_and_refusals(controller):
+    assert controller.ask(Question(task={"delegate_to": "other"}))["outputs"]["who"][2] == "root\n"
+    answer = controller.ask(Question(), ANSIBLE_DEBUG="1")
     assert answer["error"] == "UserError" and "ANSIBLE_DEBUG" in answer["reason"]
 
 
-def test_a_login_shell_that_talks(ask, lab):
+def test_a_login_shell_that_talks(controller):
     profile = Path(f"/home/{FREE}/.bashrc")
     before = profile.read_bytes() if profile.exists() else b""
     try:
         profile.write_text("echo 'Welcome! you have mail'; printf 'no newline'; echo complaint >&2; export LC_ALL=ja_JP.UTF-8\n")
-        answer = ask({}, {"environment": {"FLAVOUR": "x"}})
+        answer = controller.ask(Question(task={"environment": {"FLAVOUR": "x"}}))
     finally:
         profile.write_bytes(before)
     assert answer["complete"] and answer["outputs"]["who"][2] == f"{FREE}\n"
