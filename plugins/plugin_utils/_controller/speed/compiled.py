@@ -117,19 +117,24 @@ def _known(value: Any) -> Any:
     return value
 
 
-def _parse(expression: Expression) -> ast.expr:
-    return ast.parse(expression.text, mode="eval").body
+@lru_cache(maxsize=4096)
+def _python_of(text: str, scope: _Scope) -> str:
+    return _translate(_parse(text), scope)
+
+
+def _parse(text: str) -> ast.expr:
+    return ast.parse(text, mode="eval").body
 
 
 def _condition(expression: Expression, scope: _Scope) -> str:
-    return _translate(_parse(expression), scope)
+    return _python_of(expression.text, scope)
 
 
 def _subject_part(expression: Expression | None) -> str:
     """Python for a subject's name, peer or key, which is empty if its field is null."""
     if expression is None:
         return "''"
-    node = _parse(expression)
+    node = _parse(expression.text)
     if isinstance(node, (ast.Name, ast.Attribute)):
         return f"('' if (part := {_field(node, _Scope(), optional=True)}) is None else str(part))"
     return f"str({_translate(node, _Scope())})"
