@@ -2,7 +2,8 @@
 #
 # PYTHON=…   the interpreter for the virtual environments (3.11, 3.12 or 3.13); looked for when not given
 # MIDONET_LAB=…  which lab, when several are up side by side (default: "default")
-# ARGS=…     more arguments for ansible-playbook (demo, diagnose) or pytest (units)
+# ARGS=…     more arguments for ansible-playbook (demo, diagnose) or pytest (quick, units)
+# BASE=…     the commit or branch that quick and same compare with
 
 SHELL := /bin/sh
 .DEFAULT_GOAL := help
@@ -41,7 +42,13 @@ pythons_2.21 := 3.13 3.12
 pythons_2.22 := 3.13
 matrix := 2.16 2.19 2.20 2.21 2.22
 
-.PHONY: help setup demo test lint ruff density mypy imports yamllint ansible-lint changelog docs importer generated generate shellcheck sanity artefact release units accuracy bench-analyse bench-parse bench-linear live kernel \
+quick_linters := generated density imports shellcheck changelog ruff
+slow_linters := ansible-lint mypy docs importer yamllint
+
+# One process more than there are processors, because the tests of timeouts mostly wait.
+side_by_side = -n $$(($$(getconf _NPROCESSORS_ONLN) + 1)) --dist worksteal
+
+.PHONY: help setup demo quick test test-all lint ruff density mypy imports yamllint ansible-lint changelog docs importer generated generate shellcheck sanity artefact release units units-oldest accuracy bench-analyse bench-parse bench-linear live kernel \
 	lab-up lab-shell lab-down lab-list faults fault unfault try-faults matrix setup-test farm clean FORCE
 
 help: ## list the targets
@@ -64,12 +71,21 @@ diagnose: setup ## diagnose your cloud (INVENTORY=hosts.ini; without it, the hos
 demo-real: setup ## diagnose a record of a cloud with real MidoNet agents (RECORD=gateway-agent-killed; without it, list them)
 	@.venv/bin/python tools/real_records.py $(RECORD)
 
-test: setup-test ## run all linters and tests, including the live tests if you are root
-	@$(MAKE) -j2 -k $(sync) kernel lint sanity artefact molecule-replay molecule-roles
-	@$(MAKE) live
+quick: ruff ## ruff, and the tests of the files that differ from BASE (default: main), committed or not
+	@.venv/bin/python tools/quick.py $(or $(BASE),main) $(side_by_side) $(ARGS)
+
+test: .venv/.lint ## the quick linters, and the unit and playbook tests with the newest ansible-core (no root)
+	@$(MAKE) -j2 -k $(sync) $(quick_linters)
 	@$(MAKE) units
 
-lint: ruff density mypy imports shellcheck yamllint ansible-lint changelog docs importer generated ## run all linters (each also has its own target)
+# The live tests have deadlines that a busy machine would miss, so nothing runs beside them.
+test-all: setup-test ## make test, and the rest: slow linters, sanity, the tarball, molecule, the oldest ansible-core, kernel, and as root live
+	@$(MAKE) -j2 -k $(sync) kernel sanity $(slow_linters) artefact molecule-replay molecule-roles
+	@$(MAKE) test
+	@$(MAKE) units-oldest
+	@$(MAKE) live
+
+lint: $(quick_linters) $(slow_linters) ## run all linters (each also has its own target)
 
 ruff: .venv/.lint ## lint Python
 	.venv/bin/ruff check .
@@ -142,16 +158,14 @@ artefact-newest: .venv/.run
 artefact-oldest: .venv/.run
 	tools/artefact.sh "$$(cat .cache/python)" requirements/core-$(oldest).txt
 
-units: units-oldest units-newest ## unit tests with the newest ansible-core, and the Ansible-dependent ones with the oldest too
+units: .venv/.lint ## the tests of make test without its linters (ARGS="tests/unit/host -k ip_link" selects some)
+	.venv/bin/python -m pytest $(side_by_side) $(ARGS)
 
 # The only tests whose outcome can depend on the version of Ansible: `make imports` keeps it out of all other packages.
 meets_ansible := tests/unit/controller/actions tests/unit/controller/report/test_html.py tests/unit/modules tests/playbooks
 
-units-newest: .venv/.lint
-	.venv/bin/python -m pytest -n 2 $(ARGS)
-
-units-oldest: .venv-oldest
-	.venv-$(oldest)/bin/python -m pytest -n 2 -m "not newest_only" $(meets_ansible) $(ARGS)
+units-oldest: .venv-oldest ## the tests that depend on Ansible, with the oldest ansible-core
+	.venv-$(oldest)/bin/python -m pytest $(side_by_side) -m "not newest_only" $(meets_ansible) $(ARGS)
 
 accuracy: .venv/.lint ## check the diagnosis of generated fleets with known faults, up to 300 hosts (long; ARGS="-m 'not slow'" is shorter)
 	.venv/bin/python -m pytest -n auto -p no:cacheprovider tests/accuracy $(ARGS)
@@ -246,7 +260,7 @@ matrix: .venv/.lint ## sanity, artefact and units with ansible-core 2.16, 2.19, 
 matrix-%: FORCE
 	@if python=$$(tools/find_python.sh $(pythons_$*)); then \
 		$(MAKE) .venv-$*/.test interpreter="$$python" && \
-		tools/sanity.sh .venv-$* && tools/artefact.sh "$$python" requirements/core-$*.txt && .venv-$*/bin/python -m pytest -n 2 $(meets_ansible); \
+		tools/sanity.sh .venv-$* && tools/artefact.sh "$$python" requirements/core-$*.txt && .venv-$*/bin/python -m pytest $(side_by_side) $(meets_ansible); \
 	else \
 		echo "matrix: ansible-core $* left out"; \
 	fi
