@@ -107,10 +107,14 @@ def test_prepared_facts_are_used_unless_the_evidence_changed(record: Record, tmp
     assert read == ["compute1"]
 
 
+@pytest.fixture(scope="module")
+def with_several_api_hosts(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    return write.write(generate.fleet(100, "v5", 1, (), ())[0], tmp_path_factory.mktemp("fleet") / "record").path
+
+
 @pytest.mark.parametrize("prepare", [False, True])
-def test_only_one_topology_is_kept(tmp_path: Path, prepare: bool) -> None:
-    write.write(generate.fleet(100, "v5", 1, (), ())[0], tmp_path / "record")
-    record = Record.open(tmp_path / "record")
+def test_only_one_topology_is_kept(with_several_api_hosts: Path, tmp_path: Path, prepare: bool) -> None:
+    record = Record.open(with_several_api_hosts)
     apis = [host for host in record.hosts() if "api" in record.planned_groups(host)]
     for host in apis if prepare else ():
         prepared.prepare(record.path, host, (), tmp_path, alone=True)

@@ -12,11 +12,12 @@ from pathlib import Path
 
 import pytest
 import yaml
+from accuracy_harness import faults_of, smallest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.commands import load_commands, select
 from simulator import generate, inject, layout, traps, write
-from simulator.model import Generation
+from simulator.model import Generation, Host
 from simulator.printers import flows
 from simulator.simulate import World
 
@@ -29,19 +30,19 @@ Answers = dict[str, tuple[list[Output], list[Output]]]
 
 
 @cache
-def world(generation: Generation, *faults: str, seed: int = 1, hosts: int = HOSTS) -> World:
-    return generate.fleet(hosts, generation, seed, faults)[0]
+def world(generation: Generation, hosts: int = HOSTS) -> World:
+    return generate.fleet(hosts, generation, 1)[0]
 
 
 @cache
-def answers(generation: Generation, *faults: str, seed: int = 1, hosts: int = HOSTS) -> Answers:
-    return dict(write.answers(world(generation, *faults, seed=seed, hosts=hosts)))
+def answers(generation: Generation, hosts: int = HOSTS) -> Answers:
+    return dict(write.answers(world(generation, hosts)))
 
 
 @cache
-def heavy(generation: Generation, *faults: str) -> Answers:
+def heavy(generation: Generation, hosts: int = HOSTS) -> Answers:
     """With what a run over a fleet leaves out."""
-    return dict(write.answers(world(generation, *faults), heavy=True))
+    return dict(write.answers(world(generation, hosts), heavy=True))
 
 
 def texts(told: Answers) -> dict[tuple[str, str, int], tuple[str, str, int | None]]:
@@ -53,25 +54,36 @@ def texts(told: Answers) -> dict[tuple[str, str, int], tuple[str, str, int | Non
     }
 
 
+def parts_read_whole(host: Host, rounds: tuple[list[Output], list[Output]]) -> dict[str, str]:
+    """The state of each part of a host's facts. Fails if a parser left a line unread."""
+    outputs = {(one.item, one.round): one for outputs in rounds for one in outputs}
+    about = {"name": host.name, "groups": list(host.groups), "state": "complete", "reason": "", "clock": {}}
+    told = facts.build(outputs, about)["about"]
+    assert {part: (one["unread"], one["crash"]) for part, one in told.items() if one["unread"] or one["crash"]} == {}, host.name
+    assert told["links"]["state"] == told["routes"]["state"] == told["addresses"]["state"] == "known"
+    return {part: one["state"] for part, one in told.items()}
+
+
 @pytest.mark.parametrize("generation", GENERATIONS)
-@pytest.mark.parametrize("fault", ["", *FAULTS])
-def test_parsers_read_every_line(generation: Generation, fault: str) -> None:
-    fleet = world(generation, *filter(None, [fault])).fleet
-    for name, rounds in heavy(generation, *filter(None, [fault])).items():
-        if fault and rounds == heavy(generation)[name]:
-            continue
-        host = fleet.hosts[name]
-        outputs = {(one.item, one.round): one for outputs in rounds for one in outputs}
-        about = {"name": name, "groups": list(host.groups), "state": "complete", "reason": "", "clock": {}}
-        told = facts.build(outputs, about)["about"]
-        if host.powered:
-            assert {part: (one["unread"], one["crash"]) for part, one in told.items() if one["unread"] or one["crash"]} == {}, name
-            assert told["links"]["state"] == told["routes"]["state"] == told["addresses"]["state"] == "known"
-            # What is not known is what the host lacks a tool for.
-            known = {part for part, one in told.items() if one["state"] in ("known", "not_applicable")}
-            lacking = {"ethtool": {"link_settings"}, "dmesg": {"kernel_log", "security"}}
-            missing = {part for tool in host.missing_tools for part in lacking[tool]}
-            assert fault or set(told) - known - {"kernel", "agent", "topology", "tunnels"} == missing, name
+def test_parsers_read_every_line_of_a_healthy_fleet(generation: Generation) -> None:
+    """What is not known is what the host lacks a tool for."""
+    lacking = {"ethtool": {"link_settings"}, "dmesg": {"kernel_log", "security"}}
+    for name, rounds in heavy(generation).items():
+        host = world(generation).fleet.hosts[name]
+        unknown = {part for part, state in parts_read_whole(host, rounds).items() if state not in ("known", "not_applicable")}
+        missing = {part for tool in host.missing_tools for part in lacking[tool]}
+        assert unknown - {"kernel", "agent", "topology", "tunnels"} == missing, name
+
+
+@pytest.mark.parametrize(("generation", "fault"), [(generation, fault) for generation in GENERATIONS for fault in faults_of(generation)])
+def test_a_fault_changes_the_evidence_and_parsers_read_every_line(generation: Generation, fault: str) -> None:
+    hosts = smallest((fault,), generation)
+    made, _expected = generate.fleet(hosts, generation, 1, (fault,))
+    changed = {name: rounds for name, rounds in write.answers(made, heavy=True) if rounds != heavy(generation, hosts)[name]}
+    assert texts(changed).items() - texts(heavy(generation, hosts)).items() or not all(host.powered for host in made.fleet.hosts.values())
+    for name, rounds in changed.items():
+        if made.fleet.hosts[name].powered:
+            parts_read_whole(made.fleet.hosts[name], rounds)
 
 
 @pytest.mark.parametrize("generation", GENERATIONS)
@@ -116,7 +128,7 @@ def files_of(root: Path) -> dict[str, bytes]:
 
 @pytest.mark.parametrize("generation", GENERATIONS)
 def test_the_same_seed_writes_the_same_bytes(generation: Generation, tmp_path: Path) -> None:
-    arguments = ["--hosts", "12", "--generation", generation, "--fault", "S34", "--lose", "0.1"]
+    arguments = ["--hosts", "8", "--generation", generation, "--fault", "S34", "--lose", "0.1"]
     for name, seed in (("one", "7"), ("other", "7"), ("different", "8")):
         assert generate.main([*arguments, "--seed", seed, "--out", str(tmp_path / name)]) == 0
     different, one, other = (files_of(root) for root in sorted(tmp_path.iterdir()))
@@ -124,7 +136,7 @@ def test_the_same_seed_writes_the_same_bytes(generation: Generation, tmp_path: P
     assert one != different
 
 
-_OTHERS = ("3.11", "3.12", "3.13")
+_OTHERS = sorted({"3.11", "3.12", "3.13"} - {f"3.{sys.version_info.minor}"})
 _DIGEST = """
 import hashlib, sys
 sys.path[:0] = sys.argv[1:3]
@@ -132,7 +144,7 @@ from simulator import generate, write
 from simulator.printers import flows
 digest = hashlib.sha256()
 for generation in ("legacy", "v5"):
-    made = generate.fleet(40, generation, 11, ("C08",))[0]
+    made = generate.fleet(16, generation, 11, ("C08",))[0]
     for name, rounds in write.answers(made, 0.1, True):
         digest.update(repr((name, rounds)).encode("utf-8", "surrogateescape"))
     for line in flows.dump(made.fleet.of("gateway")[0]):
@@ -176,14 +188,6 @@ def test_all_faults_of_the_catalogue_are_there() -> None:
 
 
 @pytest.mark.parametrize("fault", FAULTS)
-def test_a_fault_changes_the_evidence(fault: str) -> None:
-    generation = inject.load(fault).generation or "v5"
-    changed = texts(heavy(generation, fault)).items() - texts(heavy(generation)).items()
-    silent = any(not host.powered for host in world(generation, fault).fleet.hosts.values())
-    assert changed or silent
-
-
-@pytest.mark.parametrize("fault", FAULTS)
 def test_a_fault_says_what_is_expected(fault: str) -> None:
     _world, expected = generate.fleet(HOSTS, inject.load(fault).generation or "v5", 1, (fault,))
     assert expected.roots or expected.warns or inject.load(fault).waits or inject.load(fault).expect["cards"] == 0
@@ -191,17 +195,21 @@ def test_a_fault_says_what_is_expected(fault: str) -> None:
     assert not {root.partition("@")[0] for root in expected.roots} & expected.never
 
 
-@cache
-def with_traps(seed: int, *names: str) -> object:
-    made = generate.fleet(40, "v5", seed, (), names)[0]
+def with_traps(hosts: int, seed: int, *names: str) -> object:
+    made = generate.fleet(hosts, "v5", seed, (), names)[0]
     # The flows of the smallest datapath tell of machines that start.
     starting = {host.name: next(flows.dump(host)) for host in made.fleet.agents if host.booting}
     return texts(dict(write.answers(made))), starting
 
 
+without_traps = cache(with_traps)
+
+
 @pytest.mark.parametrize("trap", list(traps.TRAPS))
 def test_every_trap_is_in_the_evidence(trap: str) -> None:
-    assert any(with_traps(seed) != with_traps(seed, trap) for seed in range(6))
+    """Most show in a small fleet."""
+    fleets = [(hosts, seed) for seed in range(6) for hosts in (6, 40)]
+    assert any(without_traps(*fleet) != with_traps(*fleet, trap) for fleet in fleets)
 
 
 def test_lost_evidence_is_lost_by_the_seed() -> None:

@@ -25,6 +25,7 @@ ITEMS = {one.id: one for one in load_commands([ROOT / "roles" / "topology" / "co
 class Handler(http.server.BaseHTTPRequestHandler):
     api: rest.Api
     protocol_version = "HTTP/1.1"
+    disable_nagle_algorithm = True  # or each body waits 40 ms behind its head
 
     def do_POST(self) -> None:
         self._send(*rest.login(self.api.generation, "token"))
@@ -49,7 +50,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
 def served(api: rest.Api, home: Path) -> Iterator[None]:
     """The API on loopback, and a .midonetrc that leads to it."""
     server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), type("One", (Handler,), {"api": api}))
-    threading.Thread(target=server.serve_forever, daemon=True).start()
+    threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.01}, daemon=True).start()
     url = f"http://127.0.0.1:{server.server_port}/midonet-api"
     (home / ".midonetrc").write_text(f"[cli]\napi_url = {url}\nusername = admin\npassword = secret\nproject_id = admin\n")
     try:

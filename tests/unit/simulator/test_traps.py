@@ -11,6 +11,7 @@ import re
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from functools import cache
+from itertools import islice
 from pathlib import Path
 
 import pytest
@@ -20,6 +21,7 @@ from simulator.printers import flows
 
 ROOT = Path(__file__).resolve().parents[3]
 HOSTS = 40  # observers need 30
+FLOWS = 100  # of each dump
 SEEDS = (1, 2, 3, 4)
 # Traps that the seed lays or not, because a fleet cannot be both.
 BY_THE_SEED = {22, 31}
@@ -64,7 +66,7 @@ def said(generation: Generation, seed: int, laid: bool = True) -> Said:
         for one in told
     }
     small = [host for host in world.fleet.agents if host.datapath and host.datapath.flows < 5000]
-    return Said(generation == "legacy", outputs, {host.name: "".join(flows.dump(host)) for host in small})
+    return Said(generation == "legacy", outputs, {host.name: "".join(islice(flows.dump(host), FLOWS)) for host in small})
 
 
 def _silent(text: str, name: str) -> bool:

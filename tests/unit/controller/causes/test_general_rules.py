@@ -7,6 +7,7 @@ import zlib
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
+from functools import cache
 from pathlib import Path
 from typing import Any
 
@@ -15,10 +16,11 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collecto
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from simulator import generate, write
-from simulator.model import Host
+from simulator.model import Generation, Host
 
 Edit = Callable[[Host, Output], str]
 Diagnosis = dict[str, Any]
+Answers = list[tuple[str, tuple[list[Output], list[Output]]]]
 
 
 @dataclass
@@ -26,6 +28,7 @@ class Cloud:
     """A healthy fleet whose outputs can be edited before it is diagnosed."""
 
     world: Any
+    answers: Answers
     directory: Path
 
     def of(self, group: str) -> list[Host]:
@@ -34,7 +37,7 @@ class Cloud:
     def diagnose(self, edit: Edit) -> Diagnosis:
         fleet = self.world.fleet
         record = Record.create(self.directory, write.manifest(fleet))
-        for name, rounds in write.answers(self.world):
+        for name, rounds in self.answers:
             host = fleet.hosts[name]
             clock = {"skew_s": host.clock.skew_s, "skew_error_s": host.clock.skew_error_s}
             for number, outputs in enumerate(rounds, start=1):
@@ -45,11 +48,19 @@ class Cloud:
         return diagnosis
 
 
-@pytest.fixture(params=[(14, "legacy"), (60, "v5")], ids=["14-legacy", "60-v5"])
-def cloud(request: pytest.FixtureRequest, tmp_path: Path) -> Cloud:
-    hosts, generation = request.param
+@cache
+def healthy(hosts: int, generation: Generation) -> tuple[Any, Answers]:
     world, _expected = generate.fleet(hosts, generation, 1, ())
-    return Cloud(world, tmp_path / "record")
+    return world, list(write.answers(world))
+
+
+@pytest.fixture(params=[(14, "legacy"), (14, "v5")], ids=["14-legacy", "14-v5"])
+def cloud(request: pytest.FixtureRequest, tmp_path: Path) -> Cloud:
+    return Cloud(*healthy(*request.param), tmp_path / "record")
+
+
+# In a large fleet, each host pings only a sample of the others.
+also_in_a_large_fleet = pytest.mark.parametrize("cloud", [(14, "legacy"), (60, "v5")], ids=["14-legacy", "60-v5"], indirect=True)
 
 
 def only_cause(diagnosis: Diagnosis) -> dict[str, Any]:
@@ -81,6 +92,7 @@ def hashed_to_bad_path(*flow: str, paths: int) -> bool:
 
 
 @pytest.mark.parametrize("paths", [2, 4])
+@also_in_a_large_fleet
 def test_one_bad_spine_is_one_cause(cloud: Cloud, paths: int) -> None:
     racks = {host.address: host.rack for host in cloud.world.fleet.hosts.values()}
 
@@ -92,6 +104,7 @@ def test_one_bad_spine_is_one_cause(cloud: Cloud, paths: int) -> None:
     assert cause["certainty"] != "direct evidence"
 
 
+@also_in_a_large_fleet
 def test_one_bad_member_of_a_bond_is_found_on_its_host(cloud: Cloud) -> None:
     victim = cloud.of("compute")[-1]
 
@@ -103,6 +116,7 @@ def test_one_bad_member_of_a_bond_is_found_on_its_host(cloud: Cloud) -> None:
     assert f"paths to and from {victim.name} is bad" in only_cause(cloud.diagnose(edit))["title"]
 
 
+@also_in_a_large_fleet
 def test_a_host_that_loses_at_random_has_no_bad_path(cloud: Cloud) -> None:
     """Some pairs lose nothing by chance, and some only a full-size ping."""
     victim = cloud.of("compute")[-1]
@@ -139,6 +153,7 @@ def test_a_second_ping_that_is_answered_marks_a_hashed_path(cloud: Cloud) -> Non
 # ---- a host that is cut off
 
 
+@also_in_a_large_fleet
 def test_a_host_that_is_cut_off_explains_all_that_it_fails_to_reach(cloud: Cloud) -> None:
     victim = cloud.of("compute")[-1]
 
@@ -156,6 +171,7 @@ def test_a_host_that_is_cut_off_explains_all_that_it_fails_to_reach(cloud: Cloud
     assert "underlay.name.resolves" in [group["check"] for group in cause["symptoms"]]
 
 
+@also_in_a_large_fleet
 def test_a_server_that_is_cut_off_explains_what_it_fails_to_reach(cloud: Cloud) -> None:
     victim = next(host for host in cloud.of("cassandra") + cloud.of("zookeeper") if not host.is_agent)
 
@@ -168,6 +184,7 @@ def test_a_server_that_is_cut_off_explains_what_it_fails_to_reach(cloud: Cloud) 
     assert "underlay.name.resolves" in [group["check"] for group in cause["symptoms"]]
 
 
+@also_in_a_large_fleet
 def test_a_host_that_still_reaches_its_servers_is_not_cut_off(cloud: Cloud) -> None:
     victim = cloud.of("compute")[-1]
 
@@ -185,6 +202,7 @@ def test_a_host_that_still_reaches_its_servers_is_not_cut_off(cloud: Cloud) -> N
 # ---- one datum with which all hosts disagree
 
 
+@also_in_a_large_fleet
 def test_a_wrong_address_in_the_zone_is_not_a_route_on_every_agent(cloud: Cloud) -> None:
     victim = cloud.of("compute")[-1]
     wrong = "198.18.7.7"

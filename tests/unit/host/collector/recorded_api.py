@@ -70,6 +70,7 @@ def served(release: str, path: str) -> tuple[str, ...]:
 
 class _Handler(http.server.BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
+    disable_nagle_algorithm = True  # or each body waits 40 ms behind its head
 
     def do_POST(self) -> None:
         self.server.asked.append(("POST", self.path, self.headers["Accept"]))
@@ -134,7 +135,7 @@ def api(release: str, home: Path) -> Iterator[_Server]:
     server = _Server(("127.0.0.1", 0), _Handler)
     server.release, server.asked, server.refuses, server.answers, server.silent_s = release, [], None, {}, 0  # type: ignore[attr-defined]
     server.meets = {}  # type: ignore[attr-defined]
-    threading.Thread(target=server.serve_forever, daemon=True).start()
+    threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.01}, daemon=True).start()
     url = f"http://127.0.0.1:{server.server_port}/midonet-api"
     (home / ".midonetrc").write_text(f"[cli]\napi_url = {url}\nusername = admin\npassword = secret\nproject_id = admin\n")
     try:

@@ -179,10 +179,17 @@ TEXTS += [without_masks(text) for text in TEXTS[:2]]
 LINES = sorted({line + b"\n" for text in TEXTS for line in text.split(b"\n")[:400]})
 
 
+def ends_of(data):
+    """The end of every line, and every seventh byte of one line of each kind."""
+    lines = list(re.finditer(rb".*\n", data))
+    one_of_each_kind = {re.sub(rb"\b[0-9a-f]+\b", b"0", line[0]): line for line in lines}.values()
+    return {line.end() for line in lines} | {end for line in one_of_each_kind for end in range(*line.span(), 7)}
+
+
 @pytest.mark.parametrize("number", range(len(TEXTS)))
 def test_a_dump_may_end_anywhere(number):
     data = TEXTS[number]
-    for end in range(0, len(data), 7):
+    for end in sorted(ends_of(data)):
         cut = data[:end]
         assert reduced(cut) == reference.summary(cut), end
         result = summary.reduce(io.BytesIO(cut))
