@@ -54,7 +54,7 @@ PARAMETERS = {
     "watch_groups": ["api", "cassandra", "gateway", "zookeeper"],
     "watch_links": "lo",
     "watch_peers": SILENT_PEER,
-    "watch_seconds": 1,
+    "watch_seconds": 10,  # a busy guest needs seconds to begin all series
     "watch_servers": "192.0.2.10",
     "watch_zookeeper_ports": 2181,
     "zookeeper_peers": "192.0.2.10:3888",
