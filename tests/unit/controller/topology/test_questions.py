@@ -10,6 +10,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ne
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import reachability
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.index import VirtualTopology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import Question, Reachability
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability.next_hop import next_hop
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation import World
 from recorded_cloud import rules, uuid
 
@@ -149,6 +150,25 @@ def test_metadata_without_the_agents_proxy_needs_the_dhcp_port():
     assert ask(topology, "web1", "metadata", world=World(agent_metadata=True)).verdict is Reachability.REACHES
     assert ask(topology, "web1", "metadata", world=World(agent_metadata=False)).verdict is Reachability.BLOCKED
     assert ask(topology, "web1", "metadata").verdict is Reachability.DEPENDS
+
+
+@pytest.mark.parametrize(("enabled", "gateway"), [(True, "10.0.1.20"), (False, "10.0.1.1")])
+def test_the_router_option_of_a_lease_counts_only_while_dhcp_is_enabled(enabled, gateway):
+    bodies = recorded_cloud.listings()
+    dhcp = f"/bridges/{uuid('net:alpha-web')}/dhcp"
+    bodies[dhcp][0] |= {"enabled": enabled, "opt121Routes": []}
+    for lease in bodies[f"{dhcp}/10.0.1.0_24/hosts"]:
+        lease["extraDhcpOpts"] = [{"optName": "router", "optValue": "10.0.1.20"}]
+    topology = recorded_cloud.topology_of(bodies)
+    assert next_hop(topology, end(topology, "web1"), "192.0.2.7") == gateway
+
+
+@pytest.mark.parametrize(("source", "neighbour", "stranger"), [("tool1", "web1", "app1"), ("app2", "app1", "web1")])
+def test_of_two_ports_with_one_address_that_on_the_senders_network_is_read(source, neighbour, stranger):
+    topology = recorded_cloud.topology()
+    chains = reachability.way_params(topology, [Question(end(topology, source), end(topology, "10.0.1.11"))])["way_chains"]
+    assert topology.ports[uuid(f"port:{neighbour}")]["out_filter"] in chains
+    assert topology.ports[uuid(f"port:{stranger}")]["out_filter"] not in chains
 
 
 INGRESS = f"OS_SG_{uuid('sg:db')}_INGRESS"

@@ -202,3 +202,15 @@ def test_a_passing_scanner_does_not_break_the_way_in(syns: int, outcome: str) ->
 
     scan = f"from:tap-c1 102.0 - - 192.0.2.9 {B} 6 40,1,0 40000,23,0,1,0,0,{SYN}\n" * syns
     assert traced(pings(), uplink, scan, sender="external")["outcome"] == outcome
+
+
+@pytest.mark.parametrize(("other_uplink", "kind"), [(False, "never_came"), (True, "no_replies")])
+def test_replies_may_enter_by_an_uplink_without_a_capture(other_uplink: bool, kind: str) -> None:
+    def uplinks(told: Any, _facts: Any) -> None:
+        told["all_ports"][1]["kind"] = "router"
+        told["subnets"][0]["network"] = "10.0.0.0/31"
+        del told["leases"][1], told["table_entries"][1]
+        if other_uplink:
+            told["all_ports"].append({**told["all_ports"][1], "id": "uplink", "host_id": "id-c3", "interface": "tap-c3"})
+
+    assert traced(pings(back=0), uplinks)["kind"] == kind

@@ -233,6 +233,25 @@ def test_resets_and_unfinished_handshakes_are_not_a_working_service(reply: int, 
     assert follow(told, facts, a, b, Service(6, 22))["kind"] == kind
 
 
+def test_an_icmp_error_quotes_only_the_start_of_a_large_packet() -> None:
+    facts = healthy()
+    for one in flows_of(facts, "c1") + flows_of(facts, "c2"):
+        one.update({"protocol": 17, "mean_bytes": 900} if one["sources"] == ["10.0.0.1"] else {"mean_bytes": 590})
+    assert traced(facts)["kind"] == "rejected"
+
+
+@pytest.mark.parametrize(("host", "blamed"), [("c1", True), ("c2", False)])
+def test_a_rule_for_the_servers_port_stops_requests_and_not_replies(host: str, blamed: bool) -> None:
+    told, facts = topology(), healthy()
+    for one in flows_of(facts, "c1") + flows_of(facts, "c2"):
+        one["protocol"] = 6
+    del flows_of(facts, host)[0], flows_of(facts, "c2" if host == "c1" else "c1")[1]
+    hook = f'type filter hook ingress device "tap-{host}" priority filter; policy accept;'
+    facts[host]["firewall"] = {"nftables": nft.parse(f"table netdev x {{\nchain c {{\n{hook}\ntcp dport 80 drop\n}}\n}}\n").data}
+    path = follow(told, facts, *both(told), Service(6, 80), link_rule=link_rule)
+    assert (path["kind"] == "tap_filter") == blamed
+
+
 def test_flows_suffice_when_the_rounds_were_too_close_for_counters() -> None:
     facts = healthy()
     facts["c2"]["datapath"]["ports"][0]["delta"] = None
@@ -332,6 +351,15 @@ def test_causes_that_explain_a_path() -> None:
     facts["c2"]["path_flows"] = None
     path, why = explained(facts, ends, [*causes, firewall])
     assert (path["outcome"], "probably lost" in path["answer"], why) == ("unknown", True, [firewall])
+
+
+@pytest.mark.parametrize(("host", "explains"), [("c1", True), ("c2", False)])
+def test_an_outgoing_rule_explains_a_loss_in_the_tunnel_only_on_the_sending_host(host: str, explains: bool) -> None:
+    facts = healthy()
+    flows_of(facts, "c2").pop()
+    subject = {"kind": "host", "host": host, "peer": "", "name": "tunnel", "key": "udp/6677 out"}
+    cause = {"title": "firewall", "findings": [{"check": "underlay.firewall.ports", "subject": subject}]}
+    assert explained(facts, [end for end, _host in both(topology())], [cause])[1] == ([cause] if explains else [])
 
 
 def test_an_address_outside_is_behind_the_uplink_that_carries_it() -> None:
@@ -450,6 +478,12 @@ def test_the_log_of_a_tracer_is_explained(case: str, dropped: bool, stage: str) 
     found = results("mm_trace", agent_log(case) + foreign)
     assert bool(found.drop_reason) == dropped
     assert any(stage in line for _tool, line in found.lines)
+
+
+@pytest.mark.parametrize(("second", "has_reason"), [("filter", True), ("no-route", False), ("tcp", False)])
+def test_a_tracer_gives_a_reason_only_if_all_packets_are_dropped_for_it(second: str, has_reason: bool) -> None:
+    found = results("mm_trace", agent_log("filter") + agent_log(second).replace("cookie:0", "cookie:1"))
+    assert bool(found.drop_reason) == has_reason
 
 
 def test_pings_under_security_groups_leave_no_flow() -> None:
@@ -737,6 +771,31 @@ def test_replies_that_are_flooded_to_a_stale_mac_address_are_not_delivered() -> 
     assert (traced(facts)["kind"], traced(facts)["hosts"]) == ("wrong_mac", ["c2"])
 
 
+@pytest.mark.parametrize("chain", ["chain", None])
+def test_allowing_a_foreign_mac_address_is_only_advised_for_a_port_with_filters(chain: str | None) -> None:
+    told: Any = topology()
+    told["all_ports"][0]["in_filter"] = chain
+    facts = healthy()
+    flows_of(facts, "c1")[0].update(out_ports=[], from_mac="02:00:00:00:00:09")
+    path = follow(told, facts, *both(told))
+    assert "sends from the MAC address 02:00:00:00:00:09" in path["answer"]
+    assert ("--allowed-address" in path["fix"]) == bool(chain)
+
+
+@pytest.mark.parametrize("floating", [[], ["198.51.100.7"]])
+def test_only_replies_to_source_nat_need_its_state_on_the_other_gateway(floating: list[str]) -> None:
+    told, facts = behind_a_gateway(1)
+    told["all_ports"].append({**told["all_ports"][1], "id": "uplink", "host_id": "id-c3", "interface": "tap-c3"})
+    facts["c3"] = json.loads(json.dumps(facts["c2"]).replace("c2", "c3"))
+    del flows_of(facts, "c1")[1], flows_of(facts, "c2")[0]
+    flows_of(facts, "c3")[:] = [flow("10.0.0.2", "10.0.0.1", TAP, [])]
+    machine = trace.resolve_endpoint(told, "10.0.0.1")
+    machine["floating"] = floating
+    path = follow(told, facts, (machine, "c1"), (trace.resolve_endpoint(told, "external"), None))
+    assert (path["kind"], path["hosts"]) == ("dropped", ["c3"])
+    assert ("c3 may lack the NAT state" in path["answer"]) == (not floating)
+
+
 def test_a_host_without_a_tunnel_zone_explains_a_drop() -> None:
     told, facts = topology(), healthy()
     assert told["members"]
@@ -818,4 +877,17 @@ def test_a_shared_flow_proves_delivery_only_if_the_counts_agree(sent_with_key: i
     count(facts, "c2", received=sent + without_flow)
     facts["c2"]["path_flows"]["ports"] = [{"number": TAP, "received": sent, "sent": 5}, {"number": TUNNEL, "received": 5, "sent": sent}]
     facts["c2"]["path_flows"]["tunnel_keys"] = [{"key": 77, "sent": sent_with_key}, {"key": 78, "sent": sent - sent_with_key}]
+    assert traced(facts)["outcome"] == outcome
+
+
+@pytest.mark.parametrize(("arrived", "outcome"), [(30, "works"), (15, "unknown")])
+def test_the_counts_of_a_shared_flow_are_compared_over_the_same_time(arrived: int, outcome: str) -> None:
+    facts = healthy()
+    facts["c1"]["path_flows"].update(seconds=10.0, window=[100.0, 110.0])  # twice as long as on c2
+    flows_of(facts, "c1")[1].update(sources=[], destinations=[], protocol=None, more=arrived)
+    count(facts, "c1", sent=arrived)
+    flows_of(facts, "c2")[0]["tunnel_keys"] = [77]
+    count(facts, "c2", received=1000)
+    facts["c2"]["path_flows"]["ports"] = [{"number": TAP, "received": 1000, "sent": 5}]
+    facts["c2"]["path_flows"]["tunnel_keys"] = [{"key": 77, "sent": 15}]
     assert traced(facts)["outcome"] == outcome

@@ -284,6 +284,13 @@ def test_a_ttl_of_one_or_less_is_exceeded(cloud, ttl):
     assert (drop_reason(outcome), icmp_error(outcome)) == ("ttl", TIME_EXCEEDED)
 
 
+def test_time_exceeded_quotes_the_packet_as_it_was_before_dnat(cloud):
+    cloud.filter_in("r", rule("dnat", targets=[DB], target_ports=[[0, 0]], action="accept"))
+    outcome = cloud.send("web", routed(OUTSIDE, ttl=1))
+    assert (outcome.endings[0].packet.destination, icmp_error(outcome)) == (DB, TIME_EXCEEDED)
+    assert delivered(outcome.answer, "web").quoted == routed(OUTSIDE, ttl=1)
+
+
 def test_a_ttl_of_two_is_enough(cloud):
     assert delivered(cloud.send("web", routed(ttl=2)), "db").ttl == 1
 
