@@ -56,7 +56,7 @@ class Recorder:
     def bgp(self, state: str) -> None:
         short = self.fleet.bgp_names(self.fleet.hosts["gw1"])[0]
         peer = self.fleet.hosts["rtr1"].address("uplink")
-        shows = ["show ip bgp summary", "show ip bgp summary json", "show ip bgp", "show running-config", "show ip bgp neighbors"]
+        shows = ["show ip bgp summary", "show ip bgp", "show running-config", "show ip bgp neighbors"]
         for host, option in (("gw1", f"-N {short} "), ("rtr1", "")):
             for show in [*shows, *([f"show ip bgp neighbors {peer} advertised-routes"] if host == "gw1" else [])]:
                 name = show.replace(f" {peer}", "").replace(" ", "_")

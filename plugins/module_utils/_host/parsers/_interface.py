@@ -10,7 +10,7 @@
 from __future__ import annotations
 
 import re
-from typing import List, NamedTuple, Optional, TypedDict
+from typing import List, Optional, TypedDict
 
 from ..annotated import Annotated
 from ._memo import memoised
@@ -59,31 +59,21 @@ class Link(TypedDict):
     tx_carrier_errors: Annotated[Optional[int], "Carrier errors since the interface was created (count)."]
 
 
-class Counter(NamedTuple):
-    """Our name for a counter, and where it is in the text and in JSON."""
-
-    name: str
-    table: str
-    column: str
-    json_direction: str
-    json_key: str
-
-
-COUNTERS = (
-    Counter("rx_packets", "RX", "packets", "rx", "packets"),
-    Counter("rx_bytes", "RX", "bytes", "rx", "bytes"),
-    Counter("rx_errors", "RX", "errors", "rx", "errors"),
-    Counter("rx_dropped", "RX", "dropped", "rx", "dropped"),
-    Counter("rx_missed", "RX", "missed", "rx", "missed_errors"),
-    Counter("rx_crc_errors", "RX errors", "crc", "rx", "crc_errors"),
-    Counter("tx_packets", "TX", "packets", "tx", "packets"),
-    Counter("tx_bytes", "TX", "bytes", "tx", "bytes"),
-    Counter("tx_errors", "TX", "errors", "tx", "errors"),
-    Counter("tx_dropped", "TX", "dropped", "tx", "dropped"),
-    Counter("tx_carrier_errors", "TX", "carrier", "tx", "carrier_errors"),
-)
-_COLUMN = {(counter.table, counter.column): counter.name for counter in COUNTERS}
-_COLUMN["RX errors", "missed"] = "rx_missed"  # older iproute2
+# Our name for each counter, by its table and column.
+_COLUMN = {
+    ("RX", "packets"): "rx_packets",
+    ("RX", "bytes"): "rx_bytes",
+    ("RX", "errors"): "rx_errors",
+    ("RX", "dropped"): "rx_dropped",
+    ("RX", "missed"): "rx_missed",
+    ("RX errors", "missed"): "rx_missed",  # older iproute2
+    ("RX errors", "crc"): "rx_crc_errors",
+    ("TX", "packets"): "tx_packets",
+    ("TX", "bytes"): "tx_bytes",
+    ("TX", "errors"): "tx_errors",
+    ("TX", "dropped"): "tx_dropped",
+    ("TX", "carrier"): "tx_carrier_errors",
+}
 _TABLES = ("RX", "RX errors", "TX", "TX errors")
 _TABLE_WORDS = frozenset(
     "bytes packets errors dropped missed overrun mcast bcast compressed otherhost length crc frame fifo nohandler carrier"
@@ -101,13 +91,13 @@ _KINDS = frozenset(
     " ip6tnl ipip ipoib ipvlan ipvtap lowpan macsec macvlan macvtap netdevsim netkit nlmon openvswitch ovs ovpn rmnet sit"
     " team tun vcan veth virt_wifi vlan vrf vti vti6 vxcan vxlan wireguard wwan xfrm".split()
 )
-UDP_TUNNEL_KINDS = ("vxlan", "geneve")
+_UDP_TUNNEL_KINDS = ("vxlan", "geneve")
 _WORD = re.compile(r"[a-z][a-z0-9_-]*")
 _ELSEWHERE = re.compile(r"if[0-9]+|NONE")
 # The end of a line about a port of a bond, which iproute2 4.x prints on a line of its own, flush left.
 _BROKEN_OFF = re.compile(r"ad_(?:actor|partner)_oper_port_state [0-9]{1,3} *")
 _OPER_STATES = ("UNKNOWN", "NOTPRESENT", "DOWN", "LOWERLAYERDOWN", "TESTING", "DORMANT", "UP")
-WITH_MAC = ("ether", "loopback", "infiniband")
+_WITH_MAC = ("ether", "loopback", "infiniband")
 _BLANK = blank(Link)
 
 
@@ -181,7 +171,7 @@ def read_detail(link: Link, line: str) -> bool:
     looks_like_type = not rest or " addrgenmode " in line or " numtxqueues " in line
     if first_word in _KINDS or (looks_like_type and _WORD.fullmatch(first_word)):
         link["kind"] = first_word
-        if first_word in UDP_TUNNEL_KINDS:
+        if first_word in _UDP_TUNNEL_KINDS:
             link["udp_port"] = _destination_port(line.split())
         return True
     return False
@@ -191,7 +181,7 @@ def _read_link_layer(link: Link, line: str) -> None:
     """Read "link/ether 02:99:00:00:00:0f brd …"."""
     first_word, *rest = line.split(None, 2)
     link_type = first_word[len("link/") :]
-    if rest and link_type in WITH_MAC:
+    if rest and link_type in _WITH_MAC:
         link["mac"] = rest[0].lower()
     # "promiscuity" is only printed with -d, as is the line with the type.
     if link_type != "ether" or " promiscuity " in line:

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Parse JSON that may be truncated, preceded by a warning, or followed by another document.
 
-[{"ifname":"lo","mtu":65536},{"ifname":"eth0","mtu":15
+[{"name":"lo","mtu":65536},{"name":"eth0","mtu":15
 
 Documents are read member by member, so everything before a truncation is kept. Complete values become plain Python values. Incomplete
 ones become a Part, which must not be used as a record: its lost fields would appear to be missing on the host. A number, name or word at
@@ -23,14 +23,14 @@ from ._parsed import Unread
 from ._sections import without_codes
 
 _BLANK = re.compile(r"[ \t\r\n]*")
-# Between two members; iproute2 and FRR have released versions that forget the comma, or print two.
+# Between two members; a missing or doubled comma loses nothing.
 _SEPARATOR = re.compile(r"[ \t\r\n,]*")
 _COLON = re.compile(r"[ \t\r\n]*:[ \t\r\n]*")
 # How a document begins, on a line of its own: not like "[detached]" or "{link}" in the text of a tool.
 _DOCUMENT_START = re.compile(r"^[ \t\ufeff]*(?=\[[ \t]*(?:[\[{\]\"\r]|$)|\{[ \t]*(?:[\"}\r]|$))", re.MULTILINE)
 _MAX_PREAMBLE_LENGTH = 2000
 _MAX_NUMBER_LENGTH = 40
-# Real documents nest nine levels deep (nftables rules). The limit keeps hostile input linear.
+# Real documents nest a few levels deep. The limit keeps hostile input linear.
 _MAX_DEPTH = 40
 # The maximum number of recoveries per document.
 _MAX_DAMAGES = 32
@@ -42,7 +42,6 @@ _LEVEL_CHANGE = {"[": 1, "{": 1, "]": -1, "}": -1}
 _TOKEN = re.compile(rf"{_STRING}|[\[\]{{}}]")
 _MAX_RECORD_LENGTH = 20_000
 _SCALAR_MEMBER = re.compile(rf"{_STRING}\s*:\s*(?:{_STRING}|-?[0-9][0-9.eE+-]{{0,39}}|true|false|null)\s*[,}}]")
-_NETWORK = re.compile(r"(?=.{0,5}[0-9:])[0-9A-Fa-f:.]{1,45}(?:/[0-9]{1,3})?")
 _MAX_SAMPLES = 8
 _AFTER_A_NUMBER = frozenset(" \t\r\n,]}")
 
@@ -88,10 +87,6 @@ class Text(NamedTuple):
     def whole(self) -> bool:
         """Whether everything that was opened was also closed."""
         return all(document.whole for document in self.documents)
-
-    def first_member(self, name: str) -> Any:
-        """A member of the first document; None if there is none."""
-        return get(self.documents[0].part, name) if self.documents else None
 
 
 class _ObjectWithDuplicates(dict):  # type: ignore[type-arg]
@@ -187,7 +182,7 @@ def each_object(text: str) -> Iterator[Dict[str, Any]]:
 def records(text: str) -> Tuple[List[Dict[str, Any]], List[Unread]]:
     """Return every complete object in the text's lists, in order, and the positions that could not be parsed.
 
-    iproute2 prints empty objects for filtered entries. These are dropped.
+    Empty objects are dropped.
     """
     content = read(text)
     objects: List[Dict[str, Any]] = []
@@ -210,16 +205,6 @@ def in_text_order(not_read: List[Unread]) -> List[Unread]:
     return sorted(not_read, key=lambda position: (position.line, position.column))
 
 
-def incomplete_records(content: Text) -> Iterator[Part]:
-    """The truncated or damaged objects in the lists of a text."""
-    for document in content.documents:
-        if not document.part.is_list:
-            continue
-        for member in document.part.members:
-            if isinstance(member.value, Part) and not member.value.is_list:
-                yield member.value
-
-
 def items(value: Any) -> Iterator[Tuple[str, Any]]:
     """The members of a complete or partial object, in order and including duplicate names. Empty for other values."""
     if isinstance(value, _ObjectWithDuplicates):
@@ -231,60 +216,16 @@ def items(value: Any) -> Iterator[Tuple[str, Any]]:
     return iter(())
 
 
-def elements(value: Any) -> List[Any]:
-    """The elements of a complete or partial list, without a truncated one. Empty for other values."""
-    if isinstance(value, list):
-        return value
-    if isinstance(value, Part) and value.is_list:
-        return [member.value for member in value.members if not isinstance(member.value, Part)]
-    return []
-
-
-def objects_in(value: Any) -> List[Dict[str, Any]]:
-    """The complete objects in a complete or partial list."""
-    return [element for element in elements(value) if isinstance(element, dict)]
-
-
-def is_network(name: str) -> bool:
-    """Whether a member's name is that of a network, and not that of a list inside a record whose beginning was lost."""
-    return _NETWORK.fullmatch(name) is not None
-
-
-def get(value: Any, name: str) -> Any:
-    """A member of a complete or partial object; None if it is missing or `value` is not an object."""
-    if isinstance(value, dict):
-        return value.get(name)
-    for member_name, member_value in items(value):
-        if member_name == name:
-            return member_value
-    return None
-
-
-def is_int(value: Any) -> bool:
-    """Whether a value is an integer. Python counts booleans as integers; JSON does not."""
-    return isinstance(value, int) and not isinstance(value, bool)
-
-
 def get_int(record: Dict[str, Any], name: str) -> Optional[int]:
     """An integer field, or None if it is missing or has another type."""
     value = record.get(name)
     return value if isinstance(value, int) and not isinstance(value, bool) else None
 
 
-def first_int(record: Dict[str, Any], *names: str) -> Optional[int]:
-    """An integer field whose name differs between releases."""
-    return next(filter(is_int, map(record.get, names)), None)
-
-
 def get_bool(record: Dict[str, Any], name: str) -> Optional[bool]:
     """A boolean field, or None if it is missing or has another type."""
     value = record.get(name)
     return value if isinstance(value, bool) else None
-
-
-def is_true(record: Dict[str, Any], *names: str) -> bool:
-    """Whether any of these fields is `true`."""
-    return any(record.get(name) is True for name in names)
 
 
 def get_str(record: Dict[str, Any], name: str) -> Optional[str]:
@@ -305,14 +246,19 @@ def get_object(record: Dict[str, Any], name: str) -> Dict[str, Any]:
     return value if isinstance(value, dict) else {}
 
 
+def _get_list(record: Dict[str, Any], name: str) -> List[Any]:
+    value = record.get(name)
+    return value if isinstance(value, list) else []
+
+
 def get_objects(record: Dict[str, Any], name: str) -> List[Dict[str, Any]]:
     """The objects in a list field."""
-    return objects_in(record.get(name))
+    return [element for element in _get_list(record, name) if isinstance(element, dict)]
 
 
 def get_strings(record: Dict[str, Any], name: str) -> List[str]:
     """The strings in a list field."""
-    return [element for element in elements(record.get(name)) if isinstance(element, str)]
+    return [element for element in _get_list(record, name) if isinstance(element, str)]
 
 
 class Positions:
@@ -332,11 +278,6 @@ class Positions:
         self._previous = offset
         excerpt = self._text[offset : offset + 80].partition("\n")[0]
         return Unread(self._line, offset - self._line_start + 1, excerpt)
-
-
-def position(text: str, offset: int) -> Unread:
-    """The position of an offset, which may be the end of the text."""
-    return Positions(text).at(offset)
 
 
 def _skip(pattern: re.Pattern[str], text: str, offset: int) -> int:

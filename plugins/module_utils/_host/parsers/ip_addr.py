@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""`ip addr show`: addresses by interface, as iproute2 3.x to 6.x and busybox print them, or with -j.
+"""`ip addr show`: addresses by interface, as iproute2 3.x to 6.x and busybox print them.
 
 2: eth0: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1500 qdisc pfifo_fast state UP qlen 1000
     link/ether 52:54:00:12:34:56 brd ff:ff:ff:ff:ff:ff
@@ -12,11 +12,11 @@
 from __future__ import annotations
 
 import re
-from typing import Any, Dict, List, Optional, TypedDict
+from typing import List, Optional, TypedDict
 
 from ..annotated import Annotated
-from . import _interface, _json
-from ._lines import Scan, list_outcome
+from . import _interface
+from ._lines import Scan
 from ._parsed import Parsed
 
 
@@ -33,18 +33,12 @@ class Address(TypedDict):
 # Lines that describe the interface rather than its addresses, including the counters of -s.
 _OTHER = re.compile(r"\s+(?:link/\S+|valid_lft|altname|alias|[RT]X(?: errors)?:|[0-9][0-9 ]*$|vf [0-9]+|promiscuity)")
 _ADDRESS = re.compile(r"[0-9a-fA-F:.]{2,45}")
-# With -o: one address, its interface before it, and a backslash where the line was folded.
-_FOLDED = re.compile(r"[0-9]{1,10}: +(\S{1,64}) +(inet6? .*)")
 _ADDRESS_BITS = {"inet": 32, "inet6": 128}
 _PREFIX_LENGTH = re.compile(r"[0-9]{1,3}")
 
 
 def parse(text: str) -> Parsed[List[Address]]:
     """The addresses in the tool's order."""
-    return _parse_json(text) if _json.is_json(text) else _parse_plain(text)
-
-
-def _parse_plain(text: str) -> Parsed[List[Address]]:
     scan = Scan(text)
     reader = _Reader()
     for line, _stripped in scan.complete_lines():
@@ -74,11 +68,6 @@ class _Reader:
     def _read_unindented(self, line: str) -> bool:
         if self.link is not None and _interface.is_broken_off(line):
             return True
-        folded = _FOLDED.fullmatch(line)
-        if folded:
-            link, rest = folded.groups()
-            if self._add_address(link, rest.partition("\\")[0].split()):
-                return True
         header = _interface.from_header(line)
         self.link = header["name"] if header else None
         return header is not None
@@ -102,30 +91,3 @@ def _address(link: str, words: List[str]) -> Optional[Address]:
         return None
     scope = options[options.index("scope") + 1] if "scope" in options[:-1] else None
     return Address(link=link, family=family, address=address.lower(), prefix_length=int(length), scope=scope)
-
-
-def _parse_json(text: str) -> Parsed[List[Address]]:
-    records, not_read = _json.records(text)
-    # An interface's name precedes its addresses, so it survives truncation.
-    interfaces = [*records, *_json.incomplete_records(_json.read(text))]
-    addresses: List[Address] = []
-    for interface in interfaces:
-        link = _json.get(interface, "ifname")
-        if isinstance(link, str):
-            entries = _json.objects_in(_json.get(interface, "addr_info"))
-            addresses.extend(filter(None, (_from_json(link, entry) for entry in entries)))
-    return list_outcome(text, addresses, not_read)
-
-
-def _from_json(link: str, entry: Dict[str, Any]) -> Optional[Address]:
-    family = _json.get_str(entry, "family")
-    address = _json.get_str(entry, "local")
-    if address is None or family not in _ADDRESS_BITS:
-        return None
-    return Address(
-        link=link,
-        family=family,
-        address=address.lower(),
-        prefix_length=_json.get_int(entry, "prefixlen"),
-        scope=_json.get_str(entry, "scope"),
-    )

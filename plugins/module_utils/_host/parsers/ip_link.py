@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""`ip -s -s -d link show`: interfaces with their flags and counters, as iproute2 3.x to 6.x and busybox print them, or with -j.
+"""`ip -s -s -d link show`: interfaces with their flags and counters, as iproute2 3.x to 6.x and busybox print them.
 
 2: eth0@if348: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1500 qdisc noqueue master br0 state UP mode DEFAULT group default qlen 1000
     link/ether 02:99:00:00:00:0f brd ff:ff:ff:ff:ff:ff link-netnsid 0 promiscuity 0  minmtu 68 maxmtu 65535
@@ -15,11 +15,11 @@
 
 from __future__ import annotations
 
-from typing import Any, Dict, List, Optional
+from typing import List, Optional
 
-from . import _interface, _json, _usual
+from . import _interface, _usual
 from ._interface import Link
-from ._lines import Scan, list_outcome
+from ._lines import Scan
 from ._numbers import maybe_integers
 from ._parsed import Parsed
 
@@ -31,10 +31,6 @@ def parse(text: str, tap_counters: bool = True) -> Parsed[List[Link]]:
     usual = _usual.links(text, tap_counters)
     if usual is not None:
         return usual
-    return _parse_json(text) if _json.is_json(text) else _parse_plain(text)
-
-
-def _parse_plain(text: str) -> Parsed[List[Link]]:
     scan = Scan(text)
     reader = _Reader()
     # A truncated line is rejected: "mtu 150" may have been 1500.
@@ -90,33 +86,3 @@ class _Reader:
                 if name:
                     link[name] = value  # type: ignore[literal-required]
         return True
-
-
-def _parse_json(text: str) -> Parsed[List[Link]]:
-    records, not_read = _json.records(text)
-    links = [_from_json(record) for record in records if _json.get_str(record, "ifname")]
-    return list_outcome(text, links, not_read)
-
-
-def _from_json(record: Dict[str, Any]) -> Link:
-    link = _interface.new_link(record["ifname"], _json.get_int(record, "ifindex"), _json.get_strings(record, "flags"))
-    link["oper_state"] = _json.get_str(record, "operstate")
-    link["mtu"] = _json.get_int(record, "mtu")
-    link["qdisc"] = _json.get_str(record, "qdisc")
-    link["master"] = _json.get_str(record, "master")
-    link["parent"] = _json.get_str(record, "link")
-    link_type = _json.get_str(record, "link_type")
-    if link_type in _interface.WITH_MAC:
-        link["mac"] = _json.get_str(record, "address")
-    # "promiscuity" is only printed with -d, as is the kind.
-    if link_type != "ether" or "promiscuity" in record:
-        link["kind"] = link_type
-    details = _json.get_object(record, "linkinfo")
-    link["kind"] = _json.get_str(details, "info_kind") or link["kind"]
-    if link["kind"] in _interface.UDP_TUNNEL_KINDS:
-        link["udp_port"] = _json.get_int(_json.get_object(details, "info_data"), "port")
-    statistics = _json.get_object(record, "stats64") or _json.get_object(record, "stats")
-    for counter in _interface.COUNTERS:
-        direction = _json.get_object(statistics, counter.json_direction)
-        link[counter.name] = _json.get_int(direction, counter.json_key)  # type: ignore[literal-required]
-    return link

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""`ip -4 neigh show`: the neighbour table, as iproute2 3.x to 6.x and busybox print it, or with -j.
+"""`ip -4 neigh show`: the neighbour table, as iproute2 3.x to 6.x and busybox print it.
 
 10.0.0.1 dev eth0 lladdr 52:54:00:aa:bb:cc REACHABLE
 10.0.0.9 dev eth0  FAILED
@@ -9,11 +9,10 @@
 from __future__ import annotations
 
 import re
-from typing import Any, Dict, List, Optional, TypedDict
+from typing import List, Optional, TypedDict
 
 from ..annotated import Annotated
-from . import _json
-from ._lines import each_line, list_outcome
+from ._lines import each_line
 from ._parsed import Parsed
 
 
@@ -32,7 +31,7 @@ _ADDRESS = re.compile(r"[0-9]{1,3}(?:\.[0-9]{1,3}){3}|[0-9a-fA-F]{0,4}:[0-9a-fA-
 
 def parse(text: str) -> Parsed[List[Neighbour]]:
     """The entries in the tool's order."""
-    return _parse_json(text) if _json.is_json(text) else each_line(text, _neighbour)
+    return each_line(text, _neighbour)
 
 
 def _neighbour(line: str) -> Optional[Neighbour]:
@@ -52,20 +51,3 @@ def _neighbour(line: str) -> Optional[Neighbour]:
 
 def _last(states: List[str]) -> Optional[str]:
     return states[-1] if states else None
-
-
-def _parse_json(text: str) -> Parsed[List[Neighbour]]:
-    records, not_read = _json.records(text)
-    return list_outcome(text, list(filter(None, map(_from_json, records))), not_read)
-
-
-def _from_json(record: Dict[str, Any]) -> Optional[Neighbour]:
-    address = _json.get_str(record, "dst")
-    if address is None:
-        return None
-    return Neighbour(
-        address=address,
-        link=_json.get_str(record, "dev"),
-        mac=_json.get_lower(record, "lladdr"),
-        state=_last(_json.get_strings(record, "state")),
-    )

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""`ip netns list`: network namespaces; newer releases add the id that the kernel gave them here. Also with -j.
+"""`ip netns list`: network namespaces; newer releases add the id that the kernel gave them here.
 
 mbgp1_ns
 bgp-0a1b2c3 (id: 0)
@@ -11,9 +11,8 @@ from __future__ import annotations
 import re
 from typing import List, Optional, TypedDict
 
-from . import _json
 from ._errors import error_message
-from ._lines import each_line, list_outcome, outcome
+from ._lines import each_line, outcome
 from ._numbers import optional_int
 from ._parsed import Parsed
 
@@ -31,8 +30,6 @@ _LINE = re.compile(r"([^\s:/]{1,255})(?: \(id: ([0-9]{1,10})\))?")
 
 def parse(text: str) -> Parsed[List[Namespace]]:
     """The namespaces in the tool's order."""
-    if _json.is_json(text):
-        return _parse_json(text)
     if error_message(text):
         return outcome(text, [], False, [])
     return each_line(text, _namespace)
@@ -44,10 +41,3 @@ def _namespace(line: str) -> Optional[Namespace]:
         return None
     name, number = match.groups()
     return Namespace(name=name, id=optional_int(number))
-
-
-def _parse_json(text: str) -> Parsed[List[Namespace]]:
-    records, not_read = _json.records(text)
-    named = [record for record in records if _json.get_str(record, "name")]
-    namespaces = [Namespace(name=record["name"], id=_json.get_int(record, "id")) for record in named]
-    return list_outcome(text, namespaces, not_read)

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""`ip -4 route show`: routes, as iproute2 3.x to 6.x and busybox print them, or with -j.
+"""`ip -4 route show`: routes, as iproute2 3.x to 6.x and busybox print them.
 
 default via 10.0.0.1 dev eth0 proto static metric 100
 10.0.0.0/24 dev eth0 proto kernel scope link src 10.0.0.4 linkdown
@@ -13,10 +13,9 @@ blackhole 10.9.0.0/16
 from __future__ import annotations
 
 import re
-from typing import Any, Dict, List, NamedTuple, Optional, TypedDict
+from typing import Dict, List, NamedTuple, Optional, TypedDict
 
-from . import _json
-from ._lines import Scan, list_outcome
+from ._lines import Scan
 from ._numbers import maybe_integer
 from ._parsed import Parsed, blank
 
@@ -51,7 +50,18 @@ _DETAILS = ("nh_info", "cache")
 
 def parse(text: str) -> Parsed[List[Route]]:
     """The routes in the tool's order."""
-    return _parse_json(text) if _json.is_json(text) else _parse_plain(text)
+    scan = Scan(text)
+    table = _Table()
+    for line, _stripped in scan.complete_lines():
+        words = line.text.split()
+        if line.text[0].isspace() and words[0] in _DETAILS:
+            continue
+        reading = table.add(words)
+        if reading.route is None:
+            scan.reject(line)
+        elif reading.unknown_word is not None:
+            scan.reject(line, column=line.text.index(reading.unknown_word) + 1)
+    return scan.result(table.routes, understood=bool(table.routes))
 
 
 class _Reading(NamedTuple):
@@ -91,23 +101,6 @@ class _Table:
             self.routes.append(reading.route)
         self._has_next_hops = True
         return reading
-
-
-def _parse_plain(text: str) -> Parsed[List[Route]]:
-    scan = Scan(text)
-    table = _Table()
-    for line, _stripped in scan.complete_lines():
-        # -o prints a backslash in place of each newline.
-        for part in line.text.split("\\"):
-            words = part.split()
-            if not words or (part[0].isspace() and words[0] in _DETAILS):
-                continue
-            reading = table.add(words)
-            if reading.route is None:
-                scan.reject(line)
-            elif reading.unknown_word is not None:
-                scan.reject(line, column=line.text.index(reading.unknown_word) + 1)
-    return scan.result(table.routes, understood=bool(table.routes))
 
 
 def _read_route(words: List[str]) -> _Reading:
@@ -183,39 +176,3 @@ def _skip_qualifier(keyword: str, words: List[str], index: int) -> int:
     qualifiers = ("inet", "inet6") if keyword == "via" else ("lock",)
     is_qualified = words[index] in qualifiers and index + 1 < len(words)
     return index + 1 if is_qualified else index
-
-
-def _parse_json(text: str) -> Parsed[List[Route]]:
-    records, not_read = _json.records(text)
-    routes = [route for record in records for route in _from_json(record)]
-    return list_outcome(text, routes, not_read)
-
-
-def _from_json(record: Dict[str, Any]) -> List[Route]:
-    # With `encap ip` a second "dst" follows: the tunnel's far end.
-    destinations = (value for name, value in _json.items(record) if name == "dst" and isinstance(value, str))
-    destination = _destination(next(destinations, ""))
-    if destination is None:
-        return []
-    route = _new_route(destination, _json.get_str(record, "type") or "unicast")
-    route = _with_next_hop(route, record)
-    route["metric"] = _json.get_int(record, "metric")
-    route["source"] = _json.get_str(record, "prefsrc")
-    route["table"] = _json.get_str(record, "table")
-    next_hops = _json.get_objects(record, "nexthops")
-    if not next_hops:
-        return [route]
-    route["multipath"] = True
-    return [_with_next_hop(route, next_hop) for next_hop in next_hops]
-
-
-def _with_next_hop(route: Route, next_hop: Dict[str, Any]) -> Route:
-    gateway = _json.get_str(next_hop, "gateway") or _json.get_str(_json.get_object(next_hop, "via"), "host")
-    flags = _json.get_strings(next_hop, "flags")
-    return {
-        **route,
-        "gateway": gateway or route["gateway"],
-        "link": _json.get_str(next_hop, "dev") or route["link"],
-        "linkdown": "linkdown" in flags,
-        "dead": "dead" in flags,
-    }

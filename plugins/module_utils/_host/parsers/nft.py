@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""`nft list ruleset`, and the same with -j: chains and rules of nftables in the terms of iptables.
+"""`nft list ruleset`: chains and rules of nftables in the terms of iptables.
 
 table inet firewall {
         chain input {
@@ -18,8 +18,7 @@ from __future__ import annotations
 import re
 from typing import Dict, List, NamedTuple, Optional, TypedDict
 
-from . import _json, _nft_json
-from ._lines import Scan, lines, outcome
+from ._lines import Scan, lines
 from ._numbers import maybe_integer
 from ._packet_filter import Chain, Match, Rule, match, new_rule
 from ._parsed import Parsed
@@ -95,15 +94,7 @@ _BEGINNINGS = _ACTIONS | _UNDECIDABLE | _FIELD_PREFIXES | _META | _ENDS | {"fib"
 
 
 def parse(text: str) -> Parsed[Ruleset]:
-    """The whole rule set, in either form."""
-    if not _json.is_json(text):
-        return _parse_text(text)
-    converted, not_read = _nft_json.as_text(text)
-    ruleset = _parse_text(converted).data
-    return outcome(text, ruleset, any(ruleset.values()) or not not_read, not_read)
-
-
-def _parse_text(text: str) -> Parsed[Ruleset]:
+    """The whole rule set."""
     scan = Scan(text)
     reader = _RulesetReader()
     for line in lines(text):

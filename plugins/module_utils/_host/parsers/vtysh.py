@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read the BGP summary of Quagga and FRR, as text and as FRR's JSON.
+"""Read the BGP summary of Quagga and FRR.
 
     BGP router identifier 203.0.113.10, local AS number 64513 vrf-id 0
     RIB entries 4, using 768 bytes of memory
@@ -16,10 +16,10 @@ from __future__ import annotations
 
 import re
 from collections import deque
-from typing import Any, Deque, Dict, List, Optional, Tuple
+from typing import Any, Deque, Dict, List, Optional
 
-from . import _json, _numbers
-from ._lines import Line, Scan, lines, outcome, strip_ansi
+from . import _numbers
+from ._lines import Line, Scan, lines, strip_ansi
 from ._numbers import maybe_integer
 from ._parsed import Parsed
 
@@ -65,7 +65,7 @@ _UNIT_SECONDS = {"y": 365 * 86400, "w": 7 * 86400, "d": 86400, "h": 3600, "m": 6
 
 
 def parse_summary(text: str) -> Parsed[Summary]:
-    """``show ip bgp summary``, ``show bgp summary`` and their JSON.
+    """``show ip bgp summary`` or ``show bgp summary``.
 
     Data: software (quagga, frr or None), router_id, local_as, peers. A peer has address, family (as printed, or None),
     remote_as, state (idle, idle_admin, idle_max_prefixes, connect, active, open_sent, open_confirm, established, clearing,
@@ -74,7 +74,15 @@ def parse_summary(text: str) -> Parsed[Summary]:
     description.
     """
     text = strip_ansi(text)
-    return _parse_json(text) if _json.is_json(text) else _parse_text(text)
+    scan = Scan(text)
+    reader = _TableReader(scan)
+    for line in lines(text):
+        if line.terminated:
+            reader.read(line)
+        else:
+            # Any of its columns may be cut short.
+            scan.truncated = True
+    return scan.result(reader.summary, reader.understood, incomplete=bool(reader.wrapped_address))
 
 
 def _empty_summary() -> Summary:
@@ -97,11 +105,6 @@ def maybe_as_number(text: str) -> Optional[int]:
         return None
 
 
-def as_number_of_json(value: Any) -> Optional[int]:
-    """An AS number of FRR's JSON: a number, or a text in dotted notation; None for anything else."""
-    return maybe_as_number(str(value))
-
-
 def uptime(text: str) -> Optional[int]:
     """Seconds of ``00:00:33``, ``1d02h03m``, ``05w6d07h``, ``01y02w3d``; None for ``never``; ValueError otherwise."""
     if text == "never":
@@ -113,18 +116,6 @@ def uptime(text: str) -> Optional[int]:
     if not _UPTIME_UNITS.fullmatch(text):
         raise ValueError("not a duration: " + text[:40])
     return sum(int(count) * _UNIT_SECONDS[unit] for count, unit in re.findall(r"([0-9]+)([ywdhm])", text))
-
-
-def _parse_text(text: str) -> Parsed[Summary]:
-    scan = Scan(text)
-    reader = _TableReader(scan)
-    for line in lines(text):
-        if line.terminated:
-            reader.read(line)
-        else:
-            # Any of its columns may be cut short.
-            scan.truncated = True
-    return scan.result(reader.summary, reader.understood, incomplete=bool(reader.wrapped_address))
 
 
 class _TableReader:
@@ -269,102 +260,3 @@ def _read_state(peer: Peer, word: str) -> None:
         peer["state"] = _STATES[word]
     elif not word[0].isalpha():
         raise ValueError("not a state")
-
-
-_FAMILIES = {
-    "ipv4Unicast": "IPv4 Unicast",
-    "ipv6Unicast": "IPv6 Unicast",
-    "ipv4Multicast": "IPv4 Multicast",
-    "ipv6Multicast": "IPv6 Multicast",
-    "l2VpnEvpn": "L2VPN EVPN",
-}
-
-
-_IDLE_REASONS = {"Admin": "idle_admin", "PfxCt": "idle_max_prefixes"}
-# How deep a lone message may be nested: {"vrf": {"ipv4Unicast": {"warning": …}}}
-_MAX_DEPTH = 4
-
-
-def _parse_json(text: str) -> Parsed[Summary]:
-    """FRR's JSON: one object by family, or (older FRR, one family asked for) the family's object itself; maybe by VRF."""
-    summary = _empty_summary()
-    summary["software"] = "frr"
-    content = _json.read(text)
-    reports_no_peers = False
-    foreign = []
-    for document in content.documents:
-        tables = _find_tables(document.part)
-        for family, table in tables:
-            _add_table(summary, family, table)
-        if document.whole and _reports_no_peers(document.part):
-            reports_no_peers = True
-        elif not tables:
-            foreign.append(_json.position(content.text, document.begin))
-    is_flawless = content.whole and not foreign
-    is_recognised = reports_no_peers or summary["router_id"] is not None
-    understood = bool(summary["peers"]) or (is_recognised and is_flawless)
-    return outcome(text, summary, understood, foreign + content.unread)
-
-
-def _reports_no_peers(document: _json.Part) -> bool:
-    """Whether FRR only reports that no neighbour is configured: {}, {"error": {"message": …}} (5.0), {"ipv4Unicast": {"warning": …}}, …"""
-    if not document.members:
-        return True
-    innermost: Any = document
-    for _depth in range(_MAX_DEPTH):
-        values = [value for _name, value in _json.items(innermost)]
-        if len(values) != 1:
-            break
-        innermost = values[0]
-    return isinstance(innermost, str) and _NO_NEIGHBOUR.fullmatch(innermost) is not None
-
-
-def _find_tables(tree: Any, depth: int = 0) -> List[Tuple[Optional[str], Any]]:
-    """(family, object with peers) of every family, found at most two levels down (VRF, family)."""
-    if any(name in ("peers", "routerId") for name, _value in _json.items(tree)):
-        return [(None, tree)]
-    if depth == 2:
-        return []
-    tables: List[Tuple[Optional[str], Any]] = []
-    for name, subtree in _json.items(tree):
-        for family, table in _find_tables(subtree, depth + 1):
-            tables.append((family or _FAMILIES.get(name, name), table))
-    return tables
-
-
-def _add_table(summary: Summary, family: Optional[str], table: Any) -> None:
-    """Read one address family's object, which may be incomplete."""
-    router_id = _json.get(table, "routerId")
-    if not summary["router_id"]:
-        summary["router_id"] = router_id if isinstance(router_id, str) else None
-    if not summary["local_as"]:
-        summary["local_as"] = as_number_of_json(_json.get(table, "as"))
-    for address, record in _json.items(_json.get(table, "peers")):
-        if isinstance(record, dict):
-            summary["peers"].append(_json_peer(address, record, family))
-
-
-def _json_peer(address: str, record: Dict[str, Any], family: Optional[str]) -> Peer:
-    state = _STATES.get(_json.get_str(record, "state") or "")
-    reason = _json.get_str(record, "peerState")
-    if state == "idle" and reason in _IDLE_REASONS:
-        state = _IDLE_REASONS[reason]
-    is_established = state == "established"
-    return {
-        "address": address,
-        "family": family,
-        "remote_as": as_number_of_json(record.get("remoteAs")),
-        "state": state,
-        "policy_blocked": reason == "Policy" if is_established and reason is not None else None,
-        "prefixes_received": _json.first_int(record, "pfxRcd", "prefixReceivedCount") if is_established else None,
-        "prefixes_sent": _json.get_int(record, "pfxSnt"),
-        "uptime_s": _json_uptime_s(record),
-        "description": _json.get_str(record, "desc"),
-    }
-
-
-def _json_uptime_s(record: Dict[str, Any]) -> Optional[int]:
-    milliseconds = _json.get_int(record, "peerUptimeMsec")
-    if milliseconds is None or record.get("peerUptime") == "never":
-        return None
-    return milliseconds // 1000

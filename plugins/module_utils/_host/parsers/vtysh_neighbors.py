@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read ``show ip bgp neighbors`` of Quagga and FRR, as text and as FRR's JSON; also what midonet-cli shows as a port's bgp-status.
+"""Read ``show ip bgp neighbors`` of Quagga and FRR; also what midonet-cli shows as a port's bgp-status.
 
     BGP neighbor is 203.0.113.1, remote AS 64512, local AS 64513, external link
       BGP version 4, remote router ID 203.0.113.1, local router ID 203.0.113.10
@@ -23,11 +23,10 @@ import json
 import re
 from typing import Any, Callable, Dict, List, Optional, Tuple, TypedDict
 
-from . import _json
-from ._lines import MAX_ERROR_LENGTH, Scan, lines, list_outcome, outcome, strip_ansi
+from ._lines import Scan, lines, strip_ansi
 from ._numbers import maybe_integer
 from ._parsed import Parsed, blank
-from .vtysh import ERROR, as_number_of_json, maybe_as_number, uptime
+from .vtysh import ERROR, maybe_as_number, uptime
 
 
 class Neighbour(TypedDict):
@@ -215,14 +214,6 @@ _MESSAGE = re.compile(r'^ +"([^"\n]{1,64})": ?\{\n +"lastShutdownDescription": ?
 def parse(text: str) -> Parsed[List[Neighbour]]:
     """Every neighbour in its order."""
     text = strip_ansi(text)
-    return _parse_json(text) if _json.is_json(text) else _parse_text(text)
-
-
-def _new_neighbour(address: str) -> Neighbour:
-    return {**blank(Neighbour), "address": address, "admin_down": False}
-
-
-def _parse_text(text: str) -> Parsed[List[Neighbour]]:
     scan = Scan(text)
     peers: List[Neighbour] = []
     for line, stripped in scan.complete_lines(reject_truncated=False):
@@ -241,6 +232,10 @@ def _parse_text(text: str) -> Parsed[List[Neighbour]]:
         if peer["address"] in messages:
             peer["last_reset_reason"] = _with_message(peer["last_reset_reason"], _unquote(messages[peer["address"]]))
     return scan.result(peers, understood=bool(peers), incomplete=any(peer["state"] is None for peer in peers))
+
+
+def _new_neighbour(address: str) -> Neighbour:
+    return {**blank(Neighbour), "address": address, "admin_down": False}
 
 
 def _is_error(line: str) -> bool:
@@ -304,106 +299,3 @@ def _with_message(reason: Optional[str], message: Optional[str]) -> Optional[str
     if message:
         reason = f'{reason} "{message}"'
     return reason[:300]
-
-
-def _parse_json(text: str) -> Parsed[List[Neighbour]]:
-    """Neighbours by address, maybe one level down by VRF."""
-    content = _json.read(text)
-    peers: List[Neighbour] = []
-    error: Optional[str] = None
-    for document in content.documents:
-        for name, value in _json.items(document.part):
-            peers += _json_neighbours(name, value)
-            if name in ("warning", "bgpNoSuchNeighbor"):
-                error = f"{name}: {value}"[:MAX_ERROR_LENGTH]
-    if peers:
-        return outcome(text, peers, True, content.unread)
-    if error:
-        return outcome(text, peers, False, [], error)
-    foreign = [document for document in content.documents if document.part.members]
-    first_foreign = [_json.position(content.text, document.begin) for document in foreign[:1]]
-    return list_outcome(text, peers, first_foreign + content.unread)
-
-
-def _json_neighbours(name: str, value: Any) -> List[Neighbour]:
-    """The neighbour in a top-level member, or the neighbours in it if it is a VRF."""
-    if _is_neighbour(value):
-        return [_json_neighbour(name, value)]
-    return [_json_neighbour(address, record) for address, record in _json.items(value) if _is_neighbour(record)]
-
-
-def _is_neighbour(value: Any) -> bool:
-    return isinstance(value, dict) and ("remoteAs" in value or "bgpState" in value)
-
-
-def _json_neighbour(address: str, record: Dict[str, Any]) -> Neighbour:
-    state = _STATES.get(str(record.get("bgpState")).lower())
-    statistics = _json.get_object(record, "messageStats")
-    families = [family for family in _json.get_object(record, "addressFamilyInfo").values() if isinstance(family, dict)]
-    remote_router_id = _json.get_str(record, "remoteRouterId")
-    connection = {} if record.get("portLocal") == -1 else record  # -1: there is no connection
-    peer = Neighbour(
-        address=address,
-        remote_as=as_number_of_json(record.get("remoteAs")),
-        local_as=as_number_of_json(record.get("localAs")),
-        external=_json_is_external(record),
-        state=state,
-        admin_down=_json.is_true(record, "adminShutDown"),
-        remote_router_id=None if remote_router_id == "0.0.0.0" else remote_router_id,
-        local_router_id=_json.get_str(record, "localRouterId"),
-        hostname=_json.get_str(record, "hostname"),
-        description=_json.get_str(record, "nbrDesc"),
-        up_s=_seconds(record, "bgpTimerUpMsec"),
-        hold_time_s=_seconds(record, "bgpTimerHoldTimeMsecs"),
-        keepalive_s=_seconds(record, "bgpTimerKeepAliveIntervalMsecs"),
-        configured_hold_time_s=_seconds(record, "bgpTimerConfiguredHoldTimeMsecs"),
-        configured_keepalive_s=_seconds(record, "bgpTimerConfiguredKeepAliveIntervalMsecs"),
-        connect_retry_s=_json.get_int(record, "connectRetryTimer"),
-        accepted_prefixes=_json_accepted_prefixes(families),
-        policy_blocked=any(map(_lacks_policy, families)) if state == "established" else None,
-        opens_received=_json.get_int(statistics, "opensRecv"),
-        notifications_sent=_json.get_int(statistics, "notificationsSent"),
-        notifications_received=_json.get_int(statistics, "notificationsRecv"),
-        in_queue=_json.get_int(statistics, "depthInq"),
-        out_queue=_json.get_int(statistics, "depthOutq"),
-        connections_established=_json.get_int(record, "connectionsEstablished"),
-        connections_dropped=_json.get_int(record, "connectionsDropped"),
-        last_reset_s=_seconds(record, "lastResetTimerMsecs"),
-        last_reset_reason=_json_reset_reason(record),
-        password=bool(record.get("authenticationEnabled")) if "connectRetryTimer" in record else None,
-        local_address=_json.get_str(connection, "hostLocal"),
-        local_port=_json.get_int(connection, "portLocal"),
-        foreign_port=_json.get_int(connection, "portForeign"),
-    )
-    _apply_admin_down(peer)
-    return peer
-
-
-def _json_is_external(record: Dict[str, Any]) -> Optional[bool]:
-    if _json.is_true(record, "nbrExternalLink"):
-        return True
-    return False if _json.is_true(record, "nbrInternalLink") else None
-
-
-def _json_accepted_prefixes(families: List[Dict[str, Any]]) -> Optional[int]:
-    counts = [family["acceptedPrefixCounter"] for family in families if _json.is_int(family.get("acceptedPrefixCounter"))]
-    return sum(counts) if counts else None
-
-
-def _lacks_policy(family: Dict[str, Any]) -> bool:
-    return bool(family.get("inboundEbgpRequiresPolicy") or family.get("outboundEbgpRequiresPolicy"))
-
-
-def _json_reset_reason(record: Dict[str, Any]) -> Optional[str]:
-    """Why the session was last reset, worded as in the text form."""
-    reason = _json.get_str(record, "lastResetDueTo")
-    notification = record.get("lastNotificationReason")
-    if notification and reason and reason.startswith("BGP Notification"):
-        direction = "sent" if reason.endswith(("send", "sent")) else "received"
-        reason = f"Notification {direction} ({notification})"
-    return _with_message(reason, _json.get_str(record, "lastShutdownDescription"))
-
-
-def _seconds(record: Dict[str, Any], key: str) -> Optional[int]:
-    milliseconds = _json.get_int(record, key)
-    return None if milliseconds is None else milliseconds // 1000

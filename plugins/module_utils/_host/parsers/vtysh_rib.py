@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read the BGP table of Quagga and FRR, and the part of it that a neighbour is sent, as text and as FRR's JSON.
+"""Read the BGP table of Quagga and FRR, and the part of it that a neighbour is sent.
 
     BGP table version is 2, local router ID is 203.0.113.10, vrf id 0
        Network          Next Hop            Metric LocPrf Weight Path
@@ -19,9 +19,9 @@ A network is only printed in the row of its first path, and a long one wraps the
 from __future__ import annotations
 
 import re
-from typing import Any, Dict, Iterator, List, NamedTuple, Optional, TypedDict
+from typing import List, NamedTuple, Optional, TypedDict
 
-from . import _json, _numbers
+from . import _numbers
 from ._lines import MAX_ERROR_LENGTH, Line, lines, outcome, strip_ansi, unread
 from ._numbers import maybe_integer, optional_int
 from ._parsed import Parsed, Unread
@@ -75,7 +75,6 @@ _REFUSAL = re.compile(r"%? ?No (?:such neighbor|BGP process|BGP prefixes|neighbo
 _EMPTY = re.compile(r"%? ?No BGP (?:prefixes|network)\b.*|No BGP prefixes displayed.*", re.IGNORECASE)
 
 _ORIGINS = {"i": "igp", "e": "egp", "?": "incomplete"}
-_ORIGIN_NAMES = {"igp": "igp", "egp": "egp", "incomplete": "incomplete", "i": "igp", "e": "egp", "?": "incomplete"}
 _STATUS = {"s": "suppressed", "d": "damped", "h": "history", "u": "unsorted", "r": "rib_failure", "S": "stale", "R": "removed"}
 _STATUS_FIELD = re.compile(r"[ sdhurSRVIN*>=i]{2,12}")
 _NETWORK = re.compile(r"([0-9]{1,3}(?:\.[0-9]{1,3}){3})(?:/([0-9]{1,2}))?|[0-9a-fA-F:.]{2,45}/[0-9]{1,3}")
@@ -84,9 +83,8 @@ _PATH = re.compile(r"(?:([0-9,{}() .]{1,2000}?) )?([ie?])")
 
 
 def parse(text: str) -> Parsed[Table]:
-    """``show ip bgp``, ``show ip bgp neighbors A advertised-routes``, and their JSON. A table without its last lines is partial."""
-    text = strip_ansi(text)
-    return _parse_json(text) if _json.is_json(text) else _parse_text(text)
+    """``show ip bgp`` or ``show ip bgp neighbors A advertised-routes``. A table without its last lines is partial."""
+    return _parse_text(strip_ansi(text))
 
 
 def parse_part(text: str) -> Parsed[Table]:
@@ -317,100 +315,3 @@ def _lacks_rows(table: Table) -> bool:
 def count_networks(routes: List[Route]) -> int:
     """The number of different networks."""
     return len({route["network"] for route in routes})
-
-
-_TABLES = ("routes", "advertisedRoutes", "receivedRoutes")
-_COUNTERS = ("totalPrefixCounter", "totalRoutes")
-
-
-_JSON_STATUS = {
-    "suppressed": "suppressed",
-    "damped": "damped",
-    "history": "history",
-    "ribFailure": "rib_failure",
-    "stale": "stale",
-    "removed": "removed",
-}
-
-
-def _parse_json(text: str) -> Parsed[Table]:
-    """Read one network at a time, so that truncated input keeps its complete networks."""
-    table = _empty_table()
-    table["software"] = "frr"
-    content = _json.read(text)
-    warnings: List[str] = []
-    foreign: List[Unread] = []
-    has_table = False
-    for document in content.documents:
-        json_tables = _find_tables(document.part)
-        for json_table in json_tables:
-            _add_json_table(table, json_table)
-            has_table = True
-        warning = _json.get(document.part, "warning")
-        if isinstance(warning, str):
-            warnings.append(warning[:MAX_ERROR_LENGTH] or "warning")
-        elif document.part.members and not json_tables:
-            foreign.append(_json.position(content.text, document.begin))
-    if warnings and not has_table:
-        return outcome(text, table, False, [], warnings[0])
-    # An empty object is FRR's answer without a table.
-    not_read = foreign + content.unread
-    return outcome(text, table, bool(table["routes"]) or not not_read, not_read)
-
-
-def _find_tables(tree: Any, depth: int = 0) -> List[Any]:
-    """The objects that have a table, found at most two levels down (VRF, family)."""
-    if any(name in _TABLES for name, _value in _json.items(tree)):
-        return [tree]
-    if depth == 2:
-        return []
-    return [table for _name, subtree in _json.items(tree) for table in _find_tables(subtree, depth + 1)]
-
-
-def _add_json_table(table: Table, json_table: Any) -> None:
-    for name, value in _json.items(json_table):
-        if name in ("routerId", "bgpLocalRouterId") and isinstance(value, str):
-            table["router_id"] = table["router_id"] or value
-        elif name == "localAS":
-            table["local_as"] = value if isinstance(value, int) else _as_number(str(value))
-        elif name in _COUNTERS and isinstance(value, int) and table["displayed_networks"] is None:
-            table["displayed_networks"] = value
-        elif name in _TABLES:
-            table["routes"].extend(_json_routes(value))
-
-
-def _json_routes(paths_by_network: Any) -> Iterator[Route]:
-    for network, paths in _json.items(paths_by_network):
-        if not _json.is_network(network):
-            continue
-        if isinstance(paths, dict):
-            yield _json_route(network, paths)
-        for path in _json.objects_in(paths):
-            yield _json_route(network, path)
-
-
-def _json_route(network: str, path: Dict[str, Any]) -> Route:
-    origin = path.get("origin") or path.get("bgpOriginCode")
-    # Advertised routes use the same status symbols as the text format.
-    symbols = _json.get_object(path, "appliedStatusSymbols")
-    return Route(
-        network=network,
-        valid=_json.is_true(path, "valid") or _json.is_true(symbols, "*"),
-        best=_json.is_true(path, "bestpath", "best") or _json.is_true(symbols, ">"),
-        multipath=_json.is_true(path, "multipath") or _json.is_true(symbols, "="),
-        internal=path.get("pathFrom") == "internal" or _json.is_true(path, "internal") or _json.is_true(symbols, "i"),
-        status=[name for key, name in _JSON_STATUS.items() if path.get(key) is True],
-        next_hop=_json_next_hop(path),
-        metric=_json.first_int(path, "metric", "med"),
-        local_preference=_json.first_int(path, "locPrf", "localPref"),
-        weight=_json.get_int(path, "weight"),
-        as_path=str(path.get("path") or ""),
-        origin=_ORIGIN_NAMES.get(origin.lower()) if isinstance(origin, str) else None,
-    )
-
-
-def _json_next_hop(path: Dict[str, Any]) -> Optional[str]:
-    for next_hop in _json.get_objects(path, "nexthops"):
-        if next_hop.get("used"):
-            return _json.get_str(next_hop, "ip")
-    return _json.get_str(path, "nextHop")

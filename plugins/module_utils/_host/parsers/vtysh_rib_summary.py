@@ -47,7 +47,7 @@ _FOOT = re.compile(r"\n[ \r]*\n *(?:Displayed|Total number) [^\n]*\n[\s]*\Z")
 
 
 def parse(text: str) -> Parsed[Summary]:
-    """``show ip bgp`` and similar tables, as text or JSON."""
+    """``show ip bgp`` and similar tables."""
     if len(text) > _MAX_PARSED_LENGTH and not text.lstrip().startswith("{"):
         return summarise([text])
     parsed = vtysh_rib.parse(text)

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read ``show ip route`` and ``show ipv6 route`` of Quagga and FRR, as text or FRR's JSON.
+"""Read ``show ip route`` and ``show ipv6 route`` of Quagga and FRR.
 
 Codes: K - kernel route, C - connected, S - static, R - RIP,
        > - selected route, * - FIB route, q - queued, r - rejected, b - backup
@@ -14,12 +14,11 @@ S>* 198.51.100.0/24 [1/0] unreachable (blackhole), weight 1, 00:00:33
 from __future__ import annotations
 
 import re
-from typing import Any, Dict, Iterator, List, Optional, Tuple, TypedDict
+from typing import List, Optional, Tuple, TypedDict
 
-from . import _json
-from ._lines import MAX_ERROR_LENGTH, Scan, lines, list_outcome, outcome, strip_ansi
+from ._lines import Scan, lines, strip_ansi
 from ._numbers import optional_int
-from ._parsed import Parsed, Unread
+from ._parsed import Parsed
 from ._strings import split_commas
 from .vtysh import ERROR, uptime
 
@@ -94,10 +93,6 @@ _ATTRIBUTE = re.compile(
 def parse(text: str) -> Parsed[List[Route]]:
     """The routes in order. Each VRF's routes are contiguous."""
     text = strip_ansi(text)
-    return _parse_json(text) if _json.is_json(text) else _parse_text(text)
-
-
-def _parse_text(text: str) -> Parsed[List[Route]]:
     scan = Scan(text)
     routes: List[Route] = []
     vrf: Optional[str] = None
@@ -192,64 +187,3 @@ def _discards(head: re.Match[str], link: Optional[str], attributes: List[str]) -
     if not head.group().startswith("unreachable"):
         return None
     return "blackhole" if "bh" in attributes or "Null0" in head.string else "unreachable"
-
-
-def _parse_json(text: str) -> Parsed[List[Route]]:
-    """Parse lists by network, optionally nested by VRF. A truncated network keeps its complete routes."""
-    content = _json.read(text)
-    routes: List[Route] = []
-    foreign: List[Unread] = []
-    error: Optional[str] = None
-    for document in content.documents:
-        for name, value in _json.items(document.part):
-            if name == "warning":
-                error = str(value)[:MAX_ERROR_LENGTH]
-            routes.extend(_json_routes(name, value))
-        if document.part.members and not routes and error is None:
-            foreign.append(_json.position(content.text, document.begin))
-    if error and not routes:
-        return outcome(text, routes, False, [], error)
-    return list_outcome(text, routes, foreign + content.unread)
-
-
-def _json_routes(name: str, value: Any) -> Iterator[Route]:
-    """The routes in a top-level member, which is a network or a VRF."""
-    networks = [(name, value)] if _json.elements(value) else _json.items(value)
-    for network, entries in networks:
-        if _json.is_network(network):
-            for entry in _json.objects_in(entries):
-                yield _json_route(network, entry)
-
-
-def _json_route(network: str, entry: Dict[str, Any]) -> Route:
-    return Route(
-        network=_json.get_str(entry, "prefix") or network,
-        vrf=_json.get_str(entry, "vrfName"),
-        protocol=_json.get_str(entry, "protocol"),
-        selected=_json.is_true(entry, "selected"),
-        distance=_json.get_int(entry, "distance"),
-        metric=_json.get_int(entry, "metric"),
-        up_s=_age_s(_json.get_str(entry, "uptime") or ""),
-        next_hops=list(map(_json_next_hop, _json.get_objects(entry, "nexthops"))),
-    )
-
-
-def _json_next_hop(record: Dict[str, Any]) -> NextHop:
-    return NextHop(
-        address=_json.get_str(record, "ip"),
-        link=_json.get_str(record, "interfaceName"),
-        installed=_json.is_true(record, "fib"),
-        active=_json.is_true(record, "active"),
-        recursive=_json.is_true(record, "recursive"),
-        discards=_json_discards(record),
-    )
-
-
-def _json_discards(record: Dict[str, Any]) -> Optional[str]:
-    if _json.is_true(record, "blackhole"):
-        return "blackhole"
-    if not _json.is_true(record, "unreachable"):
-        return None
-    if _json.is_true(record, "admin-prohibited"):
-        return "icmp admin-prohibited"
-    return "icmp unreachable" if _json.is_true(record, "reject") else "unreachable"

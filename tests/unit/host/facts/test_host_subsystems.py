@@ -183,9 +183,8 @@ def test_names() -> None:
 NOTHING = "# table filter is not loaded\n### nft\n"
 
 
-@pytest.mark.parametrize("form", ["1.0.6_simple", "1.0.6_simple_json"])
-def test_rules_of_nftables(form: str) -> None:
-    firewall = built("compute", underlay__firewall=NOTHING + fixture("nft", form))["firewall"]
+def test_rules_of_nftables() -> None:
+    firewall = built("compute", underlay__firewall=NOTHING + fixture("nft", "1.0.6_simple"))["firewall"]
     assert firewall["loaded"] is False
     chain = firewall["nftables"]["chains"][1]
     assert (chain["name"], chain["hook"], chain["policy"]) == ("inet firewall input", "input", "DROP")
@@ -194,7 +193,7 @@ def test_rules_of_nftables(form: str) -> None:
 
 
 def test_what_iptables_has_told_is_not_told_again() -> None:
-    text = fixture("iptables_save", "nft_with_counters_1.8.9") + "### nft\n" + fixture("nft", "1.0.6_of_iptables_json")
+    text = fixture("iptables_save", "nft_with_counters_1.8.9") + "### nft\n" + fixture("nft", "1.0.6_of_iptables")
     firewall = built("compute", underlay__firewall=text)["firewall"]
     assert len(firewall["rules"]) == 11
     assert firewall["nftables"] == {"chains": [], "rules": []}

@@ -134,7 +134,6 @@ def test_a_cut_text_keeps_its_promises(name: tuple[str, str]) -> None:
 MOST_PLACES = 40
 # Lists that are no records of lines.
 NOT_RECORDS = {
-    ("ip_addr", "iproute2-6.1_second_address_json"): "an interface with its addresses is one record there",
     ("rest_application", "v5.2"): "one object",
     ("rest_application", "v1_2015"): "one object",
     ("zookeeper", "zoo_cfg"): "one value that is a list",
@@ -184,7 +183,6 @@ def test_a_cut_text_gives_every_complete_record_before_the_cut(path: Path) -> No
 
 # Where a line that nobody knows may be part of something: all places of a tool, or those of one case.
 ANYTHING_GOES = {
-    "apparmor": "a profile may have any name",
     "http_response": "a body",
     "logback_xml": "the inside of an element",
     "logs": "messages and stacks go on over several lines",

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Callable
 from typing import Any
 
@@ -124,45 +123,7 @@ def addresses_new(many: list[Model]) -> str:
     return out
 
 
-def addresses_folded(many: list[Model]) -> str:
-    """With -o."""
-    lines = [
-        f"{number}: {one['name']}    {each['family']} {each['address']}/{each['prefix_length']} scope {each['scope']} {one['name']}"
-        "\\       valid_lft forever preferred_lft forever\n"
-        for number, one in enumerate(many, 1)
-        for each in one["addresses"]
-    ]
-    return "".join(lines)
-
-
-def as_json(many: list[Model]) -> str:
-    found = []
-    for number, one in enumerate(many, 1):
-        entry = {
-            "ifindex": number,
-            "ifname": one["name"],
-            "flags": flags_of(one),
-            "mtu": one["mtu"],
-            "operstate": state_of(one),
-            "link_type": "ether",
-            "address": one["mac"],
-        }
-        entry.update({"master": one["master"]} if one["master"] else {})
-        entry["addr_info"] = [
-            {
-                "family": each["family"],
-                "local": each["address"],
-                "prefixlen": each["prefix_length"],
-                "scope": each["scope"],
-                "valid_life_time": 4294967295,
-            }
-            for each in one["addresses"]
-        ]
-        found.append(entry)
-    return json.dumps(found)
-
-
-@pytest.mark.parametrize("layout", [addresses_old, addresses_new, addresses_folded, as_json])
+@pytest.mark.parametrize("layout", [addresses_old, addresses_new])
 @given(many=interfaces)
 def test_addresses(layout: Print, many: list[Model]) -> None:
     wanted = [{"link": one["name"], **each} for one in many for each in one["addresses"]]
@@ -178,7 +139,7 @@ def links_new(many: list[Model]) -> str:
     return "".join(link_lines(number, one, "mode DEFAULT group default qlen 1000") for number, one in enumerate(many, 1))
 
 
-@pytest.mark.parametrize("layout", [links_old, links_new, as_json])
+@pytest.mark.parametrize("layout", [links_old, links_new])
 @given(many=interfaces)
 def test_links(layout: Print, many: list[Model]) -> None:
     wanted = [
@@ -239,23 +200,7 @@ def routes_printed(many: list[Model], gap: str) -> str:
     return out
 
 
-def routes_json(many: list[Model]) -> str:
-    found = []
-    for one in many:
-        entry: Model = {
-            "dst": one["destination"].removesuffix("/32"),
-            "protocol": "static",
-            "flags": ["linkdown"] if one["linkdown"] and not thrown(one) else [],
-        }
-        entry.update({"type": one["type"]} if thrown(one) else {"dev": one["link"]})
-        entry.update({"gateway": one["gateway"]} if one["gateway"] and not thrown(one) else {})
-        entry.update({"prefsrc": one["source"]} if one["source"] and not thrown(one) else {})
-        entry.update({key: one[key] for key in ("metric", "table") if one[key] is not None})
-        found.append(entry)
-    return json.dumps(found)
-
-
-ROUTES = {"3.x": lambda many: routes_printed(many, "  "), "6.x": lambda many: routes_printed(many, " "), "json": routes_json}
+ROUTES = {"3.x": lambda many: routes_printed(many, "  "), "6.x": lambda many: routes_printed(many, " ")}
 
 
 @pytest.mark.parametrize("layout", ROUTES)
@@ -295,28 +240,9 @@ def rules_plain(many: list[Model]) -> str:
     return out
 
 
-def rules_json(many: list[Model]) -> str:
-    found = []
-    for one in many:
-        entry: Model = {"priority": one["priority"], "src": one["source"].split("/")[0] if one["source"] else "all"}
-        entry.update({"srclen": int(one["source"].split("/")[1])} if one["source"] else {})
-        entry.update({"not": None} if one["inverted"] else {})
-        entry.update(
-            {
-                key: one[field]
-                for key, field in (("dst", "destination"), ("iif", "in_link"), ("oif", "out_link"), ("fwmark", "mark"))
-                if one[field]
-            }
-        )
-        entry.update({"table": one["table"]} if one["action"] == "lookup" else {"action": one["action"]})
-        found.append(entry)
-    return json.dumps(found)
-
-
-@pytest.mark.parametrize("layout", [rules_plain, rules_json])
 @given(many=st.lists(rule, min_size=1, max_size=5))
-def test_rules(layout: Print, many: list[Model]) -> None:
-    holds(ip_rule.parse, layout(many), [wanted_rule(one) for one in many])
+def test_rules(many: list[Model]) -> None:
+    holds(ip_rule.parse, rules_plain(many), [wanted_rule(one) for one in many])
 
 
 STATES = ("REACHABLE", "STALE", "DELAY", "PROBE", "FAILED", "INCOMPLETE", "PERMANENT", "NOARP")
@@ -341,16 +267,7 @@ def neighbours_statistics(many: list[Model]) -> str:
     )
 
 
-def neighbours_json(many: list[Model]) -> str:
-    return json.dumps(
-        [
-            {"dst": one["address"], "dev": one["link"], **({"lladdr": one["mac"]} if one["mac"] else {}), "state": [one["state"]]}
-            for one in many
-        ]
-    )
-
-
-@pytest.mark.parametrize("layout", [neighbours_plain, neighbours_statistics, neighbours_json])
+@pytest.mark.parametrize("layout", [neighbours_plain, neighbours_statistics])
 @given(many=st.lists(neighbour, min_size=1, max_size=5))
 def test_neighbours(layout: Print, many: list[Model]) -> None:
     holds(ip_neigh.parse, layout(many), many)

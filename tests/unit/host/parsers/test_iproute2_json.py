@@ -1,120 +1,151 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The plain text of iproute2 and its JSON say the same thing: recorded pairs, and the `ip` of this machine."""
+"""Our readers of iproute2's and nft's text, compared with the JSON of the same tools: recorded pairs, and the `ip` of this machine."""
 
 from __future__ import annotations
 
+import json
 import shutil
 import subprocess
-from pathlib import Path
+from collections.abc import Iterator
 from typing import Any
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import (
-    ip_addr,
-    ip_link,
-    ip_neigh,
-    ip_route,
-    ip_rule,
-    nft,
-)
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import ip_addr, ip_link, ip_neigh, ip_route, ip_rule, nft
+from parser_cases import FIXTURES, TESTS, agrees
 
-FIXTURES = Path(__file__).resolve().parents[3] / "fixtures"
-COUNTERS = ("packets", "bytes", "errors", "dropped")
+FORMS = TESTS / "recorded" / "data" / "host" / "many_forms"
 
-needs_ip = pytest.mark.skipif(shutil.which("ip") is None, reason="there is no ip on this machine")
-
-
-def _ip(*arguments: str) -> str:
-    # The arguments are all of this file.
-    return subprocess.run(["ip", *arguments], capture_output=True, text=True, check=True).stdout
+Entry = dict[str, Any]
 
 
 def _text(tool: str, name: str) -> str:
     return (FIXTURES / tool / f"{name}.txt").read_text()
 
 
-def _without_counters(links: list[Any]) -> list[Any]:
-    """Traffic goes on between two commands."""
-    return [{key: value for key, value in link.items() if not key.endswith(COUNTERS)} for link in links]
+def link_of(link: Entry) -> Iterator[Entry]:
+    yield {
+        "name": link["ifname"],
+        "index": link["ifindex"],
+        "flags": link["flags"],
+        "oper_state": link["operstate"],
+        "mtu": link["mtu"],
+        "qdisc": link["qdisc"],
+        "master": link.get("master"),
+        "parent": link.get("link"),
+        **({"mac": link["address"]} if link["link_type"] == "ether" else {}),
+        **({"kind": link["linkinfo"]["info_kind"]} if "info_kind" in link.get("linkinfo", {}) else {}),
+    }
 
 
-@pytest.mark.parametrize("host", ["gw1", "zk1"])
-def test_recorded_links(host: str) -> None:
-    plain = ip_link.parse(_text("ip_link", f"iproute2-6.1_vxlan_{host}")).data
-    [vxlan] = ip_link.parse(_text("ip_link", f"iproute2-6.1_vxlan_{host}_json")).data
-    # -s without a second -s prints no checksum errors.
-    assert {**plain[0], "rx_crc_errors": 0} == vxlan
-    assert vxlan["kind"] == "vxlan"
-    assert vxlan["master"] == "br100"
+def link_with_counters_of(link: Entry) -> Iterator[Entry]:
+    stats, common = link["stats64"], ("packets", "bytes", "errors", "dropped")
+    names = {"rx": (*common, "crc_errors"), "tx": (*common, "carrier_errors")}
+    counters = {f"{direction}_{name}": stats[direction][name] for direction in names for name in names[direction]}
+    yield {**next(link_of(link)), **counters, "rx_missed": stats["rx"]["missed_errors"]}
 
 
-FORMS = Path(__file__).resolve().parents[3] / "recorded" / "data" / "host" / "many_forms"
+def addresses_of(link: Entry) -> Iterator[Entry]:
+    for address in link["addr_info"]:
+        same = {name: address[name] for name in ("family", "scope")}
+        yield {"link": link["ifname"], "address": address["local"], "prefix_length": address["prefixlen"], **same}
+
+
+def routes_of(route: Entry) -> Iterator[Entry]:
+    is_host = route["dst"] != "default" and "/" not in route["dst"]
+    host_length = "/128" if ":" in route["dst"] else "/32"
+    for next_hop in route.get("nexthops", [route]):
+        yield {
+            "destination": route["dst"] + (host_length if is_host else ""),
+            "type": route.get("type", "unicast"),
+            "gateway": next_hop.get("gateway") or next_hop.get("via", {}).get("host"),
+            "link": next_hop.get("dev"),
+            "source": route.get("prefsrc"),
+            "metric": route.get("metric"),
+            "table": route.get("table"),
+            "linkdown": "linkdown" in next_hop["flags"],
+            "dead": "dead" in next_hop["flags"],
+            "multipath": "nexthops" in route,
+        }
+
+
+def rule_of(rule: Entry) -> Iterator[Entry]:
+    def joined(value: str, suffix: str) -> str | None:
+        text = "/".join(str(rule[name]) for name in (value, suffix) if name in rule)
+        return None if text in ("", "all") else text
+
+    yield {
+        "priority": rule["priority"],
+        "inverted": "not" in rule,
+        "source": joined("src", "srclen"),
+        "destination": joined("dst", "dstlen"),
+        "mark": joined("fwmark", "fwmask"),
+        "in_link": rule.get("iif"),
+        "out_link": rule.get("oif"),
+        **{name: rule[name] for name in ("table", "action") if name in rule},
+    }
+
+
+def neighbour_of(entry: Entry) -> Iterator[Entry]:
+    yield {"address": entry["dst"], "link": entry["dev"], "mac": entry.get("lladdr"), "state": entry.get("state", [None])[-1]}
+
+
+def expected(convert: Any, document: str) -> list[Entry]:
+    """What our parser must return. Of two members with one name the first counts: a second "dst" is a tunnel's far end."""
+    entries = json.loads(document, object_pairs_hook=lambda pairs: dict(reversed(pairs)))
+    return [converted for entry in entries for converted in convert(entry)]
 
 
 @pytest.mark.parametrize(
-    ("tool", "plain", "json"),
+    ("parser", "convert", "name", "json_name"),
     [
-        (ip_addr, "addr", "j_addr"),
-        (ip_addr, "o_addr", "j_addr"),
-        (ip_link, "s_s_d_link_show", "j_s_s_d_link_show"),
-        (ip_link, "link_show", "j_link"),
-        (ip_route, "route", "j_route"),
-        (ip_route, "o_route", "j_route"),
-        (ip_route, "6_route_show_table_all", "j_6_route_show_table_all"),
-        (ip_rule, "rule", "j_rule"),
-        (ip_neigh, "neigh", "j_neigh"),
-        (ip_neigh, "s_neigh", "j_s_neigh"),
+        (ip_addr, addresses_of, "addr", "j_addr"),
+        (ip_addr, addresses_of, "d_addr", "j_addr"),
+        (ip_link, link_with_counters_of, "s_s_d_link_show", "j_s_s_d_link_show"),
+        (ip_link, link_of, "link_show", "j_link"),
+        (ip_route, routes_of, "route", "j_route"),
+        (ip_route, routes_of, "6_route_show_table_all", "j_6_route_show_table_all"),
+        (ip_rule, rule_of, "rule", "j_rule"),
+        (ip_neigh, neighbour_of, "neigh", "j_neigh"),
+        (ip_neigh, neighbour_of, "s_neigh", "j_s_neigh"),
     ],
 )
-def test_every_form_of_a_host_is_the_same_in_both(tool: Any, plain: str, json: str) -> None:
-    one, other = (tool.parse((FORMS / f"h_ip_{name}.txt").read_text()) for name in (plain, json))
-    assert len(one.data) > 2
-    assert one == other
+def test_recorded_text_says_what_the_json_says(parser: Any, convert: Any, name: str, json_name: str) -> None:
+    text, document = ((FORMS / f"h_ip_{stem}.txt").read_text() for stem in (name, json_name))
+    parsed = parser.parse(text)
+    assert len(parsed.data) > 2
+    agrees(expected(convert, document), parsed.data)
 
 
-def test_both_forms_of_nftables_decide_the_same() -> None:
-    """Only for rules that both forms show in full: -j in 1.0.6 prints just the names of iptables matches."""
-
-    def understood(rule: Any) -> bool:
-        return bool(rule["target"] and rule["chain"].split()[1] in ("f", "b", "n", "nt") and all(one["field"] for one in rule["matches"]))
-
-    one, other = (nft.parse((FORMS / f"h_nft_{name}list_ruleset.txt").read_text()).data["rules"] for name in ("", "j_"))
-    first, second = ([(rule["chain"], rule["target"], rule["matches"]) for rule in rules if understood(rule)] for rules in (one, other))
-    assert len(first) > 5
-    assert first == second
-
-
-@needs_ip
-def test_links_of_this_machine() -> None:
-    plain, json = ip_link.parse(_ip("-s", "-s", "-d", "link", "show")), ip_link.parse(_ip("-s", "-s", "-d", "-j", "link", "show"))
-    assert (plain.state, plain.unread) == (json.state, json.unread)
-    assert _without_counters(plain.data) == _without_counters(json.data)
-    assert all(link["rx_packets"] is not None for link in plain.data)
+@pytest.mark.skipif(shutil.which("ip") is None, reason="there is no ip on this machine")
+@pytest.mark.parametrize(
+    ("parser", "convert", "arguments"),
+    [
+        (ip_link, link_of, "-s -s -d link show"),
+        (ip_addr, addresses_of, "addr show"),
+        (ip_addr, addresses_of, "-s -d addr show"),
+        (ip_route, routes_of, "-4 route show table all"),
+        (ip_rule, rule_of, "rule show"),
+    ],
+)
+def test_the_ip_of_this_machine(parser: Any, convert: Any, arguments: str) -> None:
+    text, document = (subprocess.check_output(["ip", *option, *arguments.split()], text=True) for option in ([], ["-j"]))
+    parsed = parser.parse(text)
+    assert parsed.unread == []
+    agrees(expected(convert, document), parsed.data)
 
 
-@needs_ip
-def test_addresses_of_this_machine() -> None:
-    assert ip_addr.parse(_ip("addr", "show")) == ip_addr.parse(_ip("-j", "addr", "show"))
+def test_nftables_has_the_chains_and_verdicts_of_its_json() -> None:
+    ruleset = nft.parse((FORMS / "h_nft_list_ruleset.txt").read_text()).data
+    objects = json.loads((FORMS / "h_nft_j_list_ruleset.txt").read_text())["nftables"]
+    chains, rules = ([entry[kind] for entry in objects if kind in entry] for kind in ("chain", "rule"))
+    agrees([{"name": "{family} {table} {name}".format(**chain), "hook": chain.get("hook")} for chain in chains], ruleset["chains"])
 
-
-@needs_ip
-def test_details_beside_addresses_are_passed_over() -> None:
-    assert ip_addr.parse(_ip("-s", "-d", "addr", "show")) == ip_addr.parse(_ip("-j", "addr", "show"))
-
-
-@needs_ip
-@pytest.mark.parametrize("table", ["main", "all"])
-def test_routes_of_this_machine(table: str) -> None:
-    words = ("-4", "route", "show", "table", table)
-    assert ip_route.parse(_ip(*words)) == ip_route.parse(_ip("-j", *words))
-
-
-@needs_ip
-def test_neighbours_of_this_machine() -> None:
-    words = ("-4", "neigh", "show")
-    plain, json = ip_neigh.parse(_ip(*words)), ip_neigh.parse(_ip("-j", *words))
-    assert [entry["address"] for entry in plain.data] == [entry["address"] for entry in json.data]
+    ours = iter([(rule["chain"], rule["target"]) for rule in ruleset["rules"]])
+    verdicts = [(rule, name) for rule in rules for name in rule["expr"][-1] if name in ("accept", "drop", "return", "reject")]
+    assert len(verdicts) > 5
+    # In the same order. We have further rules in between, one for each entry of a verdict map.
+    assert all(("{family} {table} {chain}".format(**rule), name.upper()) in ours for rule, name in verdicts)
 
 
 def test_all_links_of_a_recorded_host() -> None:
@@ -140,23 +171,6 @@ def test_a_nic_that_was_set_down() -> None:
 def test_without_details_the_kind_is_not_guessed() -> None:
     links = {link["name"]: link for link in ip_link.parse(_text("ip_link", "iproute2-6.1_spine")).data}
     assert (links["lo"]["kind"], links["eth1"]["kind"]) == ("loopback", None)
-
-
-def test_cut_json_gives_the_interfaces_before_the_cut() -> None:
-    whole = ip_link.parse(_text("ip_link", "iproute2-6.1_json"))
-    cut = ip_link.parse(_text("ip_link", "iproute2-6.1_json_cut"))
-    assert cut.state == "partial"
-    assert cut.data == whole.data[: len(cut.data)]
-    assert 0 < len(cut.data) < len(whole.data)
-
-
-def test_routes_of_all_tables_tell_their_table() -> None:
-    routes = ip_route.parse(_text("ip_route", "iproute2-6.1_all_tables_json")).data
-    assert [route["destination"] for route in routes if route["table"] is None and "." in route["destination"]] == [
-        "10.20.0.0/16",
-        "10.21.0.0/16",
-        "10.99.0.0/16",
-    ]
 
 
 def test_a_line_that_was_cut_is_not_believed() -> None:

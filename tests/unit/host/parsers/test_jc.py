@@ -17,7 +17,6 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers 
     ntpq,
     ping,
     proc_modules,
-    sysctl,
     timedatectl,
     tracepath,
 )
@@ -65,13 +64,6 @@ def test_timedatectl() -> None:
     ours = timedatectl.parse(text).data
     assert (ours["timezone"], ours["synchronized"]) == (theirs["time_zone"].split()[0], theirs["system_clock_synchronized"])
     assert ours["ntp_enabled"] == (theirs["ntp_service"] == "active")
-
-
-def test_sysctl() -> None:
-    text = _text("sysctl", "procps_4.0")
-    theirs = {name: " ".join(str(value).split()) for name, value in jc.parse("sysctl", text, quiet=True).items()}
-    ours = {name: " ".join(value.split()) for name, value in sysctl.parse(text).data.items()}
-    assert {name: ours[name] for name in theirs} == theirs
 
 
 def test_meminfo() -> None:

@@ -16,34 +16,15 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import (
     _json,
     http_response,
-    ip_addr,
-    ip_link,
-    ip_route,
     neutron_list,
-    nft,
     rest_hosts,
-    vtysh,
-    vtysh_neighbors,
-    vtysh_rib,
-    vtysh_routes,
 )
 from parser_cases import FIXTURES, FUNCTIONS, PACKAGE, Parse, work
-
-RECORDED = FIXTURES.parent / "recorded" / "data"
 
 # The path of a record in a document, its steps with a blank between them. A function that is not called parse stands behind a colon.
 TOP = r"\d+"
 RECORDS = {
-    "ip_addr": r"\d+ addr_info \d+",
-    "ip_link": TOP,
-    "ip_neigh": TOP,
-    "ip_netns": TOP,
-    "ip_route": TOP,
-    "ip_rule": TOP,
     "neutron_list": TOP,
-    "nft": r"nftables \d+",
-    "nstat": r"kernel \w+",
-    "apparmor": r"profiles \S+|processes \S+ \d+",
     "rest_bgp": TOP,
     "rest_bgp:parse_networks": TOP,
     "rest_bridges": TOP,
@@ -57,23 +38,9 @@ RECORDS = {
     "rest_traces": TOP,
     "rest_tunnel_zones": TOP,
     "rest_tunnel_zones:parse_members": TOP,
-    "vtysh:parse_summary": r"(?:\S+ ){0,2}peers \S+",
-    "vtysh_neighbors": r"\S+",
-    "vtysh_rib": r"(?:routes|advertisedRoutes) \S+(?: \d+)?",
-    "vtysh_routes": r"\S+ \d+",
-}
-# Beside the fixtures of a parser: what was recorded.
-ALSO = {
-    "ip_addr": "host/many_forms/h_ip_j_addr.txt",
-    "ip_link": "host/many_forms/h_ip_j_s_s_d_link_show.txt",
-    "ip_route": "host/many_forms/h_ip_j_6_route_show_table_all.txt",
-    "nft": "host/many_forms/h_nft_j_list_ruleset.txt",
-    "vtysh:parse_summary": "bgp/many_sessions/r1_show_bgp_summary_json.txt",
-    "vtysh_neighbors": "bgp/many_sessions/r1_show_bgp_neighbors_json.txt",
-    "vtysh_rib": "bgp/many_sessions/r1_show_ip_bgp_json.txt",
 }
 MOST_CUTS = 400
-LINKS3 = '[{"ifname":"a","flags":[],"mtu":1},{"ifname":"b","flags":[],"mtu":2},{"ifname":"c","flags":[],"mtu":3}]'
+LINKS3 = '[{"name":"a","status":[],"mtu":1},{"name":"b","status":[],"mtu":2},{"name":"c","status":[],"mtu":3}]'
 
 
 def _values(text: str) -> Iterator[tuple[str, int, str]]:
@@ -140,7 +107,7 @@ def _lists(data: Any) -> Any:
 def _cases() -> Iterator[tuple[str, Path]]:
     for name in RECORDS:
         tool = name.partition(":")[0]
-        for path in [*sorted((FIXTURES / tool).glob("*.txt")), *([RECORDED / ALSO[name]] if name in ALSO else [])]:
+        for path in sorted((FIXTURES / tool).glob("*.txt")):
             try:
                 document = json.loads(path.read_text())
             except ValueError:
@@ -163,7 +130,7 @@ def test_every_parser_of_json_has_a_document_that_is_cut() -> None:
         for path in Path(next(iter(importlib.import_module(PACKAGE[:-1]).__path__))).glob("*.py")
         if "_json.re" in path.read_text()
     }
-    assert {name.partition(":")[0] for name, _path in CASES} >= users - {"_json", "_nft_json", "_rest", "http_response"}
+    assert {name.partition(":")[0] for name, _path in CASES} >= users - {"_json", "_rest", "http_response"}
 
 
 @pytest.mark.parametrize(
@@ -217,8 +184,8 @@ def test_what_stands_behind_a_strange_byte(name: str, path: Path) -> None:
     """An invalid byte loses only its own record, invents none, and has its position reported."""
     parse, text = _parser(name), path.read_text()
     whole = _counted(parse(text).data)
-    if whole.total() < 4 or name == "nft":
-        pytest.skip("few records, or some that need each other: a rule its sets, a chain its hook")
+    if whole.total() < 4:
+        pytest.skip("few records")
     inside = {at for match in STRING.finditer(text) for at in range(match.start() + 1, match.end())}
     # Before the first name nothing tells that this is JSON.
     places = [at for at in range(text.index('"') + 1, len(text.rstrip()) - 1) if at not in inside]
@@ -229,7 +196,7 @@ def test_what_stands_behind_a_strange_byte(name: str, path: Path) -> None:
         assert damaged.state == ("partial" if found else "not_understood") and any("\udc80" in one.text for one in damaged.unread), at
         assert not found - whole, at
         lost += (whole - found).total()
-    # One with what is below it (the addresses of an interface): not the half of them on average, as when everything behind it is lost.
+    # Not half of them on average, as when everything behind the byte is lost.
     assert lost <= 0.25 * len(tried) * whole.total()
 
 
@@ -240,9 +207,9 @@ def test_what_stands_behind_a_strange_byte(name: str, path: Path) -> None:
         (LINKS3.replace('"mtu":1}', '"mtu":1}}'), ["a", "b", "c"]),
         (LINKS3.replace('"a"', '"a'), ["b", "c"]),
         (LINKS3.replace('"a"', '"a""'), ["b", "c"]),
-        (LINKS3.replace('"flags":[]', '"flags":[', 1), ["b", "c"]),
-        (LINKS3.replace('{"ifname":"b"', '"ifname":"b"'), ["c"]),  # the bracket before it may be the one too many
-        (LINKS3.replace('{"ifname":"b"', '{{"ifname":"b"'), ["a", "b", "c"]),
+        (LINKS3.replace('"status":[]', '"status":[', 1), ["b", "c"]),
+        (LINKS3.replace('{"name":"b"', '"name":"b"'), ["c"]),  # the bracket before it may be the one too many
+        (LINKS3.replace('{"name":"b"', '{{"name":"b"'), ["a", "b", "c"]),
         (LINKS3.replace('"b",', '"b"},'), ["a", "c"]),  # half a record is none
         (LINKS3.replace('"mtu":2', '"mtu":\x00'), ["a", "c"]),
         (LINKS3.replace('"mtu":2', '"mtu"'), ["a", "c"]),
@@ -251,25 +218,17 @@ def test_what_stands_behind_a_strange_byte(name: str, path: Path) -> None:
 )
 def test_reading_goes_on_with_the_next_record(damaged: str, names: list[str]) -> None:
     assert damaged != LINKS3
-    parsed = ip_link.parse(damaged)
+    parsed = rest_hosts.parse_interfaces(damaged)
     assert [one["name"] for one in parsed.data] == names
     assert parsed.unread
 
 
-def test_the_lists_of_a_broken_record_are_no_networks() -> None:
-    whole = '{"routes":{"10.0.0.0/8":[{"valid":true,"nexthops":[{"ip":"10.0.0.1"}]}],"10.1.0.0/16":[{"valid":true,"nexthops":[]}]}}'
-    for damaged in (whole.replace('8":[', '8":"['), whole.replace('8":[', '8":?['), whole.replace('8":[{"v', '8":[{?"v')):
-        assert {one["network"] for one in vtysh_rib.parse(damaged).data["routes"]} <= {"10.0.0.0/8", "10.1.0.0/16"}
-    assert [one["network"] for one in vtysh_rib.parse(whole.replace('8":[{"v', '8":[{?"v')).data["routes"]] == ["10.1.0.0/16"]
-
-
-RULE = '{"nftables":[{"rule":{"family":"ip","table":"t","chain":"c","expr":[{"match":{"op":"==","left":0,"right":0}}]}}]}'
-LINKS = '[{"ifindex":1,"ifname":"lo","flags":["UP"],"mtu":65536},{"ifindex":2,"ifname":"eth0","flags":["UP"],"mtu":1500}]\n'
+LINKS = '[{"ifindex":1, "name":"lo","status":["UP"],"mtu":65536},{"ifindex":2, "name":"eth0","status":["UP"],"mtu":1500}]\n'
 NAMES = ["lo", "eth0"]
 
 
 def _names(text: str) -> tuple[str, list[str], list[tuple[int, int]]]:
-    parsed = ip_link.parse(text)
+    parsed = rest_hosts.parse_interfaces(text)
     return parsed.state, [one["name"] for one in parsed.data], [(one.line, one.column) for one in parsed.unread]
 
 
@@ -289,14 +248,14 @@ def _names(text: str) -> tuple[str, list[str], list[tuple[int, int]]]:
         (LINKS + "between\n" + LINKS, ("partial", NAMES * 2, [(2, 1)])),
         (LINKS.replace("},{", "}{"), ("ok", NAMES, [])),
         (LINKS.replace("},{", "},,{"), ("ok", NAMES, [])),
-        (LINKS.replace("},{", "},{},{"), ("ok", NAMES, [])),
+        (LINKS.replace("},{", "},{},{"), ("partial", NAMES, [(1, 57)])),
         (LINKS.replace("},{", "},7,{"), ("partial", NAMES, [(1, 57)])),
         (LINKS.replace("},{", "},\x00{"), ("partial", NAMES, [(1, 57)])),
         (LINKS.replace("65536", "6553\udc80"), ("partial", ["eth0"], [(1, 44)])),
         (LINKS.replace("]", "", 1), ("partial", ["eth0"], [(1, 48)])),
         ("\x1b[1m" + LINKS + "\x1b[0m", ("ok", NAMES, [])),
-        (LINKS.encode("utf-16-le").decode("utf-8"), ("not_understood", [], [(1, 1), (2, 1)])),
-        (LINKS.encode("utf-16").decode("utf-8", "surrogateescape"), ("not_understood", [], [(1, 1), (2, 1)])),
+        (LINKS.encode("utf-16-le").decode("utf-8"), ("not_understood", [], [(1, 1)])),
+        (LINKS.encode("utf-16").decode("utf-8", "surrogateescape"), ("not_understood", [], [(1, 1)])),
     ],
 )
 def test_what_stands_around_a_document(text: str, told: Any) -> None:
@@ -305,23 +264,17 @@ def test_what_stands_around_a_document(text: str, told: Any) -> None:
 
 def test_values_that_tell_nothing() -> None:
     text = LINKS.replace("65536", "NaN").replace("1500", "9" * 41)
-    assert [one["mtu"] for one in ip_link.parse(text).data] == [None, None]
+    assert [one["mtu"] for one in rest_hosts.parse_interfaces(text).data] == [None, None]
     for value in ("-Infinity", "1e999", "9" * 100_000, "0." + "1" * 100_000, "null", '"1500"'):
-        parsed = ip_link.parse(LINKS.replace("1500", value))
+        parsed = rest_hosts.parse_interfaces(LINKS.replace("1500", value))
         assert (parsed.state, parsed.data[1]["mtu"]) == ("ok", None)
         json.dumps(parsed.data, allow_nan=False)
 
 
 def test_a_name_that_comes_twice() -> None:
-    """Two values for one name are both rejected, but two lists are both kept."""
-    link = '[{"ifname":"eth0","flags":[],"mtu":1500,"operstate":"UP","operstate":"DOWN","mtu":1500}]'
-    assert [(one["oper_state"], one["mtu"]) for one in ip_link.parse(link).data] == [(None, 1500)]
-    routes = '{"10.0.0.0/8":[{"protocol":"bgp","selected":true}],"10.0.0.0/8":[{"protocol":"static"}]}'
-    assert [one["protocol"] for one in vtysh_routes.parse(routes).data] == ["bgp", "static"]
-    peer = '{"remoteAs":1,"state":"%s"}'
-    peers = ",".join(f'"10.0.0.1":{peer.replace("%s", state)}' for state in ("Active", "Established"))
-    summary = f'{{"ipv4Unicast":{{"peers":{{{peers}}}}}}}'
-    assert [one["state"] for one in vtysh.parse_summary(summary).data["peers"]] == ["active", "established"]
+    """Two different values for one name are both rejected."""
+    link = '[{"name":"eth0","status":[],"mtu":1500,"type":"Virtual","type":"Tunnel","mtu":1500}]'
+    assert [(one["type"], one["mtu"]) for one in rest_hosts.parse_interfaces(link).data] == [(None, 1500)]
 
 
 def test_half_a_number_is_not_believed() -> None:
@@ -338,7 +291,7 @@ def test_deep_documents(depth: int) -> None:
     for inner in (deep, deep[: depth + 1], '{"a":' * depth + "1" + "}" * depth, '{"a":' * depth):
         for name, parse in FUNCTIONS.items():
             if name[0] in {one.partition(":")[0] for one in RECORDS}:
-                for text in (inner, LINKS.replace("65536", inner), RULE.replace("0", inner)):
+                for text in (inner, LINKS.replace("65536", inner)):
                     assert work(parse, text) < 40 * len(text) + 2000
     links = LINKS.replace("1500", deep)
     # How deep the interpreter's own reader goes depends on the interpreter.
@@ -374,25 +327,10 @@ def test_documents_take_linear_work(piece: str) -> None:
         assert work(read, large) < 8.5 * work(read, small) + 100
 
 
-def test_every_virtual_routing_table() -> None:
-    """With `vrf all` FRR prints objects by the name of the table."""
-    route = '{"0.0.0.0/0":[{"prefix":"0.0.0.0/0","vrfName":"NAME","protocol":"bgp"}]}'
-    routes = "{" + ",".join(f'"{name}":{route.replace("NAME", name)}' for name in ("default", "blue")) + "}"
-    assert [(one["network"], one["vrf"]) for one in vtysh_routes.parse(routes).data] == [("0.0.0.0/0", "default"), ("0.0.0.0/0", "blue")]
-    peers = '{"default":{"vrfId":0,"vrfName":"default","10.0.0.1":{"remoteAs":65001,"bgpState":"Idle"}}}'
-    assert [(one["address"], one["state"]) for one in vtysh_neighbors.parse(peers).data] == [("10.0.0.1", "idle")]
-    table = '{"default":{"vrfId":0,"routerId":"10.0.0.9","localAS":65009,"routes":{"10.0.0.0/8":[{"valid":true,"nexthops":[]}]}}}'
-    found = vtysh_rib.parse(table)
-    assert (found.state, found.data["router_id"], found.data["local_as"], len(found.data["routes"])) == ("ok", "10.0.0.9", 65009, 1)
-
-
 def test_other_documents_are_not_understood() -> None:
-    for parse in (vtysh.parse_summary, vtysh_neighbors.parse, vtysh_rib.parse, vtysh_routes.parse, nft.parse, neutron_list.parse):
-        for text in ('{"some":"thing"}', '{"a":{"b":{"c":1}}}', "[1,2]", '[["x"]]'):
-            assert parse(text).state == "not_understood", (parse, text)
+    for text in ('{"some":"thing"}', '{"a":{"b":{"c":1}}}', "[1,2]", '[["x"]]'):
+        assert neutron_list.parse(text).state == "not_understood", text
     assert rest_hosts.parse("[1]").state == "not_understood"
-    assert ip_route.parse('{"dst":"default"}').state == "not_understood"
-    assert ip_addr.parse('["eth0"]').state == "not_understood"
 
 
 def test_a_body_that_was_cut_is_still_json() -> None:

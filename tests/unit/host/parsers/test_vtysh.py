@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 from typing import Any
 
 import pytest
@@ -61,25 +60,10 @@ def frr(peers: list[dict[str, Any]]) -> str:
     return out + f"\nTotal number of neighbors {len(peers)}\n"
 
 
-def frr_json(peers: list[dict[str, Any]]) -> str:
-    rows = {
-        one["address"]: {
-            "remoteAs": one["remote_as"],
-            "pfxRcd": one["prefixes_received"],
-            "state": STATES.get(one["state"], "Established"),
-            "peerState": "OK",
-            "peerUptime": clock(one["uptime_s"]),
-            "peerUptimeMsec": (one["uptime_s"] or 0) * 1000,
-        }
-        for one in peers
-    }
-    return json.dumps({"ipv4Unicast": {"routerId": "10.0.0.1", "as": 64512, "peers": rows}}, indent=2)
-
-
 @given(st.lists(peer, max_size=5, unique_by=lambda one: one["address"]))
 def test_the_same_table_in_every_layout(peers: list[dict[str, Any]]) -> None:
     wanted = [{**one, "prefixes_received": one["prefixes_received"] if one["state"] == "established" else None} for one in peers]
-    for text, software in ((quagga(peers), "quagga"), (frr(peers), "frr"), (frr_json(peers), "frr")):
+    for text, software in ((quagga(peers), "quagga"), (frr(peers), "frr")):
         parsed = vtysh.parse_summary(text)
         assert (parsed.state, parsed.unread, parsed.data["software"]) == ("ok", [], software)
         assert (parsed.data["router_id"], parsed.data["local_as"]) == ("10.0.0.1", 64512)
@@ -91,14 +75,6 @@ def test_a_state_that_nobody_knows_is_null() -> None:
     parsed = vtysh.parse_summary(quagga(peers).replace("    Idle\n", " Pondering\n"))
     assert parsed.data["peers"][0]["state"] is None
     assert parsed.data["peers"][0]["prefixes_received"] is None
-
-
-def test_cut_json_keeps_complete_peers() -> None:
-    peers = [{"address": f"10.0.0.{n}", "remote_as": n, "state": "established", "prefixes_received": n, "uptime_s": 1} for n in (1, 2, 3)]
-    text = frr_json(peers)
-    parsed = vtysh.parse_summary(text[: text.index("10.0.0.3") + 30])
-    assert parsed.state == "partial"
-    assert [one["address"] for one in parsed.data["peers"]] == ["10.0.0.1", "10.0.0.2"]
 
 
 def test_a_configuration_without_its_end_is_partial() -> None:

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import json
 from ipaddress import IPv4Network
 from typing import Any
 
@@ -96,25 +95,7 @@ def frr_9_table(networks: dict[str, list[dict[str, Any]]]) -> str:
     return frr_table(networks, " ")
 
 
-def json_table(networks: dict[str, list[dict[str, Any]]]) -> str:
-    found: dict[str, Any] = {}
-    for name, paths in networks.items():
-        for number, one in enumerate(paths):
-            entry: dict[str, Any] = {"valid": True} if one["valid"] else {}
-            if number == 0 and one["valid"]:
-                entry["bestpath"] = True
-            entry["pathFrom"] = "internal" if one["internal"] else "external"
-            entry.update({key: one[mine] for key, mine in (("metric", "metric"), ("locPrf", "local_preference")) if one[mine] is not None})
-            entry.update(
-                weight=one["weight"], path=one["as_path"], origin=one["origin"].replace("i", "I", 1) if one["origin"] != "igp" else "IGP"
-            )
-            entry["nexthops"] = [{"ip": one["next_hop"], "afi": "ipv4", "used": True}]
-            found.setdefault(name, []).append(entry)
-    head = {"vrfId": 0, "vrfName": "default", "tableVersion": 2, "routerId": "203.0.113.10", "defaultLocPrf": 100, "localAS": 64513}
-    return json.dumps({**head, "routes": found, "totalRoutes": len(networks)}, indent=1)
-
-
-TABLES = {"quagga": quagga_table, "frr": frr_table, "frr 9": frr_9_table, "json": json_table}
+TABLES = {"quagga": quagga_table, "frr": frr_table, "frr 9": frr_9_table}
 
 
 @pytest.mark.parametrize("layout", TABLES)
@@ -140,12 +121,11 @@ def test_a_cut_table_has_every_row_before_the_cut(layout: str, networks: dict[st
     wanted = routes_of(networks)
     found = vtysh_rib.parse(cut).data["routes"]
     assert found == wanted[: len(found)]
-    if layout != "json":
-        ended = sum(
-            line.endswith(tuple(" " + sign for sign in ORIGINS.values()))
-            for line in cut[: cut.rfind("\n") + 1].split("\n")[8 if "frr" in layout else 5 :]
-        )
-        assert len(found) >= ended
+    ended = sum(
+        line.endswith(tuple(" " + sign for sign in ORIGINS.values()))
+        for line in cut[: cut.rfind("\n") + 1].split("\n")[8 if "frr" in layout else 5 :]
+    )
+    assert len(found) >= ended
 
 
 STATES = {
@@ -251,43 +231,10 @@ def frr_10_session(one: dict[str, Any]) -> str:
     )
 
 
-def json_session(one: dict[str, Any]) -> dict[str, Any]:
-    up = one["state"] == "established"
-    found = {
-        "remoteAs": one["remote_as"],
-        "localAs": one["local_as"],
-        "nbrExternalLink" if one["external"] else "nbrInternalLink": True,
-        "bgpVersion": 4,
-        "remoteRouterId": one["remote_router_id"] if up else "0.0.0.0",
-        "localRouterId": one["local_router_id"],
-        "bgpState": STATES[one["state"]],
-        "bgpTimerHoldTimeMsecs": one["hold_time_s"] * 1000,
-        "bgpTimerKeepAliveIntervalMsecs": one["keepalive_s"] * 1000,
-        "messageStats": {
-            "depthInq": 0,
-            "depthOutq": 0,
-            "notificationsSent": one["notifications_sent"],
-            "notificationsRecv": one["notifications_received"],
-        },
-        "addressFamilyInfo": {"ipv4Unicast": {"acceptedPrefixCounter": one["accepted_prefixes"]}},
-        "connectionsEstablished": one["connections_established"],
-        "connectionsDropped": one["connections_dropped"],
-        "connectRetryTimer": one["connect_retry_s"],
-        "readThread": "off",
-    }
-    found.update({"adminShutDown": True} if one["admin_down"] else {})
-    found.update({"nbrDesc": one["description"]} if one["description"] else {})
-    found.update({"bgpTimerUpMsec": one["up_s"] * 1000} if up else {})
-    if one["last_reset_s"] is not None:
-        found.update(lastResetTimerMsecs=one["last_reset_s"] * 1000, lastResetDueTo=one["last_reset_reason"])
-    return found
-
-
 SESSIONS = {
     "quagga": lambda many: "".join(map(quagga_session, many)),
     "frr": lambda many: "".join(map(frr_session, many)),
     "frr 10.5": lambda many: "".join(map(frr_10_session, many)),
-    "json": lambda many: json.dumps({one["address"]: json_session(one) for one in many}, indent=1) + "\n",
 }
 
 

@@ -1,0 +1,55 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""We parse only what we collect: every parser is reached from a command, and only the APIs are read as JSON."""
+
+from __future__ import annotations
+
+import ast
+import importlib
+from functools import cache
+from pathlib import Path
+
+import yaml
+from parser_cases import NAMES, PACKAGE, TESTS, tools
+
+HOST = TESTS.parent / "plugins" / "module_utils" / "_host"
+
+
+@cache
+def names_used_by(path: Path) -> set[tuple[Path, str]]:
+    """The names that a file takes from other files of facts/ and parsers/, each with its file. A file's own names are included."""
+    nodes = list(ast.walk(ast.parse(path.read_text())))
+    used = {(path, node.id) for node in nodes if isinstance(node, ast.Name)}
+    modules = {}
+    for node in nodes:
+        if isinstance(node, ast.ImportFrom) and node.level:
+            source = path.parents[node.level - 1].joinpath(*(node.module or "").split("."))
+            modules |= {alias.asname or alias.name: source / f"{alias.name}.py" for alias in node.names}
+            used |= {(source.with_suffix(".py"), alias.name) for alias in node.names}
+    for node in nodes:
+        if isinstance(node, ast.Attribute) and isinstance(node.value, ast.Name) and node.value.id in modules:
+            used.add((modules[node.value.id], node.attr))
+    return {(file, name) for file, name in used if file.is_file()}
+
+
+def commands_read_by(subsystem: Path) -> set[str]:
+    module = importlib.import_module(PACKAGE.replace("parsers", "facts") + subsystem.stem)
+    return set(module.COMMANDS)
+
+
+def test_every_parser_is_reached_from_a_command() -> None:
+    files = TESTS.parent.glob("roles/*/commands.yml")
+    collected = {command["id"] for file in files for command in yaml.load(file.read_text(), yaml.CSafeLoader)["commands"]}
+    pending = [subsystem for subsystem in HOST.glob("facts/[!_]*.py") if commands_read_by(subsystem) & collected]
+    reached: set[tuple[Path, str]] = set()
+    while pending:
+        new = names_used_by(pending.pop()) - reached
+        reached |= new
+        pending += {file for file, _name in new}
+    assert [f"{tool}.{name}" for tool, name in NAMES if (HOST / "parsers" / f"{tool}.py", name) not in reached] == []
+
+
+def test_only_the_apis_are_read_as_json() -> None:
+    """Commands ask for text, because the tools of old distributions print no JSON."""
+    readers = {tool for tool in tools() for file, _name in names_used_by(HOST / "parsers" / f"{tool}.py") if file.stem == "_json"}
+    assert {tool for tool in readers if not tool.startswith("rest_")} == {"http_response", "neutron_list"}
