@@ -1,6 +1,7 @@
 #!/bin/sh
 # Record the demonstration fleet anew: the running lab first as it is, then with two faults. Needs root and a lab that has been
-# up for ten minutes or more (`make lab-up FLEET=demo`), so that nothing in it is excused by being young.
+# up for ten minutes or more (`make lab-up FLEET=demo`), so that nothing in it is excused by being young. On a busy machine
+# commands time out: check that the healthy record has no partial host.
 set -eu
 cd "$(dirname "$0")/../.."
 lab=".venv/bin/python testbed/lab/lab.py"
@@ -12,7 +13,10 @@ take() {
   $lab run env "ANSIBLE_CONFIG=$PWD/ansible.cfg" .venv/bin/ansible-playbook midonet.diagnostics.gather \
     -i "/run/midonet-lab/${MIDONET_LAB:-default}/inventory.yml" -e "midonet_record_dir=$work/$1"
   find "inventories/$1" -mindepth 1 ! -name README.md -delete
-  cp -R "$work/$1"/*/manifest.json "$work/$1"/*/hosts "inventories/$1/"
+  cp -R "$work/$1"/*/hosts "inventories/$1/"
+  # The options of this run name paths of this machine, which the demo would print in its commands.
+  .venv/bin/python -c 'import json, sys
+print(json.dumps({**json.load(sys.stdin), "given": {}}, indent=1))' <"$(echo "$work/$1"/*/manifest.json)" >"inventories/$1/manifest.json"
 }
 
 take demo-healthy
