@@ -14,6 +14,7 @@ import re
 import shutil
 import signal
 import subprocess
+import tarfile
 from functools import cache
 from pathlib import Path
 from typing import Any
@@ -72,7 +73,8 @@ class Fleets:
         """A record, and the hosts that are at fault in it."""
         path, roots = self.directory / f"{base}-{generation}", []
         if base == "healthy":
-            shutil.copytree(ROOT / "inventories/demo-healthy", path)
+            with tarfile.open(HERE / "healthy-fleet.tar.xz") as archive:
+                archive.extractall(path, filter="data")
         else:
             roots = _generate(path, base, generation)
         return path, roots

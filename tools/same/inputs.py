@@ -88,7 +88,7 @@ def _write_healthy(oddity: str, generation: Generation, target: Path) -> None:
 
 
 def edited_records() -> Iterator[Input]:
-    bases = generator_digest() + digest_of(ROOT / "inventories/demo-healthy")
+    bases = generator_digest() + digest_of(test_cases.HERE / "healthy-fleet.tar.xz")
     with tempfile.TemporaryDirectory() as scratch:
         fleets = test_cases.Fleets(Path(scratch))
         for name in test_cases.NAMES:
