@@ -304,23 +304,23 @@ bgp:
     software: frr
     routers:
       - namespace: bgp-b1f0437
-        daemon_pids: [92]
+        daemon_pids: [104]
         links:
           - name: lo
             admin_up: true
             carrier: true
             oper_state: UNKNOWN
             addresses: [127.0.0.1/8, '::1/128']
-        addresses: [127.0.0.1/8, '::1/128', 203.0.113.31/24, 'fe80::781f:aaff:fef1:83b0/64']
+        addresses: [127.0.0.1/8, '::1/128', 203.0.113.31/24, 'fe80::dc1f:69ff:feb4:4438/64']
         router_id: 203.0.113.31
         local_as: 64513
         peers:
           - {address: 203.0.113.2, family: IPv4 Unicast, remote_as: 64512, state: established, policy_blocked: false,
-            prefixes_received: 2, prefixes_sent: 3, uptime_s: 734, neighbour_state: reachable}
+            prefixes_received: 2, prefixes_sent: 3, uptime_s: 742, neighbour_state: reachable}
         sessions:
           - {address: 203.0.113.2, state: established, hold_time_s: 9, keepalive_s: 3, configured_hold_time_s: 9, configured_keepalive_s: 3,
             connect_retry_s: 120, accepted_prefixes: 2, in_queue: 0, out_queue: 0, opens_received: 1, notifications_sent: 0,
-            notifications_received: 0, connections_established: 1, connections_dropped: 0, last_reset_s: 736, last_reset_reason: Waiting
+            notifications_received: 0, connections_established: 1, connections_dropped: 0, last_reset_s: 744, last_reset_reason: Waiting
               for peer OPEN, local_as: 64513, password: false}
         filters_out: false
         routes:

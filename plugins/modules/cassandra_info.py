@@ -201,15 +201,15 @@ cassandra:
       start_native_transport: true
       max_heap_bytes: null
     ring:
-      - {address: 172.16.1.16, datacenter: datacenter1, rack: rack1, up: true, state: normal, load_bytes: 117443, owns_ratio: 1.0,
-        host_id: 7f0cd6f3-2119-431d-aa89-2cf8c406481c}
-    uptime_s: 739
+      - {address: 172.16.1.16, datacenter: datacenter1, rack: rack1, up: true, state: normal, load_bytes: 112835, owns_ratio: 1.0,
+        host_id: e5da51ec-6940-431d-a9be-982d006de1c7}
+    uptime_s: 763
     native_transport: true
-    heap_used_bytes: 116496794
+    heap_used_bytes: 109953679
     heap_max_bytes: 259522560
     exceptions: 0
     pools:
-      - {name: RequestResponseStage, active: 0, pending: 0, completed: 12, blocked: 0, blocked_ever: 0}
+      - {name: RequestResponseStage, active: 0, pending: 0, completed: 1, blocked: 0, blocked_ever: 0}
     dropped:
       - {type: READ_RSP, count: 0}
     schema_versions:
@@ -219,19 +219,19 @@ cassandra:
       files: [/var/log/cassandra/system.log]
       reaches_back_s: null
       errors: 0
-      warnings: 9
+      warnings: 8
       errors_last_hour: 0
-      warnings_last_hour: 9
-      last_entry_age_s: 723.0
+      warnings_last_hour: 8
+      last_entry_age_s: 699.0
       last_error_age_s: null
       signatures:
-        - {signature: cassandra_slow, count: 1, last: 1795597500.0, age_s: 732.0, message: Not marking nodes down due
-            to local pause of 6889331646ns > 5000000000ns}
+        - {signature: cassandra_slow, count: 1, last: 1798315280.0, age_s: 699.0, message: Not marking nodes down due
+            to local pause of 30870094313ns > 5000000000ns}
       loggers:
         - {logger: 'DatabaseDescriptor.java:1124', errors: 0, warnings: 1}
       newest:
         - file: /var/log/cassandra/system.log
-          age_s: 739.0
+          age_s: 733.0
           level: warn
           logger: StartupChecks.java:377
           message: The JVM is not configured to stop on OutOfMemoryError which can cause data corruption. Use one of the
@@ -241,8 +241,8 @@ cassandra:
       last_burst: []
       messages:
         - {name: cassandra_slow, signature: cassandra_slow, level: warn, thread: 'GossipTasks:1', message: Not marking
-            nodes down due to local pause of 6889331646ns > 5000000000ns, exception: null, count: 1, span_s: 0.0, interval_s: 0.0,
-          age_s: 732.0}
+            nodes down due to local pause of 30870094313ns > 5000000000ns, exception: null, count: 1, span_s: 0.0, interval_s: 0.0,
+          age_s: 699.0}
     compactions: null
 about:
   description: How complete the data is, and where it came from.

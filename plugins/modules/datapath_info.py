@@ -129,7 +129,7 @@ datapath:
     flows: 0
     hits: 0
     lost: 0
-    misses: 6
+    misses: 3
     ports:
       - {number: 0, name: midonet, kind: internal, rx_packets: 0, tx_packets: 0, rx_bytes: 0, tx_bytes: 0, rx_errors: 0,
         tx_errors: 0, rx_dropped: 0, tx_dropped: 0, delta: null}
@@ -144,7 +144,7 @@ upcalls:
     user_features: {description: 'The datapath''s user features, as a bit mask.', type: int}
     per_cpu: {description: 'Whether upcalls are dispatched per CPU. The agent listens per port, so it then receives none.',
       type: bool}
-  sample: null
+  sample: {user_features: 1, per_cpu: false}
 tunnels:
   description: Traffic to and from each tunnel peer, from the datapath's flows. Idle flows expire after a minute or more.
     Null if unavailable; RV(about) says why.
@@ -191,7 +191,12 @@ tunnels:
       description: Flows that output to ports which the datapath no longer has.
       type: dict
       contains: *id001
-  sample: null
+  sample:
+    flows: 0
+    seconds: null
+    peers: []
+    drops: null
+    dead_ends: null
 about:
   description: ['How complete each subsystem''s data is, and where it came from. All entries have the same keys.', 'C(state):
       known: everything was collected; partial: something is missing or was not understood; unknown: the facts are null;

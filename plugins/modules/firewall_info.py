@@ -121,15 +121,8 @@ firewall:
         rule: {description: The rule as it was printed in the first sample., type: str}
         packets: {description: Number of packets that it dropped or rejected between the samples., type: int}
   sample:
-    loaded: true
-    chains:
-      - name: INPUT
-        hook: input
-        priority: 0
-        policy: ACCEPT
-        packets: 0
-        bytes: 0
-        links: []
+    loaded: false
+    chains: []
     rules: []
     nftables:
       chains: []

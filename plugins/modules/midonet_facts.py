@@ -961,7 +961,7 @@ ansible_facts:
           name: compute1
           groups: [compute]
           without_agent: []
-          uid: null
+          uid: 0
           address: null
           generation: v5
           answer: complete
@@ -970,8 +970,8 @@ ansible_facts:
           hostname: compute1
           os_id: debian
           os_version: '12'
-          kernel: 6.18.44-fc-v669
-          uptime_s: 21025.29
+          kernel: 7.3.0-fc-v793
+          uptime_s: 17026.9
         datapath:
           exists: true
           name: midonet
@@ -979,7 +979,7 @@ ansible_facts:
           flows: 0
           hits: 0
           lost: 0
-          misses: 6
+          misses: 3
           ports:
             - {number: 0, name: midonet, kind: internal, rx_packets: 0, tx_packets: 0, rx_bytes: 0, tx_bytes: 0, rx_errors: 0,
               tx_errors: 0, rx_dropped: 0, tx_dropped: 0, delta: null}

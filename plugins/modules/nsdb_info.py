@@ -84,7 +84,7 @@ nsdb:
   sample:
     zookeeper_sessions: 1
     sessions:
-      - {server: '172.16.1.11:2181', process: python3, pid: 84}
+      - {server: '172.16.1.11:2181', process: python3, pid: 96}
     zookeeper:
       - {server: '172.16.1.11:2181', address: 172.16.1.11, port: 2181, result: open}
     cassandra:

@@ -118,10 +118,10 @@ probes:
           type: str}
   sample:
     ping:
-      - {peer: 172.16.1.43, sent: 3, received: 3, duplicates: 0, loss_ratio: 0.0, rtt_avg_ms: 0.029, answered_again: false,
+      - {peer: 172.16.2.46, sent: 20, received: 20, duplicates: 0, loss_ratio: 0.0, rtt_avg_ms: 0.033, answered_again: false,
         error: null}
     ping_full_size:
-      - {peer: 172.16.1.43, payload_bytes: 1472, sent: 2, received: 2, loss_ratio: 0.0, error: null, path_mtu: null}
+      - {peer: 172.16.1.42, payload_bytes: 1472, sent: 2, received: 0, loss_ratio: 1.0, error: unreachable, path_mtu: null}
     arping:
       - peer: 172.16.1.42
         link: eth1
@@ -132,7 +132,7 @@ probes:
       - peer: 172.16.1.42
         path_mtu_bytes: 1500
         reached: false
-        hops: [172.16.1.41]
+        hops: [null, 172.16.1.41]
         error: host_unreachable
 about:
   description: How complete the data is, and where it came from.

@@ -516,7 +516,7 @@ topology:
       - id: 1538307e-4248-58fe-9e8e-ced3147dfde0
         name: gw1
         alive: true
-        addresses: [10.99.0.31, 172.16.1.31]
+        addresses: [127.0.0.1, '0:0:0:0:0:0:0:1', 10.99.0.31, 'fe80:0:0:0:6d:ff:fe00:1f']
     zones:
       - {id: 80162ae9-8198-5698-99d7-22e44bcac9c4, name: overlay, type: vxlan}
     members:
@@ -526,16 +526,16 @@ topology:
     host_bindings: null
     listed_hosts: null
     routers:
-      - id: 2eeccce9-c77e-56ef-bb96-3414788c985f
-        name: MidoNet Provider Router
+      - id: 42504551-11f4-570b-9003-f8f154599ead
+        name: router
         admin_up: true
-        asn: 64513
-        in_filters: []
-        out_filters: []
+        asn: null
+        in_filters: [b4e9de24-996b-5bf6-8685-c7d58e96b589]
+        out_filters: [3ba65997-2171-532e-8d50-d46e9c35cfbf, 36e78f3f-d857-56ba-820c-21801f418d9e]
         load_balancer: null
     ports:
-      - {id: b1f04378-f985-57e9-8084-c8089e46fa42, device: 2eeccce9-c77e-56ef-bb96-3414788c985f, admin_up: true, plugged: true,
-        mac: '02:bb:bb:00:00:1f', address: 203.0.113.31, network: 203.0.113.0/24, peer: null}
+      - {id: 70e86b81-ee9d-5828-9102-1fde6a9be34a, device: 42504551-11f4-570b-9003-f8f154599ead, admin_up: true, plugged: false,
+        mac: 'fa:16:3e:00:00:1f', address: 10.0.0.1, network: 10.0.0.0/16, peer: e0395251-7d2a-5aa1-aac1-9e3c3e9262fe}
     all_ports:
       - id: b1f04378-f985-57e9-8084-c8089e46fa42
         kind: router
@@ -557,9 +557,11 @@ topology:
           - {address: 203.0.113.2, state: established}
         container: null
         redirects: false
-    bridges: null
-    chains: null
-    traces: null
+    bridges:
+      - {id: 48d37ab0-a58c-569b-a7da-d0221514af87, name: network, tenant: null, admin_up: true, in_filter: null, out_filter: null}
+    chains:
+      - {id: b4e9de24-996b-5bf6-8685-c7d58e96b589, name: OS_PRE_ROUTING_42504551-11f4-570b-9003-f8f154599ead, tenant: null}
+    traces: []
     vteps: null
     bgp_peers:
       - {id: fc115f92-9ab7-54e8-8358-ea835c7d5a65, router: 2eeccce9-c77e-56ef-bb96-3414788c985f, port: null, local_as: null,
@@ -567,17 +569,107 @@ topology:
         status: null}
     bgp_networks:
       - {id: 1187cf33-b450-5c59-9efd-350b32a3f174, router: 2eeccce9-c77e-56ef-bb96-3414788c985f, peer: null, network: 198.51.100.0/24}
-    routes: null
+    routes:
+      - {id: b1f04378-0001-57e9-8084-c8089e46fa42, router: 2eeccce9-c77e-56ef-bb96-3414788c985f, type: normal, destination: 0.0.0.0/0,
+        source: 0.0.0.0/0, gateway: 203.0.113.2, port: b1f04378-f985-57e9-8084-c8089e46fa42, weight: 100, learned: true}
     interfaces: null
-    subnets: null
-    leases: null
-    table_entries: null
-    rules: null
+    subnets:
+      - bridge: 48d37ab0-a58c-569b-a7da-d0221514af87
+        network: 10.0.0.0/16
+        gateway: 10.0.0.1
+        server: 10.0.0.2
+        dns_servers: []
+        mtu: null
+        enabled: true
+        routes: []
+    leases:
+      - mac: fa:16:3e:00:00:29
+        address: 10.0.0.41
+        name: null
+        options: []
+        bridge: 48d37ab0-a58c-569b-a7da-d0221514af87
+        subnet: 10.0.0.0_16
+    table_entries:
+      - {bridge: 48d37ab0-a58c-569b-a7da-d0221514af87, mac: 'fa:16:3e:00:00:29', port: null, vlan: null, address: 10.0.0.41}
+    rules:
+      - id: 26c585c1-bb38-5254-ba13-ab8a5bdaeaf0
+        chain: 36e78f3f-d857-56ba-820c-21801f418d9e
+        position: 5
+        type: snat
+        ether_type: null
+        source_mac: null
+        destination_mac: null
+        vlan: null
+        untagged: null
+        protocol: null
+        tos: null
+        fragments: null
+        source: 198.51.100.254/32
+        destination: null
+        source_ports: null
+        destination_ports: null
+        source_group: null
+        destination_group: null
+        quoted_source: null
+        quoted_destination: null
+        in_ports: []
+        out_ports: [e97a4fc6-46ae-522a-9476-2bc6f84e614d]
+        port_group: null
+        in_port_group: null
+        out_port_group: null
+        traversed_device: null
+        destination_rewritten: null
+        forward_flow: null
+        return_flow: null
+        inverted: [source]
+        jump_chain: null
+        targets: [198.51.100.254]
+        target_ports:
+          - [1024, 65535]
+        action: accept
+        other: []
     group_members: null
     load_balancers: null
     complete_lists: [/ports]
     neutron: null
-    neutron_copy: null
+    neutron_copy:
+      routers:
+        - id: 42504551-11f4-570b-9003-f8f154599ead
+          name: router
+          status: null
+          admin_up: true
+          gateway_port: d085d235-3cf5-5875-bf64-cdb6c6354006
+          snat: true
+          routes: []
+      subnets:
+        - id: c73961f6-3ed0-55e6-bd52-241b23dd3e9f
+          name: ''
+          network: 48d37ab0-a58c-569b-a7da-d0221514af87
+          prefix: 10.0.0.0/16
+          gateway: 10.0.0.1
+          dhcp: true
+          routes: []
+      networks:
+        - {id: 48d37ab0-a58c-569b-a7da-d0221514af87, name: network, kind: null, admin_up: true}
+      ports:
+        - id: e0395251-7d2a-5aa1-aac1-9e3c3e9262fe
+          name: null
+          status: null
+          mac: fa:16:3e:00:00:1f
+          addresses: [10.0.0.1]
+          security_groups: []
+          network: 48d37ab0-a58c-569b-a7da-d0221514af87
+          kind: network:router_interface
+          host: null
+          admin_up: true
+          device: 42504551-11f4-570b-9003-f8f154599ead
+          port_security: false
+          address_pairs: []
+      security_group_rules: []
+      floating_ips:
+        - {id: ae766e8a-2ec5-5d77-9e08-0edaf36cef7a, address: 198.51.100.41, fixed_address: 10.0.0.41, port: 0151559b-dd29-5dba-9146-7b2ee7d316de,
+          router: 42504551-11f4-570b-9003-f8f154599ead}
+      security_groups: []
 about:
   description: How complete the data is, and where it came from.
   returned: when the host answered

@@ -201,14 +201,14 @@ zookeeper:
     serving: true
     mode: follower
     version: 3.8.0
-    zxid: '0x100000332'
-    latency_ms: {min: 0, avg: 0.645, max: 225}
+    zxid: '0x10000041b'
+    latency_ms: {min: 0, avg: 1.4588, max: 253}
     outstanding: 0
     connections: 6
     read_only: false
     followers_synced: null
     clients:
-      - {address: 172.16.1.31, connections: 2, queued: 0, latency_max_ms: 61}
+      - {address: 172.16.1.31, connections: 1, queued: 0, latency_max_ms: 253}
     limits: {max_client_connections: 60, min_session_timeout_ms: 4000, max_session_timeout_ms: 40000}
     open_files: 50
     max_open_files: 20000
@@ -217,12 +217,12 @@ zookeeper:
     tree: null
     log:
       files: [/var/log/zookeeper/zookeeper.log, /var/log/zookeeper/zookeeper.out]
-      reaches_back_s: 13.0
+      reaches_back_s: 32.0
       errors: 0
       warnings: 0
       errors_last_hour: 0
       warnings_last_hour: 0
-      last_entry_age_s: null
+      last_entry_age_s: 1.493
       last_error_age_s: null
       signatures: []
       loggers: []

@@ -56,8 +56,8 @@ class Database:
         return [[prefix, self.fleet.hosts["rtr1"].address("uplink")] for prefix in self.fleet.upstream["advertise"]]
 
 
-def answers(generation: Generation) -> dict[str, str]:
-    """An API host's output for this generation, by command."""
+def answers(generation: Generation, with_cli: bool) -> dict[str, str]:
+    """An API host's output for this generation, by command. with_cli: as in older records, which have midonet-cli's lists and no rules."""
     api = Api(generation, things.of(Database(generation)))
     asked = {
         "topology.rest": rest.lists(api),
@@ -65,11 +65,14 @@ def answers(generation: Generation) -> dict[str, str]:
         "topology.subnets": rest.subnets(api),
         "api.http": servers.api_http(True, generation)[0],
     }
-    return asked | CommandLine(api).answers()
+    if with_cli:
+        return asked | CommandLine(api).answers()
+    return asked | {"topology.rules": rest.rules(api), "topology.neutron_copy": rest.neutron_copy(api)}
 
 
+@pytest.mark.parametrize("with_cli", [False, True])
 @pytest.mark.parametrize("generation", ["legacy", "v5"])
-def test_the_healthy_fleet_stays_healthy(generation: Generation, tmp_path: Path) -> None:
+def test_the_healthy_fleet_stays_healthy(generation: Generation, with_cli: bool, tmp_path: Path) -> None:
     path = tmp_path / "record"
     shutil.copytree(HEALTHY.path, path)
     # The release, as packages and the collector tell it.
@@ -78,7 +81,8 @@ def test_the_healthy_fleet_stays_healthy(generation: Generation, tmp_path: Path)
             file.write_text(file.read_text().replace(old, new))
     record = Record.for_writing(path)
     host, outputs = record.host("api1"), record.outputs("api1")
-    for item, text in answers(generation).items():
+    del outputs["topology.rules", 1], outputs["topology.neutron_copy", 1]
+    for item, text in answers(generation, with_cli).items():
         outputs[item, 1] = replace(outputs.get((item, 1), outputs["topology.rest", 1]), item=item, stdout=text)
     for file in path.glob("hosts/api1/*.evidence"):
         file.unlink()

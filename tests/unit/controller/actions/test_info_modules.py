@@ -50,7 +50,9 @@ def mismatches(returned, documented, place=""):
         yield f"{place}: {returned!r} is no {kind}"
     elif isinstance(returned, list):
         for one in returned[:50]:
-            yield from mismatches(one, {**documented, "type": documented["elements"]}, f"{place}[]")
+            # Ansible's documentation cannot give the type of the elements of an inner list.
+            if documented["elements"]:
+                yield from mismatches(one, {**documented, "type": documented["elements"], "elements": None}, f"{place}[]")
     elif isinstance(returned, dict) and "contains" in documented:
         if set(returned) != set(documented["contains"]):
             yield f"{place}: {sorted(set(returned) ^ set(documented['contains']))}"
