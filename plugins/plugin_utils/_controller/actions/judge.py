@@ -51,8 +51,9 @@ class ActionModule(FleetAction):
         result: dict[str, Any] = {"role": role, "counts": {status: counts[status] for status in STATUSES if counts[status]}}
         if arguments.get("findings"):
             # The role is used alone, so no later task prints the causes.
-            self._print_causes(record, task_vars)
-            result |= self._for_verdict(record, role, evaluation.not_quiet(), task_vars)
+            diagnosis = common.as_user_error(lambda: pipeline.diagnose(record))
+            self._print_causes(diagnosis, task_vars)
+            result |= self._for_verdict(record, role, _causes_first(evaluation.not_quiet(), diagnosis), task_vars)
         return result
 
     def _for_verdict(self, record: Record, role: str, findings: Iterable[Finding], task_vars: Mapping[str, Any]) -> dict[str, Any]:
@@ -82,11 +83,16 @@ class ActionModule(FleetAction):
             return ""
         return t("guard.add_to_limit" if task_vars.get("ansible_limit") else "guard.add_to_play", hosts=plain.hosts(left_out))
 
-    def _print_causes(self, record: Record, task_vars: Mapping[str, Any]) -> None:
-        diagnosis = common.as_user_error(lambda: pipeline.diagnose(record))
+    def _print_causes(self, diagnosis: Mapping[str, Any], task_vars: Mapping[str, Any]) -> None:
         if diagnosis["causes"]:
             color = public.read(task_vars, self.template, ("midonet_color",))["color"]
             self.say("\n" + screen(diagnosis, display.width(), display.coloured(color)))
+
+
+def _causes_first(findings: Iterable[Finding], diagnosis: Mapping[str, Any]) -> list[Finding]:
+    """A failed host's message names only its first finding, which should be a cause. The rest is sorted by check."""
+    causes = {finding["check"] for cause in diagnosis["causes"] for finding in cause["findings"]}
+    return sorted(findings, key=lambda finding: (finding.check not in causes, finding.check))
 
 
 def _progress_line(role: str, hosts: int, counts: Mapping[str, int]) -> str:
