@@ -79,8 +79,9 @@ test: .venv/.lint ## the quick linters, and the unit and playbook tests with the
 	@$(MAKE) units
 
 # The live tests have deadlines that a busy machine would miss, so nothing runs beside them.
+# Without -o, make would wait for .venv-oldest again and start the long sanity-oldest last.
 test-all: setup-test ## make test, and the rest: slow linters, sanity, the tarball, molecule, the oldest ansible-core, kernel, and as root live
-	@$(MAKE) -j2 -k $(sync) kernel sanity $(slow_linters) artefact molecule-replay molecule-roles
+	@$(MAKE) -j2 -k $(sync) -o .venv-oldest kernel sanity $(slow_linters) artefact molecule-replay molecule-roles
 	@$(MAKE) test
 	@$(MAKE) units-oldest
 	@$(MAKE) live

@@ -179,7 +179,7 @@ def _busiest_services(traces: _TracePair) -> list[Service]:
         if flow["protocol"]:
             packets[narrow_service(ANY, flow)] += count_min_packets([flow])
     # If the sender's ICMP is errors about what the receiver sends, no reply to it is due.
-    if frame_sizes.gets_icmp_errors(replies, requests):
+    if frame_sizes.gets_icmp_errors(requests=replies, replies=requests):
         del packets[PING]
     answered = (Service(flow["protocol"], flow["from_port"]) for flow in replies.sent_flows)
     if len({*packets, *answered}) <= 1:
