@@ -235,12 +235,15 @@ try-faults: .venv/.run ## inject, diagnose and compare all faults in the running
 try-fixes: .venv/.run ## the same, and run each printed proof and fix, then recheck
 	@$(lab) try --advice $(FAULT) $(ARGS)
 
-.PHONY: lab-endure molecule-default molecule-faults molecule-replay molecule-roles
+.PHONY: lab-endure molecule-connectivity molecule-default molecule-faults molecule-replay molecule-roles
 lab-endure: .venv/.run ## bring the lab up and down ten times, kill it in the middle, and count what is left (root; some minutes)
 	@.venv/bin/python testbed/lab/stress.py $(ARGS)
 
 molecule-default: .venv-molecule/.made ## start a healthy lab, verify its services and expect no faults (root)
 	@tools/molecule.sh .venv-molecule default
+
+molecule-connectivity: .venv-molecule/.made ## start an idle lab and run the connectivity test, healthy and broken (root)
+	@tools/molecule.sh .venv-molecule connectivity
 
 molecule-faults: .venv-molecule/.made ## start a lab and test every fault in turn (root; long)
 	@tools/molecule.sh .venv-molecule faults
@@ -254,6 +257,10 @@ molecule-roles: .venv-molecule/.made ## use a role as the guard of a rolling res
 .PHONY: bench
 bench: .venv/.lint ## compare the whole troubleshoot with an earlier commit (root, sshd and a running lab; ARGS="--only demo,replayed" needs none)
 	.venv/bin/python benchmarks/whole.py 10cda65e $(ARGS)
+
+.PHONY: bench-connectivity
+bench-connectivity: .venv/.lint ## the time that the connectivity test adds in a running lab, and a host's peers at 50 and 500 hosts (root)
+	PYTHONPATH=.build .venv/bin/python benchmarks/connectivity.py $(ARGS)
 
 matrix: .venv/.lint ## sanity, artefact and units with ansible-core 2.16, 2.19, 2.20, 2.21 and 2.22, where their Pythons exist
 	@for core in $(matrix); do $(MAKE) matrix-$$core || exit 1; done

@@ -17,6 +17,7 @@ action_groups:
   run:
     - collect
     - compare
+    - connectivity
     - diagnose
     - judge
     - path

@@ -94,3 +94,12 @@
   tasks:
     - name: Run the role vm
       ansible.builtin.import_role: {name: midonet.diagnostics.vm, tasks_from: check, rolespec_validate: false}
+
+- name: "Connectivity: real packets through the agents and their tunnels"
+  hosts: "{{ hostvars['localhost']['ansible_facts']['midonet_run']['tested'] | default([]) or '!all' }}"
+  gather_facts: false
+  strategy: linear
+  tags: [connectivity]
+  tasks:
+    - name: Run the role connectivity
+      ansible.builtin.import_role: {name: midonet.diagnostics.connectivity, tasks_from: check, rolespec_validate: false}

@@ -1,5 +1,6 @@
 ---
-# Run the commands that depend on other hosts, and read the counters again. A run that watches does so first.
+# Run the commands that depend on other hosts, and read the counters again. A connectivity test and a watch come first, so
+# that the counters cover them, and neither round sees the objects of the test.
 
 - name: Plan round 2
   hosts: localhost:all
@@ -22,6 +23,10 @@
       ansible.builtin.meta: end_play
       when: midonet_planned is success or midonet_planned.record | mandatory('round 2 could not be planned, for the reason above')
 
+- name: Begin the connectivity test
+  ansible.builtin.import_playbook: _connectivity.yml
+  vars: {midonet_run_half: begin}
+
 - name: Watch
   hosts: "{{ hostvars['localhost']['ansible_facts']['midonet_run']['watched'] | default([]) or '!all' }}"
   gather_facts: false
@@ -34,6 +39,10 @@
       ignore_errors: true
       register: midonet_watched
       ignore_unreachable: true
+
+- name: End the connectivity test
+  ansible.builtin.import_playbook: _connectivity.yml
+  vars: {midonet_run_half: end}
 
 - name: Collect, round 2
   hosts: "{{ midonet_run_hosts | default(midonet_api_group | default('api') ~ ':' ~ midonet_zookeeper_group | default('zookeeper') ~ ':' ~

@@ -1,7 +1,7 @@
 ---
 # After a deployment: one round of commands, every layer checked, JUnit and an exit code.
 #
-#   ansible-playbook midonet.diagnostics.smoke -i INVENTORY [-e midonet_wait=300]
+#   ansible-playbook midonet.diagnostics.smoke -i INVENTORY [-e midonet_wait=300] [-e midonet_connectivity=true]
 
 - name: Open the record
   ansible.builtin.import_playbook: _open.yml
@@ -24,6 +24,14 @@
         file: tasks/ask_again.yml
         apply: {tags: [always]}
       loop: "{{ range(hostvars['localhost']['ansible_facts']['midonet_run']['attempts']) | list }}"
+
+- name: Begin the connectivity test
+  ansible.builtin.import_playbook: _connectivity.yml
+  vars: {midonet_run_half: begin}
+
+- name: End the connectivity test
+  ansible.builtin.import_playbook: _connectivity.yml
+  vars: {midonet_run_half: end}
 
 - name: Check all layers
   ansible.builtin.import_playbook: _check_layers.yml

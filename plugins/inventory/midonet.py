@@ -94,22 +94,16 @@ groups:
   dead_agents: nsdb_alive is false
 """
 
-import configparser
 import socket
-from collections.abc import Mapping
 from typing import Any
 
 from ansible.errors import AnsibleParserError
-from ansible.module_utils.urls import ConnectionError as TlsError
-from ansible.module_utils.urls import open_url
 from ansible.plugins.inventory import BaseInventoryPlugin, Cacheable, Constructable
 
-from ..plugin_utils._controller.inventory.client import ApiError, Client, Credentials
+from ..plugin_utils._controller.actions.api_access import open_api
+from ..plugin_utils._controller.inventory.client import ApiError
 from ..plugin_utils._controller.inventory.hosts import Host, discover
-from ..plugin_utils._controller.inventory.login import Settings, read_as_administrator
-
-# By option, its name in .midonetrc.
-_RC_NAMES = {"api_url": "api_url", "username": "username", "password": "password", "project": "project_id"}
+from ..plugin_utils._controller.inventory.login import read_as_administrator
 
 
 class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):  # type: ignore[misc]  # Ansible has no types
@@ -133,47 +127,11 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):  # type: i
             self._add(host)
 
     def _ask_api(self) -> list[Host]:
-        settings = self._settings()
-        if not settings["api_url"]:
-            raise AnsibleParserError(f"set MIDO_API_URL (http://controller:8181/midonet-api): {self.get_option('midonetrc')} has no URL")
-        logins = Settings(
-            token=str(self.get_option("token") or ""),
-            credentials=Credentials(settings["username"], settings["password"], settings["project"]),
-            cloud=str(self.get_option("cloud") or ""),
-            timeout_s=self.get_option("timeout"),
-        )
         try:
-            client = Client(settings["api_url"], self._send)
+            client, logins = open_api(self.get_option)
             return read_as_administrator(client, logins, lambda: discover(client, _resolve))
         except ApiError as error:
             raise AnsibleParserError(str(error)) from None
-
-    def _settings(self) -> dict[str, str]:
-        path = self.get_option("midonetrc")
-        rc = configparser.ConfigParser(interpolation=None)
-        try:
-            rc.read(path, encoding="utf-8")
-        except (configparser.Error, UnicodeError):
-            # The error would quote the line, which may hold the password.
-            raise AnsibleParserError(f"{path} is not a valid settings file") from None
-        return {option: str(self.get_option(option) or rc.get("cli", name, fallback="")) for option, name in _RC_NAMES.items()}
-
-    def _send(self, method: str, url: str, headers: Mapping[str, str]) -> bytes:
-        try:
-            # A redirect would take the token to another server.
-            response = open_url(
-                url,
-                data=b"" if method == "POST" else None,
-                method=method,
-                headers=dict(headers),
-                timeout=self.get_option("timeout"),
-                validate_certs=self.get_option("validate_certs"),
-                follow_redirects="none",
-                use_netrc=False,
-            )
-        except TlsError as error:
-            raise ApiError(f"{url} does not answer: {error}") from None
-        return bytes(response.read())
 
     def _add(self, host: Host) -> None:
         name = host["name"]

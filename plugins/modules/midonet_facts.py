@@ -938,12 +938,70 @@ ansible_facts:
             sent: {description: 'Number of pings sent: full-size ones, or small ones if those all failed.', type: int}
             received: {description: Number of replies received., type: int}
             rtt_avg_ms: {description: 'Mean round trip, in milliseconds.', type: float}
+        connectivity:
+          description: The results of the playbook connectivity.
+          type: dict
+          contains:
+            endpoints:
+              description: The host's endpoints, in the order of their sides.
+              type: list
+              elements: dict
+              contains:
+                side: {description: 'a or b for the test''s two bridges, x for the external network.', type: str}
+                address: {description: Its IP address., type: str}
+                plugged_ms: {description: 'Until its interface was in the datapath, in milliseconds.', type: float}
+                arp_ms: {description: 'Until its gateway answered ARP, in milliseconds.', type: float}
+                dhcp_ms: {description: 'Until DHCP made an offer, in milliseconds; only on side a.', type: float}
+                offered: {description: The address in that offer., type: str}
+                mtu: {description: 'The MTU in that offer, in bytes.', type: int}
+            probes:
+              description: What it sent; null if it did not finish.
+              type: list
+              elements: dict
+              contains:
+                address: {description: The peer's endpoint on side a; the host's own for the probe that needs no tunnel.,
+                  type: str}
+                flows: {description: Number of flows in the last batch of numbered datagrams., type: int}
+                times:
+                  description: The round trip of each probe; null if no attempt was answered.
+                  type: dict
+                  contains:
+                    udp_ms: {description: 'UDP across the bridge, in milliseconds.', type: float}
+                    ping_ms: {description: 'A ping across the bridge, in milliseconds.', type: float}
+                    tcp_ms: {description: 'A TCP connection across the bridge, in milliseconds.', type: float}
+                    routed_udp_ms: {description: 'UDP through the router, in milliseconds.', type: float}
+                    routed_ping_ms: {description: 'A ping through the router, in milliseconds.', type: float}
+                    routed_tcp_ms: {description: 'A TCP connection through the router, in milliseconds.', type: float}
+                    full_size_ms: {description: 'A datagram that fills the MTU, in milliseconds.', type: float}
+                    bulk_ms: {description: 'A TCP connection with 20 kB of data, in milliseconds.', type: float}
+                    reply_ms: {description: 'A datagram whose reply passes the filter only with flow state, in milliseconds.',
+                      type: float}
+            batches:
+              description: What it received; null unless it listened to the end.
+              type: list
+              elements: dict
+              contains:
+                address: {description: The sender's endpoint., type: str}
+                flows: {description: 'Number of flows that were sent, which identifies the batch.', type: int}
+                flows_seen: {description: Number of flows of which anything arrived., type: int}
+                first_packets: {description: Number of flows whose first datagram arrived., type: int}
+                packets: {description: Number of datagrams that arrived., type: int}
+            forbidden_from: {description: The endpoints from which a datagram arrived that the filter must drop., type: list,
+              elements: str}
+            outside:
+              description: The test of the gateways; null on hosts that had no part in it.
+              type: dict
+              contains:
+                target: {description: What was probed; null if nothing was., type: str}
+                answer_ms: {description: 'The round trip, in milliseconds; null without an answer.', type: float}
+                error: {description: Why the endpoint could not be set up., type: str}
         watch:
           description: What the playbook watch sampled once a second.
           type: list
           elements: dict
           contains:
-            kind: {description: 'What it is: path, link, process, zookeeper, quorum, session or bgp.', type: str}
+            kind: {description: 'What it is: path, tunnel, full_size, link, process, zookeeper, quorum, session or bgp.',
+              type: str}
             name: {description: 'The address, interface or program; empty if the host has only one of the kind.', type: str}
             start_s: {description: 'When sampling began, in seconds since 1970 by the controller''s clock.', type: float}
             end_s: {description: 'When it ended, likewise.', type: float}

@@ -163,7 +163,7 @@ topology:
       description: Rule chains; null if the REST API was not queried.
       type: list
       elements: dict
-      contains:
+      contains: &id003
         id: {description: UUID., type: str}
         name: {description: Name., type: str}
         tenant: {description: Tenant., type: str}
@@ -257,7 +257,7 @@ topology:
           description: Routes in option 121.
           type: list
           elements: dict
-          contains: &id003
+          contains: &id004
             destination: {description: 'Destination, with prefix length.', type: str}
             gateway: {description: Next hop., type: str}
     leases:
@@ -369,6 +369,11 @@ topology:
           contains: *id002
     complete_lists: {description: 'The API paths whose lists were read in full, such as /chains/ID/rules. This tells an
         empty list from one that was not read.', type: list, elements: str}
+    test_chains:
+      description: The chain of each connectivity test that exists; null if none does. No other list has a test's objects.
+      type: list
+      elements: dict
+      contains: *id003
     neutron:
       description: Neutron's own lists; null when they were not requested.
       type: dict
@@ -377,7 +382,7 @@ topology:
           description: Networks.
           type: list
           elements: dict
-          contains: &id004
+          contains: &id005
             id: {description: UUID., type: str}
             name: {description: Name., type: str}
             kind: {description: 'Its type, such as midonet or vlan; only administrators see it.', type: str}
@@ -386,7 +391,7 @@ topology:
           description: Ports.
           type: list
           elements: dict
-          contains: &id005
+          contains: &id006
             id: {description: UUID., type: str}
             name: {description: Name., type: str}
             status: {description: 'active, down, build or error.', type: str}
@@ -404,7 +409,7 @@ topology:
           description: Security group rules; null if not listed.
           type: list
           elements: dict
-          contains: &id006
+          contains: &id007
             id: {description: UUID., type: str}
             group: {description: 'UUID of its group, or the name if the client prints names.', type: str}
             direction: {description: ingress (to the port) or egress; null if not reported., type: str}
@@ -417,7 +422,7 @@ topology:
           description: Floating IPs; null if not listed.
           type: list
           elements: dict
-          contains: &id007
+          contains: &id008
             id: {description: UUID., type: str}
             address: {description: The external address., type: str}
             fixed_address: {description: 'The associated fixed address, if any.', type: str}
@@ -427,14 +432,14 @@ topology:
           description: Security groups.
           type: list
           elements: dict
-          contains: &id008
+          contains: &id009
             id: {description: UUID., type: str}
             name: {description: Name., type: str}
         routers:
           description: Routers.
           type: list
           elements: dict
-          contains: &id009
+          contains: &id010
             id: {description: UUID., type: str}
             name: {description: Name., type: str}
             status: {description: 'active, down, build or error.', type: str}
@@ -447,7 +452,7 @@ topology:
               description: Its extra routes.
               type: list
               elements: dict
-              contains: *id003
+              contains: *id004
         agents:
           description: Agents.
           type: list
@@ -469,32 +474,32 @@ topology:
           description: Networks.
           type: list
           elements: dict
-          contains: *id004
+          contains: *id005
         ports:
           description: Ports.
           type: list
           elements: dict
-          contains: *id005
+          contains: *id006
         security_group_rules:
           description: Security group rules; null if not listed.
           type: list
           elements: dict
-          contains: *id006
+          contains: *id007
         floating_ips:
           description: Floating IPs; null if not listed.
           type: list
           elements: dict
-          contains: *id007
+          contains: *id008
         security_groups:
           description: Security groups.
           type: list
           elements: dict
-          contains: *id008
+          contains: *id009
         routers:
           description: Routers.
           type: list
           elements: dict
-          contains: *id009
+          contains: *id010
         subnets:
           description: Subnets.
           type: list
@@ -510,7 +515,7 @@ topology:
               description: Its host routes.
               type: list
               elements: dict
-              contains: *id003
+              contains: *id004
   sample:
     hosts:
       - id: 1538307e-4248-58fe-9e8e-ced3147dfde0
@@ -631,6 +636,7 @@ topology:
     group_members: null
     load_balancers: null
     complete_lists: [/ports]
+    test_chains: null
     neutron: null
     neutron_copy:
       routers:

@@ -74,6 +74,9 @@ checks:
       - checks: [agent.log.files]
         join: same
         because: A stopped agent writes no log.
+      - through: [idle_agent]
+        from_warning: false
+        because: No agent is running to serve the test ports.
 
   - id: agent.process.started
     label: agents still starting
@@ -109,6 +112,9 @@ checks:
       - checks: [overlay.tunnel.delivery]
         join: pair
         because: An agent that is still starting handles no tunnel packets.
+      - through: [idle_agent]
+        from_warning: false
+        because: The agent has not finished starting.
 
   - id: agent.process.wdog
     label: missing watchdogs
@@ -176,6 +182,9 @@ checks:
       - checks: [agent.metadata.proxy]
         join: same
         because: The metadata proxy is part of the agent.
+      - through: [idle_agent]
+        from_warning: false
+        because: The agent keeps restarting.
 
   - id: agent.jvm.memory
     label: agents out of memory

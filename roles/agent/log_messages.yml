@@ -191,6 +191,21 @@ messages:
       - Update for unknown port
       - [Flow state file for port, does not exist]
     routine: true
+  # So do networks and routers, such as those of the connectivity test. All but the last were seen on 2015.06.3.
+  - id: device_deleted
+    pattern:
+      - [Expected a ZK node for, PortWatcher]
+      - [Expected a ZK node for, Bridge]
+      - [Expected a ZK node for, Replicated]
+      - Exception refreshing PortConfig
+      - DirectoryWatcher.run
+      - Failed to retrieve the logical port IDs for bridge
+      - Received null bridge config
+      - Received null router config
+      - [Path deleted at, event not handled]
+      - State table closed
+    exception: '(?:KeeperException.)?NoNodeException|$'
+    routine: true
 
 harmless:
   - pattern: Unexpected reply to flow deletion; probably the late

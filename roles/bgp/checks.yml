@@ -54,6 +54,9 @@ checks:
       - checks: [agent.bindings.port_active]
         join: port
         because: The inactive port is the uplink.
+      - checks: [connectivity.gateway.outside]
+        join: all
+        because: The test packets for the outside, and their replies, pass through the gateways.
 
   - id: bgp.uplink.forwarding
     label: hosts that do not forward
@@ -87,6 +90,9 @@ checks:
         join: all
         from_warning: true
         because: Replies from the outside have no path into the cloud.
+      - checks: [connectivity.gateway.outside]
+        join: all
+        because: The test packets for the outside, and their replies, pass through the gateways.
 
   - id: bgp.uplink.replies
     label: no traffic from outside
@@ -110,6 +116,10 @@ checks:
       info: To test it, start a download in a VM and run again.
     proof: {module: datapath_info, output: underlay.ip_link}
     probes_outside: true
+    explains:
+      - checks: [connectivity.gateway.outside]
+        join: all
+        because: The test packets for the outside, and their replies, pass through the gateways.
 
   - id: bgp.namespace
     label: BGP namespace mismatches
@@ -451,6 +461,9 @@ checks:
       - checks: [bgp.redundancy]
         join: peer
         because: Each lost session removes one path to the outside.
+      - checks: [connectivity.gateway.outside]
+        join: all
+        because: The test packets for the outside, and their replies, pass through the gateways.
 
   - id: bgp.session.stable
     label: flapping BGP sessions
@@ -571,6 +584,9 @@ checks:
         join: all
         from_warning: true
         because: Replies from the outside have no path into the cloud.
+      - checks: [connectivity.gateway.outside]
+        join: all
+        because: The test packets for the outside, and their replies, pass through the gateways.
 
   - id: bgp.routes.default
     label: default routes not learned
@@ -594,6 +610,10 @@ checks:
       run: ip netns exec {name} vtysh -c "show ip bgp" | cat
       look_for: no line for 0.0.0.0
       output: bgp.routes
+    explains:
+      - checks: [connectivity.gateway.outside]
+        join: all
+        because: The test packets for the outside, and their replies, pass through the gateways.
 
   - id: bgp.redundancy
     label: gateways without BGP
@@ -620,6 +640,9 @@ checks:
         join: all
         from_warning: false
         because: Replies from the outside have no path into the cloud.
+      - checks: [connectivity.gateway.outside]
+        join: all
+        because: The test packets for the outside, and their replies, pass through the gateways.
 
   - id: bgp.watch.session
     label: BGP sessions that drop

@@ -113,6 +113,9 @@ checks:
       - checks: [agent.metadata.proxy]
         join: same
         because: The agent starts its metadata proxy only after it has connected to ZooKeeper.
+      - through: [idle_agent]
+        from_warning: false
+        because: The agent learns of new ports from ZooKeeper.
 
   - id: nsdb.events.expired
     label: unstable NSDB sessions

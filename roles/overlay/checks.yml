@@ -200,6 +200,9 @@ checks:
         join: same
         because: Only a host that is registered in NSDB can be in a tunnel zone.
         when: [{cause: registered, in: [false]}]
+      - through: [idle_agent]
+        from_warning: false
+        because: The agent learns of new ports from ZooKeeper.
 
   - id: overlay.datapath.exists
     label: missing datapaths
@@ -235,6 +238,9 @@ checks:
       - checks: [agent.metadata.proxy]
         join: same
         because: The interface metadata is a port of the datapath.
+      - through: [idle_agent]
+        from_warning: false
+        because: Without the datapath there are no datapath ports.
 
   - id: overlay.datapath.base_ports
     label: missing tunnel ports
@@ -289,6 +295,9 @@ checks:
       - checks: [bgp.neigh]
         join: same
         because: ARP between the BGP daemon and its peer passes through the agent.
+      - through: [idle_agent]
+        from_warning: false
+        because: The packets of the test ports never reach the agent.
 
   - id: overlay.datapath.lost
     label: lost upcalls
@@ -310,6 +319,14 @@ checks:
       run_legacy: mm-dpctl --show-dp midonet
       look_for: Lost, growing from one call to the next
     depends_on: *of_datapath
+    explains:
+      - through: [idle_agent]
+        from_warning: false
+        because: The test packets are among those that do not reach the agent.
+      - checks: [connectivity.tunnel.delivery]
+        join: centre
+        because: The first packet of each flow goes through the agent.
+        when: [{effect: arrived, in: [true]}]
 
   - id: overlay.datapath.flows
     label: full flow tables
@@ -606,7 +623,7 @@ checks:
       - when: unread_count > 0
         text: tunnels were tested for {tested:,} of {pairs:,} host pairs; the others carried no traffic or have too many flows to read
       - tunnels were tested for {tested:,} of {pairs:,} host pairs; the others carried no traffic
-    remedy: To test a pair (for example {example}), start a ping between VMs on the two hosts and run again.
+    remedy: midonet.diagnostics.connectivity tests them without VMs. For one pair, such as {example}, a ping between their VMs will do.
     depends_on: *of_tunnels
 
   - id: overlay.flow.output_port

@@ -209,3 +209,19 @@ checks:
     message: "{name} {difference}"
     remedy: "{fix:remedy}"
     proof: {output: topology.neutron}
+
+  - id: topology.test.left
+    label: test networks left behind
+    asserts: No connectivity test has left its objects in MidoNet.
+    subjects: fleet.test_networks
+    subject: {kind: network, name: name}
+    none_reason: no other connectivity test has objects in MidoNet
+    warns_when: expired_s > 0
+    info_when: expired_s <= 0
+    message:
+      warn: "a connectivity test that was cut short left its router, bridges and chain in MidoNet ({name}-…); they expired {expired_s:duration} ago"
+      info: "another connectivity test is running, or was cut short ({name}-…); its objects expire in {abs(expired_s):duration}"
+    remedy: The next run of midonet.diagnostics.connectivity removes them once they have expired. They carry no traffic of VMs.
+    proof: {run: midonet-cli --tenant midonet-diagnostics -e list chain, group: api, output: topology.rest, section: /chains, line: '{name}'}
+    volatile: [expired_s]
+    note: true

@@ -855,7 +855,8 @@ checks:
     circumstantial: true
     explains:
       # The kernel never refreshes a permanent entry.
-      - checks: [underlay.ping.peer, overlay.tunnel.delivery, nsdb.zookeeper.connect, nsdb.cassandra.connect, zookeeper.peer_ports]
+      - checks: [underlay.ping.peer, overlay.tunnel.delivery, connectivity.tunnel.delivery, nsdb.zookeeper.connect, nsdb.cassandra.connect,
+                 zookeeper.peer_ports]
         join: pair
         from_warning: true
         because: Packets are sent to the wrong hardware address.
@@ -964,7 +965,7 @@ checks:
       - checks: [nsdb.zookeeper.session, underlay.ping.server]
         join: centre
         because: The host also loses packets to servers, including session heartbeats.
-      - checks: [overlay.tunnel.delivery]
+      - checks: [overlay.tunnel.delivery, connectivity.tunnel.delivery]
         join: centre
         because: A lossy path also loses tunnel packets.
         when: [{effect: arrived, in: [true]}]
@@ -1878,6 +1879,9 @@ checks:
         join: same
         because: A process that does not get to run answers nothing.
         when: [{cause: program, in: [bgpd]}]
+      - through: [idle_agent]
+        from_warning: false
+        because: A stopped agent serves no port.
 
   - id: underlay.resource.disk
     label: full disks

@@ -3,6 +3,7 @@
 Things are lists of dictionaries by kind, in the API's own field names: hosts, interfaces, bindings, tunnel_zones, members, routers, ports,
 routes, bridges, subnets, dhcp_hosts, mac_ports, ip_macs, chains, rules, ip_addr_groups, ip_addrs, traces; bgp_peers and bgp_networks (5.x);
 bgps and ad_routes (up to 2015.06). A thing that the API shows below another one has that one's identity, whether the API shows it or not.
+`system_state` is one dictionary, of the fields that differ from the usual.
 """
 
 import json
@@ -192,7 +193,7 @@ class Api:
         if not parts:
             return "Application", CONSTANTS[self.generation]["Application"]
         if parts == ["system_state"]:
-            return "SystemState", CONSTANTS[self.generation]["SystemState"]
+            return "SystemState", CONSTANTS[self.generation]["SystemState"] | self.things.get("system_state", {})
         kind = parts[0]
         if kind not in ROOTS and (kind not in SINGLE or len(parts) == 1):
             return None

@@ -15,7 +15,7 @@ jobs:
           .venv/bin/ansible-galaxy collection install --offline midonet-diagnostics-*.tar.gz
       - run: >-
           .venv/bin/ansible-playbook midonet.diagnostics.smoke -i inventory --become --private-key "$SSH_KEY"
-          -e midonet_record_dir=records -e midonet_wait=300
+          -e midonet_record_dir=records -e midonet_wait=300 -e midonet_connectivity=true
       - if: always()
         run: cat records/*/report.md >> "$GITHUB_STEP_SUMMARY"
       - if: always()

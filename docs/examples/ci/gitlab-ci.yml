@@ -11,7 +11,7 @@ midonet:
   script:
     - >-
       ansible-playbook midonet.diagnostics.smoke -i inventory --become --private-key "$SSH_KEY"
-      -e midonet_record_dir=records -e midonet_wait=300
+      -e midonet_record_dir=records -e midonet_wait=300 -e midonet_connectivity=true
   artifacts:
     when: always
     paths: [records/]

@@ -24,6 +24,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from ...module_utils._host.facts import SUBSYSTEMS
+from ...module_utils._host.facts.connectivity import is_answered
 from . import fleet
 from .analysis.facts import LoadedFacts
 from .analysis.material import gather_material
@@ -31,6 +32,7 @@ from .analysis.reports import write_reports
 from .analysis.results import certain_causes, results_by_role
 from .analysis.rules import Rules, collection_checks, collection_edges, limits_of, parts_of, roles, roles_of, with_own_checks
 from .checks import Check
+from .connectivity import plan as connectivity
 from .fleet import watch
 from .host_facts import facts_of
 from .model import Finding
@@ -52,9 +54,11 @@ __all__ = [
     "diagnose",
     "evaluate",
     "every_finding",
+    "has_working_endpoints",
     "outages_so_far",
     "parts_of",
     "plan",
+    "plan_connectivity",
     "render",
     "roles",
     "seconds_watched",
@@ -109,6 +113,18 @@ def _plan_slice(record: Record, servers: Record | None, prepared: Path | None) -
     with contextlib.suppress(RecordError):
         record.update_manifest({"fleet_probes": probes_fleet})
     return Plan(params)
+
+
+@without_garbage_collection()
+def plan_connectivity(record: Record, external_address: str) -> tuple[connectivity.Plan, dict[str, str]]:
+    """Plan a connectivity test from the answers of round 1, and say why hosts are left out. Raises CannotTest."""
+    return connectivity.plan_test(LoadedFacts(record).hosts, external_address)
+
+
+def has_working_endpoints(record: Record, host: str) -> bool:
+    """Whether the host's agent has answered its endpoints in a connectivity test that is still running."""
+    test = facts_of(record, host, skip=SUBSYSTEMS.keys() - {"connectivity"})["connectivity"]
+    return test is not None and is_answered(test)
 
 
 def evaluate(record: Record, role: str, prepared: Path | None = None) -> CheckResults:

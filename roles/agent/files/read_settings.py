@@ -87,7 +87,7 @@ def setting_in(paths, name):
     """The value of "name = value" in the first of the files that has it."""
     for path in map(os.path.expanduser, paths):
         if os.access(path, os.R_OK):
-            with open(path, "rb") as stream:  # noqa: PTH123  # Python 2.7 has no pathlib
+            with open(path, "rb") as stream:  # Python 2.7 has no pathlib
                 match = re.search(r"(?m)^[ \t]*%s[ \t]*[=:][ \t]*(\S.*?)\s*$" % name, stream.read().decode("latin-1"))
             if match:
                 return match.group(1)

@@ -47,6 +47,7 @@ FLOW_STATS = 3
 FLOW_USED = 5
 FLOW_MASK = 7
 KEY_IN_PORT = 3
+KEY_ETHERNET = 4
 KEY_TUNNEL = 16
 TUNNEL_SOURCE = 1
 TUNNEL_DESTINATION = 2
@@ -55,6 +56,8 @@ ACTION_SET = 3
 
 MOST_FLOWS = 100000
 LARGE_PACKET_BYTES = 1200
+# The flows of a connectivity test are not summed. They end at different times on the two hosts, which would look like loss.
+TEST_MAC_PREFIX = b"\xd2\xa6\x7e"
 
 MESSAGE_HEADER = struct.Struct("=IHHII")  # length, type, flags, sequence, sender
 GENERIC_HEADER = struct.Struct("=BBH")  # command, version, reserved
@@ -64,7 +67,7 @@ EVERY_DATAPATH = struct.pack("=i", 0)
 
 Port = namedtuple("Port", "number name type counters")
 # source: the tunnel peer that it comes from, or None; peers: those that it goes to
-Flow = namedtuple("Flow", "in_port source peers out_ports drops packets bytes used_ms")
+Flow = namedtuple("Flow", "in_port source peers out_ports drops packets bytes used_ms is_test")
 
 
 def records(data, header):
@@ -169,7 +172,7 @@ def describe_port(port):
 
 def uptime_centiseconds():
     """Python 2.7 has no monotonic clock."""
-    with open("/proc/uptime") as uptime:  # noqa: PTH123  # nor pathlib
+    with open("/proc/uptime") as uptime:
         return int(uptime.read().split()[0].replace(".", ""))
 
 
@@ -201,7 +204,8 @@ def read_flow(flow, other_tunnels):
     packets, size = struct.unpack("=2Q", flow[FLOW_STATS]) if FLOW_STATS in flow else (0, 0)
     used_ms = struct.unpack("=Q", flow[FLOW_USED])[0] if FLOW_USED in flow else 0
     in_port = number(key[KEY_IN_PORT]) if KEY_IN_PORT in key else None
-    return Flow(in_port, tunnel_address(key, TUNNEL_SOURCE), peers, out_ports, not flow[FLOW_ACTIONS], packets, size, used_ms)
+    is_test = key.get(KEY_ETHERNET, b"").startswith(TEST_MAC_PREFIX)
+    return Flow(in_port, tunnel_address(key, TUNNEL_SOURCE), peers, out_ports, not flow[FLOW_ACTIONS], packets, size, used_ms, is_test)
 
 
 def tunnel_address(key, end):
@@ -217,6 +221,8 @@ def totals(flows, ports, now):
     count = 0
     for flow in flows:
         count += 1
+        if flow.is_test:
+            continue
         if flow.source:
             add(by_peer[flow.source + " from"], flow)
         elif flow.drops and flow.packets and flow.in_port is not None:

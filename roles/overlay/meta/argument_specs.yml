@@ -5,7 +5,7 @@ argument_specs:
     short_description: Datapaths, tunnel zones and tunnels
     description:
       - Datapaths, tunnel zones and tunnels.
-      - Collects from each host in two read-only calls, then checks all hosts together.
+      - Collects from each host, then checks all hosts together. It changes nothing on hosts.
       - Sets the fact C(overlay_findings) to the findings that neither passed nor were skipped.
     author:
       - the MidoNet diagnostics authors

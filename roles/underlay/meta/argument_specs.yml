@@ -6,7 +6,7 @@ argument_specs:
       hosts'
     description:
       - 'The underlay: links, addresses, routes, neighbours, clocks, disks, firewalls and the paths between hosts.'
-      - Collects from each host in two read-only calls, then checks all hosts together.
+      - Collects from each host, then checks all hosts together. It changes nothing on hosts.
       - Sets the fact C(underlay_findings) to the findings that neither passed nor were skipped.
     author:
       - the MidoNet diagnostics authors

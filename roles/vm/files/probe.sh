@@ -7,6 +7,6 @@
 #
 # shellcheck disable=SC2154  # variables come from other parts of the script
 
-python=$(command -v python3 || command -v python2 || command -v python) || { echo 'Python is not installed' >&2; exit 1; }
+find_python || exit 1
 program="$(include send_frames.py)"
 undo_later "/var/run/midonet-undo.$tool_run.probe" 60 : "$python -c '$program' $probe_packets 2>errors"

@@ -5,7 +5,7 @@ argument_specs:
     short_description: ZooKeeper servers and their ensemble
     description:
       - ZooKeeper servers and their ensemble.
-      - Collects from each host in two read-only calls, then checks all hosts together.
+      - Collects from each host, then checks all hosts together. It changes nothing on hosts.
       - Sets the fact C(zookeeper_findings) to the findings that neither passed nor were skipped.
     author:
       - the MidoNet diagnostics authors

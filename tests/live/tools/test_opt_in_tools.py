@@ -35,6 +35,7 @@ TRACE = {"midonet_from": "10.0.0.41", "midonet_to": "10.0.0.42"}
 DEBUG = {"midonet_debug_minutes": 1}
 ALL_TOOLS = {**TRACE, **DEBUG, "midonet_probe": True, "midonet_capture": True, "midonet_mm_trace": True}
 TOOL_LIMIT_S = 90  # their 60 seconds, and the time to undo them on a busy machine
+CONNECTIVITY_LIMIT_S = 240
 
 PASSWORD = "correct-horse-7"
 LOGINS = {
@@ -222,3 +223,30 @@ def test_a_stale_lock_does_not_block_locate(login: str, before: Snapshot, tmp_pa
     assert "the agent logs at DEBUG" in controller.run("locate", locate)
     on(SENDER, "touch /var/run/midonet-undo.debug/stop")
     assert changes_after(20, before) == []
+
+
+def is_test_network_gone(controller: Controller) -> bool:
+    return "midonet-diagnostics-" not in controller.run("smoke", {})
+
+
+@pytest.mark.parametrize("login", [login if login == "sudo" else pytest.param(login, marks=slow) for login in LOGINS])
+def test_a_connectivity_test_that_finishes(login: str, before: Snapshot, tmp_path: Path) -> None:
+    controller = Controller(login, tmp_path)
+    screen = controller.run("smoke", {"midonet_connectivity": True})
+    assert "tested with real packets: 3 host pairs" in screen and "connectivity.tunnel" not in screen, screen
+    assert is_test_network_gone(controller)
+    disconnect()
+    assert changes_after(20, before) == []
+
+
+@slow
+@pytest.mark.parametrize("login", ["root", "sudo"])
+def test_a_connectivity_test_that_is_killed(login: str, before: Snapshot, tmp_path: Path) -> None:
+    controller = Controller(login, tmp_path)
+    with controller.start("connectivity", {"midonet_host_deadline": 30}) as playbook:
+        was_armed = eventually(lambda: is_armed("endpoints"), 120)
+        os.killpg(playbook.pid, signal.SIGKILL)
+    assert was_armed and not is_test_network_gone(controller)
+    disconnect()
+    assert changes_after(CONNECTIVITY_LIMIT_S, before) == []
+    assert is_test_network_gone(controller)

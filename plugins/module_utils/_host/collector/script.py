@@ -42,6 +42,10 @@ class ScriptError(ValueError):
     """The commands or parameters are invalid. The message is one line."""
 
 
+class TooLong(ScriptError):
+    """A command and its parameters do not fit into one argument."""
+
+
 class _Step(NamedTuple):
     """A command and its number in the script and in the output stream."""
 
@@ -131,7 +135,7 @@ def split(commands: Sequence[Command], params: Params | None = None, limit: int 
         elif _fits([commands[index] for index in unit], params, limit):
             groups.append(unit)
         else:
-            raise ScriptError(f"{commands[unit[0]].id}: its command does not fit into an argument of {limit} bytes")
+            raise TooLong(f"{commands[unit[0]].id}: its command does not fit into an argument of {limit} bytes")
     return groups
 
 

@@ -34,6 +34,7 @@ from .bgp import Bgp
 from .bonds import Bond
 from .cassandra import Cassandra
 from .clock import Clock
+from .connectivity import Connectivity
 from .conntrack import Conntrack
 from .datapath import Datapath
 from .files import Files
@@ -133,6 +134,7 @@ class HostFacts(TypedDict):
     topology: Topology | None
     probes: Probes | None
     server_pings: Annotated[list[ServerPing] | None, "Pings to a sample of the servers, in the second round."]
+    connectivity: Connectivity | None
     watch: Annotated[list[Series] | None, "What the playbook watch sampled once a second."]
 
 

@@ -14,12 +14,13 @@ Content-Type: application/vnd.org.midonet.collection.Route-v1+json
 from __future__ import annotations
 
 import re
-from typing import Dict, List, Mapping, NamedTuple, Optional, TypeVar, cast
+from typing import Any, Dict, List, Mapping, NamedTuple, Optional, TypeVar, cast
 
 from ..parsers import _parsed, http_response
 from ..parsers._parsed import TOOL_ERROR, Parsed
 from ..parsers._sections import Section, spans, without_codes
 from ._context import Evidence, Parser
+from ._test_objects import ID_PREFIX, has_test_id, is_test_object
 
 T = TypeVar("T")
 
@@ -59,6 +60,7 @@ class Responses:
         self._evidence = evidence
         self._by_path: Dict[str, Response] = {}
         self.complete_paths: List[str] = []  # those that were parsed so far, and in full
+        self.test_objects: Dict[str, List[Any]] = {}  # by path, what read_list() has left out so far
         for command_id in COMMANDS:
             if evidence.was_collected(command_id):
                 self._add_responses_of(command_id, 1)
@@ -82,7 +84,8 @@ class Responses:
     def read_list(self, path_pattern: str, parse: Parser[List[T]]) -> Optional[List[T]]:
         """The objects of all responses whose path matches, or None if there are no such responses.
 
-        Named groups become fields of each object, because an object's parent often appears only in the path.
+        Named groups become fields of each object, because an object's parent often appears only in the path. The objects of
+        connectivity tests are left out.
         """
         objects: List[T] = []
         any_was_read = False
@@ -97,11 +100,17 @@ class Responses:
             listed = self._parse(response, parse)
             if listed is not None:
                 any_was_read = True
-                objects += _with_parent(listed, match.groupdict())
+                objects += _with_parent(self._without_test_objects(listed, response), match.groupdict())
         if detail_requests >= _MOST_DETAILS:
             parent_kind = re.findall(r"[a-z_]+", path_pattern)[0]
             self._evidence.note_gap(f"{DETAILS} is limited to {_MOST_DETAILS} {parent_kind}")
         return objects if any_was_read else None
+
+    def _without_test_objects(self, listed: List[Any], response: Response) -> List[Any]:
+        if response.command_output.find(ID_PREFIX, response.body_span.start, response.body_span.stop) < 0:
+            return listed
+        self.test_objects[response.path] = list(filter(is_test_object, listed))
+        return [entry for entry in listed if not is_test_object(entry)]
 
     def _add_responses_of(self, command_id: str, round_number: int) -> None:
         # The exit code only reflects the last request.
@@ -111,7 +120,7 @@ class Responses:
         self._evidence.note_error_line(command_id)
         text = without_codes(text)
         for path, first_line, start, end in spans(text, is_name=_is_request):
-            if not path or path in self._by_path:
+            if not path or path in self._by_path or has_test_id(path):
                 continue
             head = text[start : min(end, start + _LONGEST_HEAD)]
             status, body_in_head, body_line = http_response.split(head)

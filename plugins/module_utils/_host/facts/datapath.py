@@ -31,6 +31,7 @@ from ._context import (
     sections_by_name,
     share,
 )
+from ._test_objects import is_test_interface
 
 
 class LinuxBridge(TypedDict):
@@ -213,7 +214,7 @@ def _datapath(evidence: Evidence, first: mm_dpctl.Datapath, second: Optional[mm_
         hits=stats["hits"],
         lost=stats["lost"],
         misses=stats["misses"],
-        ports=_ports(first["ports"], later_ports, seconds),
+        ports=_ports([port for port in first["ports"] if not is_test_interface(port["name"])], later_ports, seconds),
         delta=_growth(first, second, seconds),
         open_vswitch=other_switches.open_vswitch,
         linux_bridges=other_switches.linux_bridges,

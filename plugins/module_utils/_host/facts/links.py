@@ -17,6 +17,7 @@ from typing import (
 from ..annotated import Annotated
 from ..parsers import ip_link
 from ._context import Evidence, counter_deltas
+from ._test_objects import is_test_interface
 
 
 class Growth(TypedDict):
@@ -58,6 +59,8 @@ def build(evidence: Evidence) -> List[Link]:
     later_links = {(link["name"], link["index"]): link for link in second_sample}
     links = []
     for link in first_sample:
+        if is_test_interface(link["name"]):
+            continue
         delta = None
         if with_taps or not link["name"].startswith("tap"):
             delta = growth(link, later_links.get((link["name"], link["index"])), seconds)

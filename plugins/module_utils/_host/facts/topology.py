@@ -260,6 +260,10 @@ class Topology(TypedDict):
         list[str] | None,
         "The API paths whose lists were read in full, such as /chains/ID/rules. This tells an empty list from one that was not read.",
     ]
+    test_chains: Annotated[
+        list[rest_chains.Chain] | None,
+        "The chain of each connectivity test that exists; null if none does. No other list has a test's objects.",
+    ]
     neutron: Neutron | None
     neutron_copy: NeutronCopy | None
 
@@ -358,6 +362,7 @@ def _read_rest_api(evidence: Evidence) -> Topology:
         group_members=read(r"/(?:ip_addr|port)_groups/(?P<group>[^/]+)/(?:ip_addrs|ports)", rest_groups.parse),
         load_balancers=_read_balancers(responses),
         complete_lists=responses.complete_paths or None,  # last, because reading adds to it
+        test_chains=convert_each(_chain, responses.test_objects.get("/chains")),
         neutron=None,
         neutron_copy=None,
     )

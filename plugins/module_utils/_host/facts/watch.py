@@ -24,7 +24,7 @@ class Episode(TypedDict):
 class Series(TypedDict):
     """One thing that was sampled once a second."""
 
-    kind: Annotated[str, "What it is: path, link, process, zookeeper, quorum, session or bgp."]
+    kind: Annotated[str, "What it is: path, tunnel, full_size, link, process, zookeeper, quorum, session or bgp."]
     name: Annotated[str, "The address, interface or program; empty if the host has only one of the kind."]
     start_s: Annotated[float, "When sampling began, in seconds since 1970 by the controller's clock."]
     end_s: Annotated[float, "When it ended, likewise."]
@@ -45,19 +45,20 @@ class _Reading(NamedTuple):
 _Judged = Iterator[Tuple[str, str, List[_Reading]]]  # kind, name and readings of each series
 
 COMMAND = "underlay.watch"
+TUNNEL_COMMAND = "connectivity.watch"
 
-COMMANDS = (COMMAND,)
+COMMANDS = (COMMAND, TUNNEL_COMMAND)
 GROUPS = ()
 
 
 def build(evidence: Evidence) -> List[Series]:
     """The series of all calls of the watch. Each call is a round of its own."""
-    rounds = evidence.rounds_of(COMMAND)
-    if not rounds:
+    calls = [(command_id, round_number) for command_id in COMMANDS for round_number in evidence.rounds_of(command_id)]
+    if not calls:
         raise NotApplicable("this host was not watched")
     runs: Dict[Tuple[str, str], List[Run]] = {}
-    for round_number in rounds:
-        for run in evidence.read_optional(COMMAND, watch.parse, round_number, empty_is_known=False) or ():
+    for command_id, round_number in calls:
+        for run in evidence.read_optional(command_id, watch.parse, round_number, empty_is_known=False) or ():
             runs.setdefault((run.kind, run.name), []).append(run)
     if not runs:
         raise Missing(evidence.describe_gaps() or f"{COMMAND} took no samples")
@@ -77,8 +78,8 @@ def _judge_path(address: str, runs: Sequence[Run]) -> _Judged:
     yield "path", address, [_reading(run, run.value) for run in runs]
 
 
-def _judge_process(program: str, runs: Sequence[Run]) -> _Judged:
-    yield "process", program, [_reading(run, run.value) for run in runs]
+def _as_sampled(name: str, runs: Sequence[Run]) -> _Judged:
+    yield runs[0].kind, name, [_reading(run, run.value) for run in runs]
 
 
 def _judge_zookeeper(_name: str, runs: Sequence[Run]) -> _Judged:
@@ -146,7 +147,9 @@ def _pairs(run: Run) -> Iterator[Tuple[str, str]]:
 _JUDGES = {
     "ping": _judge_path,
     "links": _judge_links,
-    "process": _judge_process,
+    "process": _as_sampled,
+    "tunnel": _as_sampled,
+    "full_size": _as_sampled,
     "zookeeper": _judge_zookeeper,
     "sessions": _judge_sessions,
     "bgp": _judge_bgp,

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read the output of underlay.watch: when it started, then one line for each run of equal samples.
+"""Read the output of underlay.watch and connectivity.watch: when it started, then one line for each run of equal samples.
 
     start 1798269300.123456789
     ping 10.20.0.12 0 703 7 up
@@ -21,7 +21,7 @@ from ._parsed import Parsed
 
 # busybox's date prints no fraction, or "%N".
 _START = re.compile(r"start ([0-9]{1,11}(?:\.[0-9]{1,9})?)\S*")
-_RUN = re.compile(r"(ping|links|process|zookeeper|sessions|bgp) (\S+) ([0-9]{1,7}) ([0-9]{1,7}) ([0-9]{1,5})(?: +(.*))?")
+_RUN = re.compile(r"(ping|tunnel|full_size|links|process|zookeeper|sessions|bgp) (\S+) ([0-9]{1,7}) ([0-9]{1,7}) ([0-9]{1,5})(?: +(.*))?")
 
 
 class Run(NamedTuple):

@@ -35,6 +35,8 @@ terminal.ignore_broken_pipes()
 class BaseAction(ActionBase):  # type: ignore[misc]  # Ansible has no types
     """An action that never raises: any error ends the run with exit code 4."""
 
+    _templar: Any  # Ansible's
+
     TRANSFERS_FILES = False
     _supports_check_mode = True
     _supports_diff = False
@@ -88,6 +90,15 @@ class BaseAction(ActionBase):  # type: ignore[misc]  # Ansible has no types
     def template(self, value: Any) -> Any:
         """Evaluate the expressions in a variable's value."""
         return self._templar.template(value)
+
+    def switch_to_delegate(self, host: str, task_vars: Mapping[str, Any]) -> dict[str, Any]:
+        """The variables of the host that the task is delegated to. Templates are evaluated with them from now on."""
+        delegates = task_vars.get("ansible_delegated_vars") or {}
+        if host not in delegates:
+            raise errors.UserError(f"host={host} needs delegate_to: {host}")
+        variables = {**delegates[host], "inventory_hostname": host}
+        self._templar = self._templar.copy_with_new_env(available_variables=variables)
+        return variables
 
     def say(self, text: str) -> None:
         """Print text, regardless of the callback in use."""

@@ -19,6 +19,7 @@ from typing import Any
 from ....module_utils._host.collector import script, sources
 from ....module_utils._host.collector.command import Command, Output
 from ....module_utils._host.facts.watch import COMMAND as WATCH_COMMAND
+from ....module_utils._host.facts.watch import TUNNEL_COMMAND
 from ....module_utils._host.redaction.outputs import TOO_MUCH, Pseudonymiser
 from .. import pipeline
 from ..commands import CommandError, select
@@ -73,7 +74,7 @@ _ADAPTED: dict[str, dict[str, dict[str, Any] | None]] = {
         "overlay.path": {"priority": "normal"},
     },
 }
-_OPTIONS = (
+OPTIONS = (
     "midonet_host_deadline",
     "midonet_replay",
     "midonet_pseudonym_key",
@@ -102,8 +103,6 @@ class HostAnswer:
 class ActionModule(HostAction):
     """Runs the commands of one round and records what they print."""
 
-    _templar: Any  # Ansible's
-
     def is_in_users_playbook(self) -> bool:
         return bool(self._task.args.get("role"))
 
@@ -111,11 +110,11 @@ class ActionModule(HostAction):
         if arguments.get("problem"):
             raise UserError(str(arguments["problem"]))
         if arguments.get("host"):
-            task_vars = self._switch_to_delegate(str(arguments["host"]), task_vars)
+            task_vars = self.switch_to_delegate(str(arguments["host"]), task_vars)
         round_number = int(arguments.get("round") or 1)
         if not self.record_path():
             raise UserError("collect: record is empty: open one with midonet.diagnostics.record first")
-        options = public.read(task_vars, self.template, _OPTIONS)
+        options = public.read(task_vars, self.template, OPTIONS)
         host = str(task_vars["inventory_hostname"])
         groups = common.groups_of_host(task_vars, options) or common.groups_without_inventory(arguments)
         record = Record.for_writing(self.record_path())
@@ -129,15 +128,6 @@ class ActionModule(HostAction):
         if is_watch:
             return self._watch(record, groups, options, task_vars)
         return self._run_round(record, groups, options, arguments, task_vars)
-
-    def _switch_to_delegate(self, host: str, task_vars: Mapping[str, Any]) -> dict[str, Any]:
-        """The variables of the host that the task is delegated to. Templates are evaluated with them from now on."""
-        delegates = task_vars.get("ansible_delegated_vars") or {}
-        if host not in delegates:
-            raise UserError(f"collect: host={host} needs delegate_to: {host}")
-        variables = {**delegates[host], "inventory_hostname": host}
-        self._templar = self._templar.copy_with_new_env(available_variables=variables)
-        return variables
 
     def _run_round(
         self, record: Record, groups: list[str], options: Mapping[str, Any], arguments: Mapping[str, Any], task_vars: Mapping[str, Any]
@@ -157,7 +147,7 @@ class ActionModule(HostAction):
         answer = HostAnswer("complete")
         if commands:
             answer = ask(self, task_vars, host, commands, round_number, params, options)
-        redacted = _redact(answer, commands, options)
+        redacted = redact(answer, commands, options)
         if commands or skipped:
             outputs = [*redacted.outputs, *skipped]
             try:
@@ -178,6 +168,8 @@ class ActionModule(HostAction):
         commands = [command for command in common.commands_of_run(options) if command.id == WATCH_COMMAND]
         if not params or not commands:
             return _task_result("complete", "")
+        params = {**params, **(record.read_json(watch.test_params_file(host)) or {})}
+        commands += _tunnel_watch(params)
         patient = {**options, "host_deadline": options["host_deadline"] + watch.CALL_S}
         end = time.monotonic() + plan["seconds"]
         shown: set[str] = set()
@@ -187,7 +179,7 @@ class ActionModule(HostAction):
             if seconds < 1:
                 break
             answer = ask(self, task_vars, host, commands, round_number, {**params, "watch_seconds": seconds}, patient)
-            redacted = _redact(answer, commands, options)
+            redacted = redact(answer, commands, options)
             outputs = redacted.outputs or (Output(WATCH_COMMAND, round_number, "not_run", reason=redacted.reason or "no answer"),)
             try:
                 record.write_answer(host, groups, round_number, redacted.state, redacted.reason, outputs)
@@ -221,6 +213,11 @@ class ActionModule(HostAction):
         return adapt_to_playbook(select(commands, groups, round_number, params=params), kind)
 
 
+def _tunnel_watch(params: Mapping[str, Any]) -> list[Command]:
+    """The command that watches tunnels, if a connectivity test has given the host peers."""
+    return [command for command in common.commands() if command.id == TUNNEL_COMMAND and params.get("test_watched")]
+
+
 def sample_pause_s(commands: Iterable[Command], first_sample_age_s: float) -> float:
     """How long to wait before the datapath's second sample. In a large fleet, the other hosts' turns have taken longer already."""
     command_ids = {command.id for command in commands}
@@ -241,7 +238,7 @@ def _planned_params(record: Record, host: str, round_number: int) -> Mapping[str
     return record.read_json(f"plan/params/{safe_name(host)}.json") or {}
 
 
-def _redact(answer: HostAnswer, commands: list[Command], options: Mapping[str, Any]) -> HostAnswer:
+def redact(answer: HostAnswer, commands: list[Command], options: Mapping[str, Any]) -> HostAnswer:
     """The answer without secrets. It becomes partial if there was too much output to redact."""
     pseudonymiser = Pseudonymiser(key_of(options["pseudonym_key"]))
     reason = pseudonymiser.scrub_text(answer.reason)

@@ -12,7 +12,7 @@ from ..record.record import Record, RecordError
 from ..report.pictures import hosts_at_fault
 from ..report.recheck import Changes, changes
 from ..report.screen import screen
-from ..report.verdict import HEALTHY, INCOMPLETE, UNEXPLAINED, exceeded
+from ..report.verdict import HEALTHY, INCOMPLETE, UNEXPLAINED, exceeded, reach
 from ..texts import t
 from . import common, display
 from . import options as public
@@ -128,7 +128,7 @@ def _artifacts(record: Record, diagnosis: Mapping[str, Any], verdict: RunResult)
 def summary(diagnosis: Mapping[str, Any]) -> str:
     """The verdict of a run in one line."""
     verdict = diagnosis["verdict"]
-    scope = f" ({verdict['scope']})" if verdict["scope"] else ""
+    scope = f" ({reach(verdict)})" if reach(verdict) else ""
     if verdict["outcome"] == "faults":
         return t("verdict.line_faults", causes=len(diagnosis["causes"]), warnings=len(diagnosis["warnings"])) + scope
     if verdict["outcome"] == "incomplete":

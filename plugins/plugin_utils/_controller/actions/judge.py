@@ -98,7 +98,7 @@ def _causes_first(findings: Iterable[Finding], diagnosis: Mapping[str, Any]) -> 
 def _progress_line(role: str, hosts: int, counts: Mapping[str, int]) -> str:
     host_count = count(hosts, "host") if hosts else ""
     results = ", ".join(_count_phrases(counts)) or t("progress.nothing")
-    return f"{role:<10} {host_count:>10}  {results}"
+    return f"{role} {host_count:>{20 - len(role)}}  {results}"
 
 
 def _count_phrases(counts: Mapping[str, int]) -> list[str]:

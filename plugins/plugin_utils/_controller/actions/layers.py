@@ -29,6 +29,7 @@ ROLES: dict[str, tuple[str, ...]] = {
     "api": ("api",),
     "topology": ("api",),
     "vm": ("compute",),
+    "connectivity": ("compute", "gateway"),
     "report": (),
 }
 

@@ -17,6 +17,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from ..network.addresses import is_ipv4
 from .errors import UserError
 from .layers import GROUPS, LAYERS, ROLES
 
@@ -157,6 +158,21 @@ def _is_port(text: str) -> bool:
     return text.isdigit() and 0 < int(text) < 65536
 
 
+def _address(value: Any) -> str:
+    text = _text(value).strip()
+    if text and not is_ipv4(text):
+        raise _InvalidValue("an IPv4 address")
+    return text
+
+
+def _target(value: Any) -> str:
+    text = _text(value).strip()
+    address, has_port, port = text.partition(":")
+    if (text and not is_ipv4(address)) or (has_port and not _is_port(port)):
+        raise _InvalidValue("an IPv4 address, or one with a TCP port such as 203.0.113.9:443")
+    return text
+
+
 def _slice(value: Any) -> tuple[int, int]:
     """ "2/7" is the second of seven slices."""
     match = re.fullmatch(r"([0-9]{1,4})/([0-9]{1,4})", _text(value).strip())
@@ -177,6 +193,8 @@ SECRET = "midonet_pseudonym_key"
 
 # Optional command parameters, by option name.
 OF_COMMANDS = ("midonet_log_bytes", "midonet_log_age_s", "midonet_api_requests", "midonet_api_seconds")
+
+OF_EXTERNAL_TEST = ("midonet_external_address", "midonet_external_target")
 
 # Per-host options.
 OF_HOST = "midonet_replay"
@@ -205,6 +223,9 @@ OPTIONS: dict[str, Option] = {
         Option(
             "midonet_wait", _optional_integer(0, 7200, "a number of seconds"), None, "How long smoke waits for the cloud to be healthy."
         ),
+        Option("midonet_connectivity", _switch, False, "Add the connectivity test to smoke, troubleshoot, watch or recheck."),
+        Option("midonet_external_address", _address, "", "An unused address of the external network, from which to test the gateways."),
+        Option("midonet_external_target", _target, "", "What that test reaches: an address to ping, or ADDRESS:PORT for TCP."),
         Option("midonet_vm", _text, "", "The VM to locate, by address, port, MAC address, tap or name."),
         Option("midonet_from", _text, "", "The source VM of a trace, or external."),
         Option("midonet_to", _text, "", "The destination VM of a trace (see midonet_vm), external, dhcp or metadata."),

@@ -35,7 +35,7 @@ from ..record.record import Record, RecordError
 from ..report import plain, recheck
 from ..schema import FileError
 from ..texts import count, t
-from . import common, current_run, display, waiting, watch
+from . import common, current_run, display, layers, waiting, watch
 from . import options as public
 from .base import FleetAction
 from .errors import NAME, UserError, one_line
@@ -94,6 +94,7 @@ class ActionModule(FleetAction):
             names = plain.plain(", ".join(vm_names(kind, options)))
             self.say(t("progress.looking_up", names=names))
         timing = _timing(kind, settings, len(hosts), task_vars)
+        is_tested = _wants_connectivity(kind, settings, rules)
         if "wait" in timing:
             # Hosts are asked at different times on purpose.
             rules["limits"]["report_evidence_apart_s"] = _FOR_EVER_S
@@ -108,7 +109,7 @@ class ActionModule(FleetAction):
             "finished": None,
             **rules,
             **timing,
-            "given": command_line_options(settings.extra_vars),
+            **self._how_started(settings, is_tested),
             "last_healthy": last_healthy(record_dir),
             "left_out": len(hosts_left_out(task_vars, options, hosts)),
             "hosts": hosts,
@@ -119,7 +120,7 @@ class ActionModule(FleetAction):
             self.say("\n".join([*script_lines, t("progress.planned")]))
 
         current_run.begin(record.path, kind)
-        result = _result(record.path, len(hosts))
+        result = _result(record.path, len(hosts), tested=list(hosts) if is_tested else ())
         if kind == "role":
             del result["ansible_facts"]
             result["others"] = sorted(hosts.keys() - batch_of(task_vars))
@@ -131,6 +132,13 @@ class ActionModule(FleetAction):
         elif "wait" in timing:
             result["ansible_facts"]["midonet_run"].update(awaited=list(hosts), attempts=waiting.ATTEMPTS + 1)
         return {**result, "kind": kind, "deadline": options["host_deadline"], "watch_s": timing.get("watch_s", 0)}
+
+    def _how_started(self, settings: Settings, is_tested: bool) -> dict[str, Any]:
+        """Entries of the manifest. The recheck command that the report suggests must repeat a connectivity test."""
+        given = command_line_options(settings.extra_vars)
+        if not is_tested or self._task.check_mode:
+            return {"given": given}
+        return {"given": {**given, "midonet_connectivity": "true"}, "connectivity": True}
 
     def _reopen(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Open an existing record for analysis. Uses a copy if it is read-only or must be anonymised."""
@@ -163,11 +171,11 @@ class ActionModule(FleetAction):
         rules = self._rules_for(settings, before)
         before.manifest["judged_by"] = rules
         diagnosis = common.as_user_error(lambda: pipeline.diagnose(before))
-        affected = recheck.hosts_to_ask(diagnosis).union(*(message["hosts"] for message in diagnosis["unexplained"]))
-        hosts = sorted(affected & set(hosts_of_run(task_vars, settings.options, settings.extra_vars, arguments)))
-        if not hosts:
-            why = "none of the affected hosts is in this run" if affected else "it has no causes: run troubleshoot"
-            raise UserError(f"there is nothing to recheck in {before.path}: {why}")
+        is_tested = _wants_connectivity("recheck", settings, rules)
+        if before.manifest.get("connectivity") and (not is_tested or self._task.check_mode):
+            raise UserError(f"{before.path} has a connectivity test: repeat it with -e midonet_connectivity=true, and without --check")
+        available = hosts_of_run(task_vars, settings.options, settings.extra_vars, arguments)
+        hosts, left_out = _hosts_to_recheck(before, diagnosis, set(available), is_tested)
         minutes = settings.options["minutes"]
         watch_s = round(minutes * 60) if minutes else recheck.seconds_to_watch(diagnosis)
         now = datetime.now(timezone.utc)
@@ -183,7 +191,7 @@ class ActionModule(FleetAction):
                 "finished": None,
                 "judged_by": rules,
                 "secrets": None,  # new secrets are not numbered yet
-                "given": command_line_options(settings.extra_vars),
+                **self._how_started(settings, is_tested),
                 "recheck": {"record": str(before.path.resolve()), "hosts": hosts},
                 "watch_s": watch_s,
             }
@@ -193,10 +201,9 @@ class ActionModule(FleetAction):
         commands = common.commands_of_run(settings.options)
         planned = [record.manifest["hosts"][host] for host in hosts]
         common.as_user_error(lambda: write_scripts(record, commands, planned, settings.options["host_deadline"]))
-        left_out = affected - set(hosts)
         self.say(t("recheck.hosts", n=len(hosts), total=len(before.hosts()), hosts=plain.hosts(hosts), left=plain.hosts(left_out)))
         current_run.begin(path, "recheck")
-        result = _result(path, len(hosts))
+        result = _result(path, len(hosts), tested=hosts if is_tested else ())
         result["ansible_facts"]["midonet_run"]["hosts"] = hosts
         result["ansible_facts"]["midonet_run"]["watched"] = hosts if watch_s else []
         return {**result, "kind": "recheck", "deadline": settings.options["host_deadline"], "watch_s": watch_s}
@@ -331,7 +338,41 @@ def _hosts_to_ask(kind: str, settings: Settings, task_vars: Mapping[str, Any], a
         if kind != "gather":
             raise UserError("midonet_slice only works with midonet.diagnostics.gather: gather every slice, then merge the records")
         return slice_of(hosts, *options["slice"])
+    if arguments.get("roles") == ["connectivity"] and set(task_vars["ansible_play_hosts"]) - batch_of(task_vars):
+        raise UserError("the role connectivity needs all of its hosts at once: use it in a play without serial")
     return hosts_of_batch(hosts, batch_of(task_vars)) if kind == "role" else hosts
+
+
+def _hosts_to_recheck(before: Record, diagnosis: Mapping[str, Any], available: set[str], is_tested: bool) -> tuple[list[str], set[str]]:
+    """The affected hosts that are in this run, and those that are not. Raises UserError if too few are."""
+    affected = recheck.hosts_to_ask(diagnosis).union(*(message["hosts"] for message in diagnosis["unexplained"]))
+    if is_tested:  # the results of two tests do not fit together
+        affected = set(before.hosts())
+    hosts = sorted(affected & available)
+    if not hosts:
+        why = "none of the affected hosts is in this run" if affected else "it has no causes: run troubleshoot"
+        raise UserError(f"there is nothing to recheck in {before.path}: {why}")
+    left_out = affected - set(hosts)
+    if is_tested and left_out:
+        raise UserError(f"a connectivity test is rechecked on all of its hosts, and this run lacks {plain.hosts(left_out)}")
+    return hosts, left_out
+
+
+def _wants_connectivity(kind: str, settings: Settings, rules: Mapping[str, Any]) -> bool:
+    """Whether the run includes a connectivity test. Raises UserError if its options do not fit together or would be ignored."""
+    options = settings.options
+    can_test = kind in ("troubleshoot", "smoke", "watch", "recheck")
+    is_wanted = (can_test and options["connectivity"]) or (kind == "role" and rules["roles"] == ["connectivity"])
+    for name in ("connectivity", "external_address", "external_target"):
+        if options[name] and public.PREFIX + name in settings.extra_vars and not is_wanted and kind != "role":
+            raise UserError(f"midonet_{name} needs the playbook connectivity, or midonet_connectivity=true in smoke, troubleshoot or watch")
+    if not is_wanted:
+        return False
+    if bool(options["external_address"]) != bool(options["external_target"]):
+        raise UserError("the test of the gateways needs both midonet_external_address and midonet_external_target")
+    if "connectivity" not in rules.get("roles", layers.ROLES):
+        raise UserError("the connectivity test would not be evaluated: add connectivity to the layers or tags")
+    return True
 
 
 def _diagnosis_so_far(record: Record) -> dict[str, Any]:
@@ -504,6 +545,7 @@ def version() -> str:
     return ""
 
 
-def _result(path: Path, hosts: int) -> dict[str, Any]:
-    """The task result, with the fact that tells the next plays where the record is."""
-    return {"record": str(path), "hosts": hosts, "ansible_facts": {"midonet_run": {"record": str(path)}}}
+def _result(path: Path, hosts: int, tested: Sequence[str] = ()) -> dict[str, Any]:
+    """The task result, with the fact that tells the next plays where the record is, and the hosts of a connectivity test."""
+    run = {"record": str(path), "tested": tested} if tested else {"record": str(path)}
+    return {"record": str(path), "hosts": hosts, "ansible_facts": {"midonet_run": run}}

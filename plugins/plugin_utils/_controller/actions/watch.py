@@ -8,6 +8,7 @@ import math
 from collections.abc import Mapping
 from typing import Any
 
+from ..record.names import safe_name
 from .errors import UserError
 
 DEFAULT_S = 600
@@ -18,6 +19,11 @@ FIRST_ROUND = 3
 PLAN_FILE = "plan/watch.json"
 
 _SHORTEST_TURN_S = 30
+
+
+def test_params_file(host: str) -> str:
+    """Where a connectivity test keeps a host's parameters. The watch uses its endpoints."""
+    return f"plan/connectivity/{safe_name(host)}.json"
 
 
 def turns(hosts: int, task_vars: Mapping[str, Any]) -> int:

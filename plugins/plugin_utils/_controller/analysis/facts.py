@@ -38,6 +38,7 @@ class HostOverview:
     unread   what could not be read of the record
     vms      the fields of each model.Vm
     timeline the outages during a watch
+    agents   how many hosts have an agent
     """
 
     known: dict[str, dict[str, Any]]
@@ -45,6 +46,7 @@ class HostOverview:
     unread: list[str]
     vms: Sequence[Sequence[Any]]
     timeline: list[TimelineRow]
+    agents: int
 
     @classmethod
     def of(cls, record: Record, rules: Rules) -> HostOverview:
@@ -97,7 +99,8 @@ class LoadedFacts:
     def overview(self, record: Record) -> HostOverview:
         infos = {host.name: host.info for host in self.hosts}
         known = {name: _describe_host(record, name, infos.get(name, {})) for name in record.hosts()}
-        return HostOverview(known, list(self._crashes()), record.problems, self._vms(), self._timeline())
+        agents = sum(host.is_agent for host in self.hosts)
+        return HostOverview(known, list(self._crashes()), record.problems, self._vms(), self._timeline(), agents)
 
     def _vms(self) -> list[Vm]:
         try:

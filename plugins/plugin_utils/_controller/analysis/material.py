@@ -103,6 +103,7 @@ def gather_material(record: Record) -> Material:
         tool_errors=list(dict.fromkeys(errors)),
         unread=sorted({*record.problems, *overview.unread}),
         timeline=overview.timeline,
+        agents=overview.agents,
         uids={name: host["uid"] for name, host in overview.known.items() if isinstance(host.get("uid"), int)},
     )
     return _with_run_details(material, record, rules)
@@ -154,6 +155,8 @@ def _with_run_details(material: Material, record: Record, rules: Rules) -> Mater
         threshold=threshold,
         accept_incomplete=bool(manifest.get("accept_incomplete")),
         scope=scope(kind, layers, left_out),
+        has_test=bool(manifest.get("connectivity")),
+        is_single_host=material.agents == 1 and not left_out,
         interrupted=kind in _KINDS_THAT_COLLECT and manifest.get("finished", "") is None,
         login=login,
         options=options,

@@ -10,6 +10,7 @@ from __future__ import annotations
 import graphlib
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
 from functools import cache
 from pathlib import Path
 from typing import Any, Protocol, get_args
@@ -67,6 +68,7 @@ def read_edges(checks: Sequence[DeclaredCheck]) -> Edges:
             _validate_traits(check.id, traits, by_id)
         except EdgeError as error:
             raise EdgeError(f"{check.place}: {check.id}: {error}") from None
+    edges += _inherited_edges(edges, traits)
     _reject_cycle(edges, checks)
     return Edges(edges, traits)
 
@@ -86,6 +88,18 @@ def _edges_of(check: DeclaredCheck, checks: Checks) -> Iterator[Edge]:
                     yield from _edges_of_entry(check.id, expanded, checks, is_cause=key == "explains")
             except EdgeError as error:
                 raise EdgeError(f"{key}[{number}]: {error}") from None
+
+
+def _inherited_edges(edges: Sequence[Edge], traits: Traits) -> list[Edge]:
+    """For each check with `explained_like`, a copy of the edges that lead to the checks that it names.
+
+    Edges that look at the values of their effect are not copied, nor those that come from a check with this trait.
+    """
+    inheritable = [edge for edge in edges if not (edge.on_effect or edge.matches or edge.cause in traits.explained_like)]
+    inherited: list[Edge] = []
+    for check, models in traits.explained_like.items():
+        inherited += [replace(edge, effect=check) for edge in inheritable if edge.effect in models]
+    return inherited
 
 
 def _expand_mechanisms(entry: Entry) -> list[Entry]:

@@ -261,6 +261,9 @@ def _group_pairs(roots: Sequence[Finding], fleet: Fleet, traits: Traits, labels:
     check = roots[0].check
     pair_roots = list(filter(_is_pair, roots))
     has_failed = _pair_results(check, fleet)
+    if len(has_failed) >= SEVERAL and has_failed.keys() == set(map(_ends, pair_roots)) and not frozenset.intersection(*has_failed):
+        everywhere = FindingGroup(tuple(pair_roots), "path", t("title.everywhere"), _sorted_union(has_failed))
+        return _Grouped([everywhere], without(roots, pair_roots))
     paths, rest = _group_by_boundary(pair_roots, has_failed, labels)
     if check in traits.one_way:
         paths = [_with_direction(path, fleet) for path in paths]

@@ -74,6 +74,10 @@ stall:
   - checks: [agent.process.uptime]    # killed by its watchdog
     join: same
     when: [{effect: last_exit_code, in: [137], or_missing: true}]
+# Its agent does not serve new ports or new flows.
+idle_agent:
+  - checks: [connectivity.agent.port, connectivity.agent.arp, connectivity.agent.dhcp, connectivity.agent.forwarding]
+    join: same
 # Its services log why their calls fail.
 no_space:
   - checks: &service_logs [agent.log.errors, api.log.errors, cassandra.log.errors, zookeeper.log.errors]

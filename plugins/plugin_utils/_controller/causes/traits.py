@@ -41,6 +41,7 @@ class Traits:
     predicted: tuple[str, ...] = ()
     seen_directly: tuple[str, ...] = ()
     configured_in: Mapping[str, str] = field(default_factory=dict)
+    explained_like: Mapping[str, list[str]] = field(default_factory=dict)
     group_by: Mapping[str, str] = field(default_factory=dict)
     members_from: Mapping[str, str] = field(default_factory=dict)
     needs_confirmation: Mapping[str, ConfirmationRule] = field(default_factory=dict)
@@ -71,6 +72,7 @@ def read_traits(definitions: Iterable[Mapping[str, Any]]) -> Traits:
         predicted=tuple(table("predicted")),
         seen_directly=tuple(table("seen_directly")),
         configured_in=table("configured_in"),
+        explained_like=table("explained_like"),
         group_by=table("group_by"),
         members_from=table("members_from"),
         needs_confirmation={check: _confirmation_rule(rule) for check, rule in table("needs_confirmation").items()},
@@ -88,6 +90,8 @@ def checks_named(traits: Traits, check: str) -> Iterator[tuple[str, str]]:
     """(trait, ID) for each other check that the traits of this one refer to."""
     for other in traits.ruled_out_by.get(check, ()):
         yield "ruled_out_by", other
+    for other in traits.explained_like.get(check, ()):
+        yield "explained_like", other
     if check in traits.members_from:
         yield "members_from", traits.members_from[check]
     if check in traits.served_by:

@@ -30,6 +30,7 @@ _FILE_SCHEMA = Path(__file__).resolve().parent / "check-file.schema.json"
 _ROLE_OF_WORD = {"meta": "report"}
 # The layers of MidoNet's Troubleshooting Guide, where the agent and all that it needs are "simulation". Other roles are "underlay".
 _LAYER_OF_ROLE: dict[str, Layer] = {
+    "connectivity": "overlay",
     "overlay": "overlay",
     **dict.fromkeys(("zookeeper", "cassandra", "nsdb", "agent", "api"), "simulation"),
     **dict.fromkeys(("bgp", "topology", "vm"), "topology"),

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
-from typing import Any, NamedTuple, cast
+from typing import Any, Literal, NamedTuple, cast
 
 from ....module_utils._host.facts import About, HostFacts
 from ....module_utils._host.facts.addresses import Address
@@ -44,7 +44,7 @@ from ..speed.sharing import shared, shared_by_key
 # Subsystems that are kept whole.
 _KEPT_SUBSYSTEMS = frozenset(
     "about host routes routing_rules neighbours filesystems clock firewall agent nsdb zookeeper cassandra api bgp topology probes "
-    "server_pings security link_settings kernel_log names metadata bonds ipsec queues watch".split()
+    "server_pings security link_settings kernel_log names metadata bonds ipsec queues connectivity watch".split()
 )
 _NEVER_PACKED = ("about", "topology", "flows", "has_nftables", "tunnel_seconds")
 _PER_HOST_FIELDS = ("name", "hostname", "address", "uptime_s")
@@ -248,6 +248,11 @@ class Host:
     @property
     def tunnel_ports(self) -> Mapping[str, Port]:
         return self.facts["tunnel_ports"]
+
+    def tunnels_are_idle(self, counter: Literal["rx_packets", "tx_packets"]) -> bool:
+        """Whether no tunnel port counted a packet between the samples. Counters that were reset prove nothing."""
+        deltas = [port["delta"] for port in self.tunnel_ports.values()]
+        return bool(deltas) and all(delta and delta[counter] == 0 for delta in deltas)
 
     # --- services
 

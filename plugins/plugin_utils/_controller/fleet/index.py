@@ -82,6 +82,12 @@ class Fleet:
                 bindings.add(NsdbBinding(self.member(host_id), interface, port, intern(host_id)))
         return self.new_list(sorted(bindings))
 
+    @cached_property
+    def test_hosts(self) -> dict[str, str]:
+        """The hosts of a connectivity test, by the address of their first endpoint."""
+        tests = ((host.name, host.facts["connectivity"]) for host in self.agents if host.state("connectivity") in ("known", "partial"))
+        return {test["endpoints"][0]["address"]: name for name, test in tests if test}
+
     def new_list(self, entries: Iterable[Any] = ()) -> PackedList[Any]:
         """A list for many entries per host, which is compressed if the hosts are."""
         hosts_are_packed = bool(self.hosts) and not isinstance(self.hosts[-1].facts, dict)

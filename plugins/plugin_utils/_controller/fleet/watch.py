@@ -11,7 +11,8 @@ from datetime import datetime, timezone
 from itertools import pairwise
 from typing import Annotated, cast
 
-from ....module_utils._host.facts.watch import COMMAND, Episode, Series
+from ....module_utils._host.facts.connectivity import FIRST_BATCH, Probe
+from ....module_utils._host.facts.watch import COMMAND, TUNNEL_COMMAND, Episode, Series
 from ....module_utils._host.parsers._parsed import blank
 from ..texts import t
 from .builders import fleet_fact
@@ -21,12 +22,12 @@ from .index import Fleet
 
 
 class Watched(PairEntry):
-    kind: Annotated[str, "What was watched: host (all its paths at once), path, link, process, zookeeper, quorum, session or bgp."]
+    kind: Annotated[str, "What was watched: host (all its paths), path, tunnel, full_size, link, process, zookeeper, quorum, session, bgp."]
     name: Annotated[str, "The address, interface or program; empty if the host has only one of the kind."]
     label: Annotated[str | None, "What it is, in words."]
     start_s: Annotated[float | None, "When the watch of it began, in seconds since 1970."]
     watched_s: Annotated[int | None, "How long it was watched, in seconds."]
-    ever_good: Annotated[bool | None, "Whether any sample was good."]
+    ever_good: Annotated[bool | None, "Whether any sample was good, or the connectivity test just before."]
     episodes: Annotated[list[Episode] | None, "When it was bad."]
     times: Annotated[int | None, "How often it was bad (count)."]
     longest: Annotated[int | None, "The most bad samples in a row (count)."]
@@ -45,6 +46,7 @@ class _Track:
     host: str
     peer: str
     series: Series
+    worked_before: bool = False  # in the connectivity test that preceded the watch
 
     @property
     def kind(self) -> str:
@@ -55,7 +57,7 @@ class _Track:
         """The episodes that mean something: none if it never worked, and no single lost ping."""
         if self.series["bad_samples"] == self.series["samples"]:
             return []
-        least = _PINGS_IN_A_ROW if self.kind == "path" else 1
+        least = _PINGS_IN_A_ROW if self.kind in _BETWEEN_HOSTS else 1
         return [episode for episode in self.series["episodes"] if episode["samples"] >= least]
 
     @property
@@ -63,6 +65,8 @@ class _Track:
         return t(f"watched.{self.kind}", host=self.host, name=self.peer or self.series["name"])
 
 
+_THROUGH_TUNNELS = ("tunnel", "full_size")
+_BETWEEN_HOSTS = ("path", *_THROUGH_TUNNELS)
 _PINGS_IN_A_ROW = 2
 # Samples are a second apart, and the hosts' clocks are compared over SSH.
 _SLACK_S = 1.5
@@ -81,16 +85,16 @@ _KINDS_OF_GROUP = {
 @fleet_fact("watched")
 def build_watched(fleet: Fleet) -> Built[list[Watched] | None]:
     """Everything that a watch sampled; null without a watch."""
-    watched_hosts = [host for host in fleet.hosts if host.facts["watch"] is not None or _watch_failed(host)]
+    watched_hosts = list(filter(_was_watched, fleet.hosts))
     if not watched_hosts:
         return None, about("not_applicable", "needs a watch, which did not run", [COMMAND])
     tracks = [_track(fleet, host, series) for host in watched_hosts for series in host.facts["watch"] or ()]
     tracks += _host_tracks([track for track in tracks if track.kind == "path"])
-    events = [track for track in tracks if track.kind != "path" and track.outages]
+    events = [track for track in tracks if track.kind not in _BETWEEN_HOSTS and track.outages]
     entries = [_entry(track, events) for track in tracks]
-    for host in filter(_watch_failed, watched_hosts):
-        entries += _unknown_entries(host)
-    return entries, about(evidence=[COMMAND])
+    for host in watched_hosts:
+        entries += _unknown_entries(host) if _watch_failed(host) else _unwatched_tunnels(fleet, host)
+    return entries, about(evidence=[COMMAND, TUNNEL_COMMAND] if fleet.test_hosts else [COMMAND])
 
 
 def outages(host: str, all_series: Iterable[Series]) -> list[str]:
@@ -100,13 +104,38 @@ def outages(host: str, all_series: Iterable[Series]) -> list[str]:
     return [t("watch.outage", time=_clock_time(start), thing=label, state=state.replace("_", " ")) for start, label, state in beginnings]
 
 
+def _was_watched(host: Host) -> bool:
+    return host.facts["watch"] is not None or _watch_failed(host)
+
+
 def _watch_failed(host: Host) -> bool:
     return host.state("watch") == "unknown" and "watch" in host.about
 
 
 def _track(fleet: Fleet, host: Host, series: Series) -> _Track:
+    if series["kind"] in _THROUGH_TUNNELS:
+        return _Track(host.name, fleet.test_hosts.get(series["name"], ""), series, _passed_the_test(host, series))
     peer = fleet.named(series["name"]) if series["kind"] == "path" else ""
     return _Track(host.name, peer, series)
+
+
+def _probes_of(host: Host) -> list[Probe]:
+    """Those of a connectivity test that went to other hosts."""
+    test = host.facts["connectivity"]
+    return [probe for probe in (test and test["probes"]) or () if probe["flows"]]
+
+
+def _passed_the_test(host: Host, series: Series) -> bool:
+    key = "udp_ms" if series["kind"] == "tunnel" else "full_size_ms"
+    lossless = (probe for probe in _probes_of(host) if probe["address"] == series["name"] and probe["flows"] == FIRST_BATCH)
+    return any(probe["times"].get(key) is not None for probe in lossless)
+
+
+def _unwatched_tunnels(fleet: Fleet, host: Host) -> Iterator[Watched]:
+    watched = {series["name"] for series in host.facts["watch"] or () if series["kind"] == "tunnel"}
+    for probe in _probes_of(host):
+        if probe["address"] not in watched:
+            yield _unknown(host.name, fleet.test_hosts.get(probe["address"], ""), "tunnel", probe["address"], host.why("watch"))
 
 
 def _unknown_entries(host: Host) -> Iterator[Watched]:
@@ -214,7 +243,7 @@ def _entry(track: _Track, events: Sequence[_Track]) -> Watched:
         label=track.label,
         start_s=series["start_s"],
         watched_s=watched_s,
-        ever_good=series["bad_samples"] < series["samples"],
+        ever_good=track.worked_before or series["bad_samples"] < series["samples"],
         episodes=episodes,
         times=len(episodes),
         longest=max((episode["samples"] for episode in episodes), default=0),

@@ -277,6 +277,12 @@ class Record:
         with suppress(OSError):  # for stamp_of_run()
             os.utime(self.path / "hosts", follow_symlinks=False)
 
+    def add_evidence(self, host: str, outputs: Iterable[Output]) -> None:
+        """Add outputs that belong to no round of collection, and so leave the host's state as it is."""
+        self._append_evidence(host, outputs)
+        with suppress(OSError):  # for stamp_of_run()
+            os.utime(self.path / "hosts", follow_symlinks=False)
+
     def forget_answer(self, host: str) -> None:
         """Drop what `host` has answered so far, to make way for a newer answer."""
         directory = safe_name(host)

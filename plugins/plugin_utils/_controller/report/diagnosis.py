@@ -8,6 +8,7 @@ The output is deterministic: lists are sorted, and timestamps are kept under "ti
 from __future__ import annotations
 
 import datetime
+import math
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
@@ -90,6 +91,9 @@ class Material:
     essential    ids of the checks without which a run is incomplete
     uids         by host, the user that ran the commands there
     scope        what the run left out on purpose, in a few words
+    agents       how many hosts have an agent
+    has_test     a connectivity test was asked for
+    is_single_host  the whole cloud has one agent, and so no tunnel
     interrupted  the run was stopped before everything was collected
     login        Ansible's connection options: inventory, user, privileges
     options      playbook options to repeat in a recheck
@@ -115,6 +119,9 @@ class Material:
     threshold: Threshold = "fail"
     accept_incomplete: bool = False
     scope: str = ""
+    agents: int = 0
+    has_test: bool = False
+    is_single_host: bool = False
     interrupted: bool = False
     login: str = "-i INVENTORY"
     options: str = ""
@@ -585,6 +592,8 @@ def _verdict(index: _FindingIndex, material: Material, silent: set[str], tool_fa
         worst = "warn"
     return {
         "outcome": outcome,
+        "tested_pairs": _tested_pairs(material),
+        "tunnels": _about_tunnels(material, outcome),
         "scope": material.scope,
         "not_checked": gaps,
         "worst": worst,
@@ -592,6 +601,32 @@ def _verdict(index: _FindingIndex, material: Material, silent: set[str], tool_fa
         "exceeded": verdict.exceeded(outcome, material.threshold, material.accept_incomplete, bool(material.unexplained)),
         "tool_failed": tool_failed,
     }
+
+
+def _tunnels_measured(material: Material, evidence: str) -> int:
+    """How many tunnels were evaluated, each direction for itself, by the checks whose pass is drawn as `evidence`."""
+    checks = [check for check, states in material.details.having("tunnel_map").items() if states["pass"] == evidence]
+    all_counts = [counts for (_layer, check), counts in material.counts.items() if check in checks]
+    return max((sum(counts.get(status, 0) for status in _EVALUATED) for counts in all_counts), default=0)
+
+
+def _tested_pairs(material: Material) -> int:
+    return math.ceil(_tunnels_measured(material, "tested") / 2)
+
+
+def _tested_no_tunnel(material: Material) -> bool:
+    """Whether there may be tunnels, and neither test packets nor the traffic of VMs went through any."""
+    return material.agents > 1 and not _tested_pairs(material) and not _tunnels_measured(material, "fine")
+
+
+def _about_tunnels(material: Material, outcome: str) -> str:
+    if pairs := _tested_pairs(material):
+        return t("verdict.tested", n=pairs)
+    if not _tested_no_tunnel(material):
+        return ""
+    # Until the faults and gaps are dealt with, the test is not the next step.
+    is_next_step = outcome in (verdict.HEALTHY, verdict.UNEXPLAINED) and not material.has_test
+    return t("verdict.no_tunnel" if is_next_step else "verdict.no_pair")
 
 
 def _worst_status(index: _FindingIndex, unconfirmed: Iterable[Finding]) -> Status:
@@ -609,6 +644,8 @@ def _gaps(index: _FindingIndex, material: Material, silent: set[str]) -> list[No
         if finding.status == "fail" and silent.isdisjoint((finding.subject.host, finding.subject.peer)):
             gaps.append(verdict.unconfirmed(finding))
             break
+    if not gaps and material.has_test and not material.is_single_host and not _tested_pairs(material):
+        gaps.append({"text": t("gap.no_pair"), "hosts": [], "fix": t("gap.no_pair_fix")})
     if not gaps and not _checks_with(_EVALUATED, index):
         gaps.append({"text": t("gap.nothing"), "hosts": [], "fix": t("gap.nothing_fix")})
     return gaps
@@ -626,6 +663,8 @@ def _next_steps(tool_failed: bool, has_causes: bool, silent: set[str], material:
         if command:
             steps.append({"why": t("next.silent", host=name), "do": f"{command} -vvv"})
             break
+    if not has_causes and not material.has_test and _tested_no_tunnel(material):
+        steps.append({"why": t("next.connectivity"), "do": f"ansible-playbook midonet.diagnostics.connectivity {material.login}"})
     groups = set(chain.from_iterable(host.groups for host in material.hosts))
     if not has_causes and {"api", "compute"} <= groups:
         steps.append({"why": t("next.trace"), "do": trace(material.login)})

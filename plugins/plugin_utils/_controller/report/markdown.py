@@ -69,6 +69,7 @@ def _subtitle(diagnosis: Mapping[str, Any]) -> str:
         moment(started) if started else "",
         t("ticket.coverage", n=coverage["total"], complete=coverage["complete"]),
         diagnosis["verdict"]["scope"],
+        diagnosis["verdict"]["tunnels"],
     ]
     return " · ".join(map(_text, filter(None, parts)))
 

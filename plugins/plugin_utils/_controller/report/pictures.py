@@ -21,7 +21,8 @@ from .plain import natural
 HOST_STATES = ("cause", "silent", "affected", "warning", "partial", "fine")
 # Causes that are grouped by these rules lie in a switch or router.
 _FAULTS_BETWEEN_HOSTS = ("partition", "path")
-TUNNEL_STATES = ("lost", "narrow", "slow", "pinged", "fine", "untested")
+_WORKING_STATES = ("pinged", "fine", "tested")
+TUNNEL_STATES = ("lost", "narrow", "slow", *_WORKING_STATES, "untested")
 # The values that each picture needs from the findings of its checks, including those that pass.
 _VALUES_DRAWN = {"bgp_sessions": ("state",), "bgp_prefixes": ("prefixes_received",), "voters": ("mode",), "clocks": ("apart_s",)}
 _MOST_ENDS = 30  # rows of the tunnel matrix
@@ -52,7 +53,7 @@ class Cell(NamedTuple):
     @property
     def minority(self) -> bool:
         """Whether it is a failure, and most of the tunnels are in a better state."""
-        return self.state != "pinged" and self.number * 2 < self.total
+        return self.state not in _WORKING_STATES and self.number * 2 < self.total
 
 
 @dataclass(frozen=True)
@@ -200,10 +201,8 @@ def tunnels(findings: Iterable[Finding], details: CheckDetails, passed: Passed =
             failures[ends] = min(state, failures.get(ends, state), key=TUNNEL_STATES.index)
     working: dict[tuple[str, str], str] = {}
     for check, host, peer in chain(passed, further_passes):
-        if states_of[check]["pass"] == "fine":
-            working[host, peer] = "fine"
-        else:
-            working.setdefault((host, peer), "pinged")
+        state = states_of[check]["pass"]
+        working[host, peer] = max(state, working.get((host, peer), state), key=TUNNEL_STATES.index)
     return {ends: state for ends, state in (working | failures).items() if all(ends)}
 
 
@@ -231,7 +230,7 @@ def _worst_ends(states: Mapping[tuple[str, str], str], end_of: Mapping[str, str]
     """The ends with the most faulty tunnels, as many as the matrix has rows, in natural order."""
     faults = dict.fromkeys(end_of.values(), 0)
     for (host, peer), state in states.items():
-        if state not in ("pinged", "fine"):
+        if state not in _WORKING_STATES:
             faults[end_of[host]] += 1
             faults[end_of[peer]] += 1
     worst_first = sorted(faults, key=lambda end: (-faults[end], natural(end)))

@@ -16,7 +16,7 @@ from .check_details import CheckDetails
 from .entries import impact_of, silent_hosts
 from .page import Page
 from .plain import hosts, label, not_checked, perhaps_from, plain, shorten, width_of, wrap
-from .verdict import coverage, headline, witnesses
+from .verdict import coverage, headline, reach, witnesses
 
 _FULL_CAUSES = 3  # causes with all their lines
 _SHORT_CAUSES = 6  # causes with title and advice; those after them get one line for all
@@ -90,8 +90,8 @@ class _Screen(Page):
         lead, style = _HEADLINES[status]
         self.blank()
         self.put(lead, sentence, style)
-        if verdict["scope"]:
-            self.put("    ", plain(verdict["scope"]).capitalize() + ".", "dim")
+        if reach(verdict):
+            self.put("    ", plain(reach(verdict)).capitalize() + ".", "dim")
         for gap in verdict["not_checked"][:_GAPS]:
             self.put("    ", plain(gap["text"]), most=2)
             self.fix(gap["fix"])

@@ -19,7 +19,7 @@ _NARROWEST_PERCENT = 0.4
 def rows(watched: Iterable[Mapping[str, Any]]) -> list[TimelineRow]:
     """One row for each entry of fleet.watched that had an outage. Paths are last, because they are many and mostly symptoms."""
     changing = [entry for entry in watched if entry["episodes"] and entry["ever_good"]]
-    changing.sort(key=lambda entry: (entry["kind"] == "path", natural(entry["label"])))
+    changing.sort(key=lambda entry: (entry["kind"] in ("path", "tunnel", "full_size"), natural(entry["label"])))
     return [
         TimelineRow(
             kind=entry["kind"],

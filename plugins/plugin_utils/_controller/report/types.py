@@ -315,6 +315,8 @@ class Verdict(TypedDict):
         "faults: some were found; incomplete: none was found, but hosts or essential checks are missing; unexplained: "
         "nothing measured has failed, but messages of unknown effect keep coming; healthy: every layer was checked.",
     ]
+    tested_pairs: Annotated[int, "Pairs of hosts between which the connectivity test sent real packets."]
+    tunnels: Annotated[str, "That tunnels were tested with real packets, or that none was tested; else empty."]
     scope: Annotated[str, "What the run left out on purpose; empty when it looked at everything."]
     not_checked: Annotated[list[NotChecked], "Why the run is incomplete."]
     worst: Annotated[Status, "The worst status among the findings that are not waived."]

@@ -114,6 +114,11 @@ def scope(kind: str, layers: Sequence[str], hosts_left_out: int) -> str:
     return "; ".join(parts)
 
 
+def reach(verdict: Mapping[str, Any]) -> str:
+    """What a verdict covers: what was left out, and how tunnels were tested."""
+    return "; ".join(filter(None, (verdict["scope"], verdict["tunnels"])))
+
+
 def headline(diagnosis: Mapping[str, Any]) -> tuple[str, str]:
     """(status, sentence) of a run that found no cause."""
     result = diagnosis["verdict"]["outcome"]

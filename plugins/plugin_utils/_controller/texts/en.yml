@@ -11,6 +11,7 @@ nouns:
   check: ["# check", "# checks"]
   check needs: ["# check needs", "# checks need"]
   command: ["# command", "# commands"]
+  expired test: ["# expired test", "# expired tests"]
   failure: ["# failure", "# failures"]
   finding: ["# finding", "# findings"]
   former cause: ["# former cause", "# former causes"]
@@ -39,6 +40,7 @@ nouns:
   warning: ["# warning", "# warnings"]
 
 word:
+  test: test
   wait: wait
   watch: watch
   language: en
@@ -169,6 +171,7 @@ title:
   pair: "{host} to {peer}: {message}"
   between: between {one} and {other}
   one_way: from {one} to {other}
+  everywhere: between all hosts that were tested
   rest: the rest
   share: "{n} of {total:host}"
   no_server: no client reaches any server
@@ -213,6 +216,9 @@ verdict:
   warnings: Nothing is broken, but midonet_fail_on counts {n:warning} as a failure.
   line_faults: ["faults: {causes:cause}", "faults: {warnings:warning}"]
   line_incomplete: ["incomplete: {reason}, and {more:more reason}", "incomplete: {reason}"]
+  tested: "tested with real packets: {n:host pair}"
+  no_tunnel: "no tunnel was tested: run midonet.diagnostics.connectivity"
+  no_pair: no tunnel was tested
   accept: "{verdict}; -e midonet_accept_incomplete=true makes this exit code 0"
 
 gap:
@@ -230,7 +236,9 @@ gap:
   nothing: no check produced a result
   nothing_fix: check the inventory, the record and the selected layers
   no_agent: No MidoNet agent is installed on {hosts}, so MidoNet was not checked there
-  smoke: traffic between hosts not tested
+  no_pair: the connectivity test sent no packet through a tunnel
+  no_pair_fix: run it on at least two working agents of one tunnel zone
+  smoke: one round of checks
   layers: only {layers}
   limit: "{n:host} left out by --limit"
   path: "{n:host} not queried by trace or locate"
@@ -240,6 +248,7 @@ next:
   bug_do: please report the lines under tool_errors
   recheck: after each fix
   silent: to see why {host} does not answer
+  connectivity: to test the tunnels with real packets
   trace: if one VM can't reach another
 
 screen:
@@ -279,9 +288,36 @@ watch:
   timeline: Timeline (UTC)
   outage: "{time}  {thing}: {state}"
 
+connectivity:
+  will: will create
+  would: would create
+  objects: "{verb} in MidoNet: a router, 2 bridges, a chain and {ports} bound ports (midonet-diagnostics-{run}-…)"
+  endpoints: "{verb} on {hosts}: 2 network namespaces with a veth each (mdt{run}a, mdt{run}b)"
+  external: "{verb} on the external network {bridge}: a port for {address}, bound to a third namespace on {host}"
+  expired: removed the objects of {n:expired test}
+  sending: sending packets between {n:host pair}
+  expiry: all this is removed at the end; if the run is cut short, it expires in {seconds} s
+  not_run: "not run: {why}"
+  not_removed: "midonet-diagnostics-{run}-… is still in MidoNet ({why}); once it has expired, its timer or the next test removes it"
+  neither: "{api_host}; on the controller: {controller}"
+  no_agent: no host of this run has an agent
+  no_api_host: no API host answered
+  no_zone: the host is in no tunnel zone
+  no_identity: the host has no ID of its own in NSDB
+  needs_root: it needs root (--become)
+  silent: the host did not answer
+  not_started: Ansible did not start it on this host
+  unfinished: the API did not finish in time
+  too_long: the list of hosts is too long for a connection without standard input, such as su
+  replay: a replayed run creates nothing
+  no_external_network: "{address} is in no known network behind a router with an uplink"
+  address_of_router: "{address} is in use: a router has it"
+
 watched:
   host: all pings of {host}
   path: pings from {host} to {name}
+  tunnel: tunnel packets between {host} and {name}
+  full_size: full-size tunnel packets from {host} to {name}
   link: link {name} on {host}
   process: "{name} on {host}"
   zookeeper: ZooKeeper on {host}
@@ -360,7 +396,8 @@ picture:
   not_measured: not measured
 
 host: {cause: at fault, silent: no answer, affected: affected, warning: warning, partial: partly checked, fine: nothing found}
-tunnel: {lost: lost, narrow: large packets lost, slow: slow or lossy, pinged: only pings tested, fine: tunnel packets arrived, untested: not tested}
+tunnel: {lost: lost, narrow: large packets lost, slow: slow or lossy, pinged: only pings tested, fine: tunnel packets arrived,
+         tested: tested with real packets, untested: not tested}
 
 trace:
   title: Trace

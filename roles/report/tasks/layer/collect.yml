@@ -1,55 +1,7 @@
 ---
-# The first half of every role that is a layer, in a playbook of your own. A task that runs once for all hosts hands its problems to the
-# next one, which fails for its host.
-- name: Check options and checks, and open a record
-  midonet.diagnostics.record:
-    state: open
-    kind: role
-    roles: ["{{ role_name }}"]
-  register: report_opened
-  run_once: true # noqa: run-once[task]
-  delegate_to: localhost
-  become: false
+# The first half of every role that is a layer, in a playbook of your own.
+- name: Open a record, and collect round 1
+  ansible.builtin.import_tasks: round_1.yml
 
-- name: Run the host's commands
-  midonet.diagnostics.collect:
-    record: "{{ report_opened.record }}"
-    problem: "{{ report_opened.problem | default('') }}"
-    role: "{{ role_name }}"
-    round: 1
-
-- name: Ask the play's servers and gateways outside this batch
-  midonet.diagnostics.collect:
-    record: "{{ report_opened.record }}"
-    role: "{{ role_name }}"
-    host: "{{ report_other }}"
-    round: 1
-  loop: "{{ report_opened.others | default([]) }}"
-  loop_control: {loop_var: report_other}
-  delegate_to: "{{ report_other }}"
-  run_once: true # noqa: run-once[task]
-
-- name: Plan the second round
-  midonet.diagnostics.record:
-    state: plan
-    record: "{{ report_opened.record }}"
-  run_once: true # noqa: run-once[task]
-  delegate_to: localhost
-  become: false
-
-- name: Run the commands that depend on other hosts
-  midonet.diagnostics.collect:
-    record: "{{ report_opened.record }}"
-    role: "{{ role_name }}"
-    round: 2
-
-- name: Ask those hosts again
-  midonet.diagnostics.collect:
-    record: "{{ report_opened.record }}"
-    role: "{{ role_name }}"
-    host: "{{ report_other }}"
-    round: 2
-  loop: "{{ report_opened.others | default([]) }}"
-  loop_control: {loop_var: report_other}
-  delegate_to: "{{ report_other }}"
-  run_once: true # noqa: run-once[task]
+- name: Collect round 2
+  ansible.builtin.import_tasks: round_2.yml

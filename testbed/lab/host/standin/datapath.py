@@ -14,8 +14,8 @@ from pathlib import Path
 from formats import agent_ports
 
 from standin import flows, openvswitch
-from standin.interfaces import members
-from standin.policy import DROPPED, ROUTER, TRACKED
+from standin.interfaces import group, members
+from standin.policy import CREATED_GROUP, DROPPED, ROUTER, TRACKED
 
 FLOW_SECONDS = 60
 COUNTERS = ["rxPackets", "txPackets", "rxBytes", "txBytes", "rxErrors", "txErrors", "rxDropped", "txDropped"]
@@ -130,7 +130,7 @@ def account(lab, known=frozenset()):
 
     All that are counted now.
     """
-    there = {interface for _, _, _, interface in ports(lab) if interface}
+    there = {TUNNEL} | {interface for interface in members(lab) if group(interface) not in (None, CREATED_GROUP)}
     if new := sorted(there - known):
         table = TABLE.format(
             seconds=FLOW_SECONDS,

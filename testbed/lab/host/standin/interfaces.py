@@ -3,6 +3,7 @@
 import ipaddress
 import json
 import subprocess
+from contextlib import suppress
 from pathlib import Path
 
 from standin import openvswitch
@@ -51,13 +52,33 @@ def described(host_id):
     return rows
 
 
+def exists(interface):
+    return Path("/sys/class/net", interface).exists()
+
+
+def group(interface):
+    """The number of an interface's group; None if it is missing."""
+    try:
+        return int(Path(f"/sys/class/net/{interface}/netdev_group").read_text())
+    except OSError:
+        return None
+
+
+def _port_numbers(pattern):
+    numbers = {}
+    for path in Path("/sys/class/net").glob(pattern):
+        with suppress(OSError):  # the link has just gone
+            numbers[path.name] = int((path / "port_no").read_text(), 16)
+    return numbers
+
+
 def members(lab):
     """{interface: port number} of the datapath's ports, numbered from 1 and excluding the tunnel."""
-    numbers = {path.name: int((path / "port_no").read_text(), 16) for path in Path("/sys/class/net").glob("br-overlay/brif/*")}
+    numbers = _port_numbers("br-overlay/brif/*")
     if lab["tunnels"] == "openvswitch":
         numbers = {name: number + 1 for name, number in openvswitch.numbers().items()}
     # The uplink of a gateway is the first in a bridge of its own, which has the interface of bgpd, too; the tunnel is that of the other.
-    numbers.update({path.name: int((path / "port_no").read_text(), 16) for path in Path("/sys/class/net").glob("br-uplink/brif/eth*")})
+    numbers.update(_port_numbers("br-uplink/brif/eth*"))
     return {name: number for name, number in numbers.items() if name != openvswitch.TUNNEL}
 
 

@@ -1,15 +1,17 @@
 """NSDB on a real ZooKeeper. The lab stores JSON instead of MidoNet's own format.
 
-Under the root key (/midonet/v1 or /midonet): `topology`, what is configured; `hosts/ID/alive`, `hosts/ID/interfaces`,
+Under the root key (/midonet/v1 or /midonet): `topology`, what is configured; `created`, what clients of the API have added;
+`hosts/ID/alive`, `hosts/ID/interfaces`,
 `hosts/ID/active/PORT`, `hosts/ID/mac_table`, `hosts/ID/bgp/PORT` and `hosts/ID/learned/PORT`, which each agent's session carries
 and which go with it.
 """
 
 import json
 import logging
+from contextlib import suppress
 
 from kazoo.client import KazooClient
-from kazoo.exceptions import NodeExistsError, NoNodeError
+from kazoo.exceptions import BadVersionError, NodeExistsError, NoNodeError
 
 logging.getLogger("kazoo").setLevel(logging.CRITICAL)
 
@@ -36,6 +38,26 @@ class Nsdb:
         """Keep the topology that the fleet was built with, unless there is one."""
         if not self.client.exists(f"{self.root_key}/topology"):
             self.keep(topology)
+        self.client.ensure_path(f"{self.root_key}/created")
+
+    def created(self, watch=None):
+        """The objects of created.py. `watch` is called once, when they change."""
+        path = f"{self.root_key}/created"
+        if not self.client.exists(path, watch):
+            return {}
+        return json.loads(self.client.get(path)[0] or b"{}")
+
+    def change_created(self, change):
+        """Apply a function to the created objects; again if another request has changed them meanwhile."""
+        path = f"{self.root_key}/created"
+        while True:
+            text, node = self.client.get(path)
+            objects = json.loads(text or b"{}")
+            change(objects)
+            kept = {kind: rows for kind, rows in objects.items() if rows}
+            with suppress(BadVersionError):
+                self.client.set(path, json.dumps(kept).encode() if kept else b"", node.version)
+                return
 
     def _read(self, path):
         try:

@@ -1,6 +1,6 @@
 """The virtual topology as nftables rules, applied where a packet enters the cloud: at a VM's tap, or at a gateway's router device.
 
-The rules only mark packets. datapath.py counts them with their marks, and then drops those marked DROPPED.
+The VMs' rules only mark packets. datapath.py counts them with their marks, and then drops those marked DROPPED.
 """
 
 import ipaddress
@@ -10,6 +10,8 @@ import uuid
 # Bits of the packet mark. TRACKED: the packet reached a security group, so the real agent would have looked up its connection.
 DROPPED, TRACKED = 1, 2
 ROUTER, TUNNEL = "router", "tnvxlan-overlay"
+# forwarder.py carries the frames of the links in this group, and those in the tunnel whose MAC address has this prefix.
+CREATED_GROUP, KEY_PREFIX = 77, "0e:6b"
 # The router's address for source NAT; `service outside` uses the same.
 SHARED_ADDRESS = "198.51.100.254"
 RULE = re.compile(r"(in|out):(?:any|(icmp|tcp|udp)(?:(?<=tcp|udp)/(\d+)(?:-(\d+))?)?)(?::([\d./]+))?")
@@ -106,6 +108,9 @@ def chains(topology, host_id):
         "sender": [rule for vm in vms if vm["port"] in taps for rule in _sender(vm, taps[vm["port"]])],
         "receiver": [rule for vm in vms for rule in _receiver(vm)],
         "entrance": [
+            f"iifgroup {CREATED_GROUP} drop",
+            # A key is the source when the tunnel itself answers that a packet is too large.
+            *(f"ether {field} & ff:ff:00:00:00:00 == {KEY_PREFIX}:00:00:00:00 drop" for field in ("daddr", "saddr")),
             # Packets from a tunnel were filtered by the host that sent them.
             f"iifname != {{ {entrances} }} accept",
             "jump sender",
@@ -113,15 +118,16 @@ def chains(topology, host_id):
             "jump receiver",
         ],
         "verdict": [f"meta mark & {DROPPED} != 0 drop", "meta mark set 0"],
+        "leaving": [f"oifgroup {CREATED_GROUP} drop"],
     }
 
 
 def script(topology, host_id):
-    """Input for `nft -f` that replaces a host's rules. Flows are counted between the two hooks, at priority 0."""
-    hooks = {"entrance": -10, "verdict": 10}
+    """Input for `nft -f` that replaces a host's rules. Flows are counted between the two prerouting hooks, at priority 0."""
+    hooks = {"entrance": "prerouting priority -10", "verdict": "prerouting priority 10", "leaving": "postrouting priority 0"}
     lines = ["add table bridge midonet"]
     for name, rules in chains(topology, host_id).items():
-        hook = f" {{ type filter hook prerouting priority {hooks[name]}; }}" if name in hooks else ""
+        hook = f" {{ type filter hook {hooks[name]}; }}" if name in hooks else ""
         lines += [f"add chain bridge midonet {name}{hook}", f"flush chain bridge midonet {name}"]
         lines += [f"add rule bridge midonet {name} {rule}" for rule in rules]
     return "\n".join(lines) + "\n"

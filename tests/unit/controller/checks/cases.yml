@@ -1222,3 +1222,81 @@
 - {check: bgp.watch.session, host: g1, item: underlay.watch, round: 2, expect: pass,
    text: "start 1790000000.5\nbgp - 0 900 9  203.0.113.1=4000\n"}
 - {check: bgp.watch.session, host: g1, item: underlay.watch, round: 2, expect: unknown, text: ""}
+
+# A connectivity test between c1 and c2.
+- check: connectivity.agent.port
+  host: c1
+  expect: pass
+  and: &tested
+    - {host: c1, item: connectivity.start, round: 1, text: "endpoint a 198.18.0.2 arp_ms=3 dhcp_ms=12 mtu=1450 offered=198.18.0.2 plugged_ms=240\nendpoint b 198.19.0.2 arp_ms=4 plugged_ms=250\nendpoint x 198.51.100.9 arp_ms=5 plugged_ms=200\n"}
+    - {host: c1, item: connectivity.probe, round: 1, text: "probe 198.18.0.2 routed_udp_ms=20.0\nprobe 198.18.0.3 bulk_ms=9.0 flows=8 full_size_ms=4.0 ping_ms=3.0 reply_ms=5.0 routed_ping_ms=3.0 routed_tcp_ms=6.0 routed_udp_ms=4.0 tcp_ms=6.0 udp_ms=30.0\noutside 203.0.113.9 answer_ms=12.0\n"}
+    - {host: c1, item: connectivity.stop, round: 1, text: "seen 198.18.0.3 flow.8.0.0 flow.8.0.1 flow.8.0.2 flow.8.1.0 flow.8.1.1 flow.8.1.2 flow.8.2.0 flow.8.2.1 flow.8.2.2 flow.8.3.0 flow.8.3.1 flow.8.3.2 flow.8.4.0 flow.8.4.1 flow.8.4.2 flow.8.5.0 flow.8.5.1 flow.8.5.2 flow.8.6.0 flow.8.6.1 flow.8.6.2 flow.8.7.0 flow.8.7.1 flow.8.7.2\nlistened\n"}
+    - {host: c2, item: connectivity.start, round: 1, text: "endpoint a 198.18.0.3 arp_ms=3 dhcp_ms=12 mtu=1450 offered=198.18.0.3 plugged_ms=240\nendpoint b 198.19.0.3 arp_ms=4 plugged_ms=250\n"}
+    - {host: c2, item: connectivity.probe, round: 1, text: "probe 198.18.0.3 routed_udp_ms=20.0\nprobe 198.18.0.2 bulk_ms=9.0 flows=8 full_size_ms=4.0 ping_ms=3.0 reply_ms=5.0 routed_ping_ms=3.0 routed_tcp_ms=6.0 routed_udp_ms=4.0 tcp_ms=6.0 udp_ms=30.0\n"}
+    - {host: c2, item: connectivity.stop, round: 1, text: "seen 198.18.0.2 flow.8.0.0 flow.8.0.1 flow.8.0.2 flow.8.1.0 flow.8.1.1 flow.8.1.2 flow.8.2.0 flow.8.2.1 flow.8.2.2 flow.8.3.0 flow.8.3.1 flow.8.3.2 flow.8.4.0 flow.8.4.1 flow.8.4.2 flow.8.5.0 flow.8.5.1 flow.8.5.2 flow.8.6.0 flow.8.6.1 flow.8.6.2 flow.8.7.0 flow.8.7.1 flow.8.7.2\nlistened\n"}
+- {check: connectivity.agent.port, and: *tested, host: c1, expect: fail, item: connectivity.start, regex: [' \w+=\S+', '']}
+- {check: connectivity.agent.port, and: *tested, host: c1, expect: pass, item: connectivity.start, regex: [' plugged_ms=\d+', ''], note: an old kernel}
+- {check: connectivity.agent.port, and: *tested, host: c1, expect: unknown, item: connectivity.start, regex: ['^endpoint b .*', 'error b no veth'], says: no veth}
+- {check: connectivity.agent.arp, and: *tested, host: c1, expect: pass}
+- {check: connectivity.agent.arp, and: *tested, host: c1, expect: fail, item: connectivity.start, regex: [' arp_ms=4', '']}
+- {check: connectivity.agent.arp, and: *tested, host: c1, expect: unknown, item: connectivity.start}
+- {check: connectivity.agent.dhcp, and: *tested, host: c1, expect: pass}
+- {check: connectivity.agent.dhcp, and: *tested, host: c1, expect: fail, item: connectivity.start, regex: [' offered=\S+', '']}
+- {check: connectivity.agent.dhcp, and: *tested, host: c1, expect: unknown, item: connectivity.start}
+- {check: connectivity.agent.forwarding, and: *tested, host: c1, expect: pass}
+- {check: connectivity.agent.forwarding, and: *tested, host: c1, expect: fail, item: connectivity.probe, regex: [' routed_udp_ms=20.0', '']}
+- {check: connectivity.agent.forwarding, and: *tested, host: c1, expect: unknown, item: connectivity.probe}
+- {check: connectivity.gateway.outside, and: *tested, host: c1, expect: pass}
+- {check: connectivity.gateway.outside, and: *tested, host: c1, expect: fail, item: connectivity.probe, regex: [' answer_ms=12.0', '']}
+- {check: connectivity.gateway.outside, and: *tested, host: c1, expect: unknown, item: connectivity.probe}
+- {check: connectivity.agent.dhcp, and: *tested, host: c1, expect: fail, item: connectivity.start, regex: [' mtu=1450', ''], says: offers no MTU}
+- {check: connectivity.tunnel.delivery, and: *tested, host: c1, expect: pass}
+- {check: connectivity.tunnel.delivery, and: *tested, host: c2, expect: pass, item: connectivity.stop, regex: [' flow.8.3.0', ''], at: c1, note: one lost packet}
+- {check: connectivity.tunnel.delivery, and: *tested, host: c1, expect: pass, item: connectivity.stop, regex: ['^seen.*\n', ''], note: only the way back is lost}
+- {check: connectivity.tunnel.delivery, and: *tested, host: c2, expect: fail, item: connectivity.stop, regex: ['^seen.*\n', ''], at: c1, says: none of 24}
+- {check: connectivity.tunnel.delivery, and: *tested, host: c2, expect: fail, item: connectivity.stop, regex: [' flow.8.\d.0', ''], at: c1, says: only the first packet}
+- {check: connectivity.tunnel.delivery, and: *tested, host: c2, expect: fail, item: connectivity.stop, regex: [' flow.8.[25].\d', ''], at: c1, says: 2 of 8 test flows}
+- {check: connectivity.tunnel.delivery, and: *tested, host: c2, expect: fail, item: connectivity.stop, regex: [' flow.8.[1-4].1', ''], at: c1, says: 4 of 24}
+- {check: connectivity.tunnel.delivery, and: *tested, host: c2, expect: unknown, item: connectivity.stop, regex: ['^listened\n', ''], at: c1, says: ended before}
+- {check: connectivity.tunnel.delivery, and: *tested, host: c2, expect: unknown, item: connectivity.stop, regex: [' flow.8.4.0[\s\S]*', ''], at: c1, note: cut off}
+- {check: connectivity.tunnel.protocols, and: *tested, host: c1, expect: pass}
+- {check: connectivity.tunnel.protocols, and: *tested, host: c1, expect: fail, item: connectivity.probe, regex: [' routed_tcp_ms=6.0', '']}
+- {check: connectivity.tunnel.protocols, and: *tested, host: c2, expect: unknown, item: connectivity.stop, at: c1}
+- {check: connectivity.tunnel.protocols, and: *tested, host: c1, expect: skipped, item: connectivity.stop, regex: ['^seen.*\n', '']}
+- {check: connectivity.tunnel.full_size, and: *tested, host: c1, expect: pass}
+- {check: connectivity.tunnel.full_size, and: *tested, host: c1, expect: fail, item: connectivity.probe, regex: [' full_size_ms=4.0', '']}
+- {check: connectivity.tunnel.full_size, and: *tested, host: c2, expect: unknown, item: connectivity.stop, at: c1}
+- {check: connectivity.tunnel.full_size, and: *tested, host: c1, expect: skipped, item: connectivity.stop, regex: ['^seen.*\n', '']}
+- {check: connectivity.tunnel.bulk, and: *tested, host: c1, expect: pass}
+- {check: connectivity.tunnel.bulk, and: *tested, host: c1, expect: fail, item: connectivity.probe, regex: [' bulk_ms=9.0', '']}
+- {check: connectivity.tunnel.bulk, and: *tested, host: c2, expect: unknown, item: connectivity.stop, at: c1}
+- {check: connectivity.tunnel.bulk, and: *tested, host: c1, expect: skipped, item: connectivity.stop, regex: ['^seen.*\n', '']}
+- {check: connectivity.filter.replies, and: *tested, host: c1, expect: pass}
+- {check: connectivity.filter.replies, and: *tested, host: c1, expect: fail, item: connectivity.probe, regex: [' reply_ms=5.0', '']}
+- {check: connectivity.filter.replies, and: *tested, host: c2, expect: unknown, item: connectivity.stop, at: c1}
+- {check: connectivity.filter.replies, and: *tested, host: c1, expect: skipped, item: connectivity.stop, regex: ['^seen.*\n', '']}
+- {check: connectivity.filter.refusal, and: *tested, host: c1, expect: pass}
+- {check: connectivity.filter.refusal, and: *tested, host: c2, expect: fail, item: connectivity.stop, regex: ['flow.8.7.2', 'flow.8.7.2 forbidden'], at: c1}
+- {check: connectivity.filter.refusal, and: *tested, host: c2, expect: unknown, item: connectivity.stop, at: c1}
+- {check: connectivity.tunnel.delay, and: *tested, host: c1, expect: pass}
+- {check: connectivity.tunnel.delay, and: *tested, host: c1, expect: warn, item: connectivity.probe, regex: ['_ms=', '_ms=70'], says: 703 ms}
+- {check: connectivity.tunnel.delay, and: *tested, host: c2, expect: unknown, item: connectivity.stop, at: c1}
+- {check: connectivity.times, and: *tested, host: c1, expect: info, at: "", says: "port 240/240, ARP 3/3"}
+- {check: connectivity.times, and: *tested, host: [c1, c2], expect: unknown, item: connectivity.start}
+- {check: connectivity.times, host: c1, at: "", item: connectivity.start, round: 1, expect: pass, text: "endpoint a 198.18.0.2\nendpoint b 198.19.0.2\n"}
+- {check: connectivity.watch.tunnel, and: *tested, host: c1, expect: fail, item: connectivity.watch, round: 2, text: "start 1790000000.5\ntunnel 198.18.0.3 0 500 5 lost\ntunnel 198.18.0.3 500 2000 15 up\n"}
+- {check: connectivity.watch.tunnel, and: *tested, host: c1, expect: pass, item: connectivity.watch, round: 2, text: "start 1790000000.5\ntunnel 198.18.0.3 0 100 1 lost\ntunnel 198.18.0.3 100 2000 19 up\n"}
+- {check: connectivity.watch.tunnel, and: *tested, host: c1, expect: unknown, item: connectivity.watch, round: 2, text: "start 1790000000.5\ntunnel 198.18.0.3 0 500 5 unknown\n"}
+- {check: connectivity.watch.full_size, and: *tested, host: c1, expect: fail, item: connectivity.watch, round: 2, text: "start 1790000000.5\nfull_size 198.18.0.3 0 500 5 lost\nfull_size 198.18.0.3 500 2000 15 up\n"}
+- {check: connectivity.watch.full_size, and: *tested, host: c1, expect: pass, item: connectivity.watch, round: 2, text: "start 1790000000.5\nfull_size 198.18.0.3 0 100 1 lost\nfull_size 198.18.0.3 100 2000 19 up\n"}
+- {check: connectivity.watch.full_size, and: *tested, host: c1, expect: unknown, item: connectivity.watch, round: 2, text: "start 1790000000.5\nfull_size 198.18.0.3 0 500 5 unknown\n"}
+- {check: topology.test.left, host: a1, item: topology.rest, at: "", expect: warn,
+   regex: ['(Chain-v1\+json\s+)\[', '\1[{"id": "d1a67e57-0123-4456-8000-100000000000", "name": "midonet-diagnostics-0123456-until-20261122T030000Z-filter"}, ']}
+- {check: topology.test.left, host: a1, item: topology.rest, at: "", expect: info,
+   regex: ['(Chain-v1\+json\s+)\[', '\1[{"id": "d1a67e57-0123-4456-8000-100000000000", "name": "midonet-diagnostics-0123456-until-20261122T040000Z-filter"}, ']}
+- {check: topology.test.left, host: a1, item: topology.rest, at: "", expect: unknown,
+   regex: ['(Chain-v1\+json\s+)\[', '\1[{"id": "d1a67e57-0123-4456-8000-100000000000", "name": "midonet-diagnostics-0123456-until-20261399T040000Z-filter"}, ']}
+- {check: connectivity.watch.tunnel, and: *tested, host: c1, expect: fail, note: lost since the probes, item: connectivity.watch, round: 2,
+   text: "start 1790000000.5\ntunnel 198.18.0.3 0 2000 20 lost\n"}
+- {check: connectivity.watch.tunnel, and: *tested, host: c1, expect: unknown, note: only the underlay was watched, item: underlay.watch, round: 2,
+   text: "start 1790000000.5\nprocess midolman 0 900 9 up\n"}

@@ -120,7 +120,7 @@ def test_a_healthy_fleet_passes(healthy_facts: dict[str, dict[str, Any]]) -> Non
     assert [
         (one.check, str(one.subject), one.status, one.message, one.reason) for one in found if one.status not in ("pass", "skipped")
     ] == []
-    passing_cases = {case["check"] for case in CASES if case["expect"] == "pass"}
+    passing_cases = {case["check"] for case in CASES if case["expect"] in ("pass", "info")}
     assert {one.check for one in found if one.status == "pass"} | passing_cases == set(CHECKS)
 
 

@@ -98,3 +98,10 @@ def test_python_2_7_runs_the_program(tmp_path: Path) -> None:
 def test_an_older_record_has_no_gap_but_a_silent_host_has() -> None:
     assert about_upcalls([])[0] == "not_applicable"
     assert about_upcalls([], state="not_reached")[0] == "unknown"
+
+
+@pytest.mark.parametrize(("mac", "lines"), [("fa163e000011", 2), ("d2a67e010002", 1)])
+def test_only_the_flows_of_vms_are_summed(mac: str, lines: int) -> None:
+    key = attribute(4, bytes.fromhex(mac) + bytes(6)) + attribute(16, attribute(1, bytes([192, 0, 2, 11])))
+    flow = read_datapath.read_flow({1: key, 2: b""}, set())
+    assert len(read_datapath.totals([flow], [], 0)) == lines

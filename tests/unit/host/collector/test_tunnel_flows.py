@@ -120,3 +120,12 @@ def test_only_the_overlay_leads_to_peers(generation: str, name: str, tmp_path: P
     output = Run([show], available_shells()[0], path=f"{tmp_path}:{os.environ['PATH']}", env={"DATA": str(tmp_path)}).outputs["datapath"]
     peers = tunnel_flows.parse(output.stdout.partition("### tunnels\n")[2]).data["peers"]
     assert {one["direction"] for one in peers} == ({"from", "to"} if name == "overlay" else {"from"})
+
+
+@pytest.mark.parametrize("release", ["2015.06", "5.6.0"])
+def test_the_flows_of_a_connectivity_test_are_not_summed(release: str, tmp_path: Path) -> None:
+    dump = max((path.read_bytes() for path in ROOT.glob(f"tests/recorded/agent-{release}/dpctl/dump*")), key=len)
+    of_vms = summed(AWKS[0], dump, tmp_path)
+    of_test = summed(AWKS[0], re.sub(rb"rc=(?:\w\w:){3}", b"rc=d2:a6:7e:", dump), tmp_path)
+    assert of_vms["peers"] and not of_test["peers"]
+    assert of_test["seen"] == of_vms["seen"]

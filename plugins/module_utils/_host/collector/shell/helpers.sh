@@ -23,17 +23,22 @@ first_file() {
   return 1
 }
 
-#:: run_python
-# run_python PROGRAM [ARGUMENT]: run the text of a program with the host's Python, 2.7 or 3. Returns 69 if there is none.
-run_python() {
-  for c_name in python3 python2 python python2.7 /usr/libexec/platform-python; do
-    command -v "$c_name" >/dev/null || continue
-    # Python imports from its working directory, which another user may own.
-    printf %s "$1" | (cd / && exec "$c_name" -E -S - ${2:+"$2"})
-    return
+#:: find_python
+# find_python: set python to the host's Python, 2.7 or 3. Returns 69 if there is none.
+find_python() {
+  for python in python3 python2 python python2.7 /usr/libexec/platform-python; do
+    ! command -v "$python" >/dev/null || return 0
   done
   echo 'Python is not installed' >&2
   return 69
+}
+
+#:: run_python
+# run_python PROGRAM [ARGUMENT]: run the text of a program with the host's Python. Returns 69 if there is none.
+run_python() {
+  find_python || return
+  # Python imports from its working directory, which another user may own.
+  printf %s "$1" | (cd / && exec "$python" -E -S - ${2:+"$2"})
 }
 
 #:: probe

@@ -18,6 +18,7 @@ from typing import Annotated, NamedTuple, TypedDict
 
 from .....module_utils._host.facts.tunnels import Growth, Peer
 from ..builders import fleet_fact, intermediate
+from ..connectivity.paths import ProbedPath
 from ..entry import Built, Entry, about
 from ..hosts import Host
 from ..index import Fleet
@@ -187,7 +188,9 @@ def build_tunnel_coverage(tunnel_counts: TunnelCounts) -> Built[Iterable[TunnelC
 
 
 @intermediate("tunnel_counts")
-def count_tunnel_packets(fleet: Fleet, endpoints: list[Endpoint], probed_peers: Mapping[str, list[str]]) -> TunnelCounts:
+def count_tunnel_packets(
+    fleet: Fleet, endpoints: list[Endpoint], probed_peers: Mapping[str, list[str]], probed_paths: Iterable[ProbedPath] | None
+) -> TunnelCounts:
     hosts_with_flows = [host for host in fleet.agents if host.state("tunnels") in ("known", "partial")]
     reason = _why_not_applicable(fleet, hosts_with_flows)
     if reason:
@@ -195,6 +198,7 @@ def count_tunnel_packets(fleet: Fleet, endpoints: list[Endpoint], probed_peers: 
     index = _index_traffic(fleet, endpoints, hosts_with_flows)
     entries = fleet.new_list()
     tested: dict[str, list[str]] = {}
+    _add_tested_pairs(tested, probed_paths or ())
     ratios = _Ratios()
     for host in hosts_with_flows:
         traffic = _traffic_from(fleet, host, index)
@@ -340,7 +344,7 @@ def _has_arrived(sender: Host, receiver: Host, sent: Peer, received: _Received, 
         return None
     if receiver.name not in index.received:
         # There are too many flows to sum, but a port that received nothing got nothing from this host.
-        return False if _tunnel_ports_are_idle(receiver) else None
+        return False if receiver.tunnels_are_idle("rx_packets") else None
     if index.periods[receiver.name].seconds is None:
         return None
     if received.active is not None:
@@ -348,12 +352,6 @@ def _has_arrived(sender: Host, receiver: Host, sent: Peer, received: _Received, 
     # The receiver's flows expired between the samples. Continuing traffic would have created new ones.
     is_still_sending = sent["idle_s"] is not None and sent["idle_s"] <= _ACTIVE_FLOW_S
     return False if is_still_sending else None
-
-
-def _tunnel_ports_are_idle(host: Host) -> bool:
-    """Whether the host's tunnel ports received nothing between the samples. Counters that were reset prove nothing."""
-    deltas = [port["delta"] for port in host.tunnel_ports.values()]
-    return bool(deltas) and all(delta and delta["rx_packets"] == 0 for delta in deltas)
 
 
 def _why_arrival_unknown(sender: Host, receiver: Host, index: _TrafficIndex) -> str:
@@ -380,7 +378,7 @@ def _lost_traffic_first(entry: TunnelTraffic) -> tuple[bool, str]:
     return not is_lost, entry["peer"]
 
 
-def _add_tested_pairs(tested: dict[str, list[str]], traffic: list[TunnelTraffic]) -> None:
+def _add_tested_pairs(tested: dict[str, list[str]], traffic: Iterable[TunnelTraffic | ProbedPath]) -> None:
     """Record each pair whose traffic is known to have arrived or not: once, under the name that sorts first."""
     for entry in traffic:
         if not entry["peer"] or entry["arrived"] is None:

@@ -21,6 +21,7 @@ from .....module_utils._host.facts.links import Growth as LinkGrowth
 from ...network.addresses import host_of
 from ..agent import agents
 from ..builders import intermediate
+from ..connectivity.paths import ProbedPath
 from ..entry import UNMEASURED, Measured
 from ..hosts import Host
 from ..index import Fleet
@@ -47,9 +48,10 @@ def observe_traffic(
     zookeeper_clients: Iterable[ServerConnection] | None,
     cassandra_clients: Iterable[ServerConnection] | None,
     tunnel_traffic: Iterable[TunnelTraffic] | None,
+    probed_paths: Iterable[ProbedPath] | None,
 ) -> Traffic:
     connections = chain(zookeeper_clients or (), cassandra_clients or ())
-    return Traffic(fleet, pinged_pairs or (), connections, tunnel_traffic or ())
+    return Traffic(fleet, pinged_pairs or (), connections, chain(tunnel_traffic or (), probed_paths or ()))
 
 
 @intermediate("missed_by_peers")
@@ -65,7 +67,11 @@ class Traffic:
     """
 
     def __init__(
-        self, fleet: Fleet, pairs: Iterable[TunnelPair], connections: Iterable[ServerConnection], tunnel_traffic: Iterable[TunnelTraffic]
+        self,
+        fleet: Fleet,
+        pairs: Iterable[TunnelPair],
+        connections: Iterable[ServerConnection],
+        tunnel_traffic: Iterable[TunnelTraffic | ProbedPath],
     ) -> None:
         self._fleet = fleet
 
@@ -97,7 +103,7 @@ class Traffic:
         elif pair["received"] == 0:
             self.unanswered.append((pair["host"], pair["peer"]))
 
-    def _add_tunnel_traffic(self, flows: TunnelTraffic) -> None:
+    def _add_tunnel_traffic(self, flows: TunnelTraffic | ProbedPath) -> None:
         if flows["peer"] in self._fleet.by_name and flows["arrived"] is not None:
             self._tunnel_results[intern(flows["peer"])][intern(flows["host"])] = "open" if flows["arrived"] else "lost"
 

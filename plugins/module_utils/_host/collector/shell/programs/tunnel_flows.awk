@@ -28,6 +28,12 @@ function add(peer) {
 function finish() {
   if (!flow) return
   seen++
+  flow = 0
+  if (is_test) {
+    split("", to)
+    split("", gone)
+    return
+  }
   if (from != "") add(from " from")
   for (peer in to) {
     add(peer " to")
@@ -38,7 +44,6 @@ function finish() {
     lost[port " gone"] += p
     delete gone[port]
   }
-  flow = 0
 }
 
 # Three characters identify a line, so that most lines meet no regular expression.
@@ -50,6 +55,11 @@ part == "  S" {
 
 part == "  T" {
   if (from == "" && /^ +Tunnel/) from = value("ipv4_src=")
+}
+
+# A source MAC address of the connectivity test; see roles/overlay/files/read_datapath.py.
+part == "  E" || part == "Mat" {
+  if (index($0, "rc=d2:a6:7e:")) is_test = 1
 }
 
 part == "  I" {
@@ -91,7 +101,7 @@ NR > 1 && (part == "ow:" || part == "ow") {
   finish()
   flow = 1
   from = ""
-  p = b = used = whole = acts = drop = 0
+  p = b = used = whole = acts = drop = is_test = 0
 }
 
 NR == 1 && $2 ~ /^flow/ { announced = $1 }

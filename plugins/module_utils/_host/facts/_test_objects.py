@@ -1,0 +1,26 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Recognise what a connectivity test has made (roles/connectivity/files), so that no other check takes it for a part of the cloud."""
+
+from __future__ import annotations
+
+import re
+from typing import Any, Mapping
+
+ID_PREFIX = "d1a67e57-"
+
+_ID = re.compile(ID_PREFIX + r"[0-9a-f]{4}-4[0-9a-f]{3}-8000-[1-7][0ab][0-9]{10}")
+_INTERFACE = re.compile(r"mdt[0-9a-f]{7}[abx]")
+
+
+def has_test_id(text: str) -> bool:
+    return _ID.search(text) is not None
+
+
+def is_test_object(listed: Mapping[str, Any]) -> bool:
+    """Whether an entry of one of the API's lists is a test's object, or is about a test's port."""
+    return has_test_id(str(listed.get("id") or listed.get("port")))
+
+
+def is_test_interface(name: str) -> bool:
+    return name.startswith("mdt") and _INTERFACE.fullmatch(name) is not None

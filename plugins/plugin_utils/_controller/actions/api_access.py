@@ -1,0 +1,64 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Reach MidoNet's API from the controller, with the options of the inventory plugin."""
+
+from __future__ import annotations
+
+import configparser
+from collections.abc import Callable, Mapping
+from functools import partial
+from typing import Any
+
+from ansible.module_utils.urls import ConnectionError as TlsError
+from ansible.module_utils.urls import open_url
+
+from ..inventory.client import ApiError, Client, Credentials
+from ..inventory.login import Settings
+
+GetOption = Callable[[str], Any]
+
+# By option, its name in .midonetrc.
+_RC_NAMES = {"api_url": "api_url", "username": "username", "password": "password", "project": "project_id"}
+
+
+def open_api(get_option: GetOption) -> tuple[Client, Settings]:
+    """A client that has not logged in yet, and what it can log in with. Raises ApiError."""
+    settings = _with_midonetrc(get_option)
+    if not settings["api_url"]:
+        raise ApiError(f"set MIDO_API_URL (http://controller:8181/midonet-api): {get_option('midonetrc')} has no URL")
+    logins = Settings(
+        token=str(get_option("token") or ""),
+        credentials=Credentials(settings["username"], settings["password"], settings["project"]),
+        cloud=str(get_option("cloud") or ""),
+        timeout_s=get_option("timeout"),
+    )
+    return Client(settings["api_url"], partial(_send, get_option)), logins
+
+
+def _with_midonetrc(get_option: GetOption) -> dict[str, str]:
+    path = get_option("midonetrc")
+    rc = configparser.ConfigParser(interpolation=None)
+    try:
+        rc.read(path, encoding="utf-8")
+    except (configparser.Error, UnicodeError):
+        # The error would quote the line, which may hold the password.
+        raise ApiError(f"{path} is not a valid settings file") from None
+    return {option: str(get_option(option) or rc.get("cli", name, fallback="")) for option, name in _RC_NAMES.items()}
+
+
+def _send(get_option: GetOption, method: str, url: str, headers: Mapping[str, str]) -> bytes:
+    try:
+        # A redirect would take the token to another server.
+        response = open_url(
+            url,
+            data=b"" if method == "POST" else None,
+            method=method,
+            headers=dict(headers),
+            timeout=get_option("timeout"),
+            validate_certs=get_option("validate_certs"),
+            follow_redirects="none",
+            use_netrc=False,
+        )
+    except TlsError as error:
+        raise ApiError(f"{url} does not answer: {error}") from None
+    return bytes(response.read())

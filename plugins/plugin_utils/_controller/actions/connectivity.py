@@ -1,0 +1,268 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The steps of a connectivity test (roles/connectivity/tasks), each a state of the module.
+
+Whatever keeps the test from a host is recorded as the reason why its command connectivity.start was not run, which makes the run
+incomplete.
+"""
+
+from __future__ import annotations
+
+import math
+import os
+import subprocess
+import sys
+import time
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
+from typing import Any
+
+from ansible.plugins.loader import inventory_loader
+
+from ....module_utils._host.collector.command import Output
+from ....module_utils._host.collector.script import TooLong
+from ....module_utils._host.facts.connectivity import PROBE, START, STOP
+from .. import pipeline
+from ..connectivity.pairs import Member, choose_peers
+from ..connectivity.plan import NONE, CannotTest, Plan
+from ..inventory.client import ApiError
+from ..inventory.login import read_as_administrator
+from ..record.record import Record
+from ..report import plain
+from ..texts import t
+from . import collect, common, layers, watch
+from . import options as public
+from .api_access import open_api
+from .base import FleetAction
+from .current_run import current_run
+from .errors import UserError, one_line
+
+_CREATE = "connectivity.create"
+_REMOVE = "connectivity.remove"
+_PLAN_FILE = "plan/connectivity.json"
+_UNAVAILABLE = 69
+_NO_ACCESS = 77
+_TRY_THE_CONTROLLER = (_UNAVAILABLE, _NO_ACCESS)
+# Endpoints expire before their ports, or the end of a late test would look like lost packets.
+_EXPIRY_MARGIN_S = 15
+# A command on an agent's host takes at most this many times its patience, which is how long it waits for one thing.
+_WAITS_PER_COMMAND = 6
+_SHORTEST_PATIENCE_S = 10
+_SECONDS_PER_PEER = 1
+_API_SECONDS_PER_HOST = 2
+
+
+class ActionModule(FleetAction):
+    """plan and pair run on the controller, create and remove on an API host, and the others on each agent's host."""
+
+    _variables: Mapping[str, Any]
+    _options: Mapping[str, Any]
+    _record: Record
+
+    def record_path(self) -> str:
+        return current_run().record
+
+    def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
+        steps = {
+            "plan": self._plan,
+            "create": self._create,
+            "start": self._start,
+            "pair": self._pair,
+            "probe": self._probe,
+            "stop": self._stop,
+            "remove": self._remove,
+        }
+        if arguments.get("state") not in steps:
+            raise UserError(f"connectivity: state must be one of {', '.join(steps)}")
+        if not self.record_path():
+            raise UserError("connectivity: no record is open: use the role or the playbook midonet.diagnostics.connectivity")
+        self._variables = self.switch_to_delegate(arguments["host"], task_vars) if arguments.get("host") else task_vars
+        self._options = public.read(self._variables, self.template, (*collect.OPTIONS, *public.OF_EXTERNAL_TEST))
+        self._record = Record.for_writing(self.record_path())
+        return steps[arguments["state"]]()
+
+    # --- once for all hosts
+
+    def _plan(self) -> dict[str, Any]:
+        record = common.open_record(self.record_path())
+        agent_hosts = [host for host in record.hosts() if {"compute", "gateway"}.intersection(record.planned_groups(host))]
+        try:
+            plan, obstacles = pipeline.plan_connectivity(record, self._options["external_address"])
+        except CannotTest as problem:
+            return self._give_up(agent_hosts, str(problem))
+        self._announce(plan)
+        if self._task.check_mode:
+            return {}
+        for host, obstacle in obstacles.items():
+            self._leave_out(host, obstacle)
+        turn_s = 2 * self._command_timeout_s + record.manifest.get("watch_s", 0)
+        lifetime_s = self._api_timeout_s(plan) + watch.turns(len(record.hosts()), self._variables) * turn_s
+        record.write_json(_PLAN_FILE, {"plan": plan.as_json(), "lifetime_s": lifetime_s})
+        self._tell(t("connectivity.expiry", seconds=lifetime_s))
+        return {"api_host": plan.api_host}
+
+    def _announce(self, plan: Plan) -> None:
+        verb = t("connectivity.would" if self._task.check_mode else "connectivity.will")
+        self._tell(t("connectivity.objects", verb=verb, run=plan.run, ports=2 * len(plan.agents)))
+        self._tell(t("connectivity.endpoints", verb=verb, run=plan.run, hosts=plain.hosts(plan.agents)))
+        if plan.external:
+            self._tell(t("connectivity.external", verb=verb, **vars(plan.external)))
+
+    def _create(self) -> dict[str, Any]:
+        progress = self._record.read_json(_PLAN_FILE)
+        if not progress:
+            return {}
+        plan = Plan.from_json(progress["plan"])
+        common_params = {"test_run": plan.run, "test_lifetime": progress["lifetime_s"], "expires_s": time.time() + progress["lifetime_s"]}
+        output, on_controller = self._create_objects(plan, common_params)
+        lines = [line.split() for line in output.stdout.splitlines()]
+        members = list(self._members(plan, lines)) if output.state == "ok" else []
+        progress.update(members=members, on_controller=on_controller and "creating" in output.stdout)
+        self._record.write_json(_PLAN_FILE, progress)
+        if expired := sum(words[:1] == ["expired"] for words in lines):
+            self._tell(t("connectivity.expired", n=expired))
+        if output.state != "ok":
+            return self._give_up(list(plan.agents), _why_failed(output))
+        bound = {member.host for member in members}
+        for host in plan.agents.keys() - bound:
+            self._leave_out(host, t("connectivity.no_zone"))
+        for host in bound:
+            self._record.write_json(watch.test_params_file(host), {**common_params, "test_endpoints": plan.endpoints_parameter(host)})
+        return {"changed": True}
+
+    def _create_objects(self, plan: Plan, common_params: Mapping[str, Any]) -> tuple[Output, bool]:
+        """The output of objects.py, and whether it ran on the controller."""
+        external, hosts = plan.external_parameter(), plan.hosts_parameter()
+        obstacle = t("connectivity.no_api_host")
+        if plan.api_host:
+            output = self._run(_CREATE, {**common_params, "test_external_port": external, "test_hosts": hosts}, self._api_timeout_s(plan))
+            if output.exit_code not in _TRY_THE_CONTROLLER or "creating" in output.stdout:
+                return output, False
+            obstacle = f"{plan.api_host}: {_why_failed(output)}"
+        output = self._run_on_controller(plan, "create", str(common_params["test_lifetime"]), external, *hosts)
+        return replace(output, reason=t("connectivity.neither", api_host=obstacle, controller=_why_failed(output))), True
+
+    def _members(self, plan: Plan, lines: list[list[str]]) -> Iterator[Member]:
+        record = common.open_record(self.record_path())
+        names = {agent.host_id: name for name, agent in plan.agents.items()}
+        for words in lines:
+            match words:
+                case ["member", host_id, zone, address] if host_id in names:
+                    host = names[host_id]
+                    yield Member(host, zone, record.labels(host).get("rack") or plan.agents[host].subnets.get(address, ""))
+
+    def _pair(self) -> dict[str, Any]:
+        """Only hosts whose agent answers are paired, so that a dead one costs no other host its test."""
+        progress = self._record.read_json(_PLAN_FILE) or {}
+        members = [Member(*fields) for fields in progress.get("members", ())]
+        if not members:
+            return {}
+        agents = Plan.from_json(progress["plan"]).agents
+        peers = choose_peers(member for member in members if pipeline.has_working_endpoints(self._record, member.host))
+        for host, others in peers.items():
+            params = self._record.read_json(watch.test_params_file(host))
+            params["test_peers"] = [agents[name].addresses for name in (host, *others)]
+            params["test_watched"] = [agents[name].address("a") for name in others]
+            self._record.write_json(watch.test_params_file(host), params)
+        pairs = sum(map(len, peers.values())) // 2
+        self._tell(t("connectivity.sending", n=pairs))
+        return {"pairs": pairs}
+
+    def _remove(self) -> dict[str, Any]:
+        progress = self._record.read_json(_PLAN_FILE)
+        if not progress:
+            return {}
+        plan = Plan.from_json(progress["plan"])
+        if progress.get("on_controller"):
+            output = self._run_on_controller(plan, "remove")
+        elif plan.api_host:
+            output = self._run(_REMOVE, {"test_run": plan.run}, self._api_timeout_s(plan))
+        else:
+            return {}
+        if output.state != "ok" or output.stderr:
+            self._tell(t("connectivity.not_removed", run=plan.run, why=_why_failed(output)))
+        for host in plan.agents:
+            if (START, 1) not in self._record.outputs(host):
+                self._leave_out(host, t("connectivity.not_started"))
+        return {"changed": bool(progress.get("members"))}
+
+    # --- on each agent's host
+
+    def _start(self) -> dict[str, Any]:
+        return self._run_on_agent(START, "test_endpoints")
+
+    def _probe(self) -> dict[str, Any]:
+        return self._run_on_agent(PROBE, "test_peers")
+
+    def _stop(self) -> dict[str, Any]:
+        return self._run_on_agent(STOP, "test_run")
+
+    def _run_on_agent(self, command_id: str, planned_parameter: str) -> dict[str, Any]:
+        params = self._record.read_json(watch.test_params_file(self._variables["inventory_hostname"])) or {}
+        if planned_parameter not in params:
+            return {}
+        params.update(test_patience=self._patience_s, test_target=self._options["external_target"] or NONE)
+        params["test_lifetime"] = max(1, int(params["expires_s"] - time.time()) - _EXPIRY_MARGIN_S)
+        output = self._run(command_id, params, self._command_timeout_s + _SECONDS_PER_PEER * len(params.get("test_peers", ())))
+        return {"changed": output.state != "not_run"}
+
+    # --- shared
+
+    @property
+    def _patience_s(self) -> int:
+        return max(_SHORTEST_PATIENCE_S, math.ceil(float(self._options["host_deadline"]) / 3))
+
+    @property
+    def _command_timeout_s(self) -> int:
+        return _WAITS_PER_COMMAND * self._patience_s
+
+    def _api_timeout_s(self, plan: Plan) -> int:
+        return int(self._options["host_deadline"]) + _API_SECONDS_PER_HOST * len(plan.agents)
+
+    def _run(self, command_id: str, params: Mapping[str, Any], timeout_s: int) -> Output:
+        """Run one command on the task's host, and add its output to the record."""
+        host = str(self._variables["inventory_hostname"])
+        commands = [replace(command, timeout_s=timeout_s) for command in common.commands() if command.id == command_id]
+        options = {**self._options, "host_deadline": timeout_s + 5}
+        try:
+            answer = collect.redact(collect.ask(self, self._variables, host, commands, 1, params, options), commands, options)
+        except TooLong:
+            return Output(command_id, state="not_run", exit_code=_UNAVAILABLE, reason=t("connectivity.too_long"))
+        output = answer.outputs[0] if answer.outputs else Output(command_id, state="not_run", reason=answer.reason or "no answer")
+        self._record.add_evidence(host, [output])
+        return output
+
+    def _run_on_controller(self, plan: Plan, action: str, *arguments: str) -> Output:
+        """Run objects.py here, with the inventory plugin's credentials. Only the next test removes what a killed run leaves this way."""
+        command_id = f"connectivity.{action}"
+        if self._options["replay"]:
+            return Output(command_id, state="not_run", reason=t("connectivity.replay"))
+        plugin = inventory_loader.get("midonet.diagnostics.midonet")
+        plugin.set_options(direct={"plugin": plugin.NAME})
+        program = layers.role_file("connectivity", "files", "objects.py")
+        try:
+            client, logins = open_api(plugin.get_option)
+            read_as_administrator(client, logins, lambda: client.objects("/tunnel_zones", "TunnelZone-v1"))
+        except ApiError as error:
+            return Output(command_id, state="not_run", reason=str(error))
+        environment = {**os.environ, "MIDONET_TEST_URL": client.url, "MIDONET_TEST_TOKEN": client.token}
+        command_line = [sys.executable, "-I", str(program), action, plan.run, *arguments]
+        process = subprocess.run(command_line, env=environment, capture_output=True, text=True, check=False)
+        return Output(command_id, state="failed" if process.returncode else "ok", stdout=process.stdout, stderr=process.stderr)
+
+    def _give_up(self, hosts: list[str], problem: str) -> dict[str, Any]:
+        self._tell(t("connectivity.not_run", why=problem))
+        for host in hosts:
+            self._leave_out(host, problem)
+        return {}
+
+    def _leave_out(self, host: str, reason: str) -> None:
+        self._record.add_evidence(host, [Output(START, state="not_run", reason=reason)])
+
+    def _tell(self, text: str) -> None:
+        self.note(plain.plain(text), "test")
+
+
+def _why_failed(output: Output) -> str:
+    last_error = output.stderr.strip().rpartition("\n")[2]
+    return one_line(output.reason or last_error or t("connectivity.unfinished"))

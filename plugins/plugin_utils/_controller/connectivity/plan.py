@@ -1,0 +1,155 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What a connectivity test creates, and the parameters of its commands (roles/connectivity/commands.yml)."""
+
+from __future__ import annotations
+
+import secrets
+from collections.abc import Container, Iterable, Mapping
+from dataclasses import asdict, dataclass
+from ipaddress import IPv4Address, IPv4Interface, IPv4Network
+from typing import Any
+from uuid import UUID
+
+from ....module_utils._host.facts.topology import Port
+from ..fleet.hosts import Host
+from ..fleet.index import Fleet, index_hosts
+from ..record.record import ANSWERED
+from ..texts import t
+
+# As in roles/connectivity/files/objects.py.
+_GATEWAYS = {"a": IPv4Address("198.18.0.1"), "b": IPv4Address("198.19.0.1")}
+_PREFIX_LENGTH = 16
+NONE = "none"  # the collector takes no empty parameter
+
+
+class CannotTest(Exception):
+    """The message is one line for the operator."""
+
+
+@dataclass(frozen=True)
+class Agent:
+    """subnets: by each of the host's addresses, its network."""
+
+    host_id: str
+    number: int
+    subnets: dict[str, str]
+
+    def address(self, side: str) -> str:
+        return str(_GATEWAYS[side] + self.number)
+
+    @property
+    def addresses(self) -> str:
+        return f"{self.address('a')}@{self.address('b')}"
+
+
+@dataclass(frozen=True)
+class ExternalPort:
+    """The port on the external network, and the host that gets it."""
+
+    host: str
+    bridge: str
+    router: str
+    address: str
+    prefix_length: int
+    gateway: str
+
+
+@dataclass(frozen=True)
+class Plan:
+    """run: seven hexadecimal digits, which are in all names and IDs. api_host: empty if none answered."""
+
+    run: str
+    api_host: str
+    agents: dict[str, Agent]
+    external: ExternalPort | None
+
+    def as_json(self) -> dict[str, Any]:
+        return asdict(self)
+
+    @classmethod
+    def from_json(cls, data: Mapping[str, Any]) -> Plan:
+        agents = {name: Agent(**fields) for name, fields in data["agents"].items()}
+        return cls(data["run"], data["api_host"], agents, data["external"] and ExternalPort(**data["external"]))
+
+    def hosts_parameter(self) -> list[str]:
+        return [f"{agent.host_id}@{agent.addresses}" for agent in self.agents.values()]
+
+    def external_parameter(self) -> str:
+        port = self.external
+        return f"{self.agents[port.host].host_id}@{port.bridge}@{port.router}@{port.address}" if port else NONE
+
+    def endpoints_parameter(self, host: str) -> list[str]:
+        endpoints = [f"{side}@{self.agents[host].address(side)}@{_PREFIX_LENGTH}@{gateway}" for side, gateway in _GATEWAYS.items()]
+        port = self.external
+        if port and port.host == host:
+            endpoints.append(f"x@{port.address}@{port.prefix_length}@{port.gateway}")
+        return endpoints
+
+
+def plan_test(hosts: Iterable[Host], external_address: str) -> tuple[Plan, dict[str, str]]:
+    """The plan from the facts of round 1, and for each agent host that cannot take part, the reason. Raises CannotTest."""
+    fleet = index_hosts(hosts)
+    obstacles = {host.name: obstacle for host in fleet.agents if (obstacle := _obstacle(fleet, host))}
+    usable = [host for host in fleet.agents if host.name not in obstacles]
+    if not usable:
+        raise CannotTest(next(iter(obstacles.values()), t("connectivity.no_agent")))
+    agents = {host.name: Agent(str(host.host_id), number, _subnets(host)) for number, host in enumerate(usable, 1)}
+    external = _external_port(fleet, usable, external_address) if external_address else None
+    api_hosts = (host.name for host in fleet.in_group("api") if host.info["answer"] in ANSWERED)
+    return Plan(secrets.token_hex(4)[:7], fleet.topology_host or next(api_hosts, ""), agents, external), obstacles
+
+
+def _obstacle(fleet: Fleet, host: Host) -> str:
+    if host.info["answer"] not in ANSWERED:
+        return t("connectivity.silent")
+    if host.info["uid"]:
+        return t("connectivity.needs_root")
+    if not _is_uuid(host.host_id or "") or fleet.member(str(host.host_id)) != host.name:
+        return t("connectivity.no_identity")
+    return ""
+
+
+def _is_uuid(text: str) -> bool:
+    try:
+        return str(UUID(text)) == text
+    except ValueError:
+        return False
+
+
+def _subnets(host: Host) -> dict[str, str]:
+    return {source.address: str(IPv4Interface((source.number, source.prefix_length)).network) for source in host.sources}
+
+
+def _external_port(fleet: Fleet, usable: list[Host], address: str) -> ExternalPort:
+    ports = list(fleet.topology["all_ports"] or ())
+    bridge_of = {port["id"]: port["device"] for port in ports if port["kind"] == "bridge"}
+    gateway = _external_gateway(ports, bridge_of, address)
+    bridge = bridge_of[str(gateway["peer"])]
+    if any(port["address"] == address and bridge_of.get(port["peer"] or "") == bridge for port in ports):
+        raise CannotTest(t("connectivity.address_of_router", address=address))
+    # From a gateway, the packets would not cross a tunnel as those of VMs do.
+    host = min(usable, key=lambda host: (not host.agent["running"], host.is_in("gateway")))
+    prefix_length = int(str(gateway["network"]).partition("/")[2])
+    return ExternalPort(host.name, str(bridge), str(gateway["device"]), address, prefix_length, str(gateway["address"]))
+
+
+def _external_gateway(ports: list[Port], bridge_ports: Container[str], address: str) -> Port:
+    """Tenants may use the same addresses, so only a network behind a router with an uplink counts as external."""
+    edge_routers = {port["device"] for port in filter(_is_uplink, ports)}
+    for port in ports:
+        if port["device"] in edge_routers and port["peer"] in bridge_ports and _is_gateway_of(port, address):
+            return port
+    raise CannotTest(t("connectivity.no_external_network", address=address))
+
+
+def _is_uplink(port: Port) -> bool:
+    return port["kind"] == "router" and bool(port["host_id"]) and not port["container"]
+
+
+def _is_gateway_of(port: Port, address: str) -> bool:
+    try:
+        network = IPv4Network(port["network"], strict=False)
+        return IPv4Address(port["address"]) in network and network[0] < IPv4Address(address) < network[-1]
+    except ValueError:
+        return False

@@ -1,0 +1,39 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The objects of connectivity tests that are still in MidoNet."""
+
+from __future__ import annotations
+
+import re
+from datetime import datetime, timezone
+from typing import Annotated, TypedDict
+
+from ..builders import fleet_fact
+from ..entry import Built, about
+from ..index import Fleet
+
+_CHAIN_NAME = re.compile(r"(midonet-diagnostics-[0-9a-f]{7})-until-([0-9]{8}T[0-9]{6}Z)-filter")
+
+
+class OwnNetwork(TypedDict):
+    name: Annotated[str, "How the names of its objects begin."]
+    expired_s: Annotated[float | None, "Seconds since it should have been removed; negative while its test may be running."]
+
+
+@fleet_fact("test_networks")
+def build_test_networks(fleet: Fleet) -> Built[list[OwnNetwork] | None]:
+    """The virtual networks of other connectivity tests, running or killed; null if the API did not list its chains."""
+    shared = fleet.shared("topology.rest")
+    if fleet.topology["chains"] is None:
+        return None, about("not_applicable", "the API did not list its chains", shared=shared)
+    now_s = fleet.by_name[fleet.topology_host].clock["epoch_s"]
+    names = (_CHAIN_NAME.fullmatch(chain["name"] or "") for chain in fleet.topology["test_chains"] or ())
+    return [OwnNetwork(name=name[1], expired_s=_seconds_since(name[2], now_s)) for name in names if name], about(shared=shared)
+
+
+def _seconds_since(timestamp: str, now_s: float | None) -> float | None:
+    try:
+        expiry = datetime.strptime(timestamp, "%Y%m%dT%H%M%SZ").replace(tzinfo=timezone.utc)
+    except ValueError:
+        return None
+    return None if now_s is None else now_s - expiry.timestamp()

@@ -1,0 +1,162 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Compare the test packets that each host sent with those that its peer received.
+
+The receiver's own list decides, so a loss has a direction, and a slow agent is not taken for one that loses packets.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping
+from typing import Annotated, Literal, NamedTuple, cast
+
+from .....module_utils._host.facts.connectivity import DATAGRAMS_PER_FLOW, PROBE, STOP, Batch, Probe, RoundTrips
+from .....module_utils._host.parsers._parsed import blank
+from ..builders import fleet_fact
+from ..entry import Built, PairEntry, about
+from ..hosts import Host
+from ..index import Fleet
+from ..overlay.tunnels import Endpoint
+from .endpoints import NOT_RUN, why_unfinished
+
+Loss = Literal["none", "all", "first_packets", "whole_flows", "scattered"]
+
+
+class ProbedPath(PairEntry):
+    from_address: Annotated[str | None, "Tunnel address of host."]
+    to_address: Annotated[str | None, "Tunnel address of peer."]
+    sent: Annotated[int | None, "Numbered datagrams sent (count)."]
+    lost: Annotated[int | None, "Those that did not arrive (count)."]
+    flows: Annotated[int | None, "The flows that they were sent on (count)."]
+    flows_lost: Annotated[int | None, "Flows of which nothing arrived (count)."]
+    arrived: Annotated[bool | None, "Any of them arrived."]
+    loss: Annotated[Loss | None, "The pattern of the loss. A single lost datagram is none."]
+    other_path_answered: Annotated[bool | None, "Some flows were lost and the others arrived, as when one of several paths is bad."]
+    never_left: Annotated[bool | None, "The tunnel ports of host counted no packet at all during the test."]
+    never_came: Annotated[bool | None, "Those of peer received no packet at all."]
+    works_both_ways: Annotated[bool | None, "Neither direction has a loss, so that an unanswered probe says something about its kind."]
+    unanswered: Annotated[list[str] | None, "The kinds of small probes that got no answer, such as routed TCP."]
+    mtu: Annotated[int | None, "The size of the full-size datagram, in bytes; 0 if DHCP gave either end no MTU."]
+    carries_full_size: Annotated[bool | None, "That datagram was answered."]
+    carries_bulk: Annotated[bool | None, "A TCP transfer of several segments was completed."]
+    passes_replies: Annotated[bool | None, "A reply passed the filter that refuses new connections."]
+    filter_leaks: Annotated[bool | None, "A datagram arrived that the agent of host should have dropped."]
+    fastest_ms: Annotated[float | None, "The shortest round trip of any probe, in milliseconds."]
+    times: RoundTrips | None
+
+
+class _End(NamedTuple):
+    """One host's part in the test. The keys are the addresses of its peers' endpoints."""
+
+    host: Host
+    address: str
+    tunnel_address: str | None
+    mtu: int
+    probes: Mapping[str, Probe]
+    batches: Mapping[tuple[str, int], Batch] | None
+    forbidden_from: list[str]
+    sent_nothing: bool
+    received_nothing: bool
+
+
+_SMALL_PROBES = {
+    "udp_ms": "bridged UDP",
+    "ping_ms": "bridged pings",
+    "tcp_ms": "bridged TCP",
+    "routed_udp_ms": "routed UDP",
+    "routed_ping_ms": "routed pings",
+    "routed_tcp_ms": "routed TCP",
+}
+_TOLERATED_LOSSES = 1
+
+
+@fleet_fact("probed_paths")
+def build_probed_paths(fleet: Fleet, endpoint_by_host: Mapping[str, Endpoint]) -> Built[Iterable[ProbedPath] | None]:
+    """What became of the connectivity test's packets from one host to another; null without a test."""
+    if not fleet.test_hosts:
+        return None, about("not_applicable", NOT_RUN)
+    ends = {end.address: end for end in _ends(fleet, endpoint_by_host)}
+    return _paths(ends), about(evidence=[PROBE, STOP])
+
+
+def _ends(fleet: Fleet, endpoint_by_host: Mapping[str, Endpoint]) -> Iterator[_End]:
+    for host in fleet.agents:
+        test = host.facts["connectivity"]
+        if test is None:
+            continue
+        batches = {(batch["address"], batch["flows"]): batch for batch in test["batches"] or ()}
+        yield _End(
+            host=host,
+            address=test["endpoints"][0]["address"],
+            tunnel_address=endpoint_by_host[host.name]["address"] if host.name in endpoint_by_host else None,
+            mtu=test["endpoints"][0]["mtu"] or 0,
+            probes={probe["address"]: probe for probe in test["probes"] or () if probe["flows"]},
+            batches=None if test["batches"] is None else batches,
+            forbidden_from=test["forbidden_from"],
+            sent_nothing=host.tunnels_are_idle("tx_packets"),
+            received_nothing=host.tunnels_are_idle("rx_packets"),
+        )
+
+
+def _paths(ends: Mapping[str, _End]) -> Iterator[ProbedPath]:
+    for sender in ends.values():
+        yield from (_path(sender, ends[address]) for address in sender.probes if address in ends)
+
+
+def _path(sender: _End, receiver: _End) -> ProbedPath:
+    batch = _delivered(sender, receiver)
+    if batch is None:
+        pair = {"host": sender.host.name, "peer": receiver.host.name, "reason": why_unfinished(receiver.host)}
+        return cast(ProbedPath, {**blank(ProbedPath), **pair})
+    way_back = _delivered(receiver, sender)
+    times = sender.probes[receiver.address]["times"]
+    sent = batch["flows"] * DATAGRAMS_PER_FLOW
+    loss = pattern_of_loss(batch)
+    return ProbedPath(
+        host=sender.host.name,
+        peer=receiver.host.name,
+        from_address=sender.tunnel_address,
+        to_address=receiver.tunnel_address,
+        sent=sent,
+        lost=sent - batch["packets"],
+        flows=batch["flows"],
+        flows_lost=batch["flows"] - batch["flows_seen"],
+        arrived=loss != "all",
+        loss=loss,
+        other_path_answered=loss == "whole_flows",
+        never_left=sender.sent_nothing,
+        never_came=receiver.received_nothing,
+        works_both_ways=loss == "none" and way_back is not None and pattern_of_loss(way_back) == "none",
+        unanswered=[label for key, label in _SMALL_PROBES.items() if times.get(key) is None],
+        mtu=sender.mtu if receiver.mtu else 0,
+        carries_full_size=times["full_size_ms"] is not None,
+        carries_bulk=times["bulk_ms"] is not None,
+        passes_replies=times["reply_ms"] is not None,
+        filter_leaks=sender.address in receiver.forbidden_from,
+        fastest_ms=min((ms for ms in times.values() if isinstance(ms, float)), default=None),
+        times=times,
+        reason=None,
+    )
+
+
+def _delivered(sender: _End, receiver: _End) -> Batch | None:
+    """What arrived of the sender's last batch; None if either end did not report."""
+    probe = sender.probes.get(receiver.address)
+    if probe is None or receiver.batches is None:
+        return None
+    nothing = Batch(address=sender.address, flows=probe["flows"], flows_seen=0, first_packets=0, packets=0)
+    return receiver.batches.get((sender.address, probe["flows"]), nothing)
+
+
+def pattern_of_loss(batch: Batch) -> Loss:
+    lost = batch["flows"] * DATAGRAMS_PER_FLOW - batch["packets"]
+    if lost <= _TOLERATED_LOSSES:
+        return "none"
+    if not batch["packets"]:
+        return "all"
+    if batch["packets"] == batch["flows_seen"] * DATAGRAMS_PER_FLOW:
+        return "whole_flows"
+    first_packets_lost = batch["flows"] - batch["first_packets"]
+    if lost == first_packets_lost and 2 * lost >= batch["flows"]:
+        return "first_packets"
+    return "scattered"

@@ -1,0 +1,320 @@
+---
+# Real packets through the agents and their tunnels. Each check is skipped where one before it fails, so that it says only what is new.
+proof: {module: datapath_info, output: connectivity.probe}
+depends_on: [resources, network, datapath, sockets, agent]
+checks:
+  - id: connectivity.agent.port
+    label: new ports not activated
+    asserts: The agent activates a new port.
+    essential: true
+    effect: true
+    subjects: fleet.probed_agents
+    subject: {kind: host}
+    fails_when: not plugged
+    message: the agent on {host} did not activate a new port, so a VM that starts there gets no network
+    remedy: &restart_agent >-
+      Read the end of /var/log/midolman/midolman.log on {host}, and check its CPU load and its connection to ZooKeeper. If nothing explains it,
+      run `service midolman restart` on {host}, which interrupts VM traffic.
+    proof: &of_start {run: tail -n 50 /var/log/midolman/midolman.log, output: connectivity.start}
+    needs_network: true
+
+  - id: connectivity.agent.arp
+    label: agents that answer no ARP
+    asserts: The agent answers ARP for a virtual router.
+    effect: true
+    subjects: fleet.probed_agents
+    subject: {kind: host}
+    skip_when: not plugged
+    skip_reason: the test ports did not become active
+    fails_when: not answers_arp
+    message: "the agent on {host} activated a new port, but does not handle its packets: ARP for the virtual router got no answer"
+    remedy: *restart_agent
+    proof: *of_start
+    needs_network: true
+
+  - id: connectivity.agent.dhcp
+    label: DHCP failures
+    asserts: DHCP offers a port its address and an MTU.
+    effect: true
+    subjects: fleet.probed_agents
+    subject: {kind: host}
+    skip_when: not answers_arp
+    skip_reason: &no_arp the agent does not answer the test ports
+    fails_when: offered != address or mtu == 0
+    message:
+      - when: offered == ''
+        text: the agent on {host} answers ARP but not DHCP, so VMs there get no address
+      - when: offered != address
+        text: DHCP on {host} offered {offered} to a port whose address is {address}
+      - DHCP on {host} offers no MTU, so VMs there send packets that do not fit into a tunnel
+    remedy: >-
+      Search /var/log/midolman/midolman.log on {host} for DHCP and MTU, and look for a filter on UDP ports 67 and 68 of its VMs' interfaces.
+    proof: *of_start
+
+  - id: connectivity.agent.forwarding
+    label: agents that do not forward
+    asserts: The agent routes packets between two ports of its own host.
+    essential: true
+    effect: true
+    subjects: fleet.probed_agents
+    subject: {kind: host}
+    skip_when: not answers_arp
+    skip_reason: *no_arp
+    fails_when: not forwards
+    message: the agent on {host} does not route packets even between two of its own ports
+    remedy: *restart_agent
+    proof: {run: tail -n 50 /var/log/midolman/midolman.log}
+    needs_network: true
+    explains:
+      - checks: [connectivity.tunnel.delivery, connectivity.tunnel.protocols, connectivity.tunnel.full_size, connectivity.tunnel.bulk,
+                 connectivity.filter.replies, connectivity.gateway.outside]
+        join: pair
+        because: The test packets pass through this agent.
+
+  - id: connectivity.tunnel.delivery
+    label: test packets lost
+    asserts: Test packets arrive through the tunnel, on each of several flows.
+    essential: true
+    effect: true
+    subjects: fleet.probed_paths
+    subject: {kind: pair}
+    none_reason: &no_pair no two hosts with a working agent share a tunnel zone
+    fails_when: loss != 'none'
+    keeps: [arrived, other_path_answered]
+    message:
+      - when: loss == 'all' and never_left
+        text: "{host} sends nothing into its tunnels: its tunnel port counted none of {sent} test packets for {peer}"
+      - when: loss == 'all' and never_came
+        text: "{peer} received none of {sent} test packets from {host}, and its tunnel port counted no packet at all"
+      - when: loss == 'all'
+        text: "{peer} received none of {sent} test packets that {host} sent through the tunnel"
+      - when: loss == 'first_packets'
+        text: only the first packet of a flow is lost from {host} to {peer} ({lost} of {flows} flows)
+      - when: loss == 'whole_flows'
+        text: "{flows_lost} of {flows} test flows from {host} to {peer} were lost entirely, and the others not at all"
+      - "{lost} of {sent} test packets from {host} to {peer} were lost in the tunnel"
+    remedy:
+      - when: loss == 'all' and never_left
+        text: Check the route and the outgoing firewall rules from {host} to the tunnel address of {peer}, then the agent's log on {host}.
+      - when: loss == 'all'
+        text: >-
+          Look for a rule that drops or rewrites tunnel packets (UDP or GRE) on {host}, on {peer}, and on the routers and switches between
+          them. Such a rule lets pings pass.
+      - when: loss == 'first_packets'
+        text: >-
+          The first packet of a flow goes through the agent, and the others do not. Check the log and load of the agent on {host}, then stateful
+          firewalls on the way to {peer}.
+      - Look for a rate limit on UDP or GRE, an overloaded link, or one bad member of a port channel or ECMP group between {host} and {peer}.
+    proof: &on_the_wire
+      run: timeout 60 tcpdump -n -i any -c 20 src host {from_address} and dst host {to_address} and ip and not tcp and not icmp
+      both_ends: true
+      look_for: packets on the sender that are missing or changed on the receiver, while the test runs again
+    explained_like: [overlay.tunnel.delivery]
+    one_way: true
+    needs_network: true
+    per_path: {loss: [all, whole_flows]}
+    shows_partition: {rank: 2, values: {status: [fail], arrived: [false]}}
+    tunnel_map: {fail: lost, pass: tested}
+    explains:
+      - checks: [overlay.tunnel.delivery, overlay.tunnel.large, overlay.tunnel.traffic, connectivity.gateway.outside]
+        join: pair
+        because: The tunnel loses all traffic as it loses the test packets.
+      - checks: [overlay.tunnel.errors, overlay.tunnel.dropped]
+        join: pair
+        because: The tunnel port counts the test packets that it loses.
+      - checks: [connectivity.tunnel.protocols, connectivity.tunnel.full_size, connectivity.tunnel.bulk, connectivity.filter.replies]
+        join: all
+        because: The numbered datagrams of a pair can miss a bad path by chance, while its pings or its flow state always take the same one.
+        when: [{cause: loss, in: [whole_flows]}]
+
+  - id: connectivity.tunnel.protocols
+    label: protocols lost
+    asserts: Pings, TCP and UDP are answered by another host, across a bridge and through a router.
+    effect: true
+    subjects: fleet.probed_paths
+    subject: {kind: pair}
+    none_reason: *no_pair
+    skip_when: not works_both_ways
+    skip_reason: the tunnel is not known to work in both directions
+    fails_when: len(unanswered) > 0
+    message: the tunnel between {host} and {peer} carries other test packets, but {unanswered} got no answer
+    remedy: >-
+      Look for a firewall between {host} and {peer} that inspects what is inside tunnels, and read the agents' logs. If only TCP fails, check the
+      tunnel offloads of their network cards (ethtool -k).
+    proof: *on_the_wire
+    tunnel_map: {fail: lost, pass: tested}
+
+  - id: connectivity.tunnel.full_size
+    label: full-size test packets lost
+    asserts: The tunnel carries packets as large as the MTU that DHCP offers.
+    effect: true
+    subjects: fleet.probed_paths
+    subject: {kind: pair}
+    none_reason: *no_pair
+    skip_when: not works_both_ways or mtu == 0 or 'bridged UDP' in unanswered
+    skip_reason: needs a tunnel that carries small packets, and an MTU from DHCP
+    fails_when: not carries_full_size
+    message: packets of {mtu} bytes, the MTU that DHCP offers, are lost in the tunnel from {host} to {peer}; small ones arrive
+    remedy: Compare the MTU of the tunnel interfaces of {host} and {peer} and of all switches and routers between them, and look for size limits.
+    proof:
+      run: timeout 60 tcpdump -n -i any -c 5 src host {from_address} and dst host {to_address} and not tcp and greater 1200
+      both_ends: true
+      look_for: large packets on the sender and none on the receiver, while the test runs again
+    explained_like: [overlay.tunnel.large]
+    one_way: true
+    tunnel_map: {fail: narrow, pass: tested}
+    explains:
+      - checks: [connectivity.tunnel.bulk, overlay.tunnel.large]
+        join: pair
+        because: The tunnel loses large packets.
+      - checks: [overlay.tunnel.delivery]
+        join: pair
+        because: The large ones among the tunnel packets are lost.
+        when: [{effect: arrived, in: [true]}]
+
+  - id: connectivity.tunnel.bulk
+    label: stalled transfers
+    asserts: A TCP transfer of several segments gets through the tunnel.
+    effect: true
+    subjects: fleet.probed_paths
+    subject: {kind: pair}
+    none_reason: *no_pair
+    skip_when: not works_both_ways or len(unanswered) > 0
+    skip_reason: &small_first needs a tunnel that carries all small probes
+    fails_when: not carries_bulk
+    message: TCP connections from {host} to {peer} open, but a transfer of 20 kB through the tunnel stalls
+    remedy: >-
+      Check the segmentation and receive offloads of the network cards of {host} and {peer} (ethtool -k: tx-udp_tnl-segmentation,
+      tx-gre-segmentation, large-receive-offload), and look for a rate limit between them.
+    proof: *on_the_wire
+    explained_like: [overlay.tunnel.large]
+    one_way: true
+    tunnel_map: {fail: narrow, pass: tested}
+    explains:
+      - checks: [overlay.tunnel.large]
+        join: pair
+        because: The segments of the transfer are the large packets that are lost.
+
+  - id: connectivity.filter.replies
+    label: flow state lost
+    asserts: A reply from another host passes a filter that refuses new connections.
+    effect: true
+    subjects: fleet.probed_paths
+    subject: {kind: pair}
+    none_reason: *no_pair
+    skip_when: not works_both_ways or len(unanswered) > 0
+    skip_reason: *small_first
+    fails_when: not passes_replies
+    message: flow state does not get from {host} to {peer}, so security groups drop the replies to connections that they allow
+    remedy: >-
+      Agents send flow state through the tunnel with the key 0xffffff. Look for a device between {host} and {peer} that filters by VNI or GRE key,
+      check that both agents have the same version, and read their logs.
+    proof: *on_the_wire
+    one_way: true
+
+  - id: connectivity.filter.refusal
+    label: filters not applied
+    asserts: The agent drops what a filter refuses.
+    effect: true
+    subjects: fleet.probed_paths
+    subject: {kind: pair}
+    none_reason: *no_pair
+    skip_when: not filter_leaks and (not works_both_ways or len(unanswered) > 0)
+    skip_reason: *small_first
+    fails_when: filter_leaks
+    message: the agent on {host} sent a packet to {peer} that a filter must drop, so security groups may not protect VMs
+    remedy: *restart_agent
+    proof: {run: tail -n 50 /var/log/midolman/midolman.log}
+    one_way: true
+
+  - id: connectivity.gateway.outside
+    label: no way out
+    asserts: A target outside the cloud answers a port on the external network.
+    essential: true
+    effect: true
+    subjects: fleet.ways_out
+    subject: {kind: host}
+    fails_when: not answered
+    message:
+      - when: not gateway_answers
+        text: the edge router does not answer ARP from {address} on the external network (tested from {host})
+      - "{target} does not answer {address} through the gateways (tested from {host})"
+    remedy:
+      - when: not gateway_answers
+        text: Check that the external network, the edge router and the port between them are administratively up.
+      - Check that {target} answers others, then the edge router's routes and filters, and that the upstream routers have a route to {address}.
+    proof: {module: topology_info, group: api}
+    impact: gateway
+    depends_on: [network]
+
+  - id: connectivity.tunnel.delay
+    label: slow tunnels
+    asserts: The first packet of a flow is answered promptly.
+    effect: true
+    subjects: fleet.probed_paths
+    subject: {kind: pair}
+    none_reason: *no_pair
+    skip_when: not works_both_ways or len(unanswered) > 0
+    skip_reason: *small_first
+    warns_when: fastest_ms >= limit('connectivity_round_trip_warn_ms')
+    message: even the fastest test packet from {host} to {peer} took {fastest_ms:.0f} ms to be answered
+    remedy: Check the CPU load of the agents on {host} and {peer}, and look for a queue that delays tunnel packets between them.
+    proof: *on_the_wire
+    volatile: [fastest_ms]
+    tunnel_map: {fail: slow, pass: tested}
+
+  - id: connectivity.times
+    label: times of the test
+    asserts: The steps of the connectivity test were timed.
+    subjects: fleet.test_times
+    subject: {kind: fleet}
+    info_when: steps != ''
+    message: "test times in ms, median/slowest: {steps}"
+    volatile: [steps]
+    note: true
+
+  - id: connectivity.watch.tunnel
+    label: intermittent tunnels
+    asserts: Test packets get through each tunnel throughout a watch.
+    essential: true
+    rate: true
+    effect: true
+    subjects: fleet.watched
+    subject: {kind: pair, peer: peer}
+    where: kind == 'tunnel'
+    none_reason: &not_watched needs a watch with midonet_connectivity
+    skip_when: not ever_good
+    skip_reason: &never_good none got through, which is a state that other checks report
+    fails_when: &intermittent >-
+      longest >= limit('connectivity_watch_bad_in_a_row') or (times >= 3 and bad_ratio >= limit('connectivity_watch_loss_ratio'))
+    message: "{label} are lost {pattern}{meanwhile}"
+    remedy: >-
+      Look for what drops the tunnels' UDP port or GRE between {host} and {peer} at those times, such as a firewall that is reloaded or a rate limit.
+    proof: {output: connectivity.watch}
+    explained_like: [overlay.tunnel.delivery]
+    explains:
+      - checks: [connectivity.tunnel.delivery, connectivity.tunnel.protocols, connectivity.filter.replies, connectivity.watch.full_size,
+                 connectivity.tunnel.full_size, connectivity.tunnel.bulk, overlay.tunnel.delivery, overlay.tunnel.large]
+        join: pair
+        because: The tunnel loses packets at times.
+
+  - id: connectivity.watch.full_size
+    label: large packets lost at times
+    asserts: Full-size test packets get through each tunnel throughout a watch.
+    rate: true
+    effect: true
+    subjects: fleet.watched
+    subject: {kind: pair, peer: peer}
+    where: kind == 'full_size'
+    none_reason: *not_watched
+    skip_when: not ever_good
+    skip_reason: *never_good
+    fails_when: *intermittent
+    message: "{label} are lost {pattern}, while small ones arrive{meanwhile}"
+    remedy: Look for what limits the size of packets between {host} and {peer} at those times, such as a change of route to a link with a lower MTU.
+    proof: {output: connectivity.watch}
+    one_way: true
+    explains:
+      - checks: [connectivity.tunnel.full_size, connectivity.tunnel.bulk, underlay.mtu.path, overlay.tunnel.large]
+        join: pair
+        because: The path loses large packets at times.

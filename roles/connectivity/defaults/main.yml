@@ -1,0 +1,9 @@
+---
+# Test packets in a row, one a second, that must be lost for a tunnel to count as intermittent in a watch.
+connectivity_watch_bad_in_a_row: 3
+
+# The share of test packets in a watch whose loss is a fault, however it is spread.
+connectivity_watch_loss_ratio: 0.05
+
+# Milliseconds from which the fastest round trip between two hosts is a warning. It includes the simulation by both agents.
+connectivity_round_trip_warn_ms: 500

@@ -1,0 +1,20 @@
+---
+# Real packets through the agents and their tunnels.
+#
+# Unlike the other roles, this one creates things, and removes them again. The play needs the agents' hosts, and an API host unless the
+# controller has credentials (docs/connectivity.md).
+
+- name: Find out what the hosts are
+  ansible.builtin.import_tasks: ../../report/tasks/layer/round_1.yml
+
+- name: Create the test network and send the probes
+  ansible.builtin.import_tasks: begin.yml
+
+- name: Remove the test network
+  ansible.builtin.import_tasks: end.yml
+
+- name: Read the counters again
+  ansible.builtin.import_tasks: ../../report/tasks/layer/round_2.yml
+
+- name: Evaluate checks.yml, set connectivity_findings, and fail hosts as connectivity_fail_on says
+  ansible.builtin.import_tasks: ../../report/tasks/layer/evaluate.yml

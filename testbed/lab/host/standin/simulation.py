@@ -1,0 +1,80 @@
+"""What the created objects (created.py) do with a frame. As in MidoNet, the host where it enters decides its whole way."""
+
+import ipaddress
+
+from standin import frames
+from standin.created import find, select
+
+
+def answer(objects, port, frame, read_mtu):
+    """The agent's own answer to ARP or DHCP, or None."""
+    bridge = port["deviceId"]
+    if frames.is_arp_request(frame):
+        mac = _resolve(objects, bridge, frames.arp_target(frame))
+        return mac and frames.arp_reply(frame, mac)
+    if not frames.is_dhcp_request(frame):
+        return None
+    lease = find(objects, "dhcp_hosts", bridgeId=bridge, macAddr=frames.source(frame))
+    if not lease:
+        return None
+    subnet = find(objects, "subnets", bridgeId=bridge, subnetPrefix=lease["subnetPrefix"])
+    return frames.dhcp_offer(frame, subnet.get("serverAddr", "0.0.0.0"), lease["ipAddr"], read_mtu())
+
+
+def forward(objects, port, frame, is_reply):
+    """The bound port at which an IPv4 frame leaves, and the frame as it does; None if it is dropped."""
+    flow, bridge = frames.flow(frame), port["deviceId"]
+    if gateway := _router_port(objects, bridge, portMac=frames.destination(frame)):
+        way_out = _route(objects, gateway["deviceId"], flow.destination)
+        bridge = find(objects, "ports", id=way_out.get("peerId")).get("deviceId")
+        mac = _resolve(objects, bridge, flow.destination)
+        if not mac:
+            return None
+        frame = frames.addressed(frame, mac, way_out["portMac"])
+    entry = find(objects, "mac_ports", bridgeId=bridge, macAddr=frames.destination(frame))
+    receiver = find(objects, "ports", id=entry.get("portId"))
+    chains = port.get("inboundFilterId"), receiver.get("outboundFilterId")
+    if "hostId" in receiver and all(_accepts(objects, chain, flow, is_reply) for chain in chains):
+        return receiver, frame
+    return None
+
+
+def _router_port(objects, bridge, **fields):
+    """The router's port with these fields that is linked to the bridge; empty if there is none."""
+    for port in select(objects, "ports", **fields):
+        if find(objects, "ports", id=port.get("peerId"), deviceId=bridge):
+            return port
+    return {}
+
+
+def _resolve(objects, bridge, address):
+    entry = find(objects, "ip_macs", bridgeId=bridge, ip=address)
+    return entry.get("mac") or _router_port(objects, bridge, portAddress=address).get("portMac")
+
+
+def _route(objects, router, address):
+    """The port of the longest route to an address; empty if there is none."""
+    for route in sorted(select(objects, "routes", routerId=router), key=lambda route: -route["dstNetworkLength"]):
+        network = ipaddress.ip_network((route["dstNetworkAddr"], route["dstNetworkLength"]), strict=False)
+        if ipaddress.ip_address(address) in network:
+            return find(objects, "ports", id=route.get("nextHopPort"))
+    return {}
+
+
+def _accepts(objects, chain, flow, is_reply):
+    for rule in sorted(select(objects, "rules", chainId=chain), key=lambda rule: rule.get("position", 1)):
+        if _matches(rule, flow, is_reply):
+            return rule["type"] == "accept"
+    return True
+
+
+def _matches(rule, flow, is_reply):
+    if rule.get("matchForwardFlow" if is_reply else "matchReturnFlow"):
+        return False
+    if rule.get("dlType") not in (None, frames.IPV4) or rule.get("nwProto") not in (None, flow.protocol):
+        return False
+    return _within(rule.get("tpSrc"), flow.source_port) and _within(rule.get("tpDst"), flow.destination_port)
+
+
+def _within(ports, port):
+    return not ports or ports["start"] <= port <= ports["end"]
