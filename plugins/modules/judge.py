@@ -18,7 +18,7 @@ options:
     description: The role whose checks are used.
     type: str
     required: true
-    choices: [underlay, zookeeper, cassandra, nsdb, overlay, agent, bgp, api, topology, vm, report]
+    choices: [underlay, zookeeper, cassandra, nsdb, overlay, agent, bgp, api, topology, vm, connectivity, report]
   record:
     description: The record, as returned by M(midonet.diagnostics.record).
     type: path

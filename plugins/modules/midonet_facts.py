@@ -943,15 +943,14 @@ ansible_facts:
           type: dict
           contains:
             endpoints:
-              description: The host's endpoints, in the order of their sides.
+              description: Those on the test's two bridges, then any on the external network.
               type: list
               elements: dict
               contains:
-                side: {description: 'a or b for the test''s two bridges, x for the external network.', type: str}
                 address: {description: Its IP address., type: str}
                 plugged_ms: {description: 'Until its interface was in the datapath, in milliseconds.', type: float}
                 arp_ms: {description: 'Until its gateway answered ARP, in milliseconds.', type: float}
-                dhcp_ms: {description: 'Until DHCP made an offer, in milliseconds; only on side a.', type: float}
+                dhcp_ms: {description: 'Until DHCP made an offer, in milliseconds; only on the first bridge.', type: float}
                 offered: {description: The address in that offer., type: str}
                 mtu: {description: 'The MTU in that offer, in bytes.', type: int}
             probes:
@@ -959,7 +958,7 @@ ansible_facts:
               type: list
               elements: dict
               contains:
-                address: {description: The peer's endpoint on side a; the host's own for the probe that needs no tunnel.,
+                address: {description: The peer's first endpoint; the host's own for the probe that needs no tunnel.,
                   type: str}
                 flows: {description: Number of flows in the last batch of numbered datagrams., type: int}
                 times:

@@ -63,7 +63,7 @@ commands:
     command: |
       cd "/var/run/midonet-undo.$test_run.endpoints" || exit
       touch b.seen
-      awk '{ tags[$2] = tags[$2] " " $3 } END { for (sender in tags) print "seen " sender tags[sender] }' b.seen
+      awk "$(include tags_by_sender.awk)" b.seen
       # An endpoint that died has missed packets that did arrive.
       kill -0 "$(cat a.pid)" && kill -0 "$(cat b.pid)" && echo listened
       sh undo

@@ -16,11 +16,10 @@ from ._context import Evidence, Missing, NotApplicable
 class Endpoint(TypedDict):
     """A network namespace behind a virtual port. A time is null if what it measures did not happen."""
 
-    side: Annotated[str, "a or b for the test's two bridges, x for the external network."]
     address: Annotated[str, "Its IP address."]
     plugged_ms: Annotated[float | None, "Until its interface was in the datapath, in milliseconds."]
     arp_ms: Annotated[float | None, "Until its gateway answered ARP, in milliseconds."]
-    dhcp_ms: Annotated[float | None, "Until DHCP made an offer, in milliseconds; only on side a."]
+    dhcp_ms: Annotated[float | None, "Until DHCP made an offer, in milliseconds; only on the first bridge."]
     offered: Annotated[str | None, "The address in that offer."]
     mtu: Annotated[int | None, "The MTU in that offer, in bytes."]
 
@@ -40,7 +39,7 @@ class RoundTrips(TypedDict):
 
 
 class Probe(TypedDict):
-    address: Annotated[str, "The peer's endpoint on side a; the host's own for the probe that needs no tunnel."]
+    address: Annotated[str, "The peer's first endpoint; the host's own for the probe that needs no tunnel."]
     flows: Annotated[int, "Flows in the last batch of numbered datagrams (count)."]
     times: RoundTrips
 
@@ -64,7 +63,7 @@ class Outside(TypedDict):
 class Connectivity(TypedDict):
     """The results of the playbook connectivity."""
 
-    endpoints: Annotated[list[Endpoint], "The host's endpoints, in the order of their sides."]
+    endpoints: Annotated[list[Endpoint], "Those on the test's two bridges, then any on the external network."]
     probes: Annotated[list[Probe] | None, "What it sent; null if it did not finish."]
     batches: Annotated[list[Batch] | None, "What it received; null unless it listened to the end."]
     forbidden_from: Annotated[list[str], "The endpoints from which a datagram arrived that the filter must drop."]
@@ -129,7 +128,6 @@ def _endpoints(started: List[Line], errors: Dict[str, str]) -> Dict[str, Endpoin
 
 def _endpoint(line: Line) -> Endpoint:
     return Endpoint(
-        side=line.name,
         address=line.words[0],
         plugged_ms=line.number("plugged_ms"),
         arp_ms=line.number("arp_ms"),

@@ -73,10 +73,10 @@ def test_an_operator_s_check_has_edges_in_both_directions_and_traits(tmp_path: P
         "ruled_out_by: [underlay.mtu.path]",
         "shows_partition: {rank: 1.5}",
     )
-    own = [(edge.cause, edge.effect, len(edge.on_cause), edge.from_warning) for edge in edges[len(pipeline.collection_edges()) :]]
+    own = [(edge.cause, edge.effect, len(edge.on_cause), edge.from_warning) for edge in edges if "site.mtu" in (edge.cause, edge.effect)]
     assert own == [("site.mtu", "underlay.mtu.path", 1, False), ("underlay.link.bond", "site.mtu", 0, True)]
     assert edges.traits.ruled_out_by["site.mtu"] == ["underlay.mtu.path"]
-    assert list(edges.traits.shows_partition)[:3] == ["underlay.ping.peer", "site.mtu", "overlay.tunnel.delivery"]
+    assert list(edges.traits.shows_partition)[:2] == ["underlay.ping.peer", "site.mtu"]
     assert "site.mtu" not in pipeline.collection_edges().traits.ruled_out_by
 
 

@@ -51,6 +51,8 @@ def test_broken_fleet() -> None:
         "threshold": "fail",
         "exceeded": True,
         "tool_failed": False,
+        "tested_pairs": 0,
+        "tunnels": "",
     }
     assert made["coverage"]["hosts"]["total"] == 16
     (silent,) = [one for one in made["coverage"]["hosts"]["incomplete"] if one["state"] == "not_reached"]

@@ -508,7 +508,8 @@ def test_all_items_of_the_roles_fit_into_arguments():
     for group in groups:
         command = script.compile_argument([items[i] for i in group], "ab" * 16, 30, params, numbers=group)
         assert len(command.encode()) <= script.ARGUMENT_LIMIT
-    assert len(groups) <= 10
+    # The commands of the connectivity test are sent one at a time anyway.
+    assert len(script.split([item for item in items if item.role != "connectivity"], params)) <= 10
     call = {items[position].id: number for number, group in enumerate(groups) for position in group}
     assert all(call[one.id] == call[other] for one in items for other in (one.after, one.instead_of) if other in call)
 

@@ -1,0 +1,8 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+#
+# Join the lines "seen SENDER TAG" into one for each sender.
+
+{ tags[$2] = tags[$2] " " $3 }
+
+END { for (sender in tags) print "seen " sender tags[sender] }
