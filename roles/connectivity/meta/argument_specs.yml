@@ -31,3 +31,8 @@ argument_specs:
         default: 500
         description: Milliseconds from which the fastest round trip between two hosts is a warning. It includes the simulation
           by both agents. Must be a number.
+      connectivity_round_trip_fail_ms:
+        type: raw
+        default: 1000
+        description: Milliseconds from which it is a fault. After a second, TCP takes the first packet of a connection for
+          lost (RFC 6298). Must be a number.

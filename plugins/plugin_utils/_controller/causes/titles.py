@@ -71,6 +71,10 @@ def _title_of_pattern(group: FindingGroup) -> str:
 
 def _title_of_host(group: FindingGroup, other_messages: int) -> str:
     example = _with_host(group.findings[0], group.shared)
+    far_ends = {finding.subject.host for finding in group.findings if finding.subject.peer == group.shared}
+    hides_the_common_end = len(far_ends) > 1 and not example.startswith(group.shared)
+    if hides_the_common_end:
+        return t("title.common_end", host=group.shared, n=len(far_ends), example=example)
     if other_messages:
         names = _other_names(group.findings)
         if names:

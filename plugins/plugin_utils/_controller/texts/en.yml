@@ -171,6 +171,7 @@ title:
   pair: "{host} to {peer}: {message}"
   between: between {one} and {other}
   one_way: from {one} to {other}
+  common_end: "between {host} and {n} other hosts: {example}"
   everywhere: between all hosts that were tested
   rest: the rest
   share: "{n} of {total:host}"
