@@ -6,8 +6,8 @@
     remove RUN
 
 It logs in with ~/.midonetrc, unless MIDONET_TEST_URL and MIDONET_TEST_TOKEN are set. `create` prints "expired RUN" for each earlier test
-that it removes, "creating RUN" before it adds anything, and "member HOST_ID ZONE ADDRESS" for the hosts that got ports. An error is one
-line, with exit code 1, or 77 if other credentials may help.
+that it removes ("kept RUN REASON" if it cannot), "creating RUN" before it adds anything, and "member HOST_ID ZONE ADDRESS" for the hosts
+that got ports. An error is one line, with exit code 1, or 77 if other credentials may help.
 
 All IDs follow from RUN. The chain is made first and deleted last, so a test exists for as long as its chain does.
 """
@@ -249,7 +249,8 @@ def remove_expired(api):
             continue
         try:
             remove(api, run)
-        except Failure:  # topology.test.left names it, and it must not block every later test
+        except Failure as failure:  # it must not block every later test
+            print("kept %s %s" % (run, failure))
             continue
         print("expired " + run)
 

@@ -119,8 +119,7 @@ class ActionModule(FleetAction):
         members = list(self._members(plan, lines)) if output.state == "ok" else []
         progress.update(members=members, on_controller=on_controller and "creating" in output.stdout)
         self._record.write_json(_PLAN_FILE, progress)
-        if expired := sum(words[:1] == ["expired"] for words in lines):
-            self._tell(t("connectivity.expired", n=expired))
+        self._tell_of_earlier_tests(lines)
         if output.state != "ok":
             return self._give_up(list(plan.agents), _why_failed(output))
         bound = {member.host for member in members}
@@ -141,6 +140,14 @@ class ActionModule(FleetAction):
             obstacle = f"{plan.api_host}: {_why_failed(output)}"
         output = self._run_on_controller(plan, "create", str(common_params["test_lifetime"]), external, *hosts)
         return replace(output, reason=t("connectivity.neither", api_host=obstacle, controller=_why_failed(output))), True
+
+    def _tell_of_earlier_tests(self, lines: list[list[str]]) -> None:
+        for words in lines:
+            match words:
+                case ["expired", run]:
+                    self._tell(t("connectivity.expired", run=run))
+                case ["kept", run, *reason]:
+                    self._tell(t("connectivity.kept", run=run, why=" ".join(reason)))
 
     def _members(self, plan: Plan, lines: list[list[str]]) -> Iterator[Member]:
         record = common.open_record(self.record_path())

@@ -105,7 +105,9 @@ def _obstacle(fleet: Fleet, host: Host) -> str:
         return t("connectivity.silent")
     if host.info["uid"]:
         return t("connectivity.needs_root")
-    if not _is_uuid(host.host_id or "") or fleet.member(str(host.host_id)) != host.name:
+    if not host.host_id or not _is_uuid(host.host_id):
+        return t("connectivity.no_host_id")
+    if fleet.member(host.host_id) != host.name:
         return t("connectivity.no_identity")
     return ""
 

@@ -11,7 +11,6 @@ nouns:
   check: ["# check", "# checks"]
   check needs: ["# check needs", "# checks need"]
   command: ["# command", "# commands"]
-  expired test: ["# expired test", "# expired tests"]
   failure: ["# failure", "# failures"]
   finding: ["# finding", "# findings"]
   former cause: ["# former cause", "# former causes"]
@@ -295,7 +294,8 @@ connectivity:
   objects: "{verb} in MidoNet: a router, 2 bridges, a chain and {ports} bound ports (midonet-diagnostics-{run}-…)"
   endpoints: "{verb} on {hosts}: 2 network namespaces with a veth each (mdt{run}a, mdt{run}b)"
   external: "{verb} on the external network {bridge}: a port for {address}, bound to a third namespace on {host}"
-  expired: removed the objects of {n:expired test}
+  expired: removed the objects of an expired test (midonet-diagnostics-{run}-…)
+  kept: "could not remove the objects of an expired test (midonet-diagnostics-{run}-…): {why}"
   sending: sending packets between {n:host pair}
   expiry: all this is removed at the end; if the run is cut short, it expires in {seconds} s
   not_run: "not run: {why}"
@@ -304,6 +304,7 @@ connectivity:
   no_agent: no host of this run has an agent
   no_api_host: no API host answered
   no_zone: the host is in no tunnel zone
+  no_host_id: the host's ID could not be read
   no_identity: the host has no ID of its own in NSDB
   needs_root: it needs root (--become)
   silent: the host did not answer

@@ -28,7 +28,10 @@ def build_test_networks(fleet: Fleet) -> Built[list[OwnNetwork] | None]:
         return None, about("not_applicable", "the API did not list its chains", shared=shared)
     now_s = fleet.by_name[fleet.topology_host].clock["epoch_s"]
     names = (_CHAIN_NAME.fullmatch(chain["name"] or "") for chain in fleet.topology["test_chains"] or ())
-    return [OwnNetwork(name=name[1], expired_s=_seconds_since(name[2], now_s)) for name in names if name], about(shared=shared)
+    networks = [OwnNetwork(name=name[1], expired_s=_seconds_since(name[2], now_s)) for name in names if name]
+    if fleet.test_hosts:  # the list is from before this run's test, which has dealt with the expired ones
+        networks = [network for network in networks if (network["expired_s"] or 0) <= 0]
+    return networks, about(shared=shared)
 
 
 def _seconds_since(timestamp: str, now_s: float | None) -> float | None:

@@ -1,0 +1,94 @@
+"""The connectivity test's way through the playbooks. The hosts answer from records of real agents, so nothing is created."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+import pytest
+from real_records import real_records
+
+from .shop import Shop
+
+FLEET = """
+all:
+  children:
+    compute: {hosts: {compute1: {ansible_host: 192.0.2.11}, compute2: {ansible_host: 192.0.2.12}}}
+    gateway: {hosts: {gw1: {ansible_host: 192.0.2.21}}}
+    zookeeper: {hosts: {nsdb1: {ansible_host: 192.0.2.10}}}
+    api: {hosts: {nsdb1: }}
+"""
+# The recorded hosts ran no time daemon.
+WAIVERS = [{"check": "underlay.time.synced", "reason": "no NTP", "until": "2999-01-01"}]
+TESTED = "tested with real packets: 3 host pairs"
+
+
+def replay(shop: Shop, name: str) -> Path:
+    """Let the fleet answer from this record."""
+    record = real_records()[f"connectivity-{name}"].unpack(shop.path)
+    (shop.path / "waivers.yml").write_text(json.dumps(WAIVERS))
+    (shop.path / "fleet.yml").write_text(f"{FLEET}  vars: {{midonet_replay: {record}, midonet_waivers: waivers.yml}}")
+    return record
+
+
+def commands_run(shop: Shop) -> str:
+    return "".join(path.read_text() for path in shop.records()[-1].glob("hosts/*/connectivity.evidence"))
+
+
+@pytest.mark.parametrize("arguments", [["connectivity"], ["smoke", "-e", "midonet_connectivity=true"]], ids=lambda words: words[0])
+def test_it_runs_when_asked(shop: Shop, arguments: list[str]) -> None:
+    replay(shop, "healthy")
+    ended = shop.play(*arguments)
+    assert ended.code == 0 and TESTED in ended.lines[-1], ended.output
+    assert "connectivity.remove" in commands_run(shop)
+
+
+@pytest.mark.newest_only
+def test_it_does_not_run_unasked(shop: Shop) -> None:
+    replay(shop, "healthy")
+    ended = shop.play("smoke")
+    assert "no tunnel was tested: run midonet.diagnostics.connectivity" in ended.lines[-1], ended.output
+    assert not commands_run(shop)
+
+
+def test_check_mode_only_says_what_it_would_create(shop: Shop) -> None:
+    replay(shop, "healthy")
+    ended = shop.play("connectivity", "--check")
+    assert "would create on compute1, compute2, gw1" in ended.output
+    assert TESTED not in ended.output
+    assert not commands_run(shop)
+
+
+@pytest.mark.newest_only
+def test_no_host_is_touched_if_the_network_was_not_created(shop: Shop) -> None:
+    (replay(shop, "healthy") / "hosts/nsdb1/connectivity.evidence").unlink()
+    ended = shop.play("connectivity")
+    assert ended.code == 2 and ended.lines[-1].startswith("incomplete"), ended.output
+    assert "state=ok" not in commands_run(shop)
+
+
+@pytest.mark.newest_only
+def test_a_test_without_a_pair_is_incomplete(shop: Shop) -> None:
+    replay(shop, "healthy")
+    ended = shop.play("connectivity", "--limit", "compute1,nsdb1")
+    assert ended.code == 2 and "sent no packet through a tunnel" in ended.lines[-1], ended.output
+
+
+@pytest.mark.newest_only
+def test_a_recheck_must_repeat_the_test(shop: Shop) -> None:
+    replay(shop, "tcp-dropped")
+    assert shop.play("connectivity").code == 2
+    replay(shop, "healthy")
+    recheck = ("recheck", "-e", f"midonet_record={shop.records()[0]}")
+    assert "repeat it with -e midonet_connectivity=true" in shop.play(*recheck).output
+    ended = shop.play(*recheck, "-e", "midonet_connectivity=true")
+    assert ended.code == 0 and TESTED in ended.lines[-1], ended.output
+
+
+@pytest.mark.parametrize(("serial", "said"), [(0, "routed TCP got no answer"), (2, "use it in a play without serial")])
+def test_the_role_in_an_operator_s_play(shop: Shop, serial: int, said: str) -> None:
+    replay(shop, "tcp-dropped")
+    play = {"hosts": "all", "gather_facts": False, "serial": serial, "roles": ["midonet.diagnostics.connectivity"]}
+    (shop.path / "own.yml").write_text(json.dumps([play]))
+    ended = shop.run("ansible-playbook", "own.yml", "-i", "fleet.yml", "-e", "connectivity_fail_on=fail")
+    assert ended.code != 0 and said in " ".join(ended.output.split()), ended.output
