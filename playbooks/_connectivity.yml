@@ -11,4 +11,7 @@
   tags: [always]
   tasks:
     - name: Run the role connectivity
-      ansible.builtin.import_role: {name: midonet.diagnostics.connectivity, tasks_from: "{{ midonet_run_half }}", rolespec_validate: false}
+      ansible.builtin.import_role:
+        name: midonet.diagnostics.connectivity
+        tasks_from: "{{ midonet_run_half | default('end') }}"
+        rolespec_validate: false

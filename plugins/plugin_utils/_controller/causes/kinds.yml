@@ -15,7 +15,7 @@
 - identity: [clock.sources.offset_s, clock.sources.answered, stack.counters, kernel_log, sockets.owners, sockets.link, names.addresses, processes.age_s]
 - identity: [datapath.ports, datapath.hits, datapath.misses, datapath.lost, zookeeper.zxid]
 - identity: [zookeeper.config.my_id, zookeeper.tree, cassandra.config.*_address, "*servers", "*seeds"]
-- identity: [firewall.new_drops, stack.member_failures, stack.discards, queues, metadata.nova_result]
+- identity: [firewall.new_drops, firewall.chains.bytes, firewall.chains.packets, stack.member_failures, stack.discards, queues, metadata.nova_result]
 - identity: [bgp.routers.router_id, bgp.routers.paths, bgp.routers.zebra, agent.meters]
 - identity: [files, clock.timezone, clock.utc_offset_s, memory.*_bytes, "*.running", nsdb, zookeeper.ruok, zookeeper.serving, zookeeper.mode]
 - identity: [clock.stratum, bgp.software, agent.watchdog, agent.restarts_last_hour, datapath.delta.lost*]

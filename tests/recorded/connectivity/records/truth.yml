@@ -62,6 +62,12 @@ connectivity-delayed:
   exit: 2
   causes: [connectivity.tunnel.delay compute1, connectivity.tunnel.delay compute2, connectivity.tunnel.delay gw1]
   says: [between compute1 and 2 other hosts, 1 cause]
+connectivity-watch-tunnel-port:
+  truth: the network drops UDP 6677 towards compute2 for 5 s in 20
+  vars: *with_its_waivers
+  exit: 2
+  causes: [connectivity.watch.tunnel compute1, connectivity.watch.tunnel compute2, connectivity.watch.tunnel gw1]
+  says: [between compute2 and 2 other hosts, for about 5 s, 1 cause]
 connectivity-2015.06-healthy:
   truth: healthy, with GRE; the logs have the errors that follow the removal of a test network
   vars: *with_its_waivers
