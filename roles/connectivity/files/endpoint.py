@@ -53,7 +53,7 @@ def ip(*commands):
     process = subprocess.Popen(["ip", "-batch", "-"], stdin=subprocess.PIPE, stderr=subprocess.PIPE, universal_newlines=True)
     _output, errors = process.communicate("\n".join(commands) + "\n")
     if process.returncode:
-        raise OSError("ip %s: %s" % (commands[0], errors.split("\n")[0]))
+        raise OSError("ip %s: %s" % (commands[0], errors.partition("\n")[0]))
 
 
 def write(path, text):

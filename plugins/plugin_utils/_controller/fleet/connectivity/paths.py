@@ -108,7 +108,7 @@ def _path(sender: _End, receiver: _End) -> ProbedPath:
     if batch is None:
         pair = {"host": sender.host.name, "peer": receiver.host.name, "reason": why_unfinished(receiver.host)}
         return cast(ProbedPath, {**blank(ProbedPath), **pair})
-    way_back = _delivered(receiver, sender)
+    way_back = _delivered(sender=receiver, receiver=sender)
     times = sender.probes[receiver.address]["times"]
     sent = batch["flows"] * DATAGRAMS_PER_FLOW
     loss = pattern_of_loss(batch)
