@@ -5,4 +5,5 @@ major_changes:
 minor_changes:
   - The last line of a run says if tunnels were tested with real packets, or if none was tested.
   - A check that fails between all pairs of hosts is one cause.
+  - The title of a cause begins with the host that its failed pairs have in common.
   - A check can take over the causes of another with ``explained_like``.

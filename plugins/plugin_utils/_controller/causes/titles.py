@@ -71,7 +71,8 @@ def _title_of_pattern(group: FindingGroup) -> str:
 
 def _title_of_host(group: FindingGroup, other_messages: int) -> str:
     example = _with_host(group.findings[0], group.shared)
-    far_ends = {finding.subject.host for finding in group.findings if finding.subject.peer == group.shared}
+    pairs = [(finding.subject.host, finding.subject.peer) for finding in group.findings if finding.subject.kind == "pair"]
+    far_ends = set().union(*pairs) - {group.shared}
     hides_the_common_end = len(far_ends) > 1 and not example.startswith(group.shared)
     if hides_the_common_end:
         return t("title.common_end", host=group.shared, n=len(far_ends), example=example)
