@@ -256,12 +256,15 @@ checks:
     none_reason: *no_pair
     skip_when: not works_both_ways or len(unanswered) > 0
     skip_reason: *small_first
-    fails_when: fastest_ms >= limit('connectivity_round_trip_fail_ms')
+    # The test's own load slows first packets down, so they alone make no fault.
+    fails_when: >-
+      fastest_ms >= limit('connectivity_round_trip_fail_ms')
+      and known(established_ms) and established_ms >= limit('connectivity_round_trip_fail_ms')
     warns_when: fastest_ms >= limit('connectivity_round_trip_warn_ms')
     message: even the fastest test packet from {host} to {peer} took {fastest_ms:.0f} ms to be answered
     remedy: Check the CPU load of the agents on {host} and {peer}, and look for a queue that delays tunnel packets between them.
     proof: *on_the_wire
-    volatile: [fastest_ms]
+    volatile: [fastest_ms, established_ms]
     tunnel_map: {fail: slow, pass: tested}
 
   - id: connectivity.times

@@ -623,7 +623,10 @@ checks:
       - when: unread_count > 0
         text: tunnels were tested for {tested:,} of {pairs:,} host pairs; the others carried no traffic or have too many flows to read
       - tunnels were tested for {tested:,} of {pairs:,} host pairs; the others carried no traffic
-    remedy: midonet.diagnostics.connectivity tests them without VMs. For one pair, such as {example}, a ping between their VMs will do.
+    remedy:
+      - when: has_test
+        text: The connectivity test samples the pairs of a large zone. To test one more, such as {example}, limit it to those and an API host.
+      - midonet.diagnostics.connectivity tests them without VMs. For one pair, such as {example}, a ping between their VMs will do.
     depends_on: *of_tunnels
 
   - id: overlay.flow.output_port

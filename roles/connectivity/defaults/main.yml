@@ -8,5 +8,5 @@ connectivity_watch_loss_ratio: 0.05
 # Milliseconds from which the fastest round trip between two hosts is a warning. It includes the simulation by both agents.
 connectivity_round_trip_warn_ms: 500
 
-# Milliseconds from which it is a fault. After a second, TCP takes the first packet of a connection for lost (RFC 6298).
+# Milliseconds from which it is a fault, if later packets are as slow. After a second, TCP takes the first packet of a connection for lost (RFC 6298).
 connectivity_round_trip_fail_ms: 1000

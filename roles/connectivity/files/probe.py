@@ -149,6 +149,15 @@ def stateful_udp(seconds, address):
         return timed(echo, sender, seconds / 2, (address, GUARDED_PORT), TAG_BYTES)
 
 
+def established_udp(seconds, address):
+    """The shortest of a few round trips on one flow. Only the first needs the agents, so their load hardly counts."""
+    with closing(udp_socket()) as sender:
+        round_trips = (timed(echo, sender, seconds, (address, ECHO_PORT), TAG_BYTES) for _number in range(DATAGRAMS_PER_FLOW))
+        # After a timeout, the late answer would pass for a quick one.
+        answered = list(itertools.takewhile(lambda elapsed_ms: elapsed_ms is not None, round_trips))
+    return min(answered) if answered else None
+
+
 def ping(seconds, address):
     identifier = next(PORTS)
     request = struct.pack("!4H16x", 0x0800, -(0x0800 + identifier) % 0xFFFF, identifier, 0)
@@ -275,8 +284,10 @@ def peers(seconds, own, *others):
     addresses = [peer.split("@") for peer in others]
     flows = together({bridged: (send_flows, seconds, routed) for bridged, routed in addresses})
     results = together({bridged: (probe_peer, seconds, bridged, routed) for bridged, routed in addresses})
+    reached = [address for address in results if results[address]["udp_ms"] is not None]
+    established = together({address: (round_trip_ms, seconds, established_udp, address) for address in reached})
     for address in sorted(results):
-        report("probe", address, dict(results[address], flows=flows[address]))
+        report("probe", address, dict(results[address], flows=flows[address], established_ms=established.get(address)))
 
 
 def outside(seconds, target):

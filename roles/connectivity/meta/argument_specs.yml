@@ -34,5 +34,5 @@ argument_specs:
       connectivity_round_trip_fail_ms:
         type: raw
         default: 1000
-        description: Milliseconds from which it is a fault. After a second, TCP takes the first packet of a connection for
-          lost (RFC 6298). Must be a number.
+        description: Milliseconds from which it is a fault, if later packets are as slow. After a second, TCP takes the first
+          packet of a connection for lost (RFC 6298). Must be a number.

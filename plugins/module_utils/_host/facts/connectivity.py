@@ -42,6 +42,7 @@ class Probe(TypedDict):
     address: Annotated[str, "The peer's first endpoint; the host's own for the probe that needs no tunnel."]
     flows: Annotated[int, "Flows in the last batch of numbered datagrams (count)."]
     times: RoundTrips
+    established_ms: Annotated[float | None, "The shortest of three round trips on one flow, after all other probes, in milliseconds."]
 
 
 class Batch(TypedDict):
@@ -139,7 +140,7 @@ def _endpoint(line: Line) -> Endpoint:
 
 def _probe(line: Line) -> Probe:
     times = cast(RoundTrips, {key: line.number(key) for key in RoundTrips.__annotations__})
-    return Probe(address=line.name, flows=int(line.number("flows") or 0), times=times)
+    return Probe(address=line.name, flows=int(line.number("flows") or 0), times=times, established_ms=line.number("established_ms"))
 
 
 def _batches(line: Line) -> List[Batch]:

@@ -1280,7 +1280,8 @@
 - {check: connectivity.filter.refusal, and: *tested, host: c2, expect: unknown, item: connectivity.stop, at: c1}
 - {check: connectivity.tunnel.delay, and: *tested, host: c1, expect: pass}
 - {check: connectivity.tunnel.delay, and: *tested, host: c1, expect: warn, item: connectivity.probe, regex: ['_ms=', '_ms=70'], says: 703 ms}
-- {check: connectivity.tunnel.delay, and: *tested, host: c1, expect: fail, item: connectivity.probe, regex: ['_ms=', '_ms=130']}
+- {check: connectivity.tunnel.delay, and: *tested, host: c1, expect: fail, item: connectivity.probe, regex: ['_ms=\S+', '_ms=1300 established_ms=1200']}
+- {check: connectivity.tunnel.delay, and: *tested, host: c1, expect: warn, item: connectivity.probe, regex: ['_ms=\S+', '_ms=1300 established_ms=1'], note: a busy agent}
 - {check: connectivity.tunnel.delay, and: *tested, host: c2, expect: unknown, item: connectivity.stop, at: c1}
 - {check: connectivity.times, and: *tested, host: c1, expect: info, at: "", says: "port 240/240, ARP 3/3"}
 - {check: connectivity.times, and: *tested, host: [c1, c2], expect: unknown, item: connectivity.start}

@@ -42,6 +42,7 @@ class ProbedPath(PairEntry):
     passes_replies: Annotated[bool | None, "A reply passed the filter that refuses new connections."]
     filter_leaks: Annotated[bool | None, "A datagram arrived that the agent of host should have dropped."]
     fastest_ms: Annotated[float | None, "The shortest round trip of any probe, in milliseconds."]
+    established_ms: Annotated[float | None, "The round trip of a flow that the datapaths have, in milliseconds."]
     times: RoundTrips | None
 
 
@@ -109,7 +110,8 @@ def _path(sender: _End, receiver: _End) -> ProbedPath:
         pair = {"host": sender.host.name, "peer": receiver.host.name, "reason": why_unfinished(receiver.host)}
         return cast(ProbedPath, {**blank(ProbedPath), **pair})
     way_back = _delivered(sender=receiver, receiver=sender)
-    times = sender.probes[receiver.address]["times"]
+    probe = sender.probes[receiver.address]
+    times = probe["times"]
     sent = batch["flows"] * DATAGRAMS_PER_FLOW
     loss = pattern_of_loss(batch)
     return ProbedPath(
@@ -134,6 +136,7 @@ def _path(sender: _End, receiver: _End) -> ProbedPath:
         passes_replies=times["reply_ms"] is not None,
         filter_leaks=sender.address in receiver.forbidden_from,
         fastest_ms=min((ms for ms in times.values() if isinstance(ms, float)), default=None),
+        established_ms=probe["established_ms"],
         times=times,
         reason=None,
     )

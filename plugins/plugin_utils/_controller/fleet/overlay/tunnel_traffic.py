@@ -57,6 +57,7 @@ class TunnelCoverage(TypedDict):
     pairs: Annotated[int | None, "Pairs of hosts that are in one tunnel zone (count)."]
     tested: Annotated[int, "Pairs with traffic in at least one direction (count)."]
     untested: Annotated[int | None, "Pairs without traffic, or whose flows are not known (count)."]
+    has_test: Annotated[bool, "A connectivity test ran."]
     example: Annotated[list[str], "Two hosts of a pair that was not tested."]
     unread: Annotated[list[str], "The first hosts whose flows are not known."]
     unread_count: Annotated[int, "Hosts whose flows are not known (count)."]
@@ -398,6 +399,7 @@ def _coverage(fleet: Fleet, endpoints: list[Endpoint], tested: Mapping[str, list
         "pairs": None,
         "tested": sum(map(len, tested.values())),
         "untested": None,
+        "has_test": bool(fleet.test_hosts),
         "example": _first_untested_pair(zones, tested),
         "unread": [host.name for host in unread[:_SHOWN_HOSTS]],
         "unread_count": len(unread),
