@@ -975,7 +975,7 @@ ansible_facts:
                     bulk_ms: {description: 'A TCP connection with 20 kB of data, in milliseconds.', type: float}
                     reply_ms: {description: 'A datagram whose reply passes the filter only with flow state, in milliseconds.',
                       type: float}
-                established_ms: {description: 'The shortest of three round trips on one flow, after all other probes,
+                established_ms: {description: 'The shortest round trip of a last flow, which goes on while it is slow,
                     in milliseconds.', type: float}
             batches:
               description: What it received; null unless it listened to the end.

@@ -37,6 +37,7 @@ UDP_HEADERS = 28
 # Enough for segmentation offload, also with jumbo frames.
 BULK_BYTES = 20000
 ATTEMPTS = 4
+SLOW_MS = 250
 # The flows of the first batch, and of the second, which is only sent after a loss and then replaces the first.
 BATCHES = (8, 16)
 DATAGRAMS_PER_FLOW = 3
@@ -150,12 +151,20 @@ def stateful_udp(seconds, address):
 
 
 def established_udp(seconds, address):
-    """The shortest of a few round trips on one flow. Only the first needs the agents, so their load hardly counts."""
+    """The shortest round trip on one flow, which goes on while it is slow.
+
+    Only its first packet needs the agents, and the load that the test puts on them does not last.
+    """
+    PACE.wait()
+    deadline = time.time() + seconds
+    round_trips = []
     with closing(udp_socket()) as sender:
-        round_trips = (timed(echo, sender, seconds, (address, ECHO_PORT), TAG_BYTES) for _number in range(DATAGRAMS_PER_FLOW))
-        # After a timeout, the late answer would pass for a quick one.
-        answered = list(itertools.takewhile(lambda elapsed_ms: elapsed_ms is not None, round_trips))
-    return min(answered) if answered else None
+        while all(elapsed_ms >= SLOW_MS for elapsed_ms in round_trips):
+            elapsed_ms = timed(echo, sender, deadline - time.time(), (address, ECHO_PORT), TAG_BYTES)
+            if elapsed_ms is None:
+                break
+            round_trips.append(elapsed_ms)
+    return min(round_trips) if round_trips else None
 
 
 def ping(seconds, address):
@@ -285,7 +294,7 @@ def peers(seconds, own, *others):
     flows = together({bridged: (send_flows, seconds, routed) for bridged, routed in addresses})
     results = together({bridged: (probe_peer, seconds, bridged, routed) for bridged, routed in addresses})
     reached = [address for address in results if results[address]["udp_ms"] is not None]
-    established = together({address: (round_trip_ms, seconds, established_udp, address) for address in reached})
+    established = together({address: (established_udp, seconds, address) for address in reached})
     for address in sorted(results):
         report("probe", address, dict(results[address], flows=flows[address], established_ms=established.get(address)))
 

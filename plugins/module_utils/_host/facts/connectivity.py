@@ -42,7 +42,7 @@ class Probe(TypedDict):
     address: Annotated[str, "The peer's first endpoint; the host's own for the probe that needs no tunnel."]
     flows: Annotated[int, "Flows in the last batch of numbered datagrams (count)."]
     times: RoundTrips
-    established_ms: Annotated[float | None, "The shortest of three round trips on one flow, after all other probes, in milliseconds."]
+    established_ms: Annotated[float | None, "The shortest round trip of a last flow, which goes on while it is slow, in milliseconds."]
 
 
 class Batch(TypedDict):

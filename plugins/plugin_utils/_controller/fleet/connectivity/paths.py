@@ -42,7 +42,7 @@ class ProbedPath(PairEntry):
     passes_replies: Annotated[bool | None, "A reply passed the filter that refuses new connections."]
     filter_leaks: Annotated[bool | None, "A datagram arrived that the agent of host should have dropped."]
     fastest_ms: Annotated[float | None, "The shortest round trip of any probe, in milliseconds."]
-    established_ms: Annotated[float | None, "The round trip of a flow that the datapaths have, in milliseconds."]
+    established_ms: Annotated[float | None, "The shortest round trip of a last flow, which goes on while it is slow, in milliseconds."]
     times: RoundTrips | None
 
 
