@@ -232,7 +232,8 @@ def test_every_playbook_leaves_the_datapath_alone(guest: Guest, tmp_path: Path) 
             records[name] = run_playbook(guest, name, tmp_path, **given)
     assert ("vm.capture", 3) in records["trace"].outputs(HOST)
     playbooks = {path.stem for path in ROOT.glob("playbooks/[a-z]*.yml")}
-    assert playbooks - CONTROLLER_ONLY_PLAYBOOKS == set(records)
+    # The connectivity test adds ports on purpose; tests/live/tools checks that it leaves nothing.
+    assert playbooks - CONTROLLER_ONLY_PLAYBOOKS - {"connectivity"} == set(records)
 
 
 def test_control_unguarded_tools_load_modules(guest: Guest) -> None:

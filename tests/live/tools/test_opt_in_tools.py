@@ -249,4 +249,4 @@ def test_a_connectivity_test_that_is_killed(login: str, before: Snapshot, tmp_pa
     assert was_armed and not is_test_network_gone(controller)
     disconnect()
     assert changes_after(CONNECTIVITY_LIMIT_S, before) == []
-    assert is_test_network_gone(controller)
+    assert eventually(lambda: is_test_network_gone(controller), 60)  # the API host's timer is the last
