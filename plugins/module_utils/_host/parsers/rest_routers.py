@@ -48,7 +48,8 @@ class Route(TypedDict):
     learned: Annotated[Optional[bool], "It came from BGP; null if not reported."]
 
 
-_NO_GATEWAY = "255.255.255.255"  # what 2015.06 stores for "no gateway"
+# Agents take both for "no gateway" (Router.getNextHopMac). 2015.06 stores the first for Neutron's subnets, and else the second.
+_NO_GATEWAY = ("0.0.0.0", "255.255.255.255")
 
 
 def parse(text: str) -> Parsed[List[Router]]:
@@ -89,7 +90,7 @@ def _route(record: _rest.Record) -> Optional[Route]:
         type=get_lower(record, "type"),
         destination=_rest.prefix(record, "dstNetworkAddr", "dstNetworkLength"),
         source=_rest.prefix(record, "srcNetworkAddr", "srcNetworkLength"),
-        gateway=None if gateway == _NO_GATEWAY else gateway,
+        gateway=None if gateway in _NO_GATEWAY else gateway,
         port=get_str(record, "nextHopPort"),
         weight=get_int(record, "weight"),
         learned=get_bool(record, "learned"),

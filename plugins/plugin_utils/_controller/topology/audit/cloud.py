@@ -62,7 +62,7 @@ class Cloud:
         self._running_ids = {port["id"] for port in self.running}
         self._on_bridge = group_by(self.running, lambda port: port["device"])
         self.gateway_ports = {router["id"]: router["gateway_port"] for router in topology.neutron["routers"] or ()}
-        self.static_nat: dict[str, set[tuple[str, str | None, str]]] = {}  # by router; a cache
+        self.static_nat: dict[str, set[tuple[str, str | None, str | None]]] = {}  # by router; a cache
 
     def _has_running_vm(self, port: Port) -> bool:
         return port["kind"] == "bridge" and is_active(port) and not is_neutrons_own(self.topology.neutron_ports.get(port["id"]))

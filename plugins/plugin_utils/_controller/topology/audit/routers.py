@@ -258,7 +258,9 @@ def _floating_lack(cloud: Cloud, floating: FloatingAddress) -> str:
     address = str(floating["address"])
     fixed = str(floating["fixed_address"])
     translations = _static_nat(cloud, router)
-    if ("dnat", f"{address}/32", fixed) not in translations:
+    # The API of 2015.06 hides the target of every DNAT rule, so a wrong one cannot be told from the right one.
+    has_dnat = any(("dnat", f"{address}/32", target) in translations for target in (fixed, None))
+    if not has_dnat:
         return f"has no DNAT rule to {fixed} on {names.device(topology, router)}, so nothing from outside arrives"
     if ("snat", f"{fixed}/32", address) not in translations:
         return f"has no SNAT rule on {names.device(topology, router)}, so replies leave with another address"
@@ -269,11 +271,11 @@ def _floating_lack(cloud: Cloud, floating: FloatingAddress) -> str:
     return ""
 
 
-def _static_nat(cloud: Cloud, router: str) -> set[tuple[str, str | None, str]]:
-    """(type, matched network, target) of a router's static NAT rules."""
+def _static_nat(cloud: Cloud, router: str) -> set[tuple[str, str | None, str | None]]:
+    """(type, matched network, target) of a router's static NAT rules. The target is None if the API does not show it."""
     if router not in cloud.static_nat:
-        rules = [rule for rule in _rules(cloud.topology, cloud.topology.filters_of(router)) if is_static(rule) and rule["targets"]]
-        cloud.static_nat[router] = {(rule["type"], _translated(rule), rule["targets"][0]) for rule in rules}
+        rules = filter(is_static, _rules(cloud.topology, cloud.topology.filters_of(router)))
+        cloud.static_nat[router] = {(rule["type"], _translated(rule), next(iter(rule["targets"]), None)) for rule in rules}
     return cloud.static_nat[router]
 
 

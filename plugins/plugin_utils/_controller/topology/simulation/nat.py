@@ -31,8 +31,8 @@ def apply(walk: Walk, rule: Rule) -> bool:
         return reverse_snat(walk)
     if rule["type"] == "rev_dnat":
         return reverse_dnat(walk, walk.device)
-    if not rule["targets"]:
-        raise NotSimulated(f"NAT rule {rule['id']} has no target")
+    if not rule["targets"]:  # the API of 2015.06 shows none for any DNAT rule (RuleDataConverter.fromData)
+        raise NotSimulated(f"the API shows no target for NAT rule {rule['id']}")
     if is_static(rule):
         rewrite = _apply_static_dnat if rule["type"] == "dnat" else _apply_static_snat
         rewrite(walk, rule, _first_address(rule["targets"][0]))

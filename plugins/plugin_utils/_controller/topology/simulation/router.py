@@ -202,7 +202,7 @@ def _count_down_ttl(walk: Walk, in_port: Port, out_port: Port) -> None:
 
 
 def _address_to_next_hop(walk: Walk, route: Route, port: Port) -> None:
-    next_hop = route["gateway"] if route["gateway"] not in (None, "0.0.0.0") else walk.packet.destination
+    next_hop = route["gateway"] or walk.packet.destination
     mac = _resolve_next_hop(walk, str(next_hop), port, is_gateway=next_hop == route["gateway"])
     walk.packet = replace(walk.packet, source_mac=str(port["mac"]), destination_mac=mac)
 

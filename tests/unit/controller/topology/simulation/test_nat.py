@@ -119,7 +119,7 @@ def test_dnat_that_matches_on_the_quoted_packet_leaves_the_outer_header_alone(cl
 
 def test_a_nat_rule_without_a_target_is_not_simulated(cloud):
     cloud.filter_out("r", rule("snat", action="accept"))
-    assert "has no target" in why_not_simulated(cloud.send("web", routed()))
+    assert "shows no target" in why_not_simulated(cloud.send("web", routed()))
 
 
 @pytest.mark.parametrize("protocol", [TCP, UDP])

@@ -304,7 +304,7 @@ def test_the_ttl_is_kept_to_and_from_a_service_container(cloud, port):
 # The next hop
 
 
-@pytest.mark.parametrize(("gateway", "destination"), [(DB, OUTSIDE), (None, DB), ("0.0.0.0", DB)])
+@pytest.mark.parametrize(("gateway", "destination"), [(DB, OUTSIDE), (None, DB)])
 def test_the_next_hop_is_the_gateway_or_else_the_destination(cloud, gateway, destination):
     cloud.add_route(f"{destination}/32", port="r-back", gateway=gateway)
     packet = delivered(cloud.send("web", routed(destination)), "db")
