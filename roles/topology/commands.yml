@@ -1,6 +1,22 @@
 ---
 # What is asked about the virtual topology.
 commands:
+  - id: topology.nsdb
+    label: the topology from ZooKeeper
+    describes: >-
+      The whole virtual topology and its last changes, from a ZooKeeper follower if there is one. One host reads it for the whole run.
+      Needs Python, but no credentials.
+    groups: [compute, gateway, zookeeper, api]
+    cost: heavy
+    # A quarter of the time is left for printing.
+    command: |
+      c_now
+      left=$((soft - t < c_timeout ? soft - t : c_timeout))
+      run_python "$(include read_nsdb.py)" "$((left * 3 / 400)) 127.0.0.1:$(zookeeper_port) $generation"
+    timeout: 26
+    cap: 134217728
+    redact: api
+
   - id: topology.routers
     label: midonet-cli's router list
     describes: Virtual routers and their ports.

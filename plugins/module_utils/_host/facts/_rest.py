@@ -19,6 +19,7 @@ from typing import Any, Dict, List, Mapping, NamedTuple, Optional, TypeVar, cast
 from ..parsers import _parsed, http_response
 from ..parsers._parsed import TOOL_ERROR, Parsed
 from ..parsers._sections import Section, spans, without_codes
+from . import _nsdb
 from ._context import Evidence, Parser
 from ._test_objects import ID_PREFIX, has_test_id, is_test_object
 
@@ -56,11 +57,17 @@ class Response(NamedTuple):
 class Responses:
     """API responses by path. A failed login is a gap, but a command that was not run is not."""
 
-    def __init__(self, evidence: Evidence) -> None:
+    def __init__(self, evidence: Evidence, from_nsdb: Optional[_nsdb.Listings] = None) -> None:
+        """from_nsdb: lists to use in place of the API's."""
         self._evidence = evidence
         self._by_path: Dict[str, Response] = {}
+        self._incomplete = from_nsdb.incomplete if from_nsdb else set()
         self.complete_paths: List[str] = []  # those that were parsed so far, and in full
         self.test_objects: Dict[str, List[Any]] = {}  # by path, what read_list() has left out so far
+        if from_nsdb:
+            bodies = {path: body for path, body in from_nsdb.bodies.items() if not has_test_id(path)}
+            self._by_path = {path: Response(_nsdb.COMMAND, path, OK, body, slice(0, len(body)), 1) for path, body in bodies.items()}
+            return
         for command_id in COMMANDS:
             if evidence.was_collected(command_id):
                 self._add_responses_of(command_id, 1)
@@ -144,7 +151,7 @@ class Responses:
     def _noting_completeness(self, path: str, parse: Parser[T]) -> Parser[T]:
         def parse_and_note(text: str) -> Parsed[T]:
             parsed = parse(text)
-            if parsed.state == _parsed.OK:
+            if parsed.state == _parsed.OK and path not in self._incomplete:
                 self.complete_paths.append(path)
             return parsed
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The parts of the API's virtual topology that are compared with other hosts' facts."""
+"""The virtual topology, from ZooKeeper or else from the API."""
 
 from __future__ import annotations
 
@@ -10,6 +10,7 @@ from typing import (
     Dict,
     Iterable,
     List,
+    Literal,
     Mapping,
     NamedTuple,
     Optional,
@@ -40,7 +41,7 @@ from ..parsers import (
 )
 from ..parsers._parsed import OK
 from ..parsers._sections import sections
-from . import _rest
+from . import _nsdb, _rest
 from ._context import (
     Evidence,
     Missing,
@@ -207,8 +208,11 @@ class Neutron(NeutronObjects):
 
 
 class Topology(TypedDict):
-    """The virtual topology from the API."""
+    """The virtual topology."""
 
+    source: Annotated[Literal["nsdb", "api"] | None, "Where it was read: in ZooKeeper, or through the API."]
+    reading: _nsdb.Reading | None
+    changes: Annotated[list[_nsdb.Change] | None, "The 10,000 objects that were written last, newest first; null from the API."]
     hosts: Annotated[list[Host] | None, "Hosts known to the network state database."]
     zones: Annotated[list[rest_tunnel_zones.Zone] | None, "Tunnel zones."]
     members: Annotated[list[ZoneMember] | None, "Members of the tunnel zones."]
@@ -287,7 +291,7 @@ _CLI_ROUTERS = "topology.routers"
 _NEUTRON = "topology.neutron"
 _NEUTRON_COPY = "topology.neutron_copy"
 
-COMMANDS = (_CLI_HOSTS, _CLI_ZONES, _CLI_BINDINGS, _CLI_ROUTERS, *_rest.COMMANDS, _NEUTRON, _NEUTRON_COPY)
+COMMANDS = (_nsdb.COMMAND, _CLI_HOSTS, _CLI_ZONES, _CLI_BINDINGS, _CLI_ROUTERS, *_rest.COMMANDS, _NEUTRON, _NEUTRON_COPY)
 GROUPS = ("api",)
 
 _HOST_BINDINGS_PATH = r"/hosts/(?P<host>[^/]+)/ports"
@@ -298,13 +302,40 @@ _BGP_NETWORKS_PATH = r"/(?:routers/(?P<router>[^/]+)/bgp_networks|bgps/(?P<peer>
 
 
 def build(evidence: Evidence) -> Topology:
-    """Build the topology from the REST API, falling back to midonet-cli's listings."""
-    topology = _read_rest_api(evidence)
-    _add_neutron(evidence, topology)
+    """Build the topology from ZooKeeper, falling back to the REST API and then to midonet-cli's listings."""
+    if not _prefers_nsdb(evidence):
+        return _from_api(evidence)
+    listings = _nsdb.read(evidence)
+    if listings is None:
+        raise Missing(evidence.describe_gaps())
+    topology = _read_lists(evidence, Responses(evidence, listings))
+    topology.update({"source": "nsdb", "reading": listings.reading, "changes": listings.changes})
+    if any(zone["type"] == "vtep" for zone in topology["zones"] or ()):
+        # Only the API knows whether it can connect to a switch.
+        topology["vteps"] = Responses(evidence.without_gaps()).read_list(r"/vteps", rest_vteps.parse)
+    _add_neutron(evidence, topology, {path: body for path, body in listings.bodies.items() if path not in listings.incomplete})
+    return topology
+
+
+def _prefers_nsdb(evidence: Evidence) -> bool:
+    """A reading that failed or was cut gives way to the API, if that was asked for the rest."""
+    if not evidence.was_collected(_nsdb.COMMAND):
+        return False
+    aside = evidence.without_gaps()
+    if aside.stdout(_nsdb.COMMAND).strip():
+        is_whole = not aside.failed(_nsdb.COMMAND) and not aside.ended_early(_nsdb.COMMAND)
+        return is_whole or not aside.stdout("topology.rules").strip()
+    return not any(aside.stdout(command_id).strip() for command_id in (_CLI_HOSTS, _NEUTRON, *_rest.COMMANDS))
+
+
+def _from_api(evidence: Evidence) -> Topology:
+    topology = _read_lists(evidence, Responses(evidence))
+    _add_neutron(evidence, topology, {})
     _add_cli_listings(evidence, topology)
     neutron = topology["neutron"]
     has_neutron_ports = neutron is not None and neutron["ports"]
     if has_neutron_ports or has_any_value(topology, besides="neutron"):
+        topology["source"] = "api"
         return topology
     # The anonymous request comes first. If it hangs, no others are sent.
     if evidence.output(_rest.LISTS) is None and why_unanswered(evidence, "api.http") is not None:
@@ -328,8 +359,7 @@ def _long_list(evidence: Evidence, convert: Callable[[T], U], objects: Optional[
 # The REST API
 
 
-def _read_rest_api(evidence: Evidence) -> Topology:
-    responses = Responses(evidence)
+def _read_lists(evidence: Evidence, responses: Responses) -> Topology:
     read = responses.read_list
     all_ports = _long_list(evidence, _port, read(r"/ports", rest_ports.parse))
     hosts = _long_list(evidence, _host, read(r"/hosts", rest_hosts.parse))
@@ -337,6 +367,9 @@ def _read_rest_api(evidence: Evidence) -> Topology:
     members = _long_list(evidence, _zone_member, read(r"/tunnel_zones/(?P<zone>[^/]+)/hosts", rest_tunnel_zones.parse_members))
     host_bindings = _read_host_bindings(evidence, responses)
     return Topology(
+        source=None,
+        reading=None,
+        changes=None,
         hosts=hosts,
         zones=zones,
         members=members,
@@ -534,14 +567,18 @@ def _read_two_listings(
 # Neutron
 
 
-def _add_neutron(evidence: Evidence, topology: Topology) -> None:
-    """Add Neutron's lists and MidoNet's copy of them. Neither is a gap in the virtual topology when it is missing."""
+def _add_neutron(evidence: Evidence, topology: Topology, from_nsdb: Mapping[str, str]) -> None:
+    """Add Neutron's lists and MidoNet's copy of them. Neither is a gap in the virtual topology when it is missing.
+
+    from_nsdb  the lists that were read in ZooKeeper, by path
+    """
     neutron = _read_neutron_output(evidence, _NEUTRON)
     if neutron.sections or neutron.error:
         topology["neutron"] = _neutron(neutron)
     # Either command may have asked MidoNet for its copy.
     copy = _read_neutron_output(evidence, _NEUTRON_COPY)
-    bodies = _neutron_bodies({**copy.sections, **neutron.sections})
+    bodies = {path.rpartition("/")[2]: body for path, body in from_nsdb.items() if path.startswith("/neutron/")}
+    bodies.update(_neutron_bodies({**copy.sections, **neutron.sections}))
     if bodies:
         topology["neutron_copy"] = _neutron_copy(bodies)
 

@@ -24,6 +24,7 @@ _FIELDS = frozenset(
     remote remotegroup remotesecuritygroup securitygroup securitygroups state status tenantid type uri version writeversion adminstateup
     connectionstate
     dlsrcmask dldstmask optname
+    @type hostid localdevicename networktype nexthop
     """.split()
 )
 _UUID = r"[0-9a-f]{8}-[0-9a-f-]{27}"
@@ -145,7 +146,7 @@ def _mask_text(field: str, text: str, secrets: Pseudonymiser) -> str:
     # A malformed ID is a finding, so it stays.
     if field in _FIELDS or (field.endswith("id") and _MALFORMED_ID.fullmatch(text)):
         return _mask_notes(secrets.scrub_text(text))
-    if field == "optvalue" and _PLAIN_DHCP_OPTION.fullmatch(text):
+    if field in ("optvalue", "value") and _PLAIN_DHCP_OPTION.fullmatch(text):
         return text
     if field == "bgpstatus":
         return free_text.sessions(secrets.scrub_text(text))

@@ -1,0 +1,84 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The nodes that roles/topology/files/read_nsdb.py prints from ZooKeeper.
+
+### reading
+{"host": "192.0.2.10:2181", "state": "follower", "type": "v5", "time": 1798398114, "listed": {"Port": 45, …}, "changing": []}
+### Port
+[{"network_id": "b1f0…", "admin_state_up": true, "at": ["0df2…"]}, {"malformed": true, "at": ["77e1…"]}, …]
+### changes
+[{"type": "Rule", "at": ["d7e2…"], "mtime": 1798397394, "created": true, "owner": 257, "change": 1}, …]
+
+"at" has the parts of a node's path that tell it from others of its kind: for an object, its ID.
+"""
+
+from __future__ import annotations
+
+import json
+from typing import Any, Dict, List, NamedTuple, Optional
+
+from ._json import get_int, get_object, get_str, get_strings
+from ._lines import outcome
+from ._parsed import Parsed, Unread
+from ._sections import Section, sections
+
+Node = Dict[str, Any]
+
+
+class Tree(NamedTuple):
+    """What was read of ZooKeeper's tree."""
+
+    server: Optional[str]
+    mode: Optional[str]  # of the server, such as follower
+    generation: Optional[str]  # legacy or v5
+    time_s: Optional[int]  # when the reading ended, by the reader's clock
+    listed: Dict[str, int]  # how many nodes of each kind there are
+    changing: List[str]  # IDs of the objects that changed each time that they were read
+    nodes: Dict[str, List[Node]]  # by kind; "changes" has the newest objects
+
+
+_NOTHING = Tree(None, None, None, None, {}, [], {})
+
+
+def parse(text: str) -> Parsed[Tree]:
+    """A truncated text gives the nodes of its complete lines."""
+    parts = {section.name: section for section in sections(text)}
+    about = _decode(parts.pop("reading").text) if "reading" in parts else None
+    if not isinstance(about, dict):
+        return outcome(text, _NOTHING, False, [])
+    unread: List[Unread] = []
+    counts = get_object(about, "listed")
+    tree = Tree(
+        server=get_str(about, "host"),
+        mode=get_str(about, "state"),
+        generation=get_str(about, "type"),
+        time_s=get_int(about, "time"),
+        listed={kind: count for kind, count in counts.items() if isinstance(count, int)},
+        changing=get_strings(about, "changing"),
+        nodes={kind: _nodes(section, unread) for kind, section in parts.items()},
+    )
+    return outcome(text, tree, True, unread)
+
+
+def _nodes(section: Section, unread: List[Unread]) -> List[Node]:
+    nodes: List[Node] = []
+    for number, line in enumerate(section.text.split("\n"), section.first_line):
+        listed = _decode(line)
+        if isinstance(listed, list) and all(map(_is_node, listed)):
+            nodes += listed
+        elif line.strip():
+            unread.append(Unread(number, 1, line[:200]))
+    return nodes
+
+
+def _is_node(value: object) -> bool:
+    if not isinstance(value, dict) or not isinstance(value.get("at"), list):
+        return False
+    return bool(value["at"]) and isinstance(value["at"][0], str)
+
+
+def _decode(text: str) -> object:
+    try:
+        return json.loads(text)
+    except (ValueError, RecursionError):
+        return None
