@@ -5,8 +5,8 @@
 
     benchmarks/topology.py 10cda65e [--ports 10000] [--repeat 3]
 
-The cloud is the recorded Neutron cloud, copied with new IDs until it has so many ports. All its routes, rules and tables count as read,
-which is far more than the default budget of requests allows. Parsing is included.
+The cloud is the recorded Neutron cloud, copied with new IDs until it has so many ports. All its routes, rules and tables count as read.
+Parsing is included.
 """
 
 from __future__ import annotations

@@ -12,57 +12,7 @@
   when: midonet_record is not defined
   vars:
     midonet_run_hosts: "{{ midonet_api_group | default('api') }}[0]"
-    midonet_run_commands: [api.http, topology.rest, topology.neutron_copy, topology.neutron]
-
-- name: See what else the API must be asked
-  hosts: localhost:all
-  gather_facts: false
-  serial: 1
-  become: false
-  tags: [always]
-  tasks:
-    - name: Look the VMs up in Neutron's objects, or in a recent record
-      midonet.diagnostics.path:
-        record: "{{ hostvars['localhost']['ansible_facts']['midonet_run']['record'] }}"
-        state: search
-      delegate_to: localhost
-      delegate_facts: true
-      when: midonet_record is not defined
-
-    - name: End the play after the first host
-      ansible.builtin.meta: end_play
-
-- name: Search the API for the VMs
-  ansible.builtin.import_playbook: _collect_commands.yml
-  when: midonet_record is not defined
-  vars:
-    midonet_run_hosts: "{{ hostvars['localhost']['ansible_facts']['midonet_run']['hosts'] | default([]) }}"
-    midonet_run_commands: "{{ hostvars['localhost']['ansible_facts']['midonet_run']['commands'] | default([]) }}"
-
-- name: Plan what to read of the virtual topology
-  hosts: localhost:all
-  gather_facts: false
-  serial: 1
-  become: false
-  tags: [always]
-  tasks:
-    - name: Find the devices on the path
-      midonet.diagnostics.path:
-        record: "{{ hostvars['localhost']['ansible_facts']['midonet_run']['record'] }}"
-        state: way
-      delegate_to: localhost
-      delegate_facts: true
-      register: midonet_found
-      ignore_errors: true
-      when: midonet_record is not defined
-
-    - name: End the play after the first host
-      ansible.builtin.meta: end_play
-      when: midonet_found is success or midonet_found.record | mandatory('the machines were not found, for the reason above')
-
-- name: Read the path
-  ansible.builtin.import_playbook: _way.yml
-  vars: {midonet_run_round: 1}
+    midonet_run_commands: [api.http, topology.rest, topology.neutron_copy, topology.subnets, topology.rules, topology.neutron]
 
 - name: Find the machines
   hosts: localhost:all
@@ -83,10 +33,6 @@
     - name: End the play after the first host
       ansible.builtin.meta: end_play
       when: midonet_found is success or midonet_found.record | mandatory('the machines were not found, for the reason above')
-
-- name: Read what that path turned out to lack
-  ansible.builtin.import_playbook: _way.yml
-  vars: {midonet_run_round: 2}
 
 - name: Ask their hosts
   ansible.builtin.import_playbook: _collect_round_1.yml

@@ -15,18 +15,15 @@ description:
   - The playbooks C(midonet.diagnostics.locate) and C(midonet.diagnostics.trace) use this module.
 options:
   record:
-    description: The record, as returned by M(midonet.diagnostics.record). An API host must have answered.
+    description: The record, as returned by M(midonet.diagnostics.record). A host must have read the virtual topology.
     type: path
     required: true
   state:
     description:
-      - V(search) says which API hosts must be asked what, if the API's lists do not suffice to find the VMs. It copies VM addresses
-        from a record less than three minutes old, if there is one.
-      - V(way) says which routes, rules and tables the simulation needs.
-      - V(find) says which it still lacks, records which hosts to query next, and plans the opt-in tools.
+      - V(find) looks the VMs up, records which hosts to query next, and plans the opt-in tools.
       - V(show) prints where one VM is, or each hop between two, and draws them in C(trace.html).
     type: str
-    choices: [search, way, find, show]
+    choices: [find, show]
     default: find
 seealso:
   - module: midonet.diagnostics.collect

@@ -21,7 +21,7 @@ description:
 notes:
   - Runs the commands C(api.http), C(overlay.bindings), C(overlay.hosts), C(overlay.tunnel_zones), C(topology.host_bindings),
     C(topology.machines), C(topology.neutron), C(topology.neutron_copy), C(topology.rest), C(topology.rest_details),
-    C(topology.routers), C(topology.rules), C(topology.subnets).
+    C(topology.routers), C(topology.rules), C(topology.subnets), C(topology.way).
 seealso:
   - module: midonet.diagnostics.tunnel_zone_info
   - module: midonet.diagnostics.host_bindings_info

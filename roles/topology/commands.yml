@@ -48,36 +48,6 @@ commands:
     cap: 8388608
     redact: api
 
-  - id: topology.subnets
-    label: the API's list of DHCP subnets
-    describes: DHCP settings and entries of virtual bridges, within a third of midonet_api_requests and midonet_api_seconds.
-    groups: [api]
-    command: |
-      rest_login || exit
-      rest_budget $((${api_requests:-1500} / 3)) $((${api_seconds:-12} / 3))
-      bridges=$(rest_get /bridges collection.Bridge-v4 collection.Bridge-v3 | rest_ids)
-      rest_within /bridges/ID/dhcp "$bridges" collection.DhcpSubnet-v2 || exit 0
-      rest_within /bridges/ID/hosts "$(printf '%s\n' "$rest_answers" | rest_subnets)" collection.DhcpHost-v2 || exit 0
-    after: topology.rest
-    lane: slow
-    timeout: 15
-    cap: 8388608
-    redact: api
-
-  - id: topology.machines
-    label: the API's list of VM addresses
-    describes: >-
-      VM addresses and their ports on the first 500 virtual bridges. If a MAC table has forgotten a VM, also the interfaces of the first
-      500 hosts. Takes hundreds of requests.
-    groups: [api]
-    cost: heavy
-    script: machines.sh
-    after: topology.rest
-    lane: slow
-    timeout: 15
-    cap: 8388608
-    redact: api
-
   - id: topology.neutron_copy
     label: MidoNet's copy of Neutron's objects
     describes: >-
@@ -91,39 +61,33 @@ commands:
     cap: 33554432
     redact: api
 
+  - id: topology.subnets
+    label: the API's list of DHCP subnets
+    describes: DHCP settings and entries of virtual bridges, as far as the deadline allows.
+    groups: [api]
+    command: |
+      rest_login || exit
+      subnets=$(echo bridges | rest_in_time /ID collection.Bridge-v4 collection.Bridge-v3 | rest_ids |
+        rest_in_time /bridges/ID/dhcp collection.DhcpSubnet-v2)
+      [ -n "$subnets" ] || exit 0
+      printf '%s\n' "$subnets"
+      printf '%s\n' "$subnets" | rest_subnets | rest_in_time /bridges/ID/hosts collection.DhcpHost-v2
+    after: topology.rest
+    lane: slow
+    timeout: 15
+    cap: 8388608
+    redact: api
+
   - id: topology.rules
     label: the API's list of routes and rules
     describes: >-
-      Routes, load balancers, the rules of routers, security groups and ports, and the bridges' tables, most valuable first, within two
-      thirds of midonet_api_requests and midonet_api_seconds.
+      Routes, load balancers, the rules of all chains, their groups, the bridges' tables and the hosts' interfaces, as far as the deadline
+      allows.
     groups: [api]
     script: rules.sh
     after: topology.rest
     lane: slow
     timeout: 20
-    cap: 33554432
-    redact: api
-
-  - id: topology.way
-    label: the API lookup of the packet's path
-    describes: For trace and reachability_info, only the routes, rules and tables on the path of the packets in question.
-    groups: [api]
-    rounds: [2]
-    needs:
-      - way_requests
-      - way_routers
-      - way_bridges
-      - way_end_bridges
-      - way_dhcp_bridges
-      - way_balancers
-      - way_chains
-      - way_skipped_chains
-      - way_other_routers
-      - way_other_bridges
-      - way_other_chains
-    script: way.sh
-    lane: slow
-    timeout: 25
     cap: 33554432
     redact: api
 

@@ -314,7 +314,7 @@ def _rest(world: World, host: Host, api: Api, heavy: bool) -> Answers:
     printers = {"topology.rest": rest.lists, "topology.host_bindings": rest.host_bindings, "topology.subnets": rest.subnets}
     printers |= {"topology.neutron_copy": rest.neutron_copy, "topology.rules": rest.rules}
     if heavy:
-        printers |= {"topology.machines": rest.machines, "topology.rest_details": rest.details}
+        printers |= {"topology.rest_details": rest.details}
     if not _listens(world, host):
         return [(item, rest.unreachable(servers.api_port(host.generation))) for item in printers]
     if not host.api.accepts_login:

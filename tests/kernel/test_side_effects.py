@@ -59,7 +59,6 @@ PARAMETERS = {
     "watch_zookeeper_ports": 2181,
     "zookeeper_peers": "192.0.2.10:3888",
     "zookeeper_servers": "192.0.2.10:2181",
-    **{name: "none" for command in READS if command.id == "topology.way" for name in command.needs},
 }
 
 

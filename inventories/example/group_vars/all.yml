@@ -14,10 +14,6 @@ ansible_become: true
 # How much of the API's lists to keep.
 # midonet_api_bytes: 67108864
 
-# The budget for reading the routes, rules and tables of the virtual topology. Each VM takes three requests.
-# midonet_api_requests: 1500
-# midonet_api_seconds: 12
-
 # How much of the end of each log to read, and the maximum age of log entries.
 # midonet_log_bytes: 1000000
 # midonet_log_age_s: 3600

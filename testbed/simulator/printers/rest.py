@@ -16,11 +16,9 @@ Said = tuple[str, str, int]
 _LOGIN = "### login\nHTTP/1.1 200 OK\n"
 _AT_MOST = 100  # of each kind in the detailed answers
 _ZONES = _EDGES = 64
-_BRIDGES = 500
 _HOSTS = 1000
-_REQUESTS = 1500
+_REQUESTS_IN_TIME = 1000  # what a command gets through before its deadline
 _UNSET_FLAG = re.compile(r'"[A-Za-z]*":(?:false|\[\]),')
-_HOSTS_WITH_TAPS = 500
 _LINK = re.compile(r'"https?://[^"]*"')
 _PASSWORD = re.compile(r'("password":)"[^"]*"')
 _TOKEN = re.compile(r'(/tokens/|find token: )[^",} ]*')
@@ -50,33 +48,27 @@ class Client:
         return [row for identity in identities for row in self.get(path.replace("ID", str(identity)), *types)]
 
 
-class Budgeted(Client):
-    """Like the collector's rest_within and rest_rules."""
+class InTime(Client):
+    """Like the collector's rest_in_time."""
 
-    def __init__(self, api: rest.Api, requests: int) -> None:
+    def __init__(self, api: rest.Api) -> None:
         super().__init__(api)
-        self.left = requests
-        self.asked: set[str] = set()
+        self.left = _REQUESTS_IN_TIME
 
-    def within(self, template: str, identities: Iterable[object], *types: str) -> list[dict[str, object]]:
-        paths = dict.fromkeys(template.replace("ID", str(identity), 1) for identity in identities)
-        new = [path for path in paths if path not in self.asked][: self.left]
-        self.asked.update(new)
-        self.left -= len(new)
-        return [row for path in new for row in self.get(path, *types, lean=path.endswith("/rules"))]
+    def each(self, path: str, identities: Iterable[object], *types: str, lean: bool = False) -> list[dict[str, object]]:
+        reached = list(identities)[: self.left]
+        self.left -= len(reached)
+        return [row for identity in reached for row in self.get(path.replace("ID", str(identity)), *types, lean=lean)]
 
-    def rules(self, chains: Iterable[object]) -> None:
-        while chains:
-            start = len(self.text)
-            found = self.within("/chains/ID/rules", chains, "collection.Rule-v2")
-            self.text = self.text[:start] + _UNSET_FLAG.sub("", self.text[start:])
-            self.within("/ip_addr_groups/ID/ip_addrs", _values(found, "ipAddrGroup"), "collection.IpAddrGroupAddr-v1")
-            self.within("/port_groups/ID/ports", _values(found, "portGroup", "inPortGroup", "outPortGroup"), "collection.PortGroupPort-v1")
-            chains = _values(found, "jumpChainId")
+    def rules(self, chains: Iterable[object]) -> list[dict[str, object]]:
+        start = len(self.text)
+        found = self.each("/chains/ID/rules", chains, "collection.Rule-v2", lean=True)
+        self.text = self.text[:start] + _UNSET_FLAG.sub("", self.text[start:])
+        return found
 
 
-def _values(rows: Iterable[dict[str, object]], *prefixes: str) -> list[object]:
-    return [value for row in rows for field, value in row.items() if field.startswith(prefixes) and value]
+def _references(rows: Iterable[dict[str, object]], *prefixes: str) -> list[str]:
+    return sorted({str(value) for row in rows for field, value in row.items() if field.startswith(prefixes) and value})
 
 
 def _kept(path: str, status: int, media: str, body: str, lean: bool = False) -> str:
@@ -129,11 +121,11 @@ def host_bindings(api: rest.Api) -> str:
 
 def subnets(api: rest.Api) -> str:
     """topology.subnets: what DHCP announces, and to whom."""
-    client = Budgeted(api, _REQUESTS // 3)
+    client = InTime(api)
     bridges = _ids(Client(api).get("/bridges", "collection.Bridge-v4", "collection.Bridge-v3"))
-    found = [(bridge, subnet) for bridge in bridges for subnet in client.within("/bridges/ID/dhcp", [bridge], "collection.DhcpSubnet-v2")]
+    found = [(bridge, subnet) for bridge in bridges for subnet in client.each("/bridges/ID/dhcp", [bridge], "collection.DhcpSubnet-v2")]
     places = [f"{bridge}/dhcp/{subnet['subnetPrefix']}_{subnet['subnetLength']}" for bridge, subnet in found]
-    client.within("/bridges/ID/hosts", places, "collection.DhcpHost-v2")
+    client.each("/bridges/ID/hosts", places, "collection.DhcpHost-v2")
     return client.text
 
 
@@ -145,42 +137,23 @@ def neutron_copy(api: rest.Api) -> str:
 
 
 def rules(api: rest.Api) -> str:
-    """topology.rules: routes, rules and tables, most valuable first."""
-    client, unseen = Budgeted(api, _REQUESTS * 2 // 3), Client(api)
+    """topology.rules: routes, rules, groups, tables and interfaces."""
+    client, unseen = InTime(api), Client(api)
     routers = unseen.get("/routers", "collection.Router-v3", "collection.Router-v2")
-    bridges = _ids(unseen.get("/bridges", "collection.Bridge-v4", "collection.Bridge-v3"))
-    chains = sorted(map(_chain_order, unseen.get("/chains", "collection.Chain-v1")))
-    client.within("/routers/ID/routes", sorted(map(str, _ids(routers))), "collection.Route-v1")
+    client.each("/routers/ID/routes", _ids(routers), "collection.Route-v1")
     if _ids(routers, "loadBalancerId"):
         for name, kind in (("load_balancers", "LoadBalancer"), ("pools", "Pool"), ("vips", "VIP"), ("pool_members", "PoolMember")):
-            client.within("/ID", [name], f"collection.{kind}-v1")
-    client.rules([chain for kind, _owner, chain in chains if kind == "device"])
-    client.rules([chain for kind, _owner, chain in chains if kind == "group"])
-    client.within("/bridges/ID/arp_table", bridges, "collection.IP4Mac-v1")
-    client.rules([chain for kind, _owner, chain in chains if kind == "port"])
-    client.within("/bridges/ID/mac_table", bridges, "collection.MacPort-v2")
-    return client.text
-
-
-def _chain_order(chain: dict[str, object]) -> tuple[str, str, str]:
-    name = str(chain.get("name"))
-    kind = {"OS_SG": "group", "OS_PORT": "port"}.get("_".join(name.split("_")[:2]), "device")
-    owner = re.search(r"_[0-9a-f]+-[0-9a-f-]+", name)
-    return kind, owner[0] if owner else "-", str(chain["id"])
-
-
-def machines(api: rest.Api) -> str:
-    """topology.machines: where the VMs on the first bridges are, and the hosts' interfaces if a MAC table has forgotten one."""
-    client, unseen = Client(api), Client(api)
-    bridges = _ids(unseen.get("/bridges", "collection.Bridge-v4", "collection.Bridge-v3"))[:_BRIDGES]
-    found = [(bridge, one) for bridge in bridges for one in unseen.get(f"/bridges/{bridge}/dhcp", "collection.DhcpSubnet-v2")]
-    places = [f"{bridge}/dhcp/{one['subnetPrefix']}_{one['subnetLength']}" for bridge, one in found]
-    leases = client.each("/bridges/ID/hosts", places, "collection.DhcpHost-v2")
-    learned = client.each("/bridges/ID/mac_table", bridges, "collection.MacPort-v2")
-    forgotten = {row["macAddr"] for row in leases} - {row["macAddr"] for row in learned}
-    if forgotten:
-        for host in _ids(unseen.get("/hosts", "collection.Host-v3", "collection.Host-v2"))[:_HOSTS_WITH_TAPS]:
-            client.get(f"/hosts/{host}/interfaces", "collection.Interface-v1", lean=True)
+            client.each("/ID", [name], f"collection.{kind}-v1")
+    chains = _ids(unseen.get("/chains", "collection.Chain-v1"))
+    found = client.rules(chains)
+    found += client.rules(chain for chain in _references(found, "jumpChainId") if chain not in chains)
+    client.each("/ip_addr_groups/ID/ip_addrs", _references(found, "ipAddrGroup"), "collection.IpAddrGroupAddr-v1")
+    client.each("/port_groups/ID/ports", _references(found, "portGroup", "inPortGroup", "outPortGroup"), "collection.PortGroupPort-v1")
+    bridges = _ids(unseen.get("/bridges", "collection.Bridge-v4", "collection.Bridge-v3"))
+    client.each("/bridges/ID/arp_table", bridges, "collection.IP4Mac-v1")
+    client.each("/bridges/ID/mac_table", bridges, "collection.MacPort-v2")
+    hosts = _ids(unseen.get("/hosts", "collection.Host-v3", "collection.Host-v2"))
+    client.each("/hosts/ID/interfaces", hosts, "collection.Interface-v1", lean=True)
     return client.text
 
 

@@ -96,7 +96,7 @@ def test_each_host_answers_what_it_is_asked(generation: Generation, hosts: int) 
     # Everything has a printer but what is asked for one network or for two machines. Without configured servers nobody connects, and only
     # some hosts ping the servers. No simulated agent serves metadata.
     sometimes = {"agent.nova_connect", "nsdb.cassandra_connect", "underlay.ping_servers"}
-    printed = {item.id for item in items} - {"bgp.paths", "overlay.path", "topology.neutron", "topology.way"} - sometimes
+    printed = {item.id for item in items} - {"bgp.paths", "overlay.path", "topology.neutron"} - sometimes
     for name, rounds in told.items():
         for number, outputs in enumerate(rounds, start=1):
             wanted = {item.id for item in select(items, fleet.hosts[name].groups, number, params=needs)}
@@ -116,7 +116,6 @@ def test_every_item_of_the_collection_is_printed(generation: Generation) -> None
         "bgp.zebra",
         "overlay.open_vswitch",
         "overlay.path",
-        "topology.way",
         "underlay.firewalld",
         "underlay.watch",
     }

@@ -8,6 +8,7 @@ import http.server
 import threading
 from collections.abc import Iterator
 from contextlib import contextmanager
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -65,7 +66,6 @@ PRINTERS = {
     "topology.subnets": printer.subnets,
     "topology.neutron_copy": printer.neutron_copy,
     "topology.rules": printer.rules,
-    "topology.machines": printer.machines,
     "topology.rest_details": printer.details,
 }
 
@@ -76,7 +76,8 @@ def test_the_collector_gets_what_the_generator_prints(generation: Generation, tm
     # Hosts of 5.x are told apart by their packages, which this machine has not.
     printers = PRINTERS | ({"topology.host_bindings": printer.host_bindings} if generation == "legacy" else {})
     with served(api, tmp_path):
-        got = {one.item: one for one in Run([ITEMS[name] for name in printers], env={"HOME": str(tmp_path)}).answer.outputs}
+        patient = [replace(ITEMS[name], timeout_s=100) for name in printers]
+        got = {one.item: one for one in Run(patient, env={"HOME": str(tmp_path)}, deadline_s=120).answer.outputs}
     for name, printed in printers.items():
         assert (got[name].state, got[name].stderr) == ("ok", ""), name
         assert got[name].stdout.split("\n") == printed(api).split("\n"), name

@@ -72,8 +72,8 @@ COMMANDS: List[Dict[str, Any]] = [
     {'id': 'topology.routers', 'timeout_s': 15, 'cap_bytes': 8388608, 'redact': 'midonet_cli', 'scrub': ()},
     {'id': 'topology.rest', 'timeout_s': 20, 'cap_bytes': 67108864, 'redact': 'api', 'scrub': ()},
     {'id': 'topology.host_bindings', 'timeout_s': 10, 'cap_bytes': 8388608, 'redact': 'api', 'scrub': ()},
-    {'id': 'topology.subnets', 'timeout_s': 15, 'cap_bytes': 8388608, 'redact': 'api', 'scrub': ()},
     {'id': 'topology.neutron_copy', 'timeout_s': 15, 'cap_bytes': 33554432, 'redact': 'api', 'scrub': ()},
+    {'id': 'topology.subnets', 'timeout_s': 15, 'cap_bytes': 8388608, 'redact': 'api', 'scrub': ()},
     {'id': 'topology.rules', 'timeout_s': 20, 'cap_bytes': 33554432, 'redact': 'api', 'scrub': ()},
     {'id': 'underlay.system', 'timeout_s': 5, 'cap_bytes': 16384, 'redact': 'table', 'scrub': ()},
     {'id': 'underlay.ip_link', 'timeout_s': 5, 'cap_bytes': 1048576, 'redact': 'table', 'scrub': ()},
@@ -477,21 +477,25 @@ SCRIPT: str = (
     "collection.VTEP-v1 ;; esac'\n"
     'c_34=\'[ "$generation" != v5 ] || exit 0\nrest_login || exit\nrest_get /hosts collection.Host-v3 collection.Host-v2 | rest_ids | head '
     "-n 1000 |\n  rest_each /hosts/ID/ports collection.HostInterfacePort-v1'\n"
-    "c_35='rest_login || exit\nrest_budget $((${api_requests:-1500} / 3)) $((${api_seconds:-12} / 3))\nbridges=$(rest_get /bridges collecti"
-    'on.Bridge-v4 collection.Bridge-v3 | rest_ids)\nrest_within /bridges/ID/dhcp "$bridges" collection.DhcpSubnet-v2 || exit 0\nrest_within'
-    ' /bridges/ID/hosts "$(printf \'\\\'\'%s\\n\'\\\'\' "$rest_answers" | rest_subnets)" collection.DhcpHost-v2 || exit 0\'\n'
-    "c_36='rest_login && together rest_neutron '\\''rest_get /neutron/subnets'\\'' '\\''rest_get /neutron/routers'\\'''\n"
-    "c_37='rest_login || exit\nrest_budget $((${api_requests:-1500} * 2 / 3)) $((${api_seconds:-12} * 2 / 3))\nrouters=$(rest_get /routers "
-    'collection.Router-v3 collection.Router-v2)\nbridges=$(rest_get /bridges collection.Bridge-v4 collection.Bridge-v3 | rest_ids)\nchains='
-    '$(rest_get /chains collection.Chain-v1 | awk -v RS=\'\\\'\'}\'\\\'\' \'\\\'\'match($0, /"id" *: *"[0-9a-fA-F-]+"/) {\nid = substr($0, '
-    'RSTART, RLENGTH)\ngsub(/^"id" *: *"|"$/, "", id)\nkind = "device"\nif ($0 ~ /"name" *: *"OS_SG_/) kind = "group"\nif ($0 ~ /"name" *: '
-    '*"OS_PORT_/) kind = "port"\nowner = "-"\nif (match($0, /_[0-9a-f]+-[0-9a-f-]+/)) owner = substr($0, RSTART, RLENGTH)\nprint kind, owne'
-    "r, id\n}\n'\\'' | sort)\n"
-    'chains_of() { printf \'\\\'\'%s\\n\'\\\'\' "$chains" | sed -n "s/^$1 .* //p"; }\nrest_within /routers/ID/routes "$(printf \'\\\'\'%s\\'
-    'n\'\\\'\' "$routers" | rest_ids | sort)" collection.Route-v1\n[ -z "$(printf \'\\\'\'%s\\n\'\\\'\' "$routers" | rest_ids loadBalancerI'
-    'd)" ] || rest_balancers\nrest_rules "$(chains_of device)"\nrest_rules "$(chains_of group)"\nrest_within /bridges/ID/arp_table "$bridge'
-    's" collection.IP4Mac-v1\nrest_rules "$(chains_of port)"\nrest_within /bridges/ID/mac_table "$bridges" collection.MacPort-v2\nexit 0\''
-    '\n'
+    "c_35='rest_login && together rest_neutron '\\''rest_get /neutron/subnets'\\'' '\\''rest_get /neutron/routers'\\'''\n"
+    "c_36='rest_login || exit\nsubnets=$(echo bridges | rest_in_time /ID collection.Bridge-v4 collection.Bridge-v3 | rest_ids |\n  rest_in_"
+    'time /bridges/ID/dhcp collection.DhcpSubnet-v2)\n[ -n "$subnets" ] || exit 0\nprintf \'\\\'\'%s\\n\'\\\'\' "$subnets"\nprintf \'\\\'\''
+    '%s\\n\'\\\'\' "$subnets" | rest_subnets | rest_in_time /bridges/ID/hosts collection.DhcpHost-v2\'\n'
+    'c_37=\'list() {\nname=$1\nshift\necho "$name" | rest_in_time /ID "$@"\n}\n'
+    'rules_of() { rest_in_time /chains/ID/rules collection.Rule-v2 | rest_lean | sed \'\\\'\'s/"[A-Za-z]*":false,//g; s/"[A-Za-z]*":\\[\\],'
+    "//g'\\''; }\n"
+    'references() { printf \'\\\'\'%s\\n\'\\\'\' "$rules" | tr \'\\\'\',\'\\\'\' \'\\\'\'\\n\'\\\'\' | sed -n "s/.*\\"$1\\" *: *\\"\\([0-9a'
+    '-fA-F-]*\\)\\".*/\\1/p" | sort -u; }\nrest_login || exit\nrouters=$(list routers collection.Router-v3 collection.Router-v2)\nprintf \''
+    '\\\'\'%s\\n\'\\\'\' "$routers" | rest_ids | rest_in_time /routers/ID/routes collection.Route-v1\nif [ -n "$(printf \'\\\'\'%s\\n\'\\\''
+    '\' "$routers" | rest_ids loadBalancerId)" ]; then\nfor part in load_balancers:LoadBalancer pools:Pool vips:VIP pool_members:PoolMember'
+    '; do\nlist "${part%:*}" "collection.${part#*:}-v1"\ndone\nfi\nchains=$(list chains collection.Chain-v1 | rest_ids)\nrules=$(printf \''
+    '\\\'\'%s\'\\\'\' "$chains" | rules_of)\nrules=$(printf \'\\\'\'%s\\n\'\\\'\' "$rules"; { references jumpChainId; printf \'\\\'\'%s\\n'
+    '\'\\\'\' "$chains" "$chains"; } | sort | uniq -u | rules_of)\n[ -z "$rules" ] || printf \'\\\'\'%s\\n\'\\\'\' "$rules"\nreferences \''
+    "\\''ipAddrGroup[SD][a-z]*'\\'' | rest_in_time /ip_addr_groups/ID/ip_addrs collection.IpAddrGroupAddr-v1\nreferences '\\''[a-zP]*ortGro"
+    "up'\\'' | rest_in_time /port_groups/ID/ports collection.PortGroupPort-v1\nbridges=$(list bridges collection.Bridge-v4 collection.Bridg"
+    'e-v3 | rest_ids)\nprintf \'\\\'\'%s\'\\\'\' "$bridges" | rest_in_time /bridges/ID/arp_table collection.IP4Mac-v1\nprintf \'\\\'\'%s\''
+    '\\\'\' "$bridges" | rest_in_time /bridges/ID/mac_table collection.MacPort-v2\nlist hosts collection.Host-v3 collection.Host-v2 | rest_'
+    "ids | rest_in_time /hosts/ID/interfaces collection.Interface-v1 | rest_lean'\n"
     'c_38=\'uname -a\nhostname\ncat /proc/uptime\necho "uid=$(id -u)"\ncat /etc/os-release /etc/redhat-release 2>/dev/null\'\n'
     "c_39='ip -s -s -d link show || ip link show'\n"
     "c_40='ip addr show'\n"
@@ -771,24 +775,7 @@ SCRIPT: str = (
     '\' \'c_batch "$c_3"\' \'c_batch "$c_4"\'\ndone\n}\n'
     'c_in_time() {\nc_now\n[ -z "$rest_until" ] || [ "$t" -lt "$rest_until" ]\n}\n'
     'c_batch() {\n[ -z "$1" ] || c_rest GET "$1" "X-Auth-Token: $rest_token" "Accept: $rest_type" | c_answers "$1"\n}\n'
-    'rest_budget() {\nc_now\nrest_left=$1 rest_until=$((t + $2 * 100)) rest_asked=\n[ "$rest_until" -lt $((soft - 900)) ] || rest_until=$(('
-    'soft - 900))\n}\n'
-    'rest_within() {\n'
-    'c_template=$1 c_ids=$2 rest_answers=\nshift 2\nc_in_time || return 1\n'
-    'c_new=$(printf \'%s\\n\' $rest_asked -- $c_ids | awk -v template="$c_template" -v most="$rest_left" \'$0 == "--" {\nreading_ids = 1\nn'
-    'ext\n}\n!reading_ids {\nrequested[$0]\nnext\n}\n{\nat = index(template, "ID")\npath = substr(template, 1, at - 1) $0 substr(template, '
-    'at + 2)\nif (path in requested || printed >= most) next\nrequested[path]\nprinted++\nprint path\n}\n\')\n[ -n "$c_new" ] || return 1\n'
-    'rest_asked="$rest_asked $c_new"\nrest_left=$((rest_left - $(printf \'%s\\n\' "$c_new" | grep -c .)))\nrest_answers=$(printf \'%s\\n\' '
-    '"$c_new" | rest_each ID "$@")\nprintf \'%s\\n\' "$rest_answers"\n}\n'
-    'rest_rules() {\n'
-    'c_chains=$1\nwhile rest_within /chains/ID/rules "$c_chains" collection.Rule-v2 >/dev/null; do\n'
-    'c_rules=$rest_answers\nprintf \'%s\\n\' "$c_rules" | rest_lean | sed \'s/"[A-Za-z]*":false,//g; s/"[A-Za-z]*":\\[\\],//g\'\nrest_withi'
-    'n /ip_addr_groups/ID/ip_addrs "$(c_references \'ipAddrGroup[SD][a-z]*\')" collection.IpAddrGroupAddr-v1\nrest_within /port_groups/ID/p'
-    'orts "$(c_references \'[a-zP]*ortGroup\')" collection.PortGroupPort-v1\n'
-    'c_chains=$(c_references jumpChainId)\ndone\n}\n'
-    'c_references() {\nprintf \'%s\\n\' "$c_rules" | tr \',\' \'\\n\' | sed -n "s/.*\\"$1\\" *: *\\"\\([0-9a-fA-F-]*\\)\\".*/\\1/p"\n}\n'
-    'rest_balancers() {\nfor c_list in load_balancers:LoadBalancer pools:Pool vips:VIP pool_members:PoolMember; do\nrest_within /ID "${c_li'
-    'st%:*}" "collection.${c_list#*:}-v1"\ndone\n}\n'
+    'rest_in_time() {\nrest_until=$((c_limit - 900))\nif c_in_time; then rest_each "$@"; else cat >/dev/null; fi\n}\n'
     'rest_lean() {\nsed \'\ns/"hostInterfaces" *: *\\[\\({[^{}]*}[, ]*\\)*\\] *, *//g\ns/"[A-Za-z0-9]*" *: *null *, *//g\ns/"[A-Za-z0-9]*" '
     '*: *"" *, *//g\ns/, *"[A-Za-z0-9]*" *: *null//g\ns/, *"[A-Za-z0-9]*" *: *""//g\'\n}\n'
     'rest_ids() {\nawk -v RS=\'}\' -v fields="$*" \'BEGIN { n = split(fields, field, " ") }\n{\nif (match($0, /"id" *: *"[0-9a-fA-F-]+"/)) '
@@ -904,7 +891,7 @@ SCRIPT: str = (
     '500 524289\nc_run 50 500 524289\nc_run 55 500 524289\nc_run 56 500 524289\nc_run 57 500 65537 \'c_scrub "$c_sed_ini_secrets"\'\nc_run '
     '58 500 4097\nc_run 59 500 65537\nc_run 60 500 131073\nc_run 61 500 4097\nc_run 62 500 1048577\nc_run 63 500 16385\n}\n'
     'c_slow() {\nc_low\nc_run 9 1400 65537\nc_ended 9 0 33 && c_run 33 2000 67108865\nc_ended 33 0 34 && c_run 34 1000 8388609\nc_ended 33 '
-    '0 35 && c_run 35 1500 8388609\nc_ended 33 0 36 && c_run 36 1500 33554433\nc_ended 33 0 37 && c_run 37 2000 33554433\nc_run 3 1000 6553'
+    '0 35 && c_run 35 1500 33554433\nc_ended 33 0 36 && c_run 36 1500 8388609\nc_ended 33 0 37 && c_run 37 2000 33554433\nc_run 3 1000 6553'
     '7 \'c_scrub "$c_sed_ini_secrets"\'\nc_run 7 800 196609 \'c_scrub "$c_sed_ini_secrets"\'\nc_run 16 1000 262145\nc_run 17 1000 262145 \''
     'c_scrub "$c_sed_quagga_secrets"\'\nc_run 18 1000 262145\nc_run 19 1500 262145\nc_run 20 800 98305 \'c_scrub "$c_sed_quagga_secrets"\''
     '\nc_run 23 800 98305 \'c_scrub "$c_sed_ini_secrets"\'\nc_room 24 && c_run 24 1500 262145\nc_room 25 && c_run 25 2000 131073\nc_run 27 '

@@ -24,7 +24,7 @@ ARGUMENT_LIMIT = 30_000
 MARK = "MIDONET_COLLECTOR"
 
 # Optional parameters.
-OPTIONAL = ("log_bytes", "log_age_s", "api_requests", "api_seconds")
+OPTIONAL = ("log_bytes", "log_age_s")
 
 # Room in the slow lane's buffer for one command's markers and standard error.
 _FRAME_BYTES = 20_000

@@ -26,8 +26,12 @@ T = TypeVar("T")
 
 LISTS = "topology.rest"
 DETAILS = "topology.rest_details"
+RULES = "topology.rules"
+# Only in older records, where locate and trace ran them in place of RULES.
+_MACHINES = "topology.machines"
 _WAY = "topology.way"
-COMMANDS = (LISTS, "topology.host_bindings", "topology.subnets", "topology.machines", "topology.rules", _WAY, DETAILS)
+RETIRED = (_MACHINES, _WAY)
+COMMANDS = (LISTS, "topology.host_bindings", "topology.subnets", _MACHINES, RULES, _WAY, DETAILS)
 
 OK = 200
 UNAUTHORIZED = 401

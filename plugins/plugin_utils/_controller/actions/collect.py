@@ -18,6 +18,7 @@ from typing import Any
 
 from ....module_utils._host.collector import script, sources
 from ....module_utils._host.collector.command import Command, Output
+from ....module_utils._host.facts._rest import RETIRED, RULES
 from ....module_utils._host.facts.watch import COMMAND as WATCH_COMMAND
 from ....module_utils._host.facts.watch import TUNNEL_COMMAND
 from ....module_utils._host.redaction.outputs import TOO_MUCH, Pseudonymiser
@@ -340,7 +341,7 @@ def replay(source: str, host: str, commands: Iterable[Command], round_number: in
     if host not in record.hosts():
         return HostAnswer("not_reached", f"{source} does not contain this host")
     entry = record.host(host)
-    recorded = record.outputs(host)
+    recorded = _with_retired_listings(record.outputs(host))
     outputs = tuple(recorded[command.id, round_number] for command in commands if (command.id, round_number) in recorded)
     state: AnswerState = entry.state
     reason = entry.rounds.get(round_number, entry.reason)
@@ -348,3 +349,12 @@ def replay(source: str, host: str, commands: Iterable[Command], round_number: in
     if state == "partial" and round_was_complete:
         state = "complete"
     return HostAnswer(state, reason, outputs, dict(entry.clock) or None, entry.generation)
+
+
+def _with_retired_listings(recorded: Mapping[tuple[str, int], Output]) -> Mapping[tuple[str, int], Output]:
+    """An older record of locate or trace has the rules under commands that no longer exist. Replay them as today's."""
+    retired = [output for output in recorded.values() if output.item in RETIRED]
+    if not retired or (RULES, 1) in recorded:
+        return recorded
+    rules = replace(retired[0], item=RULES, round=1, stdout="\n".join(output.stdout for output in retired))
+    return {**recorded, (RULES, 1): rules}

@@ -10,7 +10,7 @@ To add a module, list it in QUERIES and in SAMPLE_HOSTS (tools/generate_info_mod
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from ipaddress import IPv4Address, IPv4Network
 from typing import Any
@@ -218,8 +218,6 @@ _TOPOLOGY_DETAILS = (
     "topology.host_bindings",
     "topology.subnets",
     "topology.rules",
-    "topology.way",
-    "topology.machines",
     "topology.neutron",
     "topology.neutron_copy",
     "topology.rest_details",
@@ -261,7 +259,7 @@ QUERIES: dict[str, InfoQuery] = {
         second_round=_ping_params,
         learns_from=("underlay.ip_addr", "underlay.ip_link", "underlay.ip_route"),
     ),
-    "topology_info": InfoQuery(("topology",), leaves_out=("topology.way",)),
+    "topology_info": InfoQuery(("topology",)),
     "tunnel_zone_info": InfoQuery(
         ("topology",),
         leaves_out=("overlay.bindings", *_TOPOLOGY_DETAILS),
@@ -363,27 +361,15 @@ class QueryRun:
             self._groups = self._host_groups
             self._commands = [command for command in commands if _runs_by_default(command, self._host_groups)]
 
-    def ask_first_round(self, later: Collection[str] = ()) -> collect.HostAnswer:
-        """Run all commands that need no parameters, except those that are left for later."""
-        answer = self._run([command for command in self._commands if not command.needs and command.id not in later], 1, {})
+    def ask_first_round(self) -> collect.HostAnswer:
+        """Run all commands that need no parameters."""
+        answer = self._run([command for command in self._commands if not command.needs], 1, {})
         return replace(answer, reason=self._pseudonymiser.scrub_text(answer.reason))
-
-    def ask_also(self, command_ids: Collection[str]) -> None:
-        """Run commands that ask_first_round() left out."""
-        self._run([replace(command, after="") for command in self._commands if command.id in command_ids], 1, {})
 
     def ask_second_round(self, params: Mapping[str, Any]) -> None:
         """Run the commands that were waiting for these parameters."""
         waiting = [command for command in self._commands if command.needs and 2 in command.rounds]
         self._run([command for command in waiting if set(command.needs) <= set(params)], 2, params)
-
-    def ask_again(self, command_id: str, params: Mapping[str, Any]) -> None:
-        """Run a command of the second round once more, and add to its output."""
-        earlier = self._outputs.pop((command_id, 2), None)
-        self._run([command for command in self._commands if command.id == command_id], 2, params)
-        outputs = list(filter(None, (earlier, self._outputs.get((command_id, 2)))))
-        if outputs:
-            self._outputs[command_id, 2] = replace(outputs[-1], stdout="\n".join(output.stdout for output in outputs))
 
     def _run(self, commands: list[Command], round_number: int, params: Mapping[str, Any]) -> collect.HostAnswer:
         if not commands:

@@ -192,7 +192,7 @@ def _switch(value: Any) -> bool:
 SECRET = "midonet_pseudonym_key"
 
 # Optional command parameters, by option name.
-OF_COMMANDS = ("midonet_log_bytes", "midonet_log_age_s", "midonet_api_requests", "midonet_api_seconds")
+OF_COMMANDS = ("midonet_log_bytes", "midonet_log_age_s")
 
 OF_EXTERNAL_TEST = ("midonet_external_address", "midonet_external_target")
 
@@ -201,6 +201,9 @@ OF_HOST = "midonet_replay"
 
 # Our own artifacts, which AWX passes to the next job as extra variables.
 _ARTIFACTS = ("midonet_outcome", "midonet_summary", "midonet_causes", "midonet_unexplained", "midonet_report")
+
+# Former options. They are accepted, so that saved commands and inventories keep working.
+_REMOVED = ("midonet_api_requests", "midonet_api_seconds")
 
 OPTIONS: dict[str, Option] = {
     option.name: option
@@ -264,18 +267,6 @@ OPTIONS: dict[str, Option] = {
         Option(
             "midonet_api_bytes", _optional_integer(100_000, 200_000_000, "a number of bytes"), None, "Bytes to keep of the API's lists."
         ),
-        Option(
-            "midonet_api_requests",
-            _optional_integer(0, 1_000_000, "a number of requests"),
-            None,
-            "Requests for the routes, rules and tables of the virtual topology; 1,500 by default.",
-        ),
-        Option(
-            "midonet_api_seconds",
-            _optional_integer(0, 3600, "a number of seconds"),
-            None,
-            "Seconds for these requests; 12 by default. Raise midonet_host_deadline by as much.",
-        ),
         Option("midonet_log_bytes", _optional_integer(1000, 100_000_000, "a number of bytes"), None, "Bytes to read from each log."),
         Option("midonet_log_age_s", _optional_integer(1, 31_536_000, "a number of seconds"), None, "Ignore older log entries."),
         Option("midonet_color", _one_of("auto", "always", "never"), "auto", "Whether to use colours."),
@@ -323,13 +314,19 @@ def refuse_unknown(extra_vars: Iterable[str], limits: Iterable[str]) -> None:
     """Raise UserError for an unknown option passed with -e."""
     known_limits = set(limits)
     for name in sorted(extra_vars):
-        if name.startswith(PREFIX) and name not in (*OPTIONS, *_ARTIFACTS):
+        if name.startswith(PREFIX) and name not in (*OPTIONS, *_ARTIFACTS, *_REMOVED):
             raise UserError(f"{name} is not an option of this collection{did_you_mean(name, OPTIONS)}")
         role = name.partition("_")[0]
         if role in ROLES and name not in known_limits and name != fail_on_of(role):
             close_matches = difflib.get_close_matches(name, sorted({*known_limits, fail_on_of(role)}), n=1, cutoff=0.85)
             if close_matches:
                 raise UserError(f"{name} is not a threshold of role {role}; did you mean {close_matches[0]}?")
+
+
+def notice_of_removed(task_vars: Mapping[str, Any]) -> str:
+    """One line about the former options that are set; empty if none is."""
+    names = [name for name in _REMOVED if name in task_vars]
+    return f"ignoring {' and '.join(names)}: the whole topology is now read from ZooKeeper" if names else ""
 
 
 def given(task_vars: Mapping[str, Any], template: Callable[[Any], Any], names: Iterable[str]) -> dict[str, Any]:

@@ -1,17 +1,14 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Look up VMs in the API's data, and show where they are or where packets between them are lost."""
+"""Look up VMs in the virtual topology, and show where they are or where packets between them are lost."""
 
 from __future__ import annotations
 
-import contextlib
 import secrets
-import time
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 from itertools import chain
-from pathlib import Path
 from typing import Any
 
 from ....module_utils._host.collector.command import is_word
@@ -34,40 +31,28 @@ from .errors import UserError
 _OPTIONS = ("midonet_vm", "midonet_from", "midonet_to", "midonet_service", "midonet_color", "midonet_fail_on", "midonet_accept_incomplete")
 # The opt-in tools, each with the playbooks that run it.
 _TOOLS = {"probe": ("trace",), "capture": ("trace",), "mm_trace": ("trace",), "debug_minutes": ("locate", "trace")}
-_LIST_COMMANDS = ("api.http", "topology.rest", "topology.neutron_copy", "topology.neutron")
-# Without Neutron, mapping addresses to ports takes hundreds of requests. It rarely changes; bindings and rules are always read again.
-_ADDRESS_COMMANDS = ("topology.subnets", "topology.machines")
 _FIREWALL_CHECK = "underlay.firewall.ports"
 _NEUTRON_SYNC_CHECK = "topology.sync"
-_REUSE_S = 180
-_RECORDS_SEARCHED = 10  # for addresses to reuse
 _ANSWERED = ("complete", "partial")
 _OUTCOME_OF_PATH = {"works": "healthy", "broken": "faults", "unknown": "incomplete"}
 
 
 class ActionModule(FleetAction):
-    """Four steps: search, way and find after the API's lists were read, and show after the hosts of the VMs were asked."""
+    """Two steps: find after the topology was read, and show after the hosts of the VMs were asked."""
 
     def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         options = public.read(task_vars, self.template, (*_OPTIONS, *(public.PREFIX + name for name in _TOOLS)))
         record = common.open_record(arguments.get("record"))
         kind = "locate" if options["vm"] else "trace"
         names = vm_names(kind, options)
-        state = arguments.get("state", "find")
-        if state == "search":
-            return self._search(record, names)
-        api_host, topology = _topology(record)
+        _reader, topology = _topology(record)
         endpoints = _resolve_endpoints(topology, names)
         addresses = {host: record.host(host).address for host in record.hosts()}
-        if state == "way":
-            way = trace.way_params(VirtualTopology(topology), endpoints, _service(options))
-            return _pass_on(record, way=way, way_hosts=[api_host] if way else [])
-        if state == "find":
-            way = trace.further_params(VirtualTopology(topology), endpoints, _service(options), _requests_for_way(record, api_host))
+        if arguments.get("state", "find") == "find":
             # Traffic is only followed between taps and uplinks.
             followed = list(filter(trace.has_attachment, endpoints))
             attachments = [_attachments_in_inventory(topology, endpoint, addresses) for endpoint in followed]
-            return _pass_on(record, way=way, way_hosts=[api_host] if way else [], **self._plan(record, followed, attachments, options))
+            return _pass_on(record, **self._plan(record, followed, attachments, options))
         hosts = [trace.find_inventory_name(endpoint, topology, addresses) for endpoint in endpoints]
         if kind == "locate":
             return self._locate(record, topology, endpoints[0], hosts[0], options)
@@ -86,35 +71,6 @@ class ActionModule(FleetAction):
             self._announce(", ".join(hosts), t("tool.ping"))
             record.update_manifest({"probe": not self._task.check_mode})
         return {"hosts": hosts, "tools": self._plan_tools(attachments, options)}
-
-    def _search(self, record: Record, names: Sequence[str]) -> dict[str, Any]:
-        """Choose the API hosts and the commands that are still needed to find the VMs. So far only one API host was asked."""
-        try:
-            api_host, topology = _topology(record)
-        except UserError:
-            others = [host for host in _api_hosts(record) if not _was_asked(record, host)]
-            return _pass_on(record, hosts=others, commands=[*_LIST_COMMANDS, *_ADDRESS_COMMANDS])
-        is_done = not trace.needs_address_search(topology, names) or self._reuse(record, api_host, names)
-        return _pass_on(record, hosts=[] if is_done else [api_host], commands=list(_ADDRESS_COMMANDS))
-
-    def _reuse(self, record: Record, api_host: str, names: Sequence[str]) -> bool:
-        """Copy VM addresses from a recent record that has these VMs. Returns whether there was one."""
-        newest_first = sorted(record.path.parent.iterdir(), reverse=True)
-        for path in newest_first[:_RECORDS_SEARCHED]:
-            with contextlib.suppress(OSError, RecordError, UserError, trace.EndpointNotFound):
-                earlier = _open_if_reusable(path, record, api_host)
-                if earlier is None:
-                    continue
-                _host, topology = _topology(earlier)
-                endpoints = [trace.resolve_endpoint(topology, name) for name in names]
-                if any(_needs_fresh_lookup(endpoint) for endpoint in endpoints):
-                    return False
-                outputs = [output for output in earlier.outputs(api_host).values() if output.item in _ADDRESS_COMMANDS]
-                record.write_answer(api_host, earlier.host(api_host).groups, 1, "complete", "", outputs)
-                record.update_manifest({"reused": path.name})
-                self.note(f"VM addresses are reused from {display.short_path(path)}")
-                return True
-        return False
 
     def _plan_tools(self, attachments: Sequence[Sequence[trace.Attachment]], options: Mapping[str, Any]) -> dict[str, Any]:
         """Announce the opt-in tools. Returns their commands and parameters by host; none in check mode."""
@@ -257,26 +213,6 @@ def _attachments_in_inventory(
     ]
 
 
-def _open_if_reusable(path: Path, current: Record, api_host: str) -> Record | None:
-    """The record at `path`, if it is a recent locate or trace that looked up the addresses itself, on the same API host."""
-    if path == current.path:
-        return None
-    age_s = time.time() - (path / "hosts").stat().st_mtime
-    if age_s > _REUSE_S:
-        return None
-    earlier = Record.open(path)
-    if "path" not in earlier.manifest or earlier.manifest.get("reused"):
-        return None
-    if _api_hosts(earlier).get(api_host, "") != _api_hosts(current)[api_host]:
-        return None
-    return earlier if ("topology.machines", 1) in earlier.outputs(api_host) else None
-
-
-def _needs_fresh_lookup(endpoint: trace.ResolvedEndpoint) -> bool:
-    """Whether an earlier record shows a problem with this VM, or lacks its MAC address."""
-    return bool(endpoint["troubles"]) or (endpoint["kind"] == "vm" and not endpoint["mac"])
-
-
 def _pass_on(record: Record, **facts: Any) -> dict[str, Any]:
     """A result that passes facts on to the next plays."""
     return {"record": str(record.path), "ansible_facts": {"midonet_run": {"record": str(record.path), **facts}}}
@@ -297,12 +233,6 @@ def _notes(tool_results: Mapping[str, trace.ToolResults], diagnosis: Mapping[str
 def _api_hosts(record: Record) -> dict[str, str | None]:
     """The addresses of the API hosts, by name."""
     return {host: record.host(host).address for host in record.hosts() if "api" in record.host(host).groups}
-
-
-def _requests_for_way(record: Record, api_host: str) -> int:
-    """How many requests the first call of topology.way has made, with its login."""
-    output = record.outputs(api_host).get(("topology.way", 1))
-    return sum(line.startswith("### ") for line in output.stdout.splitlines()) if output else 0
 
 
 def _was_asked(record: Record, host: str) -> bool:

@@ -51,11 +51,7 @@ _CHAIN_NAME = re.compile(r"(?P<prefix>[A-Z0-9_]+)_(?P<owner>[0-9a-f-]{36})(?P<su
 
 
 class NotSimulated(Exception):
-    """The simulation cannot go on. The message is a clause that says why. unread: the API path that it would need, if that is why."""
-
-    def __init__(self, message: str, unread: str = "") -> None:
-        super().__init__(message)
-        self.unread = unread
+    """The simulation cannot go on. The message is a clause that says why."""
 
 
 def group_by(objects: Iterable[T] | None, key: Callable[[T], str | None]) -> dict[str, list[T]]:
@@ -114,16 +110,12 @@ class VirtualTopology:
         """Whether the list at this path of the API was read in full."""
         return path in self._complete
 
-    @property
-    def lists_read(self) -> int:
-        return len(self._complete)
-
     def has_rules_of(self, chain: str | None) -> bool:
         return self.was_read(f"/chains/{chain}/rules")
 
     def _require(self, path: str, what: str) -> None:
         if not self.was_read(path):
-            raise NotSimulated(f"{what} could not be read in full, or lay beyond the budget of requests ({path})", path)
+            raise NotSimulated(f"{what} could not be read in full ({path})")
 
     def port(self, port_id: str | None) -> Port:
         """Raises NotSimulated if the port is not listed."""
@@ -222,7 +214,7 @@ class VirtualTopology:
     def balancers(self) -> Balancers:
         """Raises NotSimulated if a list was not read in full."""
         if self.facts["load_balancers"] is None:
-            raise NotSimulated("the lists of load balancers could not be read in full", "/load_balancers")
+            raise NotSimulated("the lists of load balancers could not be read in full")
         return self.facts["load_balancers"]
 
     @cached_property

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 from collections import deque
+from collections.abc import Iterator
 from contextlib import suppress
 
 from ..network.endpoint import Endpoint
@@ -41,17 +42,17 @@ def neighbours(topology: VirtualTopology, device: str) -> list[str]:
     return [str(peer["device"]) for peer in peers if peer]
 
 
-def shortest_paths(topology: VirtualTopology, start: str) -> dict[str, list[str]]:
-    """For each device that links lead to from `start`, nearest first: the devices on the path, both ends included. Raises NotSimulated."""
-    paths = {start: [start]}
+def _nearest_first(topology: VirtualTopology, start: str) -> Iterator[str]:
+    """`start`, and each device that links lead to from there. Raises NotSimulated."""
+    seen = {start}
     pending = deque([start])
     while pending:
         device = pending.popleft()
+        yield device
         for neighbour in neighbours(topology, device):
-            if neighbour not in paths:
-                paths[neighbour] = [*paths[device], neighbour]
+            if neighbour not in seen:
+                seen.add(neighbour)
                 pending.append(neighbour)
-    return paths
 
 
 def is_uplink(port: Port) -> bool:
@@ -61,7 +62,7 @@ def is_uplink(port: Port) -> bool:
 
 def nearest_uplinks(topology: VirtualTopology, device: str | None) -> list[Port]:
     """The uplinks of the nearest router that has any; all uplinks if no link leads to one. Raises NotSimulated."""
-    for reached in shortest_paths(topology, device or ""):
+    for reached in _nearest_first(topology, device or ""):
         uplinks = list(filter(is_uplink, topology.ports_of(reached)))
         if uplinks:
             return uplinks

@@ -29,10 +29,9 @@ from .endpoints.resolve import (
     find_inventory_name,
     has_attachment,
     labels_by_id,
-    needs_address_search,
     resolve_endpoint,
 )
-from .expected import further_params, simulate_basic_needs, way_params
+from .expected import simulate_basic_needs
 from .localize.loss_reason import AGENT_CHECKS, LossReason
 from .observe.attachment import Attachment, find_attachments
 from .observe.probes import can_probe
@@ -55,16 +54,13 @@ __all__ = [
     "downgrade_silence_without_probes",
     "find_attachments",
     "find_inventory_name",
-    "further_params",
     "has_attachment",
     "labels_by_id",
     "match_causes",
-    "needs_address_search",
     "plan_tools",
     "read_tool_results",
     "render_expectation",
     "render_result",
     "resolve_endpoint",
     "simulate_basic_needs",
-    "way_params",
 ]

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import NamedTuple
@@ -15,7 +14,6 @@ from ..network.service import Service
 from ..topology import reachability
 from ..topology.index import VirtualTopology
 from ..topology.reachability import Answer, Decider, Decision, Endpoint, Narration, Question, Reachability
-from ..topology.reachability.way import REQUESTS_PER_QUESTION, Params
 from .endpoints.resolve import ResolvedEndpoint, resolve_endpoint
 
 # The ports that are simulated if only the protocol is known.
@@ -141,28 +139,3 @@ def _basic_destinations(topology: VirtualTopology, vm: ResolvedEndpoint) -> list
 def simulate_basic_needs(topology: VirtualTopology, vm: ResolvedEndpoint) -> list[Expectation]:
     """Whether a VM gets DHCP and metadata, and can ping the outside; empty for an endpoint that is no VM."""
     return [PathSimulator(topology, vm, destination).simulate(Traffic(Service(ICMP))) for destination in _basic_destinations(topology, vm)]
-
-
-def _build_questions(topology: VirtualTopology, endpoints: Sequence[ResolvedEndpoint], service: Service) -> list[Question]:
-    """The question of a trace (two endpoints), or those about a VM's basic needs (one)."""
-    source = endpoints[0]
-    destinations = endpoints[1:] or _basic_destinations(topology, source)
-    return [build_question(topology, source, destination, Traffic(service)) for destination in destinations]
-
-
-def way_params(topology: VirtualTopology, endpoints: Sequence[ResolvedEndpoint], service: Service) -> Params:
-    """The parameters of the command topology.way for a trace (two endpoints) or for locate (one); empty if there is nothing to simulate."""
-    questions = _build_questions(topology, endpoints, service)
-    if not questions:
-        return {}
-    # The questions of locate share most of their path, and so their budget.
-    return {**reachability.way_params(topology, questions), "way_requests": str(REQUESTS_PER_QUESTION)}
-
-
-def further_params(topology: VirtualTopology, endpoints: Sequence[ResolvedEndpoint], service: Service, requests_made: int) -> Params:
-    """The same for a second call, within what the first has left of the budget; empty if nothing more is needed."""
-    params = reachability.further_params(topology, _build_questions(topology, endpoints, service))
-    requests_left = REQUESTS_PER_QUESTION - requests_made
-    if params is None or requests_left <= 0:
-        return {}
-    return {**params, "way_requests": str(requests_left)}

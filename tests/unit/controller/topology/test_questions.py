@@ -163,14 +163,6 @@ def test_the_router_option_of_a_lease_counts_only_while_dhcp_is_enabled(enabled,
     assert next_hop(topology, end(topology, "web1"), "192.0.2.7") == gateway
 
 
-@pytest.mark.parametrize(("source", "neighbour", "stranger"), [("tool1", "web1", "app1"), ("app2", "app1", "web1")])
-def test_of_two_ports_with_one_address_that_on_the_senders_network_is_read(source, neighbour, stranger):
-    topology = recorded_cloud.topology()
-    chains = reachability.way_params(topology, [Question(end(topology, source), end(topology, "10.0.1.11"))])["way_chains"]
-    assert topology.ports[uuid(f"port:{neighbour}")]["out_filter"] in chains
-    assert topology.ports[uuid(f"port:{stranger}")]["out_filter"] not in chains
-
-
 INGRESS = f"OS_SG_{uuid('sg:db')}_INGRESS"
 
 

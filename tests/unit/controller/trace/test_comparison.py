@@ -281,14 +281,6 @@ def test_a_load_balancer_is_no_router_and_no_uplink() -> None:
     }
 
 
-def test_the_tables_are_only_searched_for_vms_that_neutron_does_not_know() -> None:
-    bodies = {path: body for path, body in recorded_cloud.listings().items() if "/dhcp" not in path and "_table" not in path}
-    assert not trace.needs_address_search(recorded_cloud.topology_of(bodies).facts, ["web1", "misspelt"])
-    bodies["/neutron/ports"] = [port for port in bodies["/neutron/ports"] if port["name"] != "tool1"]
-    topology = recorded_cloud.topology_of(bodies).facts
-    assert [trace.needs_address_search(topology, [name]) for name in ("web1", "external", "10.0.1.30")] == [False, False, True]
-
-
 def test_the_drawing_has_the_virtual_devices_above_the_hosts() -> None:
     page = path_html(
         [trace.resolve_endpoint(recorded_cloud.topology().facts, name) for name in ("web1", "db1")], traced(lost_in_tunnel), [], []

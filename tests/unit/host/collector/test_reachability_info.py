@@ -13,18 +13,18 @@ from ansible_collections.midonet.diagnostics.plugins.modules import reachability
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import collect, reachability_info
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.errors import UserError
 from support import Run
-from test_topology_budget import cloud
+from test_topology_fallback import cloud
 
 
 @pytest.fixture
 def ask(tmp_path, monkeypatch):
     def in_a_local_shell(_action, _task_vars, _host, commands, round_number, params, _options):
-        commands = [replace(command, after="") for command in commands if command.id != "api.http"]
-        outputs = Run(commands, env={"HOME": str(tmp_path)}, params=params).answer.outputs
+        commands = [replace(command, after="", timeout_s=100) for command in commands if command.id != "api.http"]
+        outputs = Run(commands, env={"HOME": str(tmp_path)}, params=params, deadline_s=120).answer.outputs
         return collect.HostAnswer("complete", outputs=tuple(replace(output, round=round_number) for output in outputs))
 
-    def ask_module(*questions, variant="healthy", **variables):
-        task_vars = {"inventory_hostname": "api1", "group_names": ["api"], **variables}
+    def ask_module(*questions, variant="healthy"):
+        task_vars = {"inventory_hostname": "api1", "group_names": ["api"]}
         given = [dict(zip(("from", "to", "service"), question, strict=True)) for question in questions]
         with cloud(tmp_path, variant):
             return reachability_info.answer(SimpleNamespace(template=lambda value: value), {"questions": given}, task_vars)["questions"]
@@ -50,11 +50,6 @@ def test_a_lost_rule_is_named(ask):
     [question] = ask(("external", "203.0.113.21", "tcp/80"), variant="rule-missing")
     decision = question["answers"][0]["decision"]
     assert (decision["kind"], decision["is_fault"]) == ("security group rule", True)
-
-
-def test_what_lies_beyond_the_budget_is_undecided(ask):
-    [question] = ask(("web1", "db1", "tcp/5432"), midonet_api_requests=3)
-    assert (question["undecided"], question["answers"][0]["verdict"]) == (["web1"], "unknown")
 
 
 @pytest.mark.parametrize(

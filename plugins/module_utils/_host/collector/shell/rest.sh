@@ -157,7 +157,7 @@ rest_each() {
   done
 }
 
-# c_in_time: whether the time of rest_budget, if it was called, is not up yet.
+# c_in_time: whether rest_each may go on. Only rest_in_time sets a limit.
 c_in_time() {
   c_now
   [ -z "$rest_until" ] || [ "$t" -lt "$rest_until" ]
@@ -168,54 +168,11 @@ c_batch() {
   [ -z "$1" ] || c_rest GET "$1" "X-Auth-Token: $rest_token" "Accept: $rest_type" | c_answers "$1"
 }
 
-#:: rest_budget
-# rest_budget REQUESTS SECONDS: limit rest_within. Time is up well before the host's deadline, because a batch that has begun is finished.
-rest_budget() {
-  c_now
-  rest_left=$1 rest_until=$((t + $2 * 100)) rest_asked=
-  [ "$rest_until" -lt $((soft - 900)) ] || rest_until=$((soft - 900))
-}
-
-#:: rest_within
-# rest_within PATH "ID…" TYPE…: rest_each within the budget, and no path twice. The responses are also left in $rest_answers. Returns 1 if
-# nothing was requested. It counts in variables, so it must not run in a pipeline.
-rest_within() {
-  c_template=$1 c_ids=$2 rest_answers=
-  shift 2
-  c_in_time || return 1
-  c_new=$(printf '%s\n' $rest_asked -- $c_ids | awk -v template="$c_template" -v most="$rest_left" "$(include programs/new_paths.awk)")
-  [ -n "$c_new" ] || return 1
-  rest_asked="$rest_asked $c_new"
-  rest_left=$((rest_left - $(printf '%s\n' "$c_new" | grep -c .)))
-  rest_answers=$(printf '%s\n' "$c_new" | rest_each ID "$@")
-  printf '%s\n' "$rest_answers"
-}
-
-#:: rest_rules
-# rest_rules "CHAIN…": the rules of these chains and of those that they jump to, and the members of the groups that they match on.
-rest_rules() {
-  c_chains=$1
-  while rest_within /chains/ID/rules "$c_chains" collection.Rule-v2 >/dev/null; do
-    c_rules=$rest_answers
-    # Most of a rule is fields that are not set.
-    printf '%s\n' "$c_rules" | rest_lean | sed 's/"[A-Za-z]*":false,//g; s/"[A-Za-z]*":\[\],//g'
-    rest_within /ip_addr_groups/ID/ip_addrs "$(c_references 'ipAddrGroup[SD][a-z]*')" collection.IpAddrGroupAddr-v1
-    rest_within /port_groups/ID/ports "$(c_references '[a-zP]*ortGroup')" collection.PortGroupPort-v1
-    c_chains=$(c_references jumpChainId)
-  done
-}
-
-# c_references FIELD: the IDs in the fields of $c_rules whose names match this pattern.
-c_references() {
-  printf '%s\n' "$c_rules" | tr ',' '\n' | sed -n "s/.*\"$1\" *: *\"\([0-9a-fA-F-]*\)\".*/\1/p"
-}
-
-#:: rest_balancers
-# rest_balancers: the four lists that make up load balancers.
-rest_balancers() {
-  for c_list in load_balancers:LoadBalancer pools:Pool vips:VIP pool_members:PoolMember; do
-    rest_within /ID "${c_list%:*}" "collection.${c_list#*:}-v1"
-  done
+#:: rest_in_time
+# rest_in_time PATH TYPE…: rest_each until the command's deadline is near. The margin is wide, because a batch that has begun is finished.
+rest_in_time() {
+  rest_until=$((c_limit - 900))
+  if c_in_time; then rest_each "$@"; else cat >/dev/null; fi
 }
 
 #:: rest_lean

@@ -158,7 +158,7 @@ def _why_unknown(fleet: Fleet, host: Host, endpoint: Endpoint, offers: _Offers |
     if offers is None:
         return fleet.topology_reason or f"{_SUBNETS} returned no subnets"
     if not has_all_subnets:
-        return f"{_SUBNETS} did not cover all bridges; raise midonet_api_requests and midonet_api_seconds"
+        return "the DHCP settings of some bridges were not read"
     if _default_mtu(host, endpoint) is None:
         cause = host.reason("agent") or "dhcp_mtu is not configured"
         return f"the agent's DHCP MTU is unknown: {cause}"

@@ -8,9 +8,6 @@
     narrate(topology, answer.round_trip)    # the steps of the request and of its reply, as sentences
 
 question   who asks whom: vm(), address(), outside(), DHCP, METADATA
-way        way_params(): what the command topology.way must read for some questions, given only the lists of topology.rest and
-           topology.neutron_copy. Without it, or topology.rules, the verdict is "unknown" and says what was not read.
-           further_params(): for one more call, if the packet took an unexpected path; rounds 1 and 2 can each hold one.
 round_trip does what the two endpoints would do (ARP, request, reply); each outcome is a RoundTrip
 next_hop   the routes that a VM is presumed to have
 decision   names the deciding object
@@ -25,7 +22,6 @@ from .decision import Decider, Decision
 from .narration import Line, Narration, narrate
 from .question import Question, vm
 from .round_trip import Answer, Reachability, RoundTrip, ask
-from .way import further_params, way_params
 
 __all__ = [
     "DHCP",
@@ -43,9 +39,7 @@ __all__ = [
     "Service",
     "address",
     "ask",
-    "further_params",
     "narrate",
     "outside",
     "vm",
-    "way_params",
 ]

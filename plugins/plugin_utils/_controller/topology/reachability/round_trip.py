@@ -43,7 +43,6 @@ class RoundTrip:
     reply      None if the request does not arrive
     arrival    where the request leaves the virtual topology, with its last headers
     decision   why it is blocked or unknown
-    unread     the API path without which it is unknown
     """
 
     verdict: Reachability
@@ -52,7 +51,6 @@ class RoundTrip:
     arrival: Ending | None = None
     decision: Decision | None = None
     conditions: tuple[str, ...] = ()
-    unread: str = ""
 
 
 @dataclass(frozen=True)
@@ -71,7 +69,7 @@ def ask(topology: VirtualTopology, question: Question, world: World | None = Non
     try:
         round_trips = tuple(conversation.round_trips())
     except NotSimulated as error:
-        round_trips = (replace(_unknown(str(error)), unread=error.unread),)
+        round_trips = (_unknown(str(error)),)
     except MalformedAddress as error:
         round_trips = (_unknown(f"{str(error)[:60]!r} is not an address"),)
     order = (Reachability.BLOCKED, Reachability.UNKNOWN, Reachability.REACHES)
@@ -338,7 +336,7 @@ class _Conversation:
         if self._misses_unbound(outcomes[-1], goal):
             ending = Ending(Disposition.DROPPED, ending.packet, ending.device, goal.port, DropReason.PORT_UNPLUGGED)
         if ending.disposition is Disposition.NOT_SIMULATED:
-            return replace(_unknown(ending.detail, request, reply), conditions=conditions, unread=ending.unread)
+            return replace(_unknown(ending.detail, request, reply), conditions=conditions)
         if ending.disposition is Disposition.DROPPED:
             decision = self.decider.explain_drop(ending, outcomes, goal)
         elif ending.port and ending.port == goal.port:

@@ -80,7 +80,6 @@ class Ending:
     port    UUID of the port that it was passing; None inside a device
     rule    the rule that dropped it
     detail  what the reason is about (the missing chain, the next hop), or why it was not simulated
-    unread  the API path without which it could not be simulated
     """
 
     disposition: Disposition
@@ -90,7 +89,6 @@ class Ending:
     reason: DropReason | None = None
     rule: Rule | None = None
     detail: str = ""
-    unread: str = ""
 
 
 class Binding(NamedTuple):

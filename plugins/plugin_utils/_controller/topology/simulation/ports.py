@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import replace
 from functools import partial
 
 from ...network.packet import IPV6, PROHIBITED
@@ -26,7 +25,7 @@ def run_to_end(walk: Walk, go: Callable[[], list[Ending]]) -> list[Ending]:
     except Stop as stop:
         return [stop.ending]
     except NotSimulated as error:
-        return [replace(walk.ending(Disposition.NOT_SIMULATED, detail=str(error)), unread=error.unread)]
+        return [walk.ending(Disposition.NOT_SIMULATED, detail=str(error))]
     except MalformedAddress as error:
         return [walk.ending(Disposition.NOT_SIMULATED, detail=f"a listing has {str(error)[:60]!r} in place of an address")]
 

@@ -98,25 +98,6 @@ def has_attachment(endpoint: ResolvedEndpoint) -> bool:
     return endpoint["kind"] in ("vm", "outside")
 
 
-def needs_address_search(topology: Topology, names: Iterable[str]) -> bool:
-    """Whether the DHCP entries and MAC tables of all networks must be read to resolve these names. With Neutron's ports they need not."""
-    if _neutron_has_all_ports(topology):
-        return False
-    try:
-        endpoints = [resolve_endpoint(topology, name) for name in names]
-    except EndpointNotFound:
-        return True
-    # An address that Neutron does not know may be that of a VM which was made without it.
-    return any(endpoint["addresses"] if endpoint["outside"] else endpoint["kind"] == "vm" and not endpoint["mac"] for endpoint in endpoints)
-
-
-def _neutron_has_all_ports(topology: Topology) -> bool:
-    """Whether Neutron has a port for every bound port of a bridge."""
-    neutron_ports = {port["id"] for port in _neutron_objects(topology)["ports"] or ()}
-    bound = {port["vif"] or port["id"] for port in topology["all_ports"] or () if port["kind"] == "bridge" and port["host_id"]}
-    return bool(neutron_ports) and bound <= neutron_ports
-
-
 def _describe_cloud_address(topology: Topology, address: str) -> str:
     """What an address is, if it is a router's or lies behind an extra route; else empty."""
     virtual = VirtualTopology(topology)

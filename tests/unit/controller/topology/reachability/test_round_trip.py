@@ -71,7 +71,7 @@ def test_what_the_api_does_not_tell_is_unknown():
         assert (answer.verdict.value, "was not simulated" in answer.summary, reason in answer.summary) == ("unknown", True, True)
     for path in ("/routers/r/routes", "/ports"):
         cloud.unread = {path}
-        assert cloud.ask("web", "db").round_trip.unread == path
+        assert f"({path})" in cloud.ask("web", "db").summary
 
 
 def test_traffic_from_outside_enters_by_each_active_uplink():

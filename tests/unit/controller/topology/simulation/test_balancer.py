@@ -115,4 +115,4 @@ def test_each_member_is_an_outcome(cloud, parts):
 
 def test_unread_balancers_are_not_taken_for_none(cloud):
     cloud.routers["r"]["load_balancer"] = "lb"
-    assert cloud.send("web", routed()).endings[0].unread == "/load_balancers"
+    assert "load balancers could not be read" in cloud.send("web", routed()).endings[0].detail

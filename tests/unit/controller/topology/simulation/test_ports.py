@@ -151,7 +151,8 @@ def test_a_device_that_is_not_listed_is_not_simulated(cloud):
 def test_an_unread_list_is_named(cloud):
     cloud.unread.add("/routers/r/routes")
     outcome = cloud.send("web", routed())
-    assert (outcome.disposition, outcome.endings[0].unread) == (Disposition.NOT_SIMULATED, "/routers/r/routes")
+    assert outcome.disposition is Disposition.NOT_SIMULATED
+    assert "(/routers/r/routes)" in outcome.endings[0].detail
 
 
 def test_a_malformed_address_in_a_listing_is_not_simulated(cloud):

@@ -1,0 +1,76 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The commands that read the virtual topology from the API, in a real shell against the recorded Neutron cloud."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator
+from contextlib import AbstractContextManager, contextmanager
+from dataclasses import replace
+
+import pytest
+import recorded_api
+import recorded_cloud
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit
+from recorded_cloud import uuid
+from support import Run, available_shells
+
+COMMANDS = {command.id: command for command in recorded_cloud.COMMANDS}
+FALLBACK = ("topology.rest", "topology.neutron_copy", "topology.subnets", "topology.rules")
+
+
+@contextmanager
+def serving(home, bodies: dict) -> Iterator[list]:
+    """Serves the listings, and gives the list of requests."""
+    with recorded_api.api("midonet-5.6.0", home) as server:
+        for path, body in bodies.items():
+            server.answers[path] = (200, "application/json", json.dumps(body, separators=(",", ":")).encode())
+        yield server.asked
+
+
+def cloud(home, variant: str = "healthy") -> AbstractContextManager[list]:
+    return serving(home, recorded_cloud.listings(variant))
+
+
+def run(home, command_ids, timeout_s=100, **options) -> list:
+    """The commands run at a low priority, so on a busy machine they need more time than their own timeouts give."""
+    commands = [replace(COMMANDS[command_id], timeout_s=timeout_s, after="") for command_id in command_ids]
+    outputs = Run(commands, env={"HOME": str(home)}, deadline_s=120, **options).answer.outputs
+    assert [(output.state, output.stderr) for output in outputs] == [("ok", "")] * len(outputs)
+    return list(Pseudonymiser(b"key").scrub_all(outputs, COMMANDS.values(), 30))
+
+
+@pytest.mark.parametrize("shell", available_shells())
+def test_all_that_the_audit_needs_is_read_and_no_path_twice(tmp_path, shell):
+    with cloud(tmp_path, "rule-missing") as asked:
+        topology = recorded_cloud.from_outputs(run(tmp_path, FALLBACK, shell=shell))
+    assert audit.problems(topology) == audit.problems(recorded_cloud.topology("rule-missing"))
+    assert all(topology.was_read(f"/chains/{chain}/rules") for chain in topology.chain_names)
+    details = [path for _method, path, _accept in asked if path.endswith(("/rules", "/ip_addrs", "_table"))]
+    assert len(details) == len(set(details))
+
+
+def test_a_chain_that_was_made_after_the_listing_is_not_missing(tmp_path):
+    bodies = recorded_cloud.listings()
+    new = next(chain for chain in bodies["/chains"] if chain["name"] == f"OS_SG_{uuid('sg:db')}_INGRESS")
+    bodies["/chains"].remove(new)
+    with serving(tmp_path, bodies):
+        topology = recorded_cloud.from_outputs(run(tmp_path, FALLBACK))
+    assert not topology.is_missing(new["id"])
+
+
+def test_a_cloud_that_is_too_large_is_read_until_the_deadline(tmp_path):
+    bodies = recorded_cloud.listings()
+    bodies["/chains"] += [{"id": f"{number:08x}-0000-4000-8000-000000000000", "name": "more"} for number in range(30_000)]
+    with serving(tmp_path, bodies) as asked:
+        run(tmp_path, ["topology.rules"], timeout_s=14)
+    assert 0 < sum(path.endswith("/rules") for _method, path, _accept in asked) < 30_000
+    assert not any(path.endswith("_table") for _method, path, _accept in asked)
+
+
+def test_no_time_means_no_requests(tmp_path):
+    with cloud(tmp_path) as asked:
+        run(tmp_path, ["topology.subnets", "topology.rules"], timeout_s=8)
+    assert [path for method, path, _accept in asked if method == "GET"] == []
