@@ -14,6 +14,9 @@
   ansible.builtin.import_playbook: _collect_round_1.yml
   vars: {midonet_run_hosts: "{{ hostvars['localhost']['ansible_facts']['midonet_run']['hosts'] | default([]) }}"}
 
+- name: Read the topology
+  ansible.builtin.import_playbook: _topology.yml
+
 - name: Collect, round 2
   ansible.builtin.import_playbook: _collect_round_2.yml
   vars: {midonet_run_hosts: "{{ hostvars['localhost']['ansible_facts']['midonet_run']['hosts'] | default([]) }}"}

@@ -10,6 +10,9 @@
 - name: Collect, round 1
   ansible.builtin.import_playbook: _collect_round_1.yml
 
+- name: Read the topology
+  ansible.builtin.import_playbook: _topology.yml
+
 - name: Wait
   hosts: "{{ hostvars['localhost']['ansible_facts']['midonet_run']['awaited'] | default([]) or '!all' }}"
   gather_facts: false

@@ -13,6 +13,9 @@
 - name: Collect, round 1
   ansible.builtin.import_playbook: _collect_round_1.yml
 
+- name: Read the topology
+  ansible.builtin.import_playbook: _topology.yml
+
 - name: Collect, round 2
   ansible.builtin.import_playbook: _collect_round_2.yml
 

@@ -22,3 +22,15 @@
   register: midonet_collected
   ignore_errors: true
   ignore_unreachable: true
+
+- name: Read the topology again
+  midonet.diagnostics.collect:
+    host: "{{ midonet_reader.host }}"
+    topology: "{{ midonet_reader.source }}"
+  loop: "{{ midonet_waiting.readers | default([]) }}"
+  loop_control: {loop_var: midonet_reader}
+  delegate_to: "{{ midonet_reader.host }}"
+  run_once: true  # noqa: run-once[task]
+  register: midonet_read
+  ignore_errors: true
+  ignore_unreachable: true

@@ -90,7 +90,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
     def v2_runner_on_start(self, host: Any, task: Any) -> None:
         if _runs(task, "collect") and task.args.get("again"):
             return  # a run that waits prints its own lines
-        if _runs(task, "collect") and self._run:
+        if _runs(task, "collect") and self._run and not task.args.get("topology"):
             if self._progress is None:
                 watches = bool(task.args.get("watch"))
                 self._progress = Progress(self._run["hosts"], self._run["watch_s" if watches else "deadline"], watches=watches)

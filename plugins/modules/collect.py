@@ -45,6 +45,12 @@ options:
     description: Instead of running a round, watch the host for as long as the record's plan says.
     type: bool
     default: false
+  topology:
+    description:
+      - Instead of running a round, try to read the virtual topology from this source, unless another host has read it.
+      - M(midonet.diagnostics.record) chooses the hosts that try, one after the other.
+    type: str
+    choices: [nsdb, api]
   again:
     description: Replace the host's earlier answer.
     type: bool
@@ -73,25 +79,30 @@ EXAMPLES = r"""
 RETURN = r"""
 state:
   description: How the host answered.
-  returned: always
+  returned: without O(topology)
   type: str
   choices: [complete, partial, not_reached, failed]
   sample: complete
 reason:
   description: What is missing and why, empty when nothing is.
-  returned: always
+  returned: without O(topology)
   type: str
   sample: ''
 asked:
   description: The number of commands sent.
-  returned: always
+  returned: without O(topology)
   type: int
   sample: 18
 answered:
   description: The number of commands that finished.
-  returned: always
+  returned: without O(topology)
   type: int
   sample: 18
+done:
+  description: Whether no other host needs to try this source.
+  returned: with O(topology)
+  type: bool
+  sample: true
 """
 
 # The body is the action plugin of the same name, which runs on the controller; nothing of this file runs anywhere.

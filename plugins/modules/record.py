@@ -22,14 +22,15 @@ options:
       - V(recheck) copies that record without the hosts affected by its causes, so that they are queried again.
       - V(merge) combines O(records), which can be directories or tar archives. If a host is in several, the most complete answer wins,
         then the latest.
+      - V(readers) chooses the hosts that try to read the virtual topology.
       - V(plan) chooses the peers and servers that each host probes in round 2.
       - V(wait) diagnoses the answers so far of a run with C(midonet_wait), pauses, and returns the hosts to query again.
       - V(close) marks the run as finished.
     type: str
-    choices: [open, reopen, recheck, merge, plan, wait, close]
+    choices: [open, reopen, recheck, merge, readers, plan, wait, close]
     default: open
   record:
-    description: The record to plan, wait for or close.
+    description: The record to choose readers for, plan, wait for or close.
     type: path
   records:
     description: The records to merge. Defaults to the variable C(midonet_records).
@@ -103,6 +104,12 @@ ask:
   type: list
   elements: str
   sample: [compute2]
+readers:
+  description: The attempts to read the virtual topology, in their order. Pass each to M(midonet.diagnostics.collect) on its host.
+  returned: with O(state=readers), and with O(state=wait) if there are hosts to query again
+  type: list
+  elements: dict
+  sample: [{host: api1, source: nsdb}, {host: zk1, source: nsdb}, {host: api1, source: api}]
 others:
   description: The hosts of the record that are not in the current batch of C(serial).
   returned: when a role opens the record

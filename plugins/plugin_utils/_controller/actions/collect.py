@@ -30,7 +30,7 @@ from ..speed.garbage import freeze_before_forking
 from ..speed.packed import LARGE_FLEET
 from ..speed.prepared import prepare
 from ..texts import t
-from . import common, display, layers, watch
+from . import common, display, layers, readers, watch
 from . import options as public
 from .base import BaseAction, HostAction
 from .current_run import current_run
@@ -60,13 +60,12 @@ _SAMPLE_GAP_S = 2
 _FINISHED = ("ok", "failed")
 _COMMANDS_NAMED = 3  # in the reason for a partial answer
 
-# locate and trace read only what is on the path, also where the host of a VM runs the API.
-_WHOLE_TOPOLOGY = dict.fromkeys(("topology.subnets", "topology.rules"))
+# locate and trace also need the addresses of VMs, which take hundreds of requests to the API.
+_ADDRESS_SEARCH = "topology.machines"
 # By playbook, the commands that it changes or (None) leaves out. On a host that is cut off, each would run into its timeout.
 _ADAPTED: dict[str, dict[str, dict[str, Any] | None]] = {
-    "locate": {**_WHOLE_TOPOLOGY, "underlay.names": None, "agent.settings": None},
+    "locate": {"underlay.names": None, "agent.settings": None},
     "trace": {
-        **_WHOLE_TOPOLOGY,
         "underlay.names": None,
         "underlay.ping_servers": None,
         "agent.settings": {"timeout_s": 4},
@@ -119,6 +118,8 @@ class ActionModule(HostAction):
         groups = common.groups_of_host(task_vars, options) or common.groups_without_inventory(arguments)
         record = Record.for_writing(self.record_path())
 
+        if arguments.get("topology"):
+            return self._read_topology(record, groups, options, arguments["topology"], task_vars)
         is_watch = arguments.get("watch")
         if round_number > 1 or is_watch:
             earlier = record.host(host)
@@ -159,6 +160,46 @@ class ActionModule(HostAction):
         if len(common.play_hosts(task_vars)) > LARGE_FLEET:
             _prepare_facts(record, host, groups, round_number)
         return _task_result(redacted.state, redacted.reason, asked=len(commands), answered=answer.count_finished())
+
+    def _read_topology(
+        self, record: Record, groups: list[str], options: Mapping[str, Any], source: readers.Source, task_vars: Mapping[str, Any]
+    ) -> dict[str, Any]:
+        """Make this host's attempt to read the topology, unless it is no longer needed."""
+        progress = readers.Progress.of(record)
+        if not progress.wants(source):
+            return {"done": True}
+        host = str(task_vars["inventory_hostname"])
+        if source == "nsdb":
+            outputs = self._add_to_round_1(record, groups, options, [readers.NSDB_COMMAND], task_vars)
+            progress.add(source, outputs, succeeded=readers.has_read_nsdb(outputs))
+        else:
+            earlier = _usable_outputs(record, host, is_outdated=host in progress.outdated)
+            listing = earlier.get(readers.LISTING_COMMAND)
+            if listing and listing.state != "ok":
+                return {"done": False}
+            missing = [command_id for command_id in _api_commands(current_run().kind) if command_id not in earlier]
+            outputs = self._add_to_round_1(record, groups, options, missing, task_vars)
+            has_answered = bool(outputs) or not missing
+            has_listed = listing is not None or any(output.item == readers.LISTING_COMMAND and output.state == "ok" for output in outputs)
+            progress.add(source, outputs, succeeded=has_answered and has_listed)
+        progress.save(record)
+        return {"done": not progress.wants(source)}
+
+    def _add_to_round_1(
+        self, record: Record, groups: list[str], options: Mapping[str, Any], command_ids: list[str], task_vars: Mapping[str, Any]
+    ) -> tuple[Output, ...]:
+        """Run commands and save their output. A host that has answered before keeps its state, because another may stand in for it."""
+        host = str(task_vars["inventory_hostname"])
+        commands = [command for command in common.commands_of_run(options) if command.id in command_ids]
+        if not commands:
+            return ()
+        answer = redact(ask(self, task_vars, host, commands, 1, {}, options), commands, options)
+        if record.host(host).rounds:
+            record.forget_outputs(host, [output.item for output in answer.outputs])
+            record.add_evidence(host, answer.outputs)
+        else:
+            record.write_answer(host, groups, 1, answer.state, answer.reason, answer.outputs, answer.clock, answer.generation)
+        return answer.outputs
 
     def _watch(self, record: Record, groups: list[str], options: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Watch the host for the planned time, and save each call's answer as soon as it is in."""
@@ -210,7 +251,23 @@ class ActionModule(HostAction):
         if named_ids:
             return [command for command in commands if command.id in named_ids and common.runs_on(command, groups)]
         kind = "" if "record" in arguments else current_run().kind
-        return adapt_to_playbook(select(commands, groups, round_number, params=params), kind)
+        commands = select(commands, groups, round_number, params=params)
+        if not options["replay"]:  # which costs the API nothing, and older records have these on every API host
+            commands = readers.without_api_details(commands)
+        return adapt_to_playbook(commands, kind)
+
+
+def _api_commands(kind: str) -> list[str]:
+    """The commands that read the topology from the API in this kind of run."""
+    search = [_ADDRESS_SEARCH] if kind in ("locate", "trace") else []
+    return [*readers.API_LISTS, *readers.API_DETAILS, *search]
+
+
+def _usable_outputs(record: Record, host: str, is_outdated: bool) -> dict[str, Output]:
+    """By command, the host's outputs of round 1 that need not be collected again."""
+    if is_outdated:
+        return {}
+    return {command_id: output for (command_id, round_number), output in record.outputs(host).items() if round_number == 1}
 
 
 def _tunnel_watch(params: Mapping[str, Any]) -> list[Command]:

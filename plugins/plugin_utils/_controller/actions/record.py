@@ -28,6 +28,7 @@ from ....module_utils._host.collector.stream import NOT_RUN, decode
 from .. import COLLECTION, pipeline
 from ..commands import select
 from ..host_facts import facts_of
+from ..model import SERVERS
 from ..record import merge
 from ..record.files import Directory
 from ..record.names import safe_name
@@ -35,7 +36,7 @@ from ..record.record import Record, RecordError
 from ..report import plain, recheck
 from ..schema import FileError
 from ..texts import count, t
-from . import common, current_run, display, layers, waiting, watch
+from . import common, current_run, display, layers, readers, waiting, watch
 from . import options as public
 from .base import FleetAction
 from .errors import NAME, UserError, one_line
@@ -64,6 +65,7 @@ class ActionModule(FleetAction):
             "reopen": self._reopen,
             "recheck": self._recheck,
             "merge": self._merge,
+            "readers": self._readers,
             "plan": self._plan,
             "wait": self._wait,
             "close": self._close,
@@ -261,6 +263,27 @@ class ActionModule(FleetAction):
         record.update_manifest({"judged_by": self._rules_for(settings, record)})
         return _result(record.path, len(record.hosts()))
 
+    def _readers(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
+        """Choose the hosts that try to read the topology."""
+        record = common.open_record(arguments.get("record"))
+        record_ansible_errors(record, task_vars)
+        attempts = []
+        if not self._leaves_topology_to_plan(record, task_vars):
+            asked_again = record.manifest.get("recheck", {}).get("hosts")
+            attempts = common.as_user_error(lambda: readers.plan(record, set(common.play_hosts(task_vars)), asked_again))
+        result = {"record": str(record.path), "readers": attempts}
+        if record.manifest.get("kind") == "role":
+            return result
+        by_source = {source: [attempt["host"] for attempt in attempts if attempt["source"] == source] for source in ("nsdb", "api")}
+        return {**result, "ansible_facts": {"midonet_readers": by_source}}
+
+    def _leaves_topology_to_plan(self, record: Record, task_vars: Mapping[str, Any]) -> bool:
+        """Whether this is a slice for which the record in midonet_plan has the topology."""
+        if record.manifest.get("kind") != "gather" or not public.read(task_vars, self.template, ("midonet_plan",))["plan"]:
+            return False
+        # A merge keeps the later answer of a server, which must then include a reading too.
+        return all(SERVERS.isdisjoint(record.planned_groups(host)) for host in record.hosts())
+
     def _plan(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Write each host's parameters for round 2, based on the answers from round 1."""
         record = common.open_record(arguments.get("record"))
@@ -311,8 +334,9 @@ class ActionModule(FleetAction):
             return {"record": str(record.path), "ask": []}
         line = t("wait.line", elapsed=elapsed_s, limit=state["limit_s"], hosts=plain.hosts(hosts), reason=waiting.reason(diagnosis))
         self.note(line, "wait")
-        time.sleep(waiting.pause_s(left_s, state["attempts"]))
-        return {"record": str(record.path), "ask": hosts}
+        time.sleep(waiting.pause_s(left_s, state["attempts"], readers.Progress.of(record).reading_s))
+        attempts = common.as_user_error(lambda: readers.plan(record, set(record.hosts()), hosts))
+        return {"record": str(record.path), "ask": hosts, "readers": attempts}
 
     def _close(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Mark the run as finished in the manifest."""

@@ -16,6 +16,8 @@ from .layers import GROUPS
 # How often playbooks/smoke.yml can go round.
 ATTEMPTS = 60
 _SHORTEST_PAUSE_S = 2
+# Each attempt needs a new topology, but ZooKeeper or the API should spend at most a tenth of the time on it.
+_PAUSE_PER_READING = 9
 
 
 def hosts_to_ask(record: Record, diagnosis: Mapping[str, Any]) -> list[str]:
@@ -45,10 +47,13 @@ def times_up(record: Record, diagnosis: Mapping[str, Any], earlier: Mapping[str,
     return times
 
 
-def pause_s(left_s: float, attempt: int) -> float:
-    """How long to sleep before the next attempt, so that the attempts last until the time is up."""
+def pause_s(left_s: float, attempt: int, reading_s: float) -> float:
+    """How long to sleep before the next attempt, so that the attempts last until the time is up.
+
+    reading_s  how long it last took to read the topology
+    """
     attempts_left = max(1, ATTEMPTS - attempt)
-    return min(left_s, max(_SHORTEST_PAUSE_S, left_s / attempts_left))
+    return min(left_s, max(_SHORTEST_PAUSE_S, left_s / attempts_left, reading_s * _PAUSE_PER_READING))
 
 
 def reason(diagnosis: Mapping[str, Any]) -> str:

@@ -17,7 +17,7 @@ from __future__ import annotations
 
 import json
 import os
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -210,6 +210,11 @@ class Record:
             generation=_generation(answer.get("generation")),
         )
 
+    def failed_to_answer(self, name: str) -> bool:
+        """Whether the host was asked, and gave no answer in any round."""
+        rounds = _rounds(as_dict(self._read_host_file(self.directory(name))))
+        return bool(rounds) and not any(entry.state in ANSWERED for entry in rounds)
+
     def _guess_state(self, directory: str) -> tuple[AnswerState, str]:
         """The state of a host without a readable host.json, and the reason for it."""
         if self.evidence_files(directory):
@@ -289,6 +294,16 @@ class Record:
         for file in self.evidence_files(directory):
             self.write_text(f"hosts/{directory}/{file}", text.append("", [], host))
         self.write_json(f"hosts/{directory}/host.json", {})
+
+    def forget_outputs(self, host: str, command_ids: Collection[str]) -> None:
+        """Drop what these commands printed on `host`, and leave its state as it is."""
+        directory = self.directory(host)
+        for file in set(map(evidence_file_of, command_ids)).intersection(self.evidence_files(directory)):
+            path = f"hosts/{directory}/{file}"
+            outputs = text.load(self.read_text(path)).outputs
+            kept = [output for output in outputs if output.item not in command_ids]
+            if len(kept) < len(outputs):
+                self.write_text(path, text.append("", kept, host))
 
     def _append_evidence(self, host: str, outputs: Iterable[Output]) -> None:
         by_file: dict[str, list[Output]] = {}

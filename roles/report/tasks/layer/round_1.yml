@@ -27,3 +27,23 @@
   loop_control: {loop_var: report_other}
   delegate_to: "{{ report_other }}"
   run_once: true # noqa: run-once[task]
+
+- name: Choose the hosts that may read the topology
+  midonet.diagnostics.record:
+    state: readers
+    record: "{{ report_opened.record }}"
+  register: report_chosen
+  run_once: true # noqa: run-once[task]
+  delegate_to: localhost
+  become: false
+
+- name: Read the topology on the first of them that can
+  midonet.diagnostics.collect:
+    record: "{{ report_opened.record }}"
+    role: "{{ role_name }}"
+    host: "{{ report_reader.host }}"
+    topology: "{{ report_reader.source }}"
+  loop: "{{ report_chosen.readers | default([]) }}"
+  loop_control: {loop_var: report_reader}
+  delegate_to: "{{ report_reader.host }}"
+  run_once: true # noqa: run-once[task]

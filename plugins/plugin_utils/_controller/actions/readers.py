@@ -1,0 +1,120 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Which host reads the virtual topology, once for the whole run.
+
+A few hosts try NSDB one after the other, until one has read all of it. If none has, an API host reads what the API gives.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Mapping
+from dataclasses import asdict, dataclass, field
+from itertools import islice
+from typing import Literal, TypedDict
+
+from ....module_utils._host.collector.command import Command, Output
+from ..record.record import Record
+
+Source = Literal["nsdb", "api"]
+
+NSDB_COMMAND = "topology.nsdb"
+# Every API host runs these in round 1, because they also test the API itself.
+LISTING_COMMAND = "topology.rest"
+API_LISTS = ("api.http", LISTING_COMMAND)
+# These take a request for each object, so they only stand in for NSDB.
+API_DETAILS = ("topology.host_bindings", "topology.subnets", "topology.neutron_copy", "topology.rules")
+
+# Different kinds of host fail for different reasons: no Python, no configuration, a firewall.
+_GROUPS_IN_TURN = ("api", "zookeeper", "gateway", "compute")
+_NSDB_READERS = 4
+_API_READERS = 3
+# After attempts that took this long, ZooKeeper is slow or the topology is large. Another host would only add to the load.
+_NSDB_PATIENCE_S = 20
+_ROLES_WITHOUT_TOPOLOGY = frozenset({"zookeeper", "cassandra", "report"})
+_PROGRESS_FILE = "plan/topology.json"
+
+
+class Attempt(TypedDict):
+    """A host, and what it is to read."""
+
+    host: str
+    source: Source
+
+
+@dataclass
+class Progress:
+    """How far the reading has come. It is kept in the record, because each attempt may run in a process of its own."""
+
+    outdated: list[str] = field(default_factory=list)  # API hosts whose lists are from an earlier run or attempt
+    is_read: bool = False
+    nsdb_s: float = 0  # spent on NSDB, by all hosts
+    reading_s: float = 0  # spent by the attempt that succeeded
+
+    @classmethod
+    def of(cls, record: Record) -> Progress:
+        return cls(**record.read_json(_PROGRESS_FILE) or {})
+
+    def save(self, record: Record) -> None:
+        record.write_json(_PROGRESS_FILE, asdict(self))
+
+    def wants(self, source: Source) -> bool:
+        """Whether another host should try this source."""
+        if self.is_read:
+            return False
+        return source == "api" or self.nsdb_s < _NSDB_PATIENCE_S
+
+    def add(self, source: Source, outputs: Collection[Output], succeeded: bool) -> None:
+        """Count an attempt."""
+        seconds = sum(output.duration_ms for output in outputs) / 1000
+        if source == "nsdb":
+            self.nsdb_s += seconds
+        if succeeded:
+            self.is_read = True
+            self.reading_s = seconds
+
+
+def plan(record: Record, available: Collection[str], asked_again: Collection[str] | None = None) -> list[Attempt]:
+    """The attempts to make, in their order. Raises RecordError.
+
+    available    the hosts that this run may ask
+    asked_again  if the record has answers from an earlier run or attempt, the hosts whose answers are new
+    """
+    if _ROLES_WITHOUT_TOPOLOGY.issuperset(record.rules.get("roles") or ["topology"]):
+        return []
+    candidates = {group: _candidates(record, available, group) for group in _GROUPS_IN_TURN}
+    nsdb_readers = _in_turn(candidates)[:_NSDB_READERS]
+    api_readers = candidates["api"][:_API_READERS]
+    progress = Progress()
+    if asked_again is not None and nsdb_readers:
+        _forget_reading(record, (NSDB_COMMAND, *API_DETAILS) if api_readers else (NSDB_COMMAND,))
+        progress.outdated = [host for host in api_readers if host not in asked_again]
+    progress.save(record)
+    return [*(Attempt(host=host, source="nsdb") for host in nsdb_readers), *(Attempt(host=host, source="api") for host in api_readers)]
+
+
+def without_api_details(commands: Iterable[Command]) -> list[Command]:
+    """The commands, without those that wait until NSDB has been tried."""
+    return [command for command in commands if command.id not in API_DETAILS]
+
+
+def has_read_nsdb(outputs: Iterable[Output]) -> bool:
+    """Whether the outputs include all of NSDB's topology."""
+    return any(output.item == NSDB_COMMAND and output.state == "ok" and not output.truncated for output in outputs)
+
+
+def _candidates(record: Record, available: Collection[str], group: str) -> list[str]:
+    """The first few hosts of a group, without those that failed to answer."""
+    members = (host for host in record.hosts() if host in available and group in record.planned_groups(host))
+    return list(islice((host for host in members if not record.failed_to_answer(host)), _NSDB_READERS))
+
+
+def _in_turn(candidates: Mapping[str, list[str]]) -> list[str]:
+    """The first host of each group, then the second of each, and so on."""
+    hosts = (members[turn] for turn in range(_NSDB_READERS) for members in candidates.values() if turn < len(members))
+    return list(dict.fromkeys(hosts))
+
+
+def _forget_reading(record: Record, command_ids: Collection[str]) -> None:
+    """Drop an earlier reading, which would otherwise be preferred to a new one from another host."""
+    for host in record.hosts():
+        record.forget_outputs(host, command_ids)
