@@ -2,7 +2,8 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The *_info modules: query one host for facts, without a record.
 
-Commands run in one call. nsdb_info, ping_info, and bgp_info with a prefix need a second one.
+Commands run in one call. nsdb_info, ping_info, and bgp_info with a prefix need a second one, and so does the topology if NSDB
+cannot be read.
 
 To add a module, list it in QUERIES and in SAMPLE_HOSTS (tools/generate_info_modules.py), document it in plugins/modules, and run
 `make generate`. Most facts need no module of their own, because midonet_facts returns them all.
@@ -24,7 +25,8 @@ from ....module_utils._host.facts.probes import PING_HEADERS
 from ....module_utils._host.facts.topology import Host, ZoneMember
 from ....module_utils._host.parsers._parsed import blank
 from ....module_utils._host.redaction.outputs import Pseudonymiser
-from . import collect, common, layers
+from ..record.record import ANSWERED
+from . import collect, common, layers, readers
 from . import options as public
 from .base import BaseAction, InfoAction
 from .errors import UserError, internal_error_result, one_line
@@ -355,6 +357,7 @@ class QueryRun:
         self._address = str(action.template(task_vars.get("ansible_host") or "")) or None
         self._pseudonymiser = Pseudonymiser(collect.key_of(self._options["pseudonym_key"]))
         self._outputs: dict[tuple[str, int], Output] = {}
+        self._instead_of_nsdb = _commands_instead_of_nsdb(query)
         commands = _read_only_commands(query, self._options)
         if named:
             self._groups = _groups_asked(self._host_groups, commands)
@@ -364,8 +367,13 @@ class QueryRun:
             self._commands = [command for command in commands if _runs_by_default(command, self._host_groups)]
 
     def ask_first_round(self, later: Collection[str] = ()) -> collect.HostAnswer:
-        """Run all commands that need no parameters, except those that are left for later."""
-        answer = self._run([command for command in self._commands if not command.needs and command.id not in later], 1, {})
+        """Run all commands that need no parameters, except those that are left for later. The API only stands in for NSDB."""
+        commands = [command for command in self._commands if not command.needs and command.id not in later]
+        tries_nsdb = any(command.id == readers.NSDB_COMMAND for command in commands)
+        fallback = [command for command in commands if tries_nsdb and command.id in self._instead_of_nsdb]
+        answer = self._run([command for command in commands if command not in fallback], 1, {})
+        if answer.state in ANSWERED and not readers.has_read_nsdb(answer.outputs):
+            self._run(fallback, 1, {})
         return replace(answer, reason=self._pseudonymiser.scrub_text(answer.reason))
 
     def ask_also(self, command_ids: Collection[str]) -> None:
@@ -415,6 +423,13 @@ def _read_only_commands(query: InfoQuery, options: Mapping[str, Any]) -> list[Co
     command_ids = commands_of(query)
     all_commands = common.as_user_error(common.commands)
     return [common.with_limits(command, options) for command in all_commands if command.id in command_ids and command.effect == "reads"]
+
+
+def _commands_instead_of_nsdb(query: InfoQuery) -> set[str]:
+    """Ids of the query's commands that have nothing to add to a reading of NSDB."""
+    other_subsystems = tuple(name for name in query.subsystems if name != "topology")
+    needed_anyway = commands_of(replace(query, subsystems=other_subsystems))
+    return commands_of(query) - needed_anyway - {readers.NSDB_COMMAND, "topology.neutron"}
 
 
 def _runs_by_default(command: Command, host_groups: list[str]) -> bool:

@@ -540,20 +540,28 @@ def _timestamp(utc: datetime) -> str:
 
 
 def write_scripts(record: Record, commands: Sequence[Command], hosts: Iterable[Mapping[str, Any]], deadline_s: float) -> list[str]:
-    """Save the script of each round and group combination, for auditing.
+    """Save the script of each round and group combination, and those that read the topology, for auditing.
 
     Returns one line per script. Per-host values, such as ping targets, appear as upper-case placeholders.
     """
     lines = []
     placeholders = {name: name.upper() for command in commands for name in command.needs}
+
+    def write(name: str, selected: Sequence[Command], host_count: int) -> None:
+        file = f"plan/{name}.sh"
+        record.write_text(file, compile_script(selected, "0" * 32, deadline_s, placeholders))
+        counts = f"{count(host_count, 'host'):>10}  {count(len(selected), 'command'):>12}"
+        lines.append(f"{counts}  {display.short_path(record.path / file)}")
+
     hosts_per_combination = Counter(tuple(sorted(host["groups"])) for host in hosts)
     for groups, host_count in sorted(hosts_per_combination.items()):
         for round_number in (1, 2):
-            selected = select(commands, groups, round_number, params=placeholders)
-            name = f"plan/round-{round_number}-{'-'.join(groups)}.sh"
-            record.write_text(name, compile_script(selected, "0" * 32, deadline_s, placeholders))
-            counts = f"{count(host_count, 'host'):>10}  {count(len(selected), 'command'):>12}"
-            lines.append(f"{counts}  {display.short_path(record.path / name)}")
+            selected = readers.without_api_details(select(commands, groups, round_number, params=placeholders))
+            write(f"round-{round_number}-{'-'.join(groups)}", selected, host_count)
+    for source, command_ids in (("nsdb", (readers.NSDB_COMMAND,)), ("api", readers.API_DETAILS)):
+        selected = [command for command in commands if command.id in command_ids]
+        if any(common.runs_on(command, groups) for command in selected for groups in hosts_per_combination):
+            write(f"topology-{source}", selected, 1)
     return lines
 
 

@@ -96,8 +96,20 @@ def plan_test(hosts: Iterable[Host], external_address: str) -> tuple[Plan, dict[
         raise CannotTest(next(iter(obstacles.values()), t("connectivity.no_agent")))
     agents = {host.name: Agent(str(host.host_id), number, _subnets(host)) for number, host in enumerate(usable, 1)}
     external = _external_port(fleet, usable, external_address) if external_address else None
-    api_hosts = (host.name for host in fleet.in_group("api") if host.info["answer"] in ANSWERED)
-    return Plan(secrets.token_hex(4)[:7], fleet.topology_host or next(api_hosts, ""), agents, external), obstacles
+    return Plan(secrets.token_hex(4)[:7], _api_host(fleet), agents, external), obstacles
+
+
+def _api_host(fleet: Fleet) -> str:
+    """The host that makes the test's objects: if possible, one whose API has accepted our login. Empty if none answered."""
+    answered = [host for host in fleet.in_group("api") if host.info["answer"] in ANSWERED]
+    if not answered:
+        return ""
+    return max(answered, key=lambda host: (_can_use_api(host), host.name == fleet.topology_host)).name
+
+
+def _can_use_api(host: Host) -> bool:
+    login = host.api["login"]
+    return bool(login and login["accepted"] and host.api["reads_database"])
 
 
 def _obstacle(fleet: Fleet, host: Host) -> str:

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import textwrap
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
 from sys import intern
@@ -20,8 +20,11 @@ from ..speed.packed import PackedList
 from .entry import Entry
 from .hosts import Host
 
-_LONGEST_REASON = 240  # characters for each API host: the reason is repeated in findings about every host
+_LONGEST_REASON = 240  # characters for each host: the reason is repeated in findings about every host
+_MOST_REASONS = 3
+_NSDB_COMMAND = "topology.nsdb"
 _REST_COMMAND = "topology.rest"
+_RULES_COMMAND = "topology.rules"
 
 
 class NsdbBinding(NamedTuple):
@@ -49,8 +52,8 @@ class Fleet:
     by_name: dict[str, Host] = field(default_factory=dict)
     by_address: dict[str, list[str]] = field(default_factory=dict)
     by_id: dict[str, list[str]] = field(default_factory=dict)
-    topology: Topology = field(default_factory=lambda: blank(Topology))  # from the API
-    topology_host: str = ""
+    topology: Topology = field(default_factory=lambda: blank(Topology))  # from NSDB, or else from the API
+    topology_host: str = ""  # the host that read it
     topology_reason: str = ""
     _by_prefix: dict[int, dict[int, list[FleetAddress]]] = field(default_factory=dict)  # by prefix length, then by prefix
 
@@ -93,18 +96,31 @@ class Fleet:
         hosts_are_packed = bool(self.hosts) and not isinstance(self.hosts[-1].facts, dict)
         return PackedList(entries, compress=hosts_are_packed)
 
+    @property
+    def has_read_nsdb(self) -> bool:
+        """Whether the topology comes from NSDB itself, and not from the API."""
+        return self.topology.get("source") == "nsdb"
+
+    @property
+    def topology_source(self) -> str:
+        """Where the topology comes from, for use in a sentence."""
+        return "NSDB" if self.has_read_nsdb else "the API"
+
     def is_complete(self, *command_ids: str) -> bool:
-        """Whether the topology lists from these commands are complete."""
+        """Whether the topology lists from these commands, or from the reading of NSDB that replaces them, are complete."""
+        if self.has_read_nsdb:
+            command_ids = (_NSDB_COMMAND,)
         host = self.by_name.get(self.topology_host)
         return host is None or host.is_complete("topology", *command_ids)
 
     def shared(self, command_id: str) -> list[Entry]:
-        """The API host's evidence, which applies to the whole fleet. midonet-cli is only a fallback for the REST API."""
+        """The evidence of the topology, which applies to the whole fleet. midonet-cli is only a fallback for the REST API."""
         if not self.topology_host:
             return []
-        status = self.by_name[self.topology_host].about.get("topology")
-        evidence = status["evidence"] if status else ()
-        if _REST_COMMAND in evidence and command_id not in evidence:
+        evidence = _topology_evidence(self.by_name[self.topology_host])
+        if self.has_read_nsdb:
+            command_id = _NSDB_COMMAND
+        elif _REST_COMMAND in evidence and command_id not in evidence:
             command_id = _REST_COMMAND
         return [{"host": self.topology_host, "item": command_id}]
 
@@ -171,23 +187,44 @@ def index_hosts(hosts: Iterable[Host]) -> Fleet:
 
 
 def _read_topology(fleet: Fleet) -> None:
-    """Take the topology from the first API host that returned all of it, or else from the first that returned a part."""
-    reasons = []
-    for host in fleet.in_group("api"):
-        topology = host.facts["topology"]
-        is_whole = host.state("topology") == "known"
-        if topology and (is_whole or not fleet.topology_host):
-            fleet.topology = topology
-            fleet.topology_host = host.name
-            if is_whole:
-                return
-        reason = textwrap.shorten(host.why("topology"), _LONGEST_REASON, placeholder=" …")
-        reasons.append(f"{host.name}: {reason}")
-    if not reasons:
+    """Take the topology from the host that read most of it, and say why if that is not all."""
+    nsdb_readers = [host for host in fleet.hosts if _NSDB_COMMAND in _topology_evidence(host)]
+    readers = [*fleet.in_group("api"), *(host for host in nsdb_readers if not host.is_in("api"))]
+    if not readers:
         fleet.topology_reason = "the inventory has no API host"
         return
-    summary = "the API returned partial data" if fleet.topology_host else "the API returned nothing"
-    fleet.topology_reason = f"{summary} ({'; '.join(reasons[:3])})"
+    best = max(readers, key=_worth_of_topology)
+    topology = best.facts["topology"]
+    if topology:
+        fleet.topology = topology
+        fleet.topology_host = best.name
+        if best.state("topology") == "known":
+            return
+        summary = f"{fleet.topology_source} returned partial data"
+    else:
+        summary = "neither NSDB nor the API could be read" if nsdb_readers else "the API returned nothing"
+    reasons = (f"{host.name}: {_why_no_topology(host)}" for host in readers[:_MOST_REASONS])
+    fleet.topology_reason = f"{summary} ({'; '.join(reasons)})"
+
+
+def _worth_of_topology(host: Host) -> tuple[bool, ...]:
+    """Highest for all of NSDB, then for all that the API gives, then for a part. Only one API host is asked for the rules."""
+    topology = host.facts["topology"]
+    if not topology:
+        return ()
+    is_whole = host.state("topology") == "known"
+    is_from_nsdb = topology.get("source") == "nsdb"
+    has_ports = topology["all_ports"] is not None
+    return is_whole, is_whole and is_from_nsdb, has_ports, _RULES_COMMAND in _topology_evidence(host)
+
+
+def _topology_evidence(host: Host) -> Sequence[str]:
+    status = host.about.get("topology")
+    return status["evidence"] if status else ()
+
+
+def _why_no_topology(host: Host) -> str:
+    return textwrap.shorten(host.why("topology"), _LONGEST_REASON, placeholder=" …")
 
 
 def _add_host(fleet: Fleet, host: Host) -> None:

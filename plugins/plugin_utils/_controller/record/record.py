@@ -248,6 +248,12 @@ class Record:
                     outputs[output.item, output.round] = output
         return outputs
 
+    def has_output(self, name: str, command_id: str) -> bool:
+        """Whether a host has an output of this command, in any state."""
+        directory = self.directory(name)
+        file = evidence_file_of(command_id)
+        return file in self.evidence_files(directory) and text.has_section(self.read_text(f"hosts/{directory}/{file}"), command_id)
+
     def write_answer(
         self,
         host: str,

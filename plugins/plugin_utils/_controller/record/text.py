@@ -77,6 +77,11 @@ def append(existing: str, outputs: Iterable[Output], host: str) -> str:
     return body + dump(outputs) + END
 
 
+def has_section(content: str, command_id: str) -> bool:
+    """Whether an evidence file has a section for this command. Much quicker than load()."""
+    return f"\n==== {command_id} " in content
+
+
 def load(text: str) -> EvidenceText:
     """Parse an evidence file. Never raises: errors are listed in `problems`."""
     return _load_as_written(text) or _load_any(text)

@@ -9,6 +9,7 @@ from pathlib import Path
 
 from ....module_utils._host import facts
 from .. import host_facts
+from ..fleet import Host
 from ..host_facts import Batch, build_batch
 from ..record.record import Record
 from .forking import map_in_processes
@@ -42,16 +43,24 @@ def batches(record: Record, parts: Collection[str] = (), prepared: Path | None =
 
 
 def _api_batches(record: Record, api_hosts: list[str], parts: Collection[str], prepared: Path | None, pack: bool) -> Iterator[Batch]:
-    """One batch for each API host. The fleet uses only the first complete topology, but an operator's check may want each of them."""
+    """One batch for each API host. The fleet uses only the best topology, but an operator's check may want each of them."""
     needs_topology = True
-    for name in api_hosts:
+    for name in sorted(api_hosts, key=lambda name: not record.has_output(name, "topology.rules")):
+        with_topology = needs_topology or record.has_output(name, "topology.nsdb")
         batch = None
-        if prepared and needs_topology:
+        if prepared and with_topology:
             batch = take_api_host(record, parts, prepared, name)
         if batch is None:
-            batch = build_batch(record, [name], parts, pack, needs_topology)
+            batch = build_batch(record, [name], parts, pack, with_topology)
 
-        has_topology = any(host.state("topology") == "known" for host in batch.hosts)
-        if has_topology and "topology" not in parts:
+        if any(map(_speaks_for_all, batch.hosts)) and "topology" not in parts:
             needs_topology = False
         yield batch
+
+
+def _speaks_for_all(host: Host) -> bool:
+    """Whether other API hosts have nothing to add. One that read NSDB while its API failed lacks the comparison with Neutron."""
+    topology = host.facts["topology"]
+    if topology is None or host.state("topology") != "known":
+        return False
+    return topology.get("source") != "nsdb" or bool(host.api["reads_database"])

@@ -278,11 +278,11 @@ class _CloudBindings:
         if entry["interface_up"] is None:
             return host.why("links")
         if entry["active_told"] is None:
-            return self._fleet.topology_reason or "the API does not list this port"
+            return self._fleet.topology_reason or f"{self._fleet.topology_source} does not list this port"
         if not self._is_complete:
             return "the list of bindings was truncated"
         if not self._host_lists.are_complete or self._host_lists.was_skipped(host_id):
-            return "the API did not list the bindings of every host"
+            return f"{self._fleet.topology_source} did not list the bindings of every host"
         return None
 
 

@@ -71,7 +71,7 @@ def build_log_levels(fleet: Fleet) -> Built[Iterable[LogLevel]]:
 def build_traces(fleet: Fleet) -> Built[Iterable[Tracer] | None]:
     """Trace requests in the API (5.x); null if none were reported."""
     traces = fleet.topology["traces"]
-    reason = fleet.topology_reason or "the API was not asked for traces"
+    reason = fleet.topology_reason or f"{fleet.topology_source} was not asked for traces"
     shared = fleet.shared("topology.rest")
     if traces is not None:
         now = fleet.by_name[fleet.topology_host].clock["epoch_s"]
@@ -79,7 +79,7 @@ def build_traces(fleet: Fleet) -> Built[Iterable[Tracer] | None]:
         return tracers, about("known", reason, (), shared)
     # Traces are requested together with the ports, so an API that returned only the ports has no traces.
     if fleet.topology["all_ports"] is not None and fleet.is_complete("topology.rest"):
-        return None, about("not_applicable", "this API version does not support traces")
+        return None, about("not_applicable", "this version of MidoNet does not support traces")
     return None, about("unknown", reason, (), shared)
 
 
@@ -287,7 +287,7 @@ def _tracer(trace: Trace, now: float | None) -> Tracer:
         "reason": None,
     }
     if now is None or trace["created_s"] is None:
-        tracer["reason"] = "the trace's creation time or the API host's clock is unknown"
+        tracer["reason"] = "the trace's creation time or the clock of the host that read it is unknown"
     else:
         tracer["age_s"] = max(0.0, now - trace["created_s"])
     return tracer

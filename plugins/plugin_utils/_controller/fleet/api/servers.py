@@ -31,6 +31,9 @@ def _api_servers(fleet: Fleet) -> Iterator[ApiServer]:
         topology = host.facts["topology"]
         if topology is None or topology["hosts"] is None or not host.is_complete("topology", "overlay.hosts", "topology.rest"):
             server["reason"] = host.why("topology")
+        elif topology.get("source") == "nsdb" and not host.api["reads_database"]:
+            # The host read its API's database directly, which says nothing about an API that does not answer.
+            server["reason"] = "the API did not list its hosts"
         else:
             listed_ids = {registered["id"] for registered in topology["hosts"]}
             server["known_agents"] = len(listed_ids & agent_ids)

@@ -25,7 +25,7 @@ def build_test_networks(fleet: Fleet) -> Built[list[OwnNetwork] | None]:
     """The virtual networks of other connectivity tests, running or killed; null if the API did not list its chains."""
     shared = fleet.shared("topology.rest")
     if fleet.topology["chains"] is None:
-        return None, about("not_applicable", "the API did not list its chains", shared=shared)
+        return None, about("not_applicable", f"{fleet.topology_source} did not list its chains", shared=shared)
     now_s = fleet.by_name[fleet.topology_host].clock["epoch_s"]
     names = (_CHAIN_NAME.fullmatch(chain["name"] or "") for chain in fleet.topology["test_chains"] or ())
     networks = [OwnNetwork(name=name[1], expired_s=_seconds_since(name[2], now_s)) for name in names if name]

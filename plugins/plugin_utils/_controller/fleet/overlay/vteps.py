@@ -23,5 +23,5 @@ def build_vteps(fleet: Fleet) -> Built[Iterable[Vtep] | None]:
     if zones is None:
         return None, about("unknown", fleet.topology_reason, shared=shared)
     if any(str(zone["type"]).lower() == "vtep" for zone in zones):
-        return None, about("unknown", "the REST API did not list the hardware VTEPs", shared=shared)
+        return None, about("unknown", f"{fleet.topology_source} did not list the hardware VTEPs", shared=shared)
     return [], about(shared=shared)

@@ -59,7 +59,7 @@ def build_vm_ports(fleet: Fleet) -> Built[Iterable[VmPort] | None]:
     ports = fleet.topology["all_ports"]
     shared = fleet.shared("topology.rest")
     if ports is None:
-        reason = fleet.topology_reason or "the REST API did not list ports"
+        reason = fleet.topology_reason or f"{fleet.topology_source} did not list ports"
         return None, about("unknown", reason, (), shared)
     return _vm_ports(fleet, ports), about(evidence=["underlay.ip_link"], shared=shared)
 

@@ -1,0 +1,140 @@
+"""Which hosts try to read the topology, and what the record keeps of their attempts."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import collect, readers, waiting
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+
+GROUP_OF_INITIAL = {"a": "api", "z": "zookeeper", "g": "gateway", "c": "compute"}
+HOSTS = ("a1", "a2", "c1", "c2", "g1", "z1", "z2")
+NSDB = readers.NSDB_COMMAND
+
+
+class Run:
+    """A record after round 1, and hosts on which every command succeeds unless it is in `failing`."""
+
+    def __init__(self, path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+        self.record = Record.create(path, {"hosts": {host: {"groups": groups_of(host)} for host in HOSTS}})
+        self.failing: dict[tuple[str, str], Output] = {}
+        self.asked: list[tuple[str, set[str]]] = []
+        monkeypatch.setattr(collect, "ask", self._answer)
+
+    def round_1(self, **listings: str) -> None:
+        for host in HOSTS:
+            outputs = [Output(item, state=listings.get(host, "ok")) for item in readers.API_LISTS if host.startswith("a")]
+            self.record.write_answer(host, groups_of(host), 1, "complete", "", outputs)
+
+    def fail_nsdb(self, *hosts: str, state: str = "failed", duration_ms: int = 10) -> None:
+        self.failing.update({(host, NSDB): Output(NSDB, state=state, duration_ms=duration_ms) for host in hosts})
+
+    def read(self, asked_again: list[str] | None = None, **variables: str) -> None:
+        self.asked.clear()
+        without_ansible = {"__init__": object.__init__, "template": staticmethod(lambda value: value), "record_path": self._path}
+        action = type("ActionModule", (collect.ActionModule,), without_ansible)()
+        for attempt in readers.plan(self.record, HOSTS, asked_again):
+            task_vars = {"inventory_hostname": attempt["host"], "group_names": groups_of(attempt["host"]), **variables}
+            action.act({"topology": attempt["source"]}, task_vars)
+
+    def holders(self, command_id: str) -> list[str]:
+        return [host for host in HOSTS if self.record.has_output(host, command_id)]
+
+    def _path(self) -> str:
+        return str(self.record.path)
+
+    def _answer(self, _action, _task_vars, host, commands, *_rest) -> collect.HostAnswer:
+        self.asked.append((host, {command.id for command in commands}))
+        outputs = tuple(self.failing.get((host, command.id), Output(command.id, state="ok", duration_ms=2000)) for command in commands)
+        reason = collect.unanswered(outputs)
+        return collect.HostAnswer("partial" if reason else "complete", reason, outputs)
+
+
+def groups_of(host: str) -> list[str]:
+    return [GROUP_OF_INITIAL[host[0]]]
+
+
+@pytest.fixture
+def run(tmp_path, monkeypatch) -> Run:
+    return Run(tmp_path / "record", monkeypatch)
+
+
+def test_one_host_reads_nsdb_and_the_api_is_left_alone(run):
+    run.round_1()
+    run.read()
+    assert run.asked == [("a1", {NSDB})]
+
+
+def test_a_failed_attempt_leaves_its_host_complete(run):
+    run.round_1()
+    run.fail_nsdb("a1", state="timeout")
+    run.read()
+    assert run.asked == [("a1", {NSDB}), ("z1", {NSDB})]
+    assert run.record.host("a1").state == "complete"
+
+
+def test_hosts_that_did_not_answer_are_not_tried(run):
+    run.round_1()
+    for host in ("a1", "z1", "z2"):
+        run.record.write_answer(host, groups_of(host), 1, "not_reached", "no route", ())
+    attempts = [(attempt["host"], attempt["source"]) for attempt in readers.plan(run.record, HOSTS)]
+    assert attempts == [("a2", "nsdb"), ("g1", "nsdb"), ("c1", "nsdb"), ("c2", "nsdb"), ("a2", "api")]
+
+
+def test_without_nsdb_the_first_api_that_listed_is_asked_for_details(run):
+    run.round_1(a1="failed")
+    run.fail_nsdb(*HOSTS)
+    run.read()
+    assert [host for host, _commands in run.asked] == ["a1", "z1", "g1", "c1", "a2"]
+    assert run.asked[-1][1] == set(readers.API_DETAILS)
+
+
+def test_a_slow_zookeeper_is_not_read_again_from_another_host(run):
+    run.round_1()
+    run.fail_nsdb("a1", state="timeout", duration_ms=26_000)
+    run.read()
+    assert run.asked == [("a1", {NSDB}), ("a1", set(readers.API_DETAILS))]
+
+
+def test_without_round_1_the_api_is_asked_for_its_lists_too(run):
+    run.fail_nsdb(*HOSTS)
+    run.read()
+    assert run.asked[-1] == ("a1", {*readers.API_LISTS, *readers.API_DETAILS})
+    assert run.record.host("a1").state == "complete"
+
+
+def test_skipped_commands_are_not_run(run):
+    run.round_1()
+    run.read(midonet_skip_evidence="topology.nsdb,topology.rules")
+    assert run.asked == [("a1", set(readers.API_DETAILS) - {"topology.rules"})]
+
+
+def test_a_new_reading_replaces_that_of_another_host(run):
+    run.round_1()
+    run.fail_nsdb("a1")
+    run.read()
+    run.failing.clear()
+    run.read(asked_again=["c2"])
+    assert run.holders(NSDB) == ["a1"]
+
+
+def test_lists_of_an_earlier_run_are_renewed_if_nsdb_fails(run):
+    run.round_1()
+    run.read()
+    run.fail_nsdb(*HOSTS)
+    run.read(asked_again=["c2"])
+    assert run.record.outputs("a1")[NSDB, 1].state == "failed"
+    assert run.asked[-1] == ("a1", {*readers.API_LISTS, *readers.API_DETAILS})
+
+
+def test_the_role_of_a_database_needs_no_topology(run):
+    run.record.update_manifest({"roles": ["zookeeper"]})
+    assert readers.plan(run.record, HOSTS) == []
+
+
+def test_a_run_that_waits_pauses_longer_after_a_long_reading(run):
+    run.round_1()
+    run.read()
+    assert waiting.pause_s(100, 0, readers.Progress.of(run.record).reading_s) == 18
