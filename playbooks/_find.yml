@@ -1,5 +1,5 @@
 ---
-# Look up the VMs (midonet_vm, or midonet_from and midonet_to) in the API, then query their hosts.
+# Look up the VMs (midonet_vm, or midonet_from and midonet_to) in the virtual topology, then query their hosts.
 #
 # midonet_run_kind  locate or trace
 
@@ -7,12 +7,16 @@
   ansible.builtin.import_playbook: _open.yml
   vars: {midonet_run_state: "{{ 'reopen' if midonet_record is defined else 'open' }}"}
 
-- name: Ask one API host for its lists
+- name: Ask one API host for Neutron's lists
   ansible.builtin.import_playbook: _collect_commands.yml
   when: midonet_record is not defined
   vars:
     midonet_run_hosts: "{{ midonet_api_group | default('api') }}[0]"
-    midonet_run_commands: [api.http, topology.rest, topology.neutron_copy, topology.subnets, topology.rules, topology.neutron]
+    midonet_run_commands: [topology.neutron]
+
+- name: Read the topology
+  ansible.builtin.import_playbook: _topology.yml
+  when: midonet_record is not defined
 
 - name: Find the machines
   hosts: localhost:all

@@ -61,8 +61,6 @@ _SAMPLE_GAP_S = 2
 _FINISHED = ("ok", "failed")
 _COMMANDS_NAMED = 3  # in the reason for a partial answer
 
-# locate and trace also need the addresses of VMs, which take hundreds of requests to the API.
-_ADDRESS_SEARCH = "topology.machines"
 # By playbook, the commands that it changes or (None) leaves out. On a host that is cut off, each would run into its timeout.
 _ADAPTED: dict[str, dict[str, dict[str, Any] | None]] = {
     "locate": {"underlay.names": None, "agent.settings": None},
@@ -260,8 +258,9 @@ class ActionModule(HostAction):
 
 def _api_commands(kind: str) -> list[str]:
     """The commands that read the topology from the API in this kind of run."""
-    search = [_ADDRESS_SEARCH] if kind in ("locate", "trace") else []
-    return [*readers.API_LISTS, *readers.API_DETAILS, *search]
+    # These two need Neutron's lists before any second round, and the first API host may not have answered.
+    neutron = [readers.NEUTRON_COMMAND] if kind in ("locate", "trace") else []
+    return [*readers.API_LISTS, *readers.API_DETAILS, *neutron]
 
 
 def _usable_outputs(record: Record, host: str, is_outdated: bool) -> dict[str, Output]:

@@ -12,18 +12,19 @@ from itertools import chain
 from typing import Any
 
 from ....module_utils._host.collector.command import is_word
-from ....module_utils._host.facts.topology import Topology
+from ....module_utils._host.facts._rest import RULES
+from ....module_utils._host.facts.topology import Neutron, Topology
 from .. import pipeline, trace
 from ..fleet.underlay.packet_filter import host_rule, link_rule
 from ..host_facts import facts_of
 from ..network.service import Service
-from ..record.record import Record, RecordError
+from ..record.record import Record, RecordError, evidence_file_of
 from ..report.html import path_html
 from ..report.path_screen import machine_screen, path_screen
 from ..report.plain import plain
 from ..texts import t
 from ..topology.index import VirtualTopology
-from . import common, display
+from . import common, display, readers
 from . import options as public
 from .base import FleetAction
 from .errors import UserError
@@ -31,6 +32,7 @@ from .errors import UserError
 _OPTIONS = ("midonet_vm", "midonet_from", "midonet_to", "midonet_service", "midonet_color", "midonet_fail_on", "midonet_accept_incomplete")
 # The opt-in tools, each with the playbooks that run it.
 _TOOLS = {"probe": ("trace",), "capture": ("trace",), "mm_trace": ("trace",), "debug_minutes": ("locate", "trace")}
+_TOPOLOGY_FILE = evidence_file_of(readers.NSDB_COMMAND)
 _FIREWALL_CHECK = "underlay.firewall.ports"
 _NEUTRON_SYNC_CHECK = "topology.sync"
 _ANSWERED = ("complete", "partial")
@@ -45,7 +47,7 @@ class ActionModule(FleetAction):
         record = common.open_record(arguments.get("record"))
         kind = "locate" if options["vm"] else "trace"
         names = vm_names(kind, options)
-        _reader, topology = _topology(record)
+        topology = _topology(record)
         endpoints = _resolve_endpoints(topology, names)
         addresses = {host: record.host(host).address for host in record.hosts()}
         if arguments.get("state", "find") == "find":
@@ -93,7 +95,7 @@ class ActionModule(FleetAction):
         self, record: Record, topology: Topology, endpoint: trace.ResolvedEndpoint, host: str | None, options: Mapping[str, Any]
     ) -> dict[str, Any]:
         """Show where a VM is, with all findings about its port."""
-        host_answered = host in record.hosts() and record.host(str(host)).state in _ANSWERED
+        host_answered = host in record.hosts() and _has_told_of_itself(record, str(host))
         diagnosis = common.as_user_error(lambda: pipeline.diagnose(record))
         findings = _findings_about_vm(diagnosis, endpoint, host)
         tool_results = {}
@@ -124,7 +126,7 @@ class ActionModule(FleetAction):
         options: Mapping[str, Any],
     ) -> dict[str, Any]:
         """Show each hop, where packets end, and the causes on the hosts where they do."""
-        facts = {host: facts_of(record, host) for host in record.hosts() if record.host(host).state in _ANSWERED}
+        facts = {host: facts_of(record, host, skip=["topology"]) for host in record.hosts() if _has_told_of_itself(record, host)}
         diagnosis = common.as_user_error(lambda: pipeline.diagnose(record))
         start, goal = endpoints_with_hosts
         endpoints = [endpoint for endpoint, _host in endpoints_with_hosts]
@@ -230,25 +232,52 @@ def _notes(tool_results: Mapping[str, trace.ToolResults], diagnosis: Mapping[str
     return notes
 
 
-def _api_hosts(record: Record) -> dict[str, str | None]:
-    """The addresses of the API hosts, by name."""
-    return {host: record.host(host).address for host in record.hosts() if "api" in record.host(host).groups}
-
-
 def _was_asked(record: Record, host: str) -> bool:
     return "host.json" in record.files.names("hosts", record.directory(host))
 
 
-def _topology(record: Record) -> tuple[str, Topology]:
-    """The first API host that returned the virtual topology, and that topology. Raises UserError if none did."""
+def _has_told_of_itself(record: Record, host: str) -> bool:
+    """Whether a host has answered, and with more than the topology."""
+    files = set(record.evidence_files(record.directory(host)))
+    return record.host(host).state in _ANSWERED and bool(files - {_TOPOLOGY_FILE})
+
+
+def _topology(record: Record) -> Topology:
+    """The virtual topology from the host that read most of it. Raises UserError if none has read the ports."""
+    candidates = sorted(_possible_readers(record), key=partial(_worth_of_reading, record), reverse=True)
     reasons = []
-    for host in filter(partial(_was_asked, record), _api_hosts(record)):
+    for host in candidates:
         facts = facts_of(record, host)
-        if facts["topology"] and facts["topology"]["all_ports"] is not None:
-            return host, facts["topology"]
+        topology = facts["topology"]
+        if topology and topology["all_ports"] is not None:
+            topology["neutron"] = topology["neutron"] or _neutron(record, [other for other in candidates if other != host])
+            return topology
         reasons.append(f"{host}: {facts['about']['topology']['reason']}")
-    why = "; ".join(reasons[:3]) or "no API host is in the inventory and within --limit"
-    raise UserError(f"the API returned no virtual ports ({why})")
+    why = "; ".join(reasons[:3]) or "no host that could read them is in the inventory and within --limit"
+    raise UserError(f"neither NSDB nor the API returned the virtual ports ({why})")
+
+
+def _possible_readers(record: Record) -> list[str]:
+    """The API hosts that were asked, and the others that tried NSDB."""
+    asked = [host for host in record.hosts() if _was_asked(record, host)]
+    return [host for host in asked if "api" in record.host(host).groups or record.has_output(host, readers.NSDB_COMMAND)]
+
+
+def _worth_of_reading(record: Record, host: str) -> tuple[bool, bool]:
+    """Highest for all of NSDB, then for the API's rules. Told without the facts, which take long to build."""
+    outputs = record.outputs(host)
+    return readers.has_read_nsdb(outputs.values()), (RULES, 1) in outputs
+
+
+def _neutron(record: Record, hosts: Iterable[str]) -> Neutron | None:
+    """Neutron's own lists, from the first of these hosts that has them."""
+    for host in hosts:
+        if not record.has_output(host, readers.NEUTRON_COMMAND):
+            continue
+        topology = facts_of(record, host)["topology"]
+        if topology and topology["neutron"]:
+            return topology["neutron"]
+    return None
 
 
 def _narrow_run(record: Record, endpoints: Sequence[trace.ResolvedEndpoint], attachments: Sequence[trace.Attachment]) -> list[str]:
@@ -256,7 +285,7 @@ def _narrow_run(record: Record, endpoints: Sequence[trace.ResolvedEndpoint], att
     hosts_to_ask = {attachment.host for attachment in attachments if attachment.host}
     if any(endpoint["outside"] for endpoint in endpoints):
         hosts_to_ask |= {host for host in record.hosts() if "gateway" in record.host(host).groups}
-    kept = hosts_to_ask | {host for host in _api_hosts(record) if _was_asked(record, host)}
+    kept = hosts_to_ask | {host for host in record.hosts() if _was_asked(record, host)}
     planned = record.manifest.get("hosts", {})
     left_out_before = int(record.manifest.get("left_out") or 0)
     record.update_manifest(

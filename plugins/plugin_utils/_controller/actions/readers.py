@@ -18,6 +18,7 @@ from ..record.record import Record
 Source = Literal["nsdb", "api"]
 
 NSDB_COMMAND = "topology.nsdb"
+NEUTRON_COMMAND = "topology.neutron"
 # Every API host runs these in round 1, because they also test the API itself.
 LISTING_COMMAND = "topology.rest"
 API_LISTS = ("api.http", LISTING_COMMAND)
