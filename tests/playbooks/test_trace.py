@@ -7,6 +7,7 @@ from __future__ import annotations
 import json
 from collections.abc import Iterator
 from contextlib import contextmanager
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -94,6 +95,26 @@ def test_locate(variant: str, vm: str, code: int, words: list[str], in_process: 
 def test_the_playbooks_read_a_record(playbook: str, variables: dict[str, str], code: int, words: str, shop: Shop) -> None:
     ended = shop.play(playbook, "-e", json.dumps(record_of("no-default-route", shop.path) | variables), COLUMNS="400")
     assert (ended.code, words in screen(ended)) == (code, True), ended.output
+
+
+@pytest.mark.newest_only
+@pytest.mark.parametrize("option", ["midonet_record", "midonet_replay"])
+def test_a_record_from_when_only_the_path_was_read(option: str, shop: Shop) -> None:
+    bodies = recorded_cloud.listings("no-default-route")
+    on_the_way = {path: bodies.pop(path) for path in list(bodies) if path.endswith(("/rules", "_table"))}
+    by_round = {
+        1: {path: body for path, body in on_the_way.items() if path.endswith("_table")},
+        2: {path: body for path, body in on_the_way.items() if path.endswith("/rules")},
+    }
+    lists = recorded_cloud.outputs_of(bodies)
+    record = Record.create(shop.path / "old", {"hosts": {"api1": {"groups": ["api"]}}})
+    record.write_answer("api1", ["api"], 1, "complete", "", lists)
+    for number, listings in by_round.items():
+        way = replace(lists[0], item="topology.way", round=number, stdout=recorded_cloud.as_output(listings))
+        record.write_answer("api1", ["api"], number, "complete", "", [way])
+    (shop.path / "fleet.yml").write_text("all: {children: {api: {hosts: {api1: }}}}")
+    ended = shop.play("trace", "-e", json.dumps({option: str(record.path), **question("web2 external icmp")}), COLUMNS="400")
+    assert "router r-alpha has a gateway in Neutron, but no default route" in screen(ended), ended.output
 
 
 @contextmanager

@@ -716,7 +716,7 @@ locate:
   other_address: Its address is {neutron} in Neutron but {midonet} in MidoNet's DHCP
   active_in_neutron: The port is active in Neutron but unbound in MidoNet
   down_in_neutron: The port is down in Neutron but active in MidoNet
-  no_ports: the API returned no ports
+  no_ports: no ports were read
   no_leases: addresses of VMs are not in this record
   no_neutron: Neutron, which knows names and floating addresses, was not asked
   summary:
@@ -776,7 +776,7 @@ tool:
   tracer: add a tracer for 20 packets ({match}), then remove it
   capture: run tcpdump on {points} (at most {n} packets and 60 s), then delete the output
   probe: send two {protocol} probes a second into {taps}, for at most 60 s
-  needs_ipv4: midonet_{tool} needs the IPv4 addresses of the VMs, and the API has none
+  needs_ipv4: midonet_{tool} needs the IPv4 addresses of the VMs, and the topology has none
   tunnel: the tunnel interface
   not_started: 'failed to start: {why}'
   debugging: 'the agent logs at DEBUG to /var/log/midolman/midolman.log; to end that early: touch /var/run/midonet-undo.debug/stop'

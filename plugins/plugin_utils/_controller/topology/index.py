@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The API's listings, indexed. Asking for something that was not read, or not in full, raises NotSimulated."""
+"""The virtual topology, indexed. Asking for something that was not read, or not in full, raises NotSimulated."""
 
 from __future__ import annotations
 
@@ -120,7 +120,7 @@ class VirtualTopology:
     def port(self, port_id: str | None) -> Port:
         """Raises NotSimulated if the port is not listed."""
         if port_id not in self.ports:
-            raise NotSimulated(f"port {port_id} is not in the API's list")
+            raise NotSimulated(f"port {port_id} is not in the list of ports")
         return self.ports[port_id]
 
     def ports_of(self, device: str) -> list[Port]:

@@ -115,14 +115,14 @@ class _Conversation:
         elif source.mac and destination.kind == "dhcp":
             yield from self._send_dhcp_discover(source.mac)
         elif source.mac is None or source.address is None:
-            raise NotSimulated(f"the API does not tell the MAC and IPv4 address of {source.label}")
+            raise NotSimulated(f"the topology does not tell the MAC and IPv4 address of {source.label}")
         else:
             yield from self._send_from_vm(source.mac, source.address)
 
     def _packet(self, source_mac: str, destination_mac: str, source: str) -> Packet:
         destination = destination_address(self.topology, self.question)
         if destination is None:
-            raise NotSimulated(f"the API does not tell an IPv4 address of {self.question.destination.label}")
+            raise NotSimulated(f"the topology does not tell an IPv4 address of {self.question.destination.label}")
         is_metadata = self.question.destination.kind == "metadata"
         service = Service(TCP, dhcp.METADATA_PORT) if is_metadata else self.question.service
         protocol, port = service.protocol or ICMP, service.port or 0
@@ -191,7 +191,7 @@ class _Conversation:
         if not was_flooded or is_for_goal:
             return self._conclude_failure(arp, None, arp.conditions)
         if any(ending.port and ending.port not in self.topology.neutron_ports for ending in arp.endings):
-            return _unknown(f"the API does not tell who answers ARP for {neighbour}", arp)
+            return _unknown(f"the topology does not tell who answers ARP for {neighbour}", arp)
         network = names.device(self.topology, arp.steps[0].device)
         nobody = Decision(network, f"no active port of {network} has the address {neighbour}")
         return RoundTrip(Reachability.BLOCKED, arp, decision=self.decider.find_problem_on_path([arp]) or nobody, conditions=arp.conditions)

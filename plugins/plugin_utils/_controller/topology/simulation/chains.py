@@ -34,7 +34,7 @@ def run_filters(walk: Walk, chains: Iterable[str | None]) -> Rule | None:
 def _run(walk: Walk, chain: str, entered: set[str], depth: int) -> Rule | None:
     """The rule that ends the filter; None if the chain returns or runs out."""
     if walk.topology.is_missing(chain):
-        raise NotSimulated(f"chain {chain} was deleted, and the API cannot show the copy that running agents keep")
+        raise NotSimulated(f"chain {chain} was deleted, and the copy that running agents keep cannot be read")
     if depth > _DEEPEST_JUMP:
         raise NotSimulated(f"jumps are nested more than {_DEEPEST_JUMP} deep")
     entered.add(chain)

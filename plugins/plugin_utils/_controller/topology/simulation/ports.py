@@ -104,7 +104,7 @@ def _forward(walk: Walk, port: Port) -> list[Port]:
         return [router.forward(walk, topology.routers[walk.device], port)]
     if walk.device in topology.bridges:
         return bridge.forward(walk, topology.bridges[walk.device], port)
-    raise NotSimulated(f"device {walk.device} is not in the API's lists")
+    raise NotSimulated(f"device {walk.device} is not in the lists of bridges and routers")
 
 
 def _track_connection(walk: Walk) -> None:

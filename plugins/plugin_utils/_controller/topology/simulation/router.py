@@ -251,7 +251,7 @@ def _ask_on_bridge(walk: Walk, next_hop: str, bridge_id: str) -> str | None:
     if walk.world.arp_answers is not None:
         return None
     if any(port["id"] not in walk.topology.neutron_ports for port in listeners):
-        raise NotSimulated(f"the router asks for {next_hop} by ARP, and the API does not tell who has that address")
+        raise NotSimulated(f"the router asks for {next_hop} by ARP, and the topology does not tell who has that address")
     walk.assume(f"nobody uses {next_hop} without Neutron's knowledge")
     return None
 

@@ -110,7 +110,7 @@ def test_a_flooded_arp_request_is_answered_by_whoever_has_the_address():
     assert cloud.why("web", address("10.0.1.99")) == "audited"
     del cloud.neutron_ports[1]
     assert cloud.verdict("web", Endpoint("vm", "web2", WEB2, "web2", MAC["web2"])) == "reaches"
-    assert cloud.why("web", address("10.0.1.99")) == "the API does not tell who answers ARP for 10.0.1.99"
+    assert cloud.why("web", address("10.0.1.99")) == "the topology does not tell who answers ARP for 10.0.1.99"
 
 
 def test_a_dropped_arp_request_is_blamed_only_at_the_sender_or_the_goal():

@@ -41,7 +41,7 @@ from .support import (
 
 
 def test_an_unknown_port_is_not_simulated(cloud):
-    assert why_not_simulated(cloud.send("nowhere", switched())) == "port nowhere is not in the API's list"
+    assert why_not_simulated(cloud.send("nowhere", switched())) == "port nowhere is not in the list of ports"
 
 
 @pytest.mark.parametrize(("ports", "unsimulated"), [(64, 0), (65, 1), (5000, 1)])
