@@ -73,7 +73,7 @@ source:
   overlay.path: flows
   underlay.ip_link: link counters
   vm.undo: capture
-  topology.rest: MidoNet's API
+  topology.rest: virtual topology
   bgp.routes: BGP table
 status: {error: error, fail: failed, warn: warning, unknown: not checked, info: note, skipped: not applicable, pass: passed}
 answer: {complete: complete answer, partial: partial answer, not_reached: not reached, failed: no usable answer}
