@@ -6,16 +6,15 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: topology_info
-short_description: The virtual topology from the MidoNet API
+short_description: The virtual topology from NSDB or the MidoNet API
 author:
   - the MidoNet diagnostics authors (!UNKNOWN)
 version_added: 1.0.0
 description:
   - Returns the hosts in NSDB, tunnel zones and their members, bindings, and the virtual routers with their ports.
-  - Also reads other virtual ports, bridges, chains and rules, routes, BGP, DHCP, bridge tables and trace requests from
-    the REST API, up to 100 of each. This takes hundreds of requests.
-  - Requires a configured C(midonet-cli) on the host, and runs it several times. All requests are read-only and use its
-    credentials.
+  - Also reads other virtual ports, bridges, chains and rules, routes, BGP, DHCP, bridge tables and trace requests.
+  - Reads all of this from NSDB. Only if that fails does it ask the REST API, which takes hundreds of requests and may leave
+    objects out. That requires a configured C(midonet-cli) on the host. All requests are read-only and use its credentials.
   - Returns the current state without checking it. For checks, use C(midonet.diagnostics.troubleshoot).
   - The result has the same structure for all tool versions. Values that are not available are null.
 notes:
