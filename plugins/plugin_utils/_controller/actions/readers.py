@@ -29,7 +29,7 @@ _GROUPS_IN_TURN = ("api", "zookeeper", "gateway", "compute")
 _NSDB_READERS = 4
 _API_READERS = 3
 # After attempts that took this long, ZooKeeper is slow or the topology is large. Another host would only add to the load.
-_NSDB_PATIENCE_S = 20
+_NSDB_PATIENCE_S = 15
 _ROLES_WITHOUT_TOPOLOGY = frozenset({"zookeeper", "cassandra", "report"})
 _PROGRESS_FILE = "plan/topology.json"
 

@@ -19,9 +19,14 @@ def build_vteps(fleet: Fleet) -> Built[Iterable[Vtep] | None]:
     vteps = fleet.topology["vteps"]
     if vteps is not None:
         return vteps, about(shared=shared)
+    # Only the API knows whether it can connect to a switch, and another host may have read NSDB.
+    for host in fleet.in_group("api"):
+        listed = host.facts["topology"]
+        if fleet.has_read_nsdb and listed and listed["vteps"] is not None:
+            return listed["vteps"], about(shared=[{"host": host.name, "item": "topology.rest"}])
     zones = fleet.topology["zones"]
     if zones is None:
         return None, about("unknown", fleet.topology_reason, shared=shared)
     if any(str(zone["type"]).lower() == "vtep" for zone in zones):
-        return None, about("unknown", f"{fleet.topology_source} did not list the hardware VTEPs", shared=shared)
+        return None, about("unknown", "the REST API did not list the hardware VTEPs", shared=shared)
     return [], about(shared=shared)
