@@ -13,8 +13,7 @@ version_added: 1.0.0
 description:
   - Simulates each request and its reply through ports, networks, routers, security groups, firewalls, NAT and load balancers, and names
     the object that stops it. No traffic is sent, so tunnels and the VMs themselves are not tested.
-  - Run it on one API host. It reads only the routes, rules and tables on the path, in at most C(midonet_api_requests) requests beside the
-    API's lists.
+  - Run it on one host that has Python and reaches ZooKeeper, such as an agent's. On an API host, the API stands in if that fails.
 options:
   questions:
     description: The connections to simulate.

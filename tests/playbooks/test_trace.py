@@ -7,6 +7,7 @@ from __future__ import annotations
 import json
 from collections.abc import Iterator
 from contextlib import contextmanager
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -96,6 +97,26 @@ def test_the_playbooks_read_a_record(playbook: str, variables: dict[str, str], c
     assert (ended.code, words in screen(ended)) == (code, True), ended.output
 
 
+@pytest.mark.newest_only
+@pytest.mark.parametrize("option", ["midonet_record", "midonet_replay"])
+def test_a_record_from_when_only_the_path_was_read(option: str, shop: Shop) -> None:
+    bodies = recorded_cloud.listings("no-default-route")
+    on_the_way = {path: bodies.pop(path) for path in list(bodies) if path.endswith(("/rules", "_table"))}
+    by_round = {
+        1: {path: body for path, body in on_the_way.items() if path.endswith("_table")},
+        2: {path: body for path, body in on_the_way.items() if path.endswith("/rules")},
+    }
+    lists = recorded_cloud.outputs_of(bodies)
+    record = Record.create(shop.path / "old", {"hosts": {"api1": {"groups": ["api"]}}})
+    record.write_answer("api1", ["api"], 1, "complete", "", lists)
+    for number, listings in by_round.items():
+        way = replace(lists[0], item="topology.way", round=number, stdout=recorded_cloud.as_output(listings))
+        record.write_answer("api1", ["api"], number, "complete", "", [way])
+    (shop.path / "fleet.yml").write_text("all: {children: {api: {hosts: {api1: }}}}")
+    ended = shop.play("trace", "-e", json.dumps({option: str(record.path), **question("web2 external icmp")}), COLUMNS="400")
+    assert "router r-alpha has a gateway in Neutron, but no default route" in screen(ended), ended.output
+
+
 @contextmanager
 def api(home: Path, bodies: dict[str, Any]) -> Iterator[list[Any]]:
     """Serves the listings, and gives the list of requests."""
@@ -103,12 +124,6 @@ def api(home: Path, bodies: dict[str, Any]) -> Iterator[list[Any]]:
         for path, body in bodies.items():
             server.answers[path] = (200, "application/json", json.dumps(body, separators=(",", ":")).encode())
         yield server.asked
-
-
-def with_more_networks(bodies: dict[str, Any], networks: int) -> dict[str, Any]:
-    for number in range(networks):
-        bodies["/bridges"].append({**bodies["/bridges"][0], "id": f"{number:08x}-0000-4000-8000-000000000000", "name": f"net{number}"})
-    return bodies
 
 
 @pytest.mark.newest_only
@@ -121,12 +136,11 @@ def with_more_networks(bodies: dict[str, Any], networks: int) -> dict[str, Any]:
         ("locate", {"midonet_vm": "web1"}, "lets web1 reach the outside"),
     ],
 )
-def test_a_large_cloud_is_asked_at_most_sixty_times(playbook: str, variables: dict[str, str], words: str, shop: Shop) -> None:
+def test_without_zookeeper_the_api_is_read(playbook: str, variables: dict[str, str], words: str, shop: Shop) -> None:
     (shop.path / "fleet.yml").write_text("all: {children: {api: {hosts: {a1: , a2: , a3: }}}, vars: {ansible_connection: local}}")
-    with api(shop.path, with_more_networks(recorded_cloud.listings(), 300)) as asked:
+    with api(shop.path, recorded_cloud.listings()):
         ended = shop.play(playbook, "-e", json.dumps(variables), COLUMNS="400")
     assert words in screen(ended), ended.output
-    assert len(asked) <= 60
 
 
 @pytest.mark.newest_only

@@ -2,7 +2,8 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The *_info modules: query one host for facts, without a record.
 
-Commands run in one call. nsdb_info, ping_info, and bgp_info with a prefix need a second one.
+Commands run in one call. nsdb_info, ping_info, and bgp_info with a prefix need a second one, and so does the topology if NSDB
+cannot be read.
 
 To add a module, list it in QUERIES and in SAMPLE_HOSTS (tools/generate_info_modules.py), document it in plugins/modules, and run
 `make generate`. Most facts need no module of their own, because midonet_facts returns them all.
@@ -10,7 +11,7 @@ To add a module, list it in QUERIES and in SAMPLE_HOSTS (tools/generate_info_mod
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from ipaddress import IPv4Address, IPv4Network
 from typing import Any
@@ -24,7 +25,8 @@ from ....module_utils._host.facts.probes import PING_HEADERS
 from ....module_utils._host.facts.topology import Host, ZoneMember
 from ....module_utils._host.parsers._parsed import blank
 from ....module_utils._host.redaction.outputs import Pseudonymiser
-from . import collect, common, layers
+from ..record.record import ANSWERED
+from . import collect, common, layers, readers
 from . import options as public
 from .base import BaseAction, InfoAction
 from .errors import UserError, internal_error_result, one_line
@@ -218,8 +220,6 @@ _TOPOLOGY_DETAILS = (
     "topology.host_bindings",
     "topology.subnets",
     "topology.rules",
-    "topology.way",
-    "topology.machines",
     "topology.neutron",
     "topology.neutron_copy",
     "topology.rest_details",
@@ -261,7 +261,7 @@ QUERIES: dict[str, InfoQuery] = {
         second_round=_ping_params,
         learns_from=("underlay.ip_addr", "underlay.ip_link", "underlay.ip_route"),
     ),
-    "topology_info": InfoQuery(("topology",), leaves_out=("topology.way",)),
+    "topology_info": InfoQuery(("topology",)),
     "tunnel_zone_info": InfoQuery(
         ("topology",),
         leaves_out=("overlay.bindings", *_TOPOLOGY_DETAILS),
@@ -355,6 +355,7 @@ class QueryRun:
         self._address = str(action.template(task_vars.get("ansible_host") or "")) or None
         self._pseudonymiser = Pseudonymiser(collect.key_of(self._options["pseudonym_key"]))
         self._outputs: dict[tuple[str, int], Output] = {}
+        self._instead_of_nsdb = _commands_instead_of_nsdb(query)
         commands = _read_only_commands(query, self._options)
         if named:
             self._groups = _groups_asked(self._host_groups, commands)
@@ -363,27 +364,20 @@ class QueryRun:
             self._groups = self._host_groups
             self._commands = [command for command in commands if _runs_by_default(command, self._host_groups)]
 
-    def ask_first_round(self, later: Collection[str] = ()) -> collect.HostAnswer:
-        """Run all commands that need no parameters, except those that are left for later."""
-        answer = self._run([command for command in self._commands if not command.needs and command.id not in later], 1, {})
+    def ask_first_round(self) -> collect.HostAnswer:
+        """Run all commands that need no parameters. The API only stands in for NSDB."""
+        commands = [command for command in self._commands if not command.needs]
+        tries_nsdb = any(command.id == readers.NSDB_COMMAND for command in commands)
+        fallback = [command for command in commands if tries_nsdb and command.id in self._instead_of_nsdb]
+        answer = self._run([command for command in commands if command not in fallback], 1, {})
+        if answer.state in ANSWERED and not readers.has_read_nsdb(answer.outputs):
+            self._run(fallback, 1, {})
         return replace(answer, reason=self._pseudonymiser.scrub_text(answer.reason))
-
-    def ask_also(self, command_ids: Collection[str]) -> None:
-        """Run commands that ask_first_round() left out."""
-        self._run([replace(command, after="") for command in self._commands if command.id in command_ids], 1, {})
 
     def ask_second_round(self, params: Mapping[str, Any]) -> None:
         """Run the commands that were waiting for these parameters."""
         waiting = [command for command in self._commands if command.needs and 2 in command.rounds]
         self._run([command for command in waiting if set(command.needs) <= set(params)], 2, params)
-
-    def ask_again(self, command_id: str, params: Mapping[str, Any]) -> None:
-        """Run a command of the second round once more, and add to its output."""
-        earlier = self._outputs.pop((command_id, 2), None)
-        self._run([command for command in self._commands if command.id == command_id], 2, params)
-        outputs = list(filter(None, (earlier, self._outputs.get((command_id, 2)))))
-        if outputs:
-            self._outputs[command_id, 2] = replace(outputs[-1], stdout="\n".join(output.stdout for output in outputs))
 
     def _run(self, commands: list[Command], round_number: int, params: Mapping[str, Any]) -> collect.HostAnswer:
         if not commands:
@@ -415,6 +409,13 @@ def _read_only_commands(query: InfoQuery, options: Mapping[str, Any]) -> list[Co
     command_ids = commands_of(query)
     all_commands = common.as_user_error(common.commands)
     return [common.with_limits(command, options) for command in all_commands if command.id in command_ids and command.effect == "reads"]
+
+
+def _commands_instead_of_nsdb(query: InfoQuery) -> set[str]:
+    """Ids of the query's commands that have nothing to add to a reading of NSDB."""
+    other_subsystems = tuple(name for name in query.subsystems if name != "topology")
+    needed_anyway = commands_of(replace(query, subsystems=other_subsystems))
+    return commands_of(query) - needed_anyway - {readers.NSDB_COMMAND, readers.NEUTRON_COMMAND}
 
 
 def _runs_by_default(command: Command, host_groups: list[str]) -> bool:

@@ -1,32 +1,30 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Look up VMs in the API's data, and show where they are or where packets between them are lost."""
+"""Look up VMs in the virtual topology, and show where they are or where packets between them are lost."""
 
 from __future__ import annotations
 
-import contextlib
 import secrets
-import time
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 from itertools import chain
-from pathlib import Path
 from typing import Any
 
 from ....module_utils._host.collector.command import is_word
-from ....module_utils._host.facts.topology import Topology
+from ....module_utils._host.facts._rest import RULES
+from ....module_utils._host.facts.topology import Neutron, Topology
 from .. import pipeline, trace
 from ..fleet.underlay.packet_filter import host_rule, link_rule
 from ..host_facts import facts_of
 from ..network.service import Service
-from ..record.record import Record, RecordError
+from ..record.record import Record, RecordError, evidence_file_of
 from ..report.html import path_html
 from ..report.path_screen import machine_screen, path_screen
 from ..report.plain import plain
 from ..texts import t
 from ..topology.index import VirtualTopology
-from . import common, display
+from . import common, display, readers
 from . import options as public
 from .base import FleetAction
 from .errors import UserError
@@ -34,40 +32,29 @@ from .errors import UserError
 _OPTIONS = ("midonet_vm", "midonet_from", "midonet_to", "midonet_service", "midonet_color", "midonet_fail_on", "midonet_accept_incomplete")
 # The opt-in tools, each with the playbooks that run it.
 _TOOLS = {"probe": ("trace",), "capture": ("trace",), "mm_trace": ("trace",), "debug_minutes": ("locate", "trace")}
-_LIST_COMMANDS = ("api.http", "topology.rest", "topology.neutron_copy", "topology.neutron")
-# Without Neutron, mapping addresses to ports takes hundreds of requests. It rarely changes; bindings and rules are always read again.
-_ADDRESS_COMMANDS = ("topology.subnets", "topology.machines")
+_TOPOLOGY_FILE = evidence_file_of(readers.NSDB_COMMAND)
 _FIREWALL_CHECK = "underlay.firewall.ports"
 _NEUTRON_SYNC_CHECK = "topology.sync"
-_REUSE_S = 180
-_RECORDS_SEARCHED = 10  # for addresses to reuse
 _ANSWERED = ("complete", "partial")
 _OUTCOME_OF_PATH = {"works": "healthy", "broken": "faults", "unknown": "incomplete"}
 
 
 class ActionModule(FleetAction):
-    """Four steps: search, way and find after the API's lists were read, and show after the hosts of the VMs were asked."""
+    """Two steps: find after the topology was read, and show after the hosts of the VMs were asked."""
 
     def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         options = public.read(task_vars, self.template, (*_OPTIONS, *(public.PREFIX + name for name in _TOOLS)))
         record = common.open_record(arguments.get("record"))
         kind = "locate" if options["vm"] else "trace"
         names = vm_names(kind, options)
-        state = arguments.get("state", "find")
-        if state == "search":
-            return self._search(record, names)
-        api_host, topology = _topology(record)
+        topology = _topology(record)
         endpoints = _resolve_endpoints(topology, names)
         addresses = {host: record.host(host).address for host in record.hosts()}
-        if state == "way":
-            way = trace.way_params(VirtualTopology(topology), endpoints, _service(options))
-            return _pass_on(record, way=way, way_hosts=[api_host] if way else [])
-        if state == "find":
-            way = trace.further_params(VirtualTopology(topology), endpoints, _service(options), _requests_for_way(record, api_host))
+        if arguments.get("state", "find") == "find":
             # Traffic is only followed between taps and uplinks.
             followed = list(filter(trace.has_attachment, endpoints))
             attachments = [_attachments_in_inventory(topology, endpoint, addresses) for endpoint in followed]
-            return _pass_on(record, way=way, way_hosts=[api_host] if way else [], **self._plan(record, followed, attachments, options))
+            return _pass_on(record, **self._plan(record, followed, attachments, options))
         hosts = [trace.find_inventory_name(endpoint, topology, addresses) for endpoint in endpoints]
         if kind == "locate":
             return self._locate(record, topology, endpoints[0], hosts[0], options)
@@ -86,35 +73,6 @@ class ActionModule(FleetAction):
             self._announce(", ".join(hosts), t("tool.ping"))
             record.update_manifest({"probe": not self._task.check_mode})
         return {"hosts": hosts, "tools": self._plan_tools(attachments, options)}
-
-    def _search(self, record: Record, names: Sequence[str]) -> dict[str, Any]:
-        """Choose the API hosts and the commands that are still needed to find the VMs. So far only one API host was asked."""
-        try:
-            api_host, topology = _topology(record)
-        except UserError:
-            others = [host for host in _api_hosts(record) if not _was_asked(record, host)]
-            return _pass_on(record, hosts=others, commands=[*_LIST_COMMANDS, *_ADDRESS_COMMANDS])
-        is_done = not trace.needs_address_search(topology, names) or self._reuse(record, api_host, names)
-        return _pass_on(record, hosts=[] if is_done else [api_host], commands=list(_ADDRESS_COMMANDS))
-
-    def _reuse(self, record: Record, api_host: str, names: Sequence[str]) -> bool:
-        """Copy VM addresses from a recent record that has these VMs. Returns whether there was one."""
-        newest_first = sorted(record.path.parent.iterdir(), reverse=True)
-        for path in newest_first[:_RECORDS_SEARCHED]:
-            with contextlib.suppress(OSError, RecordError, UserError, trace.EndpointNotFound):
-                earlier = _open_if_reusable(path, record, api_host)
-                if earlier is None:
-                    continue
-                _host, topology = _topology(earlier)
-                endpoints = [trace.resolve_endpoint(topology, name) for name in names]
-                if any(_needs_fresh_lookup(endpoint) for endpoint in endpoints):
-                    return False
-                outputs = [output for output in earlier.outputs(api_host).values() if output.item in _ADDRESS_COMMANDS]
-                record.write_answer(api_host, earlier.host(api_host).groups, 1, "complete", "", outputs)
-                record.update_manifest({"reused": path.name})
-                self.note(f"VM addresses are reused from {display.short_path(path)}")
-                return True
-        return False
 
     def _plan_tools(self, attachments: Sequence[Sequence[trace.Attachment]], options: Mapping[str, Any]) -> dict[str, Any]:
         """Announce the opt-in tools. Returns their commands and parameters by host; none in check mode."""
@@ -137,7 +95,7 @@ class ActionModule(FleetAction):
         self, record: Record, topology: Topology, endpoint: trace.ResolvedEndpoint, host: str | None, options: Mapping[str, Any]
     ) -> dict[str, Any]:
         """Show where a VM is, with all findings about its port."""
-        host_answered = host in record.hosts() and record.host(str(host)).state in _ANSWERED
+        host_answered = host in record.hosts() and _has_told_of_itself(record, str(host))
         diagnosis = common.as_user_error(lambda: pipeline.diagnose(record))
         findings = _findings_about_vm(diagnosis, endpoint, host)
         tool_results = {}
@@ -168,7 +126,7 @@ class ActionModule(FleetAction):
         options: Mapping[str, Any],
     ) -> dict[str, Any]:
         """Show each hop, where packets end, and the causes on the hosts where they do."""
-        facts = {host: facts_of(record, host) for host in record.hosts() if record.host(host).state in _ANSWERED}
+        facts = {host: facts_of(record, host, skip=["topology"]) for host in record.hosts() if _has_told_of_itself(record, host)}
         diagnosis = common.as_user_error(lambda: pipeline.diagnose(record))
         start, goal = endpoints_with_hosts
         endpoints = [endpoint for endpoint, _host in endpoints_with_hosts]
@@ -257,26 +215,6 @@ def _attachments_in_inventory(
     ]
 
 
-def _open_if_reusable(path: Path, current: Record, api_host: str) -> Record | None:
-    """The record at `path`, if it is a recent locate or trace that looked up the addresses itself, on the same API host."""
-    if path == current.path:
-        return None
-    age_s = time.time() - (path / "hosts").stat().st_mtime
-    if age_s > _REUSE_S:
-        return None
-    earlier = Record.open(path)
-    if "path" not in earlier.manifest or earlier.manifest.get("reused"):
-        return None
-    if _api_hosts(earlier).get(api_host, "") != _api_hosts(current)[api_host]:
-        return None
-    return earlier if ("topology.machines", 1) in earlier.outputs(api_host) else None
-
-
-def _needs_fresh_lookup(endpoint: trace.ResolvedEndpoint) -> bool:
-    """Whether an earlier record shows a problem with this VM, or lacks its MAC address."""
-    return bool(endpoint["troubles"]) or (endpoint["kind"] == "vm" and not endpoint["mac"])
-
-
 def _pass_on(record: Record, **facts: Any) -> dict[str, Any]:
     """A result that passes facts on to the next plays."""
     return {"record": str(record.path), "ansible_facts": {"midonet_run": {"record": str(record.path), **facts}}}
@@ -294,31 +232,52 @@ def _notes(tool_results: Mapping[str, trace.ToolResults], diagnosis: Mapping[str
     return notes
 
 
-def _api_hosts(record: Record) -> dict[str, str | None]:
-    """The addresses of the API hosts, by name."""
-    return {host: record.host(host).address for host in record.hosts() if "api" in record.host(host).groups}
-
-
-def _requests_for_way(record: Record, api_host: str) -> int:
-    """How many requests the first call of topology.way has made, with its login."""
-    output = record.outputs(api_host).get(("topology.way", 1))
-    return sum(line.startswith("### ") for line in output.stdout.splitlines()) if output else 0
-
-
 def _was_asked(record: Record, host: str) -> bool:
     return "host.json" in record.files.names("hosts", record.directory(host))
 
 
-def _topology(record: Record) -> tuple[str, Topology]:
-    """The first API host that returned the virtual topology, and that topology. Raises UserError if none did."""
+def _has_told_of_itself(record: Record, host: str) -> bool:
+    """Whether a host has answered, and with more than the topology."""
+    files = set(record.evidence_files(record.directory(host)))
+    return record.host(host).state in _ANSWERED and bool(files - {_TOPOLOGY_FILE})
+
+
+def _topology(record: Record) -> Topology:
+    """The virtual topology from the host that read most of it. Raises UserError if none has read the ports."""
+    candidates = sorted(_possible_readers(record), key=partial(_worth_of_reading, record), reverse=True)
     reasons = []
-    for host in filter(partial(_was_asked, record), _api_hosts(record)):
+    for host in candidates:
         facts = facts_of(record, host)
-        if facts["topology"] and facts["topology"]["all_ports"] is not None:
-            return host, facts["topology"]
+        topology = facts["topology"]
+        if topology and topology["all_ports"] is not None:
+            topology["neutron"] = topology["neutron"] or _neutron(record, [other for other in candidates if other != host])
+            return topology
         reasons.append(f"{host}: {facts['about']['topology']['reason']}")
-    why = "; ".join(reasons[:3]) or "no API host is in the inventory and within --limit"
-    raise UserError(f"the API returned no virtual ports ({why})")
+    why = "; ".join(reasons[:3]) or "no host that could read them is in the inventory and within --limit"
+    raise UserError(f"neither NSDB nor the API returned the virtual ports ({why})")
+
+
+def _possible_readers(record: Record) -> list[str]:
+    """The API hosts that were asked, and the others that tried NSDB."""
+    asked = [host for host in record.hosts() if _was_asked(record, host)]
+    return [host for host in asked if "api" in record.host(host).groups or record.has_output(host, readers.NSDB_COMMAND)]
+
+
+def _worth_of_reading(record: Record, host: str) -> tuple[bool, bool]:
+    """Highest for all of NSDB, then for the API's rules. Told without the facts, which take long to build."""
+    outputs = record.outputs(host)
+    return readers.has_read_nsdb(outputs.values()), (RULES, 1) in outputs
+
+
+def _neutron(record: Record, hosts: Iterable[str]) -> Neutron | None:
+    """Neutron's own lists, from the first of these hosts that has them."""
+    for host in hosts:
+        if not record.has_output(host, readers.NEUTRON_COMMAND):
+            continue
+        topology = facts_of(record, host)["topology"]
+        if topology and topology["neutron"]:
+            return topology["neutron"]
+    return None
 
 
 def _narrow_run(record: Record, endpoints: Sequence[trace.ResolvedEndpoint], attachments: Sequence[trace.Attachment]) -> list[str]:
@@ -326,7 +285,7 @@ def _narrow_run(record: Record, endpoints: Sequence[trace.ResolvedEndpoint], att
     hosts_to_ask = {attachment.host for attachment in attachments if attachment.host}
     if any(endpoint["outside"] for endpoint in endpoints):
         hosts_to_ask |= {host for host in record.hosts() if "gateway" in record.host(host).groups}
-    kept = hosts_to_ask | {host for host in _api_hosts(record) if _was_asked(record, host)}
+    kept = hosts_to_ask | {host for host in record.hosts() if _was_asked(record, host)}
     planned = record.manifest.get("hosts", {})
     left_out_before = int(record.manifest.get("left_out") or 0)
     record.update_manifest(

@@ -28,6 +28,7 @@ from ....module_utils._host.collector.stream import NOT_RUN, decode
 from .. import COLLECTION, pipeline
 from ..commands import select
 from ..host_facts import facts_of
+from ..model import SERVERS
 from ..record import merge
 from ..record.files import Directory
 from ..record.names import safe_name
@@ -35,7 +36,7 @@ from ..record.record import Record, RecordError
 from ..report import plain, recheck
 from ..schema import FileError
 from ..texts import count, t
-from . import common, current_run, display, layers, waiting, watch
+from . import common, current_run, display, layers, readers, waiting, watch
 from . import options as public
 from .base import FleetAction
 from .errors import NAME, UserError, one_line
@@ -64,6 +65,7 @@ class ActionModule(FleetAction):
             "reopen": self._reopen,
             "recheck": self._recheck,
             "merge": self._merge,
+            "readers": self._readers,
             "plan": self._plan,
             "wait": self._wait,
             "close": self._close,
@@ -80,6 +82,8 @@ class ActionModule(FleetAction):
         kind = str(arguments.get("kind", "troubleshoot"))
         settings = Settings(self, task_vars)
         options = settings.options
+        if notice := public.notice_of_removed(task_vars):
+            self.note(notice)
         hosts = _hosts_to_ask(kind, settings, task_vars, arguments)
         if kind == "gather":
             record_of_servers(options["plan"])  # only to validate it
@@ -261,6 +265,27 @@ class ActionModule(FleetAction):
         record.update_manifest({"judged_by": self._rules_for(settings, record)})
         return _result(record.path, len(record.hosts()))
 
+    def _readers(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
+        """Choose the hosts that try to read the topology."""
+        record = common.open_record(arguments.get("record"))
+        record_ansible_errors(record, task_vars)
+        attempts = []
+        if not self._leaves_topology_to_plan(record, task_vars):
+            asked_again = record.manifest.get("recheck", {}).get("hosts")
+            attempts = common.as_user_error(lambda: readers.plan(record, set(common.play_hosts(task_vars)), asked_again))
+        result = {"record": str(record.path), "readers": attempts}
+        if record.manifest.get("kind") == "role":
+            return result
+        by_source = {source: [attempt["host"] for attempt in attempts if attempt["source"] == source] for source in ("nsdb", "api")}
+        return {**result, "ansible_facts": {"midonet_readers": by_source}}
+
+    def _leaves_topology_to_plan(self, record: Record, task_vars: Mapping[str, Any]) -> bool:
+        """Whether this is a slice for which the record in midonet_plan has the topology."""
+        if record.manifest.get("kind") != "gather" or not public.read(task_vars, self.template, ("midonet_plan",))["plan"]:
+            return False
+        # A merge keeps the later answer of a server, which must then include a reading too.
+        return all(SERVERS.isdisjoint(record.planned_groups(host)) for host in record.hosts())
+
     def _plan(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Write each host's parameters for round 2, based on the answers from round 1."""
         record = common.open_record(arguments.get("record"))
@@ -311,8 +336,9 @@ class ActionModule(FleetAction):
             return {"record": str(record.path), "ask": []}
         line = t("wait.line", elapsed=elapsed_s, limit=state["limit_s"], hosts=plain.hosts(hosts), reason=waiting.reason(diagnosis))
         self.note(line, "wait")
-        time.sleep(waiting.pause_s(left_s, state["attempts"]))
-        return {"record": str(record.path), "ask": hosts}
+        time.sleep(waiting.pause_s(left_s, state["attempts"], readers.Progress.of(record).reading_s))
+        attempts = common.as_user_error(lambda: readers.plan(record, set(record.hosts()), hosts))
+        return {"record": str(record.path), "ask": hosts, "readers": attempts}
 
     def _close(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Mark the run as finished in the manifest."""
@@ -516,20 +542,28 @@ def _timestamp(utc: datetime) -> str:
 
 
 def write_scripts(record: Record, commands: Sequence[Command], hosts: Iterable[Mapping[str, Any]], deadline_s: float) -> list[str]:
-    """Save the script of each round and group combination, for auditing.
+    """Save the script of each round and group combination, and those that read the topology, for auditing.
 
     Returns one line per script. Per-host values, such as ping targets, appear as upper-case placeholders.
     """
     lines = []
     placeholders = {name: name.upper() for command in commands for name in command.needs}
+
+    def write(name: str, selected: Sequence[Command], host_count: int) -> None:
+        file = f"plan/{name}.sh"
+        record.write_text(file, compile_script(selected, "0" * 32, deadline_s, placeholders))
+        counts = f"{count(host_count, 'host'):>10}  {count(len(selected), 'command'):>12}"
+        lines.append(f"{counts}  {display.short_path(record.path / file)}")
+
     hosts_per_combination = Counter(tuple(sorted(host["groups"])) for host in hosts)
     for groups, host_count in sorted(hosts_per_combination.items()):
         for round_number in (1, 2):
-            selected = select(commands, groups, round_number, params=placeholders)
-            name = f"plan/round-{round_number}-{'-'.join(groups)}.sh"
-            record.write_text(name, compile_script(selected, "0" * 32, deadline_s, placeholders))
-            counts = f"{count(host_count, 'host'):>10}  {count(len(selected), 'command'):>12}"
-            lines.append(f"{counts}  {display.short_path(record.path / name)}")
+            selected = readers.without_api_details(select(commands, groups, round_number, params=placeholders))
+            write(f"round-{round_number}-{'-'.join(groups)}", selected, host_count)
+    for source, command_ids in (("nsdb", (readers.NSDB_COMMAND,)), ("api", readers.API_DETAILS)):
+        selected = [command for command in commands if command.id in command_ids]
+        if any(common.runs_on(command, groups) for command in selected for groups in hosts_per_combination):
+            write(f"topology-{source}", selected, 1)
     return lines
 
 

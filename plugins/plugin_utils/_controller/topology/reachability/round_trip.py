@@ -43,7 +43,6 @@ class RoundTrip:
     reply      None if the request does not arrive
     arrival    where the request leaves the virtual topology, with its last headers
     decision   why it is blocked or unknown
-    unread     the API path without which it is unknown
     """
 
     verdict: Reachability
@@ -52,7 +51,6 @@ class RoundTrip:
     arrival: Ending | None = None
     decision: Decision | None = None
     conditions: tuple[str, ...] = ()
-    unread: str = ""
 
 
 @dataclass(frozen=True)
@@ -71,7 +69,7 @@ def ask(topology: VirtualTopology, question: Question, world: World | None = Non
     try:
         round_trips = tuple(conversation.round_trips())
     except NotSimulated as error:
-        round_trips = (replace(_unknown(str(error)), unread=error.unread),)
+        round_trips = (_unknown(str(error)),)
     except MalformedAddress as error:
         round_trips = (_unknown(f"{str(error)[:60]!r} is not an address"),)
     order = (Reachability.BLOCKED, Reachability.UNKNOWN, Reachability.REACHES)
@@ -117,14 +115,14 @@ class _Conversation:
         elif source.mac and destination.kind == "dhcp":
             yield from self._send_dhcp_discover(source.mac)
         elif source.mac is None or source.address is None:
-            raise NotSimulated(f"the API does not tell the MAC and IPv4 address of {source.label}")
+            raise NotSimulated(f"the topology does not tell the MAC and IPv4 address of {source.label}")
         else:
             yield from self._send_from_vm(source.mac, source.address)
 
     def _packet(self, source_mac: str, destination_mac: str, source: str) -> Packet:
         destination = destination_address(self.topology, self.question)
         if destination is None:
-            raise NotSimulated(f"the API does not tell an IPv4 address of {self.question.destination.label}")
+            raise NotSimulated(f"the topology does not tell an IPv4 address of {self.question.destination.label}")
         is_metadata = self.question.destination.kind == "metadata"
         service = Service(TCP, dhcp.METADATA_PORT) if is_metadata else self.question.service
         protocol, port = service.protocol or ICMP, service.port or 0
@@ -193,7 +191,7 @@ class _Conversation:
         if not was_flooded or is_for_goal:
             return self._conclude_failure(arp, None, arp.conditions)
         if any(ending.port and ending.port not in self.topology.neutron_ports for ending in arp.endings):
-            return _unknown(f"the API does not tell who answers ARP for {neighbour}", arp)
+            return _unknown(f"the topology does not tell who answers ARP for {neighbour}", arp)
         network = names.device(self.topology, arp.steps[0].device)
         nobody = Decision(network, f"no active port of {network} has the address {neighbour}")
         return RoundTrip(Reachability.BLOCKED, arp, decision=self.decider.find_problem_on_path([arp]) or nobody, conditions=arp.conditions)
@@ -338,7 +336,7 @@ class _Conversation:
         if self._misses_unbound(outcomes[-1], goal):
             ending = Ending(Disposition.DROPPED, ending.packet, ending.device, goal.port, DropReason.PORT_UNPLUGGED)
         if ending.disposition is Disposition.NOT_SIMULATED:
-            return replace(_unknown(ending.detail, request, reply), conditions=conditions, unread=ending.unread)
+            return replace(_unknown(ending.detail, request, reply), conditions=conditions)
         if ending.disposition is Disposition.DROPPED:
             decision = self.decider.explain_drop(ending, outcomes, goal)
         elif ending.port and ending.port == goal.port:

@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import replace
 from functools import partial
 
 from ...network.packet import IPV6, PROHIBITED
@@ -26,7 +25,7 @@ def run_to_end(walk: Walk, go: Callable[[], list[Ending]]) -> list[Ending]:
     except Stop as stop:
         return [stop.ending]
     except NotSimulated as error:
-        return [replace(walk.ending(Disposition.NOT_SIMULATED, detail=str(error)), unread=error.unread)]
+        return [walk.ending(Disposition.NOT_SIMULATED, detail=str(error))]
     except MalformedAddress as error:
         return [walk.ending(Disposition.NOT_SIMULATED, detail=f"a listing has {str(error)[:60]!r} in place of an address")]
 
@@ -105,7 +104,7 @@ def _forward(walk: Walk, port: Port) -> list[Port]:
         return [router.forward(walk, topology.routers[walk.device], port)]
     if walk.device in topology.bridges:
         return bridge.forward(walk, topology.bridges[walk.device], port)
-    raise NotSimulated(f"device {walk.device} is not in the API's lists")
+    raise NotSimulated(f"device {walk.device} is not in the lists of bridges and routers")
 
 
 def _track_connection(walk: Walk) -> None:

@@ -71,7 +71,7 @@ def test_what_the_api_does_not_tell_is_unknown():
         assert (answer.verdict.value, "was not simulated" in answer.summary, reason in answer.summary) == ("unknown", True, True)
     for path in ("/routers/r/routes", "/ports"):
         cloud.unread = {path}
-        assert cloud.ask("web", "db").round_trip.unread == path
+        assert f"({path})" in cloud.ask("web", "db").summary
 
 
 def test_traffic_from_outside_enters_by_each_active_uplink():
@@ -110,7 +110,7 @@ def test_a_flooded_arp_request_is_answered_by_whoever_has_the_address():
     assert cloud.why("web", address("10.0.1.99")) == "audited"
     del cloud.neutron_ports[1]
     assert cloud.verdict("web", Endpoint("vm", "web2", WEB2, "web2", MAC["web2"])) == "reaches"
-    assert cloud.why("web", address("10.0.1.99")) == "the API does not tell who answers ARP for 10.0.1.99"
+    assert cloud.why("web", address("10.0.1.99")) == "the topology does not tell who answers ARP for 10.0.1.99"
 
 
 def test_a_dropped_arp_request_is_blamed_only_at_the_sender_or_the_goal():
