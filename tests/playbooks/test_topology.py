@@ -1,0 +1,79 @@
+"""The topology comes from the first host that can read NSDB. Here that is zk1, and only its reading has a disabled router."""
+
+from __future__ import annotations
+
+import json
+import shutil
+
+import pytest
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.host_facts import facts_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+
+from .shop import ROOT
+
+NSDB = "topology.nsdb"
+ROUTER = "0df2aaaa-0000-4000-8000-000000000001"
+PORT = "0df2aaaa-0000-4000-8000-000000000002"
+ROLE = """
+- hosts: api:zookeeper:gateway
+  gather_facts: false
+  roles: [midonet.diagnostics.topology]
+"""
+
+
+def reading(gateway_id: str) -> str:
+    """A disabled router with a port on that gateway."""
+    nodes = {
+        "Router": [{"at": [ROUTER], "name": "only-in-nsdb", "port_ids": [PORT]}],
+        "Port": [{"at": [PORT], "router_id": ROUTER, "host_id": gateway_id, "interface_name": "eth2", "admin_state_up": True}],
+        "PortActive": [],
+        "BgpStatus": [],
+    }
+    about = {"type": "v5", "listed": {kind: len(listed) for kind, listed in nodes.items()}}
+    return "".join(f"### {name}\n{json.dumps(value)}\n" for name, value in {"reading": about, **nodes}.items())
+
+
+@pytest.fixture
+def cloud(shop) -> tuple[str, ...]:
+    """The arguments with which a run replays that cloud."""
+    record = Record.open(shutil.copytree(ROOT / "inventories" / "demo-healthy", shop.path / "cloud"))
+    record.add_evidence("api1", [Output(NSDB, state="failed", exit_code=69, stderr="no Python\n")])
+    record.add_evidence("zk1", [Output(NSDB, state="ok", exit_code=0, stdout=reading(facts_of(record, "gw1")["agent"]["host_id"]))])
+    return ("-i", str(ROOT / "inventories" / "demo"), "-e", f"midonet_replay={record.path}")
+
+
+def disabled_router(record_path) -> dict:
+    diagnosis = json.loads((record_path / "diagnosis.json").read_text())
+    assert not diagnosis["coverage"]["hosts"]["incomplete"]
+    findings = (finding for cause in diagnosis["causes"] for finding in cause["findings"])
+    return next(finding for finding in findings if finding["check"] == "topology.router.state")
+
+
+@pytest.mark.parametrize("limit", ["all", "!api"])
+def test_another_host_stands_in_for_the_api_host(shop, cloud, limit):
+    ended = shop.run("ansible-playbook", "midonet.diagnostics.troubleshoot", *cloud, "--limit", limit, "-e", "midonet_layers=topology")
+    assert ended.code == 2 and "only-in-nsdb" in ended.output, ended.output
+    evidence = disabled_router(shop.records()[0])["evidence"]
+    assert ("zk1", NSDB) in [(source["host"], source["item"]) for source in evidence]
+
+
+def test_a_recheck_reads_the_topology_again(shop, cloud):
+    shop.run("ansible-playbook", "midonet.diagnostics.troubleshoot", *cloud, "-e", "midonet_layers=topology")
+    Record.open(shop.path / "cloud").forget_outputs("zk1", [NSDB])
+    ended = shop.run("ansible-playbook", "midonet.diagnostics.recheck", *cloud, "-e", f"midonet_record={shop.records()[0]}")
+    assert ended.code == 0, ended.output
+    assert not Record.open(shop.records()[1]).has_output("zk1", NSDB)
+
+
+def test_a_role_reads_nsdb_too(shop, cloud):
+    (shop.path / "role.yml").write_text(ROLE)
+    ended = shop.run("ansible-playbook", "role.yml", *cloud, "-e", "topology_fail_on=fail")
+    assert "only-in-nsdb" in ended.output, ended.output
+
+
+@pytest.mark.parametrize(("host", "source"), [("zk1", "nsdb"), ("api1", "api")])
+def test_a_module_asks_the_api_only_if_nsdb_fails(shop, cloud, host, source):
+    module = ("-m", "midonet.diagnostics.topology_info", "-a", "query=topology.source")
+    ended = shop.run("ansible", host, *cloud, *module)
+    assert f'"result": "{source}"' in ended.output and "about" not in ended.output, ended.output
