@@ -62,7 +62,7 @@ def test_a_recheck_reads_the_topology_again(shop, cloud):
     shop.run("ansible-playbook", "midonet.diagnostics.troubleshoot", *cloud, "-e", "midonet_layers=topology")
     Record.open(shop.path / "cloud").forget_outputs("zk1", [NSDB])
     ended = shop.run("ansible-playbook", "midonet.diagnostics.recheck", *cloud, "-e", f"midonet_record={shop.records()[0]}")
-    assert ended.code == 0, ended.output
+    assert not json.loads((shop.records()[1] / "diagnosis.json").read_text())["causes"], ended.output
     assert not Record.open(shop.records()[1]).has_output("zk1", NSDB)
 
 
