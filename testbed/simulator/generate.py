@@ -19,17 +19,26 @@ if __name__ == "__main__":
     # As a script, from the tree: the package's parent, and the link farm that `make setup` builds.
     sys.path[:0] = [str(_HERE.parent), str(_HERE.parents[1] / ".build")]
 
-from simulator import inject, layout, peculiar, traps  # noqa: E402
+from simulator import inject, layout, peculiar, tenants, traps  # noqa: E402
 from simulator.model import Fleet, Generation  # noqa: E402
 from simulator.simulate import World, world  # noqa: E402
 from simulator.write import write, write_flows  # noqa: E402
 
 
 def fleet(
-    hosts: int, generation: Generation, seed: int, wanted: tuple[str | inject.Fault, ...] = (), laid: tuple[str, ...] | None = None, oddity: str = ""
+    hosts: int,
+    generation: Generation,
+    seed: int,
+    wanted: tuple[str | inject.Fault, ...] = (),
+    laid: tuple[str, ...] | None = None,
+    oddity: str = "",
+    *,
+    ports: int = 0,
 ) -> tuple[World, inject.Expected]:
     """Build a fleet with traps and faults. Returns its simulated state and the expected diagnosis."""
     built: Fleet = layout.build(hosts, generation, seed)
+    if ports:
+        tenants.populate(built, ports)
     traps.lay(built, traps.TRAPS if laid is None else laid)
     if oddity:
         peculiar.lay(built, oddity)
@@ -47,6 +56,7 @@ def main(arguments: list[str] | None = None) -> int:
         default="v5",
         help="legacy: up to 2015.06; v5: 5.x (default)",
     )
+    parser.add_argument("--ports", type=int, default=0, help="so many of Neutron's ports, in tenants of 40, instead of one network (v5)")
     parser.add_argument("--seed", type=int, default=1, help="the same seed makes the same fleet")
     parser.add_argument("--fault", action="append", default=[], metavar="ID", help="a fault of testbed/faults; may be repeated")
     parser.add_argument("--traps", default="all", help="all, none, or names with commas between them")
@@ -70,7 +80,7 @@ def main(arguments: list[str] | None = None) -> int:
     if unknown:
         parser.error(f"no such trap: {', '.join(sorted(unknown))}")
     try:
-        made, expected = fleet(given.hosts, given.generation, given.seed, tuple(given.fault), laid, given.peculiar)
+        made, expected = fleet(given.hosts, given.generation, given.seed, tuple(given.fault), laid, given.peculiar, ports=given.ports)
         write(made, given.out, given.lose, given.heavy)
         if given.flows:
             write_flows(made.fleet, given.flows)

@@ -261,6 +261,7 @@ class Vm:
     bound_to: str = ""  # NSDB has the binding under this host's identity; empty: under that of the host where the machine is
     bound: bool = True
     port_admin_up: bool = True  # a port that is administratively down stays plugged in and active
+    tenant: int | None = None  # which of Neutron's tenants owns it (tenants.py); None: it is in the fleet's one network
 
     @property
     def is_plugged(self) -> bool:

@@ -5,11 +5,11 @@
 from __future__ import annotations
 
 import ipaddress
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 
 from formats import rest
 
-from simulator import devices
+from simulator import devices, tenants
 from simulator.model import Fleet, Host, Link, Speaker, Vm
 from simulator.printers import bgp
 from simulator.simulate import World
@@ -48,7 +48,15 @@ def api(world: World) -> rest.Api:
         "rules": list(_rules(fleet)),
     }  # fmt: skip
     things |= _bgp_of_ports(world) if fleet.generation == "legacy" else _bgp_of_router(fleet)
-    return rest.Api(fleet.generation, things)
+    return rest.Api(fleet.generation, _with_tenants(world, things))
+
+
+def _with_tenants(world: World, things: dict[str, list[Row]]) -> Mapping[str, object]:
+    machines = [tenants.Machine(host, vm, _tap(world, host, vm)) for host, vm in _all_vms(world.fleet) if vm.tenant is not None]
+    if not machines:
+        return things
+    cloud = tenants.Cloud(world.fleet, machines)
+    return {**things, **{kind: things.get(kind, []) + rows for kind, rows in cloud.things.items()}, "neutron": cloud.neutron}
 
 
 # ---- hosts
@@ -113,8 +121,13 @@ def _speakers(fleet: Fleet) -> Iterator[tuple[Host, Speaker]]:
     return ((host, one) for host in fleet.of("gateway") for one in host.speakers)
 
 
-def _vms(fleet: Fleet) -> Iterator[tuple[Host, Vm]]:
+def _all_vms(fleet: Fleet) -> Iterator[tuple[Host, Vm]]:
     return ((host, vm) for host in fleet.agents if host.agent and host.agent.registered for vm in host.vms)
+
+
+def _vms(fleet: Fleet) -> Iterator[tuple[Host, Vm]]:
+    """Those in the fleet's one network."""
+    return ((host, vm) for host, vm in _all_vms(fleet) if vm.tenant is None)
 
 
 def carried(host: Host, speaker: Speaker) -> bool:
@@ -152,14 +165,17 @@ def _inner(fleet: Fleet) -> list[Row]:
 
 def _taps(world: World) -> Iterator[Row]:
     for host, vm in _vms(world.fleet):
-        assert host.agent is not None
-        own = host.agent.listed_id or host.agent.host_id
-        binding = {"hostId": vm.bound_to or own, "interfaceName": vm.tap} if vm.bound else {}
-        yield {
-            "id": vm.port, "type": "Bridge", "deviceId": world.fleet.bridge_id, "inboundFilterId": _chain_id(vm, "1"), "outboundFilterId": _chain_id(vm, "2"),
-            "vifId": vm.port, **binding, "adminStateUp": vm.port_admin_up,
-            "active": world.alive(host) and vm.is_plugged and vm.bound_to in ("", own),
-        }  # fmt: skip
+        filters = {"inboundFilterId": _chain_id(vm, "1"), "outboundFilterId": _chain_id(vm, "2")}
+        yield {**_tap(world, host, vm), "type": "Bridge", "deviceId": world.fleet.bridge_id, **filters, "vifId": vm.port}
+
+
+def _tap(world: World, host: Host, vm: Vm) -> Row:
+    """The binding and the state of a VM's port."""
+    assert host.agent is not None
+    own = host.agent.listed_id or host.agent.host_id
+    binding = {"hostId": vm.bound_to or own, "interfaceName": vm.tap} if vm.bound else {}
+    is_active = world.alive(host) and vm.is_plugged and vm.bound_to in ("", own)
+    return {"id": vm.port, **binding, "adminStateUp": vm.port_admin_up, "active": is_active}
 
 
 def _is_learned(world: World, host: Host, vm: Vm) -> bool:
@@ -171,7 +187,7 @@ def _is_learned(world: World, host: Host, vm: Vm) -> bool:
 
 def _others(world: World) -> Iterator[Row]:
     """Ports that appear only in bindings, and share a plugged device."""
-    known = {vm.port for _host, vm in _vms(world.fleet)}
+    known = {vm.port for _host, vm in _all_vms(world.fleet)}
     alive = {host.agent.host_id for host in world.fleet.agents if host.agent and world.alive(host)}
     for identity, interface, port in _more_bindings(world.fleet):
         if port not in known:

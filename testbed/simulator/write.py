@@ -331,6 +331,8 @@ def _topology(world: World, host: Host, api: Api) -> Answers:
         return [(item, servers.CLI_CREDENTIAL) for item in items]
     if not world.api_works(host):
         return [(item, servers.CLI_FAILED) for item in items]
+    if "neutron" in api.things:  # as in a real run, where midonet-cli is asked only if the REST API fails
+        return []
     told = midonet.CommandLine(api).answers()
     return [(item, _ok(told[item])) for item in items]
 

@@ -1,0 +1,113 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The nodes that the generator makes of a real API's listings are those that the real ZooKeeper held at that moment."""
+
+from __future__ import annotations
+
+import base64
+import ipaddress
+import json
+import lzma
+import re
+from collections import defaultdict
+from functools import cache
+from pathlib import Path
+from typing import Any
+
+from formats import nsdb, rest
+from simulator import generate, topology
+
+RECORDED = Path(__file__).resolve().parents[2] / "recorded" / "nsdb-and-api" / "5.6.0-agents.json.xz"
+FIELD = re.compile(r"^(\w+)(?::.*| \{\n(?:  .*\n)*\})$", re.MULTILINE)
+# What the generator does not write: references that the API does not show, and settings that no generated cloud has.
+LEFT_OUT = {
+    "Chain": {"jump_rule_ids"},
+    "Dhcp": {"gateway_route_ids", "opt121_routes", "router_if_port_id"},
+    "NeutronPort": {"floating_ip_ids", "gw_router_id"},
+    "NeutronSubnet": {"dns_nameservers", "host_routes"},
+    "Port": {"dhcp_id", "fip_nat_rule_ids", "port_group_ids"},
+    "Route": {"gateway_dhcp_id"},
+    "Rule": {"fip_port_id"},
+}
+
+
+def things_of(listings: dict[str, Any]) -> dict[str, Any]:
+    things: dict[str, Any] = defaultdict(list, neutron={})
+    for path, rows in listings.items():
+        parts = path.split("/")[1:]
+        if len(parts) == 1 and parts[0] in rest.ROOTS:
+            things[parts[0]] = rows
+        elif len(parts) == 2 and parts[0] == "neutron":
+            things["neutron"][parts[1]] = rows
+        elif len(parts) == 3 and (parts[0], parts[2]) in rest.BELOW and parts[2] != "ports":
+            kind, parent = rest.BELOW[parts[0], parts[2]]
+            things[kind] += [row | {parent: parts[1]} for row in rows]
+        elif parts[::2] == ["bridges", "dhcp", "hosts"]:
+            things["dhcp_hosts"] += [row | {"bridgeId": parts[1], "subnetPrefix": parts[3].partition("_")[0]} for row in rows]
+    return things
+
+
+@cache
+def trees() -> tuple[dict[str, nsdb.Node], dict[str, nsdb.Node]]:
+    """The real one, and the generator's."""
+    pair = json.loads(lzma.decompress(RECORDED.read_bytes()))
+    real = {
+        path: nsdb.Node(node.get("text", "").encode() or base64.b64decode(node.get("base64", "")), node.get("ephemeral", False))
+        for path, node in pair["tree"].items()
+    }
+    return real, nsdb.nodes(things_of(pair["api"]))
+
+
+def below(tree: dict[str, nsdb.Node], pattern: str) -> dict[str, nsdb.Node]:
+    return {path: node for path, node in tree.items() if re.fullmatch(f"{nsdb.ROOT}/{pattern}", path)}
+
+
+def fields(node: nsdb.Node) -> dict[str, list[str]]:
+    """The texts of an object's fields by name. Only the order of a chain's rules has a meaning."""
+    found = defaultdict(list)
+    for field in FIELD.finditer(node.data.decode()):
+        found[field[1]].append(field[0])
+    return {name: texts if name == "rule_ids" else sorted(texts) for name, texts in found.items()}
+
+
+def test_every_object_is_there_but_port_groups_and_the_translators_own_state() -> None:
+    real, made = (below(tree, "(models|objects)/.+/.+").keys() for tree in trees())
+    assert made <= real
+    assert {path.split("/")[-2] for path in real - made} == {"PortGroup", "C3POState"}
+
+
+def test_objects_have_the_real_fields_in_the_real_order() -> None:
+    real, made = trees()
+    for path, node in below(made, "models/.+/.+").items():
+        left_out = LEFT_OUT.get(path.split("/")[-2], ())
+        expected = [field for field in fields(real[path]).items() if field[0] not in left_out]
+        assert list(fields(node).items()) == expected, path
+
+
+def test_tables_have_the_real_static_entries() -> None:
+    real, made = (below(tree, f"tables/Network/.+,{nsdb.STATIC_VERSION}") for tree in trees())
+    assert made == real != {}
+
+
+def test_state_is_the_real_one_but_for_numbers_that_only_the_agent_knows() -> None:
+    own_numbers = re.compile(rb"^ *(ifindex|tunnel_key): \d+\n", re.MULTILINE)
+    states = (below(tree, "state/.+/(alive|host|active|bgp)") for tree in trees())
+    real, made = ({path: (own_numbers.sub(b"", node.data), node.is_ephemeral) for path, node in state.items()} for state in states)
+    assert made == real != {}
+
+
+def test_an_object_with_one_writer_has_the_real_history() -> None:
+    real, made = (below(tree, "objects/(TunnelZone|SecurityGroupRule)/.+") for tree in trees())
+    assert made == real != {}
+
+
+def test_a_gateway_holds_the_route_that_it_learned() -> None:
+    world, _expected = generate.fleet(6, "v5", 1, laid=())
+    gateway = world.fleet.of("gateway")[0]
+    assert gateway.agent
+    port = gateway.speakers[0].port
+    peer = ipaddress.ip_address(gateway.speakers[0].peers[0].address).packed.hex()
+    anywhere, weight = "0000000000", "00000064"
+    default_via_peer = anywhere + anywhere + peer + weight + (world.fleet.router_id + port).replace("-", "")
+    made = nsdb.nodes(topology.api(world).things)
+    assert made[f"{nsdb.ROOT}/state/{gateway.agent.host_id}/Port/{port}/routes/{default_via_peer}"].is_ephemeral
