@@ -258,6 +258,10 @@ molecule-roles: .venv-molecule/.made ## use a role as the guard of a rolling res
 bench: .venv/.lint ## compare the whole troubleshoot with an earlier commit (root, sshd and a running lab; ARGS="--only demo,replayed" needs none)
 	.venv/bin/python benchmarks/whole.py 10cda65e $(ARGS)
 
+.PHONY: bench-topology
+bench-topology: .venv/.lint ## compare reading and judging 10,000 ports with an earlier commit (Java and Debian's zookeeper, or ARGS="--classpath ...")
+	.venv/bin/python benchmarks/topology.py b722533f $(ARGS)
+
 .PHONY: bench-connectivity
 bench-connectivity: .venv/.lint ## the time that the connectivity test adds in a running lab, and a host's peers at 50 and 500 hosts (root)
 	PYTHONPATH=.build .venv/bin/python benchmarks/connectivity.py $(ARGS)

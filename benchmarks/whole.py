@@ -85,19 +85,28 @@ class Build:
             "ANSIBLE_HOME": str(self.directory),
         }
 
-    def python(self, *arguments: object) -> str:
-        return subprocess.check_output([sys.executable, *map(str, arguments)], env=self.environment, text=True)
+    def python(self, *arguments: object, **environment: str) -> str:
+        return subprocess.check_output([sys.executable, *map(str, arguments)], env=self.environment | environment, text=True)
 
 
-def export(name: str, commit: str, directory: Path) -> Build:
+def export(name: str, commit: str, directory: Path, appended: str) -> Build:
     build = Build(name, directory)
     build.tree.mkdir(parents=True)
     archive = subprocess.check_output(["git", "-C", ROOT, "archive", commit])
     subprocess.run(["tar", "-x", "-C", build.tree], input=archive, check=True)
     (build.tree / ".build").symlink_to(directory)
     with (build.tree / "plugins/plugin_utils/_controller/actions/collect.py").open("a") as action:
-        action.write(SLOW_REPLAY)
+        action.write(appended)
     return build
+
+
+def both_builds(commit: str, directory: Path, appended: str) -> list[Build]:
+    """The commit and this tree, with code appended to the action that collects."""
+    working_tree = subprocess.check_output(["git", "-C", ROOT, "stash", "create"], text=True).strip() or "HEAD"
+    builds = [export(commit, commit, directory / "old", appended), export("this tree", working_tree, directory / "new", appended)]
+    for build in builds:
+        demo(build)  # compiles the bytecode
+    return builds
 
 
 def memory_kib(pid: int | str) -> int:
@@ -155,6 +164,11 @@ def generated(build: Build, hosts: int) -> Path:
     record = build.directory / f"fleet-{hosts}"
     if not record.exists():
         build.python(build.tree / "testbed/simulator/generate.py", "--hosts", hosts, "--out", record)
+    return replaying(record)
+
+
+def replaying(record: Path) -> Path:
+    """An inventory that replays the record."""
     entries = json.loads((record / "manifest.json").read_text())["hosts"]
     groups_by_host = {host: entry["groups"] for host, entry in entries.items()}
     return write_inventory(record.with_suffix(".json"), groups_by_host, {"ansible_connection": "local", "midonet_replay": str(record)})
@@ -277,11 +291,8 @@ def main() -> None:
         parser.error(f"there is no scenario {unknown.pop()}")
     # The sessions of an sshd that has ended become our children, so that their processor time can be read.
     ctypes.CDLL(None).prctl(SET_CHILD_SUBREAPER, 1)
-    working_tree = subprocess.check_output(["git", "-C", ROOT, "stash", "create"], text=True).strip() or "HEAD"
     with tempfile.TemporaryDirectory(prefix="whole-") as directory:
-        builds = [export(given.commit, given.commit, Path(directory, "old")), export("this tree", working_tree, Path(directory, "new"))]
-        for build in builds:
-            demo(build)  # compiles the bytecode
+        builds = both_builds(given.commit, Path(directory), SLOW_REPLAY)
         for name in filter(chosen.__contains__, SCENARIOS):
             compare(name, builds, given.repeat)
 

@@ -1,0 +1,122 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A real ZooKeeper on loopback for a benchmark, and a client that fills it and measures its round trips."""
+
+from __future__ import annotations
+
+import contextlib
+import socket
+import struct
+import subprocess
+import threading
+import time
+from collections.abc import Iterator, Mapping
+from pathlib import Path
+
+from formats.nsdb import Node
+
+# Debian's package, which the lab uses too.
+DEBIAN_ARCHIVES = "zookeeper zookeeper-jute slf4j-api metrics-core snappy-java"
+DEBIAN_CLASSPATH = ":".join(f"/usr/share/java/{name}.jar" for name in DEBIAN_ARCHIVES.split())
+SESSION_MS = 24 * 3600 * 1000  # the session that holds the ephemeral nodes sends no pings
+START_S = 60
+WINDOW = 500
+PAUSE_S = 0.01
+CREATE, EXISTS = 1, 3
+ALL_PERMISSIONS = 31
+
+
+def _sized(data: bytes) -> bytes:
+    return struct.pack("!i", len(data)) + data
+
+
+class Session:
+    def __init__(self, port: int) -> None:
+        self.port = port
+        self._socket = socket.create_connection(("127.0.0.1", port), timeout=START_S)
+        self._socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        self._replies = self._socket.makefile("rb")
+        self._socket.sendall(_sized(struct.pack("!iqiq", 0, 0, SESSION_MS, 0) + _sized(bytes(16)) + b"\0"))
+        self._reply()
+
+    def _reply(self) -> bytes:
+        length = self._replies.read(4)
+        if not length:
+            raise ConnectionError("ZooKeeper closed the connection")
+        return self._replies.read(int.from_bytes(length, "big"))
+
+    def _ask(self, operation: int, bodies: list[bytes]) -> None:
+        self._socket.sendall(b"".join(_sized(struct.pack("!ii", 1, operation) + body) for body in bodies))
+        for body in bodies:
+            _request, _transaction, error = struct.unpack_from("!iqi", self._reply())
+            if error:
+                raise SystemExit(f"ZooKeeper answered {error} to {body[:150]!r}")
+
+    def create(self, nodes: Mapping[str, Node]) -> None:
+        for_anyone = struct.pack("!ii", 1, ALL_PERMISSIONS) + _sized(b"world") + _sized(b"anyone")
+        bodies = [
+            _sized(path.encode()) + _sized(node.data) + for_anyone + struct.pack("!i", node.is_ephemeral) for path, node in nodes.items()
+        ]
+        for start in range(0, len(bodies), WINDOW):
+            self._ask(CREATE, bodies[start : start + WINDOW])
+
+    def round_trip_ms(self) -> float:
+        began = time.perf_counter()
+        self._ask(EXISTS, [_sized(b"/") + b"\0"])
+        return (time.perf_counter() - began) * 1000
+
+    @contextlib.contextmanager
+    def round_trips(self) -> Iterator[list[tuple[float, float]]]:
+        """The time of day and the milliseconds of each round trip, while the block lasts."""
+        samples: list[tuple[float, float]] = []
+        done = threading.Event()
+
+        def sample() -> None:
+            while not done.wait(PAUSE_S):
+                samples.append((time.time(), self.round_trip_ms()))
+
+        sampler = threading.Thread(target=sample)
+        sampler.start()
+        try:
+            yield samples
+        finally:
+            done.set()
+            sampler.join()
+
+
+@contextlib.contextmanager
+def filled(nodes: Mapping[str, Node], directory: Path, classpath: str) -> Iterator[Session]:
+    """Start a standalone server with these nodes. Its data are in a new directory."""
+    directory.mkdir()
+    with socket.socket() as free:
+        free.bind(("127.0.0.1", 0))
+        port = free.getsockname()[1]
+    settings = {
+        "dataDir": directory,
+        "clientPortAddress": "127.0.0.1",
+        "clientPort": port,
+        "tickTime": 2000,
+        "maxSessionTimeout": SESSION_MS,
+        "forceSync": "no",
+        "admin.enableServer": "false",
+        "4lw.commands.whitelist": "*",
+    }
+    (directory / "zoo.cfg").write_text("".join(f"{name}={value}\n" for name, value in settings.items()))
+    command = ["java", "-Xmx2g", "-cp", classpath, "org.apache.zookeeper.server.ZooKeeperServerMain", directory / "zoo.cfg"]
+    log = directory / "log"
+    with log.open("w") as output, subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=output, stderr=output) as server:
+        try:
+            session = _first_session(server, port, log)
+            session.create(nodes)
+            yield session
+        finally:
+            server.terminate()
+
+
+def _first_session(server: subprocess.Popen[bytes], port: int, log: Path) -> Session:
+    deadline = time.monotonic() + START_S
+    while server.poll() is None and time.monotonic() < deadline:
+        with contextlib.suppress(OSError):
+            return Session(port)
+        time.sleep(0.5)
+    raise SystemExit(f"ZooKeeper did not start. Install Debian's zookeeper, or use --classpath.\n{log.read_text()[-2000:]}")
