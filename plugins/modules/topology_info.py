@@ -19,7 +19,7 @@ description:
   - The result has the same structure for all tool versions. Values that are not available are null.
 notes:
   - Runs the commands C(api.http), C(overlay.bindings), C(overlay.hosts), C(overlay.tunnel_zones), C(topology.host_bindings),
-    C(topology.machines), C(topology.neutron), C(topology.neutron_copy), C(topology.rest), C(topology.rest_details),
+    C(topology.machines), C(topology.neutron), C(topology.neutron_copy), C(topology.nsdb), C(topology.rest), C(topology.rest_details),
     C(topology.routers), C(topology.rules), C(topology.subnets), C(topology.way).
 seealso:
   - module: midonet.diagnostics.tunnel_zone_info
@@ -46,10 +46,41 @@ EXAMPLES = r"""
 
 RETURN = r"""
 topology:
-  description: The virtual topology from the API. Null if unavailable; RV(about) says why.
+  description: The virtual topology. Null if unavailable; RV(about) says why.
   returned: when the host answered
   type: dict
   contains:
+    source: {description: 'Where it was read: in ZooKeeper, or through the API. One of V(nsdb), V(api).', type: str}
+    reading:
+      description: How the topology was read from ZooKeeper; null if it comes from the API.
+      type: dict
+      contains:
+        server: {description: 'The server that was asked, as address:port.', type: str}
+        mode: {description: 'Its role, such as follower.', type: str}
+        nodes: {description: Number of nodes that ZooKeeper listed., type: int}
+        unread: {description: Number of those of them that were not read., type: int}
+        broken:
+          description: Nodes that are malformed, or that list one that does not exist.
+          type: list
+          elements: dict
+          contains:
+            kind: {description: 'Its class in NSDB, such as Chain.', type: str}
+            id: {description: 'Its UUID, or that of the object that it belongs to.', type: str}
+            missing: {description: UUID of the rule or route that it lists in vain; null if the node itself is malformed.,
+              type: str}
+        changing: {description: UUIDs of objects that changed each time that they were read., type: list, elements: str}
+    changes:
+      description: The 10,000 objects that were written last, newest first; null from the API.
+      type: list
+      elements: dict
+      contains:
+        id: {description: UUID of the object; of its network for a DHCP entry or subnet up to 2015.06., type: str}
+        kind: {description: 'Its class in NSDB, such as Rule or NeutronPort.', type: str}
+        age_s: {description: Seconds from the write (by ZooKeeper's clock) to the reading (by the host's)., type: int}
+        created: {description: Whether it has not been written since it was created., type: bool}
+        writer: {description: 'api, neutron, containers, binding (mm-ctl) or health_monitor; null before 5.0.', type: str}
+        written: {description: 'What that writer changed: its settings, only a reference to it, or either; null before
+            5.0.', type: str}
     hosts:
       description: Hosts known to the network state database.
       type: list
@@ -516,6 +547,9 @@ topology:
               elements: dict
               contains: *id004
   sample:
+    source: api
+    reading: null
+    changes: null
     hosts:
       - id: 1538307e-4248-58fe-9e8e-ced3147dfde0
         name: gw1

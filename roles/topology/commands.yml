@@ -14,7 +14,7 @@ commands:
       left=$((soft - t < c_timeout ? soft - t : c_timeout))
       run_python "$(include read_nsdb.py)" "$((left * 3 / 400)) 127.0.0.1:$(zookeeper_port) $generation"
     timeout: 26
-    cap: 134217728
+    cap: 67108864
     redact: api
 
   - id: topology.routers
