@@ -638,7 +638,7 @@ topology:
         source_mac: null
         destination_mac: null
         vlan: null
-        untagged: null
+        untagged: false
         protocol: null
         tos: null
         fragments: null
@@ -656,9 +656,9 @@ topology:
         in_port_group: null
         out_port_group: null
         traversed_device: null
-        destination_rewritten: null
-        forward_flow: null
-        return_flow: null
+        destination_rewritten: false
+        forward_flow: false
+        return_flow: false
         inverted: [source]
         jump_chain: null
         targets: [198.51.100.254]

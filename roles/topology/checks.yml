@@ -13,7 +13,7 @@ checks:
     fails_when: not admin_up
     info_when: not known(asn) or asn == 0
     message:
-      fail: "router {name}, with ports on {hosts}, is administratively down"
+      fail: "router {name}, with ports on {hosts}, is administratively down{changed:aside}"
       info: "router {name}, with ports on {hosts}, has no AS number: it does not speak BGP"
     remedy:
       fail: Unless it was disabled on purpose, run `midonet-cli -e router {key} set state up` on an API host.
@@ -23,6 +23,7 @@ checks:
       group: api
       output: topology.routers
       line: router {key} name
+    volatile: [changed]
     other_hosts: hosts
     impact: gateway
     explains:
@@ -60,7 +61,7 @@ checks:
     none_reason: there are no router ports
     where: bound
     fails_when: not admin_up
-    message: port {address} of router {router}, bound to {interface} on {host}, is administratively down
+    message: port {address} of router {router}, bound to {interface} on {host}, is administratively down{changed:aside}
     remedy: Unless it was disabled on purpose, run `midonet-cli -e port {key} set state up` on an API host.
     proof:
       run: midonet-cli -e port {key} show
@@ -68,6 +69,7 @@ checks:
       group: api
       output: topology.routers
       line: port {key}
+    volatile: [changed]
     impact: gateway
     explains:
       - checks: [bgp.uplink.plugged, agent.bindings.port_active]
@@ -85,13 +87,14 @@ checks:
     fails_when: not admin_up and attached and not disabled_in_neutron
     warns_when: not admin_up and attached
     message:
-      - "VM {vm} on {host} is cut off: its port is administratively down ({interface}, network {network})"
-      - "the VM behind {interface} on {host} is cut off: its port is administratively down (network {network})"
+      - "VM {vm} on {host} is cut off: its port is administratively down ({interface}, network {network}){changed:aside}"
+      - "the VM behind {interface} on {host} is cut off: its port is administratively down (network {network}){changed:aside}"
     remedy:
       - when: disabled_in_neutron
         text: Unless it was disabled on purpose, run `openstack port set --enable {key}`.
       - Unless it was disabled on purpose, run `midonet-cli -e port {key} set state up` on an API host.
     proof: {output: topology.rest, line: '{key}'}
+    volatile: [changed]
 
   - id: topology.port.bound
     label: wrong VM bindings
@@ -105,8 +108,8 @@ checks:
     fails_when: not bound_here
     message:
       - when: bound
-        text: a VM is attached to {interface} on {host}, but its virtual port {key} is bound to {bound_host}
-      - a VM is attached to {interface} on {host}, but its virtual port {key} is not bound
+        text: a VM is attached to {interface} on {host}, but its virtual port {key} is bound to {bound_host}{changed:aside}
+      - a VM is attached to {interface} on {host}, but its virtual port {key} is not bound{changed:aside}
     remedy: >-
       Check first where Nova expects the VM (openstack server show). If on {host}, run `mm-ctl --bind-port {key} {interface}` there. Otherwise stop
       the leftover VM.
@@ -116,6 +119,7 @@ checks:
       group: api
       output: overlay.bindings
       line: '{key}'
+    volatile: [changed]
     explains:
       - checks: [overlay.tunnel.destination]
         join: pair
@@ -138,9 +142,10 @@ checks:
     info_when: problem != ''
     message: &with_vms
       - when: len(vm_ports) > 0
-        text: "{problem} (VMs: {vms})"
-      - "{problem}"
+        text: "{problem} (VMs: {vms}){changed:aside}"
+      - "{problem}{changed:aside}"
     remedy: "{fix:remedy}"
+    volatile: [changed]
     proof: {run: 'midonet-cli -e {cli_query}', output: topology.rules, line: jumpChainId}
 
   - id: topology.translation
@@ -156,6 +161,7 @@ checks:
     info_when: problem != ''
     message: *with_vms
     remedy: "{fix:remedy}"
+    volatile: [changed]
     proof: {run: 'midonet-cli -e {cli_query}', output: topology.neutron_copy, line: '{key}'}
     explains:
       - checks: [agent.log.errors]
@@ -174,6 +180,7 @@ checks:
     warns_when: problem != '' and len(vm_ports) > 0
     message: *with_vms
     remedy: "{fix:remedy}"
+    volatile: [changed]
     proof: {output: topology.rest, line: '{key}'}
 
   - id: topology.dead_ends
@@ -186,17 +193,35 @@ checks:
     info_when: problem != '' and len(vm_ports) > 0
     message: *with_vms
     remedy: "{fix:remedy}"
+    volatile: [changed]
     proof: {output: topology.rules, line: '{key}'}
 
   - id: topology.coverage
     label: unread parts of the topology
-    asserts: The routes, rules and DHCP settings of the whole cloud fit into the budget of requests.
+    asserts: The whole virtual topology was read.
+    essential: true
     subjects: fleet.topology_coverage
     subject: {kind: fleet}
     unknown_when: not complete
     message: "{reason}"
-    remedy: Raise midonet_api_requests and midonet_api_seconds.
+    remedy: >-
+      One host needs Python and a ZooKeeper server with a quorum: see topology.nsdb in the record. If time ran out, raise
+      midonet_host_deadline.
     proof: {output: topology.rules}
+
+  - id: topology.nodes
+    label: broken nodes in NSDB
+    asserts: Each object in NSDB can be decoded, and the rules and routes that it lists exist.
+    subjects: fleet.broken_nodes
+    subject: {kind: object, name: name, key: key}
+    fails_when: known(missing)
+    warns_when: key != ''
+    message:
+      fail: "{kind} {name} in NSDB lists {missing}, which does not exist, so agents cannot load it{changed:aside}"
+      warn: "the node of {kind} {name} in NSDB is cut or malformed, so it was not simulated{changed:aside}"
+    remedy: MidoNet does not write such nodes. Find out who edited or restored ZooKeeper's data, and restore the node from a backup.
+    proof: {output: topology.nsdb, line: '{key}'}
+    volatile: [changed]
 
   - id: topology.sync
     label: differences from Neutron

@@ -3,8 +3,8 @@
 """Print the virtual topology from ZooKeeper. The collector sends this program to a host, which may only have Python 2.7.
 
 It only reads, and sets no watch. The tree holds keys and passwords, so only the nodes and fields named below are printed.
-The argument is "SECONDS [SERVER [GENERATION]]": the time allowed, the server to ask if the host's configuration names none, and legacy or v5.
-Exit code 0 means that everything was read. docs/nsdb.md describes the output.
+The argument is "SECONDS [SERVER [GENERATION]]": the time allowed, the server to ask if the host's configuration names none, and legacy or
+v5. Exit code 0 means that everything was read. docs/nsdb.md describes the output.
 """
 
 from __future__ import absolute_import, division, print_function
@@ -15,7 +15,6 @@ import codecs
 import collections
 import heapq
 import json
-import os
 import random
 import re
 import socket
@@ -23,19 +22,8 @@ import struct
 import sys
 import time
 
-CONFIG_FILES = ("~/.midonetrc", "/etc/midonet/midonet.conf", "/etc/midolman/midolman.conf", "/usr/share/midonet-api/WEB-INF/web.xml")
-# Up to 2015.06 this is the default. Later releases take it to mean /midonet.
-OLD_ROOT = "/midonet/v1"
+from zookeeper_client import GET_CHILDREN, GET_DATA, OLD_ROOT, ZooKeeper, children_in, connect, setting, take_bytes
 
-GET_DATA = 4
-GET_CHILDREN = 8
-CLOSE_SESSION = -11
-NO_NODE = -101
-THROTTLED = -127
-# Half of what our own check of outstanding requests warns about.
-WINDOW = 10
-SLOW_S = 0.1
-TIMEOUT_S = 3
 MOST_PASSES = 4
 # This many of the newest objects are printed with their time and writer. Each writer costs a request.
 MOST_DATED = 10000
@@ -56,7 +44,10 @@ REPEATED = frozenset(
 )
 # Of these only the existence is printed. The same goes for unknown fields of a rule, because they may decide what it matches.
 SECRETS = ("password",)
-UNUSED_IN_RULES = "id fip_port_id metadata jump_chain_name trace_rule_data properties targetsArray floatingIp floatingIpAddr meterName".split()
+UNUSED_IN_RULES = frozenset(
+    """id fip_port_id metadata jump_chain_name trace_rule_data properties targetsArray floatingIp floatingIpAddr meterName
+    jumpToChainName""".split()
+)
 
 Kind = collections.namedtuple("Kind", "name pattern decode fields")
 Node = collections.namedtuple("Node", "zxid mtime_ms version text")
@@ -82,7 +73,7 @@ def protobuf(data, kind):
             message.setdefault(name, []).append(field)
         elif name in kind.fields:
             message[name] = field
-        elif is_noted(kind, name) and field != "" and (not parents or kind.name != "Rule" or len(parents) == 1 and "condition" in parents[0]):
+        elif field != "" and is_noted(kind, name):
             message[name] = True
         if field == {}:
             parents.append(message)
@@ -175,6 +166,11 @@ def kind_of(name, pattern, fields="", decode=versioned_json):
     return Kind(name, pattern, decode, frozenset(fields.split()))
 
 
+def is_object(kind):
+    """Whether somebody configured it. Everything else is the agents' state."""
+    return kind.decode in (protobuf, versioned_json) and kind.name != "HostState"
+
+
 def model(name, fields):
     return kind_of(name, "models/%s/*" % name, fields, protobuf)
 
@@ -236,13 +232,13 @@ V5 += [model(name, fields) for name, _folder, fields in NEUTRON]
 V5.append(
     model(
         "Rule",
-        """type action chain_id condition jump_rule_data jump_chain_id nat_rule_data nat_targets nw_start nw_end tp_start tp_end dnat reverse
-        conjunction_inv match_forward_flow match_return_flow in_port_ids in_port_inv out_port_ids out_port_inv port_group_id inv_port_group
+        """type action chain_id condition jump_rule_data jump_chain_id nat_rule_data nat_targets nw_start nw_end tp_start tp_end dnat
+        reverse conjunction_inv match_forward_flow match_return_flow in_port_ids in_port_inv out_port_ids out_port_inv port_group_id inv_port_group
         ip_addr_group_id_src inv_ip_addr_group_id_src ip_addr_group_id_dst inv_ip_addr_group_id_dst dl_type inv_dl_type dl_src dl_src_mask
         inv_dl_src dl_dst dl_dst_mask inv_dl_dst nw_tos nw_tos_inv nw_proto nw_proto_inv nw_src_ip nw_dst_ip tp_src tp_dst start end
         nw_src_inv nw_dst_inv tp_src_inv tp_dst_inv traversed_device traversed_device_inv fragment_policy no_vlan vlan icmp_data_src_ip
         icmp_data_src_ip_inv icmp_data_dst_ip icmp_data_dst_ip_inv in_port_group_id inv_in_port_group out_port_group_id inv_out_port_group
-        match_nw_dst_rewritten""",
+        match_nw_dst_rewritten transform_rule_data pop_vlan push_vlan target_port_id ingress fail_open""",
     )
 )
 
@@ -259,7 +255,7 @@ LEGACY = [
     kind_of(
         "Port",
         "ports/*",
-        OLD_DEVICE + "type vif_id device_id tunnelKey hostId interfaceName peerId nwAddr nwLength portAddr hwAddr vlanId",
+        OLD_DEVICE + "type vif_id device_id hostId interfaceName peerId nwAddr nwLength portAddr hwAddr vlanId",
     ),
     kind_of("PortActive", "ports/*/active/*", decode=presence),
     kind_of("Network", "bridges/*", OLD_DEVICE),
@@ -303,99 +299,6 @@ LEGACY.append(
         fragmentPolicy""",
     )
 )
-
-
-class Unreadable(Exception):
-    """Asking another server would not help."""
-
-
-class ZooKeeper(object):
-    """A session that only reads. Raises EnvironmentError if the server does not answer, and Unreadable once the time is up.
-
-    It does not accept a server in read-only mode, whose ephemeral nodes prove nothing.
-    """
-
-    def __init__(self, server, deadline):
-        self.deadline = deadline
-        self.zxid = 0
-        self.connection = connect(server, TIMEOUT_S)
-        self.connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        self.replies = self.connection.makefile("rb")
-        # Protocol version, last transaction seen, timeout in ms, session ID, an empty password, and "not read-only".
-        self.connection.sendall(framed(struct.pack(">iqiqi17x", 0, 0, 20000, 0, 16)))
-        self.receive()
-
-    def receive(self):
-        size = struct.unpack(">i", self.take(4))[0]
-        if not 0 < size < 1 << 28:
-            raise EnvironmentError("it does not speak ZooKeeper's protocol")
-        return self.take(size)
-
-    def take(self, size):
-        data = self.replies.read(size)
-        if len(data) < size:
-            raise EnvironmentError("it closed the connection, as servers without a quorum do")
-        return data
-
-    def each(self, operation, paths):
-        """Yield each path with the body of its reply; None if there is no such node."""
-        waiting = collections.deque(paths)
-        sent = collections.deque()
-        while waiting or sent:
-            asked_at = time.time()
-            if asked_at > self.deadline:
-                raise Unreadable("the time was up: raise midonet_host_deadline")
-            if waiting and len(sent) <= WINDOW // 2:
-                batch = [waiting.popleft() for _index in range(min(len(waiting), WINDOW - len(sent)))]
-                self.connection.sendall(b"".join(request(operation, path) for path in batch))
-                sent.extend(batch)
-            reply = self.receive()
-            path = sent.popleft()
-            self.zxid, error = struct.unpack_from(">qi", reply, 4)
-            waited_s = time.time() - asked_at
-            # The agents need a slow server more than we do.
-            if waited_s > SLOW_S or error == THROTTLED:
-                time.sleep(min(1, max(SLOW_S, waited_s)))
-            if error == THROTTLED:
-                waiting.append(path)
-            elif error in (0, NO_NODE):
-                yield path, None if error else reply[16:]
-            else:
-                raise Unreadable("ZooKeeper answers error %d for %s" % (error, path))
-
-    def close(self):
-        """Wait for the server to hang up, or it logs a warning."""
-        self.connection.sendall(framed(struct.pack(">ii", 1, CLOSE_SESSION)))
-        self.replies.read()
-
-
-def connect(server, timeout_s):
-    host, port = re.match(r"\[?(.*?)\]?(?::(\d+))?\Z", server).groups()
-    return socket.create_connection((host, int(port or 2181)), timeout_s)
-
-
-def framed(message):
-    return struct.pack(">i", len(message)) + message
-
-
-def request(operation, path):
-    name = path.encode("utf-8")
-    return framed(struct.pack(">iii", 1, operation, len(name)) + name + b"\0")
-
-
-def take_bytes(body, offset):
-    """The bytes at an offset, and the offset after them."""
-    end = offset + 4 + max(0, struct.unpack_from(">i", body, offset)[0])
-    return body[offset + 4 : end], end
-
-
-def children_in(body):
-    names = []
-    offset = 4
-    for _index in range(struct.unpack_from(">i", body)[0] if body else 0):
-        name, offset = take_bytes(body, offset)
-        names.append(name.decode("utf-8", "replace"))
-    return sorted(names)
 
 
 def expand(zookeeper, root, pattern, listings):
@@ -467,30 +370,37 @@ class Reading(object):
         root = setting("root_key") or OLD_ROOT
         layouts = [("v5", ("/midonet" if root == OLD_ROOT else root) + "/zoom/0", V5, "/models/Port"), ("legacy", root, LEGACY, "/ports")]
         for generation, top, kinds, landmark in layouts:
-            if self.generation in ("", generation) and dict(zookeeper.each(GET_DATA, [top + landmark]))[top + landmark]:
+            if self.generation in ("", generation) and zookeeper.one(GET_DATA, top + landmark):
                 self.generation, self.root, self.kinds = generation, top, kinds
                 return
-        raise Unreadable("ZooKeeper has no MidoNet topology under " + root)
+        raise ValueError("ZooKeeper has no MidoNet topology under " + root)
 
     def read(self, zookeeper):
         """A walk is no snapshot, so whatever changed meanwhile is read again, with the objects that are related to it."""
         self.find_root(zookeeper)
+        half_time = (time.time() + zookeeper.deadline) / 2
         stale = set(self.nodes)
         for number in range(MOST_PASSES):
             start_zxid = zookeeper.zxid
-            before = dict(self.nodes)
+            before = self.versions()
             touched = self.walk(zookeeper, stale)
-            touched.update(path for path, node in self.nodes.items() if node.zxid > start_zxid)
+            after = self.versions()
+            touched.update(path for path, zxid in after.items() if zxid > start_zxid)
             if number:
-                touched.update(path for path in set(before).union(self.nodes) if before.get(path) != self.nodes.get(path))
-            # Tables and states come and go all the time, and nothing refers to them.
-            touched = {path for path in touched if (self.nodes.get(path) or before.get(path) or Node(1, 0, 0, "")).zxid}
+                touched.update(path for path, _zxid in set(before.items()).symmetric_difference(after.items()))
+            # The first pass cannot tell what was created after it had listed.
             if zookeeper.zxid == start_zxid or (number and not touched):
                 self.changing = set()
                 break
-            self.changing = {uuid for path in touched for uuid in UUID.findall(path)[-1:]}
-            stale = self.related(touched)
+            stale = self.note_changing(touched)
+            if time.time() > half_time:
+                break
         self.read_changes(zookeeper)
+
+    def versions(self):
+        """The last transaction of each object. Tables and states are left out: they come and go, and nothing refers to them."""
+        paths = (path for kind in filter(is_object, self.kinds) for path in self.paths.get(kind.name, ()))
+        return {path: self.nodes[path].zxid for path in paths if path in self.nodes}
 
     def walk(self, zookeeper, stale):
         """List all nodes, then read those that are new or stale. Returns the paths that were gone in between."""
@@ -514,20 +424,21 @@ class Reading(object):
         self.nodes = {path: self.nodes[path] for paths in self.paths.values() for path in paths}
         return gone
 
-    def related(self, touched):
-        """The paths of the nodes that name one of these, or that one of these names."""
+    def note_changing(self, touched):
+        """Returns the paths of the nodes that name one of these, or that one of these names."""
+        self.changing = {uuid for path in touched for uuid in UUID.findall(path)[-1:]}
         if not touched:
             return set()
         named = {uuid for path in touched if path in self.nodes for uuid in UUID.findall(self.nodes[path].text)}
-        return {
-            path
-            for path, node in self.nodes.items()
-            if named.intersection(UUID.findall(path)) or self.changing.intersection(UUID.findall(node.text))
-        }
+        targets = {path for path in self.nodes if named.intersection(UUID.findall(path))}
+        sources = {path for path, node in self.nodes.items() if self.changing.intersection(UUID.findall(node.text))}
+        # What they name may be newer than the listing.
+        self.changing.update(named.difference(uuid for path in targets for uuid in UUID.findall(path)))
+        return targets | sources
 
     def read_changes(self, zookeeper):
         """The newest objects with their age, and in 5.x with their writer."""
-        kinds = [kind.name for kind in self.kinds if kind.decode in (protobuf, versioned_json) and kind.name != "HostState"]
+        kinds = [kind.name for kind in self.kinds if is_object(kind)]
         newest = heapq.nlargest(MOST_DATED, ((self.nodes[path].zxid, path, name) for name in kinds for path in self.paths[name]))
         provenance = [path.replace("/models/", "/objects/") for _zxid, path, _name in newest]
         bodies = dict(zookeeper.each(GET_DATA, provenance)) if self.generation == "v5" else {}
@@ -551,21 +462,6 @@ def write_section(name, objects):
     print("### " + name)
     for start in range(0, len(objects), PER_LINE):
         print("[" + ",".join(objects[start : start + PER_LINE]) + "]")
-
-
-def setting(name):
-    """A ZooKeeper setting from the environment, or from the first file that has it, as "name = value" or as a parameter of web.xml."""
-    variable = os.environ.get("MIDO_ZOOKEEPER_" + name.split("zookeeper_")[-1].upper())
-    if variable:
-        return variable
-    for path in map(os.path.expanduser, CONFIG_FILES):
-        if os.access(path, os.R_OK):
-            with open(path, "rb") as stream:
-                text = re.sub(r"(?s)<!--.*?-->", "", stream.read().decode("latin-1"))
-            match = re.search(r"(?m)(?:^[ \t]*%s[ \t]*[=:][ \t]*|%s</param-name>\s*<param-value>\s*)([^<\s][^<\r\n]*)" % (name, name), text)
-            if match:
-                return match.group(1).strip()
-    return None
 
 
 def mode_of(server):
@@ -597,10 +493,7 @@ def read_from(server, reading, deadline):
     try:
         reading.read(zookeeper)
     finally:
-        try:
-            zookeeper.close()
-        except EnvironmentError:
-            pass
+        zookeeper.close()
 
 
 def main(seconds, own_server="", generation=""):
@@ -621,7 +514,7 @@ def main(seconds, own_server="", generation=""):
             break
         except (EnvironmentError, struct.error) as error:
             problems.append("%s: %s" % (server, error))
-        except Unreadable as error:
+        except ValueError as error:
             problems = [str(error)]
             break
     if reading.paths:

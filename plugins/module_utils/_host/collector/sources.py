@@ -18,7 +18,8 @@ _REDACTION = Path(__file__).parent.parent / "redaction"
 
 _SECTION = re.compile(r"^#:: (\w+)\n", re.MULTILINE)
 _INCLUDE = re.compile(r'"\$\(include ([\w/.]+)\)"')
-_DOCSTRING = re.compile(r'^ *""".*?"""\n', re.MULTILINE | re.DOTALL)
+_CLIENT_IMPORT = re.compile(r"^from zookeeper_client import .*\n", re.MULTILINE)
+_DOCSTRING = re.compile(r'^ *"""(?:(?!""").)*"""\n', re.MULTILINE | re.DOTALL)
 
 
 def quote(text: str) -> str:
@@ -41,6 +42,7 @@ def read_program(path: Path) -> str:
     """The text of a shell, awk or Python program as it is sent to hosts."""
     text = path.read_text(encoding="utf-8")
     if path.suffix == ".py":
+        text = _CLIENT_IMPORT.sub(lambda _line: read_program(path.parents[2] / "zookeeper/files/zookeeper_client.py"), text)
         return _strip_comments(_DOCSTRING.sub("", text))
     return expand_includes(_strip_shell(text), path.parent)
 

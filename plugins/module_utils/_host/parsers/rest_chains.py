@@ -17,7 +17,7 @@ from typing import Any, Callable, Dict, List, Optional, Tuple, TypedDict, cast
 
 from ..annotated import Annotated
 from . import _rest
-from ._json import get_bool, get_int, get_lower, get_object, get_objects, get_str, get_strings
+from ._json import get_int, get_lower, get_object, get_objects, get_str, get_strings
 from ._parsed import Parsed, blank
 
 
@@ -40,7 +40,7 @@ class Rule(TypedDict):
     source_mac: Annotated[Optional[str], "Source MAC address, with /mask if it has one; null: any."]
     destination_mac: Annotated[Optional[str], "Destination MAC address, with /mask if it has one; null: any."]
     vlan: Annotated[Optional[int], "Outer VLAN tag; null: any."]
-    untagged: Annotated[Optional[bool], "It matches only frames without a VLAN tag."]
+    untagged: Annotated[bool, "It matches only frames without a VLAN tag."]
     protocol: Annotated[Optional[int], "IP protocol number; null: any."]
     tos: Annotated[Optional[int], "Type of service; null: any."]
     fragments: Annotated[Optional[str], "any, header, nonheader or unfragmented; null if not reported."]
@@ -58,9 +58,9 @@ class Rule(TypedDict):
     in_port_group: Annotated[Optional[str], "UUID of a group with the port by which it entered the device."]
     out_port_group: Annotated[Optional[str], "UUID of a group with the port by which it leaves the device."]
     traversed_device: Annotated[Optional[str], "UUID of a device that it has passed."]
-    destination_rewritten: Annotated[Optional[bool], "It matches only if this device has changed the destination."]
-    forward_flow: Annotated[Optional[bool], "It matches only the forward direction of a connection."]
-    return_flow: Annotated[Optional[bool], "It matches only the return direction of a connection."]
+    destination_rewritten: Annotated[bool, "It matches only if this device has changed the destination."]
+    forward_flow: Annotated[bool, "It matches only the forward direction of a connection."]
+    return_flow: Annotated[bool, "It matches only the return direction of a connection."]
     inverted: Annotated[List[str], "Names of the inverted matches; all: the whole rule."]
     jump_chain: Annotated[Optional[str], "UUID of the chain that it jumps to."]
     targets: Annotated[List[str], "NAT target addresses: one, or first and last."]
@@ -123,11 +123,16 @@ def _rule(record: _rest.Record) -> Optional[Rule]:
     targets = get_objects(record, "natTargets")
     rule["targets"] = [_target_addresses(target) for target in targets]
     rule["target_ports"] = [_target_ports(target) for target in targets]
-    # The first version of the media type leaves flowAction empty.
-    rule["action"] = get_lower(record, "flowAction") or get_lower(record, "action")
+    if rule["type"].endswith("nat"):
+        # The first version of the media type leaves flowAction empty.
+        rule["action"] = get_lower(record, "flowAction") or get_lower(record, "action")
     rule["inverted"] = sorted(_INVERSIONS[name] for name in record.keys() & _INVERSIONS.keys() if record[name] is True)
     rule["other"] = sorted(name for name in record.keys() - _KNOWN_FIELDS if record[name])
     return cast(Rule, rule)
+
+
+def _flag(record: _rest.Record, name: str) -> bool:
+    return record[name] is True
 
 
 def _ether_type(record: _rest.Record, name: str) -> Optional[int]:
@@ -155,7 +160,8 @@ def _masked_mac(record: _rest.Record, name: str) -> Optional[str]:
 
 def _port_range(record: _rest.Record, name: str) -> Optional[List[Optional[int]]]:
     ports = get_object(record, name)
-    return [get_int(ports, "start"), get_int(ports, "end")] if ports else None
+    first, last = get_int(ports, "start"), get_int(ports, "end")
+    return None if first is None and last is None else [first, last]
 
 
 def _target_addresses(target: Dict[str, Any]) -> str:
@@ -177,7 +183,7 @@ _READERS: Dict[str, Tuple[str, Callable[[_rest.Record, str], Any]]] = {
     "dlSrc": ("source_mac", _masked_mac),
     "dlDst": ("destination_mac", _masked_mac),
     "vlan": ("vlan", _rest.positive),
-    "noVlan": ("untagged", get_bool),
+    "noVlan": ("untagged", _flag),
     "nwProto": ("protocol", _byte),
     "nwTos": ("tos", _byte),
     "fragmentPolicy": ("fragments", get_lower),
@@ -195,9 +201,9 @@ _READERS: Dict[str, Tuple[str, Callable[[_rest.Record, str], Any]]] = {
     "inPortGroup": ("in_port_group", get_str),
     "outPortGroup": ("out_port_group", get_str),
     "traversedDevice": ("traversed_device", get_str),
-    "matchNwDstRewritten": ("destination_rewritten", get_bool),
-    "matchForwardFlow": ("forward_flow", get_bool),
-    "matchReturnFlow": ("return_flow", get_bool),
+    "matchNwDstRewritten": ("destination_rewritten", _flag),
+    "matchForwardFlow": ("forward_flow", _flag),
+    "matchReturnFlow": ("return_flow", _flag),
     "jumpChainId": ("jump_chain", get_str),
 }
 _KNOWN_FIELDS = frozenset(_READERS).union(
@@ -207,4 +213,5 @@ _KNOWN_FIELDS = frozenset(_READERS).union(
     dlSrcMask dlDstMask nwSrcLength nwDstLength icmpDataSrcIpLength icmpDataDstIpLength
     """.split(),
 )
-_UNSET: Dict[str, Any] = {**blank(Rule), "in_ports": [], "out_ports": []}
+_FLAGS = ("untagged", "destination_rewritten", "forward_flow", "return_flow")
+_UNSET: Dict[str, Any] = {**blank(Rule), **dict.fromkeys(_FLAGS, False), "in_ports": [], "out_ports": []}

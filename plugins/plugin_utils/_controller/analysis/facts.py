@@ -14,12 +14,13 @@ from typing import Any
 
 from .. import fleet
 from ..checks import Check
+from ..fleet.topology.problems import recent_changes
 from ..fleet.topology.vms import bound_vms
 from ..model import Vm, crash_text
 from ..record.record import Record, RecordError
 from ..record.untrusted import as_dict
 from ..report import timeline
-from ..report.types import TimelineRow
+from ..report.types import RecentChange, TimelineRow
 from ..speed.batches import batches
 from .rules import Rules, parts_of
 
@@ -39,6 +40,7 @@ class HostOverview:
     vms      the fields of each model.Vm
     timeline the outages during a watch
     agents   how many hosts have an agent
+    changes  the last hour's changes to the topology
     """
 
     known: dict[str, dict[str, Any]]
@@ -47,6 +49,7 @@ class HostOverview:
     vms: Sequence[Sequence[Any]]
     timeline: list[TimelineRow]
     agents: int
+    changes: list[RecentChange]
 
     @classmethod
     def of(cls, record: Record, rules: Rules) -> HostOverview:
@@ -100,13 +103,23 @@ class LoadedFacts:
         infos = {host.name: host.info for host in self.hosts}
         known = {name: _describe_host(record, name, infos.get(name, {})) for name in record.hosts()}
         agents = sum(host.is_agent for host in self.hosts)
-        return HostOverview(known, list(self._crashes()), record.problems, self._vms(), self._timeline(), agents)
+        return HostOverview(known, list(self._crashes()), record.problems, self._vms(), self._timeline(), agents, self._changes())
 
     def _vms(self) -> list[Vm]:
         try:
             return bound_vms(self.hosts)
         except Exception as error:  # the causes hold without them
             self.errors.append(f"listing the VMs: {crash_text(error)}")
+            return []
+
+    def _changes(self) -> list[RecentChange]:
+        try:
+            return [
+                RecentChange(kind=owner.kind, id=owner.id, name=owner.name, age_s=change["age_s"], writer=change["writer"], text=text)
+                for owner, change, text in recent_changes(self.hosts)
+            ]
+        except Exception as error:  # the causes hold without them
+            self.errors.append(f"listing the changes: {crash_text(error)}")
             return []
 
     def _timeline(self) -> list[TimelineRow]:

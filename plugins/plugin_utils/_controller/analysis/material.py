@@ -103,6 +103,7 @@ def gather_material(record: Record) -> Material:
         tool_errors=list(dict.fromkeys(errors)),
         unread=sorted({*record.problems, *overview.unread}),
         timeline=overview.timeline,
+        changes=overview.changes,
         agents=overview.agents,
         uids={name: host["uid"] for name, host in overview.known.items() if isinstance(host.get("uid"), int)},
     )

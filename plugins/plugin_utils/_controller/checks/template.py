@@ -4,7 +4,8 @@
 
 ``"{name} has MTU {mtu}, its zone mostly {common_mtu}"``; a field may be any expression and may carry a format
 (``{used_ratio:.0%}``). The format ``words`` writes what links, file systems and ports are for as people say it
-(``{used_for:words}``), and ``duration`` writes seconds in the fitting unit. A missing value is written as "unknown".
+(``{used_for:words}``), and ``duration`` writes seconds in the fitting unit. ``aside`` writes a semicolon and a clause, or nothing
+if the clause is empty. A missing value is written as "unknown".
 
 A message can also be a list of whole sentences. The first one whose ``when`` holds and whose values are all known is used; the last
 one is the fallback. In a remedy, backticks mark a command to paste. ``{fix:remedy}`` inserts a fact that is a whole remedy, with
@@ -28,6 +29,7 @@ from .expression import Expression, Frame, Scope, compile_condition, compile_val
 WORDS_FORMAT = "words"
 DURATION_FORMAT = "duration"
 REMEDY_FORMAT = "remedy"
+ASIDE_FORMAT = "aside"
 
 
 class _Piece(NamedTuple):
@@ -122,7 +124,7 @@ def _compile_pieces(text: str, scope: Scope) -> tuple[_Piece, ...]:
 
 def _validate_format(source: str, spec: str, types: frozenset[str]) -> None:
     is_number = "number" in types
-    if spec in ("", WORDS_FORMAT, REMEDY_FORMAT):
+    if spec in ("", WORDS_FORMAT, REMEDY_FORMAT, ASIDE_FORMAT):
         return
     if spec == DURATION_FORMAT and is_number:
         return
@@ -144,6 +146,8 @@ def _format_value(value: Any, spec: str) -> str:
         return _format_list(value, spec)
     if spec == WORDS_FORMAT:
         return _printable(term(value))
+    if spec == ASIDE_FORMAT:
+        return _printable(f"; {value}") if value else ""
     if spec == DURATION_FORMAT:
         return duration(value)
     if spec and spec != REMEDY_FORMAT:

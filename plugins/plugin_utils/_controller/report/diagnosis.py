@@ -35,6 +35,7 @@ from .types import (
     Note,
     NumberedCause,
     PossibleCause,
+    RecentChange,
     SymptomGroup,
     Threshold,
     TimelineRow,
@@ -131,6 +132,7 @@ class Material:
     times: Times = field(default_factory=Times)
     asked: Collection[str] = ()
     timeline: Sequence[TimelineRow] = ()
+    changes: Sequence[RecentChange] = ()
 
 
 def diagnosis(material: Material) -> Diagnosis:
@@ -150,6 +152,7 @@ def diagnosis(material: Material) -> Diagnosis:
         "kind": material.kind,
         "times": material.times,
         "timeline": list(material.timeline),
+        "changes": sorted(material.changes, key=lambda change: (change["writer"] != "api", change["age_s"])),
         "coverage": {
             "hosts": hosts,
             "checks": _check_coverage(material.asserts, index),

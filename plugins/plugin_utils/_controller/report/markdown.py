@@ -44,7 +44,9 @@ def _lines(diagnosis: Mapping[str, Any], quote: Quote | None) -> Iterator[str]:
         yield from (f"- {line}" for line in _cause(cause, quote, CheckDetails.of(diagnosis)))
     if len(causes) > _CAUSES:
         yield "\n" + t("ticket.more_causes", n=len(causes) - _CAUSES)
-    yield from _unexplained(diagnosis["unexplained"])
+    if causes:
+        yield from _section(t("page.changes"), [change["text"] for change in diagnosis.get("changes", ())])
+    yield from _section(t("page.unexplained"), [message["title"] for message in diagnosis["unexplained"]])
     if verdict["not_checked"]:
         yield f"\n### {t('page.not_checked')}\n"
         for gap in verdict["not_checked"][:_GAPS]:
@@ -52,13 +54,13 @@ def _lines(diagnosis: Mapping[str, Any], quote: Quote | None) -> Iterator[str]:
             yield f"- {_text(gap['text'])}{fix}"
 
 
-def _unexplained(messages: Sequence[Mapping[str, Any]]) -> Iterator[str]:
-    if messages:
-        yield f"\n### {t('page.unexplained')}\n"
-    for message in messages[:_MESSAGES]:
-        yield f"- {_text(message['title'])}"
-    if len(messages) > _MESSAGES:
-        yield f"- {t('word.more', n=len(messages) - _MESSAGES)}"
+def _section(title: str, items: Sequence[str]) -> Iterator[str]:
+    if items:
+        yield f"\n### {title}\n"
+    for item in items[:_MESSAGES]:
+        yield f"- {_text(item)}"
+    if len(items) > _MESSAGES:
+        yield f"- {t('word.more', n=len(items) - _MESSAGES)}"
 
 
 def _subtitle(diagnosis: Mapping[str, Any]) -> str:

@@ -37,6 +37,7 @@ _GAPS = 3  # reasons why a run is incomplete
 _NOTES = 2
 _QUOTES = 2  # log messages per cause
 _UNEXPLAINED = 3
+_CHANGES = 3
 _HEADLINES = {"fail": (" !! ", "red"), "unknown": (" ?  ", "yellow"), "warn": (" ~  ", "yellow"), "pass": (" ok ", "green")}
 
 
@@ -77,6 +78,8 @@ class _Screen(Page):
             failures = sum(cause["explains"]["findings"] for cause in rest)
             self.blank()
             self.put(" … ", t("screen.more_causes", n=len(rest), failures=failures), "red")
+        if causes:
+            self._changes(diagnosis.get("changes", ()))
         self.blank()
         self._marks(diagnosis)
         self._foot(diagnosis, report)
@@ -124,6 +127,16 @@ class _Screen(Page):
             self.put("    ?   ", perhaps_from(cause["may_follow_from"][0], self._details), "yellow", most=1)
         self._impact(cause)
         self._advice(cause)
+
+    def _changes(self, changes: Sequence[Mapping[str, Any]]) -> None:
+        if not changes:
+            return
+        self.blank()
+        self.put("    ", t("page.changes"), "bold")
+        for change in changes[:_CHANGES]:
+            self.put("      ", plain(change["text"]), most=2)
+        if len(changes) > _CHANGES:
+            self.put("      ", t("screen.more_facts", n=len(changes) - _CHANGES), "dim")
 
     def _quotes(self, quotes: Sequence[Mapping[str, Any]]) -> None:
         """Never shortened, because the exception comes last."""

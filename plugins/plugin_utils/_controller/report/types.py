@@ -94,6 +94,17 @@ class TimelineRow(TypedDict):
     bad: Annotated[list[list[float]], "The start and end of each outage, in seconds since 1970."]
 
 
+class RecentChange(TypedDict):
+    """The last write to a port, network, router or group of the virtual topology, or to a part of it."""
+
+    kind: Annotated[str, "The kind of object, such as port or security group."]
+    id: Annotated[str, "Its UUID."]
+    name: Annotated[str, "Its name, or else its UUID."]
+    age_s: Annotated[int, "Seconds from the write until the topology was read."]
+    writer: Annotated[str | None, "api, neutron, containers, binding or health_monitor; null before MidoNet 5.0."]
+    text: Annotated[str, "What was written, when and by whom, in words."]
+
+
 class IncompleteHost(TypedDict):
     """One host."""
 
@@ -348,6 +359,7 @@ class Diagnosis(_WithOwnChecks):
     tool: Annotated[Tool, "The tool that wrote the diagnosis."]
     kind: Annotated[str, "The playbook of the run: troubleshoot, smoke, …"]
     timeline: Annotated[list[TimelineRow], "The outages during a watch; empty without one."]
+    changes: Annotated[list[RecentChange], "The last hour's changes in NSDB: those through MidoNet's API first, then the newest."]
     times: Annotated[Times, "When the run took place. Runs with the same findings differ only here."]
     coverage: Annotated[Coverage, "Host and check coverage."]
     counts: Annotated[Counts, "Finding counts."]

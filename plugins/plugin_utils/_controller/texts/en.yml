@@ -339,6 +339,8 @@ wait:
 page:
   vm: ["{name} on {host}, network {network}", "{name}, network {network}"]
   unexplained: Unexplained messages
+  changes: Changed in the topology in the last hour
+  changes_limits: NSDB keeps only the last write to each object. A deleted object shows only as a change to the one that listed it.
   no_symptoms: no symptoms found
   tool_failed: Internal errors
   tool_failed_why: The diagnosis is incomplete because of errors in the diagnostics themselves.

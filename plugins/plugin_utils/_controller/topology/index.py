@@ -10,6 +10,7 @@ from collections.abc import Callable, Iterable, Mapping
 from functools import cached_property
 from typing import TypeVar
 
+from ....module_utils._host.facts._nsdb import Change
 from ....module_utils._host.facts.topology import Balancers, Lease, NeutronCopy, NeutronPort, Port, Router, Topology
 from ....module_utils._host.parsers._parsed import blank
 from ....module_utils._host.parsers.neutron_list import FloatingAddress
@@ -24,6 +25,7 @@ from ..network.prefixes import contains, network
 __all__ = [
     "BalancerPart",
     "Bridge",
+    "Change",
     "FloatingAddress",
     "GroupRule",
     "Lease",
@@ -48,6 +50,8 @@ Listed = TypeVar("Listed", Port, Bridge, Router, NeutronPort)
 
 # Neutron's translation names a chain after its object: OS_SG_<id>_INGRESS, OS_PRE_ROUTING_<id>.
 _CHAIN_NAME = re.compile(r"(?P<prefix>[A-Z0-9_]+)_(?P<owner>[0-9a-f-]{36})(?P<suffix>_[A-Z_]+)?")
+# Agents do not read Neutron's copies, which have the same IDs as the objects that were made of them.
+_NEUTRON_CLASSES = ("Neutron", "SecurityGroup", "FloatingIp")
 
 
 class NotSimulated(Exception):
@@ -99,6 +103,8 @@ class VirtualTopology:
         self.routers = _by_id(facts["routers"])
         self.chain_names = {chain["id"]: chain["name"] or chain["id"] for chain in facts["chains"] or ()}
         self.neutron_ports = _by_id(self.neutron["ports"])
+        reading = facts.get("reading")
+        self.changing = frozenset(reading["changing"] if reading else ())  # whatever seems wrong with these may be an edit under way
         self._complete = frozenset(facts["complete_lists"] or ())
         self._ports = group_by(self.ports.values(), lambda port: port["device"])
         self._rules = group_by(sorted(facts["rules"] or (), key=lambda rule: rule["position"] or 0), lambda rule: rule["chain"])
@@ -246,9 +252,36 @@ class VirtualTopology:
     def _chains_by_owner(self) -> dict[tuple[str, str], str]:
         return {self.chain_owner(chain): chain for chain in self.chain_names}
 
+    def chains_made_for(self, owner: str) -> list[str]:
+        """Neutron's chains of a port, router or security group."""
+        return self._chains_of_owner.get(owner, []) if owner else []
+
+    @cached_property
+    def _chains_of_owner(self) -> dict[str, list[str]]:
+        return group_by(self.chain_names, lambda chain: self.chain_owner(chain)[1])
+
+    @cached_property
+    def rules_by_id(self) -> dict[str | None, Rule]:
+        return {rule["id"]: rule for rules in self._rules.values() for rule in rules}
+
+    @cached_property
+    def routes_by_id(self) -> dict[str | None, Route]:
+        return {route["id"]: route for routes in self._routes.values() for route in routes}
+
+    @cached_property
+    def changes(self) -> list[Change]:
+        """The last writes to the newest objects, newest first; empty unless the topology comes from NSDB."""
+        return [change for change in self.facts.get("changes") or () if not str(change["kind"]).startswith(_NEUTRON_CLASSES)]
+
+    @cached_property
+    def last_changes(self) -> dict[str, Change]:
+        """By the ID of the object."""
+        return {change["id"]: change for change in reversed(self.changes)}
+
     def is_missing(self, chain: str) -> bool:
-        """Whether a chain is known not to exist. One that was made after the list was read has rules, and is not."""
-        return self.was_read("/chains") and chain not in self.chain_names and not self.has_rules_of(chain)
+        """Whether a chain is known not to exist. One that was made after the list was read is not."""
+        may_be_new = self.has_rules_of(chain) or chain in self.changing
+        return self.was_read("/chains") and chain not in self.chain_names and not may_be_new
 
     def filters_of(self, device: str) -> list[str]:
         """The chains of a bridge or router itself."""

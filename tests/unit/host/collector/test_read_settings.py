@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import math
 import socket
+from contextlib import AbstractContextManager
 from pathlib import Path
 
 import pytest
 import read_settings
+import recorded_nsdb
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import mn_conf
 
 RECORDED = Path(__file__).parents[3] / "recorded/midonet-5.6.0/settings"
@@ -14,24 +17,18 @@ DUMP = (RECORDED / "mn-conf-dump.txt").read_text()
 HOST = "668c4426-9f4d-402a-9e6d-3058e0c073c4"
 
 
-class StoredNodes:
-    """A stand-in for a session, with the recorded nodes and some more."""
-
-    def __init__(self, more: dict[str, str]) -> None:
-        self.nodes = {str(path.relative_to(RECORDED)): path.read_text() for path in RECORDED.glob("*/*")} | more
-
-    def text(self, path: str) -> str:
-        return self.nodes.get(path.partition("/config/")[2], "")
-
-    def children(self, _path: str) -> list[str]:
-        return [name.removeprefix("schemas/") for name, text in self.nodes.items() if name.startswith("schemas/") and text]
-
-    def close(self) -> None:
-        """There is no connection."""
+def stored(more: dict[str, str]) -> AbstractContextManager[recorded_nsdb.Server]:
+    """A server with the recorded nodes and some more. An empty text removes a node."""
+    texts = {str(path.relative_to(RECORDED)): path.read_text() for path in RECORDED.glob("*/*")} | more | {"schemas": "\n"}
+    times = {"ctime": 0, "mtime": 0, "version": 0}
+    config = read_settings.root_key() + "/config/"
+    return recorded_nsdb.served({config + path: {**times, "text": text} for path, text in texts.items() if text})
 
 
 def dump(host_id: str, more: dict[str, str] | None = None) -> str:
-    return "\n".join(read_settings.render(read_settings.read_settings(StoredNodes(more or {}), host_id))) + "\n\n"
+    with stored(more or {}) as server:
+        settings = read_settings.read_settings(read_settings.ZooKeeper(server.address, math.inf), host_id)
+    return "\n".join(read_settings.render(settings)) + "\n\n"
 
 
 def test_it_prints_what_mn_conf_prints() -> None:
@@ -67,9 +64,9 @@ def test_what_it_does_not_understand_is_left_to_mn_conf(
     more: dict[str, str], tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     (tmp_path / "id").write_text(f"host_uuid={HOST}\n")
-    monkeypatch.setenv("MIDO_ZOOKEEPER_HOSTS", "zk1:2181")
-    monkeypatch.setattr(read_settings, "ZooKeeper", lambda _server: StoredNodes(more))
-    assert read_settings.main(str(tmp_path / "id")) == 1
+    with stored(more) as server:
+        monkeypatch.setenv("MIDO_ZOOKEEPER_HOSTS", server.address)
+        assert read_settings.main(str(tmp_path / "id")) == 1
     assert capsys.readouterr().out == ""
 
 

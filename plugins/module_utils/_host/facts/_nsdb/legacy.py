@@ -27,7 +27,6 @@ _PORT = {
     "nwAddr": "networkAddress",
     "nwLength": "networkLength",
     "vlanId": "vlanId",
-    "tunnelKey": "tunnelKey",
 }
 _PORT_TYPES = {"BridgePort": "Bridge", "RouterPort": "Router", "VxLanPort": "Vxlan"}
 _CONDITION = {
@@ -55,7 +54,7 @@ _CONDITION = {
     "traversedDeviceInv": "invTraversedDevice",
 }
 _NAT_TARGET = {"nwStart": "addressFrom", "nwEnd": "addressTo", "tpStart": "portFrom", "tpEnd": "portTo"}
-_RULE_FIELDS = frozenset(("at", "type", "action", "chainId", "condition", "jumpToChainID", "dnat", "natTargets", "requestId", "limit"))
+_RULE_FIELDS = frozenset(("at", "type", "action", "chainId", "condition", "jumpToChainID", "dnat", "natTargets"))
 _NAT_PREFIXES = {"ForwardNat": "", "ReverseNat": "rev_"}
 
 
@@ -109,8 +108,8 @@ def _bgp(nodes: Nodes) -> Lists:
         (node.get("portId", ""), {**node, "id": peer, "status": statuses.get(peer, {}).get("bgpStatus", "DOWN")})
         for peer, node in nodes.by_id("BgpPeer").items()
     ]
-    uplinks = [port for port, node in nodes.by_id("Port").items() if "hostId" in node and "nwAddr" in node]
-    yield from lists_by_parent("/ports/{}/bgps", uplinks + [port for port, _peer in peers], peers)
+    router_ports = [port for port, node in nodes.by_id("Port").items() if "nwAddr" in node]
+    yield from lists_by_parent("/ports/{}/bgps", router_ports, peers)
     networks = ((node.get("bgpId", ""), {**node, "id": network}) for network, node in nodes.by_id("BgpNetwork").items())
     yield from lists_by_parent("/bgps/{}/ad_routes", nodes.by_id("BgpPeer"), networks)
 
@@ -131,7 +130,7 @@ def _subnet(node: Node) -> Record:
         {"gatewayAddr": route.get("gateway"), **split_network(route.get("rtDstSubnet"), "destinationPrefix", "destinationLength")}
         for route in node.get("opt121Routes", ())
     ]
-    return {"enabled": True, **node, "opt121Routes": routes, **split_network(node["at"][1], "subnetPrefix", "subnetLength")}
+    return {**node, "opt121Routes": routes, **split_network(node["at"][1], "subnetPrefix", "subnetLength")}
 
 
 def _tables(nodes: Nodes) -> Lists:

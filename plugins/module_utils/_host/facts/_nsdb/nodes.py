@@ -100,6 +100,8 @@ def split_network(network: Optional[str], address_field: str, length_field: str)
     if network is None:
         return {}
     address, _slash, length = network.partition("/")
+    if address == "::":
+        address = "0:0:0:0:0:0:0:0"  # the API never abbreviates
     return {address_field: address, length_field: int(length or 0)}
 
 
@@ -118,9 +120,7 @@ def condition(fields: Node, names: Mapping[str, str]) -> Record:
 
 def table_lists(nodes: Nodes, mac_entries: Iterable[Node]) -> Lists:
     """The MAC and ARP tables of all bridges."""
-    macs = (
-        (bridge, {"macAddr": mac, "portId": port, "vlanId": vlan or None}) for (bridge, vlan, mac), port in _current(mac_entries).items()
-    )
+    macs = ((bridge, {"macAddr": mac, "portId": port, "vlanId": vlan}) for (bridge, vlan, mac), port in _current(mac_entries).items())
     yield from lists_by_parent("/bridges/{}/mac_table", nodes.by_id("Network"), macs)
     addresses = ((bridge, {"ip": address, "mac": mac}) for (bridge, _vlan, address), mac in _current(nodes.of("ArpEntry")).items())
     yield from lists_by_parent("/bridges/{}/arp_table", nodes.by_id("Network"), addresses)

@@ -104,8 +104,15 @@ _CONDITION = {
     "no_vlan": "noVlan",
 }
 _NAT_TARGET = {"nw_start": "addressFrom", "nw_end": "addressTo", "tp_start": "portFrom", "tp_end": "portTo"}
+_TRANSFORM = {
+    "pop_vlan": "popVlan",
+    "push_vlan": "pushVlan",
+    "target_port_id": "targetPortId",
+    "ingress": "ingress",
+    "fail_open": "failOpen",
+}
 _RULE_FIELDS = frozenset(("at", "type", "action", "chain_id", "condition", "jump_rule_data", "nat_rule_data", "transform_rule_data"))
-_RULE_TYPES = {"JUMP_RULE": "jump", "TRACE_RULE": "trace", "L2TRANSFORM_RULE": "l2transform"}
+_RULE_TYPES = {"JUMP_RULE": "jump", "TRACE_RULE": "trace", "L2TRANSFORM_RULE": "l2_transform"}
 _TRACED_DEVICES = {"port_id": "port", "network_id": "bridge", "router_id": "router"}
 _DEVICE_OWNERS = {
     "COMPUTE": "compute:nova",
@@ -221,10 +228,8 @@ def _route(node: Node) -> Record:
 def _bgp(nodes: Nodes) -> Lists:
     peers = [(node.get("router_id", ""), _bgp_peer(node)) for node in nodes.of("BgpPeer")]
     networks = [(node.get("router_id", ""), _bgp_network(node)) for node in nodes.of("BgpNetwork")]
-    speakers = [router for router, node in nodes.by_id("Router").items() if node.get("as_number", 0) > 0]
-    speakers += [router for router, _record in peers + networks]
-    yield from lists_by_parent("/routers/{}/bgp_peers", speakers, peers)
-    yield from lists_by_parent("/routers/{}/bgp_networks", speakers, networks)
+    yield from lists_by_parent("/routers/{}/bgp_peers", nodes.by_id("Router"), peers)
+    yield from lists_by_parent("/routers/{}/bgp_networks", nodes.by_id("Router"), networks)
 
 
 def _bgp_peer(node: Node) -> Record:
@@ -281,8 +286,11 @@ def _balancers(nodes: Nodes) -> Lists:
 
 
 def _member_status(member: Record, monitored: Dict[str, str]) -> str:
+    """Agents use a member that no health monitor reports on (PoolMapper.monitoredStatus)."""
     status: str = member.get("status", "ACTIVE")
-    return monitored.get(member["id"], "INACTIVE") if status == "MONITORED" else status
+    if status != "MONITORED":
+        return status
+    return monitored.get(member["id"], "NO_MONITOR") if member["adminStateUp"] else "INACTIVE"
 
 
 def _trace(node: Node) -> Record:
@@ -306,6 +314,7 @@ def _rule(node: Node, position: int) -> Record:
     record.update(dict.fromkeys(node.keys() - _RULE_FIELDS, True))
     if "jump_rule_data" in node:
         record["jumpChainId"] = node["jump_rule_data"].get("jump_chain_id")
+    record.update(renamed(node.get("transform_rule_data", {}), _TRANSFORM))
     if "nat_rule_data" in node:
         record["flowAction"] = node.get("action")
         record["natTargets"] = [renamed(target, _NAT_TARGET) for target in node["nat_rule_data"].get("nat_targets", ())]
@@ -327,7 +336,7 @@ def _rule_type(node: Node) -> str:
 
 
 def _neutron_network(node: Node) -> Record:
-    return {"admin_state_up": False, **node, "provider:network_type": node.get("network_type", "").lower()}
+    return {"admin_state_up": False, **node, "provider:network_type": node.get("network_type")}
 
 
 def _neutron_port(node: Node) -> Record:

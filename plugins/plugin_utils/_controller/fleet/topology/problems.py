@@ -4,15 +4,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from typing import Annotated, Literal, TypedDict
 
 from ...topology import audit
-from ...topology.explain import names
+from ...topology.explain import changes, names
 from ...topology.index import VirtualTopology
 from ..builders import fleet_fact, intermediate
 from ..entry import Built, Entry, about
-from ..index import Fleet
+from ..hosts import Host
+from ..index import Fleet, index_hosts
 
 Kind = Literal["missing_chain", "not_made", "too_open", "disabled", "dead_end", "choice"]
 
@@ -26,16 +27,27 @@ class TopologyProblem(TypedDict):
     cli_query: Annotated[list[str], "The words with which midonet-cli shows it; empty if it cannot."]
     vm_ports: Annotated[list[str], "UUIDs of the ports of the running VMs that it hurts."]
     vms: Annotated[str, "The first of them, as a phrase."]
+    changed: Annotated[str, "When and by whom the object or a part of it was last changed, as a clause; empty if NSDB does not tell."]
     reason: Annotated[str | None, "Why it is unknown."]
 
 
 class TopologyCoverage(TypedDict):
     complete: Annotated[bool, "The routes, rules and DHCP settings of all devices were read."]
-    reason: Annotated[str | None, "How much was read, if not all."]
+    reason: Annotated[str | None, "How much is missing."]
+
+
+class BrokenNode(TypedDict):
+    kind: Annotated[str, "Its class in NSDB, such as Chain."]
+    key: Annotated[str, "Its UUID; empty in the entry that stands for a tree without broken nodes."]
+    name: Annotated[str, "Its name, or else its UUID."]
+    missing: Annotated[str | None, "UUID of the rule or route that it lists in vain; null if the node itself is malformed."]
+    changed: Annotated[str, "When and by whom it was last changed, as a clause; empty if NSDB does not tell."]
 
 
 _RULES = "topology.rules"
+_LISTS = {"/hosts": "hosts", "/ports": "ports", "/bridges": "networks", "/routers": "routers", "/chains": "chains"}
 _MOST_NAMED_VMS = 5
+_RECENT_S = 3600
 
 
 @intermediate("virtual_topology")
@@ -58,13 +70,42 @@ def build_topology_coverage(fleet: Fleet, virtual_topology: VirtualTopology | No
     if virtual_topology is None:
         return None, _about_missing_ports(fleet)
     shared = _shared_evidence(fleet)
-    if not any(evidence["item"] == _RULES for evidence in shared):
+    if not fleet.has_read_nsdb and not any(evidence["item"] == _RULES for evidence in shared):
         return None, about("not_applicable", f"{_RULES} was not run")
-    return _coverage(virtual_topology), about(shared=shared)
+    return _coverage(fleet, virtual_topology), about(shared=shared)
+
+
+@fleet_fact("broken_nodes")
+def build_broken_nodes(fleet: Fleet, virtual_topology: VirtualTopology | None) -> Built[Iterable[BrokenNode] | None]:
+    """NSDB's nodes that are malformed or list one that does not exist; null unless NSDB was read."""
+    reading = fleet.topology.get("reading")
+    if reading is None:
+        return None, about("not_applicable", "the topology was not read from NSDB")
+    known_names = {listed["id"]: listed["name"] for listed in (*(fleet.topology["chains"] or ()), *(fleet.topology["routers"] or ()))}
+    entries = [
+        BrokenNode(
+            kind=node["kind"],
+            key=node["id"],
+            name=known_names.get(node["id"]) or node["id"],
+            missing=node["missing"],
+            changed=changes.last_write(virtual_topology, node["id"], "node"),
+        )
+        for node in reading["broken"]
+    ]
+    return entries or [BrokenNode(kind="", key="", name="", missing=None, changed="")], about(shared=fleet.shared(_RULES))
+
+
+def recent_changes(hosts: Iterable[Host]) -> list[changes.Written]:
+    """What was written to the topology in the hour before it was read, newest first."""
+    fleet = index_hosts(hosts)
+    if not any(change["age_s"] <= _RECENT_S for change in fleet.topology.get("changes") or ()):
+        return []
+    return changes.recent(VirtualTopology(fleet.topology), _RECENT_S)
 
 
 def _shared_evidence(fleet: Fleet) -> list[Entry]:
-    return [*fleet.shared(_RULES), *fleet.shared("topology.neutron_copy")]
+    copy = [] if fleet.has_read_nsdb else fleet.shared("topology.neutron_copy")
+    return [*fleet.shared(_RULES), *copy]
 
 
 def _about_missing_ports(fleet: Fleet) -> Entry:
@@ -85,7 +126,7 @@ def _why_unknown(fleet: Fleet, topology: VirtualTopology) -> str | None:
     has_filters = any(port["in_filter"] or port["out_filter"] for port in topology.ports.values())
     needed = ("/ports", "/chains") if has_filters else ("/ports",)
     unread = next((path for path in needed if not topology.was_read(path)), None)
-    return unread and (fleet.topology_reason or f"the API's list {unread} is missing or incomplete")
+    return unread and (fleet.topology_reason or f"the list of {_LISTS[unread]} is missing or incomplete")
 
 
 def _entry(topology: VirtualTopology, problem: audit.Problem) -> TopologyProblem:
@@ -99,30 +140,41 @@ def _entry(topology: VirtualTopology, problem: audit.Problem) -> TopologyProblem
         cli_query=list(problem.cli_query),
         vm_ports=vms,
         vms=names.listing((names.port(topology, vm).name for vm in vms), _MOST_NAMED_VMS),
+        changed=changes.last_change(topology, problem.subject, problem.cli_query),
         reason=None,
     )
 
 
 def _no_problem(kind: Kind, why_unknown: str | None) -> TopologyProblem:
     problem = None if why_unknown else ""
-    return TopologyProblem(kind=kind, name="", key="", problem=problem, fix="", cli_query=[], vm_ports=[], vms="", reason=why_unknown)
+    return TopologyProblem(
+        kind=kind, name="", key="", problem=problem, fix="", cli_query=[], vm_ports=[], vms="", changed="", reason=why_unknown
+    )
 
 
-def _coverage(topology: VirtualTopology) -> TopologyCoverage:
-    shares = {
-        "routes of {} routers": _share(topology, "/routers/{}/routes", topology.routers),
-        "rules of {} chains": _share(topology, "/chains/{}/rules", topology.chain_names),
-        "DHCP settings of {} networks": _share(topology, "/bridges/{}/dhcp", topology.bridges),
-        "tables of {} networks": _share(topology, "/bridges/{}/mac_table", topology.bridges),
-    }
-    partial = [what.format(f"{read:,} of {total:,}") for what, (read, total) in shares.items() if read < total]
-    if not partial:
-        return TopologyCoverage(complete=True, reason=None)
-    reason = f"only the {names.listing(partial, len(shares))} were read; raise midonet_api_requests and midonet_api_seconds for more"
-    return TopologyCoverage(complete=False, reason=reason)
+def _coverage(fleet: Fleet, topology: VirtualTopology) -> TopologyCoverage:
+    reading = fleet.topology.get("reading")
+    missing = _missing_parts(topology)
+    if reading and reading["unread"]:
+        missing = f"{reading['unread']:,} of NSDB's {reading['nodes']:,} nodes"
+    if missing:
+        source = "" if fleet.has_read_nsdb else " through the API, and no host could read NSDB"
+        return TopologyCoverage(complete=False, reason=f"{missing} could not be read{source}")
+    is_complete = not fleet.has_read_nsdb or fleet.is_complete()
+    return TopologyCoverage(complete=is_complete, reason=None if is_complete else fleet.topology_reason)
 
 
-def _share(topology: VirtualTopology, path: str, ids: Iterable[str]) -> tuple[int, int]:
-    """How many of these lists were read, and how many there are."""
-    was_read = [topology.was_read(path.format(uuid)) for uuid in ids]
-    return sum(was_read), len(was_read)
+def _missing_parts(topology: VirtualTopology) -> str:
+    """Empty if every list was read in full."""
+    missing = [f"the list of {noun}" for path, noun in _LISTS.items() if not topology.was_read(path)]
+    details: list[tuple[str, str, Collection[str]]] = [
+        ("the routes of {} routers", "/routers/{}/routes", topology.routers),
+        ("the rules of {} chains", "/chains/{}/rules", topology.chain_names),
+        ("the DHCP settings of {} networks", "/bridges/{}/dhcp", topology.bridges),
+        ("the tables of {} networks", "/bridges/{}/mac_table", topology.bridges),
+    ]
+    for what, path, ids in details:
+        unread = sum(not topology.was_read(path.format(uuid)) for uuid in ids)
+        if unread:
+            missing.append(what.format(f"{unread:,} of {len(ids):,}"))
+    return names.listing(missing, len(missing))

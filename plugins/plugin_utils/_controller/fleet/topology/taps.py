@@ -10,6 +10,8 @@ from typing import Annotated
 from .....module_utils._host.facts.links import Link
 from .....module_utils._host.facts.topology import NeutronPort, Port
 from .....module_utils._host.parsers._parsed import blank
+from ...topology.explain.changes import last_write
+from ...topology.index import VirtualTopology
 from .. import listed
 from ..agent.bindings import lists_all_links, tap_name
 from ..builders import fleet_fact
@@ -26,6 +28,7 @@ class Tap(HostEntry):
     bound_here: Annotated[bool | None, "NSDB has the port bound to this host."]
     bound_host: Annotated[str | None, "The host that NSDB has the port bound to; its UUID when it is none of the inventory; null: to none."]
     works_there: Annotated[bool | None, "That host also has the tap, with a VM attached."]
+    changed: Annotated[str, "When and by whom the port was last changed, as a clause; only if it is not bound here."]
 
 
 class VmPort(HostEntry):
@@ -36,13 +39,14 @@ class VmPort(HostEntry):
     attached: Annotated[bool | None, "A VM is attached to the interface; only for a port that is down."]
     network: Annotated[str | None, "Name of its network, else the network's UUID."]
     vm: Annotated[str | None, "The VM's addresses in Neutron, else the MAC address that its tap implies; only for a port that is down."]
+    changed: Annotated[str, "When and by whom it was last changed, as a clause; only for a port that is down."]
 
 
 _TapBindings = list[tuple[str, str]]  # the port ID and the host ID of each binding to one tap name
 
 
 @fleet_fact("taps")
-def build_taps(fleet: Fleet) -> Built[Iterable[Tap] | None]:
+def build_taps(fleet: Fleet, virtual_topology: VirtualTopology | None) -> Built[Iterable[Tap] | None]:
     """The taps of known virtual ports, each on the host where it is; one entry with null leaves for an agent host that did not list its
     interfaces; null when the API returned nothing.
     """
@@ -50,36 +54,40 @@ def build_taps(fleet: Fleet) -> Built[Iterable[Tap] | None]:
     shared = [*fleet.shared("overlay.bindings"), *fleet.shared("topology.rest")]
     if fleet.topology["bindings"] is None:
         return None, about("unknown", fleet.topology_reason, evidence, shared)
-    return _taps(fleet), about("known", fleet.topology_reason, evidence, shared)
+    return _taps(fleet, virtual_topology), about("known", fleet.topology_reason, evidence, shared)
 
 
 @fleet_fact("vm_ports")
-def build_vm_ports(fleet: Fleet) -> Built[Iterable[VmPort] | None]:
+def build_vm_ports(fleet: Fleet, virtual_topology: VirtualTopology | None) -> Built[Iterable[VmPort] | None]:
     """Bridge ports that are bound to hosts of the inventory; null when the REST API did not list ports."""
     ports = fleet.topology["all_ports"]
     shared = fleet.shared("topology.rest")
     if ports is None:
         reason = fleet.topology_reason or f"{fleet.topology_source} did not list ports"
         return None, about("unknown", reason, (), shared)
-    return _vm_ports(fleet, ports), about(evidence=["underlay.ip_link"], shared=shared)
+    return _vm_ports(fleet, ports, virtual_topology), about(evidence=["underlay.ip_link"], shared=shared)
 
 
 # --- taps
 
 
-def _taps(fleet: Fleet) -> Iterator[Tap]:
+def _taps(fleet: Fleet, topology: VirtualTopology | None) -> Iterator[Tap]:
     """One entry per tap of a known virtual port, and a null entry for each host whose interfaces are unknown."""
     bindings = _bindings_by_tap(fleet)
     unbound_ports = _unbound_ports_by_tap(fleet)
     for host in fleet.agents:
         taps = host.facts["taps"]
         if not taps and host.links is None:
-            yield {**blank(Tap), "host": host.name, "reason": host.why("links")}
+            yield {**blank(Tap), "host": host.name, "changed": "", "reason": host.why("links")}
         for name, link in sorted(taps.items()):
             if name in bindings:
-                yield _bound_tap(fleet, host, link, bindings[name])
+                yield _with_last_change(_bound_tap(fleet, host, link, bindings[name]), topology)
             elif name in unbound_ports:
-                yield _unbound_tap(host, link, unbound_ports[name])
+                yield _with_last_change(_unbound_tap(host, link, unbound_ports[name]), topology)
+
+
+def _with_last_change(tap: Tap, topology: VirtualTopology | None) -> Tap:
+    return tap if tap["bound_here"] else {**tap, "changed": last_write(topology, tap["key"], "port")}
 
 
 def _bindings_by_tap(fleet: Fleet) -> dict[str, _TapBindings]:
@@ -118,6 +126,7 @@ def _unbound_tap(host: Host, link: Link, port_id: str) -> Tap:
         "bound_here": False,
         "bound_host": None,
         "works_there": False,
+        "changed": "",
         "reason": None,
     }
 
@@ -140,6 +149,7 @@ def _tap_bound_here(host: Host, link: Link, port_id: str) -> Tap:
         "bound_here": True,
         "bound_host": host.name,
         "works_there": True,
+        "changed": "",
         "reason": None,
     }
 
@@ -171,7 +181,7 @@ def _has_vm_attached(host: Host, interface: str) -> bool | None:
 # --- ports of VMs
 
 
-def _vm_ports(fleet: Fleet, ports: Iterable[Port]) -> Iterator[VmPort]:
+def _vm_ports(fleet: Fleet, ports: Iterable[Port], topology: VirtualTopology | None) -> Iterator[VmPort]:
     """The bridge ports that are bound to inventory hosts."""
     network_names = _bridge_names(fleet)
     neutron_ports = _neutron_ports(fleet)
@@ -187,6 +197,7 @@ def _vm_ports(fleet: Fleet, ports: Iterable[Port]) -> Iterator[VmPort]:
             "admin_up": port["admin_up"],
             "disabled_in_neutron": False,
             "attached": None,
+            "changed": "" if port["admin_up"] else last_write(topology, port["id"], "port"),
             "network": network_names.get(port["device"]) or port["device"],
             "vm": None,
             "reason": None,

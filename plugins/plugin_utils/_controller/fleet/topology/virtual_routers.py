@@ -7,6 +7,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Annotated, TypedDict
 
+from ...topology.explain.changes import last_write
+from ...topology.index import VirtualTopology
 from .. import listed
 from ..agent.bindings import Binding
 from ..bgp.routers import default_route_learners
@@ -25,6 +27,7 @@ class VirtualRouter(TypedDict):
     has_default: Annotated[bool | None, "It has a learned or static default route; null if not requested."]
     learnt_by: Annotated[list[str], "Gateways of its AS whose daemon has learned a default route by a session that has lasted."]
     routes_offered: Annotated[bool, "The API lists routes of routers, as far as is known."]
+    changed: Annotated[str, "When and by whom it was last changed, as a clause; empty if NSDB does not tell."]
     reason: Annotated[str | None, "Why values are null; null when nothing is missing."]
 
 
@@ -37,19 +40,24 @@ class VirtualPort(TypedDict):
     admin_up: Annotated[bool | None, "Whether it is administratively up."]
     plugged: Annotated[bool | None, "Whether something is plugged in."]
     bound: Annotated[bool, "Whether it is bound to an interface of a host of the inventory."]
+    changed: Annotated[str, "When and by whom it was last changed, as a clause; empty if NSDB does not tell."]
     reason: Annotated[str | None, "Why values are null; null when nothing is missing."]
 
 
 @fleet_fact("virtual_routers")
-def build_virtual_routers(fleet: Fleet, router_bindings: list[Binding]) -> Built[Iterable[VirtualRouter] | None]:
+def build_virtual_routers(
+    fleet: Fleet, router_bindings: list[Binding], virtual_topology: VirtualTopology | None
+) -> Built[Iterable[VirtualRouter] | None]:
     """Virtual routers; null when the API returned nothing."""
-    return _virtual_routers(fleet, _by_port(router_bindings)), _about_routers(fleet, "topology.routers", "topology.rest")
+    return _virtual_routers(fleet, _by_port(router_bindings), virtual_topology), _about_routers(fleet, "topology.routers", "topology.rest")
 
 
 @fleet_fact("virtual_ports")
-def build_virtual_ports(fleet: Fleet, router_bindings: list[Binding]) -> Built[Iterable[VirtualPort] | None]:
+def build_virtual_ports(
+    fleet: Fleet, router_bindings: list[Binding], virtual_topology: VirtualTopology | None
+) -> Built[Iterable[VirtualPort] | None]:
     """Ports of virtual routers; null when the API returned nothing."""
-    return _virtual_ports(fleet, _by_port(router_bindings)), _about_routers(fleet, "topology.routers")
+    return _virtual_ports(fleet, _by_port(router_bindings), virtual_topology), _about_routers(fleet, "topology.routers")
 
 
 def _by_port(bindings: list[Binding]) -> dict[str, Binding]:
@@ -62,7 +70,7 @@ def _about_routers(fleet: Fleet, *command_ids: str) -> Entry:
     return about(state, fleet.topology_reason, shared=shared)
 
 
-def _virtual_routers(fleet: Fleet, binding_by_port: Mapping[str, Binding]) -> list[VirtualRouter] | None:
+def _virtual_routers(fleet: Fleet, binding_by_port: Mapping[str, Binding], topology: VirtualTopology | None) -> list[VirtualRouter] | None:
     routers = fleet.topology["routers"]
     if routers is None:
         return None
@@ -82,6 +90,7 @@ def _virtual_routers(fleet: Fleet, binding_by_port: Mapping[str, Binding]) -> li
             "routes_offered": routes_offered,
             "has_default": _has_default_route(fleet, router["id"]),
             "learnt_by": sorted(learners_by_asn.get(router["asn"], ())),
+            "changed": last_write(topology, router["id"], "router"),
             "reason": None,
         }
         if entry["has_default"] is None:
@@ -118,7 +127,7 @@ def _has_default_route(fleet: Fleet, router_id: str) -> bool | None:
     return False if fleet.is_complete("topology.rest", "topology.rest_details") else None
 
 
-def _virtual_ports(fleet: Fleet, binding_by_port: Mapping[str, Binding]) -> list[VirtualPort] | None:
+def _virtual_ports(fleet: Fleet, binding_by_port: Mapping[str, Binding], topology: VirtualTopology | None) -> list[VirtualPort] | None:
     ports = fleet.topology["ports"]
     if ports is None:
         return None
@@ -134,6 +143,7 @@ def _virtual_ports(fleet: Fleet, binding_by_port: Mapping[str, Binding]) -> list
             "admin_up": port["admin_up"],
             "plugged": port["plugged"],
             "bound": False,
+            "changed": last_write(topology, port["id"], "port"),
             "reason": None,
         }
         binding = binding_by_port.get(port["id"])

@@ -51,4 +51,4 @@ def problems(topology: VirtualTopology) -> list[Problem]:
             with suppress(NotSimulated, MalformedAddress):
                 for problem in inspect(cloud, subject):
                     found.append(problem)  # noqa: PERF402  # one by one, to keep those before an unread list
-    return found
+    return [problem for problem in found if problem.subject.id not in topology.changing]

@@ -13,7 +13,7 @@ from ...network.packet import ARP, ARP_REQUEST, BROADCAST_ADDRESS, BROADCAST_MAC
 from ...network.prefixes import MalformedAddress
 from ...network.service import Service
 from ..audit.networks import after_subnet_update, restore_leases
-from ..explain import names
+from ..explain import changes, names
 from ..explain.names import Named
 from ..explain.remedies import remedy
 from ..index import NotSimulated, Port, VirtualTopology, is_bound, may_use
@@ -74,9 +74,18 @@ def ask(topology: VirtualTopology, question: Question, world: World | None = Non
         round_trips = (_unknown(f"{str(error)[:60]!r} is not an address"),)
     order = (Reachability.BLOCKED, Reachability.UNKNOWN, Reachability.REACHES)
     shown = min(round_trips, key=lambda round_trip: order.index(round_trip.verdict))
+    shown = _with_last_change(topology, shown)
     is_mixed = shown.verdict is Reachability.BLOCKED and any(round_trip.verdict is not Reachability.BLOCKED for round_trip in round_trips)
     verdict = Reachability.DEPENDS if is_mixed else shown.verdict
     return Answer(verdict, _summary(question, verdict, shown), shown, round_trips)
+
+
+def _with_last_change(topology: VirtualTopology, round_trip: RoundTrip) -> RoundTrip:
+    decision = round_trip.decision
+    changed = changes.last_change(topology, decision.subject, decision.cli_query) if decision else ""
+    if decision is None or not changed:
+        return round_trip
+    return replace(round_trip, decision=replace(decision, text=f"{decision.text}; {changed}"))
 
 
 def _unknown(why: str, request: Outcome | None = None, reply: Outcome | None = None) -> RoundTrip:

@@ -1,0 +1,163 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""When an object was last written, and by whom. NSDB keeps only the last write to each object, and none of a deleted one."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import NamedTuple
+
+from ...model import duration
+from ..index import Change, VirtualTopology
+from . import names
+from .names import Named
+
+_WRITERS = {
+    "api": "through MidoNet's API",
+    "neutron": "by Neutron",
+    "containers": "by MidoNet's container service",
+    "binding": "by a binding on a host (mm-ctl)",
+    "health_monitor": "by a health monitor",
+}
+# NSDB's classes that are a part of the object with the same ID.
+_PARTS = {
+    "Binding": "a binding",
+    "ZoneMember": "a member",
+    "Lease": "a DHCP entry",
+    "IPAddrGroup": "the address list",
+}
+_NOUNS = {
+    "BgpPeer": "BGP peer",
+    "BgpNetwork": "announced network",
+    "LoadBalancer": "load balancer",
+    "Pool": "pool",
+    "PoolMember": "pool member",
+    "PortGroup": "port group",
+    "TraceRequest": "trace request",
+    "Vip": "VIP",
+}
+_CHAINS = {
+    "OS_PORT_INBOUND": "the egress filter",
+    "OS_PORT_OUTBOUND": "the ingress filter",
+    "OS_PORT_ANTI_SPOOF": "the anti-spoofing chain",
+    "OS_SG_INGRESS": "the ingress chain",
+    "OS_SG_EGRESS": "the egress chain",
+    "OS_PRE_ROUTING": "the inbound chain",
+    "OS_POST_ROUTING": "the outbound chain",
+}
+
+
+class Written(NamedTuple):
+    """A change, in the operator's words. owner: the port, network, router or group that the object belongs to. text: a clause."""
+
+    owner: Named
+    change: Change
+    text: str
+
+
+def last_change(topology: VirtualTopology, subject: Named, cli_query: Sequence[str] = ()) -> str:
+    """The newest write to an object or to one of its parts, as a clause; empty if NSDB does not tell.
+
+    cli_query  the words with which midonet-cli shows the problem. If they name a chain, the other parts do not count.
+    """
+    ids = list(_with_parts(topology, subject.id))
+    if subject.kind != "rule" and len(cli_query) > 1 and cli_query[0] == "chain":
+        ids = [cli_query[1]]
+    changes = [topology.last_changes[identity] for identity in ids if identity in topology.last_changes]
+    if not changes:
+        return ""
+    change = min(changes, key=lambda change: change["age_s"])
+    is_subject = change["id"] == subject.id and subject.kind in ("rule", "route")
+    return _clause(topology, f"the {subject.kind}" if is_subject else _describe(topology, change)[1], change)
+
+
+def last_write(topology: VirtualTopology | None, identity: str | None, noun: str) -> str:
+    """Like last_change(), for a port or router that the sentence has already named, and without its parts."""
+    change = topology and topology.last_changes.get(str(identity))
+    return _clause(topology, f"the {noun}", change) if topology and change else ""
+
+
+def recent(topology: VirtualTopology, within_s: int) -> list[Written]:
+    """One entry for each owner and writer, because Neutron writes a dozen objects for one port. Newest first."""
+    written: dict[tuple[str, str | None], Written] = {}
+    for change in topology.changes:
+        # A host is written again with each binding.
+        if change["age_s"] > within_s or (change["kind"] == "Host" and not change["created"]):
+            continue
+        owner, what = _describe(topology, change)
+        written.setdefault((owner.id, change["writer"]), Written(owner, change, _clause(topology, what, change)))
+    return list(written.values())
+
+
+def _with_parts(topology: VirtualTopology, identity: str) -> Iterator[str]:
+    """A deleted route or rule is only seen in the port, router or chain that listed it."""
+    yield identity
+    yield from topology.chains_made_for(identity)
+    if identity in topology.routers and topology.was_read("/ports"):
+        yield from (port["id"] for port in topology.ports_of(identity))
+    for floating in topology.neutron["floating_ips"] or ():
+        if floating["id"] == identity:
+            yield from topology.chains_made_for(str(floating["router"]))
+
+
+def _clause(topology: VirtualTopology, what: str, change: Change) -> str:
+    when = f"{duration(change['age_s'])} ago"
+    text = f"{what} last changed {when}"
+    if change["created"]:
+        text = f"{what} was created {when}"
+    elif change["written"] in ("reference", "either"):
+        text = f"{what}, or a reference to it, last changed {when}"
+    if change["writer"] not in _WRITERS:
+        return text
+    bypasses_neutron = change["writer"] == "api" and topology.neutron_ports
+    return f"{text}, {_WRITERS[change['writer']]}{' and not by Neutron' if bypasses_neutron else ''}"
+
+
+def _describe(topology: VirtualTopology, change: Change) -> tuple[Named, str]:
+    """The owner of the object that was written, and a name for the object."""
+    identity, kind = change["id"], str(change["kind"])
+    if kind in ("Chain", "RuleList"):
+        return _chain(topology, identity)
+    if identity in topology.rules_by_id:
+        rule = topology.rules_by_id[identity]
+        owner, chain = _chain(topology, str(rule["chain"]))
+        return owner, f"rule {rule['position']} of {chain}"
+    if identity in topology.routes_by_id:
+        route = topology.routes_by_id[identity]
+        router = names.device(topology, str(route["router"]))
+        return router, f"the route to {names.route(route)} of {router}"
+    owner = _named(topology, identity, kind)
+    if kind == "Dhcp":
+        return owner, f"DHCP of {owner}"
+    if kind == "Port" and identity in topology.ports and identity not in topology.neutron_ports:
+        device = names.device(topology, str(topology.ports[identity]["device"]))
+        return device, f"{owner} of {device}"
+    return owner, f"{_PARTS[kind]} of {owner}" if kind in _PARTS else str(owner)
+
+
+def _chain(topology: VirtualTopology, chain: str) -> tuple[Named, str]:
+    role, owner_id = topology.chain_owner(chain)
+    if role not in _CHAINS:
+        named = names.chain(topology, chain)
+        return named, str(named)
+    owner = names.group(topology, owner_id) if role.startswith("OS_SG_") else _named(topology, owner_id, "object")
+    return owner, f"{_CHAINS[role]} of {owner}"
+
+
+def _named(topology: VirtualTopology, identity: str, kind: str) -> Named:
+    if identity in topology.ports or identity in topology.neutron_ports:
+        return names.port(topology, identity)
+    if identity in topology.routers or identity in topology.bridges:
+        return names.device(topology, identity)
+    if kind in ("Host", "Binding"):
+        return Named("host", identity, names.host(topology, identity))
+    if kind == "IPAddrGroup":
+        group = names.group(topology, identity)
+        return group if topology.chains_made_for(identity) else group._replace(kind="address group")
+    if kind in ("TunnelZone", "ZoneMember"):
+        zones = (zone["name"] for zone in topology.facts["zones"] or () if zone["id"] == identity)
+        return Named("tunnel zone", identity, next(zones, None) or identity)
+    if kind == "Dhcp":
+        subnets = (subnet["name"] or subnet["prefix"] for subnet in topology.neutron["subnets"] or () if subnet["id"] == identity)
+        return Named("subnet", identity, next(subnets, None) or identity)
+    return Named(_NOUNS.get(kind, kind.lower()), identity, identity)

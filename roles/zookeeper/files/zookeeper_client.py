@@ -1,0 +1,137 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A ZooKeeper client that only reads, and MidoNet's settings for it. It runs on hosts, which may only have Python 2.7 and no libraries.
+
+The collector puts this text in the place of the line with which a program imports it.
+"""
+
+import collections
+import os
+import re
+import socket
+import struct
+import time
+
+CONFIG_FILES = ("~/.midonetrc", "/etc/midonet/midonet.conf", "/etc/midolman/midolman.conf", "/usr/share/midonet-api/WEB-INF/web.xml")
+# Up to 2015.06 this is the default. Later releases take it to mean /midonet.
+OLD_ROOT = "/midonet/v1"
+
+GET_DATA = 4
+GET_CHILDREN = 8
+CLOSE_SESSION = -11
+NO_NODE = -101
+THROTTLED = -127
+# Half of what our own check of outstanding requests warns about.
+WINDOW = 10
+SLOW_S = 0.1
+TIMEOUT_S = 2
+
+
+class ZooKeeper(object):
+    """A session that only reads. Raises EnvironmentError if the server does not answer, and ValueError if asking another would not help.
+
+    It does not accept a server in read-only mode, whose ephemeral nodes prove nothing.
+    """
+
+    def __init__(self, server, deadline):
+        self.deadline = deadline
+        self.zxid = 0
+        self.connection = connect(server, TIMEOUT_S)
+        self.connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        self.replies = self.connection.makefile("rb")
+        # Protocol version, last transaction seen, timeout in ms, session ID, an empty password, and "not read-only".
+        self.connection.sendall(framed(struct.pack(">iqiqi17x", 0, 0, 20000, 0, 16)))
+        self.receive()
+
+    def receive(self):
+        size = struct.unpack(">i", self.take(4))[0]
+        if not 0 < size < 1 << 28:
+            raise EnvironmentError("it does not speak ZooKeeper's protocol")
+        return self.take(size)
+
+    def take(self, size):
+        data = self.replies.read(size)
+        if len(data) < size:
+            raise EnvironmentError("it closed the connection, as servers without a quorum do")
+        return data
+
+    def each(self, operation, paths):
+        """Yield each path with the body of its reply; None if there is no such node."""
+        waiting = collections.deque(paths)
+        sent = collections.deque()
+        while waiting or sent:
+            asked_at = time.time()
+            if asked_at > self.deadline:
+                raise ValueError("the time was up: raise midonet_host_deadline")
+            if waiting and len(sent) <= WINDOW // 2:
+                batch = [waiting.popleft() for _index in range(min(len(waiting), WINDOW - len(sent)))]
+                self.connection.sendall(b"".join(request(operation, path) for path in batch))
+                sent.extend(batch)
+            reply = self.receive()
+            path = sent.popleft()
+            self.zxid, error = struct.unpack_from(">qi", reply, 4)
+            waited_s = time.time() - asked_at
+            # The agents need a slow server more than we do.
+            if waited_s > SLOW_S or error == THROTTLED:
+                time.sleep(min(1, max(SLOW_S, waited_s)))
+            if error == THROTTLED:
+                waiting.append(path)
+            elif error in (0, NO_NODE):
+                yield path, None if error else reply[16:]
+            else:
+                raise ValueError("ZooKeeper answers error %d for %s" % (error, path))
+
+    def one(self, operation, path):
+        return dict(self.each(operation, [path]))[path]
+
+    def close(self):
+        """Wait for the server to hang up, or it logs a warning."""
+        try:
+            self.connection.sendall(framed(struct.pack(">ii", 1, CLOSE_SESSION)))
+            self.replies.read()
+        except EnvironmentError:
+            pass
+
+
+def connect(server, timeout_s):
+    host, port = re.match(r"\[?(.*?)\]?(?::(\d+))?\Z", server).groups()
+    return socket.create_connection((host, int(port or 2181)), timeout_s)
+
+
+def framed(message):
+    return struct.pack(">i", len(message)) + message
+
+
+def request(operation, path):
+    name = path.encode("utf-8")
+    return framed(struct.pack(">iii", 1, operation, len(name)) + name + b"\0")
+
+
+def take_bytes(body, offset):
+    """The bytes at an offset, and the offset after them."""
+    end = offset + 4 + max(0, struct.unpack_from(">i", body, offset)[0])
+    return body[offset + 4 : end], end
+
+
+def children_in(body):
+    names = []
+    offset = 4
+    for _index in range(struct.unpack_from(">i", body)[0] if body else 0):
+        name, offset = take_bytes(body, offset)
+        names.append(name.decode("utf-8", "replace"))
+    return sorted(names)
+
+
+def setting(name, files=CONFIG_FILES):
+    """A setting from the environment, or from the first file that has it, as "name = value" or as a parameter of web.xml."""
+    variable = os.environ.get("MIDO_ZOOKEEPER_" + name.split("zookeeper_")[-1].upper())
+    if variable:
+        return variable
+    for path in map(os.path.expanduser, files):
+        if os.access(path, os.R_OK):
+            with open(path, "rb") as stream:
+                text = re.sub(r"(?s)<!--.*?-->", "", stream.read().decode("latin-1"))
+            match = re.search(r"(?m)(?:^[ \t]*%s[ \t]*[=:][ \t]*|%s</param-name>\s*<param-value>\s*)([^<\s][^<\r\n]*)" % (name, name), text)
+            if match:
+                return match.group(1).strip()
+    return None

@@ -1,0 +1,148 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A stand-in for ZooKeeper that serves a recorded tree (see nsdb-and-api/NOTES.md), and the facts that the reader gets from it.
+
+The lab and benchmarks/topology.py run the same reader against real servers.
+"""
+
+from __future__ import annotations
+
+import base64
+import json
+import lzma
+import os
+import socketserver
+import struct
+import subprocess
+import sys
+import threading
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, suppress
+from typing import Any
+
+import recorded_cloud
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.sources import read_program
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.index import VirtualTopology
+
+READER = recorded_cloud.ROLES / "topology/files/read_nsdb.py"
+MODELS = "/midonet/zoom/0/models"
+GET_DATA, GET_CHILDREN, CLOSE_SESSION = 4, 8, -11
+NO_NODE = -101
+
+
+def recording(name: str) -> dict[str, Any]:
+    """A fresh copy of a pair of "tree" and "api"."""
+    return json.loads(lzma.decompress((recorded_cloud.RECORDED.parent / "nsdb-and-api" / f"{name}.json.xz").read_bytes()))
+
+
+def _sized(data: bytes) -> bytes:
+    return struct.pack(">i", len(data)) + data
+
+
+class Server(socketserver.ThreadingTCPServer):
+    """`before` is called with the path of each request. It may change the tree, return an error code, or raise ConnectionError."""
+
+    daemon_threads = True
+
+    def __init__(self, tree: dict[str, dict[str, Any]], mode: str = "follower") -> None:
+        super().__init__(("127.0.0.1", 0), _Session)
+        self.mode = mode
+        self.before: Callable[[str], int | None] = lambda _path: None
+        self.requests: list[tuple[int, str, bool]] = []  # operation, path, and whether it sets a watch
+        self.zxid = 0
+        self.tree: dict[str, dict[str, Any]] = {}
+        self._children: dict[str, set[str]] = {}
+        for path, node in sorted(tree.items(), key=lambda item: item[1]["mtime"]):
+            self.write(path, node)
+
+    @property
+    def address(self) -> str:
+        return f"127.0.0.1:{self.server_address[1]}"
+
+    def write(self, path: str, node: dict[str, Any]) -> None:
+        self.zxid += 1
+        self.tree[path] = {**node, "zxid": self.zxid}
+        parent, _slash, name = path.rpartition("/")
+        self._children.setdefault(parent, set()).add(name)
+
+    def delete(self, path: str) -> None:
+        self.zxid += 1
+        del self.tree[path]
+        parent, _slash, name = path.rpartition("/")
+        self._children[parent].remove(name)
+
+    def answer(self, operation: int, path: str) -> tuple[int, bytes]:
+        """The error code and the body."""
+        error = self.before(path)
+        if error or path not in self.tree:
+            return error or NO_NODE, b""
+        if operation == GET_CHILDREN:
+            names = self._children.get(path, ())
+            return 0, struct.pack(">i", len(names)) + b"".join(_sized(name.encode()) for name in names)
+        node = self.tree[path]
+        data = node.get("text", "").encode() or base64.b64decode(node.get("base64", ""))
+        return 0, _sized(data) + struct.pack(">qqqqi32x", 1, node["zxid"], node["ctime"], node["mtime"], node["version"])
+
+
+class _Session(socketserver.StreamRequestHandler):
+    server: Server
+    disable_nagle_algorithm = True
+
+    def handle(self) -> None:
+        start = self.rfile.read(4)
+        if start == b"srvr":
+            self.wfile.write(f"Mode: {self.server.mode}\n".encode() if self.server.mode else b"not currently serving requests\n")
+            return
+        self.rfile.read(int.from_bytes(start, "big"))
+        if self.server.mode in ("", "read-only"):
+            return
+        self.wfile.write(_sized(struct.pack(">iiq", 0, 20000, 1) + _sized(bytes(16)) + b"\0"))
+        with suppress(ConnectionError, struct.error):
+            while self._reply():
+                pass
+
+    def _reply(self) -> bool:
+        request = self.rfile.read(int.from_bytes(self.rfile.read(4), "big"))
+        number, operation = struct.unpack_from(">ii", request)
+        if operation == CLOSE_SESSION:
+            return False
+        path = request[12:-1].decode()
+        self.server.requests.append((operation, path, request[-1] == 1))
+        error, body = self.server.answer(operation, path)
+        self.wfile.write(_sized(struct.pack(">iqi", number, self.server.zxid, error) + body))
+        return True
+
+
+@contextmanager
+def served(tree: dict[str, dict[str, Any]], mode: str = "follower") -> Iterator[Server]:
+    """An empty mode is that of a server without a quorum."""
+    with Server(tree, mode) as server:
+        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
+        try:
+            yield server
+        finally:
+            server.shutdown()
+
+
+def read(*servers: Server, seconds: float = 60, python: str = sys.executable) -> Output:
+    """What the reader prints on the host, before any redaction."""
+    environment = {**os.environ, "MIDO_ZOOKEEPER_HOSTS": ",".join(server.address for server in servers)}
+    command = [python, "-E", "-S", "-", str(seconds)]
+    ended = subprocess.run(command, input=read_program(READER), env=environment, capture_output=True, text=True, check=False)
+    state = "failed" if ended.returncode else "ok"
+    return Output("topology.nsdb", state=state, exit_code=ended.returncode, stdout=ended.stdout, stderr=ended.stderr)
+
+
+def redacted(output: Output) -> list[Output]:
+    return list(Pseudonymiser(b"key").scrub_all([output], recorded_cloud.COMMANDS, 30))
+
+
+def output_of(tree: dict[str, dict[str, Any]]) -> Output:
+    with served(tree) as server:
+        return read(server)
+
+
+def topology_of(tree: dict[str, dict[str, Any]]) -> VirtualTopology:
+    return recorded_cloud.from_outputs(redacted(output_of(tree)))
