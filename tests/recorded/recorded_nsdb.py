@@ -16,6 +16,7 @@ import struct
 import subprocess
 import sys
 import threading
+import uuid
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from typing import Any
@@ -33,8 +34,14 @@ NO_NODE = -101
 
 
 def recording(name: str) -> dict[str, Any]:
-    """A fresh copy of a pair of "tree" and "api"."""
+    """A fresh copy of one of the files."""
     return json.loads(lzma.decompress((recorded_cloud.RECORDED.parent / "nsdb-and-api" / f"{name}.json.xz").read_bytes()))
+
+
+def in_protobuf(identity: str) -> str:
+    """A UUID as the value of a field of an object."""
+    upper, lower = divmod(uuid.UUID(identity).int, 2**64)
+    return f"{{\n  msb: {upper}\n  lsb: {lower}\n}}\n"
 
 
 def _sized(data: bytes) -> bytes:

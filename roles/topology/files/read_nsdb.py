@@ -233,12 +233,12 @@ V5.append(
     model(
         "Rule",
         """type action chain_id condition jump_rule_data jump_chain_id nat_rule_data nat_targets nw_start nw_end tp_start tp_end dnat
-        reverse conjunction_inv match_forward_flow match_return_flow in_port_ids in_port_inv out_port_ids out_port_inv port_group_id inv_port_group
-        ip_addr_group_id_src inv_ip_addr_group_id_src ip_addr_group_id_dst inv_ip_addr_group_id_dst dl_type inv_dl_type dl_src dl_src_mask
-        inv_dl_src dl_dst dl_dst_mask inv_dl_dst nw_tos nw_tos_inv nw_proto nw_proto_inv nw_src_ip nw_dst_ip tp_src tp_dst start end
-        nw_src_inv nw_dst_inv tp_src_inv tp_dst_inv traversed_device traversed_device_inv fragment_policy no_vlan vlan icmp_data_src_ip
-        icmp_data_src_ip_inv icmp_data_dst_ip icmp_data_dst_ip_inv in_port_group_id inv_in_port_group out_port_group_id inv_out_port_group
-        match_nw_dst_rewritten transform_rule_data pop_vlan push_vlan target_port_id ingress fail_open""",
+        reverse conjunction_inv match_forward_flow match_return_flow in_port_ids in_port_inv out_port_ids out_port_inv port_group_id
+        inv_port_group ip_addr_group_id_src inv_ip_addr_group_id_src ip_addr_group_id_dst inv_ip_addr_group_id_dst dl_type inv_dl_type
+        dl_src dl_src_mask inv_dl_src dl_dst dl_dst_mask inv_dl_dst nw_tos nw_tos_inv nw_proto nw_proto_inv nw_src_ip nw_dst_ip tp_src
+        tp_dst start end nw_src_inv nw_dst_inv tp_src_inv tp_dst_inv traversed_device traversed_device_inv fragment_policy no_vlan vlan
+        icmp_data_src_ip icmp_data_src_ip_inv icmp_data_dst_ip icmp_data_dst_ip_inv in_port_group_id inv_in_port_group out_port_group_id
+        inv_out_port_group match_nw_dst_rewritten transform_rule_data pop_vlan push_vlan target_port_id ingress fail_open""",
     )
 )
 

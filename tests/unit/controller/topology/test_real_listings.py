@@ -5,8 +5,6 @@
 from __future__ import annotations
 
 import json
-import lzma
-from typing import Any
 
 import pytest
 import recorded_cloud
@@ -15,6 +13,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ne
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit, reachability
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import Reachability
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import Traffic, build_question
+from recorded_nsdb import recording
 
 VERSIONS = ("5.6.0", "2015.06")
 # By release and fact, the node under which ZooKeeper has these objects.
@@ -23,10 +22,6 @@ NODES = {
     "2015.06": {"all_ports": "/midonet/v1/ports", "chains": "/midonet/v1/chains", "rules": "/midonet/v1/rules"},
 }
 FLOATING_IP = "203.0.113.21"
-
-
-def recording(name: str) -> dict[str, Any]:
-    return json.loads(lzma.decompress((recorded_cloud.RECORDED.parent / "nsdb-and-api" / f"{name}.json.xz").read_bytes()))
 
 
 def problems(listings: recorded_cloud.Listings) -> list[str]:

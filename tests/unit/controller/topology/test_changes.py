@@ -1,0 +1,133 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A run that has only NSDB: what it says of changes, and of a tree that it cannot read in full. The trees are real, with edits."""
+
+from __future__ import annotations
+
+import base64
+import time
+
+import pytest
+import recorded_nsdb
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline, trace
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import PING
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import html
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.markdown import markdown
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.screen import screen
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import reachability
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import changes
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import Traffic, build_question
+from formats import nsdb
+from recorded_nsdb import MODELS, in_protobuf
+
+BY_HAND = "12 min ago, through MidoNet's API and not by Neutron"
+
+
+def old_tree(version: str) -> dict:
+    """As if nothing had changed for three days."""
+    tree = recorded_nsdb.recording(f"{version}-agents")["tree"]
+    return {path: {**node, "mtime": int(time.time() - 3 * 86400) * 1000} for path, node in tree.items()}
+
+
+def edit(tree: dict, path: str, old: str, new: str) -> None:
+    """As MidoNet's own API did 12 minutes ago."""
+    node = tree[path]
+    assert old in node["text"]
+    node.update(text=node["text"].replace(old, new), version=node["version"] + 1, mtime=int(time.time() - 12 * 60) * 1000)
+    if path.startswith(MODELS):
+        history = tree[path.replace("/models/", "/objects/")]
+        history["base64"] = base64.b64encode(base64.b64decode(history["base64"]) + nsdb.provenance(nsdb.BY_API)).decode()
+
+
+def ping(tree: dict, source: str, destination: str) -> reachability.Answer:
+    topology = recorded_nsdb.topology_of(tree)
+    ends = (trace.resolve_endpoint(topology.facts, name) for name in (source, destination))
+    return reachability.ask(topology, build_question(topology, *ends, Traffic(PING)))
+
+
+def diagnose(output: Output, path) -> dict:
+    record = Record.create(path, {"kind": "troubleshoot", "roles": ["topology"], "hosts": {"nsdb1": {"groups": ["api"]}}})
+    record.write_answer("nsdb1", ["api"], 1, "complete", "", recorded_nsdb.redacted(output), generation="v5")
+    return pipeline.diagnose(record)
+
+
+def group_rule(tree: dict) -> dict:
+    """The rule of a security group that lets pings reach web1 from outside."""
+    steps = ping(tree, "external", "203.0.113.21").round_trip.request.steps
+    return [step.rule for step in steps if step.rule and step.rule["protocol"] == 1 and step.rule["type"] == "accept"][-1]
+
+
+def test_the_deciding_rule_has_its_time_and_writer():
+    tree = old_tree("5.6.0")
+    edit(tree, f"{MODELS}/Rule/{group_rule(tree)['id']}", "action: ACCEPT", "action: DROP")
+    assert ping(tree, "external", "203.0.113.21").summary.endswith(f"; the rule last changed {BY_HAND}")
+
+
+def test_2015_06_tells_no_writer():
+    tree = old_tree("2015.06")
+    edit(tree, f"/midonet/v1/rules/{group_rule(tree)['id']}", '"ACCEPT"', '"DROP"')
+    assert ping(tree, "external", "203.0.113.21").summary.endswith("; the rule last changed 12 min ago")
+
+
+def test_nsdb_has_the_targets_that_the_api_of_2015_06_hides():
+    assert ping(old_tree("2015.06"), "external", "203.0.113.21").verdict is reachability.Reachability.REACHES
+
+
+def test_a_chain_that_lost_a_rule_is_named_with_its_last_change(tmp_path):
+    tree = old_tree("5.6.0")
+    rule = group_rule(tree)
+    del tree[f"{MODELS}/Rule/{rule['id']}"]
+    edit(tree, f"{MODELS}/Chain/{rule['chain']}", f"rule_ids {in_protobuf(rule['id'])}", "")
+    diagnosis = diagnose(recorded_nsdb.output_of(tree), tmp_path)
+    [cause], [change] = diagnosis["causes"], diagnosis["changes"]
+    assert change["text"] == f"the ingress chain of security group {change['name']} last changed {BY_HAND}"
+    assert rule["id"] in cause["title"] and change["text"] in cause["title"]
+    assert all("Changed in the topology in the last hour" in render(diagnosis) for render in (screen, markdown, html))
+
+
+@pytest.mark.parametrize("name", ["5.6.0-every-kind", "2015.06-every-kind"])
+def test_the_dozen_objects_of_a_port_are_one_change(name):
+    topology = recorded_nsdb.topology_of(recorded_nsdb.recording(name)["tree"])
+    written = changes.recent(topology, 10**10)
+    assert len(written) < len(topology.changes) / 3
+    assert "object" not in {change.owner.kind for change in written}
+
+
+def test_a_whole_tree_leaves_no_gap(tmp_path):
+    diagnosis = diagnose(recorded_nsdb.output_of(old_tree("5.6.0")), tmp_path)
+    assert (diagnosis["verdict"]["not_checked"], diagnosis["causes"], diagnosis["changes"]) == ([], [], [])
+
+
+def test_a_malformed_node_is_named_and_the_run_is_incomplete(tmp_path):
+    tree = old_tree("5.6.0")
+    rule = group_rule(tree)
+    tree[f"{MODELS}/Rule/{rule['id']}"]["text"] = "id {\n"
+    diagnosis = diagnose(recorded_nsdb.output_of(tree), tmp_path)
+    assert (diagnosis["verdict"]["outcome"], diagnosis["causes"]) == ("incomplete", [])
+    assert "the rules of 1 of " in diagnosis["verdict"]["not_checked"][0]["text"]
+    assert any(rule["id"] in warning["title"] for warning in diagnosis["warnings"])
+
+
+def test_a_chain_that_lists_a_lost_rule_is_a_cause(tmp_path):
+    tree = old_tree("5.6.0")
+    rule = group_rule(tree)
+    del tree[f"{MODELS}/Rule/{rule['id']}"]
+    [cause] = diagnose(recorded_nsdb.output_of(tree), tmp_path)["causes"]
+    assert f"lists {rule['id']}, which does not exist" in cause["title"]
+
+
+@pytest.mark.parametrize("share", [0.001, 0.1, 0.3, 0.5, 0.7])
+def test_an_output_that_was_cut_gives_neither_healthy_nor_a_cause(share, tmp_path):
+    whole = recorded_nsdb.output_of(old_tree("5.6.0")).stdout
+    cut = Output("topology.nsdb", state="timeout", stdout=whole[: int(len(whole) * share)])
+    diagnosis = diagnose(cut, tmp_path)
+    assert (diagnosis["verdict"]["outcome"], diagnosis["causes"], diagnosis["tool_errors"]) == ("incomplete", [], [])
+
+
+def test_an_ensemble_without_a_quorum_is_the_reason(tmp_path):
+    with recorded_nsdb.served(old_tree("5.6.0"), mode="") as server:
+        diagnosis = diagnose(recorded_nsdb.read(server), tmp_path)
+    assert (diagnosis["verdict"]["outcome"], diagnosis["causes"]) == ("incomplete", [])
+    assert "without a quorum" in diagnosis["verdict"]["not_checked"][0]["text"]

@@ -1,0 +1,163 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The program that reads the topology: what it asks, what leaves the host, and servers that fail or change under it."""
+
+from __future__ import annotations
+
+import itertools
+import json
+import time
+import uuid
+from pathlib import Path
+
+import pytest
+import recorded_cloud
+import recorded_nsdb
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit
+from recorded_nsdb import MODELS, in_protobuf, read, recording, served
+
+THROTTLED = -127
+INCOMPLETE = 75
+
+
+@pytest.fixture
+def tree():
+    return recording("5.6.0-agents")["tree"]
+
+
+def topology_from(output):
+    return recorded_cloud.from_outputs(recorded_nsdb.redacted(output))
+
+
+def without_reading(output) -> str:
+    return output.stdout.split("\n", 2)[2]
+
+
+def test_it_only_reads_sets_no_watch_and_leaves_the_settings_alone(tree):
+    with served(tree) as server:
+        assert read(server).exit_code == 0
+    assert {(operation, watches) for operation, _path, watches in server.requests} == {(4, False), (8, False)}
+    assert all(path.startswith("/midonet/zoom/0/") for _operation, path, _watches in server.requests)
+
+
+@pytest.mark.parametrize(("name", "secret"), [("5.6.0-every-kind", "invented-bgp-secret"), ("5.6.0-neutron-tree", "invented-psk")])
+def test_no_secret_leaves_the_host(name, secret):
+    recorded = recording(name)
+    tree = recorded.get("tree", recorded)
+    assert secret in json.dumps(tree)
+    output = recorded_nsdb.output_of(tree)
+    assert output.exit_code == 0 and secret not in output.stdout
+
+
+@pytest.mark.parametrize("name", ["5.6.0-every-kind", "2015.06-every-kind"])
+def test_python_2_prints_the_same(name):
+    pythons = [*Path("~/.pyenv/versions").expanduser().glob("2.7*/bin/python2.7"), *Path("/usr/bin").glob("python2.7")]
+    if not pythons:
+        pytest.skip("there is no Python 2.7")
+    with served(recording(name)["tree"]) as server:
+        old, new = topology_from(read(server, python=str(pythons[0]))).facts, topology_from(read(server)).facts
+    assert {**old, "changes": len(old["changes"])} == {**new, "changes": len(new["changes"])}
+
+
+def test_a_follower_is_preferred(tree):
+    with served(tree, "leader") as leader, served(tree) as follower:
+        assert all(read(leader, follower).exit_code == 0 for _attempt in range(4))
+    assert leader.requests == []
+
+
+@pytest.mark.parametrize(("mode", "reason"), [("", "without a quorum"), ("read-only", "read-only, so it has no quorum")])
+def test_no_quorum_is_a_reason_and_not_an_empty_cloud(tree, mode, reason):
+    with served(tree, mode) as server:
+        output = read(server)
+    assert (output.exit_code, output.stdout) == (INCOMPLETE, "")
+    assert reason in output.stderr
+
+
+def test_another_tree_is_a_reason_too():
+    output = recorded_nsdb.output_of({})
+    assert (output.exit_code, output.stdout) == (INCOMPLETE, "")
+    assert "no MidoNet topology" in output.stderr
+
+
+def test_another_server_finishes_what_one_began(tree):
+    def hang_up(path):
+        if "/Rule/" in path:
+            raise ConnectionError
+
+    with served(tree) as follower, served(tree, "leader") as leader:
+        follower.before = hang_up
+        output = read(follower, leader)
+    assert output.exit_code == 0
+    assert without_reading(output) == without_reading(recorded_nsdb.output_of(tree))
+
+
+def test_a_throttled_request_is_repeated(tree):
+    errors = iter([None] * 100 + [THROTTLED] * 2)
+    with served(tree) as server:
+        server.before = lambda _path: next(errors, None)
+        assert without_reading(read(server)) == without_reading(recorded_nsdb.output_of(tree))
+
+
+def test_when_time_runs_out_it_says_how_much_is_missing(tree):
+    with served(tree) as server:
+        server.before = lambda path: time.sleep(0.5) if "/models/Rule/" in path else None
+        output = read(server, seconds=3)
+    topology = topology_from(output)
+    assert output.exit_code == INCOMPLETE and "the time was up" in output.stderr
+    assert topology.facts["reading"]["unread"] > 50 and topology.facts["reading"]["broken"] == []
+    assert topology.was_read("/ports") and not all(map(topology.has_rules_of, topology.chain_names))
+
+
+@pytest.mark.parametrize("damage", [lambda text: text[:70], lambda _text: "", lambda _text: "<html>"])
+def test_a_malformed_rule_spoils_only_its_chain(tree, damage):
+    rule = recorded_nsdb.topology_of(tree).facts["rules"][0]
+    node = tree[f"{MODELS}/Rule/{rule['id']}"]
+    node["text"] = damage(node["text"])
+    topology = recorded_nsdb.topology_of(tree)
+    assert topology.facts["reading"]["broken"] == [{"kind": "Rule", "id": rule["id"], "missing": None}]
+    assert [chain for chain in topology.chain_names if not topology.has_rules_of(chain)] == [rule["chain"]]
+
+
+def test_a_condition_of_a_later_release_is_not_taken_for_none(tree):
+    rule = next(rule for rule in recorded_nsdb.topology_of(tree).facts["rules"] if rule["protocol"])
+    node = tree[f"{MODELS}/Rule/{rule['id']}"]
+    node["text"] = node["text"].replace("condition {\n", 'condition {\n  later_match: "private"\n')
+    output = recorded_nsdb.output_of(tree)
+    assert "private" not in output.stdout
+    assert topology_from(output).rules_by_id[rule["id"]]["other"] == ["later_match"]
+
+
+def test_a_rule_that_is_deleted_during_the_reading_is_not_broken(tree):
+    rule = recorded_nsdb.topology_of(tree).facts["rules"][0]
+    rule_path, chain_path = f"{MODELS}/Rule/{rule['id']}", f"{MODELS}/Chain/{rule['chain']}"
+
+    def delete_after_its_chain_was_read(path):
+        if "/models/Rule/" in path and rule_path in server.tree:
+            server.delete(rule_path)
+            shorter = tree[chain_path]["text"].replace(f"rule_ids {in_protobuf(rule['id'])}", "")
+            server.write(chain_path, {**tree[chain_path], "text": shorter})
+
+    with served(tree) as server:
+        server.before = delete_after_its_chain_was_read
+        topology = topology_from(read(server))
+    assert (topology.facts["reading"]["broken"], topology.changing) == ([], set())
+    assert topology.has_rules_of(rule["chain"]) and rule["id"] not in topology.rules_by_id
+
+
+def test_a_port_whose_filter_is_replaced_all_the_time_has_no_missing_chain(tree):
+    healthy = recorded_nsdb.topology_of(tree)
+    port = next(port for port in healthy.ports.values() if port["in_filter"] and port["active"])
+    port_path = f"{MODELS}/Port/{port['id']}"
+    numbers = itertools.count(1)
+
+    def replace_filter(path):
+        if path == port_path:
+            chain = str(uuid.UUID(int=next(numbers)))
+            server.write(f"{MODELS}/Chain/{chain}", {**tree[path], "text": f"id {in_protobuf(chain)}"})
+            server.write(path, {**tree[path], "text": tree[path]["text"].replace(in_protobuf(port["in_filter"]), in_protobuf(chain))})
+
+    with served(tree) as server:
+        server.before = replace_filter
+        topology = topology_from(read(server))
+    assert topology.ports[port["id"]]["in_filter"] not in topology.chain_names
+    assert [problem.text for problem in audit.problems(topology)] == [problem.text for problem in audit.problems(healthy)]
