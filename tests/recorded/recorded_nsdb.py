@@ -56,6 +56,7 @@ class Server(socketserver.ThreadingTCPServer):
     def __init__(self, tree: dict[str, dict[str, Any]], mode: str = "follower") -> None:
         super().__init__(("127.0.0.1", 0), _Session)
         self.mode = mode
+        self.latency_ms = 0
         self.before: Callable[[str], int | None] = lambda _path: None
         self.requests: list[tuple[int, str, bool]] = []  # operation, path, and whether it sets a watch
         self.zxid = 0
@@ -100,7 +101,8 @@ class _Session(socketserver.StreamRequestHandler):
     def handle(self) -> None:
         start = self.rfile.read(4)
         if start == b"srvr":
-            self.wfile.write(f"Mode: {self.server.mode}\n".encode() if self.server.mode else b"not currently serving requests\n")
+            status = f"Latency min/avg/max: 0/{self.server.latency_ms}/900\nMode: {self.server.mode}\n"
+            self.wfile.write(status.encode() if self.server.mode else b"This ZooKeeper instance is not currently serving requests\n")
             return
         self.rfile.read(int.from_bytes(start, "big"))
         if self.server.mode in ("", "read-only"):

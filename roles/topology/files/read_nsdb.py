@@ -24,6 +24,9 @@ import time
 
 from zookeeper_client import GET_CHILDREN, GET_DATA, OLD_ROOT, ZooKeeper, children_in, connect, setting, take_bytes
 
+# The default limits of zookeeper.latency. Our many quick requests would lower a server's average, and hide it from the next run.
+SLOW_MS = 100
+OVERLOADED_MS = 500
 MOST_PASSES = 4
 # This many of the newest objects are printed with their time and writer. Each writer costs a request.
 MOST_DATED = 10000
@@ -50,6 +53,7 @@ UNUSED_IN_RULES = frozenset(
 )
 
 Kind = collections.namedtuple("Kind", "name pattern decode fields")
+Server = collections.namedtuple("Server", "address mode latency_ms")
 Node = collections.namedtuple("Node", "zxid mtime_ms version text")
 
 
@@ -449,9 +453,9 @@ class Reading(object):
             change.update(type=name, at=json.loads(node.text)["at"], mtime=node.mtime_ms // 1000, created=node.version == 0)
             self.changes.append(json.dumps(change, separators=(",", ":")))
 
-    def write(self, server, mode):
+    def write(self, server):
         listed = {name: len(paths) for name, paths in self.paths.items()}
-        about = {"host": server, "state": mode, "type": self.generation, "time": int(time.time()), "listed": listed}
+        about = {"host": server.address, "state": server.mode, "type": self.generation, "time": int(time.time()), "listed": listed}
         print("### reading\n" + json.dumps(dict(about, changing=sorted(self.changing))))
         for kind in self.kinds:
             write_section(kind.name, [self.nodes[path].text for path in self.paths[kind.name] if path in self.nodes])
@@ -464,32 +468,41 @@ def write_section(name, objects):
         print("[" + ",".join(objects[start : start + PER_LINE]) + "]")
 
 
-def mode_of(server):
-    """leader, follower, observer, standalone or read-only; "unknown" if it does not tell, and "silent" if it does not answer."""
+def status_of(address):
+    """The mode is leader, follower, observer, standalone or read-only; "unknown" if it does not tell, "silent" if it does not answer."""
     try:
-        connection = connect(server, 1)
+        connection = connect(address, 1)
         connection.sendall(b"srvr")
-        match = re.search(r"Mode: ([\w-]+)", connection.makefile("rb").read(4096).decode("latin-1"))
+        text = connection.makefile("rb").read(4096).decode("latin-1")
     except (EnvironmentError, OverflowError, ValueError):
-        return "silent"
-    return match.group(1) if match else "unknown"
+        return Server(address, "silent", 0)
+    mode = re.search(r"Mode: ([\w-]+)", text)
+    latency = re.search(r"Latency min/avg/max: \d+/(\d+)", text)
+    return Server(address, mode.group(1) if mode else "unknown", int(latency.group(1)) if latency else 0)
 
 
-def by_preference(servers):
-    """Yield the servers with their modes: followers as soon as they are found, and the leader, which does all writing, after them."""
+def by_preference(addresses):
+    """Yield quick followers as soon as they are found. The leader, which does all writing, comes after them, and slow servers last."""
     others = []
-    for server in sorted(servers, key=lambda _server: random.random()):
-        mode = mode_of(server)
-        if mode in ("follower", "observer"):
-            yield server, mode
+    for address in sorted(addresses, key=lambda _address: random.random()):
+        server = status_of(address)
+        if server.mode in ("follower", "observer") and server.latency_ms < SLOW_MS:
+            yield server
         else:
-            others.append((server, mode))
-    for other in sorted(others, key=lambda other: other[1] not in ("leader", "standalone")):
-        yield other
+            others.append(server)
+    for server in sorted(others, key=lambda server: (server.latency_ms >= SLOW_MS, server.mode not in ("leader", "standalone"))):
+        yield server
+
+
+def why_unfit(server):
+    """Empty if the server may be asked."""
+    if server.latency_ms >= OVERLOADED_MS:
+        return "was spared, because its requests take %d ms on average" % server.latency_ms
+    return {"silent": "is unreachable", "read-only": "is read-only, so it has no quorum"}.get(server.mode, "")
 
 
 def read_from(server, reading, deadline):
-    zookeeper = ZooKeeper(server, deadline)
+    zookeeper = ZooKeeper(server.address, deadline)
     try:
         reading.read(zookeeper)
     finally:
@@ -503,22 +516,22 @@ def main(seconds, own_server="", generation=""):
     reading = Reading(generation)
     problems = []
     source = None
-    for server, mode in by_preference(servers):
-        if mode in ("silent", "read-only"):
-            problems.append("%s is %s" % (server, "unreachable" if mode == "silent" else "read-only, so it has no quorum"))
+    for server in by_preference(servers):
+        if why_unfit(server):
+            problems.append("%s %s" % (server.address, why_unfit(server)))
             continue
         try:
-            source = (server, mode)
+            source = server
             read_from(server, reading, deadline)
             problems = None
             break
         except (EnvironmentError, struct.error) as error:
-            problems.append("%s: %s" % (server, error))
+            problems.append("%s: %s" % (server.address, error))
         except ValueError as error:
             problems = [str(error)]
             break
     if reading.paths:
-        reading.write(*source)
+        reading.write(source)
     if problems is None:
         return 0
     sys.stderr.write(("; ".join(problems) or "this host knows no ZooKeeper server") + "\n")

@@ -65,6 +65,15 @@ def test_a_follower_is_preferred(tree):
     assert leader.requests == []
 
 
+def test_the_average_of_a_slow_server_is_not_diluted(tree):
+    with served(tree, "leader") as leader, served(tree) as follower:
+        follower.latency_ms = 211
+        assert read(leader, follower).exit_code == 0
+        follower.latency_ms = 600
+        assert "was spared, because its requests take 600 ms on average" in read(follower).stderr
+    assert follower.requests == []
+
+
 @pytest.mark.parametrize(("mode", "reason"), [("", "without a quorum"), ("read-only", "read-only, so it has no quorum")])
 def test_no_quorum_is_a_reason_and_not_an_empty_cloud(tree, mode, reason):
     with served(tree, mode) as server:
