@@ -83,7 +83,7 @@ id:id tenant_id security_group_id:id direction:enum ethertype:enum protocol:enum
 remote_group_id:id
 """,
 }
-_NEXT_HOPS = {"Normal": "PORT", "Local": "LOCAL", "BlackHole": "BLACKHOLE", "Reject": "REJECT"}
+NEXT_HOPS = {"Normal": "PORT", "Local": "LOCAL", "BlackHole": "BLACKHOLE", "Reject": "REJECT"}
 _RULE_TYPES = {"jump": "JUMP_RULE"} | dict.fromkeys(("snat", "dnat", "rev_snat", "rev_dnat"), "NAT_RULE")
 _IS_UP, _HAS_LINK = 1, 2  # the bits of an interface's status
 
@@ -99,17 +99,17 @@ def nodes(things):
     tree = {}
     for kind, row in (*cloud.hosts(), *cloud.devices(), *cloud.filters(), *cloud.neutron()):
         writer = BY_API if kind in ("Host", "TunnelZone") or "neutron" not in things else BY_NEUTRON
-        _add(tree, f"{ROOT}/models/{kind}/{row['id']}", Node(text(kind, row).encode()))
-        _add(tree, f"{ROOT}/objects/{kind}/{row['id']}", Node(provenance(writer)))
+        add(tree, f"{ROOT}/models/{kind}/{row['id']}", Node(text(kind, row).encode()))
+        add(tree, f"{ROOT}/objects/{kind}/{row['id']}", Node(provenance(writer)))
     for path, node in (*cloud.tables(), *cloud.states()):
-        _add(tree, f"{ROOT}/{path}", node)
+        add(tree, f"{ROOT}/{path}", node)
     return tree
 
 
-def _add(tree, path, node):
+def add(tree, path, node):
     parent = path.rpartition("/")[0]
     if parent and parent not in tree:
-        _add(tree, parent, Node())
+        add(tree, parent, Node())
     tree[path] = node
 
 
@@ -174,6 +174,7 @@ def _ids(rows):
 def _rule(row):
     kind = row["type"]
     stored = {
+        "fragmentPolicy": "any",
         **row,
         "type": _RULE_TYPES.get(kind, "LITERAL_RULE"),
         "action": row.get("flowAction") or kind,
@@ -193,7 +194,7 @@ def _route(row):
     return row | {
         "src_subnet": _network(row, "srcNetworkAddr", "srcNetworkLength"),
         "dst_subnet": _network(row, "dstNetworkAddr", "dstNetworkLength"),
-        "next_hop": _NEXT_HOPS[row["type"]],
+        "next_hop": NEXT_HOPS[row["type"]],
         "router_id": None if row.get("nextHopPort") else row["routerId"],
     }
 
@@ -211,15 +212,14 @@ def _interface(row):
 
 def _neutron_port(row):
     service, _colon, purpose = row["device_owner"].partition(":")
-    return row | {"device_owner": service if service == "compute" else purpose, "host_id": row.get("binding:host_id")}
+    return row | {"device_owner": service if service == "compute" else purpose or None, "host_id": row.get("binding:host_id")}
 
 
-class _Cloud:
-    """The things, with the lists of references that MidoNet keeps at the other end of each relation."""
+class Things:
+    """The things by kind, and by the value of a field. Neutron's kinds are called neutron.KIND."""
 
     def __init__(self, things):
         self.things = {**things, **{f"neutron.{kind}": rows for kind, rows in things.get("neutron", {}).items()}}
-        self.things["static_routes"] = [route for route in self.all("routes") if not route["learned"]]
         self._indexes = {}
 
     def all(self, kind):
@@ -231,6 +231,14 @@ class _Cloud:
             for row in self.all(kind):
                 index[row.get(field)].append(row)
         return self._indexes[kind, field].get(value, [])
+
+
+class _Cloud(Things):
+    """The things, with the lists of references that MidoNet keeps at the other end of each relation."""
+
+    def __init__(self, things):
+        super().__init__(things)
+        self.things["static_routes"] = [route for route in self.all("routes") if not route.get("learned")]
 
     def hosts(self):
         for host in self.all("hosts"):
@@ -278,7 +286,8 @@ class _Cloud:
         device = "network_id" if port["type"] == "Bridge" else "router_id"
         routes = self.having("static_routes", "nextHopPort", port["id"])
         tunnel_key = port.get("tunnelKey") or None  # the API shows 0 for none
-        return {"adminStateUp": True, **port, device: port["deviceId"], "tunnel_key": tunnel_key, "route_ids": _ids(routes)}
+        defaults = {"adminStateUp": True, "portSubnet": _network(port, "portAddress", "networkLength")}
+        return {**defaults, **port, device: port["deviceId"], "tunnel_key": tunnel_key, "route_ids": _ids(routes)}
 
     def filters(self):
         for chain in self.all("chains"):
@@ -289,12 +298,14 @@ class _Cloud:
             }
             yield "Chain", chain | users | {"rule_ids": _ids(self.having("rules", "chainId", chain["id"]))}
         yield from (("Rule", _rule(rule)) for rule in self.all("rules"))
-        yield from (("IPAddrGroup", group) for group in self.all("ip_addr_groups"))
+        for group in self.all("ip_addr_groups"):
+            members = [{"ipAddress": member["addr"]} for member in self.having("ip_addrs", "ipAddrGroupId", group["id"])]
+            yield "IPAddrGroup", {"ipAddrPorts": members, **group}
 
     def neutron(self):
         for network in self.all("neutron.networks"):
             subnets = self.having("neutron.subnets", "network_id", network["id"])
-            yield "NeutronNetwork", network | {"subnets": _ids(subnets), "external": network["router:external"]}
+            yield "NeutronNetwork", network | {"subnets": _ids(subnets), "external": network.get("router:external", False)}
         yield from (("NeutronSubnet", subnet) for subnet in self.all("neutron.subnets"))
         yield from (("NeutronRouter", router) for router in self.all("neutron.routers"))
         yield from (("NeutronPort", _neutron_port(port)) for port in self.all("neutron.ports"))
@@ -304,14 +315,14 @@ class _Cloud:
             yield from (("SecurityGroupRule", rule) for rule in group["security_group_rules"])
 
     def tables(self):
-        """An entry is the name of a node. Those of Neutron's ports are static; the agents learn all other MAC addresses."""
+        """An entry is the name of a node. Unless it says whether it is `learned`, it is static only if its port is Neutron's."""
         for bridge in self.all("bridges"):
             tables = f"tables/Network/{bridge['id']}"
             yield from ((f"{tables}/{table}", Node()) for table in ("ip4_mac_table", "mac_table/0"))
             for entry in self.having("ip_macs", "bridgeId", bridge["id"]):
                 yield f"{tables}/ip4_mac_table/{entry['ip']},{entry['mac']},{STATIC_VERSION}", Node()
             for entry in self.having("mac_ports", "bridgeId", bridge["id"]):
-                is_learned = not self.having("neutron.ports", "id", entry["portId"])
+                is_learned = entry.get("learned", not self.having("neutron.ports", "id", entry["portId"]))
                 version = 0 if is_learned else STATIC_VERSION
                 yield f"{tables}/mac_table/0/{entry['macAddr']},{entry['portId']},{version:010d}", Node(is_ephemeral=is_learned)
         yield from ((f"tables/Router/{router['id']}/arp_table", Node()) for router in self.all("routers"))
@@ -320,13 +331,16 @@ class _Cloud:
         """What the agents' sessions hold."""
         for host in self.all("hosts"):
             own = f"state/{host['id']}"
-            yield f"{own}/Port", Node()
+            ports = self.having("ports", "hostId", host["id"])
+            yield from ((f"{own}/{folder}", Node()) for folder in ("Port", f"Host/{host['id']}"))
+            for port in ports:
+                yield f"{own}/Port/{port['id']}" + ("/routes" if port["type"] == "Router" else ""), Node()
             if not host["alive"]:
                 continue
             interfaces = [_interface(row) for row in self.having("interfaces", "hostId", host["id"])]
             yield f"{own}/Host/{host['id']}/alive", _state("alive")
             yield f"{own}/Host/{host['id']}/host", _state(text("HostState", {"host_id": host["id"], "interfaces": interfaces}))
-            for port in self.having("ports", "hostId", host["id"]):
+            for port in ports:
                 yield from ((f"{own}/Port/{port['id']}/{key}", node) for key, node in self._port_states(port))
 
     def _port_states(self, port):
@@ -334,7 +348,7 @@ class _Cloud:
             yield "active", _state(text("PortState", port))
         if port.get("bgpStatus"):
             yield "bgp", _state(port["bgpStatus"])
-        learned = [route for route in self.having("routes", "nextHopPort", port["id"]) if route["learned"]]
+        learned = [route for route in self.having("routes", "nextHopPort", port["id"]) if route.get("learned")]
         yield from ((f"routes/{_learned_route(route)}", _state("")) for route in learned)
 
 

@@ -24,15 +24,12 @@ VERSION = load("demo").version
 HEALTHY = Record.open(ROOT / "inventories" / "demo-healthy")
 
 
-class Database:
-    """A fake NSDB for things.of, matching the recorded lab fleet."""
+class State:
+    """A fake state for things.of, matching the recorded lab fleet."""
 
     def __init__(self, generation: Generation) -> None:
         self.fleet = load("demo", generation)
         self.names = {host.host_id: host.name for host in self.fleet.hosts.values()}
-
-    def topology(self) -> dict[str, Any]:
-        return self.fleet.topology()
 
     def alive(self, _host_id: str) -> bool:
         return True
@@ -45,7 +42,7 @@ class Database:
         addresses = {"eth0": host.address("management"), "eth1": host.underlay_address}
         return [{"hostId": host_id, "name": name, "addresses": [address], "status": 3} for name, address in addresses.items()]
 
-    def mac_table(self, _host_id: str) -> list[str]:
+    def mac_table(self, _bridge: str) -> list[str]:
         return []
 
     def bgp_status(self, host_id: str, _port: str) -> str:
@@ -58,7 +55,7 @@ class Database:
 
 def answers(generation: Generation, with_cli: bool) -> dict[str, str]:
     """An API host's output for this generation, by command. with_cli: as in older records, which have midonet-cli's lists and no rules."""
-    api = Api(generation, things.of(Database(generation)))
+    api = Api(generation, things.of(load("demo", generation).topology(), State(generation)))
     asked = {
         "topology.rest": rest.lists(api),
         "topology.host_bindings": rest.host_bindings(api),

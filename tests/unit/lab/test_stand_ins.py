@@ -95,11 +95,8 @@ def test_mm_trace_and_mn_conf_print_what_the_parsers_read() -> None:
     assert mn_conf.parse(mm_tools.dump(flat)).data == flat
 
 
-class Database:
-    """A fake NSDB for things.of, in which every agent is alive."""
-
-    def __init__(self, topology: dict[str, Any]) -> None:
-        self.topology = lambda: topology
+class State:
+    """A fake state for things.of, in which every agent is alive."""
 
     def alive(self, host_id: str) -> bool:
         return True
@@ -110,7 +107,7 @@ class Database:
     def interfaces(self, host_id: str) -> list[Any]:
         return [{"hostId": host_id, "name": "eth1", "addresses": ["172.16.1.41"], "status": 3}]
 
-    def mac_table(self, host_id: str) -> list[str]:
+    def mac_table(self, bridge: str) -> list[str]:
         return []
 
     def bgp_status(self, host_id: str, port: str) -> str:
@@ -122,7 +119,7 @@ class Database:
 
 def served(topology: dict[str, Any]) -> Any:
     """A function from a path to the body that the lab's API has there, ports as the command line asks for them."""
-    api = rest.Api(topology["generation"], things.of(Database(topology)))
+    api = rest.Api(topology["generation"], things.of(topology, State()))
 
     def ask(path: str) -> Any:
         many = "" if path.startswith("ports/") else "collection."

@@ -17,7 +17,7 @@ from recorded_cloud import listings, rules, topology_of, uuid
 from simulator.printers import rest as printer
 from standin import policy, things, translation
 
-from .test_stand_ins import Database
+from .test_stand_ins import State
 
 REAL = listings()
 CHAIN_NAMES = {chain["id"]: chain["name"] for chain in REAL["/chains"]}
@@ -66,7 +66,7 @@ def test_the_chains_of_a_router() -> None:
 
 def simulated(topology: dict[str, Any]) -> Any:
     """The lab's topology as a run reads it."""
-    api = rest.Api(topology["generation"], things.of(Database(topology)))
+    api = rest.Api(topology["generation"], things.of(topology, State()))
     texts = "".join(collect(api) for collect in (printer.lists, printer.subnets, printer.rules, printer.neutron_copy))
     responses = [response.splitlines() for response in texts.split("### ") if response.startswith("/")]
     return topology_of({lines[0]: lines[-1] for lines in responses if " 200 " in lines[1]})

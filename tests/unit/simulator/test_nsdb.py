@@ -14,10 +14,10 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-from formats import nsdb, rest
+from formats import nsdb, nsdb_legacy, rest
 from simulator import generate, topology
 
-RECORDED = Path(__file__).resolve().parents[2] / "recorded" / "nsdb-and-api" / "5.6.0-agents.json.xz"
+RECORDED = Path(__file__).resolve().parents[2] / "recorded" / "nsdb-and-api"
 FIELD = re.compile(r"^(\w+)(?::.*| \{\n(?:  .*\n)*\})$", re.MULTILINE)
 # What the generator does not write: references that the API does not show, and settings that no generated cloud has.
 LEFT_OUT = {
@@ -29,6 +29,7 @@ LEFT_OUT = {
     "Route": {"gateway_dhcp_id"},
     "Rule": {"fip_port_id"},
 }
+LEGACY_LEFT_OUT = {}
 
 
 def things_of(listings: dict[str, Any]) -> dict[str, Any]:
@@ -48,14 +49,14 @@ def things_of(listings: dict[str, Any]) -> dict[str, Any]:
 
 
 @cache
-def trees() -> tuple[dict[str, nsdb.Node], dict[str, nsdb.Node]]:
+def trees(name: str = "5.6.0-agents") -> tuple[dict[str, nsdb.Node], dict[str, nsdb.Node]]:
     """The real one, and the generator's."""
-    pair = json.loads(lzma.decompress(RECORDED.read_bytes()))
+    pair = json.loads(lzma.decompress((RECORDED / f"{name}.json.xz").read_bytes()))
     real = {
         path: nsdb.Node(node.get("text", "").encode() or base64.b64decode(node.get("base64", "")), node.get("ephemeral", False))
         for path, node in pair["tree"].items()
     }
-    return real, nsdb.nodes(things_of(pair["api"]))
+    return real, (nsdb_legacy if name.startswith("2015") else nsdb).nodes(things_of(pair["api"]))
 
 
 def below(tree: dict[str, nsdb.Node], pattern: str) -> dict[str, nsdb.Node]:
@@ -111,3 +112,39 @@ def test_a_gateway_holds_the_route_that_it_learned() -> None:
     default_via_peer = anywhere + anywhere + peer + weight + (world.fleet.router_id + port).replace("-", "")
     made = nsdb.nodes(topology.api(world).things)
     assert made[f"{nsdb.ROOT}/state/{gateway.agent.host_id}/Port/{port}/routes/{default_via_peer}"].is_ephemeral
+
+
+def legacy_nodes(pattern: str) -> tuple[dict[str, nsdb.Node], ...]:
+    """The real ones and the generator's, without the version at the end of a table's entry, which the API does not show."""
+    return tuple(
+        {re.sub(r",\d{10}$", "", path): node for path, node in tree.items() if re.fullmatch(f"{nsdb_legacy.ROOT}/({pattern})", path)}
+        for tree in trees("2015.06-agents")
+    )
+
+
+def differences(real: Any, made: Any, name: str = "") -> set[str]:
+    """The names of the fields that the generator leaves out or gets wrong."""
+    if not isinstance(real, dict) or not isinstance(made, dict):
+        return set() if real == made else {name}
+    return (real.keys() ^ made.keys()).union(*(differences(real[field], made[field], field) for field in real.keys() & made.keys()))
+
+
+def test_every_legacy_node_is_a_real_one() -> None:
+    real, made = legacy_nodes(".+")
+    assert {(path, node.is_ephemeral) for path, node in made.items()} <= {(path, node.is_ephemeral) for path, node in real.items()}
+
+
+def test_every_legacy_object_and_state_is_there() -> None:
+    objects = "(hosts|tunnel_zones|bridges|routers|routes|ports|chains|rules|ip_addr_groups|neutron/(?!load)[^/]+)/[^/]+"
+    children = ".+/(alive|(interfaces|vrnMappings/ports|memberships|dhcp|hosts|mac_ports|routing_table|active|addrs)/[^/]+)"
+    real, made = legacy_nodes(f"{objects}|{children}")
+    assert made.keys() == real.keys()
+
+
+def test_legacy_objects_have_the_real_fields() -> None:
+    real, made = legacy_nodes(".+")
+    found = defaultdict(set)
+    for path, node in made.items():
+        if node.data:
+            found[path.split("/")[3]] |= differences(json.loads(real[path].data), json.loads(node.data))
+    assert {kind: names for kind, names in found.items() if names} == LEGACY_LEFT_OUT

@@ -112,9 +112,8 @@ def _remove(objects, gone):
         objects[kind] = [row for row in rows if gone["id"] not in map(row.get, OWNERS)]
 
 
-def added_to(things, nsdb):
+def added_to(things, objects, state):
     """The fleet's things and the created ones together."""
-    objects = nsdb.created()
-    for port in objects.get("ports", ()):
-        port["active"] = "hostId" in port and nsdb.active(port["hostId"], port["id"])
-    return things | {kind: [*things.get(kind, ()), *rows] for kind, rows in objects.items()}
+    ports = [port | {"active": "hostId" in port and state.active(port["hostId"], port["id"])} for port in objects.get("ports", ())]
+    static = [entry | {"learned": False} for entry in objects.get("mac_ports", ())]
+    return things | {kind: [*things.get(kind, ()), *rows] for kind, rows in (objects | {"ports": ports, "mac_ports": static}).items()}

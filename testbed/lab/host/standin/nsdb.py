@@ -1,17 +1,22 @@
-"""NSDB on a real ZooKeeper. The lab stores JSON instead of MidoNet's own format.
+"""NSDB on a real ZooKeeper, in MidoNet's own layout.
 
-Under the root key (/midonet/v1 or /midonet): `topology`, what is configured; `created`, what clients of the API have added;
-`hosts/ID/alive`, `hosts/ID/interfaces`,
-`hosts/ID/active/PORT`, `hosts/ID/mac_table`, `hosts/ID/bgp/PORT` and `hosts/ID/learned/PORT`, which each agent's session carries
-and which go with it.
+Two JSON documents below the root key are the lab's own: `lab/topology` describes the fleet's topology, and `lab/created` has what clients
+of the API have added. MidoNet's objects are rendered from them, and change with them in one transaction. The rest is state, which each
+agent's session holds.
 """
 
 import json
 import logging
 from contextlib import suppress
+from dataclasses import replace
 
+from formats import nsdb, nsdb_legacy
 from kazoo.client import KazooClient
-from kazoo.exceptions import BadVersionError, NodeExistsError, NoNodeError
+from kazoo.exceptions import KazooException, NodeExistsError, NoNodeError
+
+from standin import created, state, things
+
+ATTEMPTS = 20
 
 logging.getLogger("kazoo").setLevel(logging.CRITICAL)
 
@@ -20,68 +25,136 @@ def client(lab, timeout=5):
     return KazooClient(hosts=",".join(lab["zookeeper"]), timeout=timeout)
 
 
+def rendered(topology, objects, own):
+    """MidoNet's nodes by path: the objects, and the ephemeral nodes of one agent."""
+    layout = nsdb_legacy if topology["generation"] == "legacy" else nsdb
+    return layout.nodes(created.added_to(things.of(topology, own), objects, own))
+
+
+def _configured(topology, objects):
+    return {path: node.data for path, node in rendered(topology, objects, state.Own()).items()}
+
+
 class Nsdb:
-    def __init__(self, connected, root_key):
-        self.client, self.root_key = connected, root_key
+    def __init__(self, connected, lab):
+        self.client, self.lab = connected, lab
+        self.state = (state.Legacy if lab["generation"] == "legacy" else state.V5)(connected)
+        self._topology, self._created = (f"{lab['root_key']}/lab/{name}" for name in ("topology", "created"))
+
+    def begin(self):
+        """Store the topology that the fleet was built with, unless there is one. It may be too large for a transaction."""
+        if self.client.exists(self._topology):
+            return
+        documents = {self._created: b"{}", self._topology: json.dumps(self.lab).encode()}
+        for path, data in (_configured(self.lab, {}) | documents).items():
+            try:
+                self.client.create(path, data, makepath=True)
+            except NodeExistsError:  # an agent that registers makes its host's node
+                if self.client.get(path)[0] != data:
+                    self.client.set(path, data)
 
     def topology(self):
-        return json.loads(self.client.get(f"{self.root_key}/topology")[0])
-
-    def keep(self, topology):
-        told = json.dumps(topology).encode()
         try:
-            self.client.create(f"{self.root_key}/topology", told, makepath=True)
-        except NodeExistsError:
-            self.client.set(f"{self.root_key}/topology", told)
+            return json.loads(self.client.get(self._topology)[0])
+        except NoNodeError:
+            return self.lab
 
-    def begin(self, topology):
-        """Keep the topology that the fleet was built with, unless there is one."""
-        if not self.client.exists(f"{self.root_key}/topology"):
-            self.keep(topology)
-        self.client.ensure_path(f"{self.root_key}/created")
+    def revision(self):
+        """It changes with each write."""
+        node = self.client.exists(self._topology)
+        return node and node.version
 
     def created(self, watch=None):
         """The objects of created.py. `watch` is called once, when they change."""
-        path = f"{self.root_key}/created"
-        if not self.client.exists(path, watch):
+        if not self.client.exists(self._created, watch):
             return {}
-        return json.loads(self.client.get(path)[0] or b"{}")
+        return json.loads(self.client.get(self._created)[0])
+
+    def things(self):
+        return created.added_to(things.of(self.topology(), self.state), self.created(), self.state)
+
+    def keep(self, topology):
+        self._change(lambda _topology, objects: (topology, objects))
 
     def change_created(self, change):
-        """Apply a function to the created objects; again if another request has changed them meanwhile."""
-        path = f"{self.root_key}/created"
-        while True:
-            text, node = self.client.get(path)
-            objects = json.loads(text or b"{}")
+        """Apply a function to the created objects."""
+
+        def changed(topology, objects):
             change(objects)
-            kept = {kind: rows for kind, rows in objects.items() if rows}
-            with suppress(BadVersionError):
-                self.client.set(path, json.dumps(kept).encode() if kept else b"", node.version)
+            return topology, {kind: rows for kind, rows in objects.items() if rows}
+
+        self._change(changed)
+
+    def _change(self, changed):
+        """Replace both documents by a function of them; again if somebody else has written meanwhile."""
+        paths = (self._topology, self._created)
+        for _attempt in range(ATTEMPTS):
+            stored = [self.client.get(path) for path in paths]
+            documents = changed(*(json.loads(text) for text, _node in stored))
+            transaction = self.client.transaction()
+            for path, (_text, node), document in zip(paths, stored, documents, strict=True):
+                transaction.set_data(path, json.dumps(document).encode(), node.version)
+            self._rewrite(transaction, _configured(*(json.loads(text) for text, _node in stored)), _configured(*documents))
+            results = transaction.commit()
+            if not any(isinstance(result, Exception) for result in results):
                 return
+        raise KazooException(f"the transaction failed: {results}")
 
-    def _read(self, path):
+    def _rewrite(self, transaction, before, after):
+        """Only the nodes that differ, so that a node's time is that of its last change."""
+        gone = {below for path in before.keys() - after.keys() for below in self._subtree(path)}
+        for path in sorted(gone, reverse=True):
+            transaction.delete(path)
+        for path, data in after.items():
+            if path not in before:
+                transaction.create(path, data)
+            elif data != before[path]:
+                transaction.set_data(path, data)
+
+    def _subtree(self, path):
+        """An object takes its state with it."""
+        with suppress(NoNodeError):
+            for child in self.client.get_children(path):
+                yield from self._subtree(f"{path}/{child}")
+            yield path
+
+
+class Session:
+    """The ephemeral nodes of one agent."""
+
+    def __init__(self, connected):
+        self.client, self.session_id = connected, connected.client_id[0]
+        self.revision = self.source = None
+        self.wanted, self.held = {}, {}
+
+    def notice(self, revision):
+        """A port that is unbound and bound again between two looks at the topology has lost its state."""
+        if revision != self.revision:
+            self.revision, self.held = revision, dict.fromkeys(self.held)
+
+    def hold(self, topology, objects, own):
+        """Make the nodes tell this state. One that cannot be written yet is tried again at the next call."""
+        source = (topology, objects, replace(own))
+        if source != self.source:
+            self.wanted = {path: node.data for path, node in rendered(*source).items() if node.is_ephemeral}
+            self.source = source
+        for path in self.held.keys() - self.wanted.keys():
+            with suppress(NoNodeError):
+                self.client.delete(path)
+            del self.held[path]
+        for path, data in self.wanted.items():
+            if self.held.get(path) != data and self._write(path, data):
+                self.held[path] = data
+
+    def _write(self, path, data):
+        """False if the node's object is not there, or if another session still has the node."""
         try:
-            return self.client.get(f"{self.root_key}/hosts/{path}")[0]
-        except NoNodeError:
-            return None
-
-    def alive(self, host_id):
-        return self._read(f"{host_id}/alive") is not None
-
-    def active(self, host_id, port):
-        return self._read(f"{host_id}/active/{port}") is not None
-
-    def interfaces(self, host_id):
-        return json.loads(self._read(f"{host_id}/interfaces") or b"[]")
-
-    def mac_table(self, host_id):
-        """The host's ports whose VMs are in the MAC table."""
-        return json.loads(self._read(f"{host_id}/mac_table") or b"[]")
-
-    def bgp_status(self, host_id, port):
-        told = self._read(f"{host_id}/bgp/{port}")
-        return None if told is None else told.decode()
-
-    def learned(self, host_id, port):
-        """[prefix, gateway] of each route that the gateway has learnt at a port."""
-        return json.loads(self._read(f"{host_id}/learned/{port}") or b"[]")
+            if not self.client.exists(path):
+                self.client.create(path, data, ephemeral=True)
+            stored, node = self.client.get(path)
+            is_own = node.ephemeralOwner == self.session_id
+            if is_own and stored != data:
+                self.client.set(path, data)
+        except (NoNodeError, NodeExistsError):
+            return False
+        return is_own

@@ -6,20 +6,19 @@ from standin import translation
 from standin.tenant import GATEWAY, Tenant
 
 
-def of(nsdb):
-    """`nsdb` is nsdb.Nsdb or anything like it."""
-    topology = nsdb.topology()
+def of(topology, state):
+    """`state` is of a class in state.py."""
     old = topology["generation"] == "legacy"
     router, uplinks, network = topology["router"]["id"], topology["uplinks"], ipaddress.ip_network(topology["uplink_prefix"])
     subnet = {"bridgeId": topology["network_id"], "subnetPrefix": "10.0.0.0", "subnetLength": 16}
-    links = {host["id"]: nsdb.interfaces(host["id"]) for host in topology["hosts"]}
+    links = {host["id"]: state.interfaces(host["id"]) for host in topology["hosts"]}
     tenant = Tenant(topology)
     made = tenant.things()
     things = {
         **made,
         "hosts": [
             {
-                "id": host["id"], "name": host["name"], "alive": nsdb.alive(host["id"]),
+                "id": host["id"], "name": host["name"], "alive": state.alive(host["id"]),
                 # 5.x has them of the interfaces, which go with the agent's session.
                 "addresses": host["addresses"] if old else [address for link in links[host["id"]] for address in link["addresses"]],
             }
@@ -33,17 +32,19 @@ def of(nsdb):
         "tunnel_zones": [topology["zone"]],
         "members": [{"tunnelZoneId": topology["zone"]["id"], "hostId": row["host_id"], "ipAddress": row["address"]} for row in topology["members"]],
         "routers": [{"id": router, "name": topology["router"]["name"], "asNumber": topology["router"]["asn"]}, *made["routers"]],
-        "ports": [*_ports(topology, nsdb, network, {port["id"] for port in tenant.filtered_ports()}), *made["ports"]],
+        "ports": [*_ports(topology, state, network, {port["id"] for port in tenant.filtered_ports()}), *made["ports"]],
         "subnets": [{**subnet, "defaultGateway": GATEWAY, "serverAddr": "10.0.0.2", "dnsServerAddrs": [], "enabled": True}],
         "dhcp_hosts": [{**subnet, "macAddr": row["mac"], "ipAddr": row["address"]} for row in topology["vm_ports"]],
-        "mac_ports": [{"bridgeId": topology["network_id"], "macAddr": row["mac"], "portId": row["port"]} for row in _learned(topology, nsdb)],
-        "routes": [*_routes(topology, nsdb, network), *made["routes"]],
+        "mac_ports": [
+            {"bridgeId": topology["network_id"], "macAddr": row["mac"], "portId": row["port"], "learned": True} for row in _learned(topology, state)
+        ],
+        "routes": [*_routes(topology, state, network), *made["routes"]],
     }  # fmt: skip
     if old:
         peers = [(uplink, peer) for uplink in uplinks for peer in topology["upstream"]]
         things["bgps"] = [
             {"id": _paired(peer["id"], uplink["port"]), "localAS": topology["router"]["asn"], "peerAddr": peer["address"], "peerAS": peer["asn"],
-             "portId": uplink["port"], "status": nsdb.bgp_status(uplink["host_id"], uplink["port"]) or "bgpd daemon is not ready"}
+             "portId": uplink["port"], "status": state.bgp_status(uplink["host_id"], _paired(peer["id"], uplink["port"])) or "DOWN"}
             for uplink, peer in peers
         ]  # fmt: skip
         things["ad_routes"] = [
@@ -62,9 +63,9 @@ def of(nsdb):
     return things
 
 
-def _learned(topology, nsdb):
+def _learned(topology, state):
     """The VMs in the MAC table: they have sent lately, and their port has let it through."""
-    heard = {port for host in topology["hosts"] for port in nsdb.mac_table(host["id"])}
+    heard = set(state.mac_table(topology["network_id"]))
     return [vm for vm in topology["vm_ports"] if vm["port"] in heard and vm.get("state") != "down"]
 
 
@@ -73,7 +74,7 @@ def _paired(one, other):
     return f"{one[:18]}{other[18:]}"
 
 
-def _ports(topology, nsdb, network, filtered):
+def _ports(topology, state, network, filtered):
     """The router's uplinks, then the ports of machines: one that is or was bound exists, also if it came after the fleet was built."""
     bound = {row["port"]: row for row in topology["bindings"]}
     others = [row["port"] for row in [*topology["vm_ports"], *topology["bindings"], *topology.get("left_behind", ())]]
@@ -82,13 +83,13 @@ def _ports(topology, nsdb, network, filtered):
     for port in dict.fromkeys([*uplinks, *others]):
         binding = bound.get(port)
         host = binding["host_id"] if binding else None
-        row = {"id": port, "hostId": host, "interfaceName": binding and binding["interface"], "active": host is not None and nsdb.active(host, port)}
+        row = {"id": port, "hostId": host, "interfaceName": binding and binding["interface"], "active": host is not None and state.active(host, port)}
         if port in uplinks:
             address = uplinks[port]["address"]
             row |= {
                 "type": "Router", "deviceId": topology["router"]["id"], "portAddress": address, "portSubnet": [f"{address}/{network.prefixlen}"],
                 "portMac": f"02:bb:bb:00:00:{int(address.rsplit('.', 1)[1]):02x}", "networkAddress": str(network.network_address),
-                "networkLength": network.prefixlen, "bgpStatus": nsdb.bgp_status(uplinks[port]["host_id"], port),
+                "networkLength": network.prefixlen, "bgpStatus": state.bgp_status(uplinks[port]["host_id"], port),
             }  # fmt: skip
         else:
             row |= {"type": "Bridge", "deviceId": topology["network_id"], "vifId": port}
@@ -100,11 +101,11 @@ def _ports(topology, nsdb, network, filtered):
     return ports
 
 
-def _routes(topology, nsdb, network):
+def _routes(topology, state, network):
     """Routes to each uplink's address, and the routes that its gateway has learnt."""
     rows = []
     for uplink in topology["uplinks"]:
-        found = [(f"{uplink['address']}/32", None), *nsdb.learned(uplink["host_id"], uplink["port"])]
+        found = [(f"{uplink['address']}/32", None), *state.learned(uplink["host_id"], uplink["port"])]
         for number, (prefix, gateway) in enumerate(found):
             address, length = prefix.split("/")
             rows.append({
