@@ -8,6 +8,7 @@ of the file. Comments are stripped on the way. PRIVATE to the collection: may ch
 
 from __future__ import annotations
 
+import ast
 import re
 from collections.abc import Mapping
 from functools import lru_cache
@@ -18,7 +19,6 @@ _REDACTION = Path(__file__).parent.parent / "redaction"
 
 _SECTION = re.compile(r"^#:: (\w+)\n", re.MULTILINE)
 _INCLUDE = re.compile(r'"\$\(include ([\w/.]+)\)"')
-_DOCSTRING = re.compile(r'^ *""".*?"""\n', re.MULTILINE | re.DOTALL)
 
 
 def quote(text: str) -> str:
@@ -41,7 +41,7 @@ def read_program(path: Path) -> str:
     """The text of a shell, awk or Python program as it is sent to hosts."""
     text = path.read_text(encoding="utf-8")
     if path.suffix == ".py":
-        return _strip_comments(_DOCSTRING.sub("", text))
+        return _strip_comments(_strip_docstrings(text))
     return expand_includes(_strip_shell(text), path.parent)
 
 
@@ -53,6 +53,19 @@ def expand_includes(shell: str, directory: Path) -> str:
 def _strip_shell(text: str) -> str:
     """Remove comments and indentation from shell or awk code."""
     return _strip_comments("\n".join(line.strip() for line in text.splitlines()))
+
+
+def _strip_docstrings(text: str) -> str:
+    """Remove docstrings. Other strings can begin a line too, and a body must not become empty."""
+    lines = text.split("\n")
+    for node in ast.walk(ast.parse(text)):
+        if isinstance(node, (ast.Module, ast.ClassDef, ast.FunctionDef)) and ast.get_docstring(node):
+            docstring = node.body[0]
+            for index in range(docstring.lineno - 1, docstring.end_lineno or docstring.lineno):
+                lines[index] = ""
+            if len(node.body) == 1:
+                lines[docstring.lineno - 1] = " " * docstring.col_offset + "pass"
+    return "\n".join(lines)
 
 
 def _strip_comments(text: str) -> str:
