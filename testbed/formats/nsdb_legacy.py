@@ -1,7 +1,8 @@
 """ZooKeeper's nodes as MidoNet up to 2015.06 writes them, made from the same things as the REST API's answers (see rest.py).
 
 An object is JSON, and a relation is a child. As in nsdb.py there are no balancers, port groups or traces. Neither are the indexes that only
-MidoNet reads, such as a device's list of its ports. tests/unit/simulator/test_nsdb.py holds the result to a real tree.
+MidoNet reads, such as a device's list of its ports, or the configured routes in a routing table.
+tests/unit/simulator/test_nsdb.py holds the result to a real tree.
 """
 
 import base64
@@ -95,7 +96,7 @@ def _route(row):
     stored = _fields(row, "attributes dstNetworkAddr nextHopPort routerId srcNetworkAddr")
     stored |= _fields(row, "dstNetworkLength srcNetworkLength weight", 0) | _fields(row, "learned", False)
     stored |= {"nextHop": NEXT_HOPS[row["type"]], "nextHopGateway": row.get("nextHopGateway") or NO_GATEWAY}
-    return dict(sorted(stored.items()))  # the text is also a name in the routing table
+    return stored
 
 
 def _condition(row):
@@ -169,8 +170,9 @@ class _Cloud(Things):
             yield from _folders(own, "routing_table")
             for route in self.having("routes", "routerId", router["id"]):
                 stored = _route(route)
-                yield f"{own}/routing_table/{_text(stored)}", Node(is_ephemeral=stored["learned"])
-                if not stored["learned"]:
+                if stored["learned"]:
+                    yield f"{own}/routing_table/{_text(stored)}", Node(is_ephemeral=True)
+                else:
                     yield f"routes/{route['id']}", _object(stored)
 
     def ports(self):

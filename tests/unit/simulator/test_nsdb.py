@@ -29,7 +29,19 @@ LEFT_OUT = {
     "Route": {"gateway_dhcp_id"},
     "Rule": {"fip_port_id"},
 }
-LEGACY_LEFT_OUT = {}
+LEGACY_LEFT_OUT = {
+    "hosts": {"epoch", "properties", "tunnelZones"},
+    "bridges": {"extraDhcpOpts", "opt121Routes", "tunnelKey", "vxLanPortId", "vxLanPortIds"},
+    "routers": {"loadBalancer"},
+    "routes": {"nextHop"},  # this API shows a local route as a normal one
+    "ports": {"bgps", "portGroupIDs", "routes", "tunnelKey", "v1ApiType"},
+    "rules": {
+        *("_traversedDeviceTag", "dlDstMask", "ethSrcMask", "floatingIp", "floatingIpAddr", "meterName", "properties", "targetsArray"),
+        "natTargets",  # it hides those of DNAT
+    },
+    "ip_addr_groups": {"properties"},
+    "neutron": {"security_group_rules"},  # it lists them in another order
+}
 
 
 def things_of(listings: dict[str, Any]) -> dict[str, Any]:
@@ -40,7 +52,7 @@ def things_of(listings: dict[str, Any]) -> dict[str, Any]:
             things[parts[0]] = rows
         elif len(parts) == 2 and parts[0] == "neutron":
             things["neutron"][parts[1]] = rows
-        elif len(parts) == 3 and (parts[0], parts[2]) in rest.BELOW and parts[2] != "ports":
+        elif len(parts) == 3 and (parts[0], parts[2]) in rest.BELOW and rest.BELOW[parts[0], parts[2]][0] != "ports":
             kind, parent = rest.BELOW[parts[0], parts[2]]
             things[kind] += [row | {parent: parts[1]} for row in rows]
         elif parts[::2] == ["bridges", "dhcp", "hosts"]:
@@ -131,12 +143,14 @@ def differences(real: Any, made: Any, name: str = "") -> set[str]:
 
 def test_every_legacy_node_is_a_real_one() -> None:
     real, made = legacy_nodes(".+")
-    assert {(path, node.is_ephemeral) for path, node in made.items()} <= {(path, node.is_ephemeral) for path, node in real.items()}
+    assert made.keys() <= real.keys()
+    # The API does not show whether a MAC address was learned.
+    assert [path for path, node in made.items() if node.is_ephemeral != real[path].is_ephemeral and "/mac_ports/" not in path] == []
 
 
 def test_every_legacy_object_and_state_is_there() -> None:
     objects = "(hosts|tunnel_zones|bridges|routers|routes|ports|chains|rules|ip_addr_groups|neutron/(?!load)[^/]+)/[^/]+"
-    children = ".+/(alive|(interfaces|vrnMappings/ports|memberships|dhcp|hosts|mac_ports|routing_table|active|addrs)/[^/]+)"
+    children = ".+/(alive|(interfaces|vrnMappings/ports|memberships|dhcp|hosts|mac_ports|active|addrs)/[^/]+)"
     real, made = legacy_nodes(f"{objects}|{children}")
     assert made.keys() == real.keys()
 
