@@ -3,7 +3,7 @@
 """Print the virtual topology from ZooKeeper. The collector sends this program to a host, which may only have Python 2.7.
 
 It only reads, and sets no watch. The tree holds keys and passwords, so only the nodes and fields named below are printed.
-The argument is "SECONDS [SERVER [GENERATION]]": the time allowed, the server to ask if the host's configuration names none, and legacy or v5.
+The argument is "SECONDS [SERVER [GENERATION]]": the time allowed, the server to ask if the host's configuration names none, and legacy, v5 or -.
 Exit code 0 means that everything was read. docs/nsdb.md describes the output.
 """
 
@@ -467,7 +467,7 @@ class Reading(object):
         root = setting("root_key") or OLD_ROOT
         layouts = [("v5", ("/midonet" if root == OLD_ROOT else root) + "/zoom/0", V5, "/models/Port"), ("legacy", root, LEGACY, "/ports")]
         for generation, top, kinds, landmark in layouts:
-            if self.generation in ("", generation) and dict(zookeeper.each(GET_DATA, [top + landmark]))[top + landmark]:
+            if self.generation in ("-", generation) and dict(zookeeper.each(GET_DATA, [top + landmark]))[top + landmark]:
                 self.generation, self.root, self.kinds = generation, top, kinds
                 return
         raise Unreadable("ZooKeeper has no MidoNet topology under " + root)
@@ -603,7 +603,7 @@ def read_from(server, reading, deadline):
             pass
 
 
-def main(seconds, own_server="", generation=""):
+def main(seconds, own_server="", generation="-"):
     """Print what was read, and if that is not all, one line on standard error. Returns the exit code."""
     deadline = time.time() + float(seconds)
     servers = (setting("zookeeper_hosts") or own_server).replace(",", " ").split()
