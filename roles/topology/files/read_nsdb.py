@@ -3,7 +3,7 @@
 """Print the virtual topology from ZooKeeper. The collector sends this program to a host, which may only have Python 2.7.
 
 It only reads, and sets no watch. The tree holds keys and passwords, so only the nodes and fields named below are printed.
-The argument is "SECONDS [SERVER [GENERATION]]": the time allowed, the server to ask if the host's configuration names none, and legacy, v5 or -.
+The argument is "SECONDS [SERVER [GENERATION]]": the time allowed, the server to ask if no configuration names one, and legacy, v5 or -.
 Exit code 0 means that everything was read. docs/nsdb.md describes the output.
 """
 

@@ -60,6 +60,21 @@ def test_a_fleet_is_verified_and_found_healthy_by_molecule(clean: None) -> None:
     assert not STATE.exists()
 
 
+@pytest.mark.parametrize("generation", ["v5", "legacy"])
+def test_trace_names_a_dropping_rule_while_the_api_is_stopped(clean: None, generation: str, tmp_path: Path) -> None:
+    for words in (
+        ("up", *FLEET, "--generation", generation),
+        ("exec", "api1", "/opt/lab/service", "api", "stop"),
+        ("exec", "compute1", "/opt/lab/nsdb", "groups", "10.0.0.42", "in:tcp/80", "out:any"),
+    ):
+        done = lab(*words)
+        assert done.returncode == 0, done.stdout + done.stderr
+    options = f"midonet_from=10.0.0.41 midonet_to=10.0.0.42 midonet_service=tcp/22 midonet_record_dir={tmp_path}"
+    playbook = [str(Path(sys.executable).with_name("ansible-playbook")), "midonet.diagnostics.trace"]
+    traced = lab("run", *playbook, "-i", str(STATE / "inventory.yml"), "-e", options)
+    assert "no rule in the security groups of port 10.0.0.42 (group-10.0.0.42) lets tcp/22 in" in " ".join(traced.stdout.split())
+
+
 @pytest.mark.parametrize("seconds", [0.6, 1.5])
 def test_a_build_that_is_killed_leaves_nothing_after_down(clean: None, seconds: float) -> None:
     build = subprocess.Popen(
