@@ -8,6 +8,7 @@ import json
 import re
 import socket
 import struct
+from contextlib import suppress
 from dataclasses import dataclass, field
 
 from formats import nsdb, nsdb_legacy
@@ -113,8 +114,11 @@ class Legacy(_Stored):
 
     def interfaces(self, host_id):
         folder = f"{nsdb_legacy.ROOT}/hosts/{host_id}/interfaces"
-        texts = (self._text(f"{folder}/{name}") for name in self._children(folder))
-        rows = (json.loads(text)["data"] for text in texts if text)
+        rows = []
+        # All at once, because the API reads them for each request.
+        for reply in [self.client.get_async(f"{folder}/{name}") for name in self._children(folder)]:
+            with suppress(NoNodeError):
+                rows.append(json.loads(reply.get()[0])["data"])
         return [row | {"hostId": host_id, "mac": base64.b64decode(row["mac"]).hex(":")} for row in rows]
 
     def mac_table(self, bridge):
