@@ -1,0 +1,24 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A Python program loses its docstrings and comments on the way to a host, and no other string."""
+
+from __future__ import annotations
+
+import ast
+from pathlib import Path
+
+import pytest
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.sources import read_program
+
+ROOT = Path(__file__).resolve().parents[4]
+
+
+def constants(text: str) -> set[object]:
+    nodes = list(ast.walk(ast.parse(text)))
+    docstrings = [node.value for node in nodes if isinstance(node, ast.Expr)]
+    return {node.value for node in nodes if isinstance(node, ast.Constant) and node not in docstrings}
+
+
+@pytest.mark.parametrize("path", sorted(ROOT.glob("roles/*/files/*.py")), ids=lambda path: path.name)
+def test_a_host_gets_all_the_constants(path: Path) -> None:
+    assert constants(path.read_text(encoding="utf-8")) <= constants(read_program(path))
