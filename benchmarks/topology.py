@@ -54,6 +54,8 @@ import dataclasses, json, os, time
 _ask_as_usual = ask
 _NOT_HERE = ("topology.neutron", "topology.routers", "topology.host_bindings")
 def ask(action, task_vars, host, commands, round_number, params, options):
+    if "READINGS" in os.environ and "readers" in globals() and any(one.id == "api.http" for one in commands):
+        commands = readers.without_api_details(commands)  # as in any run that is no replay
     real = [one for one in commands if "READINGS" in os.environ and one.id.startswith("topology.") and one.id not in _NOT_HERE]
     replayed = _ask_as_usual(action, task_vars, host, [one for one in commands if one not in real], round_number, params, options)
     if not real:
