@@ -899,6 +899,8 @@ ansible_facts:
               contains: *id005
             open: {description: Whether it can be read without a token; null unless the status is 200 or 401., type: bool}
             reads_database: {description: Whether it can read NSDB; null if unknown., type: bool}
+            host_ids: {description: UUIDs of the hosts that it lists; null unless the whole list was read., type: list,
+              elements: str}
             trouble: {description: 'The problem as a phrase, such as ''does not answer''; null if none was found.', type: str}
             login:
               description: The result of logging in with midonet-cli's credentials; null if not attempted.

@@ -39,7 +39,7 @@ commands:
     label: the topology from the API
     describes: >-
       Logs in to the REST API with .midonetrc and reads hosts, tunnel zones, ports, routers, BGP peers, networks and routes, bridges,
-      chains and traces, most important first.
+      chains and traces, most important first. A fleet run asks only for hosts and tunnel zones, unless NSDB cannot be read.
     groups: [api]
     script: rest.sh
     after: api.http

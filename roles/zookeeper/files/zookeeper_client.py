@@ -62,7 +62,7 @@ class ZooKeeper(object):
         while waiting or sent:
             asked_at = time.time()
             if asked_at > self.deadline:
-                raise ValueError("the time was up: raise midonet_host_deadline")
+                raise ValueError("the time was up")
             if waiting and len(sent) <= WINDOW // 2:
                 batch = [waiting.popleft() for _index in range(min(len(waiting), WINDOW - len(sent)))]
                 self.connection.sendall(b"".join(request(operation, path) for path in batch))

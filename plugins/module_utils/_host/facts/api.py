@@ -7,6 +7,7 @@ from __future__ import annotations
 import re
 from typing import (
     Dict,
+    List,
     Literal,
     NamedTuple,
     Optional,
@@ -16,7 +17,7 @@ from typing import (
 )
 
 from ..annotated import Annotated
-from ..parsers import http_response, logs, rest_application, rest_system_state, web_xml
+from ..parsers import http_response, logs, rest_application, rest_hosts, rest_system_state, web_xml
 from . import _daemons, _log, _shared
 from ._context import (
     Evidence,
@@ -70,6 +71,7 @@ class Api(TypedDict):
     log: Annotated[_log.Log | None, "Summary of the server's recent logs; null if they were not read."]
     open: Annotated[bool | None, "It can be read without a token; null unless the status is 200 or 401."]
     reads_database: Annotated[bool | None, "It can read NSDB; null if unknown."]
+    host_ids: Annotated[list[str] | None, "UUIDs of the hosts that it lists; null unless the whole list was read."]
     trouble: Annotated[
         str | None,
         "The problem as a phrase, such as 'does not answer'; null if none was found.",
@@ -148,6 +150,7 @@ def build(evidence: Evidence) -> Api:
         http_json=_is_json(probe.response, evidence.ended_early(_HTTP)),
         open=status == OK if status in (OK, UNAUTHORIZED) else None,
         reads_database=_reads_database(evidence, responses),
+        host_ids=_host_ids(evidence),
         login=_login(evidence, responses),
         system_state=responses.read_object("/system_state", rest_system_state.parse),
         application=responses.read_object("/", rest_application.parse),
@@ -318,6 +321,13 @@ def _timed_out(evidence: Evidence, command_id: str) -> bool:
         return "(28) Operation timed out" in errors
     # The response may be in the truncated part.
     return not evidence.ended_early(command_id)
+
+
+def _host_ids(evidence: Evidence) -> Optional[List[str]]:
+    """A list that is missing is a gap in the topology, not here."""
+    responses = Responses(evidence.without_gaps())
+    hosts = responses.read_list("/hosts", rest_hosts.parse)
+    return [host["id"] for host in hosts or ()] if "/hosts" in responses.complete_paths else None
 
 
 def _reads_database(evidence: Evidence, responses: Responses) -> Optional[bool]:

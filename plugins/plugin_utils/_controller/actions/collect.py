@@ -176,11 +176,11 @@ class ActionModule(HostAction):
             listing = earlier.get(readers.LISTING_COMMAND)
             if listing and listing.state != "ok":
                 return {"done": False}
-            missing = [command_id for command_id in _api_commands(current_run().kind) if command_id not in earlier]
+            in_full = earlier.keys() - {readers.LISTING_COMMAND}
+            missing = [command_id for command_id in _api_commands(current_run().kind) if command_id not in in_full]
             outputs = self._add_to_round_1(record, groups, options, missing, task_vars)
-            has_answered = bool(outputs) or not missing
-            has_listed = listing is not None or any(output.item == readers.LISTING_COMMAND and output.state == "ok" for output in outputs)
-            progress.add(source, outputs, succeeded=has_answered and has_listed)
+            has_listed = any(output.item == readers.LISTING_COMMAND and output.state == "ok" for output in outputs)
+            progress.add(source, outputs, succeeded=has_listed)
         progress.save(record)
         return {"done": not progress.wants(source)}
 

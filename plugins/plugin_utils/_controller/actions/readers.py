@@ -8,7 +8,7 @@ A few hosts try NSDB one after the other, until one has read all of it. If none 
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping
-from dataclasses import asdict, dataclass, field
+from dataclasses import asdict, dataclass, field, replace
 from itertools import islice
 from typing import Literal, TypedDict
 
@@ -19,7 +19,7 @@ Source = Literal["nsdb", "api"]
 
 NSDB_COMMAND = "topology.nsdb"
 NEUTRON_COMMAND = "topology.neutron"
-# Every API host runs these in round 1, because they also test the API itself.
+# Every API host runs a brief form of this in round 1, which tests the API itself.
 LISTING_COMMAND = "topology.rest"
 API_LISTS = ("api.http", LISTING_COMMAND)
 # These take a request for each object, so they only stand in for NSDB.
@@ -94,8 +94,13 @@ def plan(record: Record, available: Collection[str], asked_again: Collection[str
 
 
 def without_api_details(commands: Iterable[Command]) -> list[Command]:
-    """The commands, without those that wait until NSDB has been tried."""
-    return [command for command in commands if command.id not in API_DETAILS]
+    """The commands, without the requests that wait until NSDB has been tried."""
+    return [_brief(command) if command.id == LISTING_COMMAND else command for command in commands if command.id not in API_DETAILS]
+
+
+def _brief(listing: Command) -> Command:
+    """The API of a large cloud needs many seconds to list its ports and chains."""
+    return replace(listing, commands={generation: f"brief=yes\n{text}" for generation, text in listing.commands.items()})
 
 
 def has_read_nsdb(outputs: Iterable[Output]) -> bool:

@@ -208,14 +208,14 @@ def _read_topology(fleet: Fleet) -> None:
 
 
 def _worth_of_topology(host: Host) -> tuple[bool, ...]:
-    """Highest for all of NSDB, then for all that the API gives, then for a part. Only one API host is asked for the rules."""
+    """Highest for all of NSDB, then for all that the API gives, then for a part. Only one API host is asked for ports and rules."""
     topology = host.facts["topology"]
     if not topology:
         return ()
     is_whole = host.state("topology") == "known"
     is_from_nsdb = topology.get("source") == "nsdb"
     has_ports = topology["all_ports"] is not None
-    return is_whole, is_whole and is_from_nsdb, has_ports, _RULES_COMMAND in _topology_evidence(host)
+    return has_ports, is_whole, is_whole and is_from_nsdb, _RULES_COMMAND in _topology_evidence(host)
 
 
 def _topology_evidence(host: Host) -> Sequence[str]:

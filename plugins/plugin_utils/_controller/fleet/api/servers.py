@@ -9,6 +9,7 @@ from typing import Annotated
 
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
+from ..hosts import Host
 from ..index import Fleet
 
 
@@ -28,14 +29,25 @@ def _api_servers(fleet: Fleet) -> Iterator[ApiServer]:
     agent_ids = {host.host_id for host in fleet.agents if host.host_id and host.agent["running"]}
     for host in fleet.in_group("api"):
         server = ApiServer(host=host.name, agents=len(agent_ids) or None, known_agents=None, listed_hosts=None, reason=None)
-        topology = host.facts["topology"]
-        if topology is None or topology["hosts"] is None or not host.is_complete("topology", "overlay.hosts", "topology.rest"):
-            server["reason"] = host.why("topology")
-        elif topology.get("source") == "nsdb" and not host.api["reads_database"]:
-            # The host read its API's database directly, which says nothing about an API that does not answer.
-            server["reason"] = "the API did not list its hosts"
-        else:
-            listed_ids = {registered["id"] for registered in topology["hosts"]}
+        listed_ids = _listed_ids(host)
+        if listed_ids is not None:
             server["known_agents"] = len(listed_ids & agent_ids)
             server["listed_hosts"] = len(listed_ids)
+        else:
+            server["reason"] = "the API did not list its hosts" if _has_read_nsdb(host) else host.why("topology")
         yield server
+
+
+def _has_read_nsdb(host: Host) -> bool:
+    topology = host.facts["topology"]
+    return topology is not None and topology.get("source") == "nsdb"
+
+
+def _listed_ids(host: Host) -> set[str] | None:
+    """What the host itself has read in NSDB says nothing about its API, which may use another ensemble."""
+    if _has_read_nsdb(host):
+        return None if host.api["host_ids"] is None else set(host.api["host_ids"])
+    topology = host.facts["topology"]
+    if topology is None or topology["hosts"] is None or not host.is_complete("topology", "overlay.hosts", "topology.rest"):
+        return None
+    return {registered["id"] for registered in topology["hosts"]}
