@@ -39,7 +39,7 @@ FIELD = re.compile(
     r'(\w+)(?: \{\s+msb: (\d+)\s+lsb: (\d+)\s+\}| \{\s+version: \w+\s+address: "([^"\\]*)"(?:\s+prefix_length: (\d+))?\s+\}|: (.+)| \{)\n'
     r"\s*|(\}\n\s*|.+\s*)"
 )
-FALSE_FIELD = re.compile(r"(?m)^ *\w+: false\n")
+IDLE_IN_RULE = re.compile(br"(?m)^(?:(?:chain_)?id \{\n  msb: \d+\n  lsb: \d+\n\}| *\w+: false)\n")
 REPEATED = frozenset(
     """addresses allowed_address_pairs dns_server_address extra_dhcp_opts fixed_ips host_routes hosts in_port_ids insertion_ids interfaces
     ip_addr_ports nat_targets opt121_routes out_port_ids port_ids port_subnet route_ids routes rule_ids security_group_rules
@@ -52,13 +52,27 @@ UNUSED_IN_RULES = frozenset(
     jumpToChainName""".split()
 )
 
-Kind = collections.namedtuple("Kind", "name pattern decode fields")
+Kind = collections.namedtuple("Kind", "name pattern open_steps decode fields")
 Server = collections.namedtuple("Server", "address mode latency_ms")
 Node = collections.namedtuple("Node", "zxid mtime_ms version text")
 
 
+as_json = json.JSONEncoder(separators=(",", ":"), check_circular=False).encode
+decoded_rules = {}
+
+
 def is_noted(kind, name):
     return name in SECRETS or (kind.name == "Rule" and name not in UNUSED_IN_RULES)
+
+
+def rule(data, kind):
+    """Most objects are rules, and half of them differ only in their own ID and that of their chain, which lists them anyway."""
+    if not data:
+        raise ValueError("cut")
+    essence = IDLE_IN_RULE.sub(b"", data)
+    if essence not in decoded_rules:
+        decoded_rules[essence] = protobuf(essence, kind) if essence else {}
+    return decoded_rules[essence]
 
 
 def protobuf(data, kind):
@@ -66,12 +80,14 @@ def protobuf(data, kind):
     text = data.decode("utf-8")
     message = {}
     parents = []
-    for name, high, low, address, length, value, other in FIELD.findall(FALSE_FIELD.sub("", text) if kind.name == "Rule" else text):
+    for name, high, low, address, length, value, other in FIELD.findall(text):
         if other.strip() == "}":
             message = parents.pop()
             continue
         if other:
             raise ValueError(other)
+        if high and name not in kind.fields and kind.name != "Rule":
+            continue
         field = protobuf_value(high, low, address, length, value)
         if name in REPEATED and name in kind.fields:
             message.setdefault(name, []).append(field)
@@ -90,7 +106,7 @@ def protobuf(data, kind):
 def protobuf_value(high, low, address, length, value):
     if high:
         digits = "%016x%016x" % (int(high), int(low))
-        return "-".join((digits[:8], digits[8:12], digits[12:16], digits[16:20], digits[20:]))
+        return "%s-%s-%s-%s-%s" % (digits[:8], digits[8:12], digits[12:16], digits[16:20], digits[20:])
     if address:
         return address + "/" + length if length else address
     if value.startswith('"'):
@@ -167,16 +183,18 @@ OF_NAMES = (table_entry, learned_route, presence, named_route)
 
 def kind_of(name, pattern, fields="", decode=versioned_json):
     """In a pattern, * is any child, and ?NAME a child that most parents lack."""
-    return Kind(name, pattern, decode, frozenset(fields.split()))
+    steps = pattern.split("/")
+    open_steps = [number - len(steps) for number, step in enumerate(steps) if step == "*"]
+    return Kind(name, pattern, open_steps, decode, frozenset(fields.split()))
 
 
 def is_object(kind):
     """Whether somebody configured it. Everything else is the agents' state."""
-    return kind.decode in (protobuf, versioned_json) and kind.name != "HostState"
+    return kind.decode in (protobuf, rule, versioned_json) and kind.name != "HostState"
 
 
-def model(name, fields):
-    return kind_of(name, "models/%s/*" % name, fields, protobuf)
+def model(name, fields, decode=protobuf):
+    return kind_of(name, "models/%s/*" % name, fields, decode)
 
 
 DEVICE = "name tenant_id admin_state_up inbound_filter_id outbound_filter_id "
@@ -236,13 +254,14 @@ V5 += [model(name, fields) for name, _folder, fields in NEUTRON]
 V5.append(
     model(
         "Rule",
-        """type action chain_id condition jump_rule_data jump_chain_id nat_rule_data nat_targets nw_start nw_end tp_start tp_end dnat
+        """type action condition jump_rule_data jump_chain_id nat_rule_data nat_targets nw_start nw_end tp_start tp_end dnat
         reverse conjunction_inv match_forward_flow match_return_flow in_port_ids in_port_inv out_port_ids out_port_inv port_group_id
         inv_port_group ip_addr_group_id_src inv_ip_addr_group_id_src ip_addr_group_id_dst inv_ip_addr_group_id_dst dl_type inv_dl_type
         dl_src dl_src_mask inv_dl_src dl_dst dl_dst_mask inv_dl_dst nw_tos nw_tos_inv nw_proto nw_proto_inv nw_src_ip nw_dst_ip tp_src
         tp_dst start end nw_src_inv nw_dst_inv tp_src_inv tp_dst_inv traversed_device traversed_device_inv fragment_policy no_vlan vlan
         icmp_data_src_ip icmp_data_src_ip_inv icmp_data_dst_ip icmp_data_dst_ip_inv in_port_group_id inv_in_port_group out_port_group_id
         inv_out_port_group match_nw_dst_rewritten transform_rule_data pop_vlan push_vlan target_port_id ingress fail_open""",
+        rule,
     )
 )
 
@@ -320,9 +339,8 @@ def expand(zookeeper, root, pattern, listings):
 
 def describe(kind, path, data):
     """A node as JSON. "at" has the parts of its path that the pattern leaves open."""
-    steps = kind.pattern.split("/")
-    names = path.split("/")[-len(steps) :]
-    place = [int(name) if re.match(r"[0-9]+\Z", name) else name.replace("_", "/") for step, name in zip(steps, names) if step == "*"]
+    names = path.split("/")
+    place = [int(names[step]) if names[step].isdigit() else names[step].replace("_", "/") for step in kind.open_steps]
     if kind.decode in OF_NAMES:
         data = names[-1].encode("utf-8")
     # These names hold a whole entry, or are repeated in the data.
@@ -332,8 +350,7 @@ def describe(kind, path, data):
         fields = kind.decode(data, kind)
     except (ValueError, LookupError, TypeError, RuntimeError, struct.error):
         fields = {"malformed": True}
-    fields["at"] = place
-    return json.dumps(fields, separators=(",", ":"))
+    return as_json(dict(fields, at=place))
 
 
 def varints(data):
@@ -451,7 +468,7 @@ class Reading(object):
             node = self.nodes[path]
             change = last_writer(take_bytes(bodies[source], 0)[0]) if bodies.get(source) else {}
             change.update(type=name, at=json.loads(node.text)["at"], mtime=node.mtime_ms // 1000, created=node.version == 0)
-            self.changes.append(json.dumps(change, separators=(",", ":")))
+            self.changes.append(as_json(change))
 
     def write(self, server):
         listed = {name: len(paths) for name, paths in self.paths.items()}

@@ -111,7 +111,7 @@ _TRANSFORM = {
     "ingress": "ingress",
     "fail_open": "failOpen",
 }
-_RULE_FIELDS = frozenset(("at", "type", "action", "chain_id", "condition", "jump_rule_data", "nat_rule_data", "transform_rule_data"))
+_RULE_FIELDS = frozenset(("at", "type", "action", "condition", "jump_rule_data", "nat_rule_data", "transform_rule_data"))
 _RULE_TYPES = {"JUMP_RULE": "jump", "TRACE_RULE": "trace", "L2TRANSFORM_RULE": "l2_transform"}
 _TRACED_DEVICES = {"port_id": "port", "network_id": "bridge", "router_id": "router"}
 _DEVICE_OWNERS = {
