@@ -175,13 +175,16 @@ class _Screen(Page):
         certainty = t(f"certainty.{cause['certainty']}")
         room = self.width - 4
         room_beside_certainty = room - width_of(certainty) - 2
-        lines = wrap(plain(cause["title"]), room, most=most_lines)
+        title, changed = _title_and_change(cause)
+        lines = wrap(title, room, most=most_lines)
         if keep_certainty and width_of(lines[0]) > room_beside_certainty:
-            lines = wrap(plain(cause["title"]), room_beside_certainty, most=most_lines)
+            lines = wrap(title, room_beside_certainty, most=most_lines)
         style = "yellow" if cause["certainty"] == "possible" else "red"
         self.line(f" {cause['number']:<2} ", lines[0], style, right=certainty)
         for line in lines[1:]:
             self.line("    ", line, style)
+        if changed:
+            self.put("      ", changed, most=2)
 
     def _facts(self, cause: Mapping[str, Any]) -> list[_Fact]:
         """The cause's findings. Identical messages share a line."""
@@ -314,6 +317,13 @@ class _Screen(Page):
             self.line(f"{t('word.report'):<7} ", plain(report))
         for step in diagnosis["next"][:1]:
             self.line(f"{t('word.next'):<7} ", f"{plain(step['why'])}: {plain(step['do'])}")
+
+
+def _title_and_change(cause: Mapping[str, Any]) -> tuple[str, str]:
+    """The last change of the object ends the title, where it would be the first to be cut off."""
+    title = plain(cause["title"])
+    changed = plain(cause["findings"][0]["values"].get("changed") or "") if cause["findings"] else ""
+    return title.removesuffix(f"; {changed}") if changed else title, changed
 
 
 def _symptom_count(cause: Mapping[str, Any]) -> str:

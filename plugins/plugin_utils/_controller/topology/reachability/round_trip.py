@@ -81,11 +81,12 @@ def ask(topology: VirtualTopology, question: Question, world: World | None = Non
 
 
 def _with_last_change(topology: VirtualTopology, round_trip: RoundTrip) -> RoundTrip:
+    """A decision without a fix only says where the packet ends, and that object's last change would mislead."""
     decision = round_trip.decision
-    changed = changes.last_change(topology, decision.subject, decision.cli_query) if decision else ""
-    if decision is None or not changed:
+    if decision is None or not decision.fix:
         return round_trip
-    return replace(round_trip, decision=replace(decision, text=f"{decision.text}; {changed}"))
+    changed = changes.last_change(topology, decision.subject, decision.cli_query)
+    return replace(round_trip, decision=replace(decision, text=f"{decision.text}; {changed}")) if changed else round_trip
 
 
 def _unknown(why: str, request: Outcome | None = None, reply: Outcome | None = None) -> RoundTrip:
