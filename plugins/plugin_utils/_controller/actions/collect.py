@@ -152,7 +152,7 @@ class ActionModule(HostAction):
             outputs = [*redacted.outputs, *skipped]
             try:
                 if arguments.get("again"):
-                    record.forget_answer(host)
+                    record.forget_answer(host, keep=readers.NSDB_COMMAND)
                 record.write_answer(host, groups, round_number, redacted.state, redacted.reason, outputs, answer.clock, answer.generation)
             except RecordError as error:
                 return _task_result("failed", one_line(f"its output could not be saved: {error}"), asked=len(commands))

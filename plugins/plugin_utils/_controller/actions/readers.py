@@ -47,7 +47,7 @@ class Progress:
     """How far the reading has come. It is kept in the record, because each attempt may run in a process of its own."""
 
     outdated: list[str] = field(default_factory=list)  # API hosts whose lists are from an earlier run or attempt
-    is_read: bool = False
+    source: Source | None = None  # of the attempt that succeeded
     nsdb_s: float = 0  # spent on NSDB, by all hosts
     reading_s: float = 0  # spent by the attempt that succeeded
 
@@ -60,7 +60,7 @@ class Progress:
 
     def wants(self, source: Source) -> bool:
         """Whether another host should try this source."""
-        if self.is_read:
+        if self.source:
             return False
         return source == "api" or self.nsdb_s < _NSDB_PATIENCE_S
 
@@ -70,7 +70,7 @@ class Progress:
         if source == "nsdb":
             self.nsdb_s += seconds
         if succeeded:
-            self.is_read = True
+            self.source = source
             self.reading_s = seconds
 
 

@@ -336,8 +336,13 @@ class ActionModule(FleetAction):
             return {"record": str(record.path), "ask": []}
         line = t("wait.line", elapsed=elapsed_s, limit=state["limit_s"], hosts=plain.hosts(hosts), reason=waiting.reason(diagnosis))
         self.note(line, "wait")
-        time.sleep(waiting.pause_s(left_s, state["attempts"], readers.Progress.of(record).reading_s))
-        attempts = common.as_user_error(lambda: readers.plan(record, set(record.hosts()), hosts))
+        progress = readers.Progress.of(record)
+        needs_reading = progress.source != "nsdb" or waiting.waits_for_topology(record, diagnosis)
+        pause_s = waiting.pause_s(left_s, state["attempts"], progress.reading_s if needs_reading else 0)
+        time.sleep(pause_s)
+        # The last attempt decides the verdict, so it must not compare new answers with an old topology.
+        is_last = pause_s >= left_s
+        attempts = common.as_user_error(lambda: readers.plan(record, set(record.hosts()), hosts)) if needs_reading or is_last else []
         return {"record": str(record.path), "ask": hosts, "readers": attempts}
 
     def _close(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:

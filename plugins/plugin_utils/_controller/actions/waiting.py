@@ -12,11 +12,12 @@ from ..report import plain, recheck
 from ..report.verdict import HEALTHY, UNEXPLAINED
 from ..texts import t
 from .layers import GROUPS
+from .readers import NSDB_COMMAND
 
 # How often playbooks/smoke.yml can go round.
 ATTEMPTS = 60
 _SHORTEST_PAUSE_S = 2
-# Each attempt needs a new topology, but ZooKeeper or the API should spend at most a tenth of the time on it.
+# ZooKeeper or the API should spend at most a tenth of the time on our readings.
 _PAUSE_PER_READING = 9
 
 
@@ -30,6 +31,15 @@ def hosts_to_ask(record: Record, diagnosis: Mapping[str, Any]) -> list[str]:
     if record.rules.get("threshold") == "warn":
         hosts.update(host for warning in diagnosis["warnings"] for host in warning["hosts"])
     return sorted(hosts.intersection(record.hosts())) or record.hosts()
+
+
+def waits_for_topology(record: Record, diagnosis: Mapping[str, Any]) -> bool:
+    """Whether something that the run is waiting for rests on its reading of NSDB."""
+    findings = recheck.failures(diagnosis)
+    if record.rules.get("threshold") == "warn":
+        findings += [finding for warning in diagnosis["warnings"] for finding in warning["findings"]]
+    has_gap_of_fleet = any(not gap["hosts"] for gap in diagnosis["verdict"]["not_checked"])
+    return has_gap_of_fleet or any(source["item"] == NSDB_COMMAND for finding in findings for source in finding["evidence"])
 
 
 def times_up(record: Record, diagnosis: Mapping[str, Any], earlier: Mapping[str, int | None], elapsed_s: int) -> dict[str, int | None]:
@@ -50,7 +60,7 @@ def times_up(record: Record, diagnosis: Mapping[str, Any], earlier: Mapping[str,
 def pause_s(left_s: float, attempt: int, reading_s: float) -> float:
     """How long to sleep before the next attempt, so that the attempts last until the time is up.
 
-    reading_s  how long it last took to read the topology
+    reading_s  how long it will take to read the topology; 0 if the attempt does not
     """
     attempts_left = max(1, ATTEMPTS - attempt)
     return min(left_s, max(_SHORTEST_PAUSE_S, left_s / attempts_left, reading_s * _PAUSE_PER_READING))

@@ -294,11 +294,13 @@ class Record:
         with suppress(OSError):  # for stamp_of_run()
             os.utime(self.path / "hosts", follow_symlinks=False)
 
-    def forget_answer(self, host: str) -> None:
-        """Drop what `host` has answered so far, to make way for a newer answer."""
+    def forget_answer(self, host: str, keep: str = "") -> None:
+        """Drop what `host` has answered so far, to make way for a newer answer. keep: a command whose output stays."""
         directory = safe_name(host)
+        kept = [output for output in self.outputs(host).values() if output.item == keep] if keep and self.has_output(host, keep) else []
         for file in self.evidence_files(directory):
             self.write_text(f"hosts/{directory}/{file}", text.append("", [], host))
+        self._append_evidence(host, kept)
         self.write_json(f"hosts/{directory}/host.json", {})
 
     def forget_outputs(self, host: str, command_ids: Collection[str]) -> None:

@@ -12,6 +12,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 GROUP_OF_INITIAL = {"a": "api", "z": "zookeeper", "g": "gateway", "c": "compute"}
 HOSTS = ("a1", "a2", "c1", "c2", "g1", "z1", "z2")
 NSDB = readers.NSDB_COMMAND
+FROM_THE_API = {readers.LISTING_COMMAND, *readers.API_DETAILS}
 
 
 class Run:
@@ -88,14 +89,14 @@ def test_without_nsdb_the_first_api_that_listed_is_asked_for_details(run):
     run.fail_nsdb(*HOSTS)
     run.read()
     assert [host for host, _commands in run.asked] == ["a1", "z1", "g1", "c1", "a2"]
-    assert run.asked[-1][1] == set(readers.API_DETAILS)
+    assert run.asked[-1][1] == FROM_THE_API
 
 
 def test_a_slow_zookeeper_is_not_read_again_from_another_host(run):
     run.round_1()
     run.fail_nsdb("a1", state="timeout", duration_ms=26_000)
     run.read()
-    assert run.asked == [("a1", {NSDB}), ("a1", set(readers.API_DETAILS))]
+    assert run.asked == [("a1", {NSDB}), ("a1", FROM_THE_API)]
 
 
 def test_without_round_1_the_api_is_asked_for_its_lists_too(run):
@@ -108,7 +109,7 @@ def test_without_round_1_the_api_is_asked_for_its_lists_too(run):
 def test_skipped_commands_are_not_run(run):
     run.round_1()
     run.read(midonet_skip_evidence="topology.nsdb,topology.rules")
-    assert run.asked == [("a1", set(readers.API_DETAILS) - {"topology.rules"})]
+    assert run.asked == [("a1", FROM_THE_API - {"topology.rules"})]
 
 
 def test_a_new_reading_replaces_that_of_another_host(run):
@@ -132,6 +133,20 @@ def test_lists_of_an_earlier_run_are_renewed_if_nsdb_fails(run):
 def test_the_role_of_a_database_needs_no_topology(run):
     run.record.update_manifest({"roles": ["zookeeper"]})
     assert readers.plan(run.record, HOSTS) == []
+
+
+def test_a_host_that_is_asked_again_keeps_its_reading(run):
+    run.round_1()
+    run.read()
+    run.record.forget_answer("a1", keep=NSDB)
+    assert list(run.record.outputs("a1")) == [(NSDB, 1)]
+
+
+@pytest.mark.parametrize(("evidence", "reads_again"), [("api.http", False), (NSDB, True)])
+def test_a_run_that_waits_reads_again_only_for_what_rests_on_the_topology(run, evidence, reads_again):
+    cause = {"findings": [{"evidence": [{"host": "a1", "item": evidence}]}], "symptoms": []}
+    diagnosis = {"unconfirmed": [], "causes": [cause], "verdict": {"not_checked": [{"hosts": ["c1"]}]}}
+    assert waiting.waits_for_topology(run.record, diagnosis) is reads_again
 
 
 def test_a_run_that_waits_pauses_longer_after_a_long_reading(run):

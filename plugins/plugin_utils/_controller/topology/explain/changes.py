@@ -4,8 +4,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
-from typing import NamedTuple
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from typing import Any, NamedTuple
 
 from ...model import duration
 from ..index import Change, VirtualTopology
@@ -155,9 +155,12 @@ def _named(topology: VirtualTopology, identity: str, kind: str) -> Named:
         group = names.group(topology, identity)
         return group if topology.chains_made_for(identity) else group._replace(kind="address group")
     if kind in ("TunnelZone", "ZoneMember"):
-        zones = (zone["name"] for zone in topology.facts["zones"] or () if zone["id"] == identity)
-        return Named("tunnel zone", identity, next(zones, None) or identity)
+        return _from_list("tunnel zone", identity, topology.facts["zones"])
     if kind == "Dhcp":
-        subnets = (subnet["name"] or subnet["prefix"] for subnet in topology.neutron["subnets"] or () if subnet["id"] == identity)
-        return Named("subnet", identity, next(subnets, None) or identity)
+        return _from_list("subnet", identity, topology.neutron["subnets"])
     return Named(_NOUNS.get(kind, kind.lower()), identity, identity)
+
+
+def _from_list(noun: str, identity: str, objects: Iterable[Mapping[str, Any]] | None) -> Named:
+    name = next((listed["name"] for listed in objects or () if listed["id"] == identity), None)
+    return Named(noun, identity, name or identity)
