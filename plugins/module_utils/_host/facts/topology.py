@@ -307,6 +307,9 @@ def build(evidence: Evidence) -> Topology:
         return _from_api(evidence)
     listings = _nsdb.read(evidence)
     if listings is None:
+        # Either source would do, so the reason names what is wrong with both.
+        if evidence.was_collected(_rest.LISTS):
+            evidence.text_optional(_rest.LISTS)
         raise Missing(evidence.describe_gaps())
     topology = _read_lists(evidence, Responses(evidence, listings))
     topology.update({"source": "nsdb", "reading": listings.reading, "changes": listings.changes})
