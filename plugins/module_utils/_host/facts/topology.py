@@ -341,9 +341,17 @@ def _from_api(evidence: Evidence) -> Topology:
         topology["source"] = "api"
         return topology
     # The anonymous request comes first. If it hangs, no others are sent.
-    if evidence.output(_rest.LISTS) is None and why_unanswered(evidence, "api.http") is not None:
-        raise Missing("the API does not answer")
-    raise Missing(evidence.describe_gaps() or "the API returned nothing")
+    hangs = evidence.output(_rest.LISTS) is None and why_unanswered(evidence, "api.http") is not None
+    of_api = "the API does not answer" if hangs else evidence.describe_gaps() or "the API returned nothing"
+    raise Missing("; ".join(filter(None, (_why_not_from_nsdb(evidence), of_api))))
+
+
+def _why_not_from_nsdb(evidence: Evidence) -> str:
+    """It comes before the API's reason, because the API fails with its database."""
+    aside = evidence.without_gaps()
+    if aside.was_collected(_nsdb.COMMAND):
+        aside.text_optional(_nsdb.COMMAND)
+    return aside.describe_gaps()
 
 
 def _pack(evidence: Evidence, entries: Iterable[T]) -> List[T]:

@@ -47,9 +47,9 @@ def ping(tree: dict, source: str, destination: str) -> reachability.Answer:
     return reachability.ask(topology, build_question(topology, *ends, Traffic(PING)))
 
 
-def diagnose(output: Output, path) -> dict:
+def diagnose(output: Output, path, *others: Output) -> dict:
     record = Record.create(path, {"kind": "troubleshoot", "roles": ["topology"], "hosts": {"nsdb1": {"groups": ["api"]}}})
-    record.write_answer("nsdb1", ["api"], 1, "complete", "", recorded_nsdb.redacted(output), generation="v5")
+    record.write_answer("nsdb1", ["api"], 1, "complete", "", [*recorded_nsdb.redacted(output), *others], generation="v5")
     return pipeline.diagnose(record)
 
 
@@ -127,8 +127,9 @@ def test_an_output_that_was_cut_gives_neither_healthy_nor_a_cause(share, tmp_pat
     assert (diagnosis["verdict"]["outcome"], diagnosis["causes"], diagnosis["tool_errors"]) == ("incomplete", [], [])
 
 
-def test_an_ensemble_without_a_quorum_is_the_reason(tmp_path):
+@pytest.mark.parametrize("of_api", [[], [Output("topology.rest", state="failed", exit_code=1, stdout="### login\nHTTP/1.1 503 No\n")]])
+def test_an_ensemble_without_a_quorum_is_the_reason(of_api, tmp_path):
     with recorded_nsdb.served(old_tree("5.6.0"), mode="") as server:
-        diagnosis = diagnose(recorded_nsdb.read(server), tmp_path)
+        diagnosis = diagnose(recorded_nsdb.read(server), tmp_path, *of_api)
     assert (diagnosis["verdict"]["outcome"], diagnosis["causes"]) == ("incomplete", [])
     assert "without a quorum" in diagnosis["verdict"]["not_checked"][0]["text"]
