@@ -132,8 +132,8 @@ checks:
         because: The port is bound to a host that is not running its VM.
 
   - id: topology.sg.chains
-    label: missing chains
-    asserts: All rule chains that ports, devices and other chains refer to exist.
+    label: missing objects
+    asserts: All chains, groups and devices that ports, devices and rules refer to exist.
     guide: [G27]
     subjects: fleet.topology_problems
     subject: {kind: object, name: name, key: key}
@@ -204,9 +204,12 @@ checks:
     subject: {kind: fleet}
     unknown_when: not complete
     message: "{reason}"
-    remedy: >-
-      One host needs Python and a ZooKeeper server with a quorum: see topology.nsdb in the record. If time ran out, raise
-      midonet_host_deadline.
+    remedy:
+      - when: has_broken_nodes
+        text: Restore the nodes that topology.nodes names.
+      - >-
+        One host needs Python and a ZooKeeper server with a quorum: see topology.nsdb in the record. If time ran out, raise
+        midonet_host_deadline.
     proof: {output: topology.rules}
 
   - id: topology.nodes
@@ -214,14 +217,17 @@ checks:
     asserts: Each object in NSDB can be decoded, and the rules and routes that it lists exist.
     subjects: fleet.broken_nodes
     subject: {kind: object, name: name, key: key}
-    fails_when: known(missing)
+    # Every packet needs objects of these classes. A 5.6.0 agent gives up each port whose filter has a malformed rule.
+    fails_when: kind in ['Port', 'Network', 'Router', 'Route', 'Chain', 'RuleList', 'Rule', 'IPAddrGroup']
     warns_when: key != ''
     message:
-      fail: "{kind} {name} in NSDB lists {missing}, which does not exist, so agents cannot load it{changed:aside}"
-      warn: "the node of {kind} {name} in NSDB is cut or malformed, so it was not simulated{changed:aside}"
-    remedy: MidoNet does not write such nodes. Find out who edited or restored ZooKeeper's data, and restore the node from a backup.
+      - when: known(missing)
+        text: "{kind} {name} in NSDB lists {missing}, which does not exist, so agents cannot load it"
+      - "the node of {kind} {name} in NSDB is cut or malformed"
+    remedy: >-
+      MidoNet does not write such nodes. Find out who edited or restored ZooKeeper's data, and restore the node from a backup. Ports that an
+      agent has given up meanwhile stay inactive until you bind them again.
     proof: {output: topology.nsdb, line: '{key}'}
-    volatile: [changed]
 
   - id: topology.sync
     label: differences from Neutron

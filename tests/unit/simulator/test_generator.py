@@ -116,6 +116,7 @@ def test_every_item_of_the_collection_is_printed(generation: Generation) -> None
         "bgp.zebra",
         "overlay.open_vswitch",
         "overlay.path",
+        "topology.nsdb",  # the reader takes it from a server that holds formats.nsdb.nodes()
         "underlay.firewalld",
         "underlay.watch",
     }

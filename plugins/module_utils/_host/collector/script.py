@@ -17,8 +17,8 @@ from ..redaction.host_rules import CLOSE, HOST_RULES, OPEN
 from .command import Command, Params, is_word
 from .sources import quote, sections
 
-# A host accepts a longer argument, but every level of sh -c, sudo and ssh quotes it once more.
-ARGUMENT_LIMIT = 30_000
+# Linux accepts 128 KiB, but every level of sh -c, sudo and ssh quotes the argument once more.
+ARGUMENT_LIMIT = 40_000
 
 # Environment variable that marks the collector's processes. It is set before the shell starts, so that subshells have it too.
 MARK = "MIDONET_COLLECTOR"

@@ -159,6 +159,8 @@ class VirtualTopology:
 
     def addresses_in(self, group: str) -> frozenset[str]:
         """Raises NotSimulated if the list was not read in full."""
+        if self.is_missing_group(group):
+            raise NotSimulated(f"address group {group} does not exist, so agents cannot load the rule that names it")
         self._require(f"/ip_addr_groups/{group}/ip_addrs", "an address group")
         return self._members.get(group, frozenset())
 
@@ -252,14 +254,6 @@ class VirtualTopology:
     def _chains_by_owner(self) -> dict[tuple[str, str], str]:
         return {self.chain_owner(chain): chain for chain in self.chain_names}
 
-    def chains_made_for(self, owner: str) -> list[str]:
-        """Neutron's chains of a port, router or security group."""
-        return self._chains_of_owner.get(owner, []) if owner else []
-
-    @cached_property
-    def _chains_of_owner(self) -> dict[str, list[str]]:
-        return group_by(self.chain_names, lambda chain: self.chain_owner(chain)[1])
-
     @cached_property
     def rules_by_id(self) -> dict[str | None, Rule]:
         return {rule["id"]: rule for rules in self._rules.values() for rule in rules}
@@ -274,7 +268,7 @@ class VirtualTopology:
         return [change for change in self.facts.get("changes") or () if not str(change["kind"]).startswith(_NEUTRON_CLASSES)]
 
     @cached_property
-    def last_changes(self) -> dict[str, Change]:
+    def last_changes(self) -> dict[str | None, Change]:
         """By the ID of the object."""
         return {change["id"]: change for change in reversed(self.changes)}
 
@@ -282,6 +276,22 @@ class VirtualTopology:
         """Whether a chain is known not to exist. One that was made after the list was read is not."""
         may_be_new = self.has_rules_of(chain) or chain in self.changing
         return self.was_read("/chains") and chain not in self.chain_names and not may_be_new
+
+    def is_missing_group(self, group: str) -> bool:
+        """Whether an address group or port group is known not to exist."""
+        exists = self.was_read(f"/ip_addr_groups/{group}/ip_addrs") or self.was_read(f"/port_groups/{group}/ports")
+        return not exists and self._is_absent_from_nsdb(group)
+
+    def is_missing_device(self, device: str) -> bool:
+        """Whether a bridge or router is known not to exist."""
+        return device not in self.bridges and device not in self.routers and self._is_absent_from_nsdb(device)
+
+    def _is_absent_from_nsdb(self, unlisted: str) -> bool:
+        """Only a whole reading of NSDB can tell. The API's lists are from different moments."""
+        reading = self.facts.get("reading")
+        if reading is None or reading["unread"] or reading["broken"]:
+            return False
+        return self.was_read("/ports") and unlisted not in self.changing
 
     def filters_of(self, device: str) -> list[str]:
         """The chains of a bridge or router itself."""

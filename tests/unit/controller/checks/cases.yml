@@ -924,8 +924,13 @@
 - {check: topology.dead_ends, host: a1, item: topology.rules, at: "", expect: warn, says: "via 10.9.0.99, through a port that is not connected", regex: ['0003"([^}]*"10.9.0.1"[^}]*"nextHopGateway":)null([^}]*)"Local"', '0009"\1"10.9.0.99"\2"Normal"'], and: *linked}
 - {check: topology.dead_ends, host: a1, item: topology.rest, at: "", expect: unknown}
 
-- {check: topology.coverage, host: a1, item: topology.rules, at: "", expect: unknown, says: "tables of 0 of 1 networks", replace: ["/mac_table", "/not_read"]}
+- {check: topology.coverage, host: a1, item: topology.rules, at: "", expect: unknown, says: "tables of 1 of 1 networks could not be read", replace: ["/mac_table", "/not_read"]}
 - {check: topology.coverage, host: a1, item: topology.rest, at: "", expect: unknown}
+
+- {check: topology.nodes, host: a1, item: topology.nsdb, round: 1, at: "", expect: pass, text: "### reading\n{\"type\": \"v5\", \"listed\": {\"Chain\": 1}}\n### Chain\n[{\"at\": [\"77e1\"]}]\n"}
+- {check: topology.nodes, host: a1, item: topology.nsdb, round: 1, at: "", expect: fail, says: "Chain 77e1 in NSDB is cut or malformed", text: "### reading\n{\"type\": \"v5\", \"listed\": {\"Chain\": 1}}\n### Chain\n[{\"malformed\": true, \"at\": [\"77e1\"]}]\n"}
+- {check: topology.nodes, host: a1, item: topology.nsdb, round: 1, at: "", expect: warn, text: "### reading\n{\"type\": \"v5\", \"listed\": {\"Pool\": 1}}\n### Pool\n[{\"malformed\": true, \"at\": [\"77e1\"]}]\n"}
+- {check: topology.nodes, host: a1, host_state: not_reached, at: "", expect: unknown}
 
 - {check: overlay.mtu.dhcp, host: a1, item: topology.subnets, at: c1, expect: fail, says: "an MTU of 1500", replace: ['"interfaceMTU":null', '"interfaceMTU": 1500'], and: [{host: c1, item: agent.packages, replace: ["midolman 5.2.2", "midolman 2:2015.06.1-1"]}]}
 - {check: overlay.mtu.dhcp, host: a1, item: topology.subnets, at: c1, expect: pass, note: the agent tells no more than it has room for, replace: ['"interfaceMTU":null', '"interfaceMTU": 1500']}

@@ -101,14 +101,45 @@ def test_a_whole_tree_leaves_no_gap(tmp_path):
     assert (diagnosis["verdict"]["not_checked"], diagnosis["causes"], diagnosis["changes"]) == ([], [], [])
 
 
-def test_a_malformed_node_is_named_and_the_run_is_incomplete(tmp_path):
+@pytest.mark.parametrize("kind", ["Rule", "Chain", "Route", "Port", "Network", "Router", "IPAddrGroup", "Dhcp", "Host", "NeutronPort"])
+def test_a_malformed_node_is_the_only_thing_that_is_blamed(kind, tmp_path):
     tree = old_tree("5.6.0")
-    rule = group_rule(tree)
-    tree[f"{MODELS}/Rule/{rule['id']}"]["text"] = "id {\n"
+    path = next(path for path in tree if path.startswith(f"{MODELS}/{kind}/"))
+    tree[path]["text"] = "id {\n"
     diagnosis = diagnose(recorded_nsdb.output_of(tree), tmp_path)
-    assert (diagnosis["verdict"]["outcome"], diagnosis["causes"]) == ("incomplete", [])
-    assert "the rules of 1 of " in diagnosis["verdict"]["not_checked"][0]["text"]
-    assert any(rule["id"] in warning["title"] for warning in diagnosis["warnings"])
+    [named] = diagnosis["causes"] or [warning for warning in diagnosis["warnings"] if warning["check"] == "topology.nodes"]
+    assert f"{path.rpartition('/')[2]} in NSDB is cut or malformed" in named["title"]
+    [gap] = diagnosis["verdict"]["not_checked"]
+    assert not gap["text"].endswith(": ") and "topology.nodes" in gap["fix"]
+
+
+@pytest.mark.parametrize(
+    ("kind", "name", "says"),
+    [
+        ("IPAddrGroup", "web", "list of the members of security group web is gone"),
+        ("Network", "net2", "network net2 is gone from NSDB"),
+        ("Router", "r-alpha", "router r-alpha is gone from NSDB"),
+    ],
+)
+def test_an_object_that_is_gone_while_others_refer_to_it_is_the_cause(kind, name, says, tmp_path):
+    tree = old_tree("5.6.0")
+    facts = recorded_nsdb.topology_of(tree).facts
+    named = (*facts["bridges"], *facts["routers"], *facts["neutron_copy"]["security_groups"])
+    del tree[next(f"{MODELS}/{kind}/{listed['id']}" for listed in named if listed["name"] == name)]
+    [cause] = diagnose(recorded_nsdb.output_of(tree), tmp_path)["causes"]
+    assert says in cause["title"] and "changed" not in cause["title"]
+
+
+def test_a_lost_route_has_the_change_of_its_port_and_not_a_later_one_of_the_router(tmp_path):
+    tree = old_tree("5.6.0")
+    topology = recorded_nsdb.topology_of(tree)
+    route = next(route for route in topology.facts["routes"] if route["type"] == "normal" and route["destination"].startswith("10.0.1."))
+    del tree[f"{MODELS}/Route/{route['id']}"]
+    edit(tree, f"{MODELS}/Port/{route['port']}", f"route_ids {in_protobuf(route['id'])}", "")
+    for later in (f"Router/{route['router']}", f"Chain/{topology.routers[route['router']]['in_filters'][-1]}"):
+        tree[f"{MODELS}/{later}"]["mtime"] = int(time.time()) * 1000
+    [cause] = diagnose(recorded_nsdb.output_of(tree), tmp_path)["causes"]
+    assert cause["title"].endswith(f"; port 10.0.1.1 of router r-alpha last changed {BY_HAND}")
 
 
 def test_a_chain_that_lists_a_lost_rule_is_a_cause(tmp_path):

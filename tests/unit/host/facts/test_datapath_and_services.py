@@ -393,7 +393,7 @@ def test_topology() -> None:
     )
     assert found["about"]["topology"]["state"] == "known"
     data = found["topology"]
-    assert {name: len(rows) for name, rows in data.items() if rows is not None} == {
+    assert {name: len(rows) for name, rows in data.items() if rows is not None and name != "source"} == {
         "hosts": 3,
         "zones": 2,
         "members": 3,

@@ -12,6 +12,8 @@ import pytest
 import real_neutron
 import recorded_cloud
 import recorded_nsdb
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.index import VirtualTopology
 
 PAIRS = ("5.6.0-every-kind", "5.6.0-agents", "2015.06-every-kind", "2015.06-agents", "5.6.0-neutron")
 OF_THE_SOURCE = {"source", "reading", "changes", "complete_lists"}
@@ -71,3 +73,9 @@ def test_every_list_counts_as_read(name):
     expected = {path for path in from_api["complete_lists"] if not (path.startswith("/hosts/") and path.endswith("/ports"))}
     assert expected <= set(from_nsdb["complete_lists"])
     assert (from_nsdb["reading"]["unread"], from_nsdb["reading"]["broken"]) == (0, [])
+
+
+@pytest.mark.parametrize("name", PAIRS)
+def test_the_audit_finds_the_same(name):
+    from_nsdb, from_api = (sorted(problem.text for problem in audit.problems(VirtualTopology(facts))) for facts in both(name))
+    assert from_nsdb == from_api

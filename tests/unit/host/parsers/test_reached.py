@@ -15,6 +15,10 @@ from parser_cases import NAMES, PACKAGE, TESTS, tools
 HOST = TESTS.parent / "plugins" / "module_utils" / "_host"
 
 
+def file_of(module: Path) -> Path:
+    return module / "__init__.py" if module.is_dir() else module.with_suffix(".py")
+
+
 @cache
 def names_used_by(path: Path) -> set[tuple[Path, str]]:
     """The names that a file takes from other files of facts/ and parsers/, each with its file. A file's own names are included."""
@@ -24,8 +28,8 @@ def names_used_by(path: Path) -> set[tuple[Path, str]]:
     for node in nodes:
         if isinstance(node, ast.ImportFrom) and node.level:
             source = path.parents[node.level - 1].joinpath(*(node.module or "").split("."))
-            modules |= {alias.asname or alias.name: source / f"{alias.name}.py" for alias in node.names}
-            used |= {(source.with_suffix(".py"), alias.name) for alias in node.names}
+            modules |= {alias.asname or alias.name: file_of(source / alias.name) for alias in node.names}
+            used |= {(file_of(source), alias.name) for alias in node.names}
     for node in nodes:
         if isinstance(node, ast.Attribute) and isinstance(node.value, ast.Name) and node.value.id in modules:
             used.add((modules[node.value.id], node.attr))
@@ -52,4 +56,4 @@ def test_every_parser_is_reached_from_a_command() -> None:
 def test_only_the_apis_are_read_as_json() -> None:
     """Commands ask for text, because the tools of old distributions print no JSON."""
     readers = {tool for tool in tools() for file, _name in names_used_by(HOST / "parsers" / f"{tool}.py") if file.stem == "_json"}
-    assert {tool for tool in readers if not tool.startswith("rest_")} == {"http_response", "neutron_list"}
+    assert {tool for tool in readers if not tool.startswith("rest_")} == {"http_response", "neutron_list", "nsdb_nodes"}

@@ -92,6 +92,8 @@ def read(evidence: Evidence) -> Optional[Listings]:
     )
     if reading["unread"]:
         evidence.note_gap(f"{reading['unread']:,} of ZooKeeper's {reading['nodes']:,} nodes were not read")
+    if incomplete:
+        evidence.note_gap("ZooKeeper has malformed nodes")
     if reading["unread"] or incomplete:
         evidence.truncated.add(COMMAND)
     return Listings(bodies, incomplete, reading, _changes(tree))

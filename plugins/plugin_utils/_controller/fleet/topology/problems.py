@@ -27,13 +27,14 @@ class TopologyProblem(TypedDict):
     cli_query: Annotated[list[str], "The words with which midonet-cli shows it; empty if it cannot."]
     vm_ports: Annotated[list[str], "UUIDs of the ports of the running VMs that it hurts."]
     vms: Annotated[str, "The first of them, as a phrase."]
-    changed: Annotated[str, "When and by whom the object or a part of it was last changed, as a clause; empty if NSDB does not tell."]
+    changed: Annotated[str, "When and by whom the object that shows it was last changed, as a clause; empty if NSDB does not tell."]
     reason: Annotated[str | None, "Why it is unknown."]
 
 
 class TopologyCoverage(TypedDict):
     complete: Annotated[bool, "The routes, rules and DHCP settings of all devices were read."]
     reason: Annotated[str | None, "How much is missing."]
+    has_broken_nodes: Annotated[bool, "All nodes arrived, but some are broken."]
 
 
 class BrokenNode(TypedDict):
@@ -41,7 +42,6 @@ class BrokenNode(TypedDict):
     key: Annotated[str, "Its UUID; empty in the entry that stands for a tree without broken nodes."]
     name: Annotated[str, "Its name, or else its UUID."]
     missing: Annotated[str | None, "UUID of the rule or route that it lists in vain; null if the node itself is malformed."]
-    changed: Annotated[str, "When and by whom it was last changed, as a clause; empty if NSDB does not tell."]
 
 
 _RULES = "topology.rules"
@@ -76,9 +76,11 @@ def build_topology_coverage(fleet: Fleet, virtual_topology: VirtualTopology | No
 
 
 @fleet_fact("broken_nodes")
-def build_broken_nodes(fleet: Fleet, virtual_topology: VirtualTopology | None) -> Built[Iterable[BrokenNode] | None]:
+def build_broken_nodes(fleet: Fleet) -> Built[Iterable[BrokenNode] | None]:
     """NSDB's nodes that are malformed or list one that does not exist; null unless NSDB was read."""
     reading = fleet.topology.get("reading")
+    if reading is None and not fleet.topology_host:
+        return None, _about_missing_ports(fleet)
     if reading is None:
         return None, about("not_applicable", "the topology was not read from NSDB")
     known_names = {listed["id"]: listed["name"] for listed in (*(fleet.topology["chains"] or ()), *(fleet.topology["routers"] or ()))}
@@ -88,11 +90,10 @@ def build_broken_nodes(fleet: Fleet, virtual_topology: VirtualTopology | None) -
             key=node["id"],
             name=known_names.get(node["id"]) or node["id"],
             missing=node["missing"],
-            changed=changes.last_write(virtual_topology, node["id"], "node"),
         )
         for node in reading["broken"]
     ]
-    return entries or [BrokenNode(kind="", key="", name="", missing=None, changed="")], about(shared=fleet.shared(_RULES))
+    return entries or [BrokenNode(kind="", key="", name="", missing=None)], about(shared=fleet.shared(_RULES))
 
 
 def recent_changes(hosts: Iterable[Host]) -> list[changes.Written]:
@@ -140,7 +141,7 @@ def _entry(topology: VirtualTopology, problem: audit.Problem) -> TopologyProblem
         cli_query=list(problem.cli_query),
         vm_ports=vms,
         vms=names.listing((names.port(topology, vm).name for vm in vms), _MOST_NAMED_VMS),
-        changed=changes.last_change(topology, problem.subject, problem.cli_query),
+        changed=changes.last_change(topology, problem.nodes),
         reason=None,
     )
 
@@ -157,11 +158,13 @@ def _coverage(fleet: Fleet, topology: VirtualTopology) -> TopologyCoverage:
     missing = _missing_parts(topology)
     if reading and reading["unread"]:
         missing = f"{reading['unread']:,} of NSDB's {reading['nodes']:,} nodes"
+    has_broken_nodes = bool(reading and reading["broken"] and not reading["unread"])
+    reason = None
     if missing:
-        source = "" if fleet.has_read_nsdb else " through the API, and no host could read NSDB"
-        return TopologyCoverage(complete=False, reason=f"{missing} could not be read{source}")
-    is_complete = not fleet.has_read_nsdb or fleet.is_complete()
-    return TopologyCoverage(complete=is_complete, reason=None if is_complete else fleet.topology_reason)
+        reason = f"{missing} could not be read{'' if reading else ' through the API, and no host could read NSDB'}"
+    elif reading and not fleet.is_complete():
+        reason = fleet.topology_reason
+    return TopologyCoverage(complete=reason is None, reason=reason, has_broken_nodes=has_broken_nodes)
 
 
 def _missing_parts(topology: VirtualTopology) -> str:

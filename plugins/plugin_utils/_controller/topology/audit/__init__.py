@@ -27,6 +27,8 @@ def problems(topology: VirtualTopology) -> list[Problem]:
     associated = [floating for floating in neutron["floating_ips"] or () if floating["port"]]
     inspections: list[tuple[Callable[[Cloud, Any], Iterable[Problem]], Iterable[Any] | None]] = [
         (groups.missing_chains, [devices]),
+        (groups.missing_groups, [topology.facts["rules"] or ()]),
+        (networks.missing_device, dict.fromkeys(port["device"] for port in topology.ports.values() if port["device"])),
         (groups.missing_rules, topology.group_ports),
         (groups.foreign_rules, topology.group_ports),
         (groups.missing_members, groups.remote_groups(topology)),

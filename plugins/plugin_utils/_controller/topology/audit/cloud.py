@@ -17,7 +17,7 @@ from ..links import subnet_of
 
 
 class Kind(Enum):
-    MISSING_CHAIN = "missing_chain"
+    MISSING_CHAIN = "missing_chain"  # or another object that agents need to load a device
     NOT_MADE = "not_made"  # Neutron asked for it, and MidoNet lacks it or has something else
     TOO_OPEN = "too_open"  # MidoNet lets more pass than Neutron asked for
     DISABLED = "disabled"
@@ -35,6 +35,7 @@ class Problem:
     place      UUID of the device at which packets meet it; empty: any
     prefixes   it sends packets from or to these networks astray; empty if the simulation names it directly
     cli_query  the words with which midonet-cli shows it; empty if it cannot
+    nodes      UUIDs of the objects whose last change may have brought it about
     """
 
     kind: Kind
@@ -45,12 +46,13 @@ class Problem:
     place: str = ""
     prefixes: Sequence[str | None] = ()
     cli_query: Sequence[str] = ()
+    nodes: Sequence[str | None] = ()
 
     @classmethod
     def of(cls, decision: Decision, vms: Sequence[str], otherwise: Kind = Kind.NOT_MADE) -> Problem:
         """From the explanation of a drop. otherwise: its kind unless it is a fault."""
         kind = Kind.NOT_MADE if decision.is_fault else otherwise
-        return cls(kind, decision.subject, decision.text, decision.fix, vms, cli_query=decision.cli_query)
+        return cls(kind, decision.subject, decision.text, decision.fix, vms, cli_query=decision.cli_query, nodes=decision.nodes)
 
 
 class Cloud:

@@ -4,14 +4,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from typing import Literal
 
 from ..explain import api_repairs, drops, names, security_groups
 from ..explain.api_repairs import SECURITY_GROUP_RULES, rebuild
+from ..explain.changes import listed_in
 from ..explain.names import Named
 from ..explain.remedies import midonet_cli, remedy, resend, rules_query
-from ..index import Port, VirtualTopology
+from ..index import Port, Rule, VirtualTopology
 from ..links import floating_ips
 from .cloud import Cloud, Kind, Problem
 
@@ -32,6 +33,35 @@ def missing_chains(cloud: Cloud, devices: Sequence[str]) -> Iterator[Problem]:
         text = f"{subject} has lost a chain, so an agent that starts now drops all packets of {listed} (chain {chain})"
         vms = [vm for device in needing for vm in cloud.behind(device)]
         yield Problem(Kind.MISSING_CHAIN, subject, text, fix, vms, cli_query=_jumps_query(topology, chain))
+
+
+def missing_groups(cloud: Cloud, rules: Sequence[Rule]) -> Iterator[Problem]:
+    """One problem for each address group or port group that is gone. MidoNet 5 deletes one although rules name it."""
+    topology = cloud.topology
+    chains_by_group: dict[str, set[str | None]] = {}
+    for rule in rules:
+        named = (rule["source_group"], rule["destination_group"], rule["port_group"], rule["in_port_group"], rule["out_port_group"])
+        for group in filter(None, named):
+            chains_by_group.setdefault(group, set()).add(rule["chain"])
+    for group in filter(topology.is_missing_group, chains_by_group):
+        chains = chains_by_group[group]
+        subject = names.group(topology, group) if topology.chain_for("OS_SG_INGRESS", group) else Named("group", group, group)
+        listed = names.listing(sorted({str(names.chain(topology, chain)) for chain in chains}))
+        text = f"MidoNet's list of the members of {subject} is gone, so an agent cannot load the rules of {listed} that name it"
+        fix = "Do not restart any agent yet. Restore the group from a backup of ZooKeeper, or delete the rules that name it."
+        yield Problem(Kind.MISSING_CHAIN, subject, text, fix, _filtered_by(cloud, chains), cli_query=rules_query(min(map(str, chains))))
+
+
+def _filtered_by(cloud: Cloud, chains: set[str | None]) -> list[str]:
+    """The running VMs whose own filters reach one of the chains, or those of a device on their way out. Raises NotSimulated."""
+    topology = cloud.topology
+
+    def reach_one(filters: Iterable[str | None]) -> bool:
+        return not chains.isdisjoint(topology.reachable_chains(filter(None, filters)))
+
+    vms = [port["id"] for port in cloud.running if reach_one((port["in_filter"], port["out_filter"]))]
+    devices = [device for device in (*topology.bridges, *topology.routers) if reach_one(topology.filters_of(device))]
+    return vms + [vm for device in devices for vm in cloud.behind(device)]
 
 
 def _jumps_query(topology: VirtualTopology, missing: str) -> Sequence[str]:
@@ -95,7 +125,7 @@ def missing_rules(cloud: Cloud, group: str) -> Iterator[Problem]:
         text = f"MidoNet lacks Neutron's rule {rule['id']} of {names.group(topology, group)} ({wanted})"
         subject = Named("security group rule", rule["id"], rule["id"])
         fix = restore_rule(topology, rule["id"])
-        yield Problem(Kind.NOT_MADE, subject, text, fix, _members(cloud, group), cli_query=rules_query(chain))
+        yield Problem(Kind.NOT_MADE, subject, text, fix, _members(cloud, group), cli_query=rules_query(chain), nodes=[chain])
 
 
 def restore_rule(topology: VirtualTopology, rule: str) -> str:
@@ -120,7 +150,7 @@ def foreign_rules(cloud: Cloud, group: str) -> Iterator[Problem]:
             text = f"{subject} has a rule in MidoNet that Neutron does not know: {rule['type']} {names.conditions(topology, rule)}"
             command = midonet_cli(("chain", chain, "delete", "rule", rule["id"]))
             fix = remedy("Unless it was added on purpose, delete it: `{}` on an API host.", command)
-            yield Problem(kind, subject, text, fix, _members(cloud, group), cli_query=rules_query(chain))
+            yield Problem(kind, subject, text, fix, _members(cloud, group), cli_query=rules_query(chain), nodes=[rule["id"]])
 
 
 def remote_groups(topology: VirtualTopology) -> list[str]:
@@ -146,7 +176,8 @@ def missing_members(cloud: Cloud, group: str) -> Iterator[Problem]:
     additions = [("ip-address-group", group, "add", "ip", "address", address) for address in absent]
     fix = remedy("Add what is missing: `{}` on an API host.", midonet_cli(*additions))
     vms = list(dict.fromkeys(absent.values()))
-    yield Problem(Kind.NOT_MADE, subject, text, fix, vms, cli_query=("ip-address-group", group, "list", "ip"))
+    query = ("ip-address-group", group, "list", "ip")
+    yield Problem(Kind.NOT_MADE, subject, text, fix, vms, cli_query=query, nodes=listed_in(topology, group))
 
 
 def port_filters(cloud: Cloud, port: Port) -> Iterator[Problem]:
@@ -159,14 +190,15 @@ def port_filters(cloud: Cloud, port: Port) -> Iterator[Problem]:
         chain = port[key]
         if chain is None:
             text = f"{subject} has no {direction} filter in MidoNet, so its security groups are not enforced"
-            yield Problem(Kind.TOO_OPEN, subject, text, _restore_filter(topology, port, direction), [port["id"]])
+            yield Problem(Kind.TOO_OPEN, subject, text, _restore_filter(topology, port, direction), [port["id"]], nodes=[port["id"]])
             continue
         targets = {rule["jump_chain"] for rule in topology.rules(chain)}
         for group in security_groups.groups_of(topology, port["id"]):
             group_chain = _chain_of(topology, group, direction)
             if group_chain and group_chain not in targets:
                 text = f"{subject} is in {names.group(topology, group)}, but MidoNet does not apply the group's {direction} rules to it"
-                yield Problem(Kind.NOT_MADE, subject, text, resend("port", [port["id"]]), [port["id"]], cli_query=rules_query(chain))
+                fix = resend("port", [port["id"]])
+                yield Problem(Kind.NOT_MADE, subject, text, fix, [port["id"]], cli_query=rules_query(chain), nodes=[chain])
 
 
 def _restore_filter(topology: VirtualTopology, port: Port, direction: str) -> str:
@@ -211,4 +243,4 @@ def _lost_port_rule(topology: VirtualTopology, port_id: str, chain: str, kind: K
     subject = names.port(topology, port_id)
     direction = "ingress" if topology.chain_owner(chain)[0] == "OS_PORT_OUTBOUND" else "egress"
     text = f"the {direction} filter of {subject} has lost the rule that {purpose}"
-    return Problem(kind, subject, text, resend("port", [port_id]), [port_id], cli_query=rules_query(chain))
+    return Problem(kind, subject, text, resend("port", [port_id]), [port_id], cli_query=rules_query(chain), nodes=[chain])

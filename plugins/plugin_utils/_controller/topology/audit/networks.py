@@ -27,6 +27,20 @@ def disabled(cloud: Cloud, bridge: Bridge) -> Iterator[Problem]:
         yield Problem.of(drops.disabled_device(cloud.topology, bridge["id"]), cloud.behind(bridge["id"]), Kind.DISABLED)
 
 
+def missing_device(cloud: Cloud, device: str) -> Iterator[Problem]:
+    """A bridge or router that is gone while its ports are still there. Raises NotSimulated."""
+    topology = cloud.topology
+    if not topology.is_missing_device(device):
+        return
+    ports = topology.ports_of(device)
+    kind = "router" if ports[0]["kind"] == "router" else "network"
+    subject = names.from_list(kind, device, topology.neutron["routers"] if kind == "router" else topology.neutron["networks"])
+    listed = names.listing(names.port(topology, port["id"]) for port in ports)
+    text = f"{subject} is gone from NSDB, while its ports are still there ({listed})"
+    fix = "MidoNet does not leave ports behind. Find out who edited or restored ZooKeeper's data, and restore the node from a backup."
+    yield Problem(Kind.MISSING_CHAIN, subject, text, fix, cloud.behind(device))
+
+
 def dhcp(cloud: Cloud, wanted: NeutronSubnet) -> Iterator[Problem]:
     """Each running VM of a subnet with DHCP must get its own address from the agent. Raises NotSimulated or MalformedAddress."""
     bridge = str(wanted["network"])
@@ -45,13 +59,13 @@ def dhcp(cloud: Cloud, wanted: NeutronSubnet) -> Iterator[Problem]:
         text = f"{subject} has DHCP in Neutron, but not in MidoNet, so VMs lose their addresses when their leases end"
         fix = resend("subnet", [subject.id]) if made else _restore_subnet(cloud, wanted)
         fix += after_subnet_update(cloud.topology, bridge, is_damaged=True)
-        yield Problem(Kind.NOT_MADE, subject, text, fix, _ids(vms), bridge, _DHCP_CLIENTS)
+        yield Problem(Kind.NOT_MADE, subject, text, fix, _ids(vms), bridge, _DHCP_CLIENTS, nodes=[subject.id])
         return
     if wanted["gateway"] and made[0]["gateway"] != wanted["gateway"]:
         text = f"DHCP of {subject} announces the gateway {made[0]['gateway'] or 'none'} instead of {wanted['gateway']}"
         fix = resend("subnet", [subject.id]) + after_subnet_update(cloud.topology, bridge, is_damaged=True)
         prefixes = (*_DHCP_CLIENTS, *filter(None, [made[0]["gateway"]]))  # VMs ask for it by ARP
-        yield Problem(Kind.NOT_MADE, subject, text, fix, _ids(vms), bridge, prefixes, ("bridge", bridge, "list", "dhcp"))
+        yield Problem(Kind.NOT_MADE, subject, text, fix, _ids(vms), bridge, prefixes, ("bridge", bridge, "list", "dhcp"), [subject.id])
     yield from _missing_leases(cloud, subject, made[0], vms)
 
 
@@ -128,7 +142,7 @@ def _missing_leases(cloud: Cloud, subject: Named, subnet: Subnet, vms: list[Neut
         listed = names.listing(names.port(cloud.topology, port["id"]) for port in lacking)
         text = f"MidoNet's DHCP entries of {subject} do not give {listed} the address that Neutron assigned"
         fix = restore_leases(cloud.topology, _ids(lacking))
-        yield Problem(Kind.NOT_MADE, subject, text, fix, _ids(lacking), str(subnet["bridge"]), _DHCP_CLIENTS)
+        yield Problem(Kind.NOT_MADE, subject, text, fix, _ids(lacking), str(subnet["bridge"]), _DHCP_CLIENTS, nodes=[subject.id])
 
 
 def dhcp_dead_ends(cloud: Cloud, bridge: str) -> Iterator[Problem]:

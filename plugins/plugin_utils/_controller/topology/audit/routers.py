@@ -13,6 +13,7 @@ from ...network.packet import METADATA_ADDRESS, TCP, Packet
 from ...network.prefixes import contains, is_ipv4, network
 from ..explain import api_repairs, drops, names
 from ..explain.api_repairs import rebuild
+from ..explain.changes import listed_in
 from ..explain.names import Named
 from ..explain.remedies import Command, add_route, associate_again, midonet_cli, remedy, routes_query, rules_query
 from ..index import FloatingAddress, NeutronPort, Port, Route, Router, Rule, VirtualTopology
@@ -89,7 +90,8 @@ def interfaces(cloud: Cloud, wanted: NeutronPort) -> Iterator[Problem]:
     elif not _has_route(topology.routes(router), port["network"]):
         text = f"{interface} has lost its route to {port['network']}"
         fix = add_route(router, str(port["network"]), port["id"])
-        yield Problem(Kind.NOT_MADE, subject, text, fix, cloud.behind(bridge), router, [port["network"]], routes_query(router))
+        nodes = listed_in(topology, port["id"])
+        yield Problem(Kind.NOT_MADE, subject, text, fix, cloud.behind(bridge), router, [port["network"]], routes_query(router), nodes)
 
 
 def _relink(topology: VirtualTopology, wanted: NeutronPort, router: str) -> str:
@@ -133,9 +135,9 @@ def _gateway_problem(cloud: Cloud, wanted: NeutronRouter, port: Port | None) -> 
     neutron_port = topology.neutron_ports.get(str(wanted["gateway_port"]))
     external = neutron_port["network"] if neutron_port else "NETWORK"
 
-    def lacks(what: str, fix: str, vms: list[str], query: Sequence[str]) -> Problem:
+    def lacks(what: str, fix: str, vms: list[str], query: Sequence[str], nodes: Sequence[str | None] = ()) -> Problem:
         text = f"{subject} has a gateway in Neutron, but {what} in MidoNet"
-        return Problem(Kind.NOT_MADE, subject, text, fix, vms, router, [_ANYWHERE], query)
+        return Problem(Kind.NOT_MADE, subject, text, fix, vms, router, [_ANYWHERE], query, nodes)
 
     if port is None:
         fix = _restore_gateway(topology, router, neutron_port) if neutron_port else _NO_COMMAND
@@ -143,7 +145,7 @@ def _gateway_problem(cloud: Cloud, wanted: NeutronRouter, port: Port | None) -> 
     if not _has_route(topology.routes(router), _ANYWHERE):
         upstream = cloud.upstream_address(port)
         fix = add_route(router, _ANYWHERE, port["id"], upstream) if upstream else "Add a default route via the external subnet's gateway."
-        return lacks("no default route", fix, cloud.behind(router), routes_query(router))
+        return lacks("no default route", fix, cloud.behind(router), routes_query(router), listed_in(topology, port["id"]))
     if wanted["snat"] is False:
         text = f"SNAT is disabled on {subject}, so VMs without a floating IP leave with their private addresses"
         command = Command.of("openstack", "router", "set", "--external-gateway", external, "--enable-snat", router)
@@ -153,7 +155,7 @@ def _gateway_problem(cloud: Cloud, wanted: NeutronRouter, port: Port | None) -> 
     if lost is None:
         return None
     fix = _restore_snat(topology, topology.routers[router], port)
-    return lacks(lost.words, fix, cloud.using_snat(router), rules_query(lost.filters[-1]) if lost.filters else ())
+    return lacks(lost.words, fix, cloud.using_snat(router), rules_query(lost.filters[-1]) if lost.filters else (), lost.filters)
 
 
 def _restore_gateway(topology: VirtualTopology, router: str, port: NeutronPort) -> str:
@@ -240,10 +242,10 @@ def floating_ip(cloud: Cloud, floating: FloatingAddress) -> Iterator[Problem]:
     subject = Named("floating IP", floating["id"], address)
     vms = cloud.among([floating["port"]])
     about = f"{subject} of {names.port(topology, str(floating['port']))}"
-    lack = _floating_lack(cloud, floating)
+    lack, chains = _floating_lack(cloud, floating)
     if lack:
         fix = associate_again(subject.id, floating["port"], floating["fixed_address"])
-        yield Problem(Kind.NOT_MADE, subject, f"{about} {lack}", fix, vms, "", [address, floating["fixed_address"]])
+        yield Problem(Kind.NOT_MADE, subject, f"{about} {lack}", fix, vms, "", [address, floating["fixed_address"]], nodes=chains)
     elif not _is_attached(topology, router, str(floating["fixed_address"])):
         text = f"{about} leads nowhere: {names.device(topology, router)} has no interface on the network of {floating['fixed_address']}"
         fix = remedy("See whether Neutron has that interface, which MidoNet has then lost: `openstack port list --router {}`.", router)
@@ -252,7 +254,8 @@ def floating_ip(cloud: Cloud, floating: FloatingAddress) -> Iterator[Problem]:
         yield from _probe_inbound(cloud, floating)
 
 
-def _floating_lack(cloud: Cloud, floating: FloatingAddress) -> str:
+def _floating_lack(cloud: Cloud, floating: FloatingAddress) -> tuple[str, Sequence[str]]:
+    """What is missing, if anything, and the chains that have lost it."""
     topology = cloud.topology
     router = str(floating["router"])
     address = str(floating["address"])
@@ -260,15 +263,16 @@ def _floating_lack(cloud: Cloud, floating: FloatingAddress) -> str:
     translations = _static_nat(cloud, router)
     # The API of 2015.06 hides the target of every DNAT rule, so a wrong one cannot be told from the right one.
     has_dnat = any(("dnat", f"{address}/32", target) in translations for target in (fixed, None))
+    named = names.device(topology, router)
     if not has_dnat:
-        return f"has no DNAT rule to {fixed} on {names.device(topology, router)}, so nothing from outside arrives"
+        return f"has no DNAT rule to {fixed} on {named}, so nothing from outside arrives", topology.routers[router]["in_filters"]
     if ("snat", f"{fixed}/32", address) not in translations:
-        return f"has no SNAT rule on {names.device(topology, router)}, so replies leave with another address"
+        return f"has no SNAT rule on {named}, so replies leave with another address", topology.routers[router]["out_filters"]
     port = _floating_port(cloud, floating)
     upstream = topology.peer(port) if port else None
     if port and upstream and upstream["kind"] == "bridge" and topology.mac_of_address(str(upstream["device"]), address) != port["mac"]:
-        return f"has no ARP entry for its router on {names.device(topology, str(upstream['device']))}, so nothing from outside arrives"
-    return ""
+        return f"has no ARP entry for its router on {names.device(topology, str(upstream['device']))}, so nothing from outside arrives", ()
+    return "", ()
 
 
 def _static_nat(cloud: Cloud, router: str) -> set[tuple[str, str | None, str | None]]:
@@ -341,13 +345,13 @@ def dead_ends(cloud: Cloud, router: str) -> Iterator[Problem]:
         fix = remedy("If it is not wanted, delete it: `midonet-cli -e router {} delete route {}` on an API host.", router, route["id"])
         if route["type"] in ("blackhole", "reject"):
             text = f"{subject} has a {route['type']} route for {names.route(route)}"
-            yield Problem(Kind.CHOICE, subject, text, fix, cloud.behind(router), router, [route["destination"]])
+            yield Problem(Kind.CHOICE, subject, text, fix, cloud.behind(router), router, [route["destination"]], nodes=[route["id"]])
             continue
         why = _why_dead(cloud, route)
         if why:
             text = f"{subject} routes {names.route(route)}, {why}"
             fix = remedy("Bring the next hop back, or correct the route: `openstack router show -c routes {}`.", router)
-            yield Problem(Kind.DEAD_END, subject, text, fix, cloud.behind(router), router, [route["destination"]])
+            yield Problem(Kind.DEAD_END, subject, text, fix, cloud.behind(router), router, [route["destination"]], nodes=[route["id"]])
 
 
 def _why_dead(cloud: Cloud, route: Route) -> str:

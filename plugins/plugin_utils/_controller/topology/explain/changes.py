@@ -4,8 +4,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
-from typing import Any, NamedTuple
+from collections.abc import Iterable
+from typing import NamedTuple
 
 from ...model import duration
 from ..index import Change, VirtualTopology
@@ -55,24 +55,24 @@ class Written(NamedTuple):
     text: str
 
 
-def last_change(topology: VirtualTopology, subject: Named, cli_query: Sequence[str] = ()) -> str:
-    """The newest write to an object or to one of its parts, as a clause; empty if NSDB does not tell.
-
-    cli_query  the words with which midonet-cli shows the problem. If they name a chain, the other parts do not count.
-    """
-    ids = list(_with_parts(topology, subject.id))
-    if subject.kind != "rule" and len(cli_query) > 1 and cli_query[0] == "chain":
-        ids = [cli_query[1]]
-    changes = [topology.last_changes[identity] for identity in ids if identity in topology.last_changes]
+def last_change(topology: VirtualTopology, nodes: Iterable[str | None]) -> str:
+    """The newest write to one of these objects, as a clause; empty if NSDB does not tell."""
+    changes = [topology.last_changes[node] for node in nodes if node in topology.last_changes]
     if not changes:
         return ""
     change = min(changes, key=lambda change: change["age_s"])
-    is_subject = change["id"] == subject.id and subject.kind in ("rule", "route")
-    return _clause(topology, f"the {subject.kind}" if is_subject else _describe(topology, change)[1], change)
+    what = f"the {str(change['kind']).lower()}" if change["kind"] in ("Rule", "Route") else _describe(topology, change)[1]
+    return _clause(topology, what, change)
+
+
+def listed_in(topology: VirtualTopology, *nodes: str | None) -> tuple[str | None, ...]:
+    """These nodes, if a lost route, address or DHCP entry has changed them. Up to 2015.06 such things have nodes of their own."""
+    notes_writers = any(change["writer"] for change in topology.changes)
+    return nodes if notes_writers else ()
 
 
 def last_write(topology: VirtualTopology | None, identity: str | None, noun: str) -> str:
-    """Like last_change(), for a port or router that the sentence has already named, and without its parts."""
+    """Like last_change(), for a port or router that the sentence has already named."""
     change = topology and topology.last_changes.get(str(identity))
     return _clause(topology, f"the {noun}", change) if topology and change else ""
 
@@ -87,17 +87,6 @@ def recent(topology: VirtualTopology, within_s: int) -> list[Written]:
         owner, what = _describe(topology, change)
         written.setdefault((owner.id, change["writer"]), Written(owner, change, _clause(topology, what, change)))
     return list(written.values())
-
-
-def _with_parts(topology: VirtualTopology, identity: str) -> Iterator[str]:
-    """A deleted route or rule is only seen in the port, router or chain that listed it."""
-    yield identity
-    yield from topology.chains_made_for(identity)
-    if identity in topology.routers and topology.was_read("/ports"):
-        yield from (port["id"] for port in topology.ports_of(identity))
-    for floating in topology.neutron["floating_ips"] or ():
-        if floating["id"] == identity:
-            yield from topology.chains_made_for(str(floating["router"]))
 
 
 def _clause(topology: VirtualTopology, what: str, change: Change) -> str:
@@ -153,14 +142,9 @@ def _named(topology: VirtualTopology, identity: str, kind: str) -> Named:
         return Named("host", identity, names.host(topology, identity))
     if kind == "IPAddrGroup":
         group = names.group(topology, identity)
-        return group if topology.chains_made_for(identity) else group._replace(kind="address group")
+        return group if topology.chain_for("OS_SG_INGRESS", identity) else group._replace(kind="address group")
     if kind in ("TunnelZone", "ZoneMember"):
-        return _from_list("tunnel zone", identity, topology.facts["zones"])
+        return names.from_list("tunnel zone", identity, topology.facts["zones"])
     if kind == "Dhcp":
-        return _from_list("subnet", identity, topology.neutron["subnets"])
+        return names.from_list("subnet", identity, topology.neutron["subnets"])
     return Named(_NOUNS.get(kind, kind.lower()), identity, identity)
-
-
-def _from_list(noun: str, identity: str, objects: Iterable[Mapping[str, Any]] | None) -> Named:
-    name = next((listed["name"] for listed in objects or () if listed["id"] == identity), None)
-    return Named(noun, identity, name or identity)

@@ -25,6 +25,7 @@ class Decision:
     fix        whole sentences, with commands in backticks; empty if there is nothing to change
     is_fault   MidoNet does not do what Neutron asked for; otherwise somebody configured it so
     cli_query  the words with which midonet-cli shows it; may be empty
+    nodes      UUIDs of the objects whose last change may have brought it about
     """
 
     subject: Named
@@ -32,6 +33,7 @@ class Decision:
     fix: str = ""
     is_fault: bool = False
     cli_query: Sequence[str] = ()
+    nodes: Sequence[str | None] = ()
 
 
 # For the reasons that need nothing but the device. {device} is its name, {detail} the ending's.
@@ -98,7 +100,7 @@ def _route(topology: VirtualTopology, ending: Ending, steps: Sequence[Step]) -> 
         return Decision(router, f"{router} has no route to {ending.packet.destination}", fix)
     subject = Named("route", str(route["id"]), names.route(route))
     fix = remedy("If it is not wanted, delete it: `midonet-cli -e router {} delete route {}` on an API host.", ending.device, route["id"])
-    return Decision(subject, f"{router} has a {route['type']} route for {subject.name} (route {route['id']})", fix)
+    return Decision(subject, f"{router} has a {route['type']} route for {subject.name} (route {route['id']})", fix, nodes=[subject.id])
 
 
 def disabled_device(topology: VirtualTopology, device_id: str) -> Decision:
@@ -112,7 +114,8 @@ def disabled_device(topology: VirtualTopology, device_id: str) -> Decision:
         text += " in MidoNet, but up in Neutron"
     elif device_id in up_in_neutron:
         command = Command.of("openstack", device.kind, "set", "--enable", device.id)
-    return Decision(device, text, remedy("Unless it was disabled on purpose, run `{}`.", command), is_fault, (kind, device_id, "show"))
+    fix = remedy("Unless it was disabled on purpose, run `{}`.", command)
+    return Decision(device, text, fix, is_fault, (kind, device_id, "show"), [device_id])
 
 
 def _neutron_states(topology: VirtualTopology) -> dict[str, bool | None]:
@@ -127,7 +130,8 @@ def disabled_port(topology: VirtualTopology, port_id: str) -> Decision:
     command = Command.of("midonet-cli", "-e", "port", port_id, "set", "state", "up")
     if port_id in topology.neutron_ports and topology.neutron_ports[port_id]["admin_up"] is False:
         command = Command.of("openstack", "port", "set", "--enable", port_id)
-    return Decision(port, f"{port} of {device} is administratively down", remedy("Unless it was disabled on purpose, run `{}`.", command))
+    fix = remedy("Unless it was disabled on purpose, run `{}`.", command)
+    return Decision(port, f"{port} of {device} is administratively down", fix, nodes=[port_id])
 
 
 def dhcp_beside_ipv6(topology: VirtualTopology, bridge: str) -> Decision:
@@ -159,7 +163,7 @@ def disabled_firewall(topology: VirtualTopology, chain: str, router: str) -> Dec
     firewall = names.chain(topology, chain)
     text = f"{firewall} of {names.device(topology, router)} is administratively down, and drops everything"
     command = Command.of("neutron", "firewall-update", "--admin-state-up", "True", firewall.id)
-    return Decision(firewall, text, remedy("Unless it was disabled on purpose, run `{}`.", command))
+    return Decision(firewall, text, remedy("Unless it was disabled on purpose, run `{}`.", command), nodes=[chain])
 
 
 def _rule(topology: VirtualTopology, ending: Ending, rule: Rule) -> Decision:
@@ -176,7 +180,7 @@ def _rule(topology: VirtualTopology, ending: Ending, rule: Rule) -> Decision:
     place = names.port(topology, ending.port) if ending.port else names.device(topology, ending.device)
     text = f"rule {rule['position']} of {chain} on {place} {rule['type']}s {names.conditions(topology, rule)} (rule {rule['id']})"
     fix = remedy("If it is not wanted, delete it: `midonet-cli -e chain {} delete rule {}` on an API host.", rule["chain"], rule["id"])
-    return Decision(Named("rule", str(rule["id"]), str(rule["id"])), text, fix, cli_query=rules_query(rule["chain"]))
+    return Decision(Named("rule", str(rule["id"]), str(rule["id"])), text, fix, cli_query=rules_query(rule["chain"]), nodes=[rule["id"]])
 
 
 def _beside_snat(topology: VirtualTopology, ending: Ending, role: str) -> Decision:
@@ -208,8 +212,8 @@ def _anti_spoofing(topology: VirtualTopology, ending: Ending, port_id: str) -> D
     neutron_port = topology.neutron_ports.get(port_id)
     if neutron_port and packet.source in (neutron_port["addresses"] or ()) and packet.source_mac == neutron_port["mac"]:
         fix = resend("port", [port_id])
-        query = rules_query(topology.chain_for("OS_PORT_ANTI_SPOOF", port_id))
-        return Decision(port, f"{text}, although these are its own", fix, is_fault=True, cli_query=query)
+        chain = topology.chain_for("OS_PORT_ANTI_SPOOF", port_id)
+        return Decision(port, f"{text}, although these are its own", fix, is_fault=True, cli_query=rules_query(chain), nodes=[chain])
     return Decision(port, text, remedy("To allow it, run `openstack port set --allowed-address ip-address={} {}`.", packet.source, port_id))
 
 
@@ -228,7 +232,9 @@ def _no_group_rule(topology: VirtualTopology, ending: Ending, port_id: str, dire
     group = min(groups, key=lambda group: group.name == "default")
     command = security_groups.create_command(security_groups.rule_for(group.id, direction, packet))
     listed = names.listing(group.name for group in groups)
-    return Decision(group, f"no rule in the security groups of {port} ({listed}) lets {traffic}", remedy("To allow it, run `{}`.", command))
+    text = f"no rule in the security groups of {port} ({listed}) lets {traffic}"
+    chains = [topology.chain_for(f"OS_SG_{direction.upper()}", group.id) for group in groups]
+    return Decision(group, text, remedy("To allow it, run `{}`.", command), nodes=chains)
 
 
 def _firewall(topology: VirtualTopology, ending: Ending, rule: Rule) -> Decision:
@@ -239,5 +245,5 @@ def _firewall(topology: VirtualTopology, ending: Ending, rule: Rule) -> Decision
     where = f"{firewall} of {names.device(topology, ending.device)}"
     fix = remedy("To allow it, add a rule to the firewall's policy: see `neutron firewall-show {}`.", firewall.id)
     if rule == topology.rules(chain)[-1]:
-        return Decision(firewall, f"no rule of {where} allows {names.headers(ending.packet)}", fix)
-    return Decision(firewall, f"{where} denies {names.conditions(topology, rule)} (rule {rule['id']})", fix)
+        return Decision(firewall, f"no rule of {where} allows {names.headers(ending.packet)}", fix, nodes=[chain])
+    return Decision(firewall, f"{where} denies {names.conditions(topology, rule)} (rule {rule['id']})", fix, nodes=[rule["id"]])

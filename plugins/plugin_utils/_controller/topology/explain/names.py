@@ -4,9 +4,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from contextlib import suppress
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from ...network.packet import ARP, ICMP, IPV4, IPV6, TCP, UDP, Packet
 from ...network.prefixes import MalformedAddress, network
@@ -60,8 +60,12 @@ def host(topology: VirtualTopology, host_id: str | None) -> str:
 
 
 def group(topology: VirtualTopology, group_id: str) -> Named:
-    names = (listed["name"] for listed in topology.neutron["security_groups"] or () if listed["id"] == group_id)
-    return Named("security group", group_id, next(names, None) or group_id)
+    return from_list("security group", group_id, topology.neutron["security_groups"])
+
+
+def from_list(noun: str, identity: str, objects: Iterable[Mapping[str, Any]] | None) -> Named:
+    name = next((listed["name"] for listed in objects or () if listed["id"] == identity), None)
+    return Named(noun, identity, name or identity)
 
 
 def chain(topology: VirtualTopology, chain_id: str | None) -> Named:

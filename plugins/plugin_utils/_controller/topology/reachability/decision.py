@@ -168,4 +168,4 @@ def _concerns(problem: Problem, addresses: set[str]) -> bool:
 
 
 def _as_decision(problem: Problem) -> Decision:
-    return Decision(problem.subject, problem.text, problem.fix, problem.kind in _FAULTS, problem.cli_query)
+    return Decision(problem.subject, problem.text, problem.fix, problem.kind in _FAULTS, problem.cli_query, problem.nodes)

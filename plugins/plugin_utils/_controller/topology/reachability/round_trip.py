@@ -81,11 +81,10 @@ def ask(topology: VirtualTopology, question: Question, world: World | None = Non
 
 
 def _with_last_change(topology: VirtualTopology, round_trip: RoundTrip) -> RoundTrip:
-    """A decision without a fix only says where the packet ends, and that object's last change would mislead."""
     decision = round_trip.decision
-    if decision is None or not decision.fix:
+    if decision is None:
         return round_trip
-    changed = changes.last_change(topology, decision.subject, decision.cli_query)
+    changed = changes.last_change(topology, decision.nodes)
     return replace(round_trip, decision=replace(decision, text=f"{decision.text}; {changed}")) if changed else round_trip
 
 
