@@ -672,22 +672,6 @@ topology:
     test_chains: null
     neutron: null
     neutron_copy:
-      routers:
-        - id: 42504551-11f4-570b-9003-f8f154599ead
-          name: router
-          status: null
-          admin_up: true
-          gateway_port: d085d235-3cf5-5875-bf64-cdb6c6354006
-          snat: true
-          routes: []
-      subnets:
-        - id: c73961f6-3ed0-55e6-bd52-241b23dd3e9f
-          name: ''
-          network: 48d37ab0-a58c-569b-a7da-d0221514af87
-          prefix: 10.0.0.0/16
-          gateway: 10.0.0.1
-          dhcp: true
-          routes: []
       networks:
         - {id: 48d37ab0-a58c-569b-a7da-d0221514af87, name: network, kind: null, admin_up: true}
       ports:
@@ -709,6 +693,22 @@ topology:
         - {id: ae766e8a-2ec5-5d77-9e08-0edaf36cef7a, address: 198.51.100.41, fixed_address: 10.0.0.41, port: 0151559b-dd29-5dba-9146-7b2ee7d316de,
           router: 42504551-11f4-570b-9003-f8f154599ead}
       security_groups: []
+      routers:
+        - id: 42504551-11f4-570b-9003-f8f154599ead
+          name: router
+          status: null
+          admin_up: true
+          gateway_port: d085d235-3cf5-5875-bf64-cdb6c6354006
+          snat: true
+          routes: []
+      subnets:
+        - id: c73961f6-3ed0-55e6-bd52-241b23dd3e9f
+          name: ''
+          network: 48d37ab0-a58c-569b-a7da-d0221514af87
+          prefix: 10.0.0.0/16
+          gateway: 10.0.0.1
+          dhcp: true
+          routes: []
 about:
   description: How complete the data is, and where it came from.
   returned: when the host answered

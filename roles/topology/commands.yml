@@ -13,7 +13,7 @@ commands:
       c_now
       left=$((soft - t < c_timeout ? soft - t : c_timeout))
       run_python "$(include read_nsdb.py)" "$((left * 3 / 400)) 127.0.0.1:$(zookeeper_port) $generation"
-    timeout: 26
+    timeout: 56
     cap: 67108864
     redact: api
 

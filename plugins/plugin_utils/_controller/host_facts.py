@@ -16,6 +16,7 @@ from . import fleet
 from .model import crash_text
 from .record.record import Record, RecordError
 from .speed.packed import PackedList, Packer, chunks
+from .speed.recalled import MEMORY
 
 BATCH_SIZE = 100
 _HOSTS_AT_ONCE = 20  # hosts whose evidence is in memory at the same time
@@ -91,5 +92,6 @@ def _read_answer(record: Record, host: str, skip: Collection[str], pack_topology
         "generation": entry.generation,
         "skip": skip,
         "pack": PackedList if pack_topology else list,
+        "recall": MEMORY.recall,
     }
     return outputs, about

@@ -13,6 +13,7 @@ import base64
 import binascii
 import codecs
 import collections
+import gc
 import heapq
 import json
 import random
@@ -556,4 +557,5 @@ def main(seconds, own_server="", generation="-"):
 
 
 if __name__ == "__main__":
+    gc.disable()  # nothing here forms cycles, and each search for some would look like a slow server
     raise SystemExit(main(*sys.argv[1].split()))

@@ -15,6 +15,7 @@ from typing import (
     NamedTuple,
     Optional,
     Sequence,
+    Set,
     Tuple,
     TypedDict,
     TypeVar,
@@ -39,7 +40,7 @@ from ..parsers import (
     rest_vteps,
     vtysh_neighbors,
 )
-from ..parsers._parsed import OK
+from ..parsers._parsed import OK, blank
 from ..parsers._sections import sections
 from . import _nsdb, _rest
 from ._context import (
@@ -279,6 +280,15 @@ class _NeutronOutput(NamedTuple):
     error: str
 
 
+class _FromNsdb(NamedTuple):
+    """The facts from a reading of NSDB, and what Evidence noted about them."""
+
+    topology: Optional[Topology]
+    gaps: List[str]
+    truncated: Set[str]
+    unread: int
+
+
 T = TypeVar("T")
 U = TypeVar("U")
 # An object as either the REST API or midonet-cli lists it. Their parsers use the same field names.
@@ -305,19 +315,40 @@ def build(evidence: Evidence) -> Topology:
     """Build the topology from ZooKeeper, falling back to the REST API and then to midonet-cli's listings."""
     if not _prefers_nsdb(evidence):
         return _from_api(evidence)
-    listings = _nsdb.read(evidence)
-    if listings is None:
+    # The caller may have built the same facts before. For a large cloud that takes many seconds.
+    recall = evidence.host.get("recall", _build_anew)
+    read: _FromNsdb = recall(evidence.output(_nsdb.COMMAND), lambda: _from_nsdb(evidence.without_gaps()))
+    evidence.unread += read.unread
+    evidence.truncated.update(read.truncated)
+    evidence.gaps += read.gaps
+    if read.topology is None:
         # Either source would do, so the reason names what is wrong with both.
         if evidence.was_collected(_rest.LISTS):
             evidence.text_optional(_rest.LISTS)
         raise Missing(evidence.describe_gaps())
-    topology = _read_lists(evidence, Responses(evidence, listings))
-    topology.update({"source": "nsdb", "reading": listings.reading, "changes": listings.changes})
+    topology = read.topology.copy()
     if any(zone["type"] == "vtep" for zone in topology["zones"] or ()):
         # Only the API knows whether it can connect to a switch.
         topology["vteps"] = Responses(evidence.without_gaps()).read_list(r"/vteps", rest_vteps.parse)
-    _add_neutron(evidence, topology, {path: body for path, body in listings.bodies.items() if path not in listings.incomplete})
+    _add_neutron(evidence, topology)
     return topology
+
+
+def _build_anew(_output: Optional[Output], build_facts: Callable[[], T]) -> T:
+    return build_facts()
+
+
+def _from_nsdb(evidence: Evidence) -> _FromNsdb:
+    evidence.host = {**evidence.host, "pack": list}  # the same for every caller
+    listings = _nsdb.read(evidence)
+    topology = None
+    if listings is not None:
+        topology = _read_lists(evidence, Responses(evidence, listings))
+        whole = listings.bodies.keys() - listings.incomplete
+        copy = {path.rpartition("/")[2]: listings.bodies[path] for path in whole if path.startswith("/neutron/")}
+        topology.update({"source": "nsdb", "reading": listings.reading, "changes": listings.changes})
+        topology["neutron_copy"] = _neutron_copy(copy) if copy else None
+    return _FromNsdb(topology, evidence.gaps, evidence.truncated, evidence.unread)
 
 
 def _prefers_nsdb(evidence: Evidence) -> bool:
@@ -333,7 +364,7 @@ def _prefers_nsdb(evidence: Evidence) -> bool:
 
 def _from_api(evidence: Evidence) -> Topology:
     topology = _read_lists(evidence, Responses(evidence))
-    _add_neutron(evidence, topology, {})
+    _add_neutron(evidence, topology)
     _add_cli_listings(evidence, topology)
     neutron = topology["neutron"]
     has_neutron_ports = neutron is not None and neutron["ports"]
@@ -578,20 +609,18 @@ def _read_two_listings(
 # Neutron
 
 
-def _add_neutron(evidence: Evidence, topology: Topology, from_nsdb: Mapping[str, str]) -> None:
-    """Add Neutron's lists and MidoNet's copy of them. Neither is a gap in the virtual topology when it is missing.
-
-    from_nsdb  the lists that were read in ZooKeeper, by path
-    """
+def _add_neutron(evidence: Evidence, topology: Topology) -> None:
+    """Add Neutron's lists and the API's copy of them. Neither is a gap in the virtual topology when it is missing."""
     neutron = _read_neutron_output(evidence, _NEUTRON)
     if neutron.sections or neutron.error:
         topology["neutron"] = _neutron(neutron)
     # Either command may have asked MidoNet for its copy.
     copy = _read_neutron_output(evidence, _NEUTRON_COPY)
-    bodies = {path.rpartition("/")[2]: body for path, body in from_nsdb.items() if path.startswith("/neutron/")}
-    bodies.update(_neutron_bodies({**copy.sections, **neutron.sections}))
+    bodies = _neutron_bodies({**copy.sections, **neutron.sections})
     if bodies:
-        topology["neutron_copy"] = _neutron_copy(bodies)
+        # These lists are from the same moment as Neutron's, so they replace those from NSDB.
+        newer = {name: listed for name, listed in _neutron_copy(bodies).items() if listed is not None}
+        topology["neutron_copy"] = cast(NeutronCopy, {**(topology["neutron_copy"] or blank(NeutronCopy)), **newer})
 
 
 def _read_neutron_output(evidence: Evidence, command_id: str) -> _NeutronOutput:

@@ -169,7 +169,7 @@ class ActionModule(HostAction):
             return {"done": True}
         host = str(task_vars["inventory_hostname"])
         if source == "nsdb":
-            outputs = self._add_to_round_1(record, groups, options, [readers.NSDB_COMMAND], task_vars)
+            outputs = self._add_to_round_1(record, groups, readers.with_time_to_read(options), [readers.NSDB_COMMAND], task_vars)
             progress.add(source, outputs, succeeded=readers.has_read_nsdb(outputs))
         else:
             earlier = _usable_outputs(record, host, is_outdated=host in progress.outdated)

@@ -382,8 +382,10 @@ class QueryRun:
     def _run(self, commands: list[Command], round_number: int, params: Mapping[str, Any]) -> collect.HostAnswer:
         if not commands:
             return collect.HostAnswer("complete")
-        answer = collect.ask(self._action, self._task_vars, self._host, commands, round_number, params, self._options)
-        for output in self._pseudonymiser.scrub_all(answer.outputs, commands, self._options["host_deadline"]):
+        reads_nsdb = any(command.id == readers.NSDB_COMMAND for command in commands)
+        options = readers.with_time_to_read(self._options) if reads_nsdb else self._options
+        answer = collect.ask(self._action, self._task_vars, self._host, commands, round_number, params, options)
+        for output in self._pseudonymiser.scrub_all(answer.outputs, commands, options["host_deadline"]):
             self._outputs[output.item, output.round] = output
         return answer
 

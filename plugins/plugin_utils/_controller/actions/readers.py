@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import asdict, dataclass, field, replace
 from itertools import islice
-from typing import Literal, TypedDict
+from typing import Any, Literal, TypedDict
 
 from ....module_utils._host.collector.command import Command, Output
 from ..record.record import Record
@@ -101,6 +101,11 @@ def without_api_details(commands: Iterable[Command]) -> list[Command]:
 def _brief(listing: Command) -> Command:
     """The API of a large cloud needs many seconds to list its ports and chains."""
     return replace(listing, commands={generation: f"brief=yes\n{text}" for generation, text in listing.commands.items()})
+
+
+def with_time_to_read(options: Mapping[str, Any]) -> dict[str, Any]:
+    """The options for the call that reads NSDB. It gets twice the host's deadline, because it is one call for the whole cloud."""
+    return {**options, "host_deadline": 2 * options["host_deadline"]}
 
 
 def has_read_nsdb(outputs: Iterable[Output]) -> bool:

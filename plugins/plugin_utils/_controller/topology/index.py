@@ -107,10 +107,13 @@ class VirtualTopology:
         self.changing = frozenset(reading["changing"] if reading else ())  # whatever seems wrong with these may be an edit under way
         self._complete = frozenset(facts["complete_lists"] or ())
         self._ports = group_by(self.ports.values(), lambda port: port["device"])
-        self._rules = group_by(sorted(facts["rules"] or (), key=lambda rule: rule["position"] or 0), lambda rule: rule["chain"])
         self._routes = group_by(facts["routes"], lambda route: route["router"])
         self._subnets = group_by(facts["subnets"], lambda subnet: subnet["bridge"])
         self._missing_chains: dict[str, list[str]] = {}
+
+    @cached_property
+    def _rules(self) -> dict[str, list[Rule]]:
+        return group_by(sorted(self.facts["rules"] or (), key=lambda rule: rule["position"] or 0), lambda rule: rule["chain"])
 
     def was_read(self, path: str) -> bool:
         """Whether the list at this path of the API was read in full."""

@@ -44,7 +44,7 @@ def matches(rule: Rule, walk: Walk) -> bool:
 def set_fields(rule: Rule) -> dict[str, Any]:
     """The fields by which a rule matches, in the order in which the agent tests them. Zero is a value."""
     values = cast(Mapping[str, Any], rule)
-    return {name: values[name] for name in _TESTS if _is_set(values[name])}
+    return {name: values[name] for name in _TESTS if values[name] is not None and _is_set(values[name])}
 
 
 def _is_set(value: object) -> bool:
