@@ -508,8 +508,9 @@ def by_preference(addresses):
             yield server
         else:
             others.append(server)
-    for server in sorted(others, key=lambda server: (server.latency_ms >= SLOW_MS, server.mode not in ("leader", "standalone"))):
-        yield server
+    others.sort(key=lambda server: (server.latency_ms >= SLOW_MS, server.mode not in ("leader", "standalone")))
+    while others:
+        yield others.pop(0)
 
 
 def why_unfit(server):

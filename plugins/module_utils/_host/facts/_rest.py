@@ -19,8 +19,8 @@ from typing import Any, Dict, List, Mapping, NamedTuple, Optional, TypeVar, cast
 from ..parsers import _parsed, http_response
 from ..parsers._parsed import TOOL_ERROR, Parsed
 from ..parsers._sections import Section, spans, without_codes
-from . import _nsdb
 from ._context import Evidence, Parser
+from ._nsdb import listings as _nsdb
 from ._test_objects import ID_PREFIX, has_test_id, is_test_object
 
 T = TypeVar("T")

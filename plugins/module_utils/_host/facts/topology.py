@@ -42,7 +42,7 @@ from ..parsers import (
 )
 from ..parsers._parsed import OK, blank
 from ..parsers._sections import sections
-from . import _nsdb, _rest
+from . import _rest
 from ._context import (
     Evidence,
     Missing,
@@ -53,6 +53,7 @@ from ._context import (
     has_any_value,
 )
 from ._daemons import why_unanswered
+from ._nsdb import listings as _nsdb
 from ._rest import Responses
 
 Vtep = rest_vteps.Vtep

@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterable, Mapping
 from functools import cached_property
 from typing import TypeVar
 
-from ....module_utils._host.facts._nsdb import Change
+from ....module_utils._host.facts._nsdb.listings import Change
 from ....module_utils._host.facts.topology import Balancers, Lease, NeutronCopy, NeutronPort, Port, Router, Topology
 from ....module_utils._host.parsers._parsed import blank
 from ....module_utils._host.parsers.neutron_list import FloatingAddress
