@@ -129,10 +129,8 @@ topology:
         name: {description: Name., type: str}
         admin_up: {description: Whether it is enabled., type: bool}
         asn: {description: 'AS number; null when it has none, and in MidoNet before 5.0.', type: int}
-        in_filters: {description: 'UUIDs of the chains before routing, in order; only from the REST API.', type: list,
-          elements: str}
-        out_filters: {description: 'UUIDs of the chains after routing, in order; only from the REST API.', type: list,
-          elements: str}
+        in_filters: {description: 'UUIDs of the chains before routing, in order; not from midonet-cli.', type: list, elements: str}
+        out_filters: {description: 'UUIDs of the chains after routing, in order; not from midonet-cli.', type: list, elements: str}
         load_balancer: {description: UUID of its load balancer., type: str}
     ports:
       description: Ports of the virtual routers.
@@ -148,7 +146,7 @@ topology:
         network: {description: 'Its network, with prefix length.', type: str}
         peer: {description: UUID of the virtual port at the other end., type: str}
     all_ports:
-      description: All router and bridge ports, from the REST API; null if not requested.
+      description: All router and bridge ports; null if they were not read.
       type: list
       elements: dict
       contains:
@@ -179,7 +177,7 @@ topology:
         redirects: {description: 'Whether it has a service insertion, or puts frames into VXLAN for a peered router.',
           type: bool}
     bridges:
-      description: Virtual bridges (Neutron networks); null if the REST API was not queried.
+      description: Virtual bridges (Neutron networks); null if they were not read.
       type: list
       elements: dict
       contains:
@@ -190,7 +188,7 @@ topology:
         in_filter: {description: UUID of the inbound chain., type: str}
         out_filter: {description: UUID of the outbound chain., type: str}
     chains:
-      description: Rule chains; null if the REST API was not queried.
+      description: Rule chains; null if they were not read.
       type: list
       elements: dict
       contains: &id003
@@ -198,7 +196,7 @@ topology:
         name: {description: Name., type: str}
         tenant: {description: Tenant., type: str}
     traces:
-      description: Trace requests (5.x); null when the REST API was not queried or has none.
+      description: Trace requests (5.x); null if they were not read.
       type: list
       elements: dict
       contains:
@@ -218,8 +216,7 @@ topology:
         port: {description: The TCP port of its OVSDB server., type: int}
         state: {description: 'MidoNet''s connection to it, in lower case: connected, disconnected or error.', type: str}
     bgp_peers:
-      description: BGP peers of routers (5.x) or of their ports (2015.06); null when the REST API was not queried or no
-        router speaks BGP.
+      description: BGP peers of routers (5.x) or of their ports (2015.06); null if they were not read.
       type: list
       elements: dict
       contains:
@@ -235,7 +232,7 @@ topology:
         password: {description: Whether the session has a password; null if the release does not support one., type: bool}
         status: {description: The status reported by the daemon (2015.06)., type: str}
     bgp_networks:
-      description: Networks to be announced; null when the REST API was not queried or no router speaks BGP.
+      description: Networks to be announced; null if they were not read.
       type: list
       elements: dict
       contains:

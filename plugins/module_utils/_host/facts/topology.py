@@ -83,8 +83,8 @@ class Router(TypedDict):
     name: Annotated[str | None, "Name."]
     admin_up: Annotated[bool | None, "It is enabled."]
     asn: Annotated[int | None, "AS number; null when it has none, and in MidoNet before 5.0."]
-    in_filters: Annotated[list[str], "UUIDs of the chains before routing, in order; only from the REST API."]
-    out_filters: Annotated[list[str], "UUIDs of the chains after routing, in order; only from the REST API."]
+    in_filters: Annotated[list[str], "UUIDs of the chains before routing, in order; not from midonet-cli."]
+    out_filters: Annotated[list[str], "UUIDs of the chains after routing, in order; not from midonet-cli."]
     load_balancer: Annotated[str | None, "UUID of its load balancer."]
 
 
@@ -228,22 +228,22 @@ class Topology(TypedDict):
     ports: Annotated[list[RouterPort] | None, "Ports of the virtual routers."]
     all_ports: Annotated[
         list[Port] | None,
-        "All router and bridge ports, from the REST API; null if not requested.",
+        "All router and bridge ports; null if they were not read.",
     ]
     bridges: Annotated[
         list[rest_bridges.Bridge] | None,
-        "Virtual bridges (Neutron networks); null if the REST API was not queried.",
+        "Virtual bridges (Neutron networks); null if they were not read.",
     ]
-    chains: Annotated[list[rest_chains.Chain] | None, "Rule chains; null if the REST API was not queried."]
-    traces: Annotated[list[rest_traces.Trace] | None, "Trace requests (5.x); null when the REST API was not queried or has none."]
+    chains: Annotated[list[rest_chains.Chain] | None, "Rule chains; null if they were not read."]
+    traces: Annotated[list[rest_traces.Trace] | None, "Trace requests (5.x); null if they were not read."]
     vteps: Annotated[list[Vtep] | None, "Hardware VTEPs; only requested if there is a tunnel zone of type vtep."]
     bgp_peers: Annotated[
         list[rest_bgp.Peer] | None,
-        "BGP peers of routers (5.x) or of their ports (2015.06); null when the REST API was not queried or no router speaks BGP.",
+        "BGP peers of routers (5.x) or of their ports (2015.06); null if they were not read.",
     ]
     bgp_networks: Annotated[
         list[rest_bgp.Network] | None,
-        "Networks to be announced; null when the REST API was not queried or no router speaks BGP.",
+        "Networks to be announced; null if they were not read.",
     ]
     routes: Annotated[
         list[rest_routers.Route] | None,

@@ -66,7 +66,7 @@ def last_change(topology: VirtualTopology, nodes: Iterable[str | None]) -> str:
 
 
 def listed_in(topology: VirtualTopology, *nodes: str | None) -> tuple[str | None, ...]:
-    """These nodes, if a lost route, address or DHCP entry has changed them. Up to 2015.06 such things have nodes of their own."""
+    """These nodes, if a lost route or address has changed them. Up to 2015.06 such things have nodes of their own."""
     notes_writers = any(change["writer"] for change in topology.changes)
     return nodes if notes_writers else ()
 
