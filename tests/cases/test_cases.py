@@ -19,7 +19,10 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
+import cloud_cases
 import pytest
+import real_neutron
+import recorded_cloud
 import yaml
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.sources import sections
@@ -50,6 +53,10 @@ def test_case(name: str, tmp_path: Path, fleets: Fleets) -> None:
         wrong = _parsed(directory, case)
     elif case["base"] == "shell":
         wrong = _run_in_shell(directory, case, tmp_path)
+    elif "trace" in case:
+        wrong = _traced(case)
+    elif case["base"] == "cloud":
+        wrong = _differences(case["expect"], pipeline.diagnose(cloud_cases.write_record(case, tmp_path)))
     else:
         wrong = _diagnosed(directory, case, tmp_path, fleets)
     assert not wrong, "\n".join([case["about"], *wrong])
@@ -177,9 +184,26 @@ def _differences(expect: dict[str, Any], told: dict[str, Any]) -> list[str]:
             wrong.append(f"{name}: {sorted(found) or 'none'}, not {expect[name] or 'none'}")
     if len(told["causes"]) > expect.get("most_causes", 99):
         wrong.append(f"{len(told['causes'])} causes, not {expect['most_causes']}")
-    wrong += [f"nobody says {word!r}" for word in expect.get("says", ()) if word not in said]
-    wrong += [f"somebody says {word!r}" for word in expect.get("never_says", ()) if word in said]
+    wrong += _wrong_words(expect, said)
     return wrong + ([said[:4000]] if wrong else [])
+
+
+def _wrong_words(expect: dict[str, Any], said: str) -> list[str]:
+    wrong = [f"nobody says {word!r}" for word in expect.get("says", ()) if word not in said]
+    wrong += [f"somebody says {word!r}" for word in expect.get("never_says", ()) if word in said]
+    if "says_any" in expect and not any(word.lower() in said.lower() for word in expect["says_any"]):
+        wrong.append(f"nobody says any of {expect['says_any']}")
+    return wrong
+
+
+def _traced(case: dict[str, Any]) -> list[str]:
+    """What the virtual topology has to say in a trace."""
+    asked = case["trace"]
+    topology = recorded_cloud.topology_of(cloud_cases.listings(case))
+    answer = real_neutron.ask(topology, asked["from"], asked["to"], asked["service"])
+    said = f"{answer.summary}. {answer.round_trip.decision.fix if answer.round_trip.decision else ''}"
+    wrong = _wrong_words(case["expect"], said)
+    return wrong + ([said] if wrong else [])
 
 
 def _same(found: set[str], wanted: list[Any]) -> bool:

@@ -22,16 +22,22 @@ from urllib.parse import parse_qs, urlsplit
 import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import trace
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import reachability
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.index import VirtualTopology
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import Traffic, build_question
 from recorded_cloud import Listings
 
 FOLDER = Path(__file__).resolve().parent / "neutron-real"
 TRUTH = json.loads((FOLDER / "truth.json").read_text())
 CONNECTIONS = json.loads((FOLDER / "connections.json").read_text())
+_PROTOCOLS = {"icmp": 1, "tcp": 6, "udp": 17}
 
 
 class Cloud(NamedTuple):
-    """The listings of both sides, by path. A test may change them."""
+    """The listings of both sides, by path. A test may change them. Without Neutron's, it was not asked."""
 
     midonet: Listings
     neutron: Listings
@@ -41,6 +47,14 @@ def cloud(case: str = "healthy") -> Cloud:
     healthy, changes = (json.loads(lzma.decompress((FOLDER / f"{name}.json.xz").read_bytes())) for name in ("healthy", case))
     sides = ({**healthy[side], **changes.get(side, {})} for side in Cloud._fields)
     return Cloud(*({path: body for path, body in side.items() if body is not None} for side in sides))
+
+
+def ask(topology: VirtualTopology, source: str, destination: str, service: str) -> reachability.Answer:
+    """A question as a user writes it."""
+    protocol, _slash, port = service.partition("/")
+    traffic = Traffic(Service(_PROTOCOLS[protocol], int(port) if port else None))
+    ends = (trace.resolve_endpoint(topology.facts, name) for name in (source, destination))
+    return reachability.ask(topology, build_question(topology, *ends, traffic))
 
 
 class NeutronStandIn:
@@ -86,6 +100,8 @@ def write_record(listings: Cloud, path: Path) -> Record:
     for host in hosts:
         record.write_answer(host["name"], groups[host["name"]], 1, "complete", "", _host_outputs(listings, host["id"]), generation="v5")
     record.write_answer("api1", ["api"], 1, "complete", "", recorded_cloud.outputs_of(listings.midonet), generation="v5")
+    if not listings.neutron:
+        return record
     lists = Output("topology.neutron", 2, exit_code=0, stdout=f"{neutron_lists(listings.neutron)}### changing\n")
     record.write_answer("api1", ["api"], 2, "complete", "", Pseudonymiser(b"key").scrub_all([lists], recorded_cloud.COMMANDS, 30))
     return record
@@ -94,9 +110,11 @@ def write_record(listings: Cloud, path: Path) -> Record:
 def _host_outputs(listings: Cloud, host_id: str) -> list[Output]:
     """Nova has made the tap of each VM whose port Neutron binds to the host, whether MidoNet knows of it or not."""
     name = next(host["name"] for host in listings.midonet["/hosts"] if host["id"] == host_id)
-    bound = [port["interfaceName"] for port in listings.midonet["/ports"] if port.get("hostId") == host_id]
-    vm_ports = [port for port in listings.neutron["/v2.0/ports"]["ports"] if port["device_owner"].startswith("compute:")]
-    taps = [f"tap{port['id'][:11]}" for port in vm_ports if port["binding:host_id"] == name]
+    bound = [port["interfaceName"] for port in listings.midonet["/ports"] if port.get("hostId") == host_id and port["active"]]
+    known = {port["id"] for port in listings.midonet["/ports"]}
+    unknown = [port for port in listings.neutron.get("/v2.0/ports", {}).get("ports", ()) if port["id"] not in known]
+    vm_ports = [port for port in unknown if str(port["device_owner"]).startswith("compute:")]
+    taps = [f"tap{port['id'][:11]}" for port in vm_ports if port.get("binding:host_id") == name]
     links = [
         f"{index}: {link}: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1500 qdisc noqueue master midonet state UP mode DEFAULT\n"
         f"    link/ether 02:00:00:00:00:{index:02x} brd ff:ff:ff:ff:ff:ff\n"

@@ -23,6 +23,7 @@ ROLES = Path(__file__).resolve().parents[2] / "roles"
 COMMANDS = load_commands([ROLES / role / "commands.yml" for role in ("topology", "api")])
 
 Listings = dict[str, Any]  # path → body
+NOT_FOUND = 404  # in place of a body
 
 
 def listings(variant: str = "healthy", folder: Path = RECORDED) -> Listings:
@@ -34,9 +35,14 @@ def listings(variant: str = "healthy", folder: Path = RECORDED) -> Listings:
 
 def as_output(bodies: Mapping[str, Any]) -> str:
     """As the collector prints responses. A body that is a string stands as it is."""
-    texts = {path: body if isinstance(body, str) else json.dumps(body, separators=(",", ":")) for path, body in bodies.items()}
-    responses = [f"### {path}\nHTTP/1.1 200 OK\nContent-Type: application/json\n\n{text}\n" for path, text in texts.items()]
-    return "### login\nHTTP/1.1 200 OK\n" + "".join(responses)
+    return "### login\nHTTP/1.1 200 OK\n" + "".join(f"### {path}\n{_response(body)}\n" for path, body in bodies.items())
+
+
+def _response(body: Any) -> str:
+    if body == NOT_FOUND:
+        return 'HTTP/1.1 404 Not Found\nContent-Type: application/json\n\n{"message":"The resource was not found.","code":404}'
+    text = body if isinstance(body, str) else json.dumps(body, separators=(",", ":"))
+    return f"HTTP/1.1 200 OK\nContent-Type: application/json\n\n{text}"
 
 
 def outputs_of(bodies: Listings) -> list[Output]:

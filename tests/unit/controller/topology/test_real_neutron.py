@@ -11,15 +11,12 @@ from pathlib import Path
 import pytest
 import real_neutron
 import recorded_cloud
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import fleet, pipeline, trace
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import fleet, pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.host_facts import facts_of
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit, reachability
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.index import VirtualTopology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import Reachability
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import Traffic, build_question
 
-PROTOCOLS = {"icmp": 1, "tcp": 6, "udp": 17}
 NOT_COMPARED = {"route-added": "routers are not compared", "pair-added": "address pairs are not compared"}
 
 
@@ -29,10 +26,7 @@ def healthy() -> VirtualTopology:
 
 
 def ask(source: str, destination: str, service: str) -> reachability.Answer:
-    protocol, _slash, port = service.partition("/")
-    traffic = Traffic(Service(PROTOCOLS[protocol], int(port) if port else None))
-    ends = (trace.resolve_endpoint(healthy().facts, name) for name in (source, destination))
-    return reachability.ask(healthy(), build_question(healthy(), *ends, traffic))
+    return real_neutron.ask(healthy(), source, destination, service)
 
 
 def problems(cloud: real_neutron.Cloud, path: Path) -> list[str]:
