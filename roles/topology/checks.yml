@@ -155,9 +155,9 @@ checks:
     subjects: fleet.topology_problems
     subject: {kind: object, name: name, key: key}
     none_reason: MidoNet's copy of Neutron's objects was not read, or there is none
-    where: kind in ['not_made', 'too_open']
-    fails_when: problem != '' and len(vm_ports) > 0 and kind == 'not_made'
-    warns_when: problem != '' and len(vm_ports) > 0
+    where: kind in ['not_made', 'too_open', 'drift']
+    fails_when: problem != '' and len(vm_ports) > 0 and kind != 'drift'
+    warns_when: problem != '' and kind == 'drift'
     info_when: problem != ''
     message: *with_vms
     remedy: "{fix:remedy}"
@@ -168,6 +168,21 @@ checks:
         join: all
         because: Agents log each packet that meets the broken object.
         when: [{effect: signature, in: [address_group_missing, dhcp_beside_ipv6]}]
+
+  - id: topology.promises
+    label: broken promises of the topology
+    asserts: >-
+      In the simulation, running VMs reach their neighbours, metadata and the outside as their security groups allow, and each floating IP is
+      announced and reached from each uplink.
+    subjects: fleet.topology_problems
+    subject: {kind: object, name: name, key: key}
+    where: kind in ['broken', 'not_simulated']
+    fails_when: problem != '' and kind == 'broken'
+    info_when: problem != ''
+    message: *with_vms
+    remedy: "{fix:remedy}"
+    volatile: [changed]
+    proof: {run: 'midonet-cli -e {cli_query}', output: topology.rules, line: '{key}'}
 
   - id: topology.disabled
     label: disabled routers and networks
@@ -185,7 +200,7 @@ checks:
 
   - id: topology.dead_ends
     label: routes that lead nowhere
-    asserts: The next hops of routers and of DHCP's routes exist, and load balancers have members.
+    asserts: The next hops of routers and of DHCP's routes exist, and so do the members of load balancers and the service containers.
     subjects: fleet.topology_problems
     subject: {kind: object, name: name, key: key}
     where: kind in ['dead_end', 'choice']

@@ -36,8 +36,9 @@ COMMANDS = (LISTS, "topology.host_bindings", "topology.subnets", _MACHINES, RULE
 
 OK = 200
 UNAUTHORIZED = 401
+NOT_FOUND = 404
 # Statuses for a list that this release does not have. A rejected media type (406) is a gap.
-_NO_SUCH_LIST = (404, 405)
+_NO_SUCH_LIST = (NOT_FOUND, 405)
 # Details are requested for at most this many objects of each kind.
 _MOST_DETAILS = 100
 _LONGEST_HEAD = 65536
@@ -82,9 +83,9 @@ class Responses:
         """The response to a path, or to "login"; None if it was not requested."""
         return self._by_path.get(path)
 
-    def answered_ids(self, path_pattern: str) -> List[str]:
-        """The pattern's first group in each path that was answered successfully."""
-        matches = [re.fullmatch(path_pattern, path) for path, response in self._by_path.items() if response.status == OK]
+    def answered_ids(self, path_pattern: str, status: int = OK) -> List[str]:
+        """The pattern's first group in each path that was answered with this status."""
+        matches = [re.fullmatch(path_pattern, path) for path, response in self._by_path.items() if response.status == status]
         return [match[1] for match in matches if match]
 
     def read_object(self, path: str, parse: Parser[T]) -> Optional[T]:

@@ -261,6 +261,7 @@ class Topology(TypedDict):
     ]
     rules: Annotated[list[rest_chains.Rule] | None, "Chain rules; null if not requested."]
     group_members: Annotated[list[rest_groups.Member] | None, "Members of address groups and port groups; null if not requested."]
+    missing_groups: Annotated[list[str] | None, "UUIDs of the groups that rules name and the API did not find; null if there are none."]
     load_balancers: Annotated[Balancers | None, "Null unless all four lists were read."]
     complete_lists: Annotated[
         list[str] | None,
@@ -307,6 +308,7 @@ GROUPS = ("api",)
 
 _HOST_BINDINGS_PATH = r"/hosts/(?P<host>[^/]+)/ports"
 _LEASES_PATH = r"/bridges/(?P<bridge>[^/]+)/dhcp/(?P<subnet>[^/]+)/hosts"
+_MEMBERS_PATH = r"/(?:ip_addr|port)_groups/(?P<group>[^/]+)/(?:ip_addrs|ports)"
 # The path in 5.x, then the one up to 2015.06.
 _BGP_PEERS_PATH = r"/(?:routers/(?P<router>[^/]+)/bgp_peers|ports/(?P<port>[^/]+)/bgps)"
 _BGP_NETWORKS_PATH = r"/(?:routers/(?P<router>[^/]+)/bgp_networks|bgps/(?P<peer>[^/]+)/ad_routes)"
@@ -435,7 +437,8 @@ def _read_lists(evidence: Evidence, responses: Responses) -> Topology:
         leases=cast("list[Lease] | None", read(_LEASES_PATH, rest_bridges.parse_leases)),
         table_entries=read(r"/bridges/(?P<bridge>[^/]+)/(?:mac|arp)_table", rest_bridges.parse_tables),
         rules=read(r"/chains/(?P<chain>[^/]+)/rules", rest_chains.parse_rules),
-        group_members=read(r"/(?:ip_addr|port)_groups/(?P<group>[^/]+)/(?:ip_addrs|ports)", rest_groups.parse),
+        group_members=read(_MEMBERS_PATH, rest_groups.parse),
+        missing_groups=responses.answered_ids(_MEMBERS_PATH, _rest.NOT_FOUND) or None,
         load_balancers=_read_balancers(responses),
         complete_lists=responses.complete_paths or None,  # last, because reading adds to it
         test_chains=convert_each(_chain, responses.test_objects.get("/chains")),

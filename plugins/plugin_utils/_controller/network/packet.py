@@ -24,6 +24,7 @@ ARP_REPLY = 2
 ECHO_REPLY = 0
 ECHO_REQUEST = 8
 _ICMP_ERRORS = (3, 11, 12)
+_CLIENT_PORT = 49152
 
 BROADCAST_MAC = "ff:ff:ff:ff:ff:ff"
 BROADCAST_ADDRESS = "255.255.255.255"
@@ -127,6 +128,13 @@ class Packet:
     def arp_reply(self, mac: str) -> Packet:
         """The answer to this ARP request."""
         return replace(self.reply(), source_mac=mac, ether_type=ARP, protocol=ARP_REPLY)
+
+
+def first_packet(source_mac: str, destination_mac: str, source: str, destination: str, service: tuple[int | None, int | None]) -> Packet:
+    """The packet with which a client opens a connection to a Service: a ping unless that has a protocol."""
+    protocol, port = service[0] or ICMP, service[1] or 0
+    ports = {ICMP: (ECHO_REQUEST, 0), TCP: (_CLIENT_PORT, port), UDP: (_CLIENT_PORT, port)}.get(protocol, (0, 0))
+    return Packet(source_mac, destination_mac, source, destination, protocol, *ports, icmp_id=1)
 
 
 def is_multicast_mac(mac: str) -> bool:

@@ -8,10 +8,10 @@ import re
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping
 from functools import cached_property
-from typing import TypeVar
+from typing import Any, TypeVar
 
 from ....module_utils._host.facts._nsdb.listings import Change
-from ....module_utils._host.facts.topology import Balancers, Lease, NeutronCopy, NeutronPort, Port, Router, Topology
+from ....module_utils._host.facts.topology import Balancers, Lease, NeutronCopy, NeutronPort, NeutronRouter, Port, Router, Topology
 from ....module_utils._host.parsers._parsed import blank
 from ....module_utils._host.parsers.neutron_list import FloatingAddress
 from ....module_utils._host.parsers.neutron_list import Rule as GroupRule
@@ -20,7 +20,7 @@ from ....module_utils._host.parsers.rest_balancers import Part as BalancerPart
 from ....module_utils._host.parsers.rest_bridges import Bridge, Subnet
 from ....module_utils._host.parsers.rest_chains import Rule
 from ....module_utils._host.parsers.rest_routers import Route
-from ..network.prefixes import contains, network
+from ..network.prefixes import contains, is_ipv4, network
 
 __all__ = [
     "BalancerPart",
@@ -30,6 +30,7 @@ __all__ = [
     "GroupRule",
     "Lease",
     "NeutronPort",
+    "NeutronRouter",
     "NeutronSubnet",
     "NotSimulated",
     "Port",
@@ -42,7 +43,9 @@ __all__ = [
     "is_active",
     "is_bound",
     "is_neutrons_own",
+    "is_uplink",
     "may_use",
+    "named_groups",
 ]
 
 T = TypeVar("T")
@@ -79,6 +82,11 @@ def is_active(port: Port) -> bool:
     return is_bound(port) and port["active"] is not False
 
 
+def is_uplink(port: Port) -> bool:
+    """The port of a service container is bound too, but leads nowhere."""
+    return port["kind"] == "router" and is_bound(port) and not port["container"]
+
+
 def is_neutrons_own(port: NeutronPort | None) -> bool:
     """Whether a port belongs to DHCP, a router or a load balancer rather than to a VM."""
     return port is not None and str(port["kind"]).startswith(("network:", "neutron:"))
@@ -86,7 +94,13 @@ def is_neutrons_own(port: NeutronPort | None) -> bool:
 
 def may_use(port: NeutronPort, address: str) -> bool:
     """Whether Neutron gave a port this address, or allows it as a pair. Raises MalformedAddress."""
-    return address in (port["addresses"] or ()) or any(contains(prefix, address) for prefix in port["address_pairs"])
+    return address in (port["addresses"] or ()) or any(contains(prefix, address) for prefix in port["address_pairs"] or ())
+
+
+def named_groups(rule: Rule) -> list[str]:
+    """The address groups and port groups that a rule refers to."""
+    fields = (rule["source_group"], rule["destination_group"], rule["port_group"], rule["in_port_group"], rule["out_port_group"])
+    return list(filter(None, fields))
 
 
 class VirtualTopology:
@@ -110,6 +124,8 @@ class VirtualTopology:
         self._routes = group_by(facts["routes"], lambda route: route["router"])
         self._subnets = group_by(facts["subnets"], lambda subnet: subnet["bridge"])
         self._missing_chains: dict[str, list[str]] = {}
+        self.fields_of_rules: dict[int, tuple[Rule, dict[str, Any]]] = {}  # the simulation's cache
+        self._missing_groups: dict[str, list[str]] = {}
 
     @cached_property
     def _rules(self) -> dict[str, list[Rule]]:
@@ -149,6 +165,41 @@ class VirtualTopology:
     def _router_ports_by_bridge(self) -> dict[str, list[Port]]:
         linked = [port for port in self.ports.values() if port["kind"] == "router" and self.peer(port)]
         return group_by(linked, lambda port: self.port(port["peer"])["device"])
+
+    def router_port_with(self, bridge: str, address: str | None) -> Port | None:
+        """The router port on a bridge that has this IP or MAC address. Raises NotSimulated."""
+        self._require("/ports", "the list of ports")
+        return self._router_ports_by_address.get((bridge, address))
+
+    @cached_property
+    def _router_ports_by_address(self) -> dict[tuple[str, str | None], Port]:
+        by_address: dict[tuple[str, str | None], Port] = {}
+        for bridge, ports in self._router_ports_by_bridge.items():
+            for port in ports:
+                for address in filter(None, (port["address"], port["mac"])):
+                    by_address.setdefault((bridge, address), port)
+        return by_address
+
+    @cached_property
+    def uplinks(self) -> dict[str, list[Port]]:
+        """By router."""
+        return group_by(filter(is_uplink, self.ports.values()), lambda port: port["device"])
+
+    def known_rules(self, chain: str) -> list[Rule]:
+        """Like rules(), as far as they were read."""
+        return self._rules.get(chain, [])
+
+    def known_ports(self, device: str) -> list[Port]:
+        """Like ports_of(), as far as they were read."""
+        return self._ports.get(device, [])
+
+    def known_addresses(self, group: str) -> list[str]:
+        """The IPv4 addresses in a group, as far as they were read."""
+        return list(filter(is_ipv4, self._members.get(group, ())))
+
+    def known_routes(self, router: str) -> list[Route]:
+        """Like routes(), as far as they were read."""
+        return self._routes.get(router, [])
 
     def rules(self, chain: str) -> list[Rule]:
         """In the order in which they run. Raises NotSimulated."""
@@ -229,6 +280,32 @@ class VirtualTopology:
         return self.facts["load_balancers"]
 
     @cached_property
+    def pool_routers(self) -> dict[str, str]:
+        """By pool, the router of its load balancer."""
+        parts = self.facts["load_balancers"]
+        routers = {router["load_balancer"]: router["id"] for router in self.routers.values() if router["load_balancer"]}
+        pools = parts["pools"] if parts else []
+        return {pool["id"]: routers[pool["balancer"]] for pool in pools if pool["balancer"] in routers}
+
+    @cached_property
+    def floating_ips(self) -> dict[str, list[FloatingAddress]]:
+        """Neutron's floating IPs by port."""
+        return group_by(self.neutron["floating_ips"], lambda floating: floating["port"])
+
+    @cached_property
+    def neutron_subnets(self) -> dict[str, list[NeutronSubnet]]:
+        """By network."""
+        return group_by(self.neutron["subnets"], lambda subnet: subnet["network"])
+
+    @cached_property
+    def neutron_routers(self) -> dict[str, NeutronRouter]:
+        return {router["id"]: router for router in self.neutron["routers"] or ()}
+
+    @cached_property
+    def group_names(self) -> dict[str, str | None]:
+        return {group["id"]: group["name"] for group in self.neutron["security_groups"] or ()}
+
+    @cached_property
     def group_rules(self) -> dict[str, list[GroupRule]]:
         """Neutron's rules by security group."""
         return group_by(self.neutron["security_group_rules"], lambda rule: rule["group"])
@@ -241,6 +318,16 @@ class VirtualTopology:
             for group in port["security_groups"] or ():
                 members.setdefault(group, []).append(port)
         return members
+
+    @cached_property
+    def group_addresses(self) -> dict[str, set[str]]:
+        """The fixed addresses of Neutron's ports, by security group."""
+        return {group: {address for port in ports for address in port["addresses"] or ()} for group, ports in self.group_ports.items()}
+
+    @cached_property
+    def external_networks(self) -> set[str | None]:
+        """Those on which Neutron's routers have their gateways."""
+        return {port["network"] for port in self.neutron_ports.values() if port["kind"] == "network:router_gateway"}
 
     def chain_owner(self, chain: str | None) -> tuple[str, str]:
         """A chain's role, such as OS_SG_INGRESS, and the UUID of the object that it was made for. Both are empty for other chains."""
@@ -283,7 +370,7 @@ class VirtualTopology:
     def is_missing_group(self, group: str) -> bool:
         """Whether an address group or port group is known not to exist."""
         exists = self.was_read(f"/ip_addr_groups/{group}/ip_addrs") or self.was_read(f"/port_groups/{group}/ports")
-        return not exists and self._is_absent_from_nsdb(group)
+        return not exists and (group in (self.facts.get("missing_groups") or ()) or self._is_absent_from_nsdb(group))
 
     def is_missing_device(self, device: str) -> bool:
         """Whether a bridge or router is known not to exist."""
@@ -312,6 +399,10 @@ class VirtualTopology:
             reached.update(dict.fromkeys(targets))
         return list(reached)
 
+    def rules_reached(self, chains: Iterable[str | None]) -> list[Rule]:
+        """The rules of these chains and of all that they jump to, as far as they were read."""
+        return [rule for chain in self.reachable_chains(filter(None, chains)) for rule in self.known_rules(chain)]
+
     def missing_chains(self, device: str) -> list[str]:
         """The chains that an agent needs to load a device with all its ports, and that do not exist."""
         if device not in self._missing_chains:
@@ -319,15 +410,25 @@ class VirtualTopology:
         return self._missing_chains[device]
 
     def _find_missing_chains(self, device: str) -> list[str]:
+        missing = list(filter(self.is_missing, self._chains_to_load(device)))
+        presumed = (name for port in self._ports.get(device, ()) for name in self._missing_group_chains(port))
+        return missing or list(dict.fromkeys(presumed))
+
+    def missing_groups(self, device: str) -> list[str]:
+        """Like missing_chains(), for the groups that any rule of those chains names, whether a packet gets as far as that rule or not."""
+        if device not in self._missing_groups:
+            rules = (rule for chain in self._chains_to_load(device) for rule in self.known_rules(chain))
+            named = dict.fromkeys(group for rule in rules for group in named_groups(rule))
+            self._missing_groups[device] = list(filter(self.is_missing_group, named))
+        return self._missing_groups[device]
+
+    def _chains_to_load(self, device: str) -> list[str]:
         filters = self.filters_of(device)
-        presumed = []
         for port in self._ports.get(device, ()):
             # A port that is being deleted loses its binding first. Its chains may be gone by the time that they are listed.
             is_in_use = port["peer"] or is_active(port)
             filters += [chain for chain in _filters(port) if is_in_use or chain in self.chain_names]
-            presumed += self._missing_group_chains(port)
-        missing = [chain for chain in self.reachable_chains(filters) if self.is_missing(chain)]
-        return missing or list(dict.fromkeys(presumed))
+        return self.reachable_chains(filters)
 
     def _missing_group_chains(self, port: Port) -> list[str]:
         """Names of the chains that a port's unread filters must jump to, and that are gone. Deleting a chain leaves the jumps to it."""

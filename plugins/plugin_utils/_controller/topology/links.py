@@ -10,16 +10,16 @@ from contextlib import suppress
 
 from ..network.endpoint import Endpoint
 from ..network.prefixes import MalformedAddress, contains
-from .index import FloatingAddress, NeutronSubnet, Port, VirtualTopology, is_bound
+from .index import FloatingAddress, NeutronSubnet, Port, VirtualTopology
 
 
 def floating_ips(topology: VirtualTopology, port_id: str | None) -> list[FloatingAddress]:
-    return [floating for floating in topology.neutron["floating_ips"] or () if floating["port"] == port_id]
+    return topology.floating_ips.get(port_id, []) if port_id else []
 
 
 def subnet_of(topology: VirtualTopology, bridge: str | None, address: str | None) -> NeutronSubnet | None:
     """Neutron's subnet of a network that holds an address."""
-    subnets = [subnet for subnet in topology.neutron["subnets"] or () if subnet["network"] == bridge]
+    subnets = topology.neutron_subnets.get(bridge or "", ())
     with suppress(MalformedAddress):
         return next((subnet for subnet in subnets if contains(str(subnet["prefix"]), str(address))), None)
     return None
@@ -27,8 +27,8 @@ def subnet_of(topology: VirtualTopology, bridge: str | None, address: str | None
 
 def external_network(topology: VirtualTopology) -> str:
     """For commands: the network on which all Neutron routers have their gateways, or a placeholder if there is a choice."""
-    networks = {port["network"] for port in topology.neutron_ports.values() if port["kind"] == "network:router_gateway"}
-    return str(networks.pop()) if len(networks) == 1 else "NETWORK"
+    networks = topology.external_networks
+    return str(next(iter(networks))) if len(networks) == 1 else "NETWORK"
 
 
 def device_of(topology: VirtualTopology, end: Endpoint) -> str | None:
@@ -55,15 +55,10 @@ def _nearest_first(topology: VirtualTopology, start: str) -> Iterator[str]:
                 pending.append(neighbour)
 
 
-def is_uplink(port: Port) -> bool:
-    """The port of a service container is bound too, but leads nowhere."""
-    return port["kind"] == "router" and is_bound(port) and not port["container"]
-
-
 def nearest_uplinks(topology: VirtualTopology, device: str | None) -> list[Port]:
     """The uplinks of the nearest router that has any; all uplinks if no link leads to one. Raises NotSimulated."""
-    for reached in _nearest_first(topology, device or ""):
-        uplinks = list(filter(is_uplink, topology.ports_of(reached)))
-        if uplinks:
-            return uplinks
-    return list(filter(is_uplink, topology.ports.values()))
+    # With one such router there is nothing to search for.
+    for reached in _nearest_first(topology, device or "") if len(topology.uplinks) > 1 else ():
+        if reached in topology.uplinks:
+            return topology.uplinks[reached]
+    return [uplink for uplinks in topology.uplinks.values() for uplink in uplinks]

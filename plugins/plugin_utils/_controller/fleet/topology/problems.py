@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable
 from typing import Annotated, Literal, TypedDict
 
-from ...topology import audit
+from ...topology import audit, promises
 from ...topology.explain import changes, names
 from ...topology.index import VirtualTopology
 from ..builders import fleet_fact, intermediate
@@ -15,11 +15,15 @@ from ..entry import Built, Entry, about
 from ..hosts import Host
 from ..index import Fleet, index_hosts
 
-Kind = Literal["missing_chain", "not_made", "too_open", "disabled", "dead_end", "choice"]
+Kind = Literal["missing_chain", "not_made", "too_open", "drift", "broken", "disabled", "dead_end", "choice", "not_simulated"]
 
 
 class TopologyProblem(TypedDict):
-    kind: Annotated[Kind, "not_made: MidoNet lacks what Neutron asked for; too_open: it lets more pass; choice: a tenant's own."]
+    kind: Annotated[
+        Kind,
+        "not_made: MidoNet lacks what Neutron asked for; too_open: it lets more pass; drift: it differs, which hurts no VM; "
+        "broken: something else stops what Neutron promised; choice: a tenant's or the operator's own.",
+    ]
     name: Annotated[str, "The kind of object and its name."]
     key: Annotated[str, "UUID of the object; empty in the entry that stands for a kind without problems."]
     problem: Annotated[str | None, "What is wrong; empty if nothing of this kind is, null if that is unknown."]
@@ -114,11 +118,11 @@ def _about_missing_ports(fleet: Fleet) -> Entry:
 
 
 def _entries(fleet: Fleet, topology: VirtualTopology) -> list[TopologyProblem]:
-    problems = audit.problems(topology)
+    problems = promises.problems(topology)
     entries = [_entry(topology, problem) for problem in problems]
-    clear = set(audit.Kind) - {problem.kind for problem in problems}
+    clear = set(audit.Kind) - {audit.Kind.NOT_SIMULATED} - {problem.kind for problem in problems}
     if not topology.neutron_ports and topology.was_read("/ports"):
-        clear -= {audit.Kind.NOT_MADE, audit.Kind.TOO_OPEN}  # there is nothing to compare with
+        clear -= {audit.Kind.NOT_MADE, audit.Kind.TOO_OPEN, audit.Kind.DRIFT}  # there is nothing to compare with
     reason = _why_unknown(fleet, topology)
     return entries + [_no_problem(kind.value, reason) for kind in audit.Kind if kind in clear]
 

@@ -13,7 +13,7 @@ from typing import Any
 
 from ...network.prefixes import MalformedAddress
 from ..index import NotSimulated, VirtualTopology
-from . import groups, networks, routers
+from . import groups, leftovers, networks, routers
 from .cloud import Cloud, Kind, Problem
 
 __all__ = ["Kind", "Problem", "problems"]
@@ -44,6 +44,10 @@ def problems(topology: VirtualTopology) -> list[Problem]:
         (routers.gateway, neutron["routers"]),
         (routers.extra_routes, neutron["routers"]),
         (routers.floating_ip, associated),
+        (leftovers.translations, neutron["routers"]),
+        (leftovers.routers, topology.routers),
+        (leftovers.ports, topology.ports.values()),
+        (leftovers.enabled, (*topology.neutron_ports.values(), *(neutron["routers"] or ()), *(neutron["networks"] or ()))),
         (routers.dead_ends, topology.routers),
         (routers.empty_pools, topology.routers.values()),
     ]

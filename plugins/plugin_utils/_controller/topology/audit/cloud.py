@@ -20,9 +20,12 @@ class Kind(Enum):
     MISSING_CHAIN = "missing_chain"  # or another object that agents need to load a device
     NOT_MADE = "not_made"  # Neutron asked for it, and MidoNet lacks it or has something else
     TOO_OPEN = "too_open"  # MidoNet lets more pass than Neutron asked for
+    DRIFT = "drift"  # MidoNet differs from Neutron, and no running VM is the worse for it
+    BROKEN = "broken"  # something that Neutron did not ask for stops what it promised
     DISABLED = "disabled"
     DEAD_END = "dead_end"
     CHOICE = "choice"  # a tenant's
+    NOT_SIMULATED = "not_simulated"
 
 
 @dataclass(frozen=True)
@@ -36,6 +39,7 @@ class Problem:
     prefixes   it sends packets from or to these networks astray; empty if the simulation names it directly
     cli_query  the words with which midonet-cli shows it; empty if it cannot
     nodes      UUIDs of the objects whose last change may have brought it about
+    suspect    UUID of the rule, group or port, if it is a fault only where it changes what passes a VM's filter
     """
 
     kind: Kind
@@ -47,6 +51,7 @@ class Problem:
     prefixes: Sequence[str | None] = ()
     cli_query: Sequence[str] = ()
     nodes: Sequence[str | None] = ()
+    suspect: str | None = None
 
     @classmethod
     def of(cls, decision: Decision, vms: Sequence[str], otherwise: Kind = Kind.NOT_MADE) -> Problem:
@@ -64,6 +69,7 @@ class Cloud:
         self._running_ids = {port["id"] for port in self.running}
         self._on_bridge = group_by(self.running, lambda port: port["device"])
         self.gateway_ports = {router["id"]: router["gateway_port"] for router in topology.neutron["routers"] or ()}
+        self.floating_ips = {floating["address"]: floating for floating in topology.neutron["floating_ips"] or ()}
         self.static_nat: dict[str, set[tuple[str, str | None, str | None]]] = {}  # by router; a cache
 
     def _has_running_vm(self, port: Port) -> bool:
@@ -139,16 +145,17 @@ class Cloud:
 
         Raises NotSimulated or MalformedAddress.
         """
-        if any(port["address"] == address for port in self.topology.router_ports_on(bridge)):
+        topology = self.topology
+        if topology.router_port_with(bridge, address):
             return ""
-        bound = {port["id"] for port in self.topology.ports_of(bridge) if is_active(port)}
+        bound = {port["id"] for port in topology.ports_of(bridge) if is_active(port)}
         # A physical network or a VTEP is bound to this bridge, or it is not Neutron's.
-        if not bound or not bound <= self.topology.neutron_ports.keys():
+        if not self.neutron_ports_on(bridge) or not bound <= topology.neutron_ports.keys():
             return ""
         holders = [port for port in self.neutron_ports_on(bridge) if may_use(port, address)]
         if not holders:
             return "which no port has"
-        if any(port["id"] in bound or self._is_linked(port["id"]) for port in holders):
+        if any(port["id"] in bound or self._is_linked(port["id"]) or port["kind"] == "network:remote_site" for port in holders):
             return ""
         return f"whose port {holders[0]['name'] or holders[0]['id']} is not active"
 

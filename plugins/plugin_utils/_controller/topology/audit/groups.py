@@ -11,8 +11,8 @@ from ..explain import api_repairs, drops, names, security_groups
 from ..explain.api_repairs import SECURITY_GROUP_RULES, rebuild
 from ..explain.changes import listed_in
 from ..explain.names import Named
-from ..explain.remedies import midonet_cli, remedy, resend, rules_query
-from ..index import Port, Rule, VirtualTopology
+from ..explain.remedies import delete_rules, midonet_cli, remedy, resend, rules_query
+from ..index import GroupRule, Port, Rule, VirtualTopology, named_groups
 from ..links import floating_ips
 from .cloud import Cloud, Kind, Problem
 
@@ -40,16 +40,23 @@ def missing_groups(cloud: Cloud, rules: Sequence[Rule]) -> Iterator[Problem]:
     topology = cloud.topology
     chains_by_group: dict[str, set[str | None]] = {}
     for rule in rules:
-        named = (rule["source_group"], rule["destination_group"], rule["port_group"], rule["in_port_group"], rule["out_port_group"])
-        for group in filter(None, named):
+        for group in named_groups(rule):
             chains_by_group.setdefault(group, set()).add(rule["chain"])
     for group in filter(topology.is_missing_group, chains_by_group):
         chains = chains_by_group[group]
-        subject = names.group(topology, group) if topology.chain_for("OS_SG_INGRESS", group) else Named("group", group, group)
+        subject, fix = lost_group(topology, group)
         listed = names.listing(sorted({str(names.chain(topology, chain)) for chain in chains}))
         text = f"MidoNet's list of the members of {subject} is gone, so an agent cannot load the rules of {listed} that name it"
-        fix = "Do not restart any agent yet. Restore the group from a backup of ZooKeeper, or delete the rules that name it."
         yield Problem(Kind.MISSING_CHAIN, subject, text, fix, _filtered_by(cloud, chains), cli_query=rules_query(min(map(str, chains))))
+
+
+def lost_group(topology: VirtualTopology, group: str) -> tuple[Named, str]:
+    """The group that rules name in vain, and the fix. If its security group is gone too, the rules are left over."""
+    if topology.chain_for("OS_SG_INGRESS", group):
+        fix = "Do not restart any agent yet. Restore the group from a backup of ZooKeeper, or delete the rules that name it."
+        return names.group(topology, group), fix
+    naming = [rule for rule in topology.facts["rules"] or () if group in named_groups(rule)]
+    return Named("group", group, group), delete_rules(naming, "Do not restart any agent yet. Delete the rules that name it")
 
 
 def _filtered_by(cloud: Cloud, chains: set[str | None]) -> list[str]:
@@ -125,7 +132,14 @@ def missing_rules(cloud: Cloud, group: str) -> Iterator[Problem]:
         text = f"MidoNet lacks Neutron's rule {rule['id']} of {names.group(topology, group)} ({wanted})"
         subject = Named("security group rule", rule["id"], rule["id"])
         fix = restore_rule(topology, rule["id"])
-        yield Problem(Kind.NOT_MADE, subject, text, fix, _members(cloud, group), cli_query=rules_query(chain), nodes=[chain])
+        suspect = None if rule["ether_type"] == "ipv6" or not _is_simulated(rule) else rule["id"]
+        vms = _members(cloud, group)
+        yield Problem(Kind.NOT_MADE, subject, text, fix, vms, cli_query=rules_query(chain), nodes=[chain], suspect=suspect)
+
+
+def _is_simulated(rule: GroupRule) -> bool:
+    """Of ICMP only pings are."""
+    return bool(security_groups.services_of(rule))
 
 
 def restore_rule(topology: VirtualTopology, rule: str) -> str:
@@ -148,9 +162,9 @@ def foreign_rules(cloud: Cloud, group: str) -> Iterator[Problem]:
             kind = Kind.TOO_OPEN if rule["type"] == "accept" else Kind.NOT_MADE
             subject = names.group(topology, group)
             text = f"{subject} has a rule in MidoNet that Neutron does not know: {rule['type']} {names.conditions(topology, rule)}"
-            command = midonet_cli(("chain", chain, "delete", "rule", rule["id"]))
-            fix = remedy("Unless it was added on purpose, delete it: `{}` on an API host.", command)
-            yield Problem(kind, subject, text, fix, _members(cloud, group), cli_query=rules_query(chain), nodes=[rule["id"]])
+            fix = delete_rules([rule], "Unless it was added on purpose, delete it")
+            vms = _members(cloud, group)
+            yield Problem(kind, subject, text, fix, vms, cli_query=rules_query(chain), nodes=[rule["id"]], suspect=rule["id"])
 
 
 def remote_groups(topology: VirtualTopology) -> list[str]:
@@ -177,7 +191,7 @@ def missing_members(cloud: Cloud, group: str) -> Iterator[Problem]:
     fix = remedy("Add what is missing: `{}` on an API host.", midonet_cli(*additions))
     vms = list(dict.fromkeys(absent.values()))
     query = ("ip-address-group", group, "list", "ip")
-    yield Problem(Kind.NOT_MADE, subject, text, fix, vms, cli_query=query, nodes=listed_in(topology, group))
+    yield Problem(Kind.NOT_MADE, subject, text, fix, vms, cli_query=query, nodes=listed_in(topology, group), suspect=group)
 
 
 def port_filters(cloud: Cloud, port: Port) -> Iterator[Problem]:
@@ -190,7 +204,8 @@ def port_filters(cloud: Cloud, port: Port) -> Iterator[Problem]:
         chain = port[key]
         if chain is None:
             text = f"{subject} has no {direction} filter in MidoNet, so its security groups are not enforced"
-            yield Problem(Kind.TOO_OPEN, subject, text, _restore_filter(topology, port, direction), [port["id"]], nodes=[port["id"]])
+            fix = _restore_filter(topology, port, direction)
+            yield Problem(Kind.TOO_OPEN, subject, text, fix, [port["id"]], nodes=[port["id"]], suspect=port["id"])
             continue
         targets = {rule["jump_chain"] for rule in topology.rules(chain)}
         for group in security_groups.groups_of(topology, port["id"]):
@@ -198,7 +213,9 @@ def port_filters(cloud: Cloud, port: Port) -> Iterator[Problem]:
             if group_chain and group_chain not in targets:
                 text = f"{subject} is in {names.group(topology, group)}, but MidoNet does not apply the group's {direction} rules to it"
                 fix = resend("port", [port["id"]])
-                yield Problem(Kind.NOT_MADE, subject, text, fix, [port["id"]], cli_query=rules_query(chain), nodes=[chain])
+                yield Problem(
+                    Kind.NOT_MADE, subject, text, fix, [port["id"]], cli_query=rules_query(chain), nodes=[chain], suspect=port["id"]
+                )
 
 
 def _restore_filter(topology: VirtualTopology, port: Port, direction: str) -> str:
@@ -243,4 +260,5 @@ def _lost_port_rule(topology: VirtualTopology, port_id: str, chain: str, kind: K
     subject = names.port(topology, port_id)
     direction = "ingress" if topology.chain_owner(chain)[0] == "OS_PORT_OUTBOUND" else "egress"
     text = f"the {direction} filter of {subject} has lost the rule that {purpose}"
-    return Problem(kind, subject, text, resend("port", [port_id]), [port_id], cli_query=rules_query(chain), nodes=[chain])
+    suspect = port_id if kind is Kind.TOO_OPEN else None  # a filter is simulated with requests only
+    return Problem(kind, subject, text, resend("port", [port_id]), [port_id], cli_query=rules_query(chain), nodes=[chain], suspect=suspect)

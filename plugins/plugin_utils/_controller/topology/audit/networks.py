@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from ...network.packet import ARP, ARP_REQUEST, ECHO_REQUEST, ICMP, METADATA_ADDRESS, Packet
+from ...network.packet import METADATA_ADDRESS
 from ...network.prefixes import contains, is_ipv4, network
 from ..explain import api_repairs, drops, names
 from ..explain.api_repairs import Request, rebuild, repair
@@ -14,7 +14,6 @@ from ..explain.names import Named
 from ..explain.remedies import midonet_cli, remedy, resend, route_addition
 from ..index import Bridge, NeutronPort, NeutronSubnet, Port, Subnet, VirtualTopology, is_neutrons_own
 from ..links import subnet_of
-from ..simulation import Disposition, DropReason, simulate
 from ..simulation.dhcp import settings_for
 from .cloud import Cloud, Kind, Problem
 
@@ -201,13 +200,12 @@ def _dead_route(cloud: Cloud, subnet: Subnet, destination: str, next_hop: str, v
 
 
 def address_entries(cloud: Cloud, port: Port) -> Iterator[Problem]:
-    """A VM must be allowed to use its own address, and the bridge's tables must lead to it. Raises NotSimulated or MalformedAddress."""
+    """The bridge's tables must lead to a VM. Raises NotSimulated or MalformedAddress."""
     neutron_port = cloud.topology.neutron_ports.get(port["id"])
     if neutron_port is None or port["admin_up"] is False:
         return
     for address in filter(is_ipv4, neutron_port["addresses"] or ()):
         yield from _wrong_entries(cloud, port, str(neutron_port["mac"]), address)
-        yield from _cannot_send(cloud, port, str(neutron_port["mac"]), address)
 
 
 def _wrong_entries(cloud: Cloud, port: Port, mac: str, address: str) -> Iterator[Problem]:
@@ -229,20 +227,4 @@ def _wrong_entries(cloud: Cloud, port: Port, mac: str, address: str) -> Iterator
 
 
 def _is_shared(cloud: Cloud, bridge: str, address: str) -> bool:
-    return any(contains(prefix, address) for port in cloud.neutron_ports_on(bridge) for prefix in port["address_pairs"])
-
-
-def _cannot_send(cloud: Cloud, port: Port, mac: str, address: str) -> Iterator[Problem]:
-    """Neutron's rules never drop a VM's own ARP, and its anti-spoofing never drops the VM's own address."""
-    topology = cloud.topology
-    # Addressed to the VM itself, the probes end right behind the inbound filters.
-    arp = Packet(mac, mac, address, address, ARP_REQUEST, ether_type=ARP)
-    ping = Packet(mac, mac, address, address, ICMP, ECHO_REQUEST)
-    for probe in (arp, ping):
-        ending = simulate(topology, port["id"], probe)[-1].endings[0]
-        if ending.disposition is not Disposition.DROPPED or ending.reason is not DropReason.RULE or ending.rule is None:
-            continue
-        role, _owner = topology.chain_owner(ending.rule["chain"])
-        if probe is arp or role == "OS_PORT_ANTI_SPOOF":
-            yield Problem.of(drops.explain(topology, ending, ()), [port["id"]])
-            return
+    return any(contains(prefix, address) for port in cloud.neutron_ports_on(bridge) for prefix in port["address_pairs"] or ())

@@ -5,42 +5,34 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from functools import partial
 from typing import NamedTuple
 
 from .....module_utils._host.facts.topology import NeutronRouter
-from ...network.endpoint import outside
-from ...network.packet import METADATA_ADDRESS, TCP, Packet
+from ...network.packet import METADATA_ADDRESS
 from ...network.prefixes import contains, is_ipv4, network
 from ..explain import api_repairs, drops, names
 from ..explain.api_repairs import rebuild
 from ..explain.changes import listed_in
 from ..explain.names import Named
-from ..explain.remedies import Command, add_route, associate_again, midonet_cli, remedy, routes_query, rules_query
+from ..explain.remedies import Command, add_route, associate_again, delete_rules, midonet_cli, remedy, routes_query, rules_query
 from ..index import FloatingAddress, NeutronPort, Port, Route, Router, Rule, VirtualTopology
-from ..links import is_uplink, subnet_of
-from ..simulation import Disposition, DropReason, balancer, simulate
+from ..links import subnet_of
+from ..simulation import balancer
 from ..simulation.nat import is_static
 from ..simulation.router import is_plugged
 from .cloud import Cloud, Kind, Problem
 
 _ANYWHERE = "0.0.0.0/0"
-# Each probe runs through the rules of all floating IPs of its router, so probing them all would take quadratic time.
-_MOST_PROBED_RULES = 200
-_PROBE_PORTS = (49152, 443)
-_PROBE_MAC = "02:00:00:00:00:01"
 _NO_COMMAND = "No safe command is known, because MidoNet has lost more of this router. Search Neutron's log for the call that failed."
 _SNAT_PORTS = "1024-65535"  # the cluster's default
-
-
-def _has_uplinks(topology: VirtualTopology, router: str) -> bool:
-    """Such a router's state and routes are checked with its gateways."""
-    return any(map(is_uplink, topology.ports_of(router)))
 
 
 def disabled(cloud: Cloud, router: Router) -> Iterator[Problem]:
     """The router, or one of its links. Raises NotSimulated."""
     topology = cloud.topology
-    if router["admin_up"] is False and not _has_uplinks(topology, router["id"]):
+    # The state of an edge router is checked with its gateways.
+    if router["admin_up"] is False and router["id"] not in topology.uplinks:
         yield Problem.of(drops.disabled_device(topology, router["id"]), cloud.behind(router["id"]), Kind.DISABLED)
     for port in topology.ports_of(router["id"]):
         peer = topology.peer(port)
@@ -124,8 +116,6 @@ def gateway(cloud: Cloud, wanted: NeutronRouter) -> Iterator[Problem]:
     problem = _gateway_problem(cloud, wanted, port)
     if problem:
         yield problem
-    elif port:
-        yield from _probe_outbound(cloud, router, port)
 
 
 def _gateway_problem(cloud: Cloud, wanted: NeutronRouter, port: Port | None) -> Problem | None:
@@ -146,6 +136,11 @@ def _gateway_problem(cloud: Cloud, wanted: NeutronRouter, port: Port | None) -> 
         upstream = cloud.upstream_address(port)
         fix = add_route(router, _ANYWHERE, port["id"], upstream) if upstream else "Add a default route via the external subnet's gateway."
         return lacks("no default route", fix, cloud.behind(router), routes_query(router), listed_in(topology, port["id"]))
+    if wanted["snat"] is False and _has_snat(_rules(topology, topology.routers[router]["out_filters"]), port):
+        text = (
+            f"SNAT is disabled on {subject} in Neutron, but MidoNet still translates, so its VMs cannot be reached at their own addresses"
+        )
+        return Problem(Kind.NOT_MADE, subject, text, _remove_snat(topology, router, port), cloud.using_snat(router), router, [_ANYWHERE])
     if wanted["snat"] is False:
         text = f"SNAT is disabled on {subject}, so VMs without a floating IP leave with their private addresses"
         command = Command.of("openstack", "router", "set", "--external-gateway", external, "--enable-snat", router)
@@ -187,6 +182,13 @@ def _restore_snat(topology: VirtualTopology, router: Router, port: Port) -> str:
     )
 
 
+def _remove_snat(topology: VirtualTopology, router: str, port: Port) -> str:
+    rules = _rules(topology, topology.filters_of(router))
+    own = [rule for rule in rules if rule["targets"] == [port["address"]] or rule["destination"] == f"{port['address']}/32"]
+    guards = [rule for rule in rules if drops.guards_snat(topology, rule) and rule not in own]
+    return delete_rules([*guards, *own], "Delete the rules of its SNAT, which interrupts the connections that use it")
+
+
 def _add_rule(topology: VirtualTopology, chain: str, *fields: str) -> tuple[object, ...]:
     """The words that add a NAT rule behind those of floating IPs, and in front of the drop of what is not translated."""
     rules = topology.rules(chain)
@@ -223,7 +225,7 @@ def _rules(topology: VirtualTopology, filters: Sequence[str]) -> list[Rule]:
 def extra_routes(cloud: Cloud, wanted: NeutronRouter) -> Iterator[Problem]:
     """Each of Neutron's extra routes must exist on the router. Raises NotSimulated or MalformedAddress."""
     router = wanted["id"]
-    for route in wanted["routes"]:
+    for route in wanted["routes"] or ():
         if is_ipv4(route["destination"]) and not _has_route(cloud.topology.routes(router), route["destination"], route["gateway"]):
             subject = names.device(cloud.topology, router)
             option = Command.of("--route", f"destination={route['destination']},gateway={route['gateway']}", router)
@@ -250,8 +252,6 @@ def floating_ip(cloud: Cloud, floating: FloatingAddress) -> Iterator[Problem]:
         text = f"{about} leads nowhere: {names.device(topology, router)} has no interface on the network of {floating['fixed_address']}"
         fix = remedy("See whether Neutron has that interface, which MidoNet has then lost: `openstack port list --router {}`.", router)
         yield Problem(Kind.NOT_MADE, subject, text, fix, vms, router, [address])
-    else:
-        yield from _probe_inbound(cloud, floating)
 
 
 def _floating_lack(cloud: Cloud, floating: FloatingAddress) -> tuple[str, Sequence[str]]:
@@ -302,46 +302,15 @@ def _is_attached(topology: VirtualTopology, router: str, address: str) -> bool:
     return any(contains(str(prefix), address) for prefix in filter(None, networks))
 
 
-def _probe_inbound(cloud: Cloud, floating: FloatingAddress) -> Iterator[Problem]:
-    router = str(floating["router"])
-    port = _floating_port(cloud, floating)
-    if port is None or len(_static_nat(cloud, router)) > _MOST_PROBED_RULES:
-        return
-    packet = Packet(_PROBE_MAC, str(port["mac"]), str(outside().address), str(floating["address"]), TCP, *_PROBE_PORTS)
-    for decision in _foreign_drops(cloud.topology, port, packet):
-        yield Problem.of(decision, cloud.among([floating["port"]]))
-
-
-def _probe_outbound(cloud: Cloud, router: str, gateway_port: Port) -> Iterator[Problem]:
-    topology = cloud.topology
-    for port in topology.ports_of(router):
-        peer = topology.peer(port)
-        vms = cloud.in_subnet(peer["device"], port["network"]) if peer and port != gateway_port else []
-        if not vms:
-            continue
-        source, *_others = (address for address in vms[0]["addresses"] or () if contains(str(port["network"]), address))
-        packet = Packet(_PROBE_MAC, str(port["mac"]), source, str(outside().address), TCP, *_PROBE_PORTS)
-        for decision in _foreign_drops(topology, port, packet):
-            yield Problem.of(decision, [vm["id"] for vm in vms])
-
-
-def _foreign_drops(topology: VirtualTopology, port: Port, packet: Packet) -> Iterator[drops.Decision]:
-    """The rule with which a router drops a probe, unless it is a firewall's. This finds what no comparison above looks for."""
-    outcome = simulate(topology, port["id"], packet)[-1]
-    ending = outcome.endings[0]
-    if ending.disposition is Disposition.DROPPED and ending.reason is DropReason.RULE and ending.rule and ending.device == port["device"]:
-        role, _owner = topology.chain_owner(ending.rule["chain"])
-        if ending.rule["chain"] in topology.chain_names and not role.startswith("OS_FW_"):
-            yield drops.explain(topology, ending, outcome.steps)
-
-
 def dead_ends(cloud: Cloud, router: str) -> Iterator[Problem]:
     """Routes whose next hop does not exist. A black hole is meant to be one. Raises NotSimulated or MalformedAddress."""
     topology = cloud.topology
     subject = names.device(topology, router)
-    if subject.kind != "router" or _has_uplinks(topology, router):
+    if subject.kind != "router":
         return
-    for route in topology.routes(router):
+    for route in (
+        filter(partial(_leads_inwards, topology), topology.routes(router)) if router in topology.uplinks else topology.routes(router)
+    ):
         fix = remedy("If it is not wanted, delete it: `midonet-cli -e router {} delete route {}` on an API host.", router, route["id"])
         if route["type"] in ("blackhole", "reject"):
             text = f"{subject} has a {route['type']} route for {names.route(route)}"
@@ -352,6 +321,11 @@ def dead_ends(cloud: Cloud, router: str) -> Iterator[Problem]:
             text = f"{subject} routes {names.route(route)}, {why}"
             fix = remedy("Bring the next hop back, or correct the route: `openstack router show -c routes {}`.", router)
             yield Problem(Kind.DEAD_END, subject, text, fix, cloud.behind(router), router, [route["destination"]], nodes=[route["id"]])
+
+
+def _leads_inwards(topology: VirtualTopology, route: Route) -> bool:
+    """The other routes of an edge router are checked with its gateways."""
+    return route["type"] == "normal" and bool(topology.port(route["port"])["peer"])
 
 
 def _why_dead(cloud: Cloud, route: Route) -> str:

@@ -7,9 +7,10 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 
+from ...network.packet import ARP
 from ...network.prefixes import network as ip_network
-from ..index import Rule, VirtualTopology, is_bound
-from ..links import external_network, is_uplink
+from ..index import NeutronPort, Rule, VirtualTopology, is_bound, is_uplink, may_use
+from ..links import external_network
 from ..simulation import DropReason, Ending, Step, StepKind
 from ..simulation.conditions import set_fields
 from . import names, security_groups
@@ -50,6 +51,7 @@ _PLAIN = {
     DropReason.NEXT_HOP_OFF_LINK: "{device} routes the packet to {detail}, which is outside the subnet of its port",
     DropReason.NO_ARP_ANSWER: "{device} asks for {detail} by ARP, and no active port has that address",
     DropReason.MISSING_CHAIN: "agents that have started since chain {detail} was deleted cannot load {device}",
+    DropReason.MISSING_GROUP: "agents that have started since group {detail} was deleted cannot load {device}",
 }
 
 
@@ -63,9 +65,7 @@ def explain(topology: VirtualTopology, ending: Ending, steps: Sequence[Step]) ->
     if reason is DropReason.PORT_DOWN:
         return disabled_port(topology, str(ending.port))
     if leads_nowhere(topology, ending):
-        port = names.port(topology, str(ending.port))
-        text = f"packets for {ending.packet.destination} go to {port}, which is not bound to any host"
-        return Decision(port, text, remedy("Check its VM and binding: `openstack port show {}`.", port.id))
+        return _unbound_port(topology, ending)
     if ending.rule is not None:
         return _rule(topology, ending, ending.rule)
     if reason in (DropReason.BRIDGE_DOWN, DropReason.ROUTER_DOWN):
@@ -79,6 +79,23 @@ def explain(topology: VirtualTopology, ending: Ending, steps: Sequence[Step]) ->
     if reason in _PLAIN:
         return Decision(device, _PLAIN[reason].format(device=device, detail=ending.detail, destination=ending.packet.destination))
     return _route(topology, ending, steps)
+
+
+def _unbound_port(topology: VirtualTopology, ending: Ending) -> Decision:
+    """A port that only reserves an address for VMs to share, as with VRRP, is not meant to be bound."""
+    port, address = names.port(topology, str(ending.port)), ending.packet.destination
+    neighbours = (topology.neutron_ports.get(other["id"]) for other in topology.ports_of(ending.device) if is_bound(other))
+    sharing = [names.port(topology, other["id"]).name for other in neighbours if other and address in _single_pairs(other)]
+    if not sharing:
+        text = f"packets for {address} go to {port}, which is not bound to any host"
+        return Decision(port, text, remedy("Check its VM and binding: `openstack port show {}`.", port.id))
+    text = f"{address} is shared by {names.listing(sharing)}, but the network's ARP table leads to {port}, which only reserves it"
+    fix = f"Have the VM that holds {address} announce it with a gratuitous ARP reply: MidoNet ignores such requests. Do not bind {port}."
+    return Decision(port, text, fix)
+
+
+def _single_pairs(port: NeutronPort) -> list[str]:
+    return [pair.removesuffix("/32") for pair in port["address_pairs"] or ()]
 
 
 def leads_nowhere(topology: VirtualTopology, ending: Ending) -> bool:
@@ -210,7 +227,9 @@ def _anti_spoofing(topology: VirtualTopology, ending: Ending, port_id: str) -> D
     packet = ending.packet
     text = f"anti-spoofing of {port} does not allow the source {packet.source} with {packet.source_mac}"
     neutron_port = topology.neutron_ports.get(port_id)
-    if neutron_port and packet.source in (neutron_port["addresses"] or ()) and packet.source_mac == neutron_port["mac"]:
+    # A pair may have a MAC address of its own, but MidoNet does not look at that of ARP.
+    is_own = neutron_port and packet.source in (neutron_port["addresses"] or ()) and packet.source_mac == neutron_port["mac"]
+    if is_own or (neutron_port and packet.ether_type == ARP and may_use(neutron_port, packet.source)):
         fix = resend("port", [port_id])
         chain = topology.chain_for("OS_PORT_ANTI_SPOOF", port_id)
         return Decision(port, f"{text}, although these are its own", fix, is_fault=True, cli_query=rules_query(chain), nodes=[chain])

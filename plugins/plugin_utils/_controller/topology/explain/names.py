@@ -60,7 +60,7 @@ def host(topology: VirtualTopology, host_id: str | None) -> str:
 
 
 def group(topology: VirtualTopology, group_id: str) -> Named:
-    return from_list("security group", group_id, topology.neutron["security_groups"])
+    return Named("security group", group_id, topology.group_names.get(group_id) or group_id)
 
 
 def from_list(noun: str, identity: str, objects: Iterable[Mapping[str, Any]] | None) -> Named:

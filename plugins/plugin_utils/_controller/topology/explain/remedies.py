@@ -5,7 +5,8 @@
 from __future__ import annotations
 
 import shlex
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
+from typing import Any
 
 _ROUTE_WEIGHT = 100  # as for the routes that MidoNet makes for Neutron; midonet-cli's default of 0 would outrank them
 
@@ -42,6 +43,13 @@ def route_addition(router: str, destination: str, port: str, next_hop: str | Non
     via = ("gw", next_hop) if next_hop else ()
     route = ("type", "normal", "src", "0.0.0.0/0", "dst", destination, *via, "port", port, "weight", _ROUTE_WEIGHT)
     return ("router", router, "add", "route", *route)
+
+
+def delete_rules(rules: Iterable[Mapping[str, Any]], purpose: str) -> str:
+    """purpose: a sentence without its full stop."""
+    return purpose + remedy(
+        ": `{}` on an API host.", midonet_cli(*(("chain", rule["chain"], "delete", "rule", rule["id"]) for rule in rules))
+    )
 
 
 def resend(kind: str, ids: Iterable[str]) -> str:

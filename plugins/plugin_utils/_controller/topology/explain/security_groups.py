@@ -4,11 +4,16 @@
 
 from __future__ import annotations
 
-from ...network.packet import ICMP, Packet
+from ...network.packet import ECHO_REQUEST, ICMP, TCP, UDP, Packet
 from ...network.prefixes import contains
-from ..index import GroupRule, VirtualTopology
+from ...network.services import EVERY_SERVICE, NO_SERVICE, Services, services
+from ..index import GroupRule, NotSimulated, VirtualTopology
 from . import names
 from .remedies import Command
+
+# Neutron's names for IP protocols that MidoNet 5.6.0 refuses, with the numbers that it accepts for them.
+REFUSED_PROTOCOLS = {"ipv6-encap": 41, "ipv6-route": 43, "ipv6-frag": 44, "ipv6-icmp": 58, "ipv6-nonxt": 59, "ipv6-opts": 60}
+_RARE_PROTOCOLS = {"igmp": 2, "ipip": 4, "egp": 8, "dccp": 33, "rsvp": 46, "ospf": 89, "pgm": 113, "udplite": 136, **REFUSED_PROTOCOLS}
 
 
 def rules_of(topology: VirtualTopology, group: str) -> list[GroupRule]:
@@ -23,19 +28,46 @@ def groups_of(topology: VirtualTopology, port_id: str | None) -> list[str]:
 def admits(topology: VirtualTopology, rule: GroupRule, packet: Packet) -> bool:
     """Whether Neutron's rule is meant to let an IPv4 packet pass. Raises MalformedAddress."""
     remote = packet.source if rule["direction"] == "ingress" else packet.destination
-    if rule["ether_type"] == "ipv6" or not _is_for_service(rule, packet):
-        return False
+    return rule["ether_type"] != "ipv6" and _is_for_service(rule, packet) and admits_remote(topology, rule, remote)
+
+
+def admits_remote(topology: VirtualTopology, rule: GroupRule, remote: str) -> bool:
+    """Raises MalformedAddress."""
     if rule["remote_group"]:
-        return any(remote in (port["addresses"] or ()) for port in topology.group_ports.get(rule["remote_group"], ()))
+        return remote in topology.group_addresses.get(rule["remote_group"], ())
     return contains(rule["remote"] or "0.0.0.0/0", remote)
+
+
+def protocol_number(rule: GroupRule) -> int | None:
+    """None: any, or a name that is not known."""
+    protocol = (rule["protocol"] or "").lower()
+    return int(protocol) if protocol.isdecimal() else names.PROTOCOL_NUMBERS.get(protocol) or _RARE_PROTOCOLS.get(protocol)
+
+
+def services_of(rule: GroupRule) -> Services:
+    """Raises NotSimulated for a protocol whose name is not known."""
+    protocol, bounds = protocol_number(rule), _bounds(rule)
+    if rule["protocol"] in (None, "0"):
+        return EVERY_SERVICE
+    if protocol is None:
+        raise NotSimulated(f"the protocol {rule['protocol']} of rule {rule['id']} is not known")
+    if protocol in (TCP, UDP) and bounds:
+        return services(protocol, bounds[0], bounds[-1])
+    # Other protocols are simulated as pings, or without ports.
+    simulated = [ECHO_REQUEST, 0] if protocol == ICMP else []
+    return services(protocol) if bounds == simulated[: len(bounds)] else NO_SERVICE
+
+
+def _bounds(rule: GroupRule) -> list[int]:
+    return [int(bound) for bound in (rule["ports"] or "").split(":") if bound.isdecimal()]
 
 
 def _is_for_service(rule: GroupRule, packet: Packet) -> bool:
     if rule["protocol"] is None:
         return True
-    if rule["protocol"] not in (names.protocol(packet.protocol), str(packet.protocol)):
+    if protocol_number(rule) != packet.protocol:
         return False
-    bounds = [int(bound) for bound in (rule["ports"] or "").split(":") if bound.isdecimal()]
+    bounds = _bounds(rule)
     if packet.protocol == ICMP:  # type and code
         return bounds == [packet.source_port, packet.destination_port][: len(bounds)]
     return not bounds or bounds[0] <= packet.destination_port <= bounds[-1]

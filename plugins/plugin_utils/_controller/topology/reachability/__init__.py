@@ -18,10 +18,10 @@ from __future__ import annotations
 
 from ...network.endpoint import DHCP, METADATA, Endpoint, address, outside
 from ...network.service import PING, Service
-from .decision import Decider, Decision
+from .decision import Decider, Decision, Undecided
 from .narration import Line, Narration, narrate
 from .question import Question, vm
-from .round_trip import Answer, Reachability, RoundTrip, ask
+from .round_trip import Answer, Reachability, RoundTrip, ask, round_trips, verdict_of, worst
 
 __all__ = [
     "DHCP",
@@ -37,9 +37,13 @@ __all__ = [
     "Reachability",
     "RoundTrip",
     "Service",
+    "Undecided",
     "address",
     "ask",
     "narrate",
     "outside",
+    "round_trips",
+    "verdict_of",
     "vm",
+    "worst",
 ]

@@ -12,15 +12,15 @@ from ...network.endpoint import Endpoint
 from ...network.prefixes import MalformedAddress, contains
 from .. import audit
 from ..audit import Kind, Problem
-from ..audit.groups import lost_chain, lost_reply_rule, restore_rule
+from ..audit.groups import lost_chain, lost_group, lost_reply_rule, restore_rule
 from ..explain import drops, names, security_groups
 from ..explain.drops import Decision
 from ..explain.remedies import Command, add_route, remedy
-from ..index import GroupRule, VirtualTopology
-from ..links import device_of, external_network, floating_ips, is_uplink, neighbours, subnet_of
+from ..index import GroupRule, VirtualTopology, is_uplink
+from ..links import device_of, external_network, floating_ips, neighbours, subnet_of
 from ..simulation import DropReason, Ending, Outcome, Step, StepKind
 
-__all__ = ["Decider", "Decision"]
+__all__ = ["Decider", "Decision", "Undecided"]
 
 # These are often the effect of a missing route, NAT rule or table entry.
 _INDIRECT = (
@@ -43,7 +43,7 @@ class Decider:
         self._topology = topology
 
     @cached_property
-    def _problems(self) -> list[Problem]:
+    def problems(self) -> list[Problem]:
         return audit.problems(self._topology)
 
     def explain_drop(self, ending: Ending, outcomes: Sequence[Outcome], goal: Endpoint) -> Decision:
@@ -56,12 +56,16 @@ class Decider:
         if ending.reason is DropReason.MISSING_CHAIN:
             subject, fix = lost_chain(topology, ending.detail, ending.device)
             return Decision(subject, f"{subject} has lost a chain: {plain.text}", fix, is_fault=True)
+        if ending.reason is DropReason.MISSING_GROUP:
+            subject, fix = lost_group(topology, ending.detail)
+            return Decision(subject, f"MidoNet's list of the members of {subject} is gone: {plain.text}", fix, is_fault=True)
         if drops.leads_nowhere(topology, ending):
             return self.find_problem_on_path(outcomes) or plain
         if ending.rule is not None and drops.is_default_deny(topology, ending.rule):
             return self._explain_default_deny(ending, outcomes, goal) or plain
         if ending.reason in _INDIRECT or (ending.rule is not None and drops.guards_snat(topology, ending.rule)):
-            return self.find_problem_on_path(outcomes) or self._no_floating_ip(outcomes, goal) or plain
+            explained = self.find_problem_on_path(outcomes) or self._no_floating_ip(outcomes, goal)
+            return explained or self._unrouted_public(outcomes[-1]) or plain
         return plain
 
     def explain_misdelivery(self, outcomes: Sequence[Outcome], goal: Endpoint, what_happens: Decision) -> Decision:
@@ -70,6 +74,7 @@ class Decider:
         Raises NotSimulated or MalformedAddress.
         """
         explained = self.find_problem_on_path(outcomes) or self._no_floating_ip(outcomes, goal)
+        explained = explained or self._unrouted_public(outcomes[-1])
         return explained or self._detached(outcomes[-1], goal, what_happens) or what_happens
 
     def find_problem_on_path(self, outcomes: Sequence[Outcome]) -> Decision | None:
@@ -77,13 +82,13 @@ class Decider:
         steps = [step for outcome in outcomes for step in outcome.steps]
         places = {"", *(step.device for step in steps), *(step.port for step in steps)}
         addresses = {address for step in steps for address in (step.packet.source, step.packet.destination)}
-        met = [problem for problem in self._problems if problem.prefixes and problem.place in places and _concerns(problem, addresses)]
+        met = [problem for problem in self.problems if problem.prefixes and problem.place in places and _concerns(problem, addresses)]
         met.sort(key=lambda problem: (problem.kind not in _FAULTS, "0.0.0.0/0" in problem.prefixes))
         return _as_decision(met[0]) if met else None
 
     def explain_next_hop(self, port_id: str, next_hop: str) -> Decision | None:
         """The fault by which a VM is given this next hop."""
-        faults = (problem for problem in self._problems if problem.kind in _FAULTS and port_id in problem.vms)
+        faults = (problem for problem in self.problems if problem.kind in _FAULTS and port_id in problem.vms)
         return next((_as_decision(fault) for fault in faults if fault.subject.kind == "subnet" and next_hop in fault.prefixes), None)
 
     def _explain_default_deny(self, ending: Ending, outcomes: Sequence[Outcome], goal: Endpoint) -> Decision | None:
@@ -105,7 +110,7 @@ class Decider:
                 if rule["direction"] != direction or not _admits(topology, rule, ending):
                     continue
                 suspects = (rule["id"], rule["remote_group"], port_id)
-                found = [problem for problem in self._problems if problem.kind is Kind.NOT_MADE and problem.subject.id in suspects]
+                found = [problem for problem in self.problems if problem.kind is Kind.NOT_MADE and problem.subject.id in suspects]
                 if found:
                     return _as_decision(found[0])
                 subject = names.group(topology, group)
@@ -128,6 +133,21 @@ class Decider:
         text = f"{port} has no floating IP, and its private address {goal.address} is not routed to it from outside"
         options = Command.of("--port", port.id, "--fixed-ip-address", goal.address, external_network(topology))
         return Decision(port, text, remedy("To give it one, run `openstack floating ip create {}`.", options))
+
+    def _unrouted_public(self, outcome: Outcome) -> Decision | None:
+        """The edge router is on an external network, and does not route one of its subnets there."""
+        topology = self._topology
+        last = outcome.endings[0]
+        destination = last.packet.destination
+        if last.device not in topology.uplinks or any(step.device != last.device for step in outcome.steps[-2:]):
+            return None
+        external = [bridge for bridge in neighbours(topology, last.device) if bridge in topology.external_networks]
+        subnet = next(filter(None, (subnet_of(topology, bridge, destination) for bridge in external)), None)
+        if subnet is None or any(port["network"] == subnet["prefix"] for port in topology.ports_of(last.device)):
+            return None
+        router = names.device(topology, last.device)
+        text = f"{router} has no interface on the subnet {subnet['prefix']} of {names.device(topology, str(subnet['network']))}"
+        return Decision(router, text, remedy("Give it one: `openstack router add subnet {} {}`.", router.id, subnet["id"]))
 
     def _detached(self, outcome: Outcome, goal: Endpoint, what_happens: Decision) -> Decision | None:
         """The first router has no interface on the goal's network, or no route through it, so it uses its default route."""
@@ -153,6 +173,22 @@ class Decider:
         router = names.device(topology, routed.device)
         text = f"{router} has no route to {destination} on {names.device(topology, bridge)}, so {what_happens.text}"
         return Decision(router, text, add_route(routed.device, str(topology.port(ports[0])["network"] or "SUBNET"), ports[0]))
+
+
+class Undecided(Decider):
+    """For those who need only verdicts. Most pairs of a cloud are blocked, and to explain one costs more than to simulate it."""
+
+    _NO_DECISION = Decision(names.Named("", "", ""), "")
+
+    @cached_property
+    def problems(self) -> list[Problem]:
+        return []
+
+    def explain_drop(self, ending: Ending, outcomes: Sequence[Outcome], goal: Endpoint) -> Decision:
+        return self._NO_DECISION
+
+    def explain_misdelivery(self, outcomes: Sequence[Outcome], goal: Endpoint, what_happens: Decision) -> Decision:
+        return self._NO_DECISION
 
 
 def _admits(topology: VirtualTopology, rule: GroupRule, ending: Ending) -> bool:

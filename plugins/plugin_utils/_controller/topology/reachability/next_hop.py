@@ -54,8 +54,8 @@ def _from_dhcp_subnet(topology: VirtualTopology, bridge: str, vm: Endpoint) -> _
 
 
 def _from_neutron(topology: VirtualTopology, bridge: str, vm: Endpoint) -> _Routes:
-    for subnet in topology.neutron["subnets"] or ():
-        if subnet["network"] == bridge and contains(str(subnet["prefix"]), str(vm.address)):
+    for subnet in topology.neutron_subnets.get(bridge, ()):
+        if contains(str(subnet["prefix"]), str(vm.address)):
             return _table(subnet["prefix"], subnet["gateway"], [(route["destination"], route["gateway"]) for route in subnet["routes"]])
     return []
 

@@ -53,8 +53,6 @@ def destination_address(topology: VirtualTopology, question: Question) -> str | 
 
 def _external(topology: VirtualTopology, router_id: str | None) -> str | None:
     """The device behind a Neutron router's gateway."""
-    for router in topology.neutron["routers"] or ():
-        gateway = topology.ports.get(router["gateway_port"] or "")
-        if router["id"] == router_id and gateway:
-            return gateway["device"]
-    return None
+    router = topology.neutron_routers.get(router_id or "")
+    gateway = topology.ports.get(router["gateway_port"] or "") if router else None
+    return gateway["device"] if gateway else None

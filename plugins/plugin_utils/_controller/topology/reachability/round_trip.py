@@ -9,22 +9,21 @@ from dataclasses import dataclass, replace
 from enum import Enum
 
 from ...network.endpoint import Endpoint
-from ...network.packet import ARP, ARP_REQUEST, BROADCAST_ADDRESS, BROADCAST_MAC, ECHO_REQUEST, ICMP, TCP, UDP, Packet
+from ...network.packet import ARP, ARP_REQUEST, BROADCAST_ADDRESS, BROADCAST_MAC, ICMP, TCP, UDP, Packet, first_packet
 from ...network.prefixes import MalformedAddress
 from ...network.service import Service
 from ..audit.networks import after_subnet_update, restore_leases
 from ..explain import changes, names
 from ..explain.names import Named
 from ..explain.remedies import remedy
-from ..index import NotSimulated, Port, VirtualTopology, is_bound, may_use
-from ..links import device_of, is_uplink, nearest_uplinks, subnet_of
+from ..index import NotSimulated, Port, VirtualTopology, is_bound, is_uplink, may_use
+from ..links import device_of, nearest_uplinks, subnet_of
 from ..simulation import Disposition, DropReason, Ending, Outcome, State, StepKind, World, dhcp, simulate
 from ..simulation.router import UNKNOWN_MAC, is_plugged, own_addresses
 from .decision import Decider, Decision
 from .next_hop import next_hop
 from .question import Question, destination_address
 
-_CLIENT_PORT = 49152
 _OUTSIDE_MAC = "02:00:00:00:00:01"
 
 
@@ -52,6 +51,11 @@ class RoundTrip:
     decision: Decision | None = None
     conditions: tuple[str, ...] = ()
 
+    @property
+    def outcomes(self) -> list[Outcome]:
+        """Of the request and of its reply, as far as they were sent."""
+        return list(filter(None, (self.request, self.reply)))
+
 
 @dataclass(frozen=True)
 class Answer:
@@ -65,19 +69,32 @@ class Answer:
 
 def ask(topology: VirtualTopology, question: Question, world: World | None = None, decider: Decider | None = None) -> Answer:
     """Whether the source reaches the destination, and if not, why. Never raises. Questions about one topology can share a decider."""
-    conversation = _Conversation(topology, question, world or World(), decider or Decider(topology))
+    possible = round_trips(topology, question, decider or Decider(topology), world)
+    shown = _with_last_change(topology, worst(possible))
+    verdict = verdict_of(possible)
+    return Answer(verdict, _summary(question, verdict, shown), shown, possible)
+
+
+def round_trips(topology: VirtualTopology, question: Question, decider: Decider, world: World | None = None) -> tuple[RoundTrip, ...]:
+    """Each course that a connection can take. Never empty, and never raises."""
     try:
-        round_trips = tuple(conversation.round_trips())
+        return tuple(_Conversation(topology, question, world or World(), decider).round_trips())
     except NotSimulated as error:
-        round_trips = (_unknown(str(error)),)
+        return (_unknown(str(error)),)
     except MalformedAddress as error:
-        round_trips = (_unknown(f"{str(error)[:60]!r} is not an address"),)
+        return (_unknown(f"{str(error)[:60]!r} is not an address"),)
+
+
+def worst(possible: Sequence[RoundTrip]) -> RoundTrip:
+    """A blocked one, or else an unknown one, or else the first."""
     order = (Reachability.BLOCKED, Reachability.UNKNOWN, Reachability.REACHES)
-    shown = min(round_trips, key=lambda round_trip: order.index(round_trip.verdict))
-    shown = _with_last_change(topology, shown)
-    is_mixed = shown.verdict is Reachability.BLOCKED and any(round_trip.verdict is not Reachability.BLOCKED for round_trip in round_trips)
-    verdict = Reachability.DEPENDS if is_mixed else shown.verdict
-    return Answer(verdict, _summary(question, verdict, shown), shown, round_trips)
+    return min(possible, key=lambda round_trip: order.index(round_trip.verdict))
+
+
+def verdict_of(possible: Sequence[RoundTrip]) -> Reachability:
+    verdicts = {round_trip.verdict for round_trip in possible}
+    is_mixed = Reachability.BLOCKED in verdicts and len(verdicts) > 1
+    return Reachability.DEPENDS if is_mixed else worst(possible).verdict
 
 
 def _with_last_change(topology: VirtualTopology, round_trip: RoundTrip) -> RoundTrip:
@@ -134,9 +151,7 @@ class _Conversation:
             raise NotSimulated(f"the topology does not tell an IPv4 address of {self.question.destination.label}")
         is_metadata = self.question.destination.kind == "metadata"
         service = Service(TCP, dhcp.METADATA_PORT) if is_metadata else self.question.service
-        protocol, port = service.protocol or ICMP, service.port or 0
-        ports = {ICMP: (ECHO_REQUEST, 0), TCP: (_CLIENT_PORT, port), UDP: (_CLIENT_PORT, port)}.get(protocol, (0, 0))
-        return Packet(source_mac, destination_mac, source, destination, protocol, *ports, icmp_id=1)
+        return first_packet(source_mac, destination_mac, source, destination, service)
 
     def _simulate(self, port_id: str | None, packet: Packet, state: State | None = None) -> list[Outcome]:
         return simulate(self.topology, str(port_id), packet, state, self.world)
@@ -267,7 +282,9 @@ class _Conversation:
         return neutron_port is None or neutron_port["mac"] == packet.destination_mac
 
     def _is_router_address(self, address: str | None) -> bool:
-        """A packet for a router or load balancer that leaves the cloud has missed it."""
+        """A packet for a router, a load balancer or a floating IP that leaves the cloud has missed it."""
+        if any(floating["address"] == address for floating in self.topology.neutron["floating_ips"] or ()):
+            return True
         router_ports = (port for port in self.topology.ports.values() if port["kind"] == "router")
         return any(address in own_addresses(self.topology, port) for port in router_ports)
 
@@ -305,8 +322,8 @@ class _Conversation:
 
     def _router_mac(self, port: Port, address: str | None) -> str | None:
         """Of the router that has this address on a port's network."""
-        linked = self.topology.router_ports_on(str(port["device"]))
-        return next((router_port["mac"] for router_port in linked if router_port["address"] == address), None)
+        router_port = self.topology.router_port_with(str(port["device"]), address)
+        return router_port["mac"] if router_port else None
 
     def _reply_packet(self, port: Port, request: Packet) -> Packet:
         """A VM replies through its own next hop, which need not be the router that the request came from."""

@@ -22,7 +22,7 @@ walk        the state of one packet on its path; outcome: what is returned
 from __future__ import annotations
 
 from .outcome import Disposition, DropReason, Ending, Outcome, State, Step, StepKind
-from .simulator import simulate
+from .simulator import deciding_rule, simulate
 from .walk import World
 
 __all__ = [
@@ -34,5 +34,6 @@ __all__ = [
     "Step",
     "StepKind",
     "World",
+    "deciding_rule",
     "simulate",
 ]

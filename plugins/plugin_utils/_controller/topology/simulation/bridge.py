@@ -32,7 +32,7 @@ def known_mac(walk: Walk, bridge: str, address: str) -> str | None:
 
     Raises NotSimulated.
     """
-    router_port = _router_port(walk, bridge, "address", address)
+    router_port = walk.topology.router_port_with(bridge, address)
     if router_port:
         return router_port["mac"]
     return walk.state.addresses.get((bridge, address)) or walk.topology.mac_of_address(bridge, address)
@@ -45,10 +45,6 @@ def _filter(walk: Walk, chain: str | None) -> None:
         walk.drop(DropReason.RULE, rule)
 
 
-def _router_port(walk: Walk, bridge: str, field: str, value: str) -> Port | None:
-    return next((port for port in walk.topology.router_ports_on(bridge) if port.get(field) == value), None)
-
-
 def _port_for_destination(walk: Walk, in_port: Port) -> Port | None:
     """None: flood."""
     packet = walk.packet
@@ -56,7 +52,7 @@ def _port_for_destination(walk: Walk, in_port: Port) -> Port | None:
         return _handle_arp(walk, in_port)
     if is_multicast_mac(packet.destination_mac):
         return None
-    router_port = _router_port(walk, walk.device, "mac", packet.destination_mac)
+    router_port = walk.topology.router_port_with(walk.device, packet.destination_mac)
     if router_port:
         return walk.topology.peer(router_port)
     learned = walk.state.macs.get((walk.device, packet.destination_mac))
@@ -88,7 +84,7 @@ def _handle_arp(walk: Walk, in_port: Port) -> Port | None:
         mac = known_mac(walk, walk.device, packet.destination)
         if mac:
             walk.answer_with(packet.arp_reply(mac), in_port["id"])
-    router_port = _router_port(walk, walk.device, "address", packet.destination)
+    router_port = walk.topology.router_port_with(walk.device, packet.destination)
     if router_port:
         return walk.topology.peer(router_port)
     is_gratuitous = packet.source == packet.destination

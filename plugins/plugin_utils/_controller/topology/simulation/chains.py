@@ -38,6 +38,7 @@ def _run(walk: Walk, chain: str, entered: set[str], depth: int) -> Rule | None:
     if depth > _DEEPEST_JUMP:
         raise NotSimulated(f"jumps are nested more than {_DEEPEST_JUMP} deep")
     entered.add(chain)
+    walk.chains.add(chain)
     for rule in walk.topology.rules(chain):
         action = _apply(walk, rule)
         if action in _VERDICTS:

@@ -12,7 +12,7 @@ from typing import Any, cast
 
 from ...network.packet import mac_number
 from ...network.prefixes import contains
-from ..index import NotSimulated, Port, Rule
+from ..index import NotSimulated, Port, Rule, VirtualTopology
 from .walk import Walk
 
 _HIGHEST_PORT = 65535
@@ -31,7 +31,7 @@ def matches(rule: Rule, walk: Walk) -> bool:
 
     Raises NotSimulated if the answer depends on a field that is not modelled or a group that was not read, and MalformedAddress.
     """
-    fields = set_fields(rule)
+    fields = _remembered_fields(rule, walk.topology)
     if walk.packet.fragment not in _admitted_fragments(rule, has_fields=bool(fields)):
         return False
     inverted = rule["inverted"]
@@ -45,6 +45,13 @@ def set_fields(rule: Rule) -> dict[str, Any]:
     """The fields by which a rule matches, in the order in which the agent tests them. Zero is a value."""
     values = cast(Mapping[str, Any], rule)
     return {name: values[name] for name in _TESTS if values[name] is not None and _is_set(values[name])}
+
+
+def _remembered_fields(rule: Rule, topology: VirtualTopology) -> dict[str, Any]:
+    """Finding them is a third of a simulation. The rule is kept too, so that its id() stays its own."""
+    if id(rule) not in topology.fields_of_rules:
+        topology.fields_of_rules[id(rule)] = rule, set_fields(rule)
+    return topology.fields_of_rules[id(rule)][1]
 
 
 def _is_set(value: object) -> bool:
@@ -71,18 +78,19 @@ def _port_id(port: Port | None) -> str | None:
     return port["id"] if port else None
 
 
-def _is_mac(masked_mac: str, mac: str) -> bool:
+def is_mac(masked_mac: str, mac: str) -> bool:
+    """Raises MalformedAddress."""
     wanted, _slash, mask = masked_mac.partition("/")
     return (mac_number(wanted) ^ mac_number(mac)) & mac_number(mask or "ffff.ffff.ffff") == 0
 
 
-def _port_range(bounds: list[int | None]) -> range:
+def port_range(bounds: list[int | None]) -> range:
     first, last = bounds
     return range(first or 0, (_HIGHEST_PORT if last is None else last) + 1)
 
 
 def _has_source_port(bounds: list[int | None], walk: Walk) -> bool:
-    wanted = _port_range(bounds)
+    wanted = port_range(bounds)
     possible = walk.any_ports or [walk.packet.source_port]
     if possible[0] in wanted and possible[-1] in wanted:
         return True
@@ -111,14 +119,14 @@ _TESTS: dict[str, Callable[[Any, Walk], bool]] = {
     "in_ports": lambda ports, walk: _port_id(walk.in_port) in ports,
     "out_ports": lambda ports, walk: _port_id(walk.out_port) in ports,
     "ether_type": lambda ether_type, walk: walk.packet.ether_type == ether_type,
-    "source_mac": lambda mac, walk: _is_mac(mac, walk.packet.source_mac),
-    "destination_mac": lambda mac, walk: _is_mac(mac, walk.packet.destination_mac),
+    "source_mac": lambda mac, walk: is_mac(mac, walk.packet.source_mac),
+    "destination_mac": lambda mac, walk: is_mac(mac, walk.packet.destination_mac),
     "tos": lambda tos, walk: walk.packet.tos == tos,
     "protocol": lambda protocol, walk: walk.packet.protocol == protocol,
     "source": lambda prefix, walk: contains(prefix, walk.packet.source),
     "destination": lambda prefix, walk: contains(prefix, walk.packet.destination),
     "source_ports": _has_source_port,
-    "destination_ports": lambda bounds, walk: walk.packet.destination_port in _port_range(bounds),
+    "destination_ports": lambda bounds, walk: walk.packet.destination_port in port_range(bounds),
     "source_group": lambda group, walk: walk.packet.source in walk.topology.addresses_in(group),
     "destination_group": lambda group, walk: walk.packet.destination in walk.topology.addresses_in(group),
     "traversed_device": lambda device, walk: device in walk.passed,

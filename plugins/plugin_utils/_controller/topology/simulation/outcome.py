@@ -55,6 +55,7 @@ class DropReason(Enum):
     BRIDGE_DOWN = "bridge down"
     ROUTER_DOWN = "router down"
     MISSING_CHAIN = "missing chain"
+    MISSING_GROUP = "missing group"
     TOO_MANY_DEVICES = "too many devices"
     MULTICAST_SOURCE = "multicast source"
     SAME_PORT = "same port"
@@ -127,6 +128,7 @@ class Outcome:
     answer      what became of the ARP, ping or DHCP reply or the ICMP error that MidoNet made
     conditions  what must be so for this outcome, each a clause such as "10.0.0.2 answers ARP"
     state       to simulate the reply with
+    chains      UUIDs of the chains that it entered; no other rule has any say in this outcome
     """
 
     steps: tuple[Step, ...]
@@ -134,6 +136,7 @@ class Outcome:
     answer: Outcome | None
     conditions: tuple[str, ...]
     state: State
+    chains: frozenset[str] = frozenset()
 
     @property
     def deliveries(self) -> list[Ending]:

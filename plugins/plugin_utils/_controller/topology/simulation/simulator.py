@@ -7,8 +7,9 @@ from __future__ import annotations
 from collections import deque
 
 from ...network.packet import Packet
-from ..index import VirtualTopology
+from ..index import Port, Rule, VirtualTopology
 from . import dhcp, ports, router
+from .chains import run_filters
 from .outcome import Disposition, DropReason, Ending, Outcome, State
 from .walk import Choices, GeneratedPacket, Walk, World
 
@@ -45,6 +46,23 @@ def simulate(
         rest = Ending(Disposition.NOT_SIMULATED, packet, "", detail=f"there are more than {MOST_OUTCOMES} possible outcomes")
         outcomes.append(Outcome((), (rest,), None, (), state))
     return outcomes
+
+
+def deciding_rule(topology: VirtualTopology, port: Port, packet: Packet, is_inbound: bool) -> Rule | None:
+    """The rule with which one filter of a port accepts or drops the first packet of a connection; None if it passes without one.
+
+    is_inbound  the packet goes from the port into its device
+
+    Raises NotSimulated or MalformedAddress.
+    """
+    walk = Walk(topology, World(), Choices([]), State(), packet, device=str(port["device"]), passing=port["id"])
+    if is_inbound:
+        walk.first_port = walk.in_port = port
+    else:
+        walk.out_port = port
+    dropping = run_filters(walk, [port["in_filter"] if is_inbound else port["out_filter"]])
+    accepting = (step.rule for step in walk.steps if step.rule and step.rule["type"] == "accept")
+    return dropping or next(accepting, None)
 
 
 def _simulate_from_host(walk: Walk, port_id: str) -> Outcome:
@@ -85,4 +103,4 @@ def _simulate_generated(origin: Walk, answer: GeneratedPacket) -> Outcome:
 def _finish(walk: Walk, endings: list[Ending]) -> Outcome:
     # This ends, because only a request is answered and an error gets no error.
     answer = _simulate_generated(walk, walk.answer) if walk.answer else None
-    return Outcome(tuple(walk.steps), tuple(endings), answer, tuple(walk.conditions), walk.state)
+    return Outcome(tuple(walk.steps), tuple(endings), answer, tuple(walk.conditions), walk.state, frozenset(walk.chains))

@@ -73,6 +73,7 @@ class Walk:
     first_port     where the packet came from a host; None for one that MidoNet made
     passing        the port whose filter it is in; None inside a device
     passed         the ports and devices so far
+    chains         the chains so far
     before_router  its headers when it entered the current router
     any_ports      the range from which SNAT picked its source port
     """
@@ -95,6 +96,7 @@ class Walk:
     any_ports: range | None = None
     answer: GeneratedPacket | None = None
     passed: set[str] = field(default_factory=set)
+    chains: set[str] = field(default_factory=set)
     steps: list[Step] = field(default_factory=list)
     conditions: list[str] = field(default_factory=list)
 
@@ -149,7 +151,7 @@ class Walk:
         self.answer = GeneratedPacket(packet, port["id"])
 
     def load(self, device: str) -> None:
-        """An agent loads a device with all its ports and chains, or not at all (case chain-deleted/2).
+        """An agent loads a device with all its ports, chains and groups, or not at all (case chain-deleted/2).
 
         An agent that has already loaded the device does not notice a deleted chain (seen with a real agent; docs/behaviour.md).
 
@@ -158,6 +160,9 @@ class Walk:
         missing = self.topology.missing_chains(device)
         if missing and self.either("the agent started after the chain was deleted", "the agent has run since before the chain was deleted"):
             raise Stop(Ending(Disposition.DROPPED, self.packet, device, reason=DropReason.MISSING_CHAIN, detail=missing[0]))
+        missing = self.topology.missing_groups(device)
+        if missing and self.either("the agent started after the group was deleted", "the agent has run since before the group was deleted"):
+            raise Stop(Ending(Disposition.DROPPED, self.packet, device, reason=DropReason.MISSING_GROUP, detail=missing[0]))
 
 
 def _may_get_error(packet: Packet, port: Port) -> bool:

@@ -20,7 +20,7 @@ from .....module_utils._host.facts.topology import Host, Port, Topology
 from ...commands import with_labels
 from ...network.ip import is_in_network
 from ...texts import t
-from ...topology.links import is_uplink
+from ...topology.index import is_uplink
 from ..endpoints.resolve import EXTERNAL, ResolvedEndpoint
 from ..phrases import Text, phrase
 from .flows import Flows, count_packets

@@ -15,7 +15,7 @@ from .....module_utils._host.facts.topology import Port, Topology
 from ...network.ip import is_in_network, membership_test
 from ...network.packet import ICMP
 from ...network.service import ANY, Service
-from ...topology.links import is_uplink
+from ...topology.index import is_uplink
 from ..direction import Direction
 from ..endpoints.subnets import CloudSubnet, subnets_of
 from ..expected import Expectation, PathSimulator, Traffic

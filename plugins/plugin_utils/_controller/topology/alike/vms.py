@@ -1,0 +1,288 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The running VMs, in groups that no rule, route or table tells apart."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Hashable, Iterator
+from contextlib import suppress
+from dataclasses import dataclass, replace
+from functools import cached_property
+from typing import NamedTuple
+
+from ...network.endpoint import Endpoint, address
+from ...network.packet import DhcpAnswer
+from ...network.prefixes import MalformedAddress, is_ipv4
+from ..audit.cloud import Cloud
+from ..explain import names
+from ..index import NotSimulated, Port, VirtualTopology, group_by
+from ..links import floating_ips
+from ..simulation.conditions import is_mac
+from ..simulation.dhcp import settings_for
+from ..simulation.nat import is_static
+from .mentions import Mentions, Own, shape
+from .realms import Realms
+
+
+class Member(NamedTuple):
+    """One IPv4 address of a running VM, or of a load balancer.
+
+    key       the same in every record of a cloud: the port's UUID, and for a further address that address too
+    port      UUID of the VM's port; empty for a load balancer
+    floating  its floating IPs: Neutron's, and all that a router translates to this address
+    """
+
+    key: str
+    name: str
+    port: str
+    mac: str
+    address: str
+    floating: tuple[str, ...]
+
+    def endpoint(self, floating: int | None = None) -> Endpoint:
+        """floating: the index of the floating IP that others send to; None: they send to the fixed address."""
+        dialled = self.address if floating is None else self.floating[floating]
+        return Endpoint("vm", self.name, self.address, self.port, self.mac, dialled) if self.port else address(dialled)
+
+
+@dataclass(frozen=True, eq=False)
+class Group:
+    """Members that are treated alike. device: their bridge, or the router of a load balancer."""
+
+    members: tuple[Member, ...]
+    device: str
+    realm: str
+
+    @property
+    def first(self) -> Member:
+        return self.members[0]
+
+    @property
+    def ports(self) -> list[str]:
+        return [member.port for member in self.members if member.port]
+
+    def other_than(self, member: Member) -> Member | None:
+        """A member on another port."""
+        return next((other for other in self.members if other.port != member.port), None)
+
+
+class Population:
+    """The groups of a topology. Never raises: a VM of which something was not read is a group of its own.
+
+    unaddressed  UUIDs of the ports of the running VMs whose MAC and IPv4 address the topology does not tell
+    """
+
+    def __init__(self, topology: VirtualTopology) -> None:
+        self.topology = topology
+        self.cloud = Cloud(topology)
+        self.realms = Realms(topology)
+        self._members = {port["id"]: self._members_on(port) for port in self.cloud.running}
+        self.unaddressed = [port_id for port_id, members in self._members.items() if not members]
+        self.everywhere = Mentions()
+        self.mentions: dict[str, Mentions] = defaultdict(Mentions)  # by realm
+        self._read_devices()
+        self._read_vms()
+
+    @cached_property
+    def vms(self) -> list[Group]:
+        alike: dict[Hashable, list[Member]] = defaultdict(list)
+        for port in self.cloud.running:
+            for member in self._members[port["id"]]:
+                alike[self._signature(port, member)].append(member)
+        groups = [self._group(members, str(self.topology.ports[members[0].port]["device"])) for members in alike.values()]
+        return sorted(groups, key=lambda group: (group.first.name, group.first.key))
+
+    @cached_property
+    def balancers(self) -> list[Group]:
+        """One for each address that has a VIP."""
+        parts = self.topology.facts["load_balancers"]
+        vips = parts["vips"] if parts else []
+        places = dict.fromkeys((self.topology.pool_routers.get(str(vip["pool"])), str(vip["address"])) for vip in vips)
+        return [self._balancer(router, vip) for router, vip in places if router and is_ipv4(vip)]
+
+    def _balancer(self, router: str, vip: str) -> Group:
+        realm = self.realms.of[router]
+        floating = set(self._translated_in(realm).get(vip, ()))
+        return self._group([Member(f"{router} {vip}", f"load balancer {vip}", "", "", vip, tuple(sorted(floating)))], router)
+
+    def _group(self, members: list[Member], device: str) -> Group:
+        return Group(tuple(sorted(members, key=lambda member: (member.name, member.key))), device, self.realms.of[device])
+
+    def describe(self, mentions: Mentions, value: str) -> Hashable:
+        """The prefixes and groups among `mentions` that hold an address. Raises MalformedAddress."""
+        return mentions.longest_prefix(value), frozenset(self._groups_with.get(value, set()) & mentions.groups)
+
+    # The members
+
+    def _members_on(self, port: Port) -> list[Member]:
+        mac, addresses = self._addresses_of(port)
+        name = names.port(self.topology, port["id"]).name
+        keys = [port["id"], *(f"{port['id']} {further}" for further in addresses[1:])]
+        return [Member(key, name, port["id"], mac, fixed, self._floating(port, fixed)) for key, fixed in zip(keys, addresses, strict=False)]
+
+    def _addresses_of(self, port: Port) -> tuple[str, list[str]]:
+        """From Neutron, or else from the bridge's tables and DHCP entries."""
+        wanted = self.topology.neutron_ports.get(port["id"])
+        if wanted:
+            return str(wanted["mac"]), list(filter(is_ipv4, wanted["addresses"] or ())) if wanted["mac"] else []
+        macs = self._macs_by_port.get(port["id"], [])
+        if len(macs) != 1:  # a physical network, or a VM that has been quiet
+            return "", []
+        return macs[0], sorted(set(filter(is_ipv4, self._addresses_by_mac.get((port["device"], macs[0]), ()))))
+
+    @cached_property
+    def _macs_by_port(self) -> dict[str, list[str]]:
+        entries = group_by(self.topology.facts["table_entries"], lambda entry: entry["port"])
+        return {port: [str(entry["mac"]) for entry in of_port] for port, of_port in entries.items()}
+
+    @cached_property
+    def _addresses_by_mac(self) -> dict[tuple[str | None, str | None], list[str]]:
+        addresses = defaultdict(list)
+        for entry in self.topology.facts["table_entries"] or ():
+            addresses[entry["bridge"], entry["mac"]].append(str(entry["address"]))
+        for lease in self.topology.facts["leases"] or ():
+            addresses[lease["bridge"], lease["mac"]].append(str(lease["address"]))
+        return addresses
+
+    def _floating(self, port: Port, fixed: str) -> tuple[str, ...]:
+        realm = self.realms.of[str(port["device"])]
+        wanted = [str(floating["address"]) for floating in floating_ips(self.topology, port["id"]) if floating["fixed_address"] == fixed]
+        made = self._translated_in(realm).get(fixed, ())
+        return tuple(sorted(set(filter(is_ipv4, (*wanted, *made)))))
+
+    def _translated_in(self, realm: str) -> dict[str, list[str]]:
+        return self._translated.get(realm, {})
+
+    @cached_property
+    def _translated(self) -> dict[str, dict[str, list[str]]]:
+        """Realm → fixed address → the addresses that static DNAT turns into it."""
+        translated: dict[str, dict[str, list[str]]] = defaultdict(lambda: defaultdict(list))
+        for router in self.topology.routers.values():
+            for rule in self.topology.rules_reached(router["in_filters"]):
+                is_for_one = rule["type"] == "dnat" and is_static(rule) and str(rule["destination"]).endswith("/32")
+                if is_for_one and rule["targets"] and not rule["quoted_source"] and not rule["quoted_destination"]:
+                    translated[self.realms.of[router["id"]]][rule["targets"][0]].append(str(rule["destination"]).removesuffix("/32"))
+        return translated
+
+    # What the topology says about them
+
+    def _both(self, device: str | None) -> tuple[Mentions, Mentions]:
+        return self.mentions[self.realms.of.get(str(device), "")], self.everywhere
+
+    def _read_devices(self) -> None:
+        topology = self.topology
+        shared = group_by((port for port in topology.ports.values() if port["id"] not in self._members), lambda port: port["device"])
+        for device in self.realms.of:
+            ports = [port for port in shared.get(device, ()) if port["peer"] or port["kind"] == "router"]
+            filters = [*topology.filters_of(device), *(chain for port in ports for chain in _filters(port))]
+            own = {port["address"] for port in ports if port["address"]}
+            for mentions in self._both(device):
+                for chain in topology.reachable_chains(filters):
+                    mentions.add_chain(chain, topology.known_rules(chain), own)
+                for route in topology.known_routes(device):
+                    mentions.add_route(route)
+        for port in topology.neutron_ports.values():
+            for mentions in self._both(port["network"]):
+                mentions.add_prefixes(port["address_pairs"] or ())
+        for device, prefix in (*self._pool_members(), *((realm, one) for realm, own in self.realms.networks.items() for one in own)):
+            for mentions in self._both(device):
+                mentions.add_prefixes([prefix])
+
+    def _pool_members(self) -> Iterator[tuple[str | None, str | None]]:
+        """The address of each, with the router of its load balancer."""
+        parts = self.topology.facts["load_balancers"]
+        for member in parts["members"] if parts else ():
+            yield self.topology.pool_routers.get(str(member["pool"])), member["address"]
+
+    def _read_vms(self) -> None:
+        seen: set[tuple[str, str]] = set()  # realm and chain
+        for port in self.cloud.running:
+            members = self._members[port["id"]]
+            realm = self.realms.of[str(port["device"])]
+            own = {value for member in members for value in (member.port, member.mac, member.address)}
+            chains = [chain for chain in self.topology.reachable_chains(_filters(port)) if (realm, chain) not in seen]
+            seen.update((realm, chain) for chain in chains)
+            hops = [hop for member in members[:1] for settings in self._dhcp(port, member) for hop in _next_hops(settings)]
+            for mentions in self._both(port["device"]):
+                mentions.add_prefixes(hops)
+                for chain in chains:
+                    mentions.add_chain(chain, self.topology.known_rules(chain), own if self._is_own(port, chain) else ())
+
+    def _is_own(self, port: Port, chain: str) -> bool:
+        return port["id"] in self.topology.chain_names.get(chain, "")
+
+    def _dhcp(self, port: Port, member: Member) -> list[DhcpAnswer]:
+        with suppress(NotSimulated, MalformedAddress):
+            enabled = [subnet for subnet in self.topology.subnets(str(port["device"])) if subnet["enabled"] is not False]
+            leases = [(subnet, self.topology.leases(subnet).get(member.mac)) for subnet in enabled if is_ipv4(subnet["network"])]
+            return [settings_for(subnet, lease) for subnet, lease in leases if lease]
+        return []
+
+    @cached_property
+    def _groups_with(self) -> dict[str, set[str]]:
+        """By address or port."""
+        groups = defaultdict(set)
+        for entry in self.topology.facts["group_members"] or ():
+            groups[str(entry["member"])].add(str(entry["group"]))
+        return groups
+
+    # The signature, which is equal for members that are treated alike
+
+    def _signature(self, port: Port, member: Member) -> Hashable:
+        own = {member.port: "port", member.mac: "MAC", member.address: "address"}
+        own.update((floating, f"floating {index}") for index, floating in enumerate(member.floating))
+        try:
+            return self._of_port(port, own), self._of_intent(member), self._of_tables(port, member), self._of_mentions(port, member, own)
+        except (NotSimulated, MalformedAddress):
+            return member.key
+
+    def _of_port(self, port: Port, own: Own) -> Hashable:
+        chains = self.topology.reachable_chains(_filters(port))
+        own = {**own, **{chain: f"chain {index}" for index, chain in enumerate(chains) if self._is_own(port, chain)}}
+        rules = tuple(tuple(shape(rule, own) for rule in self.topology.rules(chain)) for chain in chains if chain in own)
+        filters = tuple(own.get(str(chain), chain) for chain in (port["in_filter"], port["out_filter"]))
+        return port["device"], port["admin_up"], port["redirects"], port["vlan"], filters, rules
+
+    def _of_intent(self, member: Member) -> Hashable:
+        wanted = self.topology.neutron_ports.get(member.port)
+        if wanted is None:
+            return None
+        floating = {
+            one["address"]: (one["router"], one["fixed_address"] == member.address) for one in floating_ips(self.topology, member.port)
+        }
+        groups = None if wanted["security_groups"] is None else frozenset(wanted["security_groups"])
+        pairs = frozenset(wanted["address_pairs"] or ())
+        return groups, wanted["port_security"], wanted["admin_up"], pairs, tuple(map(floating.get, member.floating))
+
+    def _of_tables(self, port: Port, member: Member) -> Hashable:
+        topology, bridge = self.topology, str(port["device"])
+        listed_mac, listed_port = topology.mac_of_address(bridge, member.address), topology.port_of_mac(bridge, member.mac)
+        is_routers = topology.router_port_with(bridge, member.address) or topology.router_port_with(bridge, member.mac)
+        offers = tuple(replace(offer, address=offer.address.replace(member.address, "")) for offer in self._dhcp(port, member))
+        floating_entries = tuple(frozenset(self._arp_entries.get(floating, ())) for floating in member.floating)
+        return listed_mac == member.mac or listed_mac, listed_port == member.port or listed_port, bool(is_routers), offers, floating_entries
+
+    @cached_property
+    def _arp_entries(self) -> dict[str, list[tuple[str | None, str | None]]]:
+        entries = group_by(self.topology.facts["table_entries"], lambda entry: entry["address"])
+        return {listed: [(entry["bridge"], entry["mac"]) for entry in of_address] for listed, of_address in entries.items()}
+
+    def _of_mentions(self, port: Port, member: Member, own: Own) -> Hashable:
+        realm = self.realms.of[str(port["device"])]
+        near = self.everywhere if realm in self.realms.outer else self.mentions[realm]
+        addresses = [(near, member.address), *((self.everywhere, floating) for floating in member.floating)]
+        said = tuple((self.describe(mentions, one), mentions.personal(one, own)) for mentions, one in addresses)
+        named = frozenset({member.port, member.mac} & self.everywhere.values)
+        masks = frozenset(mask for mask in near.mac_masks if is_mac(mask, member.mac))
+        return said, named, masks, frozenset(self._groups_with.get(member.port, ()))
+
+
+def _filters(port: Port) -> list[str]:
+    return list(filter(None, (port["in_filter"], port["out_filter"])))
+
+
+def _next_hops(settings: DhcpAnswer) -> Iterator[str | None]:
+    yield settings.router
+    for route in settings.routes:
+        yield from route

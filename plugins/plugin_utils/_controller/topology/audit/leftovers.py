@@ -1,0 +1,97 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What MidoNet still has or allows after Neutron has given it up. What Neutron never made is no left-over."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from ...network.prefixes import is_ipv4
+from ..explain import names
+from ..explain.names import Named
+from ..explain.remedies import delete_rules, midonet_cli, remedy, rules_query
+from ..index import NeutronRouter, Port, Rule, group_by
+from ..links import neighbours
+from ..simulation.nat import is_static
+from .cloud import Cloud, Kind, Problem
+
+
+def translations(cloud: Cloud, wanted: NeutronRouter) -> Iterator[Problem]:
+    """The NAT rules of a floating IP that was released or has moved. Raises NotSimulated."""
+    topology, router = cloud.topology, wanted["id"]
+    if topology.neutron["floating_ips"] is None:
+        return
+    rules = [rule for rule in topology.rules_reached(topology.filters_of(router)) if is_static(rule) and rule["targets"]]
+    by_pair = group_by(rules, lambda rule: " ".join(_translation(rule)))
+    for of_pair in by_pair.values():
+        public, fixed = _translation(of_pair[0])
+        floating = cloud.floating_ips.get(public)
+        is_wanted = floating is not None and (floating["fixed_address"], floating["router"] or router) == (fixed, router)
+        is_neutrons = floating is not None or any(topology.chain_owner(rule["chain"])[0].startswith("OS_FLOAT_") for rule in of_pair)
+        if is_ipv4(public) and is_ipv4(fixed) and is_neutrons and not is_wanted:
+            yield _stale_translation(cloud, router, of_pair)
+
+
+def _translation(rule: Rule) -> tuple[str, str]:
+    """The public and the fixed address of one of a floating IP's rules. Those for ICMP errors match the packet that is quoted."""
+    target = rule["targets"][0]
+    if rule["type"] == "snat":
+        return target, str(rule["source"]).removesuffix("/32")
+    if rule["quoted_destination"]:
+        return target, rule["quoted_destination"].removesuffix("/32")
+    return str(rule["quoted_source"] or rule["destination"]).removesuffix("/32"), target
+
+
+def _stale_translation(cloud: Cloud, router: str, rules: list[Rule]) -> Problem:
+    topology = cloud.topology
+    public, fixed = _translation(rules[0])
+    ports = [port for bridge in neighbours(topology, router) for port in cloud.neutron_ports_on(bridge)]
+    holders = [port["id"] for port in ports if fixed in (port["addresses"] or ())]
+    floating = cloud.floating_ips.get(public)
+    subject = Named("floating IP", floating["id"] if floating else public, public)
+    holder = f"{fixed} of {names.port(topology, holders[0])}" if holders else fixed
+    text = f"{names.device(topology, router)} still translates {subject} to {holder}, which Neutron does not associate with it"
+    fix = delete_rules(rules, "Delete the rules that are left over")
+    # Where it has moved to, it may be translated by the old rule first.
+    vms = cloud.among([*holders, floating["port"] if floating and floating["router"] == router else None])
+    kind = Kind.NOT_MADE if vms else Kind.DRIFT
+    return Problem(kind, subject, text, fix, vms, "", [public], rules_query(rules[0]["chain"]), [rule["id"] for rule in rules])
+
+
+def routers(cloud: Cloud, router: str) -> Iterator[Problem]:
+    """A router whose chains show that Neutron made it. A load balancer's are made alike."""
+    topology = cloud.topology
+    subject = names.device(topology, router)
+    is_unknown = topology.neutron["routers"] and router not in topology.neutron_routers
+    if is_unknown and subject.name != router and subject.kind == "router" and topology.chain_for("OS_PRE_ROUTING", router):
+        addresses = names.listing(port["address"] for port in topology.known_ports(router) if port["address"]) or "no address"
+        text = f"{subject} was made by Neutron, which no longer has it; MidoNet keeps it with {addresses}"
+        fix = remedy("If no VM uses it, delete it: `{}` on an API host.", midonet_cli(("router", router, "delete")))
+        yield Problem(Kind.DRIFT, subject, text, fix, [], nodes=[router])
+
+
+def ports(cloud: Cloud, port: Port) -> Iterator[Problem]:
+    """Likewise, the port of a VM."""
+    topology = cloud.topology
+    is_unknown = topology.neutron_ports and port["id"] not in topology.neutron_ports
+    if is_unknown and topology.chain_owner(port["in_filter"]) == ("OS_PORT_INBOUND", port["id"]):
+        subject = names.port(topology, port["id"])
+        text = f"{subject} on {names.device(topology, str(port['device']))} was made by Neutron, which no longer has it"
+        fix = remedy("If no VM uses it, delete it: `{}` on an API host.", midonet_cli(("port", port["id"], "delete")))
+        yield Problem(Kind.DRIFT, subject, text, fix, cloud.among([port["id"]]), nodes=[port["id"]])
+
+
+def enabled(cloud: Cloud, wanted: Mapping[str, Any]) -> Iterator[Problem]:
+    """A port, router or network that Neutron has disabled. Raises NotSimulated."""
+    topology, identity = cloud.topology, wanted["id"]
+    made = topology.ports.get(identity) or topology.routers.get(identity) or topology.bridges.get(identity)
+    if wanted["admin_up"] is not False or made is None or made["admin_up"] is False:
+        return
+    is_port = identity in topology.ports
+    subject = names.port(topology, identity) if is_port else names.device(topology, identity)
+    noun = "bridge" if identity in topology.bridges else "router"
+    command = midonet_cli(("port" if is_port else noun, identity, "set", "state", "down"))
+    fix = remedy("Disable it in MidoNet too, which stops its traffic: `{}` on an API host.", command)
+    vms = cloud.among([identity]) if is_port else cloud.behind(identity)
+    yield Problem(Kind.TOO_OPEN, subject, f"{subject} is administratively down in Neutron, but up in MidoNet", fix, vms, nodes=[identity])
