@@ -394,6 +394,18 @@ topology:
           type: list
           elements: dict
           contains: *id002
+    containers:
+      description: Service containers (5.x); null if they were not read.
+      type: list
+      elements: dict
+      contains:
+        id: {description: UUID., type: str}
+        kind: {description: 'Its service type in lower case: haproxy, ipsec or quagga.', type: str}
+        port: {description: UUID of its router port., type: str}
+        host_id: {description: UUID of the host that it is scheduled on; null if there is none., type: str}
+        status: {description: 'running, starting, stopping, error, or stopped (also if no host reports on it); null without
+            a port.', type: str}
+        message: {description: The start of its status message; null if it is empty., type: str}
     complete_lists: {description: 'The API paths whose lists were read in full, such as /chains/ID/rules. This tells an
         empty list from one that was not read.', type: list, elements: str}
     test_chains:
@@ -665,6 +677,7 @@ topology:
         other: []
     group_members: null
     load_balancers: null
+    containers: null
     complete_lists: [/ports]
     test_chains: null
     neutron: null

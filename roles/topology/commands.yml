@@ -97,8 +97,8 @@ commands:
   - id: topology.rules
     label: the API's list of routes and rules
     describes: >-
-      Routes, load balancers, the rules of all chains, their groups, the bridges' tables and the hosts' interfaces, as far as the deadline
-      allows.
+      Routes, load balancers, service containers, the rules of all chains, their groups, the bridges' tables and the hosts' interfaces, as
+      far as the deadline allows.
     groups: [api]
     script: rules.sh
     after: topology.rest

@@ -191,7 +191,7 @@ def kind_of(name, pattern, fields="", decode=versioned_json):
 
 def is_object(kind):
     """Whether somebody configured it. Everything else is the agents' state."""
-    return kind.decode in (protobuf, rule, versioned_json) and kind.name != "HostState"
+    return kind.decode in (protobuf, rule, versioned_json) and kind.name not in ("HostState", "ContainerStatus")
 
 
 def model(name, fields, decode=protobuf):
@@ -248,6 +248,8 @@ V5 = [
     model("Vip", BALANCING),
     model("PoolMember", BALANCING),
     kind_of("MemberStatus", "state/*/PoolMember/*/?status", decode=member_status),
+    model("ServiceContainer", "service_type port_id"),
+    kind_of("ContainerStatus", "state/*/ServiceContainer/*/?status", "status_code status_message", protobuf),
     model("TraceRequest", "name enabled limit create_timestamp_ms port_id network_id router_id"),
     model("Chain", "name tenant_id rule_ids"),
 ]

@@ -2,8 +2,8 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 #
-# topology.rules: Routes, load balancers, the rules of all chains, their groups, the bridges' tables and the hosts' interfaces, as far as
-# the deadline allows.
+# topology.rules: Routes, load balancers, service containers, the rules of all chains, their groups, the bridges' tables and the hosts'
+# interfaces, as far as the deadline allows.
 
 list() {
   name=$1
@@ -23,6 +23,8 @@ if [ -n "$(printf '%s\n' "$routers" | rest_ids loadBalancerId)" ]; then
     list "${part%:*}" "collection.${part#*:}-v1"
   done
 fi
+# Before 5.0 the answer is 404, which is no gap.
+list service_containers collection.ServiceContainer-v1
 
 chains=$(list chains collection.Chain-v1 | rest_ids)
 rules=$(printf '%s' "$chains" | rules_of)

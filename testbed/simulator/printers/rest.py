@@ -144,6 +144,7 @@ def rules(api: rest.Api) -> str:
     if _ids(routers, "loadBalancerId"):
         for name, kind in (("load_balancers", "LoadBalancer"), ("pools", "Pool"), ("vips", "VIP"), ("pool_members", "PoolMember")):
             client.each("/ID", [name], f"collection.{kind}-v1")
+    client.each("/ID", ["service_containers"], "collection.ServiceContainer-v1")
     chains = _ids(unseen.get("/chains", "collection.Chain-v1"))
     found = client.rules(chains)
     found += client.rules(chain for chain in _references(found, "jumpChainId") if chain not in chains)

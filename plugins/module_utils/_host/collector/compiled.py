@@ -503,14 +503,15 @@ SCRIPT: str = (
     '-fA-F-]*\\)\\".*/\\1/p" | sort -u; }\nrest_login || exit\nrouters=$(list routers collection.Router-v3 collection.Router-v2)\nprintf \''
     '\\\'\'%s\\n\'\\\'\' "$routers" | rest_ids | rest_in_time /routers/ID/routes collection.Route-v1\nif [ -n "$(printf \'\\\'\'%s\\n\'\\\''
     '\' "$routers" | rest_ids loadBalancerId)" ]; then\nfor part in load_balancers:LoadBalancer pools:Pool vips:VIP pool_members:PoolMember'
-    '; do\nlist "${part%:*}" "collection.${part#*:}-v1"\ndone\nfi\nchains=$(list chains collection.Chain-v1 | rest_ids)\nrules=$(printf \''
-    '\\\'\'%s\'\\\'\' "$chains" | rules_of)\nrules=$(printf \'\\\'\'%s\\n\'\\\'\' "$rules"; { references jumpChainId; printf \'\\\'\'%s\\n'
-    '\'\\\'\' "$chains" "$chains"; } | sort | uniq -u | rules_of)\n[ -z "$rules" ] || printf \'\\\'\'%s\\n\'\\\'\' "$rules"\nreferences \''
-    "\\''ipAddrGroup[SD][a-z]*'\\'' | rest_in_time /ip_addr_groups/ID/ip_addrs collection.IpAddrGroupAddr-v1\nreferences '\\''[a-zP]*ortGro"
-    "up'\\'' | rest_in_time /port_groups/ID/ports collection.PortGroupPort-v1\nbridges=$(list bridges collection.Bridge-v4 collection.Bridg"
-    'e-v3 | rest_ids)\nprintf \'\\\'\'%s\'\\\'\' "$bridges" | rest_in_time /bridges/ID/arp_table collection.IP4Mac-v1\nprintf \'\\\'\'%s\''
-    '\\\'\' "$bridges" | rest_in_time /bridges/ID/mac_table collection.MacPort-v2\nlist hosts collection.Host-v3 collection.Host-v2 | rest_'
-    "ids | rest_in_time /hosts/ID/interfaces collection.Interface-v1 | rest_lean'\n"
+    '; do\nlist "${part%:*}" "collection.${part#*:}-v1"\ndone\nfi\nlist service_containers collection.ServiceContainer-v1\nchains=$(list ch'
+    'ains collection.Chain-v1 | rest_ids)\nrules=$(printf \'\\\'\'%s\'\\\'\' "$chains" | rules_of)\nrules=$(printf \'\\\'\'%s\\n\'\\\'\' "$'
+    'rules"; { references jumpChainId; printf \'\\\'\'%s\\n\'\\\'\' "$chains" "$chains"; } | sort | uniq -u | rules_of)\n[ -z "$rules" ] ||'
+    ' printf \'\\\'\'%s\\n\'\\\'\' "$rules"\nreferences \'\\\'\'ipAddrGroup[SD][a-z]*\'\\\'\' | rest_in_time /ip_addr_groups/ID/ip_addrs co'
+    "llection.IpAddrGroupAddr-v1\nreferences '\\''[a-zP]*ortGroup'\\'' | rest_in_time /port_groups/ID/ports collection.PortGroupPort-v1\nbr"
+    'idges=$(list bridges collection.Bridge-v4 collection.Bridge-v3 | rest_ids)\nprintf \'\\\'\'%s\'\\\'\' "$bridges" | rest_in_time /bridg'
+    'es/ID/arp_table collection.IP4Mac-v1\nprintf \'\\\'\'%s\'\\\'\' "$bridges" | rest_in_time /bridges/ID/mac_table collection.MacPort-v2'
+    "\nlist hosts collection.Host-v3 collection.Host-v2 | rest_ids | rest_in_time /hosts/ID/interfaces collection.Interface-v1 | rest_lean'"
+    '\n'
     'c_38=\'uname -a\nhostname\ncat /proc/uptime\necho "uid=$(id -u)"\ncat /etc/os-release /etc/redhat-release 2>/dev/null\'\n'
     "c_39='ip -s -s -d link show || ip link show'\n"
     "c_40='ip addr show'\n"

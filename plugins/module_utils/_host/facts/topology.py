@@ -31,6 +31,7 @@ from ..parsers import (
     rest_bgp,
     rest_bridges,
     rest_chains,
+    rest_containers,
     rest_groups,
     rest_hosts,
     rest_ports,
@@ -263,6 +264,7 @@ class Topology(TypedDict):
     group_members: Annotated[list[rest_groups.Member] | None, "Members of address groups and port groups; null if not requested."]
     missing_groups: Annotated[list[str] | None, "UUIDs of the groups that rules name and the API did not find; null if there are none."]
     load_balancers: Annotated[Balancers | None, "Null unless all four lists were read."]
+    containers: Annotated[list[rest_containers.Container] | None, "Service containers (5.x); null if they were not read."]
     complete_lists: Annotated[
         list[str] | None,
         "The API paths whose lists were read in full, such as /chains/ID/rules. This tells an empty list from one that was not read.",
@@ -440,6 +442,7 @@ def _read_lists(evidence: Evidence, responses: Responses) -> Topology:
         group_members=read(_MEMBERS_PATH, rest_groups.parse),
         missing_groups=responses.answered_ids(_MEMBERS_PATH, _rest.NOT_FOUND) or None,
         load_balancers=_read_balancers(responses),
+        containers=read(r"/service_containers", rest_containers.parse),
         complete_lists=responses.complete_paths or None,  # last, because reading adds to it
         test_chains=convert_each(_chain, responses.test_objects.get("/chains")),
         neutron=None,

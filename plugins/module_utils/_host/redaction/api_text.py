@@ -22,7 +22,7 @@ _FIELDS = frozenset(
     action agenttype alive availability binary bindinghostid deviceowner devicetype direction endpoint ethertype fixedipaddresses fixedips
     flowaction fragmentpolicy host id interfacename ipprotocol jumpchainname name portrange porttype project protocol providernetworktype
     remote remotegroup remotesecuritygroup securitygroup securitygroups state status tenantid type uri version writeversion adminstateup
-    connectionstate
+    connectionstate servicetype statuscode
     dlsrcmask dldstmask optname
     @type hostid localdevicename networktype nexthop
     """.split()
@@ -150,6 +150,6 @@ def _mask_text(field: str, text: str, secrets: Pseudonymiser) -> str:
         return text
     if field == "bgpstatus":
         return free_text.sessions(secrets.scrub_text(text))
-    if field == "message":
+    if field in ("message", "statusmessage"):
         return free_text.log(secrets.scrub_text(text, prose=True))
     return HIDDEN

@@ -29,6 +29,7 @@ RECORDS = {
     "rest_bgp:parse_networks": TOP,
     "rest_bridges": TOP,
     "rest_chains": TOP,
+    "rest_containers": TOP,
     "rest_hosts": TOP,
     "rest_hosts:parse_bindings": TOP,
     "rest_hosts:parse_interfaces": TOP,

@@ -293,6 +293,21 @@ def _member_status(member: Record, monitored: Dict[str, str]) -> str:
     return monitored.get(member["id"], "NO_MONITOR") if member["adminStateUp"] else "INACTIVE"
 
 
+def _containers(nodes: Nodes) -> Lists:
+    """Only the host of a container's port reports its status (ServiceContainerResource.setStatus)."""
+    ports = nodes.by_id("Port")
+    states = _states(nodes, "ContainerStatus")
+    containers = []
+    for container, node in nodes.by_id("ServiceContainer").items():
+        record = {"id": container, "serviceType": node.get("service_type"), "portId": node.get("port_id")}
+        if "port_id" in node:
+            host = ports.get(node["port_id"], {}).get("host_id")
+            state = states.get((host, container), {})
+            record.update(hostId=host, statusCode=state.get("status_code", "STOPPED"), statusMessage=state.get("status_message"))
+        containers.append(record)
+    yield "/service_containers", containers
+
+
 def _trace(node: Node) -> Record:
     record = {"enabled": False, **renamed(node, {"name": "name", "enabled": "enabled", "limit": "limit"})}
     record["creationTimestampMs"] = node.get("create_timestamp_ms")
@@ -372,6 +387,7 @@ VIEWS = (
     View(_tables, ("Network", "MacEntry", "ArpEntry")),
     View(_group_members, ("IPAddrGroup", "PortGroup")),
     View(_balancers, ("LoadBalancer", "Pool", "Vip", "PoolMember", "MemberStatus")),
+    View(_containers, ("ServiceContainer", "ContainerStatus", "Port")),
     plain_list("/traces", "TraceRequest", _trace),
     plain_list("/chains", "Chain", lambda node: {"name": None, **renamed(node, _DEVICE)}),
     View(_rules, ()),
