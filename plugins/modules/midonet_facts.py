@@ -657,6 +657,21 @@ ansible_facts:
               type: str}
             session_lost: {description: Whether the agent logged an exit after losing ZooKeeper in the last hour; null
                 if the log does not cover that hour., type: bool}
+            minions_errors:
+              description: The last errors of its second process (5.2 and later), then that one's exit; null unless this
+                ended the last agent.
+              type: list
+              elements: dict
+              contains: &id004
+                file: {description: The log file that contains it., type: str}
+                age_s: {description: 'Age of the entry, in seconds.', type: float}
+                level: {description: 'trace, debug, info, warn, error or fatal; null where the log has no levels.', type: str}
+                logger: {description: Name of the logger., type: str}
+                message: {description: 'The message, limited to 160 characters.', type: str}
+                signature: {description: ID of a known message; null for other messages., type: str}
+                exception: {description: 'Its innermost exception, without the package; empty if it has none.', type: str}
+                stack: {description: 'The first lines of its stack trace, and the innermost exceptions.', type: list,
+                  elements: str}
             log:
               description: Summary of the end of midolman.log; null if it could not be read.
               type: dict
@@ -696,17 +711,7 @@ ansible_facts:
                   description: The last five errors, warnings and known messages, newest last.
                   type: list
                   elements: dict
-                  contains: &id004
-                    file: {description: The log file that contains it., type: str}
-                    age_s: {description: 'Age of the entry, in seconds.', type: float}
-                    level: {description: 'trace, debug, info, warn, error or fatal; null where the log has no levels.',
-                      type: str}
-                    logger: {description: Name of the logger., type: str}
-                    message: {description: 'The message, limited to 160 characters.', type: str}
-                    signature: {description: ID of a known message; null for other messages., type: str}
-                    exception: {description: 'Its innermost exception, without the package; empty if it has none.', type: str}
-                    stack: {description: 'The first lines of its stack trace, and the innermost exceptions.', type: list,
-                      elements: str}
+                  contains: *id004
                 last_burst:
                   description: The first five different errors in the minute up to the last error, oldest first.
                   type: list

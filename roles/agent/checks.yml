@@ -32,6 +32,8 @@ checks:
           text: "the agent (Midolman) is not running on {host}: it was stopped {ended_age_s:duration} ago"
         - when: session_lost
           text: the agent (Midolman) is not running on {host} after losing its ZooKeeper session
+        - when: known(minions_errors)
+          text: "the agent (Midolman) is not running on {host}: it gave up because its second process kept exiting (see minions.log)"
         - the agent (Midolman) is not running on {host}
       warn: "{count} agents are running on {host}"
     remedy:
@@ -44,6 +46,8 @@ checks:
             or a heap dump in /var/log/midolman).
         - when: ended_by == 'request'
           text: Unless it was stopped on purpose, run `service midolman start` on {host}.
+        - when: known(minions_errors)
+          text: Read the end of minions.log and minions-stderr.log in /var/log/midolman on {host}, then run `service midolman start`.
         - Read the end of /var/log/midolman/upstart-stderr.log on {host}, then run `service midolman start`.
       warn: Check again in a minute. If both are still running, stop the older one.
     proof: {run: 'pgrep -a -f "[M]idolman" || echo stopped', output: agent.processes}
@@ -150,14 +154,19 @@ checks:
     log: agent
     warns_when: restarts_last_hour >= limit('agent_restarts_warn')
     message:
+      - when: known(minions_errors)
+        text: the agent restarted {restarts_last_hour} times in the last hour, most recently because its second process kept exiting (see minions.log)
       - when: 128 < last_exit_code < 160
         text: the agent restarted {restarts_last_hour} times in the last hour, most recently after signal {last_exit_code - 128}
       - the agent restarted {restarts_last_hour} times in the last hour, most recently with exit code {last_exit_code}
       - the agent restarted {restarts_last_hour} times in the last hour
-    remedy: >-
-      Read /var/log/midolman/midolman.log on {host} just before a restart. Exit codes: 1 missing configuration, 2 lost host ID or kernel interface,
-      29 or 30 ZooKeeper lost, 113 unhandled error, 114 dead packet thread, 115 one of its services died. Signals: 6 or 11 JVM crash, 9 the
-      watchdog or lack of memory, 15 stopped on request.
+    remedy:
+      - when: known(minions_errors)
+        text: Read the end of minions.log and minions-stderr.log in /var/log/midolman on {host}.
+      - >-
+        Read /var/log/midolman/midolman.log on {host} just before a restart. Exit codes: 1 missing configuration, 2 lost host ID or kernel
+        interface, 29 or 30 ZooKeeper lost, 113 unhandled error, 114 dead packet thread, 115 its second process died (see minions.log).
+        Signals: 6 or 11 JVM crash, 9 the watchdog or lack of memory, 15 stopped on request.
     unknown_reason: the watchdog's log was not read
     proof: {run: '', output: agent.watchdog_log, line: died}
     depends_on: *agent_process

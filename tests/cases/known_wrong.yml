@@ -1,7 +1,6 @@
 # Cases of this directory that are still judged wrongly, and why. A case that comes right has to leave this list.
 topology/floating-ip-released-nat-stays: not found yet
 topology/health-monitor-runs-nowhere: not found yet
-topology/minions-do-not-start: not found yet
 topology/network-mtu-9000-in-neutron: not found yet
 topology/peering-without-the-remote-port: not found yet
 topology/pool-member-is-gone: not found yet

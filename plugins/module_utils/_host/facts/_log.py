@@ -77,7 +77,7 @@ BURST_S = 60
 # The ending of the files in which the agent and the API log their starts and their NSDB sessions.
 EVENT_LOG = ".event.log"
 
-# From 5.2 on, the agent runs flow state and the binding API in a second process. Its errors do not say why the agent ended.
+# From 5.2 on, the agent runs flow state and the binding API in a second process. Most of its errors do not end the agent.
 _MINIONS_LOG = "/minions.log"
 # Printed by the collector's log_records when none of the files exists.
 _NO_LOG = "no log:"
@@ -164,6 +164,20 @@ def summarise(log: logs.Log, end_is_missing: bool, skip_event_logs: bool = False
     )
 
 
+def own_records(log: logs.Log) -> List[logs.Record]:
+    """The dated records of the agent's main process, oldest first."""
+    dated = [record for record in _without_minions(log["records"]) if record["time_s"] is not None]
+    return sorted(dated, key=lambda record: record["time_s"] or 0)
+
+
+def minions_errors_before(log: logs.Log, last: logs.Record) -> List[Message]:
+    """The errors in minions.log in the minute up to a record, followed by that record."""
+    end_s = last["time_s"] or 0
+    errors = [record for record in log["records"] if _is_of_minions(record) and record["level"] in _ERROR_LEVELS]
+    recent = [error for error in errors if 0 <= end_s - (error["time_s"] or 0) <= BURST_S]
+    return [_message(record, log["now_s"]) for record in (*_last_burst(recent), last)]
+
+
 def _reaches_back_s(log: logs.Log) -> Optional[float]:
     """The period that all log files cover, or None if they were read from the start. Falls back to a file's oldest record."""
     now = log["now_s"]
@@ -192,7 +206,11 @@ def _relevant_records(log: logs.Log, skip_event_logs: bool) -> List[logs.Record]
 
 
 def _without_minions(records: List[logs.Record]) -> List[logs.Record]:
-    return [record for record in records if not (record["file"] or "").endswith(_MINIONS_LOG)]
+    return [record for record in records if not _is_of_minions(record)]
+
+
+def _is_of_minions(record: logs.Record) -> bool:
+    return (record["file"] or "").endswith(_MINIONS_LOG)
 
 
 def _without_copies(records: List[logs.Record]) -> List[logs.Record]:

@@ -144,6 +144,10 @@ class Agent(TypedDict):
         bool | None,
         "The agent logged an exit after losing ZooKeeper in the last hour; null if the log does not cover that hour.",
     ]
+    minions_errors: Annotated[
+        list[_log.Message] | None,
+        "The last errors of its second process (5.2 and later), then that one's exit; null unless this ended the last agent.",
+    ]
     log: Annotated[_log.Log | None, "Summary of the end of midolman.log; null if it could not be read."]
     packages: Annotated[list[Package] | None, "Installed MidoNet packages; null when they were not read."]
     settings: Settings | None
@@ -217,6 +221,12 @@ _LONGEST_START_S = 300
 _NEVER_CONNECTED = "Session 0x0 for server"
 _LONGEST_RETRY_S = 30
 _COLLECTION_LAG_S = 5  # between reading the list of processes and the log
+# 143 is the SIGTERM of an orderly stop.
+_MINIONS_EXIT = re.compile(r"minions-start`* exited with error code (?!143$|0$)")
+# The agent gives up after this many starts of its minions in this time, and exits with 6003, of which 8 bits remain (Midolman.java).
+_MINIONS_STARTS = 3
+_MINIONS_PERIOD_S = 180
+_MINIONS_DIED = 115
 
 
 def build(evidence: Evidence) -> Agent:
@@ -254,6 +264,7 @@ def build(evidence: Evidence) -> Agent:
         last_output=None if processes.running else history.last_output,
         ended_by=ending.cause if ending else None,
         ended_age_s=ending.age_s if ending else None,
+        minions_errors=_minions_errors(log, history._replace(ending=ending), processes.running),
         log=log_summary,
         starts_last_hour=_starts_last_hour(log, log_lacks_end),
         session_lost=_session_lost(log_summary, log_lacks_end),
@@ -471,6 +482,30 @@ def _has_logged_since(ending: _Ending, log: Optional[_log.Log]) -> bool:
         return False
     ages = [message["age_s"] for message in log["newest"] if message["age_s"] is not None]
     return any(age < ending.age_s - _SAME_RESTART_S for age in ages)
+
+
+def _minions_errors(log: Optional[logs.Log], history: _History, is_running: Optional[bool]) -> Optional[List[_log.Message]]:
+    if log is None or is_running is None:
+        return None
+    records = _log.own_records(log)
+    exits = [record for record in records if _MINIONS_EXIT.search(record["message"])]
+    if not exits:
+        return None
+    if is_running:
+        gave_up = history.last_exit_code == _MINIONS_DIED and bool(history.restarts_last_hour)
+    elif history.ending:
+        gave_up = history.last_exit_code == _MINIONS_DIED and history.ending.cause == "exit"
+    else:
+        gave_up = _ends_with_failed_starts(records, exits)
+    return _log.minions_errors_before(log, exits[-1]) if gave_up else None
+
+
+def _ends_with_failed_starts(records: List[logs.Record], exits: List[logs.Record]) -> bool:
+    """Without the watchdog's log, this is the only sign: the agent logs that it gives up only at DEBUG."""
+    last_exit_s = exits[-1]["time_s"] or 0
+    failed_starts = sum(last_exit_s - (record["time_s"] or 0) <= _MINIONS_PERIOD_S for record in exits)
+    went_on = (records[-1]["time_s"] or 0) - last_exit_s > _SAME_RESTART_S
+    return failed_starts >= _MINIONS_STARTS and not went_on
 
 
 def _starts_last_hour(log: Optional[logs.Log], end_is_missing: bool) -> Optional[int]:

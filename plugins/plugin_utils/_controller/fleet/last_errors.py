@@ -68,11 +68,18 @@ def build_last_words(fleet: Fleet) -> Built[Iterable[LastError]]:
 def _last_errors(host: Host) -> Iterator[LastError]:
     """The last error of each service that had one in the last day."""
     for service in PROGRAMS:
-        errors = _logged_errors(host, service)
+        errors = _minions_errors(host, service) or _logged_errors(host, service)
         if errors:
             yield _summarise(host, service, f"{service}.log", errors)
         elif service == "agent" and (output := _standard_error(host)):
             yield _summarise(host, service, "agent.watchdog_log", [_LoggedError(output)])
+
+
+def _minions_errors(host: Host, service: Service) -> list[_LoggedError]:
+    """Why the agent gave up on its second process. Its own last error is then only about shutting down."""
+    agent = host.facts["agent"] if service == "agent" else None
+    records = agent["minions_errors"] if agent else None
+    return [_LoggedError(record["message"], record["age_s"], record["exception"]) for record in records or ()]
 
 
 def _standard_error(host: Host) -> str | None:

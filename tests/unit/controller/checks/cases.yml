@@ -277,6 +277,9 @@
 
 - {check: agent.process.uptime, host: c1, item: agent.watchdog_log, expect: warn,
    append: "[wdog] 2026-11-22 12:04:32 Child died with status 2\n[wdog] 2026-11-22 12:08:32 Child died with status 2\n"}
+- {check: agent.process.uptime, host: c1, item: agent.watchdog_log, expect: warn, says: second process, fix: minions.log, note: its minions die,
+   append: "[wdog] 2026-11-22 12:04:32 Child died with status 115\n[wdog] 2026-11-22 12:08:32 Child died with status 115\n",
+   and: [{host: c1, item: agent.log, append: "2026.11.22 12:08:31.000 WARN  [Thread-2] Midolman -  Process ``/usr/share/midolman/minions-start`` exited with error code 255\n"}]}
 - {check: agent.process.uptime, host: c1, item: agent.watchdog_log, expect: unknown}
 
 - {check: agent.process.started, host: c1, item: agent.log, expect: fail, says: "still starting after 20 s: it waits for ZooKeeper at",

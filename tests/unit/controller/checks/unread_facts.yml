@@ -45,6 +45,7 @@ for midonet_facts and the info modules only:
   - "*.index"
   - "*.?x_bytes"
   - "*.log.*"
+  - agent.minions_errors.logger
   - agent.meters
   - agent.tracers
   - api.application
