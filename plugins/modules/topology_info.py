@@ -362,6 +362,8 @@ topology:
       contains:
         group: {description: UUID of the address group or port group., type: str}
         member: {description: 'An IP address, or the UUID of a port.', type: str}
+    missing_groups: {description: UUIDs of the groups that rules name and the API did not find; null if there are none.,
+      type: list, elements: str}
     load_balancers:
       description: Null unless all four lists were read.
       type: dict
@@ -426,6 +428,8 @@ topology:
             name: {description: Name., type: str}
             kind: {description: 'Its type, such as midonet or vlan; only administrators see it.', type: str}
             admin_up: {description: Whether it is administratively up., type: bool}
+            status: {description: 'active, down, build or error.', type: str}
+            mtu: {description: Its MTU in bytes; null in MidoNet's copy., type: int}
         ports:
           description: Ports.
           type: list
@@ -443,7 +447,8 @@ topology:
             admin_up: {description: Whether it is administratively up., type: bool}
             device: {description: UUID of the VM or router that it belongs to., type: str}
             port_security: {description: Whether port security is enabled; null if not reported., type: bool}
-            address_pairs: {description: Other addresses or networks that it may use., type: list, elements: str}
+            address_pairs: {description: Other addresses or networks that it may use; null if not reported., type: list,
+              elements: str}
         security_group_rules:
           description: Security group rules; null if not listed.
           type: list
@@ -467,6 +472,7 @@ topology:
             fixed_address: {description: 'The associated fixed address, if any.', type: str}
             port: {description: UUID of the port that has that address., type: str}
             router: {description: UUID of the router that translates it; null if not reported., type: str}
+            status: {description: 'active, down or error; null in MidoNet''s copy.', type: str}
         security_groups:
           description: Security groups.
           type: list
@@ -488,7 +494,23 @@ topology:
             snat: {description: 'Whether its gateway translates source addresses; null without a gateway, or if not reported.',
               type: bool}
             routes:
-              description: Its extra routes.
+              description: Its extra routes; null if not reported.
+              type: list
+              elements: dict
+              contains: *id004
+        subnets:
+          description: Subnets.
+          type: list
+          elements: dict
+          contains: &id011
+            id: {description: UUID., type: str}
+            name: {description: Name., type: str}
+            network: {description: UUID of its network., type: str}
+            prefix: {description: Its addresses in CIDR notation., type: str}
+            gateway: {description: Default gateway., type: str}
+            dhcp: {description: Whether DHCP is enabled., type: bool}
+            routes:
+              description: Its host routes.
               type: list
               elements: dict
               contains: *id004
@@ -543,18 +565,7 @@ topology:
           description: Subnets.
           type: list
           elements: dict
-          contains:
-            id: {description: UUID., type: str}
-            name: {description: Name., type: str}
-            network: {description: UUID of its network., type: str}
-            prefix: {description: Its addresses in CIDR notation., type: str}
-            gateway: {description: Default gateway., type: str}
-            dhcp: {description: Whether DHCP is enabled., type: bool}
-            routes:
-              description: Its host routes.
-              type: list
-              elements: dict
-              contains: *id004
+          contains: *id011
   sample:
     source: api
     reading: null
@@ -676,6 +687,7 @@ topology:
         action: accept
         other: []
     group_members: null
+    missing_groups: null
     load_balancers: null
     containers: null
     complete_lists: [/ports]
@@ -683,7 +695,7 @@ topology:
     neutron: null
     neutron_copy:
       networks:
-        - {id: 48d37ab0-a58c-569b-a7da-d0221514af87, name: network, kind: null, admin_up: true}
+        - {id: 48d37ab0-a58c-569b-a7da-d0221514af87, name: network, kind: null, admin_up: true, status: null, mtu: null}
       ports:
         - id: e0395251-7d2a-5aa1-aac1-9e3c3e9262fe
           name: null
@@ -701,7 +713,7 @@ topology:
       security_group_rules: []
       floating_ips:
         - {id: ae766e8a-2ec5-5d77-9e08-0edaf36cef7a, address: 198.51.100.41, fixed_address: 10.0.0.41, port: 0151559b-dd29-5dba-9146-7b2ee7d316de,
-          router: 42504551-11f4-570b-9003-f8f154599ead}
+          router: 42504551-11f4-570b-9003-f8f154599ead, status: null}
       security_groups: []
       routers:
         - id: 42504551-11f4-570b-9003-f8f154599ead

@@ -246,14 +246,18 @@ checks:
 
   - id: topology.sync
     label: differences from Neutron
-    asserts: Neutron and MidoNet agree on networks, ports, bindings, floating addresses and security groups.
+    asserts: Neutron and MidoNet agree on networks, subnets, routers, ports, bindings, floating addresses and security groups.
     guide: [G26]
     subjects: fleet.neutron_differences
     subject: {kind: port, name: name, key: key}
     fails_when: difference != '' and in_use
     warns_when: difference != ''
-    message: "{name} {difference}"
+    message:
+      - when: len(vm_ports) > 0
+        text: "{name} {difference} (VMs: {vms})"
+      - "{name} {difference}"
     remedy: "{fix:remedy}"
+    compares_neutron: true
     proof: {output: topology.neutron}
 
   - id: topology.test.left

@@ -70,7 +70,7 @@ commands:
       MidoNet's own copy of Neutron's networks, subnets, routers, ports, floating addresses and security groups. Needs no OpenStack
       credentials.
     groups: [api]
-    command: rest_login && together rest_neutron 'rest_get /neutron/subnets' 'rest_get /neutron/routers'
+    command: rest_login && rest_neutron
     after: topology.rest
     lane: slow
     timeout: 15
@@ -110,8 +110,8 @@ commands:
   - id: topology.neutron
     label: the comparison with Neutron
     describes: >-
-      Neutron's networks, routers, ports, floating addresses, agents and the security groups in use, in bulk, and MidoNet's copy of them.
-      Requires an OpenStack client and credentials (root's openrc file, or clouds.yaml).
+      Neutron's networks, subnets, routers, ports, floating addresses, agents and the security groups in use, in bulk, and MidoNet's copy
+      of them. Requires an OpenStack client and credentials (root's openrc file, or clouds.yaml).
     groups: [api]
     rounds: [2]
     script: neutron.sh

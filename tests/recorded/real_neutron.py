@@ -67,6 +67,8 @@ class NeutronStandIn:
         parts = urlsplit(url)
         query = parse_qs(parts.query)
         kind, _slash, identity = parts.path.strip("/").partition("/")
+        if f"/v2.0/{kind}" not in self._listings:  # not recorded
+            return SimpleNamespace(status_code=404)
         [(name, objects)] = self._listings[f"/v2.0/{kind}"].items()
         fields = query.get("fields")
         if identity:

@@ -2,8 +2,8 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 #
-# topology.neutron: Neutron's networks, routers, ports, floating addresses, agents and the security groups in use, in bulk, and MidoNet's
-# copy of them. Requires an OpenStack client and credentials (root's openrc file, or clouds.yaml).
+# topology.neutron: Neutron's networks, subnets, routers, ports, floating addresses, agents and the security groups in use, in bulk, and
+# MidoNet's copy of them. Requires an OpenStack client and credentials (root's openrc file, or clouds.yaml).
 #
 # shellcheck disable=SC2086  # lists of words are split on purpose
 # shellcheck disable=SC2154  # variables come from other parts of the script

@@ -18,7 +18,8 @@ except ImportError:
     sys.exit(69)
 
 FIELDS = """id name status admin_state_up mac_address fixed_ips security_groups network_id device_owner binding:host_id
-provider:network_type agent_type host alive floating_ip_address fixed_ip_address port_id tenant_id""".split()
+provider:network_type agent_type host alive floating_ip_address fixed_ip_address port_id tenant_id device_id router_id mtu
+port_security_enabled allowed_address_pairs routes external_gateway_info cidr gateway_ip enable_dhcp host_routes""".split()
 SELECTION = "fields=" + "&fields=".join(FIELDS)
 
 
@@ -88,7 +89,7 @@ def show(name, objects):
 def main():
     neutron = log_in()
     lists = {}
-    for name in ("networks", "ports", "floating_ips", "routers", "agents"):
+    for name in ("networks", "subnets", "ports", "floating_ips", "routers", "agents"):
         lists[name] = get_all(neutron, name.replace("_", ""))
         show(name, lists[name])
     groups = groups_in_use(neutron, lists["ports"] or [])

@@ -492,7 +492,7 @@ SCRIPT: str = (
     '"$state"\nfi\ncase $lists in *\'\\\'\'"vtep"\'\\\'\'*) rest_get /vteps collection.VTEP-v2 collection.VTEP-v1 ;; esac\'\n'
     'c_34=\'[ "$generation" != v5 ] || exit 0\nrest_login || exit\nrest_get /hosts collection.Host-v3 collection.Host-v2 | rest_ids | head '
     "-n 1000 |\n  rest_each /hosts/ID/ports collection.HostInterfacePort-v1'\n"
-    "c_35='rest_login && together rest_neutron '\\''rest_get /neutron/subnets'\\'' '\\''rest_get /neutron/routers'\\'''\n"
+    "c_35='rest_login && rest_neutron'\n"
     "c_36='rest_login || exit\nsubnets=$(echo bridges | rest_in_time /ID collection.Bridge-v4 collection.Bridge-v3 | rest_ids |\n  rest_in_"
     'time /bridges/ID/dhcp collection.DhcpSubnet-v2)\n[ -n "$subnets" ] || exit 0\nprintf \'\\\'\'%s\\n\'\\\'\' "$subnets"\nprintf \'\\\'\''
     '%s\\n\'\\\'\' "$subnets" | rest_subnets | rest_in_time /bridges/ID/hosts collection.DhcpHost-v2\'\n'
@@ -798,7 +798,7 @@ SCRIPT: str = (
     '{\nid = substr($0, RSTART, RLENGTH)\nsub(/^"id" *: *"/, "", id)\nsub(/"$/, "", id)\nobject = ""\n}\nif (id == "") next\nobject = objec'
     't $0\nfor (i = 1; i <= n; i++) if (object !~ "\\"" field[i] "\\" *: *(\\"[^\\"]|[1-9])") next\nprint id\nid = ""\n}\n\'\n}\n'
     "rest_neutron() {\ntogether 'rest_get /neutron/networks' 'rest_get /neutron/ports' 'rest_get /neutron/security_groups' 'rest_get /neutr"
-    "on/floating_ips'\n}\n"
+    "on/floating_ips' \\\n'rest_get /neutron/subnets' 'rest_get /neutron/routers'\n}\n"
     'rest_subnets() {\nawk \'/^### / {\nsplit($2, path, "/")\nnext\n}\n{\nwhile (match($0, /"subnetPrefix" *: *"[0-9.]+"/)) {\nprefix = sub'
     'str($0, RSTART, RLENGTH)\n$0 = substr($0, RSTART + RLENGTH)\nif (!match($0, /"subnetLength" *: *[0-9]+/)) break\nbits = substr($0, RST'
     'ART, RLENGTH)\ngsub(/[^0-9.]/, "", prefix)\ngsub(/[^0-9]/, "", bits)\nprint path[3] "/dhcp/" prefix "_" bits\n}\n}\n\'\n}\n'

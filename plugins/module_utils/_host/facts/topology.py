@@ -149,6 +149,8 @@ class NeutronName(TypedDict):
 class NeutronNetwork(NeutronName):
     kind: Annotated[str | None, "Its type, such as midonet or vlan; only administrators see it."]
     admin_up: Annotated[bool | None, "It is administratively up."]
+    status: Annotated[str | None, "active, down, build or error."]
+    mtu: Annotated[int | None, "Its MTU in bytes; null in MidoNet's copy."]
 
 
 class NeutronRouter(TypedDict):
@@ -158,7 +160,7 @@ class NeutronRouter(TypedDict):
     admin_up: Annotated[bool | None, "It is administratively up."]
     gateway_port: Annotated[str | None, "UUID of its port on an external network; null if it has none, or not reported."]
     snat: Annotated[bool | None, "Its gateway translates source addresses; null without a gateway, or if not reported."]
-    routes: Annotated[list[rest_bridges.HostRoute], "Its extra routes."]
+    routes: Annotated[list[rest_bridges.HostRoute] | None, "Its extra routes; null if not reported."]
 
 
 class NeutronPort(TypedDict):
@@ -174,7 +176,7 @@ class NeutronPort(TypedDict):
     admin_up: Annotated[bool | None, "It is administratively up."]
     device: Annotated[str | None, "UUID of the VM or router that it belongs to."]
     port_security: Annotated[bool | None, "Port security is enabled; null if not reported."]
-    address_pairs: Annotated[list[str], "Other addresses or networks that it may use."]
+    address_pairs: Annotated[list[str] | None, "Other addresses or networks that it may use; null if not reported."]
 
 
 class NeutronAgent(TypedDict):
@@ -194,12 +196,11 @@ class NeutronObjects(TypedDict):
     floating_ips: Annotated[list[neutron_list.FloatingAddress] | None, "Floating IPs; null if not listed."]
     security_groups: Annotated[list[NeutronName] | None, "Security groups."]
     routers: Annotated[list[NeutronRouter] | None, "Routers."]
+    subnets: Annotated[list[neutron_list.Subnet] | None, "Subnets."]
 
 
 class NeutronCopy(NeutronObjects):
     """What Neutron sent to MidoNet; null when it was not requested. Agents do not read this, but the objects that were made from it."""
-
-    subnets: Annotated[list[neutron_list.Subnet] | None, "Subnets."]
 
 
 class Neutron(NeutronObjects):
@@ -656,6 +657,7 @@ def _neutron(output: _NeutronOutput) -> Neutron:
     return Neutron(
         networks=_neutron_list(_neutron_network, texts.get("networks")),
         routers=_neutron_list(_neutron_router, texts.get("routers")),
+        subnets=_whole_list(neutron_list.parse_subnets, texts.get("subnets")),
         ports=_neutron_list(_neutron_port, texts.get("ports")),
         security_groups=_neutron_list(_neutron_name, texts.get("security_groups")),
         agents=_neutron_list(_neutron_agent, texts.get("agents")),
@@ -682,6 +684,11 @@ def _neutron_copy(bodies: Mapping[str, str]) -> NeutronCopy:
         floating_ips=_whole_list(neutron_list.parse_floating, bodies.get("floating_ips")),
         security_groups=_neutron_list(_neutron_name, bodies.get("security_groups")),
     )
+    # MidoNet leaves out an empty list, but never one that it does not report.
+    for port in copy["ports"] or ():
+        port["address_pairs"] = port["address_pairs"] or []
+    for router in copy["routers"] or ():
+        router["routes"] = router["routes"] or []
     if copy["security_groups"] is not None:
         rules_by_group = neutron_list.parse_rules_of_groups(bodies["security_groups"]).data
         copy["security_group_rules"] = [rule for rules in rules_by_group for rule in rules]
@@ -703,7 +710,9 @@ def _neutron_name(entry: neutron_list.Entry) -> NeutronName:
 
 
 def _neutron_network(entry: neutron_list.Entry) -> NeutronNetwork:
-    return NeutronNetwork(id=entry["id"], name=entry["name"], kind=entry["kind"], admin_up=entry["admin_up"])
+    return NeutronNetwork(
+        id=entry["id"], name=entry["name"], kind=entry["kind"], admin_up=entry["admin_up"], status=entry["status"], mtu=entry["mtu"]
+    )
 
 
 def _neutron_router(entry: neutron_list.Entry) -> NeutronRouter:

@@ -50,8 +50,9 @@ class Entry(TypedDict):
     alive: Optional[bool]
     device: Optional[str]  # the VM or router that a port belongs to
     port_security: Optional[bool]
-    address_pairs: List[str]  # other addresses or networks that a port may use
-    routes: List[HostRoute]  # the extra routes of a router
+    mtu: Optional[int]  # of a network
+    address_pairs: Optional[List[str]]  # other addresses or networks that a port may use
+    routes: Optional[List[HostRoute]]  # the extra routes of a router
     gateway_port: Optional[str]  # of a router
     snat: Optional[bool]  # of a router with a gateway
 
@@ -89,6 +90,7 @@ class FloatingAddress(TypedDict):
     fixed_address: Annotated[Optional[str], "The associated fixed address, if any."]
     port: Annotated[Optional[str], "UUID of the port that has that address."]
     router: Annotated[Optional[str], "UUID of the router that translates it; null if not reported."]
+    status: Annotated[Optional[str], "active, down or error; null in MidoNet's copy."]
 
 
 T = TypeVar("T")
@@ -207,6 +209,7 @@ def _floating(columns: Dict[str, Any], identity: str) -> Optional[FloatingAddres
         fixed_address=_first_value(columns, "fixed_ip_address"),
         port=_first_value(columns, "port", "port_id"),
         router=_first_value(columns, "router", "router_id"),
+        status=_json.get_lower(columns, "status"),
     )
 
 
@@ -254,11 +257,17 @@ def _entry(columns: Dict[str, Any], identity: str) -> Optional[Entry]:
         alive=_boolean(columns.get("alive")),
         device=_first_value(columns, "device_id"),
         port_security=_json.get_bool(columns, "port_security_enabled"),
-        address_pairs=_address_pairs(columns),
-        routes=_routes(columns, "routes"),
+        mtu=_json.get_int(columns, "mtu"),
+        address_pairs=_address_pairs(columns) if _has_list(columns, "allowed_address_pairs") else None,
+        routes=_routes(columns, "routes") if _has_list(columns, "routes") else None,
         gateway_port=_first_value(columns, "gw_port_id"),
         snat=_json.get_bool(_json.get_object(columns, "external_gateway_info"), "enable_snat"),
     )
+
+
+def _has_list(columns: Dict[str, Any], name: str) -> bool:
+    """Clients leave the column out, or print it as a text."""
+    return name in columns and not isinstance(columns[name], str)
 
 
 def _address_pairs(columns: Dict[str, Any]) -> List[str]:

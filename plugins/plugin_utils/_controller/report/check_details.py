@@ -13,7 +13,20 @@ from typing import Any, NamedTuple
 
 from ..check_files import Definition, role_files, with_defaults
 
-_KEYS = ("label", "proof", "rate", "merges_healthy", "volatile", "impact", "note", "probes_peer", "probes_outside", "tunnel_map", "picture")
+_KEYS = (
+    "label",
+    "proof",
+    "rate",
+    "merges_healthy",
+    "volatile",
+    "impact",
+    "note",
+    "probes_peer",
+    "probes_outside",
+    "compares_neutron",
+    "tunnel_map",
+    "picture",
+)
 
 
 class Proof(NamedTuple):

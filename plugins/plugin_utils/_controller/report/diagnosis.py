@@ -597,6 +597,7 @@ def _verdict(index: _FindingIndex, material: Material, silent: set[str], tool_fa
         "outcome": outcome,
         "tested_pairs": _tested_pairs(material),
         "tunnels": _about_tunnels(material, outcome),
+        "neutron": _about_neutron(material),
         "scope": material.scope,
         "not_checked": gaps,
         "worst": worst,
@@ -630,6 +631,15 @@ def _about_tunnels(material: Material, outcome: str) -> str:
     # Until the faults and gaps are dealt with, the test is not the next step.
     is_next_step = outcome in (verdict.HEALTHY, verdict.UNEXPLAINED) and not material.has_test
     return t("verdict.no_tunnel" if is_next_step else "verdict.no_pair")
+
+
+def _about_neutron(material: Material) -> str:
+    checks = material.details.having("compares_neutron")
+    all_counts = [counts for (_layer, check), counts in material.counts.items() if check in checks]
+    if not any(counts.get("unknown") for counts in all_counts):
+        return ""
+    is_partial = any(counts.get(status) for counts in all_counts for status in _EVALUATED)
+    return t("verdict.neutron_partly" if is_partial else "verdict.no_neutron")
 
 
 def _worst_status(index: _FindingIndex, unconfirmed: Iterable[Finding]) -> Status:

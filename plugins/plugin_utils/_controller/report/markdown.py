@@ -72,6 +72,7 @@ def _subtitle(diagnosis: Mapping[str, Any]) -> str:
         t("ticket.coverage", n=coverage["total"], complete=coverage["complete"]),
         diagnosis["verdict"]["scope"],
         diagnosis["verdict"]["tunnels"],
+        diagnosis["verdict"].get("neutron"),
     ]
     return " · ".join(map(_text, filter(None, parts)))
 

@@ -94,7 +94,7 @@ class _Screen(Page):
         self.blank()
         self.put(lead, sentence, style)
         if reach(verdict):
-            self.put("    ", plain(reach(verdict)).capitalize() + ".", "dim")
+            self.put("    ", _sentence(plain(reach(verdict))), "dim")
         for gap in verdict["not_checked"][:_GAPS]:
             self.put("    ", plain(gap["text"]), most=2)
             self.fix(gap["fix"])
@@ -354,3 +354,7 @@ def _enumerated(kinds: Sequence[tuple[str, int]], width: int) -> str:
         if width_of(line) <= width:
             break
     return line
+
+
+def _sentence(clause: str) -> str:
+    return f"{clause[:1].upper()}{clause[1:]}."

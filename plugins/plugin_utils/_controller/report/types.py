@@ -328,6 +328,7 @@ class Verdict(TypedDict):
     ]
     tested_pairs: Annotated[int, "Pairs of hosts between which the connectivity test sent real packets."]
     tunnels: Annotated[str, "That tunnels were tested with real packets, or that none was tested; else empty."]
+    neutron: Annotated[str, "That the topology could not be compared with Neutron's own database, or only partly; else empty."]
     scope: Annotated[str, "What the run left out on purpose; empty when it looked at everything."]
     not_checked: Annotated[list[NotChecked], "Why the run is incomplete."]
     worst: Annotated[Status, "The worst status among the findings that are not waived."]

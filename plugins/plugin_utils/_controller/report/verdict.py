@@ -115,8 +115,8 @@ def scope(kind: str, layers: Sequence[str], hosts_left_out: int) -> str:
 
 
 def reach(verdict: Mapping[str, Any]) -> str:
-    """What a verdict covers: what was left out, and how tunnels were tested."""
-    return "; ".join(filter(None, (verdict["scope"], verdict["tunnels"])))
+    """What a verdict covers: what was left out, how tunnels were tested, and whether Neutron could be asked."""
+    return "; ".join(filter(None, (verdict["scope"], verdict["tunnels"], verdict.get("neutron"))))
 
 
 def headline(diagnosis: Mapping[str, Any]) -> tuple[str, str]:

@@ -218,6 +218,8 @@ verdict:
   line_incomplete: ["incomplete: {reason}, and {more:more reason}", "incomplete: {reason}"]
   tested: "tested with real packets: {n:host pair}"
   no_tunnel: "no tunnel was tested: run midonet.diagnostics.connectivity"
+  no_neutron: not compared with Neutron's database
+  neutron_partly: only partly compared with Neutron's database
   no_pair: no tunnel was tested
   accept: "{verdict}; -e midonet_accept_incomplete=true makes this exit code 0"
 

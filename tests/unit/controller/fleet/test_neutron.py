@@ -30,7 +30,7 @@ def test_differences(release: str, old: str, new: str, expected: list[str]) -> N
     copy = (RECORDED / f"midonet-{release}/neutron-copy.txt").read_text()
     output = Output("topology.neutron", 2, stdout=f"{lists}{copy}### changing\n")
     api = facts.build({(output.item, 2): output}, {"name": "api1", "groups": ["api"], "state": "complete"})
-    assert [one["difference"] for one in fleet.build([api])["neutron_differences"] if one["difference"] != ""] == expected
+    assert [one["difference"] for one in fleet.build([api])["neutron_differences"] if one["difference"]] == expected
 
 
 @pytest.mark.parametrize(

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import pytest
 import recorded_cloud
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import promises
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.audit import Kind
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import names
 from recorded_cloud import rules, uuid
@@ -18,12 +18,12 @@ NETWORK = uuid("net:alpha-web")
 
 
 def found(topology) -> list[tuple[Kind, str, list[str]]]:
-    """All but the tenants' choices."""
-    problems = [problem for problem in audit.problems(topology) if problem.kind is not Kind.CHOICE]
+    """All but the notes."""
+    problems = [problem for problem in promises.problems(topology) if problem.kind not in (Kind.CHOICE, Kind.NOT_SIMULATED)]
     return [(problem.kind, problem.text, sorted(names.port(topology, vm).name for vm in problem.vms)) for problem in problems]
 
 
-@pytest.mark.parametrize("variant", ["healthy", "snat-disabled", "blackhole-route", "routes-by-hand", "uplink-inactive"])
+@pytest.mark.parametrize("variant", ["healthy", "snat-disabled", "routes-by-hand", "uplink-inactive"])
 def test_a_tenants_choice_is_at_most_a_note(variant):
     assert found(recorded_cloud.topology(variant)) == []
 
@@ -36,7 +36,7 @@ def test_a_tenants_choice_is_at_most_a_note(variant):
         ("router-interface-missing", Kind.NOT_MADE, "203.0.113.22 of port db1 leads nowhere", ["db1"]),
         ("floating-ip-without-dnat", Kind.NOT_MADE, "203.0.113.21 of port web1 has no DNAT rule", ["web1"]),
         ("remote-group-stale", Kind.NOT_MADE, "lacks 10.0.1.11", ["web1"]),
-        ("chains-by-hand", Kind.NOT_MADE, "chain by-hand on network alpha-web drops ARP, opcode 1, to 10.0.1.12/32", ["web2"]),
+        ("blackhole-route", Kind.BROKEN, "blackhole route for 10.0.2.0/25", ["db1", "web1"]),
         ("chain-deleted", Kind.MISSING_CHAIN, "security group web has lost a chain", ALPHA_WEB),
         ("dhcp-disabled", Kind.DISABLED, "DHCP is disabled on subnet alpha-web", ALPHA_WEB),
         ("router-down", Kind.DISABLED, "router r-alpha is administratively down", BEHIND_ALPHA),

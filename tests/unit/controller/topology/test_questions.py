@@ -68,7 +68,7 @@ def test_what_the_healthy_cloud_allows(source, destination, service):
         ("healthy", "outside", "app1", Service(6, 8080), "firewall", False, "firewall-show"),
         ("healthy", "outside", "tool1", PING, "port tool1", False, "floating ip create"),
         ("healthy", "tool1", "outside", Service(47), "router r-alpha", False, "a floating IP"),
-        ("healthy", "db1", "10.0.1.100", HTTPS, "port web-vip", False, "port show"),
+        ("healthy", "db1", "10.0.1.100", HTTPS, "port web-vip", False, "gratuitous ARP reply"),
         ("healthy", "web1", "10.0.1.77", PING, "network alpha-web", False, ""),
         ("rule-missing", "outside", "web1", HTTP, "security group rule 9f1d", True, "security-group-rules/9f1d"),
         ("rule-missing", "outside", "web1", HTTPS, "security group web", False, "--dst-port 443"),

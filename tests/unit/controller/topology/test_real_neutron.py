@@ -17,7 +17,6 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.index import VirtualTopology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import Reachability
 
-NOT_COMPARED = {"route-added": "routers are not compared", "pair-added": "address pairs are not compared"}
 
 
 @cache
@@ -46,14 +45,7 @@ def test_without_drift_only_what_is_really_wrong_is_named(tmp_path):
     assert sorted(named) == [["93fa2fd1-da0f-4e45-8c18-006b3e2e9dab"], ["IPv6 subnet"]], found
 
 
-@pytest.mark.parametrize(
-    "case",
-    [
-        pytest.param(case, marks=pytest.mark.xfail(case in NOT_COMPARED, reason=NOT_COMPARED.get(case, ""), strict=True))
-        for case in real_neutron.TRUTH
-        if case != "healthy"
-    ],
-)
+@pytest.mark.parametrize("case", [case for case in real_neutron.TRUTH if case != "healthy"])
 def test_a_drift_is_named(case, tmp_path):
     found = problems(real_neutron.cloud(case), tmp_path)
     assert any(words in message for words in real_neutron.TRUTH[case]["words"] for message in found), found

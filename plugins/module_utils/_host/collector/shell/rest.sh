@@ -195,7 +195,8 @@ rest_ids() {
 #:: rest_neutron
 # rest_neutron: MidoNet's copy of Neutron's objects, as Neutron's plugin sent them.
 rest_neutron() {
-  together 'rest_get /neutron/networks' 'rest_get /neutron/ports' 'rest_get /neutron/security_groups' 'rest_get /neutron/floating_ips'
+  together 'rest_get /neutron/networks' 'rest_get /neutron/ports' 'rest_get /neutron/security_groups' 'rest_get /neutron/floating_ips' \
+    'rest_get /neutron/subnets' 'rest_get /neutron/routers'
 }
 
 #:: rest_subnets

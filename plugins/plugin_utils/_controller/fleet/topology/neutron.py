@@ -4,18 +4,25 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import chain
-from typing import Annotated, Any, Literal, NamedTuple, TypedDict
+from typing import Annotated, NamedTuple, TypedDict, cast
 
-from .....module_utils._host.facts.topology import Neutron, NeutronObjects, NeutronPort
-from ...topology.explain import api_repairs
+from .....module_utils._host.facts.topology import Neutron, NeutronCopy, NeutronObjects, NeutronPort, NeutronRouter
+from ...network.prefixes import is_ipv4
+from ...topology.audit import Problem
+from ...topology.explain import names, security_groups
+from ...topology.explain.remedies import remedy
+from ...topology.index import GroupRule, VirtualTopology, group_by
 from .. import listed
 from ..agent.bindings import tap_name
 from ..builders import fleet_fact
 from ..entry import Built, about
 from ..index import Fleet
+from . import neutron_kinds as kinds
 from .neutron_fixes import Fixes
+from .neutron_harm import Drift, Harm
+from .neutron_kinds import NeutronObject
 
 
 class NeutronDifference(TypedDict):
@@ -24,42 +31,17 @@ class NeutronDifference(TypedDict):
     key: Annotated[str, "UUID of the object; empty for a whole list."]
     difference: Annotated[str | None, "How it differs; empty for a list without differences, null for one that was not compared."]
     fix: Annotated[str, "What to do about it."]
-    in_use: Annotated[bool, "A running VM is affected."]
+    in_use: Annotated[bool, "A running VM is hurt by it, or is open to more than was asked for."]
+    vm_ports: Annotated[list[str], "UUIDs of the ports of those VMs, as far as the simulation shows them."]
+    vms: Annotated[str, "The first of them, as a phrase."]
     reason: Annotated[str | None, "Why a list was not compared."]
 
 
-_Object = Mapping[str, Any]  # a Neutron object of any kind
-
-
-class _Kind(NamedTuple):
-    """A kind of object that is compared."""
-
-    list_name: Literal["networks", "ports", "floating_ips", "security_groups", "security_group_rules"]
-    label: str
-    resource: api_repairs.Resource
-    fields: Mapping[str, str]  # the fields that must be equal, with their labels
-
-
 _MANY = 4  # the rules of one default security group
-_PORT_FIELDS = {
-    "mac": "MAC address",
-    "addresses": "addresses",
-    "security_groups": "security groups",
-    "admin_up": "admin_state_up",
-}
-_KINDS = (
-    _Kind("networks", "network", api_repairs.NETWORKS, {}),
-    _Kind("ports", "port", api_repairs.PORTS, _PORT_FIELDS),
-    _Kind("floating_ips", "floating address", api_repairs.FLOATING_IPS, {"port": "port"}),
-    _Kind("security_groups", "security group", api_repairs.SECURITY_GROUPS, {}),
-    _Kind("security_group_rules", "security group rule", api_repairs.SECURITY_GROUP_RULES, {}),
-)
-
-
-class _Difference(NamedTuple):
-    uuid: str
-    text: str
-    fix: str
+_ROUTER_PORTS = ("network:router_gateway", "network:router_interface")
+# A VM that runs on the port is hurt by any other difference, whatever the rules say.
+_FILTER_FIELDS = ("security_groups", "port_security", "address_pairs")
+_MOST_NAMED_VMS = 5
 
 
 class _Answer(NamedTuple):
@@ -67,25 +49,26 @@ class _Answer(NamedTuple):
 
     host: str
     neutron: Neutron
-    copy: NeutronObjects | None
+    copy: NeutronCopy | None
 
 
 @fleet_fact("neutron_differences")
-def build_neutron_differences(fleet: Fleet) -> Built[Iterable[NeutronDifference] | None]:
-    """One entry for each difference between Neutron and MidoNet, and one for each list that has none; null when Neutron was not asked."""
+def build_neutron_differences(
+    fleet: Fleet, virtual_topology: VirtualTopology | None, broken_promises: Sequence[Problem]
+) -> Built[Iterable[NeutronDifference] | None]:
+    """One entry for each object that differs in Neutron and MidoNet, and one for each list that has none; null when Neutron was not asked."""
     answers = list(_answers(fleet))
     if not answers:
-        return None, about("not_applicable", "Neutron was not asked")
+        has_neutron = virtual_topology is not None and virtual_topology.neutron_ports
+        return None, about("unknown" if has_neutron else "not_applicable", "Neutron was not asked")
     answer = max(answers, key=lambda answer: not _why_not_comparable(answer))
+    evidence = [{"host": answer.host, "item": "topology.neutron"}]
     reason = _why_not_comparable(answer)
     if reason or answer.copy is None:
-        state = "unknown"
-        differences = None
-    else:
-        state = "known"
-        differences = _Comparison(fleet, answer.neutron, answer.copy).differences()
-    source = about(state, reason, (), [{"host": answer.host, "item": "topology.neutron"}])
-    return differences, source
+        return None, about("unknown", reason, (), evidence)
+    # The topology may come from another host, and this one's copy is from the same moment as Neutron's lists.
+    topology = VirtualTopology({**fleet.topology, "neutron_copy": answer.copy})
+    return _Comparison(fleet, answer.neutron, topology).differences(broken_promises), about("known", "", (), evidence)
 
 
 def _answers(fleet: Fleet) -> Iterator[_Answer]:
@@ -115,84 +98,119 @@ def _lists_networks_and_ports(side: NeutronObjects) -> bool:
 class _Comparison:
     """Neutron against MidoNet's copy, limited to the objects that both must have."""
 
-    def __init__(self, fleet: Fleet, neutron: Neutron, copy: NeutronObjects) -> None:
+    def __init__(self, fleet: Fleet, neutron: Neutron, topology: VirtualTopology) -> None:
         self._fleet = fleet
         self._neutron = neutron
-        self._copy = copy
+        self._topology = topology
+        self._copy = topology.neutron
         self._host_by_tap = _hosts_by_active_link(fleet)
-        self._compared_ids = _relevant_ids(neutron, copy, self._host_by_tap).difference(neutron["changing"] or ())
-        self._fixes = Fixes(fleet, copy, self._vm_host)
+        self._compared_ids = _relevant_ids(neutron, self._copy, self._host_by_tap).difference(neutron["changing"] or ())
+        self._fixes = Fixes(fleet, neutron, topology, self._vm_host)
         # Other users see neither bindings nor the objects of other projects.
         self._is_admin = any(port["host"] for port in neutron["ports"] or ())
 
-    def differences(self) -> list[NeutronDifference]:
-        return list(chain.from_iterable(map(self._compare_lists, _KINDS)))
+    def differences(self, known: Sequence[Problem]) -> list[NeutronDifference]:
+        """known: the problems that the topology has by MidoNet's own copy."""
+        doubts = {kind: self._why_not_compared(kind) for kind in kinds.KINDS}
+        drifts = {kind: self._drifts(kind) for kind, doubt in doubts.items() if not doubt}
+        harm = Harm(self._topology, list(chain.from_iterable(drifts.values())), known)
+        entries = []
+        for kind, doubt in doubts.items():
+            found = [] if doubt else [*self._drift_entries(drifts[kind], harm), *self._further_entries(kind, drifts[kind])]
+            entries += found or [_entry(kind.list_name.replace("_", " "), "", None if doubt else "", reason=doubt or None)]
+        if not self._is_admin and any(port["host"] for port in self._copy["ports"] or ()):
+            entries.append(_entry("other projects", "", None, reason="the credentials for Neutron are not an administrator's"))
+        return entries
 
-    def _compare_lists(self, kind: _Kind) -> list[NeutronDifference]:
-        """One entry for each difference, or else one for the whole list."""
-        whole_list: NeutronDifference = {
-            "host": "",
-            "name": kind.list_name.replace("_", " "),
-            "key": "",
-            "difference": "",
-            "fix": "",
-            "in_use": False,
-            "reason": None,
-        }
-        in_neutron = _by_id(self._neutron[kind.list_name])
-        in_midonet = _by_id(self._copy[kind.list_name])
-        if in_neutron is None or in_midonet is None:
-            return [{**whole_list, "difference": None, "reason": f"Neutron or MidoNet did not list its {whole_list['name']}"}]
-        doubt = self._why_distrusted(whole_list["name"], in_neutron, in_midonet)
-        if doubt:
-            return [{**whole_list, "difference": None, "reason": doubt}]
-        visible_ids = set(in_neutron)
-        if self._is_admin:
-            visible_ids.update(in_midonet)
-        ids = visible_ids & self._compared_ids
-        differences: list[_Difference] = []
-        for uuid in sorted(ids):
-            sides = (in_neutron.get(uuid), in_midonet.get(uuid))
-            differences.extend(_Difference(uuid, text, self._fix(kind, *sides)) for text in _compare_objects(kind, *sides))
-        if kind.list_name == "ports":
-            in_both = sorted(ids.intersection(in_neutron, in_midonet))
-            differences.extend(self._compare_bindings(in_neutron[uuid] for uuid in in_both))
-        entries = [self._entry(kind, found, in_neutron.get(found.uuid, {}), in_midonet.get(found.uuid, {})) for found in differences]
-        return entries or [whole_list]
+    def _sides(self, kind: kinds.Kind) -> tuple[dict[str, NeutronObject], dict[str, NeutronObject]]:
+        in_neutron, in_midonet = (_by_id(side[kind.list_name]) for side in (self._neutron, self._copy))
+        return in_neutron, in_midonet
 
-    def _why_distrusted(self, plural: str, in_neutron: Collection[str], in_midonet: Collection[str]) -> str:
-        """One side lists none of a kind and the other many: a bad listing is more likely than so many differences. Empty otherwise."""
+    def _why_not_compared(self, kind: kinds.Kind) -> str:
+        """If one side lists none of a kind and the other many, a bad listing is more likely than so many differences."""
+        plural = kind.list_name.replace("_", " ")
+        if self._neutron[kind.list_name] is None or self._copy[kind.list_name] is None:
+            return f"Neutron or MidoNet did not list its {plural}"
+        in_neutron, in_midonet = self._sides(kind)
         count = len(self._compared_ids.intersection([*in_neutron, *in_midonet]))
         if (in_neutron and in_midonet) or count < _MANY:
             return ""
         empty_side, full_side = ("MidoNet", "Neutron") if in_neutron else ("Neutron", "MidoNet")
         return f"{empty_side} lists no {plural} although {full_side} has {count}, so the listing is not trusted"
 
-    def _fix(self, kind: _Kind, in_neutron: _Object | None, in_midonet: _Object | None) -> str:
-        if in_neutron is None:
-            return self._fixes.left_over(kind.resource, in_midonet or {})
-        if in_midonet is None:
-            return self._fixes.missing(kind.resource, in_neutron)
-        return self._fixes.differing(kind.resource, in_neutron)
+    def _drifts(self, kind: kinds.Kind) -> list[Drift]:
+        in_neutron, in_midonet = self._sides(kind)
+        visible_ids = in_neutron.keys() | in_midonet.keys() if self._is_admin else in_neutron.keys()
+        pairs = (Drift(kind, in_neutron.get(uuid), in_midonet.get(uuid)) for uuid in sorted(visible_ids & self._compared_ids))
+        return [pair for pair in pairs if _how_it_differs(pair)]
 
-    def _entry(self, kind: _Kind, difference: _Difference, in_neutron: _Object, in_midonet: _Object) -> NeutronDifference:
-        uuid = difference.uuid
-        host = self._vm_host(in_neutron.get("port") or uuid) or self._vm_host(in_midonet.get("port") or uuid)
-        return {
-            "host": host,
-            "name": _label(kind, in_neutron or in_midonet),
-            "key": uuid,
-            "difference": difference.text,
-            "fix": difference.fix,
-            "in_use": bool(host),
-            "reason": None,
-        }
+    def _drift_entries(self, drifts: Sequence[Drift], harm: Harm) -> Iterator[NeutronDifference]:
+        """The rules that one group lacks, or has too many, are one entry."""
+        for together in group_by(drifts, _what_it_belongs_with).values():
+            first = together[0]
+            faults = [fault for drift in together for fault in harm.of(drift)]
+            host = self._vm_host(first.either.get("port") or first.either["id"]) or self._vm_host(
+                (first.in_midonet or {}).get("port") or ""
+            )
+            vms = list(dict.fromkeys(vm for fault in faults for vm in fault.vms))
+            entry = _entry(self._label(together), first.either["id"], _how_it_differs(first, len(together)), self._fixes.of(together), host)
+            entry["in_use"] = bool(vms) or (bool(host) and self._hurts_any_vm(first))
+            entry["vm_ports"] = vms
+            entry["vms"] = names.listing((names.port(self._topology, vm).name for vm in vms), _MOST_NAMED_VMS)
+            yield entry
+
+    def _hurts_any_vm(self, drift: Drift) -> bool:
+        """Whether a VM on the port is hurt without the simulation's word for it. Without the rules, that is presumed."""
+        if drift.in_neutron is None or drift.in_midonet is None or not self._topology.facts["rules"]:
+            return True
+        return any(field.name not in _FILTER_FIELDS for field in kinds.differing_fields(drift.kind, drift.in_neutron, drift.in_midonet))
+
+    def _label(self, together: Sequence[Drift]) -> str:
+        kind, first = together[0].kind, together[0].either
+        if kind is kinds.RULES:
+            rules = [cast(GroupRule, drift.either) for drift in together]
+            listed = names.listing(f"{rule['id']} ({security_groups.describe(self._topology, rule)})" for rule in rules)
+            return f"rule{'s' if len(rules) > 1 else ''} {listed} of {names.group(self._topology, first['group'])}"
+        if first.get("kind") in _ROUTER_PORTS:
+            role = first["kind"].removeprefix("network:router_")
+            return f"the {role} {', '.join(first['addresses'] or ())} of {names.from_list('router', first['device'], self._routers)}"
+        name = first.get("address") or first.get("name") or first.get("prefix") or ", ".join(first.get("addresses") or ())
+        return f"{kind.label} {name or first['id']}"
+
+    @property
+    def _routers(self) -> list[NeutronRouter]:
+        return [*(self._neutron["routers"] or ()), *(self._copy["routers"] or ())]
+
+    def _further_entries(self, kind: kinds.Kind, drifts: Sequence[Drift]) -> Iterator[NeutronDifference]:
+        """What is wrong with objects although the copy agrees."""
+        in_neutron, in_midonet = self._sides(kind)
+        in_both = [in_neutron[uuid] for uuid in sorted(self._compared_ids.intersection(in_neutron, in_midonet))]
+        drifted = {drift.either["id"] for drift in drifts}
+        for wanted in in_both:
+            if wanted.get("status") == "error" and wanted["id"] not in drifted:
+                pair = Drift(kind, wanted, in_midonet[wanted["id"]])
+                text = "is in state ERROR in Neutron, so MidoNet has missed or refused an update of it"
+                yield _entry(self._label([pair]), wanted["id"], text, self._fixes.of([pair]))
+        if kind is kinds.PORTS:
+            yield from self._compare_bindings(in_both)
+        if kind is kinds.NETWORKS:
+            yield from self._compare_mtus(in_both)
+
+    def _compare_mtus(self, networks: Iterable[NeutronObject]) -> Iterator[NeutronDifference]:
+        """Without an MTU of its own, a subnet gets the agent's, which the checks of the overlay hold against the tunnels."""
+        subnets = group_by(self._topology.facts["subnets"], lambda subnet: subnet["bridge"])
+        for network in networks:
+            given = {subnet["mtu"] for subnet in subnets.get(network["id"], ()) if subnet["mtu"] and subnet["enabled"] is not False}
+            if network["mtu"] and given - {network["mtu"]}:
+                text = f"has the MTU {network['mtu']} in Neutron, but MidoNet's DHCP gives {names.listing(sorted(given))}"
+                fix = remedy("If DHCP is right, run `openstack network set --mtu {} {}`.", min(given), network["id"])
+                yield _entry(f"network {network['name'] or network['id']}", network["id"], text, fix)
 
     def _vm_host(self, port_id: str) -> str:
         """The host on which a VM is attached to the port's tap; empty if there is none."""
         return self._host_by_tap.get(tap_name(port_id), "")
 
-    def _compare_bindings(self, ports: Iterable[_Object]) -> Iterator[_Difference]:
+    def _compare_bindings(self, ports: Iterable[NeutronObject]) -> Iterator[NeutronDifference]:
         """Ports of running VMs that NSDB lacks, or that Neutron binds elsewhere. NSDB against the hosts is in taps.py."""
         fleet = self._fleet
         nsdb_ports = fleet.topology["all_ports"]
@@ -204,14 +222,46 @@ class _Comparison:
             vm_host = self._vm_host(port["id"])
             if not vm_host:
                 continue
+            name = f"port {port['name'] or port['id']}"
             if port["id"] not in bound_to:
-                fix = self._fixes.without_virtual_port(port["id"])
-                yield _Difference(port["id"], "exists in Neutron but has no virtual port in NSDB", fix)
+                text = "exists in Neutron but has no virtual port in NSDB"
+                yield {**_entry(name, port["id"], text, self._fixes.without_virtual_port(port["id"]), vm_host), "in_use": True}
             elif bound_to[port["id"]] == vm_host:
                 other_host = _bound_host_without_tap(fleet, port, outside_inventory)
                 if other_host not in ("", vm_host):
                     text = f"is bound to {other_host} in Neutron but to {vm_host} in MidoNet"
-                    yield _Difference(port["id"], text, self._fixes.bound_elsewhere(port["id"]))
+                    yield {**_entry(name, port["id"], text, self._fixes.bound_elsewhere(port["id"]), vm_host), "in_use": True}
+
+
+def _entry(name: str, key: str, difference: str | None, fix: str = "", host: str = "", reason: str | None = None) -> NeutronDifference:
+    return NeutronDifference(
+        host=host, name=name, key=key, difference=difference, fix=fix, in_use=False, vm_ports=[], vms="", reason=reason
+    )
+
+
+def _what_it_belongs_with(drift: Drift) -> str:
+    is_whole_rule = drift.kind is kinds.RULES and None in (drift.in_neutron, drift.in_midonet)
+    if is_whole_rule and drift.either["protocol"] not in security_groups.REFUSED_PROTOCOLS:
+        return f"{drift.either['group']} {drift.in_neutron is None}"
+    return str(drift.either["id"])
+
+
+def _how_it_differs(drift: Drift, count: int = 1) -> str:
+    """The rest of a sentence about `count` such objects; empty if the sides agree."""
+    kind, in_neutron, in_midonet = drift
+    exists = "exists" if count == 1 else "exist"
+    if in_neutron is None:
+        return f"{exists} in MidoNet but not in Neutron"
+    failed = ", and is in state ERROR" if in_neutron.get("status") == "error" else ""
+    if in_midonet is None:
+        return f"{exists} in Neutron but not in MidoNet{failed}"
+    texts = [
+        (field.label, field.text(in_neutron), field.text(in_midonet)) for field in kinds.differing_fields(kind, in_neutron, in_midonet)
+    ]
+    clauses = [
+        f"{f'{label} {wanted}' if wanted else f'no {label}'} in Neutron but {made or 'none'} in MidoNet" for label, wanted, made in texts
+    ]
+    return f"has {', and '.join(clauses)}{failed}" if clauses else ""
 
 
 def _hosts_by_active_link(fleet: Fleet) -> dict[str, str]:
@@ -229,7 +279,7 @@ def _hosts_outside_inventory(fleet: Fleet) -> set[str]:
     return {_short_name(host["name"]) for host in listed.hosts(fleet) if not fleet.member(host["id"])}
 
 
-def _bound_host_without_tap(fleet: Fleet, port: _Object, outside_inventory: set[str]) -> str:
+def _bound_host_without_tap(fleet: Fleet, port: NeutronObject, outside_inventory: set[str]) -> str:
     """The MidoNet host that Neutron binds a port to; empty if there is none, or if it has the port's tap."""
     name: str = port["host"] or ""
     host = fleet.by_name.get(fleet.named(name) or fleet.named(_short_name(name)))
@@ -252,11 +302,23 @@ def _relevant_ids(neutron: Neutron, copy: NeutronObjects, host_by_tap: Mapping[s
     # Neutron is asked only for the groups that its own ports use.
     groups = _security_groups_of(ports) & _ids(neutron["security_groups"])
     groups_in_both = groups & _ids(copy["security_groups"])
-    relevant = networks | _ids(ports) | groups
+    relevant = networks | _ids(ports) | groups | _router_ids(neutron, copy, networks)
     for side in (neutron, copy):
+        relevant |= _ids_referring_to(side["subnets"], "network", _ids(neutron["networks"]) & _ids(copy["networks"]))
         relevant |= _ids_referring_to(side["floating_ips"], "port", relevant)
         relevant |= _ids_referring_to(side["security_group_rules"], "group", groups_in_both)
     return relevant
+
+
+def _router_ids(neutron: Neutron, copy: NeutronObjects, networks: set[str]) -> set[str]:
+    """The routers that MidoNet has or that are on its networks, and the ports of those that both sides have."""
+    ports = [port for side in (neutron, copy) for port in side["ports"] or () if port["kind"] in _ROUTER_PORTS]
+    ports = [port for port in ports if port["network"] in networks and any(map(is_ipv4, port["addresses"] or ()))]
+    in_both = _ids(neutron["routers"]) & _ids(copy["routers"])
+    # Older records lack a port's router, and other clients its owner too.
+    lists_router_ports = any(port["kind"] in _ROUTER_PORTS and port["device"] for port in neutron["ports"] or ())
+    routers = _ids(copy["routers"]) | {port["device"] for port in ports if port["device"]}
+    return routers | (_ids_referring_to(ports, "device", in_both) if lists_router_ports else set())
 
 
 def _midonet_networks(neutron: Neutron, copy: NeutronObjects) -> set[str]:
@@ -282,48 +344,13 @@ def _security_groups_of(ports: Iterable[NeutronPort]) -> set[str]:
     return groups
 
 
-def _compare_objects(kind: _Kind, in_neutron: _Object | None, in_midonet: _Object | None) -> Iterator[str]:
-    if in_neutron is None:
-        yield "exists in MidoNet but not in Neutron"
-        return
-    if in_midonet is None:
-        yield "exists in Neutron but not in MidoNet"
-        return
-    for field, label in kind.fields.items():
-        # Clients leave fields out, but a floating address without a port really has none.
-        if field != "port" and None in (in_neutron[field], in_midonet[field]):
-            continue
-        neutron_value = _format_value(in_neutron[field])
-        midonet_value = _format_value(in_midonet[field])
-        if neutron_value != midonet_value:
-            described = f"{label} {neutron_value}" if neutron_value else f"no {label}"
-            yield f"has {described} in Neutron but {midonet_value or 'none'} in MidoNet"
+def _by_id(resources: Iterable[NeutronObject] | None) -> dict[str, NeutronObject]:
+    return {resource["id"]: resource for resource in resources or ()}
 
 
-def _format_value(value: object) -> str:
-    if value is None:
-        return ""
-    if isinstance(value, list):
-        return ", ".join(sorted(value))
-    return str(value).lower()
-
-
-def _label(kind: _Kind, resource: _Object) -> str:
-    name = resource.get("address") or resource.get("name") or resource["id"]
-    if resource.get("group"):
-        return f"{kind.label} {name} of group {resource['group']}"
-    return f"{kind.label} {name}"
-
-
-def _by_id(resources: Iterable[_Object] | None) -> dict[str, _Object] | None:
-    if resources is None:
-        return None
-    return {resource["id"]: resource for resource in resources}
-
-
-def _ids(resources: Iterable[_Object] | None) -> set[str]:
+def _ids(resources: Iterable[NeutronObject] | None) -> set[str]:
     return {resource["id"] for resource in resources or ()}
 
 
-def _ids_referring_to(resources: Iterable[_Object] | None, field: str, targets: set[str]) -> set[str]:
+def _ids_referring_to(resources: Iterable[NeutronObject] | None, field: str, targets: set[str]) -> set[str]:
     return {resource["id"] for resource in resources or () if resource[field] in targets}

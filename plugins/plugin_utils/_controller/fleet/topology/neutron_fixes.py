@@ -4,44 +4,85 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
-from typing import Any, cast
+from collections.abc import Callable, Sequence
+from contextlib import suppress
+from typing import cast
 
-from .....module_utils._host.facts.topology import NeutronObjects
+from .....module_utils._host.facts.topology import Neutron
+from ...network.prefixes import contains, is_ipv4
+from ...topology.audit.groups import restore_rule
+from ...topology.audit.networks import after_subnet_update
 from ...topology.explain import api_repairs, security_groups
-from ...topology.explain.api_repairs import Request, Resource, rebuild, repair
+from ...topology.explain.api_repairs import Request, rebuild, repair
 from ...topology.explain.remedies import associate_again, remedy, resend
-from ...topology.index import GroupRule, VirtualTopology
+from ...topology.index import GroupRule, NotSimulated, VirtualTopology
 from .. import listed
 from ..agent.bindings import tap_name
 from ..index import Fleet
+from . import neutron_kinds as kinds
+from .neutron_harm import Drift
+from .neutron_kinds import NeutronObject
 
-NeutronObject = Mapping[str, Any]  # of any kind
-
-# Neutron's names for IP protocols that MidoNet 5.6.0 refuses, with the numbers that it accepts for them.
-_REFUSED_PROTOCOLS = {"ipv6-encap": 41, "ipv6-route": 43, "ipv6-frag": 44, "ipv6-icmp": 58, "ipv6-nonxt": 59, "ipv6-opts": 60}
 _NEUTRON_IS_BEHIND = "Neutron's database may have been restored from a backup."
+_GATEWAY = "network:router_gateway"
+_INTERFACE = "network:router_interface"
 
 
 class Fixes:
     """Remedies for the differences between Neutron and MidoNet's copy. vm_host: the host of a port's running VM, or else empty."""
 
-    def __init__(self, fleet: Fleet, copy: NeutronObjects, vm_host: Callable[[str], str]) -> None:
-        self._topology = fleet.topology
-        self._copy = copy
+    def __init__(self, fleet: Fleet, neutron: Neutron, topology: VirtualTopology, vm_host: Callable[[str], str]) -> None:
+        self._topology = topology
+        self._neutron = neutron
+        self._copy = copy = topology.neutron
         self._vm_host = vm_host
         self._hosts = {fleet.member(host["id"]): host for host in listed.hosts(fleet)}
         self._copied = {copied["id"] for copied in (*(copy["networks"] or ()), *(copy["security_groups"] or ()))}
 
-    def missing(self, resource: Resource, wanted: NeutronObject) -> str:
+    def of(self, together: Sequence[Drift]) -> str:
+        """For one object, or for rules of one group that the same side lacks."""
+        kind, in_neutron, in_midonet = together[0]
+        ids = [drift.either["id"] for drift in together]
+        if in_neutron is None:
+            return self._left_over(kind, in_midonet or {}, ids)
+        if in_midonet is None:
+            return self._missing(kind, in_neutron, ids)
+        return self._differing(kind, in_neutron)
+
+    def _missing(self, kind: kinds.Kind, wanted: NeutronObject, ids: Sequence[str]) -> str:
         """For an object that only Neutron has. An update would not reach MidoNet, which ignores or refuses it."""
-        if resource is api_repairs.PORTS:
+        if wanted.get("kind") in (_GATEWAY, _INTERFACE):
+            return repair("Copy it from Neutron.", self._attach(wanted))
+        if kind is kinds.PORTS:
             return self._missing_port(wanted)
-        if resource is api_repairs.NETWORKS:
+        if kind is kinds.NETWORKS:
             return repair("Copy it and its subnets from Neutron. This does not cover its router.", _create_network(wanted["id"]))
-        if wanted.get("protocol") in _REFUSED_PROTOCOLS:
+        if kind is kinds.ROUTERS:
+            ports = [
+                port for port in self._neutron["ports"] or () if port["device"] == wanted["id"] and port["kind"] in (_GATEWAY, _INTERFACE)
+            ]
+            requests = [api_repairs.create(kind.resource, wanted["id"]), *(request for port in ports for request in self._attach(port))]
+            return repair("Once MidoNet has its networks, copy it and its ports from Neutron.", requests)
+        if wanted.get("protocol") in security_groups.REFUSED_PROTOCOLS:
             return _replace_refused_rule(cast(GroupRule, wanted))
-        return repair("Copy it from Neutron.", [api_repairs.create(resource, wanted["id"])])
+        return repair("Copy it from Neutron.", [api_repairs.create(kind.resource, uuid) for uuid in ids])
+
+    def _attach(self, port: NeutronObject) -> list[Request]:
+        """Give a router its gateway or an interface."""
+        creation = api_repairs.create(api_repairs.PORTS, port["id"])
+        if port["kind"] == _GATEWAY:
+            return [creation, api_repairs.set_gateway(port["device"], port["id"])]
+        return [creation, api_repairs.add_interface(port["device"], port["id"], self._subnet_of(port))]
+
+    def _subnet_of(self, port: NeutronObject) -> str:
+        subnets = [
+            subnet for side in (self._neutron, self._copy) for subnet in side["subnets"] or () if subnet["network"] == port["network"]
+        ]
+        addresses = list(filter(is_ipv4, port["addresses"] or ()))
+        holding = (
+            subnet for subnet in subnets if is_ipv4(subnet["prefix"]) and any(contains(str(subnet["prefix"]), one) for one in addresses)
+        )
+        return next((subnet["id"] for subnet in holding), "SUBNET")
 
     def _missing_port(self, port: NeutronObject) -> str:
         groups = [group for group in port["security_groups"] or () if group not in self._copied]
@@ -57,28 +98,35 @@ class Fixes:
         host = self._hosts.get(self._vm_host(port_id)) if self._vm_host(port_id) else None
         return [api_repairs.bind(port_id, host["id"], tap_name(port_id))] if host else []
 
-    def left_over(self, resource: Resource, copied: NeutronObject) -> str:
+    def _left_over(self, kind: kinds.Kind, copied: NeutronObject, ids: Sequence[str]) -> str:
         """For an object that only MidoNet has."""
         uuid = copied["id"]
-        if resource is api_repairs.PORTS and self._vm_host(uuid):
+        if kind is kinds.PORTS and self._vm_host(uuid):
             return f"Do not delete it: a VM is running on it. {_NEUTRON_IS_BEHIND} Give the VM a new port, or delete the VM."
-        if resource is api_repairs.NETWORKS and any(port["network"] == uuid for port in self._copy["ports"] or ()):
+        if kind is kinds.NETWORKS and any(port["network"] == uuid for port in self._copy["ports"] or ()):
             return f"Do not delete it while it has ports. {_NEUTRON_IS_BEHIND}"
+        own_ports = [port["id"] for port in self._copy["ports"] or () if kind is kinds.ROUTERS and port["device"] == uuid]
+        requests = [api_repairs.delete(api_repairs.PORTS, port) for port in own_ports]
         purpose = "If it was deleted in Neutron on purpose, delete it in MidoNet too. This stops any traffic that still depends on it."
-        return repair(purpose, [api_repairs.delete(resource, uuid)])
+        return repair(purpose, [*requests, *(api_repairs.delete(kind.resource, one) for one in ids)])
 
-    def differing(self, resource: Resource, wanted: NeutronObject) -> str:
-        """For a port or floating IP whose update MidoNet has missed."""
-        if resource is api_repairs.PORTS:
-            return resend("port", [wanted["id"]])
+    def _differing(self, kind: kinds.Kind, wanted: NeutronObject) -> str:
+        """For an object whose update MidoNet has missed. Neutron never updates a rule."""
+        if kind is kinds.RULES:
+            return restore_rule(self._topology, wanted["id"])
+        if kind is kinds.SUBNETS:
+            with suppress(NotSimulated):
+                return resend("subnet", [wanted["id"]]) + after_subnet_update(self._topology, wanted["network"])
+        if kind is not kinds.FLOATING_IPS:
+            return resend(kind.label, [wanted["id"]])
         if wanted["port"]:
             return associate_again(wanted["id"], wanted["port"], wanted["fixed_address"])
-        return repair("Disassociate it in MidoNet too, which stops its traffic.", [api_repairs.update(resource, wanted["id"])])
+        return repair("Disassociate it in MidoNet too, which stops its traffic.", [api_repairs.update(kind.resource, wanted["id"])])
 
     def without_virtual_port(self, port_id: str) -> str:
         floating_ips = [floating["id"] for floating in self._copy["floating_ips"] or () if floating["port"] == port_id]
         requests = [*api_repairs.recreate_port(port_id, floating_ips), *self._bind(port_id)]
-        return rebuild(VirtualTopology(self._topology), "Delete what MidoNet has left of it, and copy it from Neutron.", requests)
+        return rebuild(self._topology, "Delete what MidoNet has left of it, and copy it from Neutron.", requests)
 
     def bound_elsewhere(self, port_id: str) -> str:
         vm_host = self._vm_host(port_id)
@@ -92,7 +140,7 @@ def _create_network(network: str) -> list[Request]:
 
 def _replace_refused_rule(rule: GroupRule) -> str:
     """The old rule goes first, because Neutron may take the new one for its duplicate."""
-    by_number: GroupRule = {**rule, "protocol": str(_REFUSED_PROTOCOLS[str(rule["protocol"])])}
+    by_number: GroupRule = {**rule, "protocol": str(security_groups.REFUSED_PROTOCOLS[str(rule["protocol"])])}
     return remedy(
         "MidoNet refuses the protocol name {}. Delete the rule, which has no effect, and create it with the protocol's number: "
         "`openstack security group rule delete {} && {}`.",

@@ -18,6 +18,7 @@ from ..simulation.dhcp import settings_for
 from .cloud import Cloud, Kind, Problem
 
 _DHCP_CLIENTS = ("0.0.0.0/32",)  # the source of a request
+_METADATA = f"{METADATA_ADDRESS}/32"
 
 
 def disabled(cloud: Cloud, bridge: Bridge) -> Iterator[Problem]:
@@ -65,7 +66,20 @@ def dhcp(cloud: Cloud, wanted: NeutronSubnet) -> Iterator[Problem]:
         fix = resend("subnet", [subject.id]) + after_subnet_update(cloud.topology, bridge, is_damaged=True)
         prefixes = (*_DHCP_CLIENTS, *filter(None, [made[0]["gateway"]]))  # VMs ask for it by ARP
         yield Problem(Kind.NOT_MADE, subject, text, fix, _ids(vms), bridge, prefixes, ("bridge", bridge, "list", "dhcp"), [subject.id])
+    yield from _wrong_host_routes(cloud, subject, wanted, made[0], _ids(vms))
     yield from _missing_leases(cloud, subject, made[0], vms)
+
+
+def _wrong_host_routes(cloud: Cloud, subject: Named, wanted: NeutronSubnet, made: Subnet, vms: list[str]) -> Iterator[Problem]:
+    """MidoNet adds the route to the metadata service by itself."""
+    asked, given = (
+        {f"{network(str(route['destination']))} via {route['gateway']}" for route in routes if route["destination"] != _METADATA}
+        for routes in (wanted["routes"], made["routes"])
+    )
+    if asked != given:
+        text = f"DHCP of {subject} announces the host routes {', '.join(sorted(given)) or 'none'} instead of {', '.join(sorted(asked)) or 'none'}"
+        fix = resend("subnet", [subject.id]) + after_subnet_update(cloud.topology, str(made["bridge"]), is_damaged=True)
+        yield Problem(Kind.NOT_MADE if asked - given else Kind.DRIFT, subject, text, fix, vms, str(made["bridge"]), nodes=[subject.id])
 
 
 def _restore_subnet(cloud: Cloud, wanted: NeutronSubnet) -> str:
@@ -183,7 +197,7 @@ def _announced_routes(cloud: Cloud, subnet: Subnet) -> dict[tuple[str, str], lis
 def _dead_route(cloud: Cloud, subnet: Subnet, destination: str, next_hop: str, vms: list[str]) -> Problem:
     bridge = str(subnet["bridge"])
     subject = names.device(cloud.topology, bridge)
-    if destination == f"{METADATA_ADDRESS}/32":
+    if destination == _METADATA:
         text = f"VMs on {subject} are told to fetch their metadata via {next_hop}"
         fix = remedy("Check Neutron's DHCP agent: `openstack network agent list --network {}`.", bridge)
         return Problem(Kind.DEAD_END, subject, text, fix, vms, bridge, [destination])

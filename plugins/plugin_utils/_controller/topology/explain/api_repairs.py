@@ -86,9 +86,12 @@ def recreate_port(port: str, floating_ips: Iterable[str]) -> list[Request]:
 
 
 def recreate_gateway(router: str, port: str) -> list[Request]:
+    return [*recreate(PORTS, port), update(ROUTERS, router), set_gateway(router, port)]
+
+
+def set_gateway(router: str, port: str) -> Request:
     """MidoNet makes the router's side when an update adds gw_port_id, which Neutron sends to it but does not show to clients."""
-    without_gateway = update(ROUTERS, router)
-    return [*recreate(PORTS, port), without_gateway, without_gateway._replace(body=_json(gw_port_id=port))]
+    return update(ROUTERS, router)._replace(body=_json(gw_port_id=port))
 
 
 def bind(port: str, host: str, interface: str) -> Request:

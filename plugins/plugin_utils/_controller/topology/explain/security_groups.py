@@ -44,6 +44,14 @@ def protocol_number(rule: GroupRule) -> int | None:
     return int(protocol) if protocol.isdecimal() else names.PROTOCOL_NUMBERS.get(protocol) or _RARE_PROTOCOLS.get(protocol)
 
 
+def protocol_name(rule: GroupRule) -> str | None:
+    """In one spelling, whether the rule has a name or a number. None: any."""
+    number = protocol_number(rule)
+    if rule["protocol"] == "0":
+        return None
+    return rule["protocol"] if number is None else names.protocol(number).removeprefix("protocol ")
+
+
 def services_of(rule: GroupRule) -> Services:
     """Raises NotSimulated for a protocol whose name is not known."""
     protocol, bounds = protocol_number(rule), _bounds(rule)

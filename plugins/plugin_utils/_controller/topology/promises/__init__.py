@@ -12,9 +12,11 @@ ends     pool members, service containers, and the announcement of public addres
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable
+from collections import defaultdict
+from collections.abc import Iterable
 from dataclasses import replace
 
+from .. import audit
 from ..alike import Population
 from ..audit import Kind, Problem
 from ..index import VirtualTopology
@@ -23,34 +25,47 @@ from . import ends
 from .filters import Filters
 from .paths import Paths
 
-__all__ = ["problems"]
+__all__ = ["differences", "problems"]
 
 _MOST_SEVERE_FIRST = (Kind.BROKEN, Kind.NOT_MADE, Kind.TOO_OPEN, Kind.DEAD_END, Kind.CHOICE, Kind.NOT_SIMULATED)
 
 
-def problems(topology: VirtualTopology, ports: Collection[str] | None = None) -> list[Problem]:
-    """All problems, in a stable order. Never raises.
-
-    ports  simulate only the groups that have one of these VMs
-    """
+def problems(topology: VirtualTopology) -> list[Problem]:
+    """All problems, in a stable order. Never raises."""
     population = Population(topology)
     decider = Decider(topology)
-    groups = [group for group in population.vms if ports is None or not set(group.ports).isdisjoint(ports)]
-    filters = Filters(population, decider.problems)
+    audited, broken = _check_filters(population, decider.problems)
     paths = Paths(population, decider)
-    broken = [problem for group in groups for check in (filters.check, paths.check) for problem in check(group)]
+    broken += [problem for group in population.vms for problem in paths.check(group)]
     broken += [problem for group in population.balancers for problem in paths.check_balancer(group)]
     broken += ends.problems(population)
-    audited = [paths.graded(filters.graded(problem)) for problem in decider.problems]
-    return audited + [problem for problem in _one_for_each_object(broken) if problem.subject.id not in topology.changing]
+    # A route that somebody chose is no mere note once it breaks a promise.
+    breaking = {node for problem in broken if problem.kind is Kind.BROKEN for node in problem.nodes}
+    audited = [paths.graded(problem) for problem in audited if problem.kind is not Kind.CHOICE or breaking.isdisjoint(problem.nodes)]
+    return audited + _one_for_each_object(topology, broken)
 
 
-def _one_for_each_object(broken: Iterable[Problem]) -> list[Problem]:
+def differences(topology: VirtualTopology) -> list[Problem]:
+    """Like problems(), but only between Neutron's objects and what was made of them. It follows no path, and takes half the time."""
+    audited, broken = _check_filters(Population(topology), audit.problems(topology))
+    return audited + _one_for_each_object(topology, broken)
+
+
+def _check_filters(population: Population, audited: list[Problem]) -> tuple[list[Problem], list[Problem]]:
+    """The audit's problems with their grades, and the others."""
+    filters = Filters(population, audited)
+    broken = [problem for group in population.vms for problem in filters.check(group)]
+    return list(map(filters.graded, audited)), broken
+
+
+def _one_for_each_object(topology: VirtualTopology, broken: Iterable[Problem]) -> list[Problem]:
     """The promises that one object breaks are one problem, in the words of the most severe, with the VMs of all that are as severe."""
-    merged: dict[tuple[str, str], Problem] = {}
+    by_object: dict[tuple[str, str], list[Problem]] = defaultdict(list)
     for problem in sorted(broken, key=lambda problem: _MOST_SEVERE_FIRST.index(problem.kind)):
-        key = problem.subject.id, problem.fix
-        first = merged.setdefault(key, replace(problem, vms=[]))
-        if problem.kind is first.kind and isinstance(first.vms, list):
-            first.vms.extend(problem.vms)
-    return [replace(problem, vms=list(dict.fromkeys(problem.vms))) for problem in merged.values()]
+        if problem.subject.id not in topology.changing:
+            by_object[problem.subject.id, problem.fix].append(problem)
+    return [replace(same[0], vms=_vms_of(problem for problem in same if problem.kind is same[0].kind)) for same in by_object.values()]
+
+
+def _vms_of(found: Iterable[Problem]) -> list[str]:
+    return list(dict.fromkeys(vm for problem in found for vm in problem.vms))

@@ -19,7 +19,14 @@ from ..explain.remedies import midonet_cli, remedy
 from ..index import BalancerPart, NotSimulated, VirtualTopology
 from ..links import nearest_uplinks, subnet_of
 from ..simulation import Disposition, Outcome, StepKind, balancer, simulate
+from .paths import TOLD_ELSEWHERE
 
+# By service type: what it is for, and what happens without it.
+_CONTAINERS = {
+    "haproxy": ("the health monitors", "the states of the members are frozen"),
+    "ipsec": ("the VPN", "its tunnels are down"),
+    "quagga": ("the BGP speaker", "nothing is announced"),
+}
 _CLIENT_MAC = "02:00:00:00:00:01"
 
 
@@ -31,7 +38,7 @@ def problems(population: Population) -> list[Problem]:
             found += _dead_members(population, group)
     with suppress(NotSimulated, MalformedAddress):
         found += _unannounced(population)
-    return found
+    return [*found, *_stopped_containers(population)]
 
 
 def _dead_members(population: Population, group: Group) -> Iterator[Problem]:
@@ -58,7 +65,7 @@ def _why_lost(topology: VirtualTopology, outcome: Outcome) -> str:
         stopped = all(topology.port(delivery.port)["active"] is False for delivery in outcome.deliveries)
         return f"{names.port(topology, str(ending.port))} is not active" if stopped else ""
     depends_on_client = ending.rule is not None and ending.packet.source == outside().address
-    if outcome.disposition is not Disposition.DROPPED or depends_on_client or any("the agent" in one for one in outcome.conditions):
+    if outcome.disposition is not Disposition.DROPPED or depends_on_client or ending.reason in TOLD_ELSEWHERE:
         return ""
     return drops.explain(topology, ending, outcome.steps).text
 
@@ -70,6 +77,29 @@ def _dead_member(population: Population, group: Group, vip: BalancerPart, addres
     fix = remedy("Bring the member back, or take it out of the pool: see `neutron lbaas-member-list {}`.", pool)
     subject = names.Named("pool member", member["id"], address)
     return Problem(Kind.DEAD_END, subject, text, fix, population.cloud.behind(group.device), nodes=[member["id"]])
+
+
+def _stopped_containers(population: Population) -> Iterator[Problem]:
+    topology = population.topology
+    for container in topology.facts.get("containers") or ():
+        port = topology.ports.get(container["port"] or "")
+        if port is None or container["status"] not in ("stopped", "error"):
+            continue
+        purpose, effect = _CONTAINERS.get(str(container["kind"]), (str(container["kind"]), "its service is down"))
+        device = names.device(topology, str(port["device"]))
+        host = container["host_id"] and names.host(topology, container["host_id"])
+        state = f"is in state {str(container['status']).upper()} on {host}" if host else "runs on no host"
+        said = f" ({container['message'].splitlines()[0]})" if container["message"] and container["message"].strip() else ""
+        text = f"the container for {purpose} of {device} {state}{said}, so {effect}"
+        fix = f"Search the agent's log on {host} for it." if host else "Check that a host with a container weight above 0 is alive."
+        with suppress(NotSimulated):
+            yield Problem(
+                Kind.DEAD_END,
+                names.Named("container", container["id"], container["id"]),
+                text,
+                fix,
+                population.cloud.behind(str(port["device"])),
+            )
 
 
 def _unannounced(population: Population) -> Iterator[Problem]:

@@ -168,14 +168,14 @@ class Filters:
     def _dropped_by(self, probe: _Probe, services: Services, rule: Rule, granted: Sequence[Services]) -> Problem:
         ending = Ending(Disposition.DROPPED, probe.packet(services), str(probe.port["device"]), probe.port["id"], rule=rule)
         decision = drops.explain(self._topology, ending, ())
-        kind = Kind.CHOICE if self.is_on_every_port(rule) else grants.kind_of_loss(services, granted)
+        kind = Kind.CHOICE if self._is_operators_own(rule) else grants.kind_of_loss(services, granted)
         return Problem.of(decision, probe.group.ports, kind)
 
     def _open(self, probe: _Probe, services: Services, accepting: Rule | None) -> Iterator[Problem]:
         topology, ports = self._topology, probe.group.ports
         if self._is_explained([accepting["id"]] if accepting else ports, is_open=True):
             return
-        if accepting and self.is_on_every_port(accepting):
+        if accepting and accepting["chain"] == probe.chain and self._is_operators_own(accepting):
             return
         vm = names.port(topology, probe.port["id"])
         if accepting is None:
@@ -214,19 +214,21 @@ class Filters:
         deletions = [("ip-address-group", group, "delete", "ip", "address", address) for address in extra]
         return subject, text, remedy("Delete what is left over: `{}` on an API host.", midonet_cli(*deletions)), [group]
 
-    def is_on_every_port(self, rule: Rule) -> bool:
-        """Whether each filtered VM has this rule. Then the operator's own build of MidoNet put it there."""
-        return shape(rule, {}) in self._on_every_port
+    def _is_operators_own(self, rule: Rule) -> bool:
+        """Whether VMs with different security groups have this rule in their own filters. Then the operator's build of MidoNet adds it.
+
+        Not every port need have it: MidoNet writes a port's filters only when the port changes.
+        """
+        return len(self._groups_by_rule.get(shape(rule, {}), ())) > 1
 
     @cached_property
-    def _on_every_port(self) -> set[Shape]:
+    def _groups_by_rule(self) -> dict[Shape, set[frozenset[str]]]:
         topology = self._topology
-        filtered = [group for group in self._population.vms if security_groups.groups_of(topology, group.first.port)]
-        ports = [topology.ports[group.first.port] for group in filtered]
-        chains = [(str(port["in_filter"]), str(port["out_filter"])) for port in ports]
-        shapes = [{shape(rule, {}) for chain in own for rule in topology.known_rules(chain)} for own in chains]
-        has_several = sum(len(group.members) for group in filtered) > 1
-        return set.intersection(*shapes) if has_several else set()
+        groups = defaultdict(set)
+        for port in (topology.ports[group.first.port] for group in self._population.vms):
+            for rule in (*topology.known_rules(str(port["in_filter"])), *topology.known_rules(str(port["out_filter"]))):
+                groups[shape(rule, {})].add(frozenset(security_groups.groups_of(topology, port["id"])))
+        return groups
 
     # Anti-spoofing
 

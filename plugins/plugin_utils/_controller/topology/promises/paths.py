@@ -24,7 +24,7 @@ from ..simulation import DropReason, Ending, StepKind, World, balancer, dhcp
 from . import grants
 
 # Other checks name what is disabled or gone.
-_TOLD_ELSEWHERE = (DropReason.PORT_DOWN, DropReason.BRIDGE_DOWN, DropReason.ROUTER_DOWN, DropReason.MISSING_CHAIN, DropReason.MISSING_GROUP)
+TOLD_ELSEWHERE = (DropReason.PORT_DOWN, DropReason.BRIDGE_DOWN, DropReason.ROUTER_DOWN, DropReason.MISSING_CHAIN, DropReason.MISSING_GROUP)
 _CUTTING_OFF = (Kind.NOT_MADE, Kind.MISSING_CHAIN, Kind.DISABLED)
 _WITHOUT_AGENTS_PROXY = World(agent_metadata=False)
 
@@ -217,7 +217,7 @@ class Paths:
         """Whether a blocked round trip breaks the promise, and nothing else reports why."""
         topology = self._topology
         ending = _last_ending(round_trip)
-        if ending is None or ending.reason in _TOLD_ELSEWHERE or _has_met(round_trip, StepKind.BALANCE):
+        if ending is None or ending.reason in TOLD_ELSEWHERE or _has_met(round_trip, StepKind.BALANCE):
             return False
         if decision.text in self._audited:
             self._on_the_way_out.update([decision.text] if promise.is_with_outside else [])

@@ -1,0 +1,75 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Whom a difference between Neutron and MidoNet's copy hurts: what the simulation finds if Neutron's own objects are the promise."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from typing import Any, NamedTuple, cast
+
+from .....module_utils._host.facts.topology import NeutronCopy
+from ...topology import promises
+from ...topology.audit import Kind, Problem
+from ...topology.index import VirtualTopology
+from . import neutron_kinds as kinds
+from .neutron_kinds import NeutronObject
+
+_FAULTS = (Kind.NOT_MADE, Kind.TOO_OPEN, Kind.BROKEN)
+
+
+class Drift(NamedTuple):
+    """An object that the two sides disagree on. It is None on a side that lacks it."""
+
+    kind: kinds.Kind
+    in_neutron: NeutronObject | None
+    in_midonet: NeutronObject | None
+
+    @property
+    def either(self) -> NeutronObject:
+        return self.in_neutron or self.in_midonet or {}
+
+
+class Harm:
+    """known: the problems that the topology has by MidoNet's own copy, for which no drift is to blame."""
+
+    def __init__(self, topology: VirtualTopology, drifts: Sequence[Drift], known: Iterable[Problem]) -> None:
+        self._faults: list[Problem] = []
+        if drifts:
+            wanted = VirtualTopology({**topology.facts, "neutron_copy": _without_drift(topology.neutron, drifts)})
+            texts = {problem.text for problem in known}
+            self._faults = [one for one in promises.differences(wanted) if one.kind in _FAULTS and one.vms and one.text not in texts]
+
+    def of(self, drift: Drift) -> list[Problem]:
+        """The faults that come of one drift."""
+        drifted = drift.either
+        if drifted.get("ether_type") == "ipv6":  # which is not simulated
+            return []
+        ids = {drifted["id"], drifted.get("address"), drifted.get("device")} - {None}
+        named = [fault for fault in self._faults if not ids.isdisjoint((fault.subject.id, fault.suspect, *fault.nodes))]
+        # A port's change shows in its subnet or its groups too.
+        shared = [
+            fault for fault in self._faults if drifted["id"] in fault.vms and fault.subject.kind in ("subnet", "security group", "port")
+        ]
+        return named + [fault for fault in shared if fault not in named]
+
+
+def _without_drift(copy: NeutronCopy, drifts: Iterable[Drift]) -> NeutronCopy:
+    lists: dict[str, dict[str, Any]] = {}
+    for kind, in_neutron, in_midonet in drifts:
+        objects = lists.setdefault(kind.list_name, {listed["id"]: listed for listed in copy[kind.list_name] or ()})
+        if in_neutron and in_midonet:
+            objects[in_neutron["id"]] = kinds.as_wanted(kind, in_neutron, in_midonet)
+        elif in_neutron:
+            objects[in_neutron["id"]] = in_neutron
+        elif in_midonet:
+            objects.pop(in_midonet["id"], None)
+    wanted = cast(NeutronCopy, {**copy, **{name: list(objects.values()) for name, objects in lists.items()}})
+    return _with_gateway_ports(wanted)
+
+
+def _with_gateway_ports(wanted: NeutronCopy) -> NeutronCopy:
+    """Neutron does not show a router's gateway port, but that port names its router."""
+    if wanted["routers"] is None:
+        return wanted
+    gateways = {port["device"]: port["id"] for port in wanted["ports"] or () if port["kind"] == "network:router_gateway"}
+    return {**wanted, "routers": [{**router, "gateway_port": gateways.get(router["id"])} for router in wanted["routers"]]}

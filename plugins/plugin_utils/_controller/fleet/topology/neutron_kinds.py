@@ -1,0 +1,120 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The kinds of Neutron's objects that are compared with MidoNet's copy, and the fields of each that decide a packet's fate."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping
+from typing import Any, Literal, NamedTuple, cast
+
+from ...network import ip
+from ...topology.explain import api_repairs, security_groups
+from ...topology.index import GroupRule
+
+NeutronObject = Mapping[str, Any]  # of any kind
+ListName = Literal["networks", "subnets", "routers", "ports", "floating_ips", "security_groups", "security_group_rules"]
+
+
+class Field(NamedTuple):
+    """may_be_unset: null is a value. In other fields it means that a client or a release does not report them."""
+
+    name: str
+    label: str
+    may_be_unset: bool = False
+    read: Callable[[NeutronObject], object] | None = None
+
+    def text(self, of: NeutronObject) -> str:
+        """The value in one spelling; empty if there is none."""
+        return _spelled(self.read(of) if self.read else of[self.name])
+
+
+class Kind(NamedTuple):
+    list_name: ListName
+    label: str
+    resource: api_repairs.Resource
+    fields: tuple[Field, ...] = ()
+
+
+def _protocol(rule: NeutronObject) -> object:
+    """The copy has names where Neutron may have numbers."""
+    return security_groups.protocol_name(cast(GroupRule, rule))
+
+
+def _ports(rule: NeutronObject) -> object:
+    return None if rule["ports"] == "1:65535" else rule["ports"]
+
+
+def _remote(rule: NeutronObject) -> object:
+    return None if str(rule["remote"]).endswith("/0") else rule["remote"]
+
+
+_ADMIN_STATE = Field("admin_up", "admin_state_up")
+NETWORKS = Kind("networks", "network", api_repairs.NETWORKS, (_ADMIN_STATE,))
+SUBNETS = Kind(
+    "subnets",
+    "subnet",
+    api_repairs.SUBNETS,
+    (Field("prefix", "addresses"), Field("gateway", "gateway", True), Field("dhcp", "enable_dhcp"), Field("routes", "host routes")),
+)
+ROUTERS = Kind("routers", "router", api_repairs.ROUTERS, (_ADMIN_STATE, Field("snat", "enable_snat"), Field("routes", "routes")))
+PORTS = Kind(
+    "ports",
+    "port",
+    api_repairs.PORTS,
+    (
+        Field("mac", "MAC address"),
+        Field("addresses", "addresses"),
+        Field("security_groups", "security groups"),
+        Field("port_security", "port_security_enabled"),
+        Field("address_pairs", "allowed address pairs"),
+        _ADMIN_STATE,
+    ),
+)
+FLOATING_IPS = Kind(
+    "floating_ips", "floating address", api_repairs.FLOATING_IPS, (Field("port", "port", True), Field("fixed_address", "fixed address"))
+)
+SECURITY_GROUPS = Kind("security_groups", "security group", api_repairs.SECURITY_GROUPS)
+RULES = Kind(
+    "security_group_rules",
+    "security group rule",
+    api_repairs.SECURITY_GROUP_RULES,
+    (
+        Field("direction", "direction"),
+        Field("ether_type", "ethertype"),
+        Field("protocol", "protocol", True, _protocol),
+        Field("ports", "ports", True, _ports),
+        Field("remote", "remote network", True, _remote),
+        Field("remote_group", "remote group", True),
+    ),
+)
+KINDS = (NETWORKS, SUBNETS, ROUTERS, PORTS, FLOATING_IPS, SECURITY_GROUPS, RULES)
+
+
+def differing_fields(kind: Kind, in_neutron: NeutronObject, in_midonet: NeutronObject) -> Iterator[Field]:
+    for field in kind.fields:
+        is_reported = field.may_be_unset or None not in (in_neutron[field.name], in_midonet[field.name])
+        if is_reported and field.text(in_neutron) != field.text(in_midonet):
+            yield field
+
+
+def as_wanted(kind: Kind, in_neutron: NeutronObject, in_midonet: NeutronObject) -> NeutronObject:
+    """The copy that MidoNet would have if it had missed nothing. It has fields that Neutron does not show."""
+    fields = [field.name for field in differing_fields(kind, in_neutron, in_midonet)]
+    if kind is FLOATING_IPS and fields:
+        fields = ["port", "fixed_address", *(["router"] if in_neutron["router"] else [])]
+    return {**in_midonet, **{name: in_neutron[name] for name in fields}}
+
+
+def _spelled(value: object) -> str:
+    """The copy writes IPv6 addresses in full, and a single address with or without its length."""
+    if value is None:
+        return ""
+    if isinstance(value, list):
+        return ", ".join(sorted(set(map(_spelled, value))))
+    if isinstance(value, dict):
+        return f"{_spelled(value['destination'])} via {_spelled(value['gateway'])}"
+    text = str(value).lower()
+    network = ip.network(text) if "." in text or text.count(":") > 1 else None
+    if network is None:
+        return text
+    return str(network.network_address if network.num_addresses == 1 else network)
