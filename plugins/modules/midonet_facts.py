@@ -415,6 +415,18 @@ ansible_facts:
                 own: {description: 'Its own setting: 0 off, 1 strict, 2 loose.', type: int}
                 effective: {description: 'The effective setting, the higher of its own and the global one: 0 off, 1 strict,
                     2 loose.', type: int}
+            proxy_arp:
+              description: Where the host answers ARP requests for addresses that it routes elsewhere; null if unknown.
+              type: dict
+              contains:
+                links: {description: The interfaces with proxy_arp on; all stands for every interface., type: list, elements: str}
+                entries:
+                  description: Proxy entries for single addresses; null if they could not be listed.
+                  type: list
+                  elements: dict
+                  contains:
+                    address: {description: The address that the host answers for., type: str}
+                    link: {description: The interface on which it answers; null for all., type: str}
             sysctls:
               description: Other network sysctls, used to compare a host with its peers.
               type: list

@@ -94,6 +94,38 @@ checks:
         join: all
         because: The test packets for the outside, and their replies, pass through the gateways.
 
+  - id: bgp.uplink.proxy_arp
+    label: hosts without proxy ARP
+    asserts: A host that routes a part of its own subnet to a virtual router answers ARP for it.
+    subjects: fleet.host_uplinks
+    subject: {kind: port, name: interface, key: key}
+    none_reason: no uplink ends on its own host
+    fails_when: unanswered_in_use
+    # Right if VMs only go out, behind the host's own NAT.
+    warns_when: unanswered != ''
+    message:
+      fail: >-
+        {host} does not answer ARP for the floating IP {unanswered}, which is in its own subnet on {unanswered_on}: proxy ARP is off, so
+        that subnet cannot reach it
+      warn: >-
+        {host} does not answer ARP for {unanswered}, a part of its own subnet on {unanswered_on} that it routes to the virtual router: proxy
+        ARP is off, so that subnet could not reach floating IPs
+    remedy: >-
+      Run `echo 1 > /proc/sys/net/ipv4/conf/{unanswered_on}/proxy_arp` on {host}, then make it permanent in /etc/sysctl.d. The host then
+      answers there for every address that it routes elsewhere. Traffic from outside does not need this if the subnet's router has a route
+      for {unanswered} to {host}.
+    unknown_reason: the host's proxy ARP settings were not read
+    proof: {run: 'grep . /proc/sys/net/ipv4/conf/*/proxy_arp; ip neigh show proxy', output: underlay.resources, line: proxy_arp}
+    explains:
+      - checks: [bgp.uplink.replies]
+        join: all
+        from_warning: true
+        because: The router upstream cannot resolve the cloud's addresses.
+      - checks: [connectivity.gateway.outside]
+        join: all
+        from_warning: true
+        because: The router upstream cannot resolve the address that the replies are for.
+
   - id: bgp.uplink.replies
     label: no traffic from outside
     asserts: When packets leave by the uplinks, others come back.

@@ -121,7 +121,7 @@ commands:
 
   - id: underlay.resources
     label: the reading of memory and sysctls
-    describes: Memory, tracked connections, network sysctls and bonds, and swap usage per process.
+    describes: Memory, tracked connections, network sysctls, proxy ARP and bonds, and swap usage per process.
     script: resources.sh
     cap: 524288
     redact: table

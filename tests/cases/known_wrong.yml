@@ -1,2 +1,1 @@
 # Cases of this directory that are still judged wrongly, and why. A case that comes right has to leave this list.
-topology/uplink-host-lost-proxy-arp: not found yet

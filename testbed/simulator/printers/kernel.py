@@ -36,6 +36,7 @@ def resources(host: Host, links: Iterable[Link], pids: Mapping[str, int]) -> str
     lines.append(f"/proc/sys/net/ipv4/ip_forward:{int(host.is_agent)}")
     names = sorted(["all", "default", *(link.name for link in links)])
     lines += [f"/proc/sys/net/ipv4/conf/{name}/rp_filter:{machine.reverse_path_filter}" for name in names]
+    lines += [f"/proc/sys/net/ipv4/conf/{name}/proxy_arp:0" for name in names]
     lines.append("### swapped")
     lines += [f"/proc/{pids[program]}/status:VmSwap:\t{size:>8} kB" for program, size in machine.swapped_kb.items() if program in pids]
     return "\n".join(lines) + "\n"

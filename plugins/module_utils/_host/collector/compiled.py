@@ -547,13 +547,15 @@ SCRIPT: str = (
     '\'only root can see which processes own sockets\'\\\'\' >&2\nfor namespace in $(bgp_namespaces); do\nsection "$namespace"\nif command '
     '-v ss >/dev/null 2>&1\nthen ip netns exec "$namespace" ss -tulpn\nelse ip netns exec "$namespace" netstat -tulpen\nfi\ndone\'\n'
     "c_50='grep -s -H . /proc/meminfo /proc/sys/net/netfilter/nf_conntrack_count /proc/sys/net/netfilter/nf_conntrack_max \\\n/proc/sys/net"
-    '/ipv4/ip_forward /proc/sys/net/ipv4/conf/*/rp_filter \\\n/proc/sys/net/ipv4/conf/all/arp_ignore /proc/sys/net/ipv4/conf/all/arp_filter'
-    ' /proc/sys/net/ipv4/neigh/default/gc_thresh3 \\\n/proc/sys/net/ipv4/icmp_echo_ignore_all /proc/sys/net/ipv4/ip_default_ttl /proc/sys/n'
-    'et/ipv4/ip_no_pmtu_disc \\\n/proc/sys/net/ipv4/ip_local_port_range /proc/sys/net/ipv4/ipfrag_high_thresh /proc/sys/net/ipv4/tcp_tw_rec'
-    'ycle \\\n/proc/sys/net/core/netdev_max_backlog /proc/sys/net/core/somaxconn /proc/sys/net/core/rmem_max \\\n/sys/class/net/metadata/ad'
-    "dr_assign_type\nsection swapped\n[ -r /proc/1/stat ] || echo '\\''processes of other users are hidden (hidepid)'\\'' >&2\ngrep -s -H '"
-    "\\''^VmSwap:.*[1-9]'\\'' /proc/[0-9]*/status\nsection halted\ngrep -s -H '\\''^State:.[TD] '\\'' /proc/[0-9]*/status\nfor bond in /pro"
-    'c/net/bonding/*; do\n[ -r "$bond" ] || continue\nsection "bond ${bond##*/}"\ncat "$bond"\ndone\'\n'
+    '/ipv4/ip_forward /proc/sys/net/ipv4/conf/*/rp_filter /proc/sys/net/ipv4/conf/*/proxy_arp \\\n/proc/sys/net/ipv4/conf/all/arp_ignore /p'
+    'roc/sys/net/ipv4/conf/all/arp_filter /proc/sys/net/ipv4/neigh/default/gc_thresh3 \\\n/proc/sys/net/ipv4/icmp_echo_ignore_all /proc/sys'
+    '/net/ipv4/ip_default_ttl /proc/sys/net/ipv4/ip_no_pmtu_disc \\\n/proc/sys/net/ipv4/ip_local_port_range /proc/sys/net/ipv4/ipfrag_high_'
+    'thresh /proc/sys/net/ipv4/tcp_tw_recycle \\\n/proc/sys/net/core/netdev_max_backlog /proc/sys/net/core/somaxconn /proc/sys/net/core/rme'
+    'm_max \\\n/sys/class/net/metadata/addr_assign_type\nproxied=$(ip -4 neigh show proxy 2>/dev/null) || proxied=unknown\nif [ -n "$proxie'
+    'd" ]; then\nsection proxied\nprintf \'\\\'\'%s\\n\'\\\'\' "$proxied"\nfi\nsection swapped\n[ -r /proc/1/stat ] || echo \'\\\'\'process'
+    "es of other users are hidden (hidepid)'\\'' >&2\ngrep -s -H '\\''^VmSwap:.*[1-9]'\\'' /proc/[0-9]*/status\nsection halted\ngrep -s -H "
+    '\'\\\'\'^State:.[TD] \'\\\'\' /proc/[0-9]*/status\nfor bond in /proc/net/bonding/*; do\n[ -r "$bond" ] || continue\nsection "bond ${bo'
+    'nd##*/}"\ncat "$bond"\ndone\'\n'
     "c_51='command -v ethtool >/dev/null 2>&1 || { echo '\\''command not found: ethtool'\\'' >&2; exit 127; }\nfor link in /sys/class/net/*"
     '/device; do\n  [ -e "$link" ] || continue\n  link=${link%/device}\n  ethtool "${link##*/}"\n  ethtool -i "${link##*/}"\n  ethtool -k "'
     '${link##*/}"\ndone\'\n'

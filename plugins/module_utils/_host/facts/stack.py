@@ -15,9 +15,10 @@ from typing import (
 )
 
 from ..annotated import Annotated
-from ..parsers import nstat
+from ..parsers import ip_neigh, nstat
 from ..parsers._memo import memoised
 from ..parsers._numbers import maybe_integer
+from ..parsers._parsed import OK
 from ._context import Evidence, Missing, counter_deltas
 from ._kernel_files import ACTIVITY, RESOURCES, read_activity, read_resources, read_second_activity
 
@@ -26,6 +27,18 @@ class ReversePathFilter(TypedDict):
     link: Annotated[str, "The interface."]
     own: Annotated[int | None, "Its own setting: 0 off, 1 strict, 2 loose."]
     effective: Annotated[int | None, "The effective setting, the higher of its own and the global one: 0 off, 1 strict, 2 loose."]
+
+
+class ProxyEntry(TypedDict):
+    address: Annotated[str, "The address that the host answers for."]
+    link: Annotated[str | None, "The interface on which it answers; null for all."]
+
+
+class ProxyArp(TypedDict):
+    """Where the host answers ARP requests for addresses that it routes elsewhere; null if unknown."""
+
+    links: Annotated[list[str], "The interfaces with proxy_arp on; all stands for every interface."]
+    entries: Annotated[list[ProxyEntry] | None, "Proxy entries for single addresses; null if they could not be listed."]
 
 
 class Counters(TypedDict):
@@ -71,6 +84,7 @@ class Stack(TypedDict):
 
     ip_forward: Annotated[bool | None, "The host forwards IPv4 packets."]
     reverse_path_filter: Annotated[list[ReversePathFilter] | None, "The rp_filter setting of each interface; null if unknown."]
+    proxy_arp: ProxyArp | None
     sysctls: Annotated[list[Sysctl], "Other network sysctls, used to compare a host with its peers."]
     counters: Counters | None
     delta: Growth | None
@@ -84,6 +98,7 @@ GROUPS = ()
 
 _SYSCTL_DIRECTORIES = ("/proc/sys/net/ipv4/", "/proc/sys/net/core/")
 _RP_FILTER_FILE = re.compile(r"/proc/sys/net/ipv4/conf/(.*)/rp_filter")
+_PROXY_ARP_FILE = re.compile(r"/proc/sys/net/ipv4/conf/(.*)/proxy_arp")
 _CARRIER_CHANGES_FILE = re.compile(r"/sys/class/net/(.+)/carrier_changes")
 _MEMBER_FAILURES_FILE = re.compile(r"/sys/class/net/(.+)/bonding_slave/link_failure_count")
 # The kernel's name for each field of Counters.
@@ -121,6 +136,7 @@ def build(evidence: Evidence) -> Stack:
     return Stack(
         ip_forward=_forwards_packets(resources),
         reverse_path_filter=_reverse_path_filters(resources),
+        proxy_arp=_proxy_arp(evidence, resources),
         sysctls=[_sysctl(path, text) for path, text in resources.items() if _is_other_sysctl(path)],
         counters=counters,
         delta=_growth(counters, _counters(after), evidence.seconds_between(ACTIVITY)),
@@ -145,7 +161,7 @@ def _forwards_packets(files: Dict[str, str]) -> Optional[bool]:
 
 def _is_other_sysctl(path: str) -> bool:
     """Whether the file is a network sysctl that has no field of its own in Stack."""
-    return path.startswith(_SYSCTL_DIRECTORIES) and not path.endswith(("/rp_filter", "/ip_forward"))
+    return path.startswith(_SYSCTL_DIRECTORIES) and not path.endswith(("/rp_filter", "/proxy_arp", "/ip_forward"))
 
 
 def _sysctl(path: str, text: str) -> Sysctl:
@@ -155,6 +171,11 @@ def _sysctl(path: str, text: str) -> Sysctl:
 
 def _rp_filter_link(path: str) -> Optional[str]:
     match = _RP_FILTER_FILE.fullmatch(path)
+    return match[1] if match else None
+
+
+def _proxy_arp_link(path: str) -> Optional[str]:
+    match = _PROXY_ARP_FILE.fullmatch(path)
     return match[1] if match else None
 
 
@@ -192,6 +213,26 @@ def _reverse_path_filters(files: Dict[str, str]) -> Optional[List[ReversePathFil
         effective = None if own is None or global_setting is None else max(own, global_setting)
         filters.append(ReversePathFilter(link=link, own=own, effective=effective))
     return filters
+
+
+def _proxy_arp(evidence: Evidence, files: Dict[str, str]) -> Optional[ProxyArp]:
+    settings = _numbers_by_link(files, _proxy_arp_link)
+    if settings.get("all") is None or evidence.ended_early(RESOURCES):
+        return None
+    # "default" only applies to interfaces that are created later.
+    settings.pop("default", None)
+    return ProxyArp(links=sorted(link for link, setting in settings.items() if setting), entries=_proxy_entries(evidence))
+
+
+def _proxy_entries(evidence: Evidence) -> Optional[List[ProxyEntry]]:
+    """The collector leaves the section out if there are none."""
+    section = evidence.sections(RESOURCES).get("proxied")
+    if section is None:
+        return []
+    parsed = ip_neigh.parse(section.text)
+    if parsed.state != OK:
+        return None
+    return [ProxyEntry(address=entry["address"], link=entry["link"]) for entry in parsed.data]
 
 
 def _kernel_counters(evidence: Evidence, files: Dict[str, str]) -> Optional[Dict[str, int]]:

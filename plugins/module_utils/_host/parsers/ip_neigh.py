@@ -4,6 +4,7 @@
 
 10.0.0.1 dev eth0 lladdr 52:54:00:aa:bb:cc REACHABLE
 10.0.0.9 dev eth0  FAILED
+10.0.0.200 proxy
 """
 
 from __future__ import annotations
@@ -44,7 +45,7 @@ def _neighbour(line: str) -> Optional[Neighbour]:
             return {"address": address, "link": link, "mac": mac.lower(), "state": state}
     word_after = dict(zip(words, words[1:]))
     states = [word for word in words if word in _STATES]
-    if "dev" not in word_after and not states:
+    if "dev" not in word_after and not states and words != ["proxy"]:
         return None
     return Neighbour(address=address, link=word_after.get("dev"), mac=word_after.get("lladdr", "").lower() or None, state=_last(states))
 

@@ -21,7 +21,8 @@ _LINK_OPTION = re.compile(r"\b(master|qlen|vlan protocol|(?<=802\.1Q )id|gso_max
 _ROUTE_OPTION = re.compile(r"\b(via|mtu(?: lock)?|advmss|hoplimit|window|encap) (\S+)")
 # Secrets, and values that are either measurements or a host's own.
 _IGNORED = re.compile(
-    r"pass|secret|token\b|credential|meminfo|VmSwap|conntrack_count|rp_filter|bus-info|serverId|myid|router-id|Link detected|Count$",
+    r"pass|secret|token\b|credential|meminfo|VmSwap|conntrack_count|rp_filter|bus-info|serverId|myid|router-id|Link detected|Count$"
+    r"|proxy_arp|^proxied ",
     re.IGNORECASE,
 )
 

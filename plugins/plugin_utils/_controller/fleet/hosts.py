@@ -31,7 +31,7 @@ from ....module_utils._host.facts.processes import Process
 from ....module_utils._host.facts.routes import Route
 from ....module_utils._host.facts.routing_rules import RoutingRule
 from ....module_utils._host.facts.sockets import Socket
-from ....module_utils._host.facts.stack import CarrierChanges, Discard, Stack
+from ....module_utils._host.facts.stack import CarrierChanges, Discard, ProxyArp, Stack
 from ....module_utils._host.facts.tunnels import Peer, Tunnels
 from ....module_utils._host.facts.zookeeper import Config as ZookeeperConfig
 from ....module_utils._host.facts.zookeeper import Zookeeper
@@ -114,6 +114,7 @@ class KeptFacts(HostFacts):
     carrier_changes: dict[str, int]  # between the two samples, of the interfaces that had any
     member_failures: dict[str, int]  # likewise, the link failures that bonds counted for their members
     ip_forward: bool | None
+    proxy_arp: ProxyArp | None
     stack_discards: list[Discard] | None
     stack_seconds: float | None  # between the two samples
     tap_drops: dict[str, LinkGrowth]  # of the taps that dropped packets
@@ -472,11 +473,13 @@ def _log_ages(facts: HostFacts) -> dict[str, int]:
 
 def _stack_summaries(stack: Stack | None) -> dict[str, Any]:
     if stack is None:
-        return {"carrier_changes": {}, "member_failures": {}, "ip_forward": None, "stack_discards": None, "stack_seconds": None}
+        unknown = dict.fromkeys(("ip_forward", "proxy_arp", "stack_discards", "stack_seconds"))
+        return {"carrier_changes": {}, "member_failures": {}, **unknown}
     return {
         "carrier_changes": _growth_by_link(stack["carrier_changes"]),
         "member_failures": _growth_by_link(stack["member_failures"]),
         "ip_forward": stack["ip_forward"],
+        "proxy_arp": stack["proxy_arp"],
         "stack_discards": stack["discards"],
         "stack_seconds": stack["delta"]["seconds"] if stack["delta"] else None,
     }

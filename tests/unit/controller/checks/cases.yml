@@ -1095,6 +1095,37 @@
 - {check: bgp.uplink.forwarding, host: g1, item: underlay.firewall, expect: pass, note: only web servers may be reached, and: [*veth_uplink, *veth_address, *veth_route, *forward_closed],
    replace: ["COMMIT", "[1:60] -A FORWARD -i veth0 -j ACCEPT\n[1:60] -A FORWARD -d 198.51.100.0/24 -p tcp -m tcp --dport 443 -j ACCEPT\nCOMMIT"]}
 - {check: bgp.uplink.forwarding, host: g1, item: underlay.resources, expect: unknown, and: [*veth_uplink, *veth_address, *veth_route]}
+
+- &own_range {check: bgp.uplink.proxy_arp, host: g1, item: underlay.ip_route, expect: warn, says: 172.16.0.192/26, fix: conf/eth1/proxy_arp,
+              replace: ["### rules", "172.16.0.192/26 via 203.0.113.14 dev veth0\n### rules"], and: [*veth_uplink, *veth_address]}
+- &floating_in_range {check: bgp.uplink.proxy_arp, host: a1, at: g1, item: topology.neutron, round: 2, expect: fail, says: floating IP 172.16.0.200,
+                      text: "### /neutron/floating_ips\nHTTP/1.1 200 OK\n\n[{\"id\": \"fip\", \"floating_ip_address\": \"172.16.0.200\", \"port_id\": \"11f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000\"}]\n",
+                      and: [*veth_uplink, *veth_address, *own_range]}
+- {check: bgp.uplink.proxy_arp, host: g1, item: underlay.resources, expect: pass, note: on its interface, and: [*veth_uplink, *veth_address, *own_range, *floating_in_range],
+   replace: ["eth1/proxy_arp:0", "eth1/proxy_arp:1"]}
+- {check: bgp.uplink.proxy_arp, host: g1, item: underlay.resources, expect: pass, note: on all interfaces, and: [*veth_uplink, *veth_address, *own_range, *floating_in_range],
+   replace: ["all/proxy_arp:0", "all/proxy_arp:1"]}
+- {check: bgp.uplink.proxy_arp, host: g1, item: underlay.resources, expect: fail, note: on another interface, and: [*veth_uplink, *veth_address, *own_range, *floating_in_range],
+   replace: ["eth0/proxy_arp:0", "eth0/proxy_arp:1"]}
+- {check: bgp.uplink.proxy_arp, host: g1, item: underlay.resources, expect: fail, note: only for new interfaces, and: [*veth_uplink, *veth_address, *own_range, *floating_in_range],
+   replace: ["default/proxy_arp:0", "default/proxy_arp:1"]}
+- {check: bgp.uplink.proxy_arp, host: g1, item: underlay.resources, expect: pass, note: an entry, and: [*veth_uplink, *veth_address, *own_range, *floating_in_range],
+   append: "### proxied\n172.16.0.200 dev eth1 proxy \n"}
+- {check: bgp.uplink.proxy_arp, host: g1, item: underlay.resources, expect: pass, note: an entry for all interfaces, and: [*veth_uplink, *veth_address, *own_range, *floating_in_range],
+   append: "### proxied\n172.16.0.200 proxy \n"}
+- {check: bgp.uplink.proxy_arp, host: g1, item: underlay.resources, expect: fail, note: an entry on another interface, and: [*veth_uplink, *veth_address, *own_range, *floating_in_range],
+   append: "### proxied\n172.16.0.200 dev eth0 proxy \n"}
+- {check: bgp.uplink.proxy_arp, host: g1, item: underlay.resources, expect: fail, note: an entry for another address, and: [*veth_uplink, *veth_address, *own_range, *floating_in_range],
+   append: "### proxied\n172.16.0.201 dev eth1 proxy \n"}
+- {check: bgp.uplink.proxy_arp, host: g1, item: underlay.resources, expect: pass, note: an entry and no known floating IP, and: [*veth_uplink, *veth_address, *own_range],
+   append: "### proxied\n172.16.0.201 dev eth1 proxy \n"}
+- {check: bgp.uplink.proxy_arp, host: g1, item: underlay.resources, expect: unknown, note: entries cannot be listed, and: [*veth_uplink, *veth_address, *own_range, *floating_in_range],
+   append: "### proxied\nunknown\n"}
+- {check: bgp.uplink.proxy_arp, host: g1, item: underlay.resources, expect: unknown, note: an older record, and: [*veth_uplink, *veth_address, *own_range, *floating_in_range],
+   regex: ['^.*proxy_arp.*\n', '']}
+- {check: bgp.uplink.proxy_arp, host: g1, item: underlay.resources, expect: pass, note: an older record with a range of its own, and: [*veth_uplink, *veth_address, *veth_route],
+   regex: ['^.*proxy_arp.*\n', '']}
+- {check: bgp.uplink.proxy_arp, host: g1, item: underlay.resources, expect: unknown, and: [*veth_uplink, *veth_address, *own_range]}
 - &nothing_returns {check: bgp.uplink.replies, host: [g1, g2], item: underlay.ip_link, at: "", expect: fail, says: only 0 came back, regex: ['(?s)( eth2: .*?RX: [^\n]*\n +\d+ +)\d+', '\g<1>5000']}
 - {<<: *nothing_returns, host: g1, expect: pass, says: "", note: replies come by the other gateway}
 - {check: bgp.uplink.replies, host: [g1, g2], item: underlay.ip_link, at: "", expect: info, says: not tested, regex: ['(?s)( eth2: .*?TX: [^\n]*\n +\d+ +)\d+', '\g<1>5000'], and: [*nothing_returns]}

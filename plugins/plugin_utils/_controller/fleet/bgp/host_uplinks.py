@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from typing import Annotated
+from typing import Annotated, NamedTuple
 
 from .....module_utils._host.facts.routes import Route
 from .....module_utils._host.facts.topology import RouterPort
@@ -14,7 +14,7 @@ from .. import listed
 from ..agent.bindings import Binding
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
-from ..hosts import Host
+from ..hosts import Host, is_shared
 from ..index import Fleet
 from ..underlay.packet_filter import verdict_of
 from ..underlay.packet_matches import FirstPacket, is_within
@@ -30,6 +30,17 @@ class HostUplink(HostEntry):
     forwards: Annotated[bool | None, "The kernel forwards IPv4 packets."]
     outbound_rule: Annotated[str | None, "The firewall rule that stops all new traffic from these networks; empty if there is none."]
     inbound_rule: Annotated[str | None, "The rule that stops all new traffic to them; empty if there is none."]
+    unanswered: Annotated[
+        str | None, "A floating IP or routed network in a subnet of the host, for which the host answers no ARP; empty if there is none."
+    ]
+    unanswered_on: Annotated[str, "The interface of that subnet."]
+    unanswered_in_use: Annotated[bool, "It is the floating IP of a VM."]
+
+
+class _Unanswered(NamedTuple):
+    target: str | None  # None if unknown
+    link: str = ""
+    is_floating_ip: bool = False
 
 
 _EVIDENCE = ("underlay.ip_route", "underlay.resources", "underlay.firewall")
@@ -83,6 +94,7 @@ def _ends_on_host(host: Host, interface: str, port: RouterPort, is_next_hop: boo
 
 
 def _host_uplink(host: Host, binding: Binding, address: str, routes: list[Route], floating_ips: list[str]) -> HostUplink:
+    unanswered = _first_unanswered(host, routes, floating_ips)
     uplink = HostUplink(
         host=host.name,
         interface=binding["interface"],
@@ -93,6 +105,9 @@ def _host_uplink(host: Host, binding: Binding, address: str, routes: list[Route]
         forwards=host.facts["ip_forward"],
         outbound_rule=None,
         inbound_rule=None,
+        unanswered=unanswered.target,
+        unanswered_on=unanswered.link,
+        unanswered_in_use=unanswered.is_floating_ip,
         reason=None,
     )
     if not routes and host.state("routes") != "known":
@@ -101,6 +116,45 @@ def _host_uplink(host: Host, binding: Binding, address: str, routes: list[Route]
         return {**uplink, "reason": host.why("firewall")}
     uplink["outbound_rule"], uplink["inbound_rule"] = _stopping_rules(host, routes)
     return uplink
+
+
+def _first_unanswered(host: Host, routes: list[Route], floating_ips: list[str]) -> _Unanswered:
+    """A floating IP comes before a network that is not known to be used."""
+    candidates = [_unanswered(host, route, floating_ips) for route in routes]
+    lacking = [candidate for candidate in candidates if candidate.target != ""]
+    return max(lacking, key=lambda candidate: candidate.is_floating_ip, default=_Unanswered(""))
+
+
+def _unanswered(host: Host, route: Route, floating_ips: list[str]) -> _Unanswered:
+    """Neighbours in the host's subnet take a range inside it for local, so they send ARP requests instead of routing."""
+    network = route["destination"]
+    links = _links_around(host, route)
+    if not links:
+        return _Unanswered("")
+    proxy_arp = host.facts["proxy_arp"]
+    if proxy_arp is None:
+        return _Unanswered(None)
+    if {"all", *links}.intersection(proxy_arp["links"]):
+        return _Unanswered("")
+    if proxy_arp["entries"] is None:
+        return _Unanswered(None)
+    proxied = {entry["address"] for entry in proxy_arp["entries"] if entry["link"] in (None, *links)}
+    for floating_ip in floating_ips:
+        if ip.is_in_network(network, floating_ip) and floating_ip not in proxied:
+            return _Unanswered(floating_ip, links[0], is_floating_ip=True)
+    if any(ip.is_in_network(network, address) for address in proxied):
+        return _Unanswered("")
+    return _Unanswered(network, links[0])
+
+
+def _links_around(host: Host, route: Route) -> list[str]:
+    """The host's interfaces towards other machines whose subnet contains the routed network."""
+    network = ip.network(route["destination"])
+    if network is None:
+        return []
+    wider = [own for own in host.sources if own.prefix_length < network.prefixlen and own.link != route["link"]]
+    around = [own for own in wider if ip.is_in_network(f"{own.address}/{own.prefix_length}", str(network.network_address))]
+    return [own.link for own in around if not is_shared(host, own.address, own.link)]
 
 
 def _stopping_rules(host: Host, routes: list[Route]) -> tuple[str, str]:
