@@ -36,7 +36,7 @@ def test_a_tenants_choice_is_at_most_a_note(variant):
         ("router-interface-missing", Kind.NOT_MADE, "203.0.113.22 of port db1 leads nowhere", ["db1"]),
         ("floating-ip-without-dnat", Kind.NOT_MADE, "203.0.113.21 of port web1 has no DNAT rule", ["web1"]),
         ("remote-group-stale", Kind.NOT_MADE, "lacks 10.0.1.11", ["web1"]),
-        ("blackhole-route", Kind.BROKEN, "blackhole route for 10.0.2.0/25", ["db1", "web1"]),
+        ("blackhole-route", Kind.BROKEN, "blackhole route for 10.0.2.0/25", ["db1", "vpn1"]),
         ("chain-deleted", Kind.MISSING_CHAIN, "security group web has lost a chain", ALPHA_WEB),
         ("dhcp-disabled", Kind.DISABLED, "DHCP is disabled on subnet alpha-web", ALPHA_WEB),
         ("router-down", Kind.DISABLED, "router r-alpha is administratively down", BEHIND_ALPHA),

@@ -69,7 +69,7 @@ class Filters:
     def check(self, group: Group) -> list[Problem]:
         """What no difference of the audit explains. Never raises."""
         port = self._topology.ports[group.first.port]
-        if not grants.is_known(self._topology, port["id"]):
+        if not grants.is_known(self._topology, port["id"]) or not self._topology.was_read("/chains"):
             return []
         try:
             probes = [_Probe(group, port, direction, remote) for direction in _DIRECTIONS for remote in self._remotes(port, direction)]

@@ -237,6 +237,8 @@ class Paths:
         topology, rule = self._topology, ending.rule
         if rule is None or rule["id"] in self._audited_rules or drops.is_default_deny(topology, rule):
             return False
+        if rule["chain"] not in topology.chain_names:  # only its name tells whose it is
+            return False
         role, _owner = topology.chain_owner(rule["chain"])
         is_in_vms_filter = bool(self._population.cloud.among([ending.port]))
         is_request = round_trip.reply is None and ending.packet.ether_type != ARP
