@@ -3,7 +3,7 @@
 #
 #   ansible-playbook midonet.diagnostics.compare -e midonet_before=records/2026-11-22T03-14-07 -e midonet_after=records/2026-11-23T03-14-09
 #
-# Exits with 2 if something new is broken.
+# Exits with 2 if something new is broken, or a connection is lost or newly open to the outside.
 # See _open.yml for "localhost:all" and the ignored errors.
 
 - name: Compare

@@ -51,6 +51,11 @@ comparison:
   returned: success
   type: str
   sample: /home/op/records/2026-11-23T03-14-09/comparison.json
+connections:
+  description: Each connection that was lost or gained, as a sentence with its reason.
+  returned: success
+  type: list
+  elements: str
 new:
   description: New causes.
   returned: success

@@ -26,6 +26,7 @@ from typing import Any, NamedTuple
 from ...module_utils._host.facts import SUBSYSTEMS
 from ...module_utils._host.facts.connectivity import is_answered
 from . import fleet
+from .analysis.connections import connection_changes
 from .analysis.facts import LoadedFacts
 from .analysis.material import gather_material
 from .analysis.reports import write_reports
@@ -184,12 +185,13 @@ def render(record: Record, result: Mapping[str, Any], width: int = _SCREEN_WIDTH
     return errors
 
 
+@without_garbage_collection()
 def compare(before: Record, after: Record, threshold: Threshold = "fail") -> dict[str, Any]:
     """What changed between two records, each evaluated by its own rules. It is kept in the later one, if that can be written.
 
     Raises RecordError and FileError as diagnose() does.
     """
-    changes = comparison(_comparison_side(before), _comparison_side(after), threshold)
+    changes = comparison(_comparison_side(before), _comparison_side(after), threshold, connection_changes(before, after))
     result: dict[str, Any] = json.loads(json.dumps(changes))
     with contextlib.suppress(RecordError):
         after.write_json("comparison.json", result)

@@ -37,14 +37,20 @@ class ActionModule(BaseAction):
         report_line = f"{t('word.report'):<7} {display.short_path(after.path / 'comparison.html')}\n"
         self.say(f"\n{text}\n{report_line}")
         causes = comparison["causes"]
+        connections = comparison["connections"]
         exceeded = comparison["verdict"]["exceeded"]
         titles = {change: [cause["title"] for cause in causes[change]] for change in ("new", "still", "gone")}
         summary = ""
         if exceeded:
-            summary = t("compare.verdict", n=len(causes["new"]), when=moment(comparison["before"]["started"]))
+            when = moment(comparison["before"]["started"])
+            is_about_connections = connections["counts"] and not causes["new"]
+            summary = t("compare.verdict", n=len(causes["new"]), when=when)
+            if is_about_connections:
+                summary = connections["not_compared"] or t("connections.verdict", when=when)
         return {
             "comparison": str(after.path / "comparison.json"),
             **titles,
+            "connections": [change["text"] for change in connections["changes"]],
             "summary": summary,
             "exceeded": exceeded,
         }

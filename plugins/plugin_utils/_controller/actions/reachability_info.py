@@ -1,16 +1,20 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Whether the virtual topology allows some connections. Sends no traffic."""
+"""Whether the virtual topology allows some connections, or who can reach whom. Sends no traffic."""
 
 from __future__ import annotations
 
+import json
 from collections.abc import Mapping, Sequence
+from pathlib import Path
 from typing import Any, NamedTuple
 
 from ....module_utils._host.facts.topology import Topology
 from .. import trace
 from ..network.service import Service
-from ..topology import reachability
+from ..report.matrix import matrix_csv, matrix_html
+from ..speed.garbage import without_garbage_collection
+from ..topology import access, reachability
 from ..topology.audit.cloud import Cloud
 from ..topology.index import VirtualTopology
 from ..topology.reachability import Decider, Question, Reachability
@@ -25,13 +29,13 @@ ARGUMENTS = {
     "questions": {
         "type": "list",
         "elements": "dict",
-        "required": True,
         "options": {
             "from": {"type": "str", "required": True},
             "to": {"type": "str", "required": True},
             "service": {"type": "str", "default": "icmp"},
         },
-    }
+    },
+    "dest": {"type": "path"},
 }
 
 _ALL = "all"
@@ -53,6 +57,8 @@ class ActionModule(InfoAction):
 
     def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         arguments = validated(self, "reachability_info", arguments, ARGUMENTS)
+        if arguments["dest"] and arguments["questions"] is not None:
+            raise UserError("dest is for the whole matrix, so it cannot be combined with questions")
         query = Query(arguments["query"], documented("reachability_info")) if arguments["query"] else None
         result = answer(self, arguments, task_vars)
         if query is None or "unreachable" in result:
@@ -68,9 +74,27 @@ def answer(action: BaseAction, arguments: Mapping[str, Any], task_vars: Mapping[
     if not facts["topology"] or facts["topology"]["all_ports"] is None:
         raise UserError(f"no virtual ports could be read ({facts['about']['topology']['reason']})")
     topology = VirtualTopology(facts["topology"])
+    if arguments["questions"] is None:
+        return {"matrix": _whole_matrix(topology, arguments["dest"])}
     asked = [_Asked(given, _questions(topology, given)) for given in arguments["questions"]]
     decider = Decider(topology)
     return {"questions": [_answered(topology, decider, entry) for entry in asked]}
+
+
+@without_garbage_collection()
+def _whole_matrix(topology: VirtualTopology, dest: str | None) -> access.Description:
+    """Raises UserError if the files cannot be written."""
+    matrix = access.describe(access.Matrix(topology))
+    if dest is None:
+        return matrix
+    texts = {"matrix.json": json.dumps(matrix, indent=1), "matrix.csv": matrix_csv(matrix), "matrix.html": matrix_html(matrix)}
+    try:
+        Path(dest).mkdir(mode=0o700, parents=True, exist_ok=True)
+        for name, text in texts.items():
+            Path(dest, name).write_text(text, "utf-8", "backslashreplace")
+    except OSError as error:
+        raise UserError(f"dest: {dest} cannot be written: {error.strerror}") from error
+    return matrix
 
 
 def _questions(topology: VirtualTopology, given: Mapping[str, str]) -> list[Question]:

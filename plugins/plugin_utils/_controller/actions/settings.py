@@ -15,6 +15,7 @@ from ansible import context
 from ansible.utils.vars import load_extra_vars
 
 from .. import pipeline
+from ..analysis.connections import WAIVABLE
 from ..checks import Check, load_limits, load_waivers, with_given
 from ..record.record import Record
 from ..report.confirm import ANSIBLE_OPTIONS
@@ -99,7 +100,7 @@ class Settings:
 
     def _validate_waivers(self, path: Path) -> None:
         """Raise UserError if the file is invalid, or if a waiver matches no check."""
-        check_ids = [check.id for check in self._load_checks(self._custom_check_files())]
+        check_ids = [check.id for check in self._load_checks(self._custom_check_files())] + list(WAIVABLE.values())
         waivers = common.as_user_error(lambda: load_waivers(path))
         for number, waiver in enumerate(waivers, 1):
             if not any(fnmatchcase(check_id, waiver.check) for check_id in check_ids):

@@ -15,11 +15,12 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ..model import Finding, Subject
+from ..texts import t
 from .check_details import CheckDetails
 from .diagnosis import finding_dict
 from .entries import FindingKey, entry_key, finding_key, symptoms_of
 from .plain import natural
-from .types import Threshold
+from .types import ConnectionChanges, Threshold
 
 FORMAT = 1
 
@@ -58,13 +59,15 @@ class _Pair:
     latest: Finding
 
 
-def comparison(before: Side, after: Side, threshold: Threshold = "fail") -> dict[str, Any]:
-    """The changes from `before` to `after`. Only new problems affect the verdict."""
+def comparison(before: Side, after: Side, threshold: Threshold = "fail", connections: ConnectionChanges | None = None) -> dict[str, Any]:
+    """The changes from `before` to `after`. Only new problems, and connections that were lost or opened, affect the verdict."""
+    connections = connections or not_compared(has_earlier=False, has_later=False)
     details = CheckDetails(CheckDetails.of(before.diagnosis).own | CheckDetails.of(after.diagnosis).own)
     pairs = _pairs(before, after, details)
     findings = _finding_changes(before, after, pairs)
     regressions = findings["appeared"] + findings["worse"]
     exceeded = any(change["after"] in _COUNTING[threshold] for change in regressions)
+    exceeded |= connections["counts"] and threshold != "never"
     return {
         "format": FORMAT,
         "before": _side(before),
@@ -76,12 +79,20 @@ def comparison(before: Side, after: Side, threshold: Threshold = "fail") -> dict
             for name in sorted({*before.limits, *after.limits})
             if before.limits.get(name) != after.limits.get(name)
         },
+        "connections": connections,
         "causes": _cause_changes(before, after, pairs),
         "findings": findings,
         "values": _values(pairs.values(), details),
         "verdict": {"threshold": threshold, "exceeded": exceeded},
         **({"own_checks": details.own} if details.own else {}),
     }
+
+
+def not_compared(has_earlier: bool, has_later: bool) -> ConnectionChanges:
+    """If a side lacks the topology. One that could be read before and cannot now must not pass for unchanged."""
+    lacking = "after" if has_earlier else "before"
+    reason = t(f"connections.no_topology_{lacking if has_earlier or has_later else 'at_all'}")
+    return ConnectionChanges(not_compared=reason, changes=[], came=[], went=[], not_simulated=0, unaddressed=0, counts=has_earlier)
 
 
 # ---- findings of both sides, put together

@@ -17,6 +17,7 @@ _CAUSES = 5  # of each kind
 _FACTS = 3  # findings per cause
 _OTHERS = 4  # kinds of findings, and of values
 _ANSWERS = ("complete", "partial", "not_reached", "failed")
+_CONNECTIONS = {"lost": (" !  ", "red"), "opened": (" !  ", "red"), "unknown": (" ?  ", "yellow"), "gained": (" ~  ", "")}
 _CHANGES = {
     "appeared": (" +  ", "yellow"),
     "worse": (" +  ", "yellow"),
@@ -34,6 +35,8 @@ def comparison_screen(compared: Mapping[str, Any], width: int = 100, colour: boo
 class _Comparison(Page):
     def draw(self, compared: Mapping[str, Any]) -> str:
         self._head(compared)
+        connections = compared["connections"]
+        self._connections(connections["changes"])
         causes = compared["causes"]
         self._causes(" +  ", "new", causes["new"], "red")
         self._causes(" =  ", "still", causes["still"], "yellow")
@@ -41,10 +44,38 @@ class _Comparison(Page):
         self._causes(" ?  ", "unsure", [cause for cause in causes["gone"] if not cause["judged"]], "yellow")
         self._others(compared)
         self._context(compared)
-        if not any(causes.values()) and not any(compared["findings"].values()):
-            self.blank()
+        self.blank()
+        self._reach_of_connections(connections)
+        has_news = any(causes.values()) or any(compared["findings"].values()) or connections["changes"] or connections["counts"]
+        if not has_news:
             self.put(" ok ", t("compare.same"), "green")
         return self.text()
+
+    def _connections(self, changes: Sequence[Mapping[str, Any]]) -> None:
+        for kind, (lead, style) in _CONNECTIONS.items():
+            of_kind = sorted((change for change in changes if change["kind"] == kind), key=lambda change: bool(change["waiver"]))
+            if of_kind:
+                self.blank()
+            for change in of_kind[:_CAUSES]:
+                self.put(lead, plain(change["text"]), "dim" if change["waiver"] else style, most=4)
+                if change["waiver"]:
+                    self.put("    ", plain(t("connections.waived", **change["waiver"])), "dim", most=1)
+            if len(of_kind) > _CAUSES:
+                self.put(lead, t("word.more", n=len(of_kind) - _CAUSES), style)
+
+    def _reach_of_connections(self, connections: Mapping[str, Any]) -> None:
+        """What their comparison left out."""
+        if connections["not_compared"]:
+            self.put(" ?  ", connections["not_compared"], "yellow")
+            return
+        for side in ("came", "went"):
+            if connections[side]:
+                self.put(" ~  ", t(f"connections.{side}", vms=hosts(connections[side])), "dim", most=1)
+        gaps = [gap for gap in ("not_simulated", "unaddressed") if connections[gap]]
+        for gap in gaps:
+            self.put(" ?  ", t(f"connections.{gap}", n=connections[gap]), "yellow")
+        if not connections["changes"]:
+            self.put(" ok ", t("connections.same_as_far" if gaps else "connections.same"), "green")
 
     def _head(self, compared: Mapping[str, Any]) -> None:
         sides = []

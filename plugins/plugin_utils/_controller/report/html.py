@@ -66,7 +66,7 @@ def html(
         """The section of a host, or else its files in the record."""
         return f"#{_anchor(host)}" if host in sections else _files(host)
 
-    return _render(
+    return render(
         "report",
         details,
         d=diagnosis,
@@ -85,7 +85,7 @@ def html(
 
 def comparison_html(compared: Mapping[str, Any]) -> str:
     """What changed between two records as a complete HTML document."""
-    return _render("comparison", CheckDetails.of(compared), d=compared)
+    return render("comparison", CheckDetails.of(compared), d=compared)
 
 
 def path_html(ends: Iterable[Mapping[str, Any]], path: Mapping[str, Any], causes: Iterable[Mapping[str, Any]], notes: Notes) -> str:
@@ -94,7 +94,7 @@ def path_html(ends: Iterable[Mapping[str, Any]], path: Mapping[str, Any], causes
     steps = [{**step, "state": step_state(simulation, step)} for step in simulation["steps"]] if simulation else []
     ways = {way: (_boxes(steps, way, "device"), _boxes(path["hops"], way, "host")) for way in ("there", "back")}
     described_ends = [(end["asked"], described(end)) for end in ends]
-    return _render("path", CheckDetails(), ends=described_ends, path=path, ways=ways, causes=list(causes), notes=notes)
+    return render("path", CheckDetails(), ends=described_ends, path=path, ways=ways, causes=list(causes), notes=notes)
 
 
 def _boxes(steps: Iterable[Mapping[str, Any]], way: str, place: str) -> list[tuple[str, list[Mapping[str, Any]]]]:
@@ -103,7 +103,8 @@ def _boxes(steps: Iterable[Mapping[str, Any]], way: str, place: str) -> list[tup
     return [(name, list(together)) for name, together in groupby(of_way, key=itemgetter(place))]
 
 
-def _render(name: str, details: CheckDetails, **values: Any) -> str:
+def render(name: str, details: CheckDetails, **values: Any) -> str:
+    """The template NAME.html.j2 as a complete document."""
     import jinja2  # noqa: PLC0415 (10 ms that only these reports take)
 
     environment = jinja2.Environment(

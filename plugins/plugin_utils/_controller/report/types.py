@@ -464,9 +464,40 @@ class ValueChange(TypedDict):
     count: Annotated[int, "How many hosts there are."]
 
 
+class ConnectionEnd(TypedDict):
+    name: Annotated[str, "The name of a VM's port or else its address, a load balancer, or a network outside."]
+    key: Annotated[str, "UUID of the port, followed by the address unless that is its first; or the network in CIDR notation."]
+    floating_ip: Annotated[str, "The floating IP that is sent to; empty for the fixed address."]
+
+
+class ConnectionChange(TypedDict):
+    kind: Annotated[
+        Literal["lost", "opened", "gained", "unknown"], "opened: gained from the outside; unknown: it can no longer be simulated."
+    ]
+    text: Annotated[str, "All of it in one sentence."]
+    sources: Annotated[list[ConnectionEnd], "It holds for each of these, towards each destination but itself."]
+    destinations: list[ConnectionEnd]
+    excepted: Annotated[
+        list[str], "The parts of its network outside that rules treat differently. Each has an entry of its own if it changed."
+    ]
+    services: Annotated[list[str], "Such as icmp, tcp/22 or udp/5000-5100."]
+    reason: Annotated[str, "What changed, or what stops the connection on the side where it does not work."]
+    waiver: Waiver | None
+
+
+class ConnectionChanges(TypedDict):
+    not_compared: Annotated[str, "Why connections were not compared; empty if they were."]
+    changes: Annotated[list[ConnectionChange], "Lost ones first."]
+    came: Annotated[list[str], "VMs that run only in the later record. Their connections are no change."]
+    went: Annotated[list[str], "VMs that run only in the earlier record."]
+    not_simulated: Annotated[int, "Pairs of groups with services that could not be simulated in one record or both."]
+    unaddressed: Annotated[int, "Running VMs that are left out, because the topology has no IPv4 address for them."]
+    counts: Annotated[bool, "A change other than gained is not waived, or only the earlier record has a topology."]
+
+
 class ComparisonVerdict(TypedDict):
     threshold: Threshold
-    exceeded: Annotated[bool, "Whether a problem at or above the threshold appeared or got worse."]
+    exceeded: Annotated[bool, "Whether a problem at or above the threshold appeared or got worse, or a change of connections counts."]
 
 
 class Comparison(_WithOwnChecks):
@@ -478,6 +509,7 @@ class Comparison(_WithOwnChecks):
     hosts: HostChanges
     checks: CheckChanges
     limits: Annotated[dict[str, Change], "Thresholds that differ, by name."]
+    connections: ConnectionChanges
     causes: CauseChanges
     findings: FindingChanges
     values: Annotated[list[ValueChange], "Words, and yes or no, that changed where nothing is wrong."]

@@ -8,6 +8,7 @@
 # Singular and plural, or a single form.
 nouns:
   cause: ["# cause", "# causes"]
+  changed connection: ["# changed connection", "# changed connections"]
   check: ["# check", "# checks"]
   check needs: ["# check needs", "# checks need"]
   command: ["# command", "# commands"]
@@ -29,6 +30,8 @@ nouns:
   other: ["# other", "# others"]
   other kind: ["# other kind", "# other kinds"]
   other reason: ["# other reason", "# other reasons"]
+  pair of groups: ["# pair of groups", "# pairs of groups"]
+  group: ["# group", "# groups"]
   packet: ["# packet", "# packets"]
   prefix: ["# prefix", "# prefixes"]
   symptom: ["# symptom", "# symptoms"]
@@ -373,7 +376,8 @@ page:
   record: Output from all hosts
 
 column:
-  {reason: reason, hosts: hosts, checks: checks, check: check, layer: layer, finding: finding, until: until, setting: setting, change: change}
+  {reason: reason, hosts: hosts, checks: checks, check: check, layer: layer, finding: finding, until: until, setting: setting, change: change,
+   source: from, destination: to, service: service, vms: VMs}
 
 picture:
   hosts: Hosts
@@ -858,6 +862,41 @@ compare:
   threshold: "threshold changed: {change}"
   secrets: passwords and other secrets cannot be compared
   because: ["Caused by: {cause}", No known cause]
+
+connections:
+  title: Connections
+  lost: "{sources} can no longer reach {destinations} on {services}: {reason}"
+  gained: "{sources} can now reach {destinations} on {services}: {reason}"
+  opened: "{sources} can now reach {destinations} on {services}: {reason}"
+  unknown: "whether {sources} can reach {destinations} on {services} can no longer be simulated: {reason}"
+  and_more: ["{some} and {n} more", "{some}"]
+  waived: "waived until {until}: {reason}"
+  same: No VM has lost or gained a connection.
+  same_as_far: No VM has lost or gained a connection, as far as they were simulated.
+  verdict: "connections changed since {when}"
+  count: "{n:changed connection}"
+  came: "VMs that run only in the later run: {vms}"
+  went: "VMs that ran only in the earlier run: {vms}"
+  not_simulated: "not simulated, wholly or for some services: {n:pair of groups}"
+  unaddressed: "not simulated: {n:VM} without a known IPv4 address"
+  no_topology_at_all: "connections were not compared: neither run read the rules of the virtual topology"
+  no_topology_before: "connections were not compared: the earlier run did not read the rules of the virtual topology"
+  no_topology_after: "connections were not compared: the later run did not read the rules of the virtual topology"
+
+matrix:
+  title: Who can reach whom
+  size: "{vms:VM} in {groups:group} that the topology treats alike. Simulated for IPv4, each request with its reply."
+  open: Open to the outside
+  closed: Nothing that was simulated is open to the outside.
+  inside: Behind each router
+  legend: Each cell has the services that pass from its row to its column. An empty cell means that nothing does.
+  members: Members of these groups
+  anywhere: the outside
+  outside: "{network} outside"
+  floating: "{vms}, by floating IP"
+  strangers: "behind another router: {vms}"
+  partly: "on some paths: {services}"
+  unknown: "not simulated: {services}"
 
 changes:
   new: New causes

@@ -18,7 +18,6 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import Reachability
 
 
-
 @cache
 def healthy() -> VirtualTopology:
     return recorded_cloud.topology_of(real_neutron.cloud().midonet)

@@ -10,6 +10,7 @@ from dataclasses import dataclass, replace
 from typing import Literal, NamedTuple
 
 from ...network.endpoint import Endpoint
+from ...network.prefixes import is_within
 from ...network.services import Services
 from ..alike import Group, Member, Part, Sweeper
 from ..alike.outside import label
@@ -35,13 +36,18 @@ class End(NamedTuple):
 
 @dataclass(frozen=True)
 class Change:
-    """Each source has lost or gained these services to each destination but itself. unknown: they can no longer be simulated."""
+    """Each source has lost or gained these services to each destination but itself.
+
+    kind      unknown: they can no longer be simulated
+    excepted  the parts of its network outside for which it does not hold, or not in the same way
+    """
 
     kind: Kind
     sources: frozenset[End]
     destinations: frozenset[End]
     services: Services
     reason: str
+    excepted: tuple[str, ...] = ()
 
 
 class Changes(NamedTuple):
@@ -77,6 +83,7 @@ class _Cell(NamedTuple):
     accesses: Sequence[Access]
     senders: Sequence[Endpoint]
     receivers: Sequence[Endpoint]
+    excepted: tuple[str, ...] = ()
 
 
 def changes(before: Matrix, after: Matrix) -> Changes:
@@ -132,24 +139,25 @@ class _Comparison:
 
     def _outward(self, cohort: _Cohort) -> Iterator[_Cell]:
         rows = [matrix.outward.get(group, {}) for matrix, group in zip(self._matrices, cohort.groups, strict=True)]
-        for end, accesses, hosts in self._outside(cohort, rows, "destination"):
-            yield _Cell(cohort.ends(), end, accesses, [member.endpoint() for member in cohort.members[0]], hosts)
+        for part in self._outside(cohort, rows, "destination"):
+            yield part._replace(sources=cohort.ends(), senders=[member.endpoint() for member in cohort.members[0]])
 
     def _inward(self, cohort: _Cohort, indexes: tuple[int | None, int | None] | None, targets: list[Target | None]) -> Iterator[_Cell]:
         rows = [matrix.inward.get(target, {}) if target else {} for matrix, target in zip(self._matrices, targets, strict=True)]
-        for end, accesses, hosts in self._outside(cohort, rows, "source"):
-            yield _Cell(end, cohort.ends(indexes), accesses, hosts, _receivers(cohort.members[0], indexes))
+        for part in self._outside(cohort, rows, "source"):
+            yield part._replace(destinations=cohort.ends(indexes), receivers=_receivers(cohort.members[0], indexes))
 
-    def _outside(
-        self, cohort: _Cohort, rows: list[dict[str, Access]], side: Literal["source", "destination"]
-    ) -> Iterator[tuple[frozenset[End], list[Access], list[Endpoint]]]:
-        """Each network outside whose access differs, with both accesses and a host in it."""
-        for prefix in dict.fromkeys((*rows[0], *rows[1])):
+    def _outside(self, cohort: _Cohort, rows: list[dict[str, Access]], side: Literal["source", "destination"]) -> Iterator[_Cell]:
+        """A cell for each network outside whose access differs, with that network at both ends."""
+        prefixes = dict.fromkeys((*rows[0], *rows[1]))
+        for prefix in prefixes:
             accesses = [access_from(row, prefix) for row in rows]
             if self._differs(accesses):
                 named = 0 if prefix in rows[0] else 1
                 host = self._matrices[named].outside.parts(cohort.groups[named], side)[prefix]
-                yield frozenset([End(prefix, label(prefix), is_outside=True)]), accesses, [host, host]
+                ends = frozenset([End(prefix, label(prefix), is_outside=True)])
+                parts = tuple(sorted(other for other in prefixes if other != prefix and is_within(other, [prefix])))
+                yield _Cell(ends, ends, accesses, [host, host], [host, host], parts)
 
     def _between(self, cohort: _Cohort, indexes: tuple[int | None, int | None] | None, targets: list[Target | None]) -> Iterator[_Cell]:
         alike: dict[Hashable, list[_Cohort]] = defaultdict(list)
@@ -179,12 +187,12 @@ class _Comparison:
     def _changes_in(self, cell: _Cell) -> Iterator[Change]:
         before, after = cell.accesses
         if after.unknown - before.unknown:
-            yield Change("unknown", cell.sources, cell.destinations, after.unknown - before.unknown, after.why_unknown)
+            yield Change("unknown", cell.sources, cell.destinations, after.unknown - before.unknown, after.why_unknown, cell.excepted)
         kinds: Sequence[tuple[Kind, int]] = (("lost", 0), ("gained", 1))
         for kind, better in kinds:
             services = _only_in(cell.accesses[better], cell.accesses[1 - better])
             for part in self._sweepers[better].sweep(cell.senders[better], cell.receivers[better], services):
-                yield Change(kind, cell.sources, cell.destinations, part.services, self._reason(cell, part, better))
+                yield Change(kind, cell.sources, cell.destinations, part.services, self._reason(cell, part, better), cell.excepted)
 
     def _reason(self, cell: _Cell, working: Part, better: int) -> str:
         """better: the side on which it works, 0 or 1."""

@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Literal, TypedDict
 
-from ..alike import Group
+from ..alike import ANYWHERE, Group
 from ..explain import names, security_groups
 from .matrix import Access, Matrix, Strangers, Target
 
@@ -63,7 +63,7 @@ def describe(matrix: Matrix) -> Description:
     ids: dict[Group | Strangers, str] = {group: f"g{number}" for number, group in enumerate(matrix.groups, 1)}
     ids.update((strangers, f"s{number}") for number, strangers in enumerate(matrix.strangers, 1))
     realms = _realm_names(matrix)
-    connections = [one for one in _connections(matrix, ids) if one["services"] or one["on_some_paths"] or one["not_simulated"]]
+    connections = list(filter(_is_worth_listing, _connections(matrix, ids)))
     return Description(
         groups=[_group(matrix, group, ids[group], realms[group.realm]) for group in matrix.groups],
         strangers=[_strangers(strangers, ids) for strangers in matrix.strangers],
@@ -74,6 +74,13 @@ def describe(matrix: Matrix) -> Description:
             vms=sorted(names.port(matrix.topology, port).name for port in matrix.population.unaddressed),
         ),
     )
+
+
+def _is_worth_listing(connection: Connection) -> bool:
+    """A network outside is listed because it differs from the one around it, even if nothing passes."""
+    end = connection["source"] if connection["kind"] == "inward" else connection["destination"]
+    is_exception = connection["kind"] != "between" and end != ANYWHERE
+    return is_exception or any((connection["services"], connection["on_some_paths"], connection["not_simulated"]))
 
 
 def _realm_names(matrix: Matrix) -> dict[str, str]:

@@ -1,0 +1,99 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The connections that were lost or gained between two records."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+
+from ..fleet.index import index_hosts
+from ..model import Finding, Subject, Waiver
+from ..record.record import Record
+from ..report.comparison import not_compared
+from ..report.plain import natural
+from ..report.types import ConnectionChange, ConnectionChanges, ConnectionEnd
+from ..texts import t
+from ..topology import access
+from ..topology.access.changes import End
+from ..topology.index import VirtualTopology
+from .facts import LoadedFacts
+from .rules import Rules
+
+# What a waiver names in place of a check. opened: newly open to the outside.
+WAIVABLE = {"lost": "compare.connection.lost", "opened": "compare.connection.opened", "unknown": "compare.connection.unknown"}
+_MOST_NAMED = 4
+
+
+def connection_changes(before: Record, after: Record) -> ConnectionChanges:
+    """By the waivers of the later record."""
+    earlier, later = _topology_of(before), _topology_of(after)
+    if earlier is None or later is None:
+        return not_compared(has_earlier=earlier is not None, has_later=later is not None)
+    matrices = access.Matrix(earlier), access.Matrix(later)
+    found = access.changes(*matrices)
+    rules = Rules.of(after)
+    changes = [_entry(change, rules) for change in found.changes]
+    return ConnectionChanges(
+        not_compared="",
+        changes=changes,
+        came=found.came,
+        went=found.went,
+        not_simulated=found.not_simulated,
+        unaddressed=len({port for matrix in matrices for port in matrix.population.unaddressed}),
+        counts=any(change["kind"] in WAIVABLE and change["waiver"] is None for change in changes),
+    )
+
+
+def _topology_of(record: Record) -> VirtualTopology | None:
+    facts = index_hosts(LoadedFacts(record).hosts).topology
+    return None if facts["all_ports"] is None or facts["rules"] is None else VirtualTopology(facts)
+
+
+def _entry(change: access.Change, rules: Rules) -> ConnectionChange:
+    is_opened = change.kind == "gained" and any(end.is_outside for end in change.sources)
+    kind = "opened" if is_opened else change.kind
+    sources, destinations = (
+        sorted(ends, key=lambda end: (not end.is_outside, natural(str(end)))) for ends in (change.sources, change.destinations)
+    )
+    waiver = _waiver(WAIVABLE[kind], change, rules) if kind in WAIVABLE else None
+    words = {"sources": _listed(sources), "destinations": _listed(destinations), "services": _listed(change.services.words())}
+    return ConnectionChange(
+        kind=kind,
+        text=t(f"connections.{kind}", **words, reason=change.reason),
+        sources=list(map(_end, sources)),
+        destinations=list(map(_end, destinations)),
+        excepted=list(change.excepted),
+        services=change.services.words(),
+        reason=change.reason,
+        waiver={"reason": waiver.reason, "until": waiver.until} if waiver else None,
+    )
+
+
+def _end(end: End) -> ConnectionEnd:
+    return ConnectionEnd(name=end.name, key=end.key, floating_ip=end.floating)
+
+
+def _listed(things: Iterable[object]) -> str:
+    texts = list(dict.fromkeys(map(str, things)))
+    more = len(texts) - _MOST_NAMED
+    return t("connections.and_more", some=", ".join(texts[:_MOST_NAMED]), n=max(more, 0))
+
+
+def _waiver(check: str, change: access.Change, rules: Rules) -> Waiver | None:
+    """A change is waived if each of its VMs is, with each of its services."""
+    valid = [rule for rule in rules.waivers if not rule.expired(rules.today)]
+    covering = None
+    for subject in _subjects(change):
+        finding = Finding(check, Subject("connection", name=subject), "fail", "topology", "")
+        covering = next((rule for rule in valid if rule.covers(finding)), None)
+        if covering is None:
+            return None
+    return covering.waiver if covering else None
+
+
+def _subjects(change: access.Change) -> Iterator[str]:
+    """Such as "db1 tcp/5432": the VM that is connected to, or else the one that connects to the outside."""
+    vms = {end.name for end in change.destinations if not end.is_outside}
+    if any(end.is_outside for end in change.destinations):
+        vms.update(end.name for end in change.sources)
+    return (f"{vm} {service}" for vm in sorted(vms) for service in change.services.words())

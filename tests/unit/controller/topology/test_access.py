@@ -1,0 +1,268 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Who can reach whom, and what a change does to it, held against a walk of every pair of VMs."""
+
+from __future__ import annotations
+
+import json
+import random
+from collections.abc import Callable, Iterator
+from functools import cache
+from itertools import product
+from typing import Any
+
+import pytest
+import real_neutron
+import recorded_cloud
+import recorded_nsdb
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.endpoint import outside
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.prefixes import contains, network
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import access, reachability
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.access import matrix as matrix_module
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.access.matrix import Target, access_from
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.index import VirtualTopology
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import Question, Undecided
+from recorded_cloud import Listings, rules, uuid
+from simulator import generate, topology
+
+SERVICES = [Service(1), Service(6, 22), Service(6, 80), Service(6, 5432), Service(6, 8080), Service(17, 53), Service(47)]
+HOSTS_OUTSIDE = ["198.18.7.7", "192.0.2.9"]
+Walk = tuple[str, str, str, Service]  # the sender's port or address, the receiver's port or nothing, the address that is sent to
+
+
+def every_pair(listed: VirtualTopology, floating: dict[str, set[str]]) -> dict[Walk, str]:
+    """The verdict of each walk, with no groups and no sweeps. floating: by port, the floating IPs to try."""
+    vms = [reachability.vm(listed, port) for port, wanted in listed.neutron_ports.items() if wanted["kind"] == "compute:nova"]
+    vms = [vm for vm in vms if listed.ports[vm.port]["active"]]
+    hosts = list(map(outside, HOSTS_OUTSIDE))
+    receivers = [reachability.vm(listed, vm.port, address) for vm in vms for address in (vm.address, *floating.get(vm.port, ()))]
+    pairs = [
+        (source, destination) for source, destination in product([*vms, *hosts], [*receivers, *hosts]) if source.port != destination.port
+    ]
+    decider = Undecided(listed)
+    verdicts = {}
+    for (source, destination), service in product(pairs, SERVICES):
+        possible = reachability.round_trips(listed, Question(source, destination, service), decider)
+        walk = source.port or source.address, destination.port or "", destination.dialled or destination.address, service
+        verdicts[walk] = reachability.verdict_of(possible).value
+    return verdicts
+
+
+def floating_ips(*topologies: VirtualTopology) -> dict[str, set[str]]:
+    by_port: dict[str, set[str]] = {}
+    for floating in (floating for listed in topologies for floating in listed.neutron["floating_ips"] if floating["port"]):
+        by_port.setdefault(floating["port"], set()).add(floating["address"])
+    return by_port
+
+
+def verdict_in(matrix: access.Matrix, walk: Walk) -> str:
+    sender, receiver, address, service = walk
+    places = {member.key: (group, member) for group in matrix.groups for member in group.members}
+    if not receiver:
+        found = access_from(matrix.outward[places[sender][0]], address)
+    else:
+        group, member = places[receiver]
+        target = Target(group, member.floating.index(address) if address in member.floating else None)
+        found = matrix.access(places[sender][0], target) if sender in places else access_from(matrix.inward.get(target, {}), sender)
+    verdicts = {"reaches": found.reaches, "depends": found.partly, "unknown": found.unknown}
+    return next((verdict for verdict, services in verdicts.items() if service in services), "blocked")
+
+
+def with_twins(bodies: Listings) -> Listings:
+    """Three more VMs like tool1 and two like app2, so that there are groups to get wrong."""
+    for name, hosts in (("tool1", (31, 32, 33)), ("app2", (13, 14))):
+        for host in hosts:
+            _add_twin(bodies, name, host)
+    return bodies
+
+
+def _add_twin(bodies: Listings, name: str, host: int) -> None:
+    port = next(listed for listed in bodies["/neutron/ports"] if listed["id"] == uuid(f"port:{name}"))
+    chains = [chain["id"] for chain in bodies["/chains"] if port["id"] in chain["name"]]
+    ids = [port["id"], *chains, *(rule["id"] for chain in chains for rule in bodies[f"/chains/{chain}/rules"])]
+    address = port["fixed_ips"][0]["ip_address"]
+    swaps = {old: f"{host:08x}{old[8:]}" for old in ids}
+    swaps |= {port["mac_address"]: f"fa:16:3e:00:00:{host}", f'"{address}"': f'"10.0.1.{host}"', f'"{name}"': f'"{name}-{host}"'}
+
+    def twin(original: Any) -> Any:
+        text = json.dumps(original)
+        for old, new in swaps.items():
+            text = text.replace(old, new)
+        return json.loads(text)
+
+    own_lists = (
+        "/ports",
+        "/neutron/ports",
+        "/chains",
+        f"/bridges/{port['network_id']}/",
+        *(f"/ip_addr_groups/{one}/" for one in port["security_groups"]),
+    )
+    for path in [path for path in bodies if path.startswith(own_lists) and not path.startswith("/chains/")]:
+        bodies[path] += [twin(entry) for entry in bodies[path] if twin(entry) != entry and "jumpChainId" not in entry]
+    bodies.update({f"/chains/{swaps[chain]}/rules": twin(bodies[f"/chains/{chain}/rules"]) for chain in chains})
+
+
+def _some_list(bodies: Listings, chance: random.Random, *endings: str) -> list[Any]:
+    return bodies[chance.choice([path for path in sorted(bodies) if path.endswith(endings) and bodies[path] and "neutron" not in path])]
+
+
+def _delete(*endings: str) -> Callable[[Listings, random.Random], None]:
+    def change(bodies: Listings, chance: random.Random) -> None:
+        listed = _some_list(bodies, chance, *endings)
+        listed.remove(chance.choice(listed))
+
+    return change
+
+
+def _delete_group_rule(bodies: Listings, chance: random.Random) -> None:
+    chains = [rules(bodies, chain["name"]) for chain in bodies["/chains"] if chain["name"].startswith("OS_SG_")]
+    listed = chance.choice([listed for listed in chains if listed])
+    listed.remove(chance.choice([rule for rule in listed if rule["fragmentPolicy"] != "nonheader"]))
+
+
+def _add_rule(bodies: Listings, chance: random.Random) -> None:
+    rule: dict[str, Any] = {"id": f"added-{chance.random()}", "position": 0, "type": chance.choice(["accept", "drop"]), "dlType": 2048}
+    protocol, port = chance.choice(SERVICES)
+    rule.update(chance.choice([{}, {"nwProto": protocol}, {"nwProto": protocol, "tpDst": port and {"start": port, "end": port + 100}}]))
+    side = chance.choice(["nwSrc", "nwDst"])
+    address, length = chance.choice(
+        [("10.0.1.32", 32), ("10.0.1.12", 30), ("192.0.2.0", 24), ("203.0.113.8", 30), ("203.0.113.21", 32), ("0.0.0.0", 0)]
+    )
+    rule.update({f"{side}Address": address, f"{side}Length": length})
+    chain = chance.choice([chain for chain in bodies["/chains"] if chain["name"].startswith(("OS_SG_", "OS_PRE_", "OS_POST_", "OS_FW_"))])
+    rules(bodies, chain["name"]).insert(0, {**rule, "chainId": chain["id"]})
+
+
+def _disable(bodies: Listings, chance: random.Random) -> None:
+    chance.choice(bodies[chance.choice(["/ports", "/routers", "/bridges"])])["adminStateUp"] = False
+
+
+def _move_floating_ip(bodies: Listings, chance: random.Random) -> None:
+    """From web1 to another VM of its network."""
+    port = chance.choice([port for port in bodies["/neutron/ports"] if port["name"].startswith(("web2", "tool1"))])
+    address = port["fixed_ips"][0]["ip_address"]
+    next(one for one in bodies["/neutron/floating_ips"] if one["port_id"] == uuid("port:web1")).update(
+        port_id=port["id"], fixed_ip_address=address
+    )
+    for chain in (chain for chain in bodies["/chains"] if uuid("router:r-alpha") in chain["name"]):
+        text = json.dumps(rules(bodies, chain["name"]))
+        rules(bodies, chain["name"])[:] = json.loads(text.replace('"10.0.1.11"', f'"{address}"'))
+
+
+CHANGES = [
+    _delete_group_rule,
+    _add_rule,
+    _delete("/rules"),
+    _delete("/routes"),
+    _add_rule,
+    _delete("/ip_addrs", "_table"),
+    _disable,
+    _move_floating_ip,
+]
+
+
+@cache
+def unchanged() -> VirtualTopology:
+    return recorded_cloud.topology_of(with_twins(recorded_cloud.listings()))
+
+
+@cache
+def unchanged_matrix() -> access.Matrix:
+    return access.Matrix(unchanged())
+
+
+@cache
+def unchanged_verdicts(floating: tuple[tuple[str, frozenset[str]], ...]) -> dict[Walk, str]:
+    return every_pair(unchanged(), {port: set(addresses) for port, addresses in floating})
+
+
+def reported(changes: access.Changes, walk: Walk, fixed: str | None) -> Iterator[str]:
+    """The kinds of the changes that cover a walk."""
+    sender, receiver, address, service = walk
+
+    def holds(end: Any, port: str, host: str) -> bool:
+        return contains(end.key, host) if end.is_outside and "." in host else end.key == port
+
+    for change in changes.changes:
+        is_source = any(holds(end, sender, sender) for end in change.sources)
+        ends = [end for end in change.destinations if end.is_outside != bool(receiver)]
+        is_destination = any(holds(end, receiver, address) and (end.is_outside or (end.floating or fixed) == address) for end in ends)
+        is_excepted = any(contains(prefix, host) for prefix in change.excepted for host in (sender, address) if host in HOSTS_OUTSIDE)
+        if is_source and is_destination and service in change.services and not is_excepted:
+            yield change.kind
+
+
+def expected_kind(before: str, after: str) -> list[str]:
+    if before == after or before == "unknown":
+        return []
+    if after == "unknown":
+        return ["unknown"]
+    order = ["blocked", "depends", "reaches"]
+    return ["gained" if order.index(after) > order.index(before) else "lost"]
+
+
+@pytest.mark.parametrize("seed", range(20))
+def test_a_random_change_gives_exactly_what_a_walk_of_every_pair_finds(seed):
+    """A change that alters no connection proves little, so changes are added until one does."""
+    chance, bodies = random.Random(seed), with_twins(recorded_cloud.listings())
+    found = access.Changes([], [], [], 0)
+    while not found.changes:
+        CHANGES[seed % len(CHANGES) if chance.random() < 0.7 else chance.randrange(len(CHANGES) - 1)](bodies, chance)
+        changed = recorded_cloud.topology_of(bodies)
+        found = access.changes(unchanged_matrix(), access.Matrix(changed))
+    floating = floating_ips(unchanged(), changed)
+    before = unchanged_verdicts(tuple((port, frozenset(addresses)) for port, addresses in sorted(floating.items())))
+    after = every_pair(changed, floating)
+    fixed = {port: wanted["addresses"][0] for port, wanted in changed.neutron_ports.items() if wanted["addresses"]}
+    told = {walk: list(reported(found, walk, fixed.get(walk[1]))) for walk in before}
+    assert {
+        walk: (before[walk], after[walk], kinds) for walk, kinds in told.items() if kinds != expected_kind(before[walk], after[walk])
+    } == {}
+
+
+def test_the_matrix_is_what_a_walk_of_every_pair_finds():
+    verdicts = every_pair(unchanged(), floating_ips(unchanged()))
+    assert {walk: verdict for walk, verdict in verdicts.items() if verdict != verdict_in(unchanged_matrix(), walk)} == {}
+    assert max(len(group.members) for group in unchanged_matrix().groups) == 4
+
+
+def test_the_matrix_has_the_connections_that_the_real_agent_made():
+    listed = recorded_cloud.topology_of(real_neutron.cloud().midonet)
+    matrix = access.Matrix(listed)
+    ports = {port["name"]: port["id"] for port in listed.neutron_ports.values()}
+    between_vms = [asked for asked in real_neutron.CONNECTIONS if asked["from"] in ports and asked["to"] in ports]
+    assert len(between_vms) > 10
+    for asked in between_vms:
+        protocol, _slash, port = asked["service"].partition("/")
+        service = Service({"icmp": 1, "tcp": 6, "udp": 17}[protocol], int(port) if port else None)
+        question = Question(reachability.vm(listed, ports[asked["from"]]), reachability.vm(listed, ports[asked["to"]]), service)
+        address = reachability.question.destination_address(listed, question)
+        assert verdict_in(matrix, (ports[asked["from"]], ports[asked["to"]], address, service)) == asked["real"], asked
+
+
+def tenants(ports: int) -> VirtualTopology:
+    return recorded_nsdb.topology_of(recorded_nsdb.generated(topology.api(generate.fleet(6, "v5", 1, laid=(), ports=ports)[0]).things))
+
+
+def test_twice_the_tenants_take_twice_the_walks():
+    small, large = (access.Matrix(tenants(ports)) for ports in (120, 240))
+    assert (len(small.groups), len(large.groups), len(large.strangers)) == (9, 18, 2)
+    assert large.walks == 2 * small.walks
+
+
+def test_pairs_beyond_the_limit_are_counted_and_never_taken_for_blocked(monkeypatch):
+    monkeypatch.setattr(matrix_module, "_WALKS_FOR_ANY_CLOUD", 0)
+    monkeypatch.setattr(matrix_module, "_WALKS_FOR_EACH_GROUP", 0)
+    limited = access.Matrix(unchanged())
+    assert access.describe(limited)["not_simulated"]["left_out"] > 0
+    assert {change.kind for change in access.changes(unchanged_matrix(), limited).changes} == {"unknown"}
+
+
+def test_a_network_outside_that_a_rule_names_is_a_source_of_its_own():
+    bodies = recorded_cloud.listings()
+    office = {"id": "office", "position": 0, "type": "accept", "nwProto": 17, "nwSrcAddress": "192.0.2.0", "nwSrcLength": 24}
+    rules(bodies, f"OS_SG_{uuid('sg:db')}_INGRESS").insert(0, office)
+    [change] = access.changes(access.Matrix(recorded_cloud.topology()), access.Matrix(recorded_cloud.topology_of(bodies))).changes
+    assert ([network(end.key) for end in change.sources], str(change.services)) == ([network("192.0.2.0/24")], "udp")
+    assert change.reason == "rule office of security group db is new"
