@@ -13,8 +13,8 @@ version_added: 1.0.0
 description:
   - Simulates each request and its reply through ports, networks, routers, security groups, firewalls, NAT and load balancers, and names
     the object that stops it. No traffic is sent, so tunnels and the VMs themselves are not tested.
-  - Without O(questions) it returns the whole matrix for IPv4, which is the groups of running VMs that the topology treats alike, the outside,
-    and the services that pass between them.
+  - Without O(questions) it returns the whole matrix for IPv4, which is the groups of running VMs that the topology treats alike, the
+    outside, and the services that pass between them.
   - Run it on one host that has Python and reaches ZooKeeper, such as an agent's. On an API host, the API stands in if that fails.
 options:
   questions:
@@ -135,7 +135,7 @@ matrix:
   type: dict
   contains:
     groups:
-      description: The running VMs that the topology treats alike, and each load balancer. A VM with several addresses is in a group with each.
+      description: The running VMs that the topology treats alike, and each load balancer. A VM is listed once for each of its addresses.
       type: list
       elements: dict
       contains:
@@ -175,7 +175,7 @@ matrix:
             - The narrowest network that holds an address applies. V(0.0.0.0/0) is the internet.
           type: str
         destination: {description: 'The ID of a group, or a network outside.', type: str}
-        floating_ip: {description: The index among each member's floating IPs of the one that is sent to; null for the fixed address., type: int}
+        floating_ip: {description: Which of each member's floating IPs is sent to; null for the fixed address., type: int}
         services:
           description: What passes with its reply, such as V(icmp) for pings, V(tcp/22), V(udp/5000-5100), V(udp), V(protocol 47) or V(all).
           type: list

@@ -514,6 +514,7 @@ topology:
               type: list
               elements: dict
               contains: *id004
+            dns_servers: {description: The name servers that DHCP gives., type: list, elements: str}
         agents:
           description: Agents.
           type: list
@@ -731,6 +732,7 @@ topology:
           gateway: 10.0.0.1
           dhcp: true
           routes: []
+          dns_servers: []
 about:
   description: How complete the data is, and where it came from.
   returned: when the host answered

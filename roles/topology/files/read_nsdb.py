@@ -204,7 +204,7 @@ GROUP_RULE = "security_group_id direction ethertype protocol port_range_min port
 NEUTRON = (
     # The name in 5.x, the folder up to 2015.06, and the fields.
     ("NeutronNetwork", "networks", "name status admin_state_up network_type provider:network_type"),
-    ("NeutronSubnet", "subnets", "name network_id cidr gateway_ip enable_dhcp host_routes destination nexthop"),
+    ("NeutronSubnet", "subnets", "name network_id cidr gateway_ip enable_dhcp dns_nameservers host_routes destination nexthop"),
     ("NeutronRouter", "routers", "name status admin_state_up gw_port_id external_gateway_info enable_snat routes destination nexthop"),
     (
         "NeutronPort",

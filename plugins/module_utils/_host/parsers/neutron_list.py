@@ -67,6 +67,7 @@ class Subnet(TypedDict):
     gateway: Annotated[Optional[str], "Default gateway."]
     dhcp: Annotated[Optional[bool], "DHCP is enabled."]
     routes: Annotated[List[HostRoute], "Its host routes."]
+    dns_servers: Annotated[List[str], "The name servers that DHCP gives."]
 
 
 class Rule(TypedDict):
@@ -224,6 +225,7 @@ def _subnet(columns: Dict[str, Any], identity: str) -> Optional[Subnet]:
         gateway=_json.get_str(columns, "gateway_ip"),
         dhcp=_json.get_bool(columns, "enable_dhcp"),
         routes=_routes(columns, "host_routes"),
+        dns_servers=_json.get_strings(columns, "dns_nameservers"),
     )
 
 

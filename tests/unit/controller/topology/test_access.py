@@ -194,7 +194,7 @@ def reported(changes: access.Changes, walk: Walk, fixed: str | None) -> Iterator
 
 
 def expected_kind(before: str, after: str) -> list[str]:
-    if before == after or before == "unknown":
+    if before in (after, "unknown"):
         return []
     if after == "unknown":
         return ["unknown"]

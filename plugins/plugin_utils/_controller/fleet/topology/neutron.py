@@ -56,7 +56,7 @@ class _Answer(NamedTuple):
 def build_neutron_differences(
     fleet: Fleet, virtual_topology: VirtualTopology | None, broken_promises: Sequence[Problem]
 ) -> Built[Iterable[NeutronDifference] | None]:
-    """One entry for each object that differs in Neutron and MidoNet, and one for each list that has none; null when Neutron was not asked."""
+    """One entry for each object in which Neutron and MidoNet differ, and for each list without one; null when Neutron was not asked."""
     answers = list(_answers(fleet))
     if not answers:
         has_neutron = virtual_topology is not None and virtual_topology.neutron_ports
@@ -299,9 +299,9 @@ def _relevant_ids(neutron: Neutron, copy: NeutronObjects, host_by_tap: Mapping[s
     """UUIDs of the objects that both sides must have. Neutron may serve other drivers too, and makes some ports and groups for itself."""
     networks = _midonet_networks(neutron, copy)
     ports = [*_vm_ports(neutron, networks, host_by_tap), *_vm_ports(copy, networks, host_by_tap)]
-    # Neutron is asked only for the groups that its own ports use.
+    # Neutron lists the groups of the projects that use any. One that MidoNet lacks matters only if a port has it.
     groups = _security_groups_of(ports) & _ids(neutron["security_groups"])
-    groups_in_both = groups & _ids(copy["security_groups"])
+    groups_in_both = _ids(neutron["security_groups"]) & _ids(copy["security_groups"])
     relevant = networks | _ids(ports) | groups | _router_ids(neutron, copy, networks)
     for side in (neutron, copy):
         relevant |= _ids_referring_to(side["subnets"], "network", _ids(neutron["networks"]) & _ids(copy["networks"]))

@@ -54,7 +54,13 @@ SUBNETS = Kind(
     "subnets",
     "subnet",
     api_repairs.SUBNETS,
-    (Field("prefix", "addresses"), Field("gateway", "gateway", True), Field("dhcp", "enable_dhcp"), Field("routes", "host routes")),
+    (
+        Field("prefix", "addresses"),
+        Field("gateway", "gateway", True),
+        Field("dhcp", "enable_dhcp"),
+        Field("routes", "host routes"),
+        Field("dns_servers", "name servers"),
+    ),
 )
 ROUTERS = Kind("routers", "router", api_repairs.ROUTERS, (_ADMIN_STATE, Field("snat", "enable_snat"), Field("routes", "routes")))
 PORTS = Kind(

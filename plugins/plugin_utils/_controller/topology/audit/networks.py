@@ -77,7 +77,8 @@ def _wrong_host_routes(cloud: Cloud, subject: Named, wanted: NeutronSubnet, made
         for routes in (wanted["routes"], made["routes"])
     )
     if asked != given:
-        text = f"DHCP of {subject} announces the host routes {', '.join(sorted(given)) or 'none'} instead of {', '.join(sorted(asked)) or 'none'}"
+        announced, missed = (", ".join(sorted(routes)) or "none" for routes in (given, asked))
+        text = f"DHCP of {subject} announces the host routes {announced} instead of {missed}"
         fix = resend("subnet", [subject.id]) + after_subnet_update(cloud.topology, str(made["bridge"]), is_damaged=True)
         yield Problem(Kind.NOT_MADE if asked - given else Kind.DRIFT, subject, text, fix, vms, str(made["bridge"]), nodes=[subject.id])
 

@@ -53,7 +53,7 @@ def delete_rules(rules: Iterable[Mapping[str, Any]], purpose: str) -> str:
 
 
 def resend(kind: str, ids: Iterable[str]) -> str:
-    """Has Neutron send ports, subnets, networks or routers to MidoNet again. The client sends nothing unless a value changes, so one must, and change back."""
+    """Has Neutron send objects to MidoNet again. The client sends nothing unless a value changes, so one must, and change back."""
     return remedy(
         "Have Neutron send the {0} again, by changing its name and back: "
         "`for id in {1}; do name=$(openstack {0} show -f value -c name $id) "

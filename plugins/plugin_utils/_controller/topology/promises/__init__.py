@@ -34,7 +34,9 @@ def problems(topology: VirtualTopology) -> list[Problem]:
     """All problems, in a stable order. Never raises."""
     population = Population(topology)
     decider = Decider(topology)
-    audited, broken = _check_filters(population, decider.problems)
+    filters = Filters(population, decider.problems)
+    broken = filters.check_all()
+    audited = list(map(filters.graded, decider.problems))
     paths = Paths(population, decider)
     broken += [problem for group in population.vms for problem in paths.check(group)]
     broken += [problem for group in population.balancers for problem in paths.check_balancer(group)]
@@ -46,16 +48,11 @@ def problems(topology: VirtualTopology) -> list[Problem]:
 
 
 def differences(topology: VirtualTopology) -> list[Problem]:
-    """Like problems(), but only between Neutron's objects and what was made of them. It follows no path, and takes half the time."""
-    audited, broken = _check_filters(Population(topology), audit.problems(topology))
-    return audited + _one_for_each_object(topology, broken)
-
-
-def _check_filters(population: Population, audited: list[Problem]) -> tuple[list[Problem], list[Problem]]:
-    """The audit's problems with their grades, and the others."""
-    filters = Filters(population, audited)
-    broken = [problem for group in population.vms for problem in filters.check(group)]
-    return list(map(filters.graded, audited)), broken
+    """What was made differently from Neutron's objects, as far as that is shown to matter. It follows no path, which saves time."""
+    audited = audit.problems(topology)
+    filters = Filters(Population(topology), audited)
+    broken = filters.check_all()
+    return list(filter(filters.is_shown, audited)) + _one_for_each_object(topology, broken)
 
 
 def _one_for_each_object(topology: VirtualTopology, broken: Iterable[Problem]) -> list[Problem]:

@@ -66,8 +66,11 @@ class Filters:
         self._simulated: set[str] = set()  # ports
         self._examples: dict[str, list[str]] = {}
 
-    def check(self, group: Group) -> list[Problem]:
+    def check_all(self) -> list[Problem]:
         """What no difference of the audit explains. Never raises."""
+        return [problem for group in self._population.vms for problem in self._check(group)]
+
+    def _check(self, group: Group) -> list[Problem]:
         port = self._topology.ports[group.first.port]
         if not grants.is_known(self._topology, port["id"]) or not self._topology.was_read("/chains"):
             return []
@@ -82,9 +85,12 @@ class Filters:
 
     def graded(self, problem: Problem) -> Problem:
         """A difference in security groups is a fault only if it changes what passes the filter of a running VM."""
-        if not problem.suspect or not problem.vms or (problem.suspect, problem.kind is Kind.TOO_OPEN) in self._shown:
-            return problem
-        return replace(problem, kind=Kind.DRIFT) if self._simulated.issuperset(problem.vms) else problem
+        is_harmless = problem.vms and not self.is_shown(problem) and self._simulated.issuperset(problem.vms)
+        return replace(problem, kind=Kind.DRIFT) if is_harmless else problem
+
+    def is_shown(self, problem: Problem) -> bool:
+        """Whether a problem of the audit needs no proof, or check_all() has found one."""
+        return not problem.suspect or (problem.suspect, problem.kind is Kind.TOO_OPEN) in self._shown
 
     # The remote addresses that either side tells apart
 
