@@ -259,6 +259,10 @@ checks:
     remedy: "{fix:remedy}"
     compares_neutron: true
     proof: {output: topology.neutron}
+    explains:
+      - checks: [topology.port.vm_admin]
+        join: port
+        because: MidoNet missed the update that enabled the port.
 
   - id: topology.test.left
     label: test networks left behind

@@ -117,7 +117,7 @@ commands:
     script: neutron.sh
     lane: slow
     timeout: 26
-    cap: 16777216
+    cap: 33554432
     redact: api
 
   - id: topology.rest_details

@@ -1,0 +1,111 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Connections in the comparison of two records, and the matrix as CSV and as a page."""
+
+from __future__ import annotations
+
+import csv
+import io
+import json
+from pathlib import Path
+from typing import Any
+
+import cloud_cases
+import pytest
+import real_neutron
+import recorded_cloud
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.comparison_screen import comparison_screen
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.matrix import matrix_csv, matrix_html
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import access
+from recorded_cloud import uuid
+
+POSTGRES = "a43b3343-db98-4e99-ab2b-09df544dfe7d"
+# As Neutron deletes it: from the copy, and from the chain with its twin for later fragments.
+NO_POSTGRES = {
+    "changes": json.loads((Path(cloud_cases.__file__).parent / "topology/rule-never-reached-midonet/case.json").read_text())["changes"]
+}
+WEB2_STOPPED = {"changes": [{"path": "/ports", "where": {"id": uuid("port:web2")}, "set": {"active": False, "hostId": None}}]}
+
+
+def compared(tmp_path: Path, before: dict[str, Any], after: dict[str, Any], *waivers: dict[str, str]) -> dict[str, Any]:
+    records = [cloud_cases.write_record(case, tmp_path / name) for name, case in (("before", before), ("after", after))]
+    records[1].update_manifest({"waivers": [{"reason": "planned", "until": "2999-01-01", **waiver} for waiver in waivers]})
+    return pipeline.compare(*records)
+
+
+def test_a_deleted_rule_is_the_first_thing_on_the_screen_and_on_the_page(tmp_path):
+    comparison = compared(tmp_path, {}, NO_POSTGRES)
+    sentence = f"web1, web2 can no longer reach db1 on tcp/5432: rule {POSTGRES} of security group db is gone"
+    assert comparison_screen(comparison, 200).splitlines()[2] == f" !  {sentence}"
+    assert "Nothing new" not in comparison_screen(comparison)
+    assert sentence in (tmp_path / "after/comparison.html").read_text()
+    assert comparison["verdict"]["exceeded"]
+
+
+def test_a_connection_that_is_gained_inside_the_cloud_is_told_and_passes(tmp_path):
+    comparison = compared(tmp_path, NO_POSTGRES, {})
+    [change] = comparison["connections"]["changes"]
+    assert change["text"] == f"web1, web2 can now reach db1 on tcp/5432: rule {POSTGRES} of security group db is new"
+    assert not comparison["verdict"]["exceeded"]
+
+
+def test_one_that_is_newly_open_to_the_outside_does_not_pass(tmp_path):
+    comparison = compared(tmp_path, {"variant": "rule-missing"}, {})
+    opened = [change["text"] for change in comparison["connections"]["changes"] if change["kind"] == "opened"]
+    assert [text.startswith("the outside, ") and "web1 at 203.0.113.21" in text for text in opened] == [True], opened
+    assert comparison["verdict"]["exceeded"]
+
+
+@pytest.mark.parametrize(
+    ("waiver", "exceeded"),
+    [
+        ({"check": "compare.connection.lost", "subject": "db1 tcp/5432"}, False),
+        ({"check": "compare.connection.lost", "subject": "db1 tcp/22"}, True),
+        ({"check": "compare.connection.opened"}, True),
+        ({"check": "compare.connection.lost", "until": "2001-01-01"}, True),
+    ],
+)
+def test_a_waiver(waiver, exceeded, tmp_path):
+    assert compared(tmp_path, {}, NO_POSTGRES, waiver)["verdict"]["exceeded"] is exceeded
+
+
+def test_a_vm_that_went_is_no_change(tmp_path):
+    connections = compared(tmp_path, {}, WEB2_STOPPED)["connections"]
+    assert connections["went"] == ["web2"]
+    # It was a member of the load balancer's pool, and that is one.
+    assert {end["name"] for change in connections["changes"] for end in change["destinations"]} == {"load balancer 10.0.1.50"}
+
+
+def test_a_topology_that_can_no_longer_be_read_is_not_unchanged(tmp_path):
+    before = cloud_cases.write_record({}, tmp_path / "before")
+    after = Record.create(tmp_path / "after", {"kind": "troubleshoot", "hosts": {}})
+    comparison = pipeline.compare(before, after)
+    assert "connections were not compared" in comparison_screen(comparison, 200)
+    assert comparison["connections"]["counts"]
+
+
+def described(**names: str) -> access.Description:
+    bodies = recorded_cloud.listings()
+    for port in bodies["/neutron/ports"]:
+        port["name"] = names.get(port["name"], port["name"])
+    return access.describe(access.Matrix(recorded_cloud.topology_of(bodies)))
+
+
+def test_the_csv_file_begins_with_what_is_open_to_the_outside():
+    rows = list(csv.DictReader(io.StringIO(matrix_csv(described()))))
+    assert (rows[0]["source"], rows[0]["destination_vms"], rows[0]["services"]) == ("0.0.0.0/0", "app1=203.0.113.31", "tcp/22")
+    assert any((row["source_vms"], row["destination_vms"]) == ("web1", "db1=10.0.2.11") and "tcp/5432" in row["services"] for row in rows)
+
+
+def test_a_tenants_name_is_neither_a_formula_nor_markup():
+    matrix = described(web1="=1+1", db1="<b>db</b>")
+    assert not any(cell.startswith("=") for row in csv.reader(io.StringIO(matrix_csv(matrix))) for cell in row)
+    assert "<b>db</b>" not in matrix_html(matrix)
+    assert "&lt;b&gt;db&lt;/b&gt;" in matrix_html(matrix)
+
+
+def test_the_page_of_the_real_cloud_says_what_was_not_simulated():
+    page = matrix_html(access.describe(access.Matrix(recorded_cloud.topology_of(real_neutron.cloud().midonet))))
+    assert page.index("1 VM without a known IPv4 address: six1") < page.index("Open to the outside") < page.index("Behind each router")

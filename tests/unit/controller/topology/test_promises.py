@@ -1,0 +1,148 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The promises of the recorded Neutron cloud, each broken by hand."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import cloud_cases
+import pytest
+import recorded_cloud
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.verdict import reach
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import promises
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.audit import Kind
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import names
+from recorded_cloud import Listings, rules, uuid
+
+EDGE_IN = f"OS_PRE_ROUTING_{uuid('router:edge')}"
+DB_INGRESS = f"OS_SG_{uuid('sg:db')}_INGRESS"
+DB1_INGRESS = f"OS_PORT_{uuid('port:db1')}_OUTBOUND"
+EVERY_VM = ["app1", "app2", "db1", "pub1", "tool1", "vpn1", "web1", "web2"]
+POSTGRES = "a43b3343-db98-4e99-ab2b-09df544dfe7d"
+
+
+def found(bodies: Listings) -> list[tuple[Kind, str, list[str]]]:
+    """Without the note that the healthy cloud has."""
+    topology = recorded_cloud.topology_of(bodies)
+    problems = [problem for problem in promises.problems(topology) if "subnet public" not in problem.text]
+    return [(problem.kind, problem.text, sorted(names.port(topology, vm).name for vm in problem.vms)) for problem in problems]
+
+
+def first(chain: str, **rule: Any):
+    return lambda bodies: rules(bodies, chain).insert(0, {"id": "added", "position": 0, **rule})
+
+
+def edit(chain: str, identity: str, **fields: Any):
+    return lambda bodies: next(rule for rule in rules(bodies, chain) if rule["id"] == identity).update(fields)
+
+
+def ports(first_port: int, last_port: int | None = None) -> dict[str, Any]:
+    return {"nwProto": 6, "tpDst": {"start": first_port, "end": last_port or first_port}}
+
+
+def jump_to_ssh(bodies: Listings) -> None:
+    target = next(chain["id"] for chain in bodies["/chains"] if chain["name"] == f"OS_SG_{uuid('sg:ssh')}_INGRESS")
+    first(DB1_INGRESS, type="jump", jumpChainId=target)(bodies)
+
+
+def unannounced(bodies: Listings) -> None:
+    [announced] = bodies[f"/routers/{uuid('router:edge')}/bgp_networks"]
+    announced["subnetAddress"] = "198.18.0.0"
+
+
+def jump_in_a_circle(bodies: Listings) -> None:
+    chain = next(chain["id"] for chain in bodies["/chains"] if chain["name"] == DB_INGRESS)
+    first(DB_INGRESS, type="jump", jumpChainId=chain)(bodies)
+
+
+BREACHES = {
+    "the edge drops everything": (first(EDGE_IN, type="drop"), Kind.BROKEN, "on router edge drops everything", EVERY_VM),
+    "the edge drops mail": (first(EDGE_IN, type="drop", **ports(25)), Kind.CHOICE, "on tcp/25", EVERY_VM),
+    "a port's own filter drops a service": (first(DB1_INGRESS, type="drop", **ports(5432)), Kind.BROKEN, "on port db1 drops tcp", ["db1"]),
+    "a router drops a service": (
+        first(f"OS_PRE_ROUTING_{uuid('router:r-alpha')}", type="drop", **ports(5432), nwDstAddress="10.0.2.0", nwDstLength=24),
+        Kind.BROKEN,
+        "cannot reach db1",
+        ["db1"],
+    ),
+    "a rule is wider": (edit(DB_INGRESS, POSTGRES, **ports(5000, 6000)), Kind.TOO_OPEN, "tcp/5000-5431 and tcp/5433-6000", ["db1"]),
+    "a rule is for another port": (edit(DB_INGRESS, POSTGRES, nwTos=7), Kind.NOT_MADE, "narrower in MidoNet", ["db1"]),
+    "a port's own filter accepts more": (first(DB1_INGRESS, type="accept", **ports(23)), Kind.TOO_OPEN, "lets tcp/23 in", ["db1"]),
+    "a group that the port has left": (jump_to_ssh, Kind.TOO_OPEN, "is not in security group ssh", ["db1"]),
+    "an address that the port has lost": (
+        first(f"OS_PORT_{uuid('port:db1')}_ANTI_SPOOF", type="return", nwSrcAddress="10.0.2.99", nwSrcLength=32),
+        Kind.TOO_OPEN,
+        "send from 10.0.2.99",
+        ["db1"],
+    ),
+    "a foreign rule that adds nothing": (
+        first(f"OS_SG_{uuid('sg:web')}_INGRESS", type="accept", **ports(80)),
+        Kind.DRIFT,
+        "Neutron does not know",
+        ["web1", "web2"],
+    ),
+    "a subnet is not announced": (unannounced, Kind.BROKEN, "does not announce 203.0.113.0/24", EVERY_VM),
+    "a jump in a circle": (jump_in_a_circle, Kind.DRIFT, "Neutron does not know: jump", ["db1"]),
+}
+
+
+def test_the_healthy_cloud_keeps_every_promise():
+    assert found(recorded_cloud.listings()) == []
+
+
+@pytest.mark.parametrize("breach", BREACHES)
+def test_a_breach_is_one_problem_with_its_vms(breach):
+    change, kind, words, vms = BREACHES[breach]
+    bodies = recorded_cloud.listings()
+    change(bodies)
+    [(found_kind, text, found_vms)] = found(bodies)
+    assert (found_kind, words in text, found_vms) == (kind, True, vms), text
+
+
+def test_what_cannot_be_simulated_is_said():
+    bodies = recorded_cloud.listings()
+    first(EDGE_IN, type="drop", somethingNew=True)(bodies)
+    [(kind, text, vms)] = found(bodies)
+    assert (kind, "somethingNew" in text, vms) == (Kind.NOT_SIMULATED, True, EVERY_VM)
+
+
+def change_in_neutron(list_name: str, identity: str, **fields: Any) -> dict[str, Any]:
+    return {"neutron": [{"path": list_name, "where": {"id": identity}, "set": fields}]}
+
+
+def new_rule(group: str, port: int) -> dict[str, Any]:
+    fields = {"direction": "ingress", "ethertype": "IPv4", "protocol": "tcp", "port_range_min": port, "port_range_max": port}
+    return {"path": "security_group_rules", "add": {"id": f"rule-{port}", "security_group_id": uuid(f"sg:{group}"), **fields}}
+
+
+@pytest.mark.parametrize(
+    ("case", "status", "words"),
+    [
+        ({"neutron": [new_rule("db", 8), new_rule("db", 9)]}, "fail", "of security group db exist in Neutron but not in MidoNet (VMs: db1)"),
+        ({"neutron": [new_rule("web", 80)]}, "warn", "rule rule-80 (ingress tcp/80 from anywhere) of security group web"),
+        (change_in_neutron("routers", uuid("router:r-beta"), admin_state_up=False), "fail", "(VMs: app1 and app2)"),
+        (change_in_neutron("routers", uuid("router:r-beta"), status="ERROR"), "warn", "router r-beta is in state ERROR"),
+        (change_in_neutron("ports", uuid("port:web2"), allowed_address_pairs=[]), "fail", "no allowed address pairs in Neutron"),
+        (change_in_neutron("ports", uuid("port:db1"), port_security_enabled=False, security_groups=[]), "fail", "(VMs: db1)"),
+    ],
+    ids=["two rules", "a rule that another covers", "router disabled", "router in error", "pair removed", "port security off"],
+)
+def test_a_difference_from_neutron_is_a_fault_only_if_a_vm_is_hurt(case, status, words, tmp_path):
+    findings = pipeline.evaluate(cloud_cases.write_record(case, tmp_path), "topology")
+    [finding] = [finding for finding in findings if finding.status in ("fail", "warn")]
+    assert (finding.status, words in finding.message) == (status, True), finding.message
+
+
+@pytest.mark.parametrize(
+    ("case", "words"),
+    [
+        ({}, "not compared with Neutron's database"),
+        ({"neutron": [{"path": "subnets", "body": []}]}, "only partly compared with Neutron's database"),
+        ({"neutron": []}, ""),
+    ],
+)
+def test_the_verdict_says_how_far_neutron_was_asked(case, words, tmp_path):
+    verdict = pipeline.diagnose(cloud_cases.write_record(case, tmp_path))["verdict"]
+    assert (verdict["neutron"], words in reach(verdict)) == (words, True)
