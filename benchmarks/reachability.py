@@ -6,8 +6,8 @@
     benchmarks/reachability.py b722533f [--hosts 3000] [--ports 10000] [--repeat 3]
 
 The generator of fleets makes a working cloud, and the collection's reader fetches it from a stand-in for ZooKeeper; that is not timed. One
-process then builds the facts from that reading, checks all promises, and writes the matrix as JSON, CSV and a page. It does so again for twice
-the ports. Figures are medians.
+process then builds the facts from that reading, checks all promises, and writes the matrix as JSON, CSV and a page. It does so again for
+twice the ports. Figures are medians.
 """
 
 from __future__ import annotations

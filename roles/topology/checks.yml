@@ -243,6 +243,11 @@ checks:
       MidoNet does not write such nodes. Find out who edited or restored ZooKeeper's data, and restore the node from a backup. Ports that an
       agent has given up meanwhile stay inactive until you bind them again.
     proof: {output: topology.nsdb, line: '{key}'}
+    explains:
+      - checks: [overlay.datapath.bound_ports, vm.tap.datapath]
+        join: all
+        because: An agent gives up a port that it cannot load with all its rules.
+        when: [{cause: kind, in: [Port, Chain, RuleList, Rule, IPAddrGroup]}]
 
   - id: topology.sync
     label: differences from Neutron

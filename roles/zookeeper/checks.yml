@@ -210,7 +210,10 @@ checks:
         - when: leader_count > 1
           text: "the ensemble has several leaders: {leaders}"
         - the ensemble has no leader
-      warn: "the ensemble has a quorum, but has lost {down_count} of {voters} voters: {down}"
+      warn:
+        - when: known(has_quorum)
+          text: "the ensemble has a quorum, but has lost {down_count} of {voters} voters: {down}"
+        - "{down_count} of {voters} voters are not serving ({down}), and this run cannot tell whether the others have a quorum"
     remedy:
       fail:
         - when: down_count > 0

@@ -330,6 +330,9 @@ class ActionModule(FleetAction):
         common.as_user_error(lambda: record.update_manifest({"wait": {**state, "up_s": up_s, "attempts": state["attempts"] + 1}}))
 
         left_s = state["limit_s"] - elapsed_s
+        # What broke in the topology while the run waited for something else must not end as healthy.
+        if not hosts and state.get("asked_without_topology"):
+            return self._ask_again(record, state["asked_without_topology"], reads_topology=True)
         if not hosts or left_s <= 0:
             ending = "time_up" if hosts else diagnosis["verdict"]["outcome"]
             self.note(t(f"wait.{ending}", elapsed=elapsed_s, parts=waiting.summary(up_s)), "wait")
@@ -342,7 +345,13 @@ class ActionModule(FleetAction):
         time.sleep(pause_s)
         # The last attempt decides the verdict, so it must not compare new answers with an old topology.
         is_last = pause_s >= left_s
-        attempts = common.as_user_error(lambda: readers.plan(record, set(record.hosts()), hosts)) if needs_reading or is_last else []
+        return self._ask_again(record, hosts, reads_topology=needs_reading or is_last)
+
+    @staticmethod
+    def _ask_again(record: Record, hosts: list[str], reads_topology: bool) -> dict[str, Any]:
+        state = {**record.manifest["wait"], "asked_without_topology": [] if reads_topology else hosts}
+        common.as_user_error(lambda: record.update_manifest({"wait": state}))
+        attempts = common.as_user_error(lambda: readers.plan(record, set(record.hosts()), hosts)) if reads_topology else []
         return {"record": str(record.path), "ask": hosts, "readers": attempts}
 
     def _close(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:

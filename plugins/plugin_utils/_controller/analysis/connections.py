@@ -50,7 +50,7 @@ def _topology_of(record: Record) -> VirtualTopology | None:
 
 
 def _entry(change: access.Change, rules: Rules) -> ConnectionChange:
-    is_opened = change.kind == "gained" and any(end.is_outside for end in change.sources)
+    is_opened = change.kind == "gained" and change.is_from_outside
     kind = "opened" if is_opened else change.kind
     sources, destinations = (
         sorted(ends, key=lambda end: (not end.is_outside, natural(str(end)))) for ends in (change.sources, change.destinations)

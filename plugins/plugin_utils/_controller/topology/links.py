@@ -10,7 +10,7 @@ from contextlib import suppress
 
 from ..network.endpoint import Endpoint
 from ..network.prefixes import MalformedAddress, contains
-from .index import FloatingAddress, NeutronSubnet, Port, VirtualTopology
+from .index import FloatingAddress, NeutronSubnet, Port, VirtualTopology, is_active
 
 
 def floating_ips(topology: VirtualTopology, port_id: str | None) -> list[FloatingAddress]:
@@ -53,6 +53,15 @@ def _nearest_first(topology: VirtualTopology, start: str) -> Iterator[str]:
             if neighbour not in seen:
                 seen.add(neighbour)
                 pending.append(neighbour)
+
+
+def has_static_uplinks(topology: VirtualTopology, router: str) -> bool:
+    """Whether all of a router's uplinks work and none learns routes, so that its table is as somebody configured it."""
+    uplinks = topology.uplinks.get(router, [])
+    peers = topology.facts["bgp_peers"]
+    owners = {router, *(uplink["id"] for uplink in uplinks)}
+    may_learn = peers is None or topology.routers[router]["asn"] or any((peer["router"] or peer["port"]) in owners for peer in peers)
+    return bool(uplinks) and not may_learn and all(is_active(uplink) and uplink["admin_up"] is not False for uplink in uplinks)
 
 
 def nearest_uplinks(topology: VirtualTopology, device: str | None) -> list[Port]:

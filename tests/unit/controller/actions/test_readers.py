@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import time
 from pathlib import Path
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import collect, readers, waiting
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import record as record_action
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 
 GROUP_OF_INITIAL = {"a": "api", "z": "zookeeper", "g": "gateway", "c": "compute"}
@@ -153,3 +155,20 @@ def test_a_run_that_waits_pauses_longer_after_a_long_reading(run):
     run.round_1()
     run.read()
     assert waiting.pause_s(100, 0, readers.Progress.of(run.record).reading_s) == 18
+
+
+def test_a_run_that_waits_reads_again_before_it_ends_as_healthy(run, monkeypatch):
+    run.round_1()
+    run.read()
+    run.record.update_manifest({"wait": {"since_s": time.time(), "limit_s": 100, "up_s": {}, "attempts": 0}})
+    cause = {"title": "the API is down", "findings": [{"evidence": [{"host": "a1", "item": "api.http"}]}], "symptoms": []}
+    failing = {"unconfirmed": [], "causes": [cause], "verdict": {"outcome": "faults", "not_checked": []}}
+    diagnoses = iter([failing, *[{"verdict": {"outcome": "healthy"}}] * 2])
+    monkeypatch.setattr(record_action, "_diagnosis_so_far", lambda _record: next(diagnoses))
+    monkeypatch.setattr(waiting, "hosts_to_ask", lambda _record, diagnosis: ["a1"] if diagnosis is failing else [])
+    monkeypatch.setattr(waiting, "times_up", lambda *_arguments: {})
+    monkeypatch.setattr(time, "sleep", lambda _seconds: None)
+    monkeypatch.setattr(record_action.ActionModule, "note", lambda *_arguments: None)
+    action = object.__new__(record_action.ActionModule)
+    attempts = [action._wait({"record": str(run.record.path)}, {}) for _attempt in range(3)]
+    assert [(attempt["ask"], bool(attempt.get("readers"))) for attempt in attempts] == [(["a1"], False), (["a1"], True), ([], False)]

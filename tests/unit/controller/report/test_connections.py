@@ -54,7 +54,7 @@ def test_a_connection_that_is_gained_inside_the_cloud_is_told_and_passes(tmp_pat
 def test_one_that_is_newly_open_to_the_outside_does_not_pass(tmp_path):
     comparison = compared(tmp_path, {"variant": "rule-missing"}, {})
     opened = [change["text"] for change in comparison["connections"]["changes"] if change["kind"] == "opened"]
-    assert [text.startswith("the outside, ") and "web1 at 203.0.113.21" in text for text in opened] == [True], opened
+    assert [text.startswith("the outside can now reach web1 at 203.0.113.21 on tcp/80") for text in opened] == [True], opened
     assert comparison["verdict"]["exceeded"]
 
 
@@ -95,7 +95,7 @@ def described(**names: str) -> access.Description:
 
 def test_the_csv_file_begins_with_what_is_open_to_the_outside():
     rows = list(csv.DictReader(io.StringIO(matrix_csv(described()))))
-    assert (rows[0]["source"], rows[0]["destination_vms"], rows[0]["services"]) == ("0.0.0.0/0", "app1=203.0.113.31", "tcp/22")
+    assert (rows[0]["source"], rows[0]["destination_vms"], rows[0]["services"]) == ("0.0.0.0/0", "app1=203.0.113.31", "icmp, tcp/22")
     assert any((row["source_vms"], row["destination_vms"]) == ("web1", "db1=10.0.2.11") and "tcp/5432" in row["services"] for row in rows)
 
 

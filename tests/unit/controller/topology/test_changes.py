@@ -113,6 +113,14 @@ def test_a_malformed_node_is_the_only_thing_that_is_blamed(kind, tmp_path):
     assert not gap["text"].endswith(": ") and "topology.nodes" in gap["fix"]
 
 
+def test_a_route_that_is_cut_between_two_fields_is_malformed(tmp_path):
+    tree = old_tree("5.6.0")
+    path = next(path for path in tree if path.startswith(f"{MODELS}/Route/"))
+    tree[path]["text"] = tree[path]["text"].partition("dst_subnet")[0]
+    [cause] = diagnose(recorded_nsdb.output_of(tree), tmp_path)["causes"]
+    assert f"Route {path.rpartition('/')[2]} in NSDB is cut or malformed" in cause["title"]
+
+
 @pytest.mark.parametrize(
     ("kind", "name", "says"),
     [

@@ -57,9 +57,18 @@ def jump_in_a_circle(bodies: Listings) -> None:
     first(DB_INGRESS, type="jump", jumpChainId=chain)(bodies)
 
 
+def without_a_default_route(bodies: Listings, has_bgp: bool = False) -> None:
+    edge = uuid("router:edge")
+    bodies[f"/routers/{edge}/routes"] = [route for route in bodies[f"/routers/{edge}/routes"] if not route["learned"]]
+    if not has_bgp:
+        bodies.update({f"/routers/{edge}/bgp_peers": [], f"/routers/{edge}/bgp_networks": []})
+        next(router for router in bodies["/routers"] if router["id"] == edge)["asNumber"] = -1
+
+
 BREACHES = {
+    "a static edge has no default route": (without_a_default_route, Kind.BROKEN, "no BGP peer to learn one from", EVERY_VM),
     "the edge drops everything": (first(EDGE_IN, type="drop"), Kind.BROKEN, "on router edge drops everything", EVERY_VM),
-    "the edge drops mail": (first(EDGE_IN, type="drop", **ports(25)), Kind.CHOICE, "on tcp/25", EVERY_VM),
+    "the edge drops mail": (first(EDGE_IN, type="drop", **ports(25)), Kind.CHOICE, "on tcp/25", ["pub1", "tool1", "vpn1", "web1", "web2"]),
     "a port's own filter drops a service": (first(DB1_INGRESS, type="drop", **ports(5432)), Kind.BROKEN, "on port db1 drops tcp", ["db1"]),
     "a router drops a service": (
         first(f"OS_PRE_ROUTING_{uuid('router:r-alpha')}", type="drop", **ports(5432), nwDstAddress="10.0.2.0", nwDstLength=24),
@@ -101,6 +110,12 @@ def test_a_breach_is_one_problem_with_its_vms(breach):
     assert (found_kind, words in text, found_vms) == (kind, True, vms), text
 
 
+def test_a_route_that_bgp_has_not_learned_is_left_to_its_checks():
+    bodies = recorded_cloud.listings()
+    without_a_default_route(bodies, has_bgp=True)
+    assert found(bodies) == []
+
+
 def test_what_cannot_be_simulated_is_said():
     bodies = recorded_cloud.listings()
     first(EDGE_IN, type="drop", somethingNew=True)(bodies)
@@ -120,7 +135,11 @@ def new_rule(group: str, port: int) -> dict[str, Any]:
 @pytest.mark.parametrize(
     ("case", "status", "words"),
     [
-        ({"neutron": [new_rule("db", 8), new_rule("db", 9)]}, "fail", "of security group db exist in Neutron but not in MidoNet (VMs: db1)"),
+        (
+            {"neutron": [new_rule("db", 8), new_rule("db", 9)]},
+            "fail",
+            "group db exist in Neutron but not in MidoNet (VMs: db1)",
+        ),
         ({"neutron": [new_rule("web", 80)]}, "warn", "rule rule-80 (ingress tcp/80 from anywhere) of security group web"),
         (change_in_neutron("routers", uuid("router:r-beta"), admin_state_up=False), "fail", "(VMs: app1 and app2)"),
         (change_in_neutron("routers", uuid("router:r-beta"), status="ERROR"), "warn", "router r-beta is in state ERROR"),

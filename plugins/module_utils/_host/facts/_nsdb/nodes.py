@@ -27,13 +27,13 @@ class Nodes:
 
     def __init__(self, tree: Tree) -> None:
         self._tree = tree
-        self._by_kind = {kind: [node for node in nodes if "malformed" not in node] for kind, nodes in tree.nodes.items()}
+        self._by_kind = {kind: [node for node in nodes if not _is_malformed(kind, node)] for kind, nodes in tree.nodes.items()}
         self._by_id: Dict[str, Dict[str, Node]] = {}
         self.broken = [
             BrokenNode(kind=kind, id=node["at"][0], missing=None)
             for kind, nodes in tree.nodes.items()
             for node in nodes
-            if "malformed" in node
+            if _is_malformed(kind, node)
         ]
         self._excused = {node["id"] for node in self.broken}.union(tree.changing)
 
@@ -63,6 +63,12 @@ class Nodes:
         if self.are_all_read(kind) and owner not in self._excused:
             self.broken += [BrokenNode(kind=owner_kind, id=owner, missing=lost) for lost in absent if lost not in self._excused]
         return None
+
+
+def _is_malformed(kind: str, node: Node) -> bool:
+    """A node of 5.x that is cut between two fields can still be decoded. An agent fails on a route that leads to no port."""
+    is_cut_route = kind == "Route" and node.get("next_hop", "PORT") == "PORT" and not {"next_hop_port_id", "nextHop"} & node.keys()
+    return "malformed" in node or is_cut_route
 
 
 class View(NamedTuple):

@@ -10,14 +10,14 @@ from dataclasses import dataclass, replace
 from typing import Literal, NamedTuple
 
 from ...network.endpoint import Endpoint
-from ...network.prefixes import is_within
-from ...network.services import Services
+from ...network.prefixes import is_within, network
+from ...network.services import NO_SERVICE, Services
 from ..alike import Group, Member, Part, Sweeper
 from ..alike.outside import label
 from ..explain import drops, names
 from ..index import Rule, VirtualTopology
 from ..reachability import Decider, Question, ask
-from .matrix import NO_ACCESS, Access, Matrix, Strangers, Target, access_from
+from .matrix import NO_ACCESS, Access, Matrix, Strangers, Target, access_from, narrowest
 
 Kind = Literal["lost", "gained", "unknown"]
 
@@ -49,6 +49,10 @@ class Change:
     reason: str
     excepted: tuple[str, ...] = ()
 
+    @property
+    def is_from_outside(self) -> bool:
+        return next(iter(self.sources)).is_outside
+
 
 class Changes(NamedTuple):
     """came, went: VMs that run on one side only. not_simulated: pairs of groups with services that are unknown on either side."""
@@ -73,6 +77,16 @@ class _Cohort:
 
 def _floating_ip(pair: tuple[Member, Member], indexes: tuple[int | None, int | None] | None) -> str:
     return next((member.floating[index] for member, index in zip(pair, indexes or (), strict=False) if index is not None), "")
+
+
+class _Difference(NamedTuple):
+    lost: Services = NO_SERVICE
+    gained: Services = NO_SERVICE
+    unknown: Services = NO_SERVICE
+
+    @classmethod
+    def of(cls, before: Access, after: Access) -> _Difference:
+        return cls(_only_in(before, after), _only_in(after, before), after.unknown - before.unknown)
 
 
 class _Cell(NamedTuple):
@@ -125,9 +139,9 @@ class _Comparison:
     def changes(self) -> list[Change]:
         return [change for cell in self._differing_cells() for change in self._changes_in(cell)]
 
-    def _differs(self, accesses: Sequence[Access]) -> bool:
-        self.not_simulated += any(access.unknown for access in accesses)
-        return accesses[0][:3] != accesses[1][:3]
+    def _difference(self, before: Access, after: Access) -> _Difference:
+        self.not_simulated += bool(before.unknown or after.unknown)
+        return _Difference() if before == after else _Difference.of(before, after)
 
     def _differing_cells(self) -> Iterator[_Cell]:
         for cohort in self._cohorts:
@@ -149,15 +163,19 @@ class _Comparison:
 
     def _outside(self, cohort: _Cohort, rows: list[dict[str, Access]], side: Literal["source", "destination"]) -> Iterator[_Cell]:
         """A cell for each network outside whose access differs, with that network at both ends."""
-        prefixes = dict.fromkeys((*rows[0], *rows[1]))
-        for prefix in prefixes:
-            accesses = [access_from(row, prefix) for row in rows]
-            if self._differs(accesses):
-                named = 0 if prefix in rows[0] else 1
-                host = self._matrices[named].outside.parts(cohort.groups[named], side)[prefix]
-                ends = frozenset([End(prefix, label(prefix), is_outside=True)])
-                parts = tuple(sorted(other for other in prefixes if other != prefix and is_within(other, [prefix])))
-                yield _Cell(ends, ends, accesses, [host, host], [host, host], parts)
+        accesses = {prefix: [access_from(row, prefix) for row in rows] for prefix in sorted({*rows[0], *rows[1]}, key=network)}
+        distinct: dict[str, _Difference] = {}  # the networks that do not change like the one around them
+        for prefix, (before, after) in accesses.items():
+            around = narrowest(distinct, prefix)
+            difference = self._difference(before, after)
+            if difference != (distinct[around] if around else _Difference()):
+                distinct[prefix] = difference
+        for prefix in distinct:
+            named = 0 if prefix in rows[0] else 1
+            host = self._matrices[named].outside.parts(cohort.groups[named], side)[prefix]
+            ends = frozenset([End(prefix, label(prefix), is_outside=True)])
+            parts = tuple(other for other in distinct if other != prefix and is_within(other, [prefix]))
+            yield _Cell(ends, ends, accesses[prefix], [host, host], [host, host], parts)
 
     def _between(self, cohort: _Cohort, indexes: tuple[int | None, int | None] | None, targets: list[Target | None]) -> Iterator[_Cell]:
         alike: dict[Hashable, list[_Cohort]] = defaultdict(list)
@@ -169,7 +187,7 @@ class _Comparison:
             first = sources[0]
             accesses = [matrix.access(group, target) if target else NO_ACCESS for matrix, group, target in self._sides(first, targets)]
             receiver = _on_other_port(cohort, first)
-            if self._differs(accesses) and receiver:
+            if any(self._difference(*accesses)) and receiver:
                 ends = frozenset().union(*(source.ends() for source in sources))
                 yield _Cell(
                     ends, cohort.ends(indexes), accesses, [member.endpoint() for member in first.members[0]], _receivers(receiver, indexes)
@@ -186,11 +204,11 @@ class _Comparison:
 
     def _changes_in(self, cell: _Cell) -> Iterator[Change]:
         before, after = cell.accesses
-        if after.unknown - before.unknown:
-            yield Change("unknown", cell.sources, cell.destinations, after.unknown - before.unknown, after.why_unknown, cell.excepted)
-        kinds: Sequence[tuple[Kind, int]] = (("lost", 0), ("gained", 1))
-        for kind, better in kinds:
-            services = _only_in(cell.accesses[better], cell.accesses[1 - better])
+        lost, gained, unknown = _Difference.of(before, after)
+        if unknown:
+            yield Change("unknown", cell.sources, cell.destinations, unknown, after.why_unknown, cell.excepted)
+        kinds: Sequence[tuple[Kind, Services, int]] = (("lost", lost, 0), ("gained", gained, 1))
+        for kind, services, better in kinds:
             for part in self._sweepers[better].sweep(cell.senders[better], cell.receivers[better], services):
                 yield Change(kind, cell.sources, cell.destinations, part.services, self._reason(cell, part, better), cell.excepted)
 
@@ -242,9 +260,9 @@ def _group_rules(topology: VirtualTopology, working: Part) -> Iterator[Rule]:
 def _merged(found: list[Change]) -> list[Change]:
     """As few changes as say the same: those with one reason that differ only in their services, or their sources, or their destinations."""
     for field in ("services", "sources", "destinations"):
-        merged: dict[Change, Change] = {}
+        merged: dict[Hashable, Change] = {}
         for change in found:
-            rest = replace(change, **{field: None})  # type: ignore[arg-type]
+            rest = change.is_from_outside, replace(change, **{field: None})  # type: ignore[arg-type]
             united = getattr(merged.get(rest, change), field) | getattr(change, field)
             merged[rest] = replace(change, **{field: united})
         found = list(merged.values())
@@ -252,11 +270,10 @@ def _merged(found: list[Change]) -> list[Change]:
 
 
 def _order(change: Change) -> tuple[object, ...]:
-    from_outside = any(end.is_outside for end in change.sources)
     kind = ("lost", "gained", "unknown").index(change.kind)
     return (
         kind,
-        not from_outside,
+        not change.is_from_outside,
         -len(change.sources) * len(change.destinations),
         min(change.destinations),
         min(change.sources),

@@ -195,8 +195,12 @@ class Matrix:
 
 def access_from(row: dict[str, Access], prefix: str) -> Access:
     """The entry of a row of `inward` or `outward` for a network: that of the narrowest one that holds it."""
-    holding = [listed for listed in row if is_within(prefix, [listed])]
-    return row[max(holding, key=lambda listed: network(listed).prefixlen)] if holding else NO_ACCESS
+    return row.get(narrowest(row, prefix), NO_ACCESS)
+
+
+def narrowest(networks: Iterable[str], prefix: str) -> str:
+    """The narrowest of the networks that holds `prefix`; empty if none does."""
+    return max((one for one in networks if is_within(prefix, [one])), key=lambda one: network(one).prefixlen, default="")
 
 
 def _without_repeats(row: dict[str, Access]) -> dict[str, Access]:

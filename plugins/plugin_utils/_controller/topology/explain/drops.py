@@ -10,12 +10,13 @@ from dataclasses import dataclass
 from ...network.packet import ARP
 from ...network.prefixes import network as ip_network
 from ..index import NeutronPort, Rule, VirtualTopology, is_bound, is_uplink, may_use
-from ..links import external_network
+from ..links import external_network, has_static_uplinks
 from ..simulation import DropReason, Ending, Step, StepKind
 from ..simulation.conditions import set_fields
 from . import names, security_groups
+from .changes import listed_in
 from .names import Named
-from .remedies import Command, remedy, resend, rules_query
+from .remedies import Command, midonet_cli, remedy, resend, route_addition, routes_query, rules_query
 
 
 @dataclass(frozen=True)
@@ -114,10 +115,21 @@ def _route(topology: VirtualTopology, ending: Ending, steps: Sequence[Step]) -> 
         fix = remedy("Attach the destination's subnet, or set a gateway: `{}`.", command)
         if any(map(is_uplink, topology.ports_of(ending.device))):
             fix = "Check its uplinks and BGP sessions: the routes of a port that is not active do not count."
+        if has_static_uplinks(topology, ending.device):
+            return _no_static_route(topology, ending)
         return Decision(router, f"{router} has no route to {ending.packet.destination}", fix)
     subject = Named("route", str(route["id"]), names.route(route))
     fix = remedy("If it is not wanted, delete it: `midonet-cli -e router {} delete route {}` on an API host.", ending.device, route["id"])
     return Decision(subject, f"{router} has a {route['type']} route for {subject.name} (route {route['id']})", fix, nodes=[subject.id])
+
+
+def _no_static_route(topology: VirtualTopology, ending: Ending) -> Decision:
+    router = names.device(topology, ending.device)
+    uplinks = [uplink["id"] for uplink in topology.uplinks[ending.device]]
+    text = f"{router} has no route to {ending.packet.destination}, and no BGP peer to learn one from"
+    command = midonet_cli(route_addition(router.id, "0.0.0.0/0", uplinks[0], "ADDRESS"))
+    fix = remedy("Add a default route, with the upstream router's address: `{}` on an API host.", command)
+    return Decision(router, text, fix, cli_query=routes_query(router.id), nodes=listed_in(topology, *uplinks))
 
 
 def disabled_device(topology: VirtualTopology, device_id: str) -> Decision:

@@ -17,7 +17,7 @@ from ..alike import ANYWHERE, Group, Outside, Population, Sweeper
 from ..audit import Kind, Problem
 from ..explain import drops, names
 from ..index import NotSimulated, Port, may_use
-from ..links import subnet_of
+from ..links import has_static_uplinks, subnet_of
 from ..reachability import Decider, Decision, Reachability, RoundTrip
 from ..reachability.next_hop import next_hop
 from ..simulation import DropReason, Ending, StepKind, World, balancer, dhcp
@@ -252,12 +252,20 @@ class Paths:
         return any(may_use(port, hop) for port in receivers for hop in hops[-1:])
 
     def _is_uplinks_matter(self, promise: _Promise, ending: Ending) -> bool:
-        """The edge has no way to the outside. The checks of uplinks and BGP know why, and on which host."""
+        """The edge has no way to the outside, and the checks of uplinks and BGP know why, and on which host."""
         is_bound_outside = any(
             end.kind == "outside" and end.address == ending.packet.destination for end in (promise.source, promise.destination)
         )
         is_stopped_on_purpose = ending.reason in (DropReason.BLACKHOLE_ROUTE, DropReason.REJECT_ROUTE)
-        return is_bound_outside and ending.device in self._topology.uplinks and not is_stopped_on_purpose
+        if not is_bound_outside or is_stopped_on_purpose or ending.device not in self._topology.uplinks:
+            return False
+        return not has_static_uplinks(self._topology, ending.device) or self._routes_a_part_only(ending.device)
+
+    def _routes_a_part_only(self, edge: str) -> bool:
+        """An edge with next hops for some networks, and no default route, is meant to reach only those."""
+        uplinks = {uplink["id"] for uplink in self._topology.uplinks[edge]}
+        outward = [route for route in self._topology.routes(edge) if route["port"] in uplinks and route["gateway"]]
+        return bool(outward) and all(route["destination"] != ANYWHERE for route in outward)
 
 
 def _last_ending(round_trip: RoundTrip) -> Ending | None:
