@@ -4,7 +4,9 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from functools import cached_property
 from itertools import chain
 from typing import Annotated, NamedTuple, TypedDict, cast
 
@@ -42,6 +44,7 @@ _ROUTER_PORTS = ("network:router_gateway", "network:router_interface")
 # A VM that runs on the port is hurt by any other difference, whatever the rules say.
 _FILTER_FIELDS = ("security_groups", "port_security", "address_pairs")
 _MOST_NAMED_VMS = 5
+_UUID = re.compile(r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}")
 
 
 class _Answer(NamedTuple):
@@ -148,12 +151,11 @@ class _Comparison:
         """The rules that one group lacks, or has too many, are one entry."""
         for together in group_by(drifts, _what_it_belongs_with).values():
             first = together[0]
-            faults = [fault for drift in together for fault in harm.of(drift)]
-            host = self._vm_host(first.either.get("port") or first.either["id"]) or self._vm_host(
-                (first.in_midonet or {}).get("port") or ""
-            )
-            vms = list(dict.fromkeys(vm for fault in faults for vm in fault.vms))
-            entry = _entry(self._label(together), first.either["id"], _how_it_differs(first, len(together)), self._fixes.of(together), host)
+            ports = [side.get("port") or side["id"] for side in (first.in_neutron, first.in_midonet) if side]
+            host = next(filter(None, map(self._vm_host, ports)), "")
+            vms = list(dict.fromkeys(vm for drift in together for vm in harm.vms_hurt_by(drift)))
+            text = _UUID.sub(lambda uuid: self._names.get(uuid[0]) or uuid[0], _how_it_differs(first, len(together)))
+            entry = _entry(self._label(together), first.either["id"], text, self._fixes.of(together), host)
             entry["in_use"] = bool(vms) or (bool(host) and self._hurts_any_vm(first))
             entry["vm_ports"] = vms
             entry["vms"] = names.listing((names.port(self._topology, vm).name for vm in vms), _MOST_NAMED_VMS)
@@ -176,6 +178,12 @@ class _Comparison:
             return f"the {role} {', '.join(first['addresses'] or ())} of {names.from_list('router', first['device'], self._routers)}"
         name = first.get("address") or first.get("name") or first.get("prefix") or ", ".join(first.get("addresses") or ())
         return f"{kind.label} {name or first['id']}"
+
+    @cached_property
+    def _names(self) -> dict[str, str | None]:
+        """Of the objects that fields refer to."""
+        sides = (self._copy, self._neutron)
+        return {named["id"]: named["name"] for side in sides for named in (*(side["ports"] or ()), *(side["security_groups"] or ()))}
 
     @property
     def _routers(self) -> list[NeutronRouter]:

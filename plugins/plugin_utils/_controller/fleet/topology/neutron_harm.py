@@ -5,16 +5,20 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from contextlib import suppress
 from typing import Any, NamedTuple, cast
 
 from .....module_utils._host.facts.topology import NeutronCopy
+from ...network.prefixes import is_ipv4
 from ...topology import promises
 from ...topology.audit import Kind, Problem
-from ...topology.index import VirtualTopology
+from ...topology.audit.cloud import Cloud
+from ...topology.index import NotSimulated, VirtualTopology
 from . import neutron_kinds as kinds
 from .neutron_kinds import NeutronObject
 
 _FAULTS = (Kind.NOT_MADE, Kind.TOO_OPEN, Kind.BROKEN)
+_SHARED_BY_PORTS = ("subnet", "security group", "port")
 
 
 class Drift(NamedTuple):
@@ -33,24 +37,33 @@ class Harm:
     """known: the problems that the topology has by MidoNet's own copy, for which no drift is to blame."""
 
     def __init__(self, topology: VirtualTopology, drifts: Sequence[Drift], known: Iterable[Problem]) -> None:
+        self._topology = topology
         self._faults: list[Problem] = []
         if drifts:
             wanted = VirtualTopology({**topology.facts, "neutron_copy": _without_drift(topology.neutron, drifts)})
             texts = {problem.text for problem in known}
             self._faults = [one for one in promises.differences(wanted) if one.kind in _FAULTS and one.vms and one.text not in texts]
 
-    def of(self, drift: Drift) -> list[Problem]:
-        """The faults that come of one drift."""
+    def vms_hurt_by(self, drift: Drift) -> list[str]:
+        """UUIDs of their ports."""
         drifted = drift.either
         if drifted.get("ether_type") == "ipv6":  # which is not simulated
             return []
         ids = {drifted["id"], drifted.get("address"), drifted.get("device")} - {None}
         named = [fault for fault in self._faults if not ids.isdisjoint((fault.subject.id, fault.suspect, *fault.nodes))]
         # A port's change shows in its subnet or its groups too.
-        shared = [
-            fault for fault in self._faults if drifted["id"] in fault.vms and fault.subject.kind in ("subnet", "security group", "port")
-        ]
-        return named + [fault for fault in shared if fault not in named]
+        shared = [fault for fault in self._faults if drifted["id"] in fault.vms and fault.subject.kind in _SHARED_BY_PORTS]
+        return [*(vm for fault in (*named, *shared) for vm in fault.vms), *self._diverted_by(drift)]
+
+    def _diverted_by(self, drift: Drift) -> list[str]:
+        """The VMs behind a router that keeps a route which Neutron has withdrawn. Only the copy shows that the route was Neutron's."""
+        kind, in_neutron, in_midonet = drift
+        if kind is not kinds.ROUTERS or in_neutron is None or in_midonet is None or in_neutron["routes"] is None:
+            return []
+        withdrawn = [route for route in in_midonet["routes"] if route not in in_neutron["routes"] and is_ipv4(route["destination"])]
+        with suppress(NotSimulated):
+            return Cloud(self._topology).behind(in_midonet["id"]) if withdrawn else []
+        return []
 
 
 def _without_drift(copy: NeutronCopy, drifts: Iterable[Drift]) -> NeutronCopy:

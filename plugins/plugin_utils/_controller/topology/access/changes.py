@@ -113,7 +113,8 @@ def changes(before: Matrix, after: Matrix) -> Changes:
 def _cohorts(before: dict[str, tuple[Group, Member]], after: dict[str, tuple[Group, Member]]) -> list[_Cohort]:
     cohorts: dict[Hashable, _Cohort] = {}
     for key in filter(after.__contains__, before):
-        groups, pair = zip(before[key], after[key], strict=True)
+        groups = before[key][0], after[key][0]
+        pair = before[key][1], after[key][1]
         addresses = sorted({*pair[0].floating, *pair[1].floating})
         floating = tuple((_index(pair[0], address), _index(pair[1], address)) for address in addresses)
         cohorts.setdefault((groups, floating), _Cohort(groups, [], floating)).members.append(pair)

@@ -184,7 +184,7 @@ class Matrix:
         ahead = self._realms.networks_ahead(realm)
         connected = {network(str(gateway["network"])) for gateway in self._realms.gateways[realm] if gateway["network"]}
         named = [prefix for prefix in mentions.prefixes - connected if prefix.prefixlen and str(prefix) not in self._next_hops(realm)]
-        if any(prefix.overlaps(network(public)) for prefix in named for public in ahead):  # type: ignore[arg-type]
+        if any(prefix.overlaps(network(public)) for prefix in named for public in ahead):
             return True
         return any(is_within(address, ahead) for group in mentions.groups for address in self.topology.known_addresses(group))
 

@@ -30,7 +30,7 @@ def shape(fields: Mapping[str, Any], own: Own) -> Shape:
 def _without_own(value: Any, own: Own) -> Hashable:
     if isinstance(value, list):
         return tuple(_without_own(part, own) for part in value)
-    return own.get(value.removesuffix("/32"), value) if isinstance(value, str) else value  # type: ignore[no-any-return]
+    return own.get(value.removesuffix("/32"), value) if isinstance(value, str) else value
 
 
 def _prefixes_of(rule: Rule) -> list[str]:

@@ -103,7 +103,7 @@ class Population:
 
     def _balancer(self, router: str, vip: str) -> Group:
         realm = self.realms.of[router]
-        floating = set(self._translated_in(realm).get(vip, ()))
+        floating = set(self._translated[realm].get(vip, ()))
         return self._group([Member(f"{router} {vip}", f"load balancer {vip}", "", "", vip, tuple(sorted(floating)))], router)
 
     def _group(self, members: list[Member], device: str) -> Group:
@@ -148,11 +148,8 @@ class Population:
     def _floating(self, port: Port, fixed: str) -> tuple[str, ...]:
         realm = self.realms.of[str(port["device"])]
         wanted = [str(floating["address"]) for floating in floating_ips(self.topology, port["id"]) if floating["fixed_address"] == fixed]
-        made = self._translated_in(realm).get(fixed, ())
+        made = self._translated[realm].get(fixed, ())
         return tuple(sorted(set(filter(is_ipv4, (*wanted, *made)))))
-
-    def _translated_in(self, realm: str) -> dict[str, list[str]]:
-        return self._translated.get(realm, {})
 
     @cached_property
     def _translated(self) -> dict[str, dict[str, list[str]]]:
@@ -185,8 +182,9 @@ class Population:
         for port in topology.neutron_ports.values():
             for mentions in self._both(port["network"]):
                 mentions.add_prefixes(port["address_pairs"] or ())
-        for device, prefix in (*self._pool_members(), *((realm, one) for realm, own in self.realms.networks.items() for one in own)):
-            for mentions in self._both(device):
+        subnets = [(realm, prefix) for realm, prefixes in self.realms.networks.items() for prefix in prefixes]
+        for place, prefix in (*self._pool_members(), *subnets):
+            for mentions in self._both(place):
                 mentions.add_prefixes([prefix])
 
     def _pool_members(self) -> Iterator[tuple[str | None, str | None]]:

@@ -29,7 +29,9 @@ def translations(cloud: Cloud, wanted: NeutronRouter) -> Iterator[Problem]:
         floating = cloud.floating_ips.get(public)
         is_wanted = floating is not None and (floating["fixed_address"], floating["router"] or router) == (fixed, router)
         is_neutrons = floating is not None or any(topology.chain_owner(rule["chain"])[0].startswith("OS_FLOAT_") for rule in of_pair)
-        if is_ipv4(public) and is_ipv4(fixed) and is_neutrons and not is_wanted:
+        # Then the rules are only out of date, which routers.floating_ip() reports.
+        lacks_its_own = floating is not None and floating["router"] == router and f"{public} {floating['fixed_address']}" not in by_pair
+        if is_ipv4(public) and is_ipv4(fixed) and is_neutrons and not is_wanted and not lacks_its_own:
             yield _stale_translation(cloud, router, of_pair)
 
 

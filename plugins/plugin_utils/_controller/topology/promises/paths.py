@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from itertools import islice
 from typing import NamedTuple
 
 from ...network.endpoint import METADATA, Endpoint
@@ -17,7 +18,7 @@ from ..alike import ANYWHERE, Group, Outside, Population, Sweeper
 from ..audit import Kind, Problem
 from ..explain import drops, names
 from ..index import NotSimulated, Port, may_use
-from ..links import has_static_uplinks, subnet_of
+from ..links import has_static_uplinks, neighbours, subnet_of
 from ..reachability import Decider, Decision, Reachability, RoundTrip
 from ..reachability.next_hop import next_hop
 from ..simulation import DropReason, Ending, StepKind, World, balancer, dhcp
@@ -78,16 +79,27 @@ class Paths:
         return found
 
     def check_balancer(self, group: Group) -> list[Problem]:
-        """Its floating IPs lead to its listeners. ends.py follows them to the members. Never raises."""
+        """Its listeners answer a neighbour, and the outside at its floating IPs. ends.py names the members that are dead. Never raises."""
         topology, vip = self._topology, group.first
         try:
             listeners = balancer.enabled_vips(topology, str(topology.routers[group.device]["load_balancer"]))
             granted = [services(TCP, one["port"] or 0, one["port"] or 0) for one in listeners if one["address"] == vip.address]
             vms = self._population.cloud.behind(group.device)
             promises = [_Promise(self._anywhere(group), vip.endpoint(index), granted, vms) for index in self._served(group)]
+            promises += islice(self._clients_of(group, granted, vms), 1)
             return [problem for promise in promises for problem in self._check(promise)]
         except (NotSimulated, MalformedAddress):
             return []
+
+    def _clients_of(self, group: Group, listeners: Sequence[Services], vms: Sequence[str]) -> Iterator[_Promise]:
+        """VMs in the subnet of a load balancer that is a router of its own. One that is a part of a tenant's router cannot serve them."""
+        topology, vip = self._topology, group.first
+        is_own_router = names.device(topology, group.device).kind == "load balancer"
+        for bridge in neighbours(topology, group.device) if is_own_router else ():
+            for client in (clients.first for clients in self._on_bridge[bridge]):
+                sendable = union(grants.granted(topology, client.port, "egress", vip.address))
+                if not union(listeners) - sendable and next_hop(topology, client.endpoint(), vip.address) == vip.address:
+                    yield _Promise(client.endpoint(), vip.endpoint(), listeners, vms)
 
     def graded(self, problem: Problem) -> Problem:
         """A dead end is a fault if it is the way out that Neutron promised."""
@@ -217,7 +229,8 @@ class Paths:
         """Whether a blocked round trip breaks the promise, and nothing else reports why."""
         topology = self._topology
         ending = _last_ending(round_trip)
-        if ending is None or ending.reason in TOLD_ELSEWHERE or _has_met(round_trip, StepKind.BALANCE):
+        misses_member = round_trip.reply is None and _has_met(round_trip, StepKind.BALANCE)
+        if ending is None or ending.reason in TOLD_ELSEWHERE or misses_member:
             return False
         if decision.text in self._audited:
             self._on_the_way_out.update([decision.text] if promise.is_with_outside else [])

@@ -63,6 +63,10 @@ class Decider:
             return self.find_problem_on_path(outcomes) or plain
         if ending.rule is not None and drops.is_default_deny(topology, ending.rule):
             return self._explain_default_deny(ending, outcomes, goal) or plain
+        device = names.device(topology, ending.device)
+        if ending.reason is DropReason.FOR_ROUTER and device.kind == "load balancer" and len(outcomes) > 1:
+            text = f"{device} has lost the rule that translates the replies of its members back"
+            return Decision(device, text, "No safe command is known. Replace it with a new load balancer in Neutron.", is_fault=True)
         if ending.reason in _INDIRECT or (ending.rule is not None and drops.guards_snat(topology, ending.rule)):
             explained = self.find_problem_on_path(outcomes) or self._no_floating_ip(outcomes, goal)
             return explained or self._unrouted_public(outcomes[-1]) or plain

@@ -105,7 +105,7 @@ def _describe_cloud_address(topology: Topology, address: str) -> str:
         if port["address"] == address and not port["container"]:
             return t("locate.role_address", device=object_names.device(virtual, str(port["device"])))
     for router in virtual.neutron["routers"] or ():
-        for route in router["routes"]:
+        for route in router["routes"] or ():
             if route["destination"] != "0.0.0.0/0" and is_in_network(route["destination"], address):
                 return t("locate.role_routed", device=object_names.device(virtual, router["id"]), gateway=route["gateway"])
     return ""
