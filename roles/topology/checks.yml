@@ -135,6 +135,7 @@ checks:
     label: missing objects
     asserts: All chains, groups and devices that ports, devices and rules refer to exist.
     guide: [G27]
+    not_in_trace: true
     subjects: fleet.topology_problems
     subject: {kind: object, name: name, key: key}
     where: kind == 'missing_chain'
@@ -152,6 +153,7 @@ checks:
     label: objects that MidoNet lacks
     asserts: MidoNet has the rules, address groups, NAT rules, routes, router interfaces and DHCP entries that Neutron asked for, and no others.
     guide: [G26, G27]
+    not_in_trace: true
     subjects: fleet.topology_problems
     subject: {kind: object, name: name, key: key}
     none_reason: MidoNet's copy of Neutron's objects was not read, or there is none
@@ -174,6 +176,7 @@ checks:
     asserts: >-
       In the simulation, running VMs reach their neighbours, metadata and the outside as their security groups allow, and each floating IP is
       announced and reached from each uplink.
+    not_in_trace: true
     subjects: fleet.topology_problems
     subject: {kind: object, name: name, key: key}
     where: kind in ['broken', 'not_simulated']
@@ -188,6 +191,7 @@ checks:
     label: disabled routers and networks
     asserts: The routers, networks, firewalls and DHCP that running VMs use are enabled.
     guide: [G40]
+    not_in_trace: true
     subjects: fleet.topology_problems
     subject: {kind: object, name: name, key: key}
     where: kind == 'disabled'
@@ -201,6 +205,7 @@ checks:
   - id: topology.dead_ends
     label: routes that lead nowhere
     asserts: The next hops of routers and of DHCP's routes exist, and so do the members of load balancers and the service containers.
+    not_in_trace: true
     subjects: fleet.topology_problems
     subject: {kind: object, name: name, key: key}
     where: kind in ['dead_end', 'choice']

@@ -65,7 +65,7 @@ class Rules:
         )
         checks, edges = _checks_for(record)
         return cls(
-            checks=_assigned_to_roles(checks, record),
+            checks=_assigned_to_roles(_for_its_kind(checks, record), record),
             edges=edges,
             details=CheckDetails.with_own(check.definition for check in checks[len(collection_checks()) :]),
             limits=limits,
@@ -156,6 +156,12 @@ def _checks_for(record: Record) -> tuple[Sequence[Check], causes.Edges]:
             path.write_text(json.dumps(content), "utf-8")
             paths.append(path)
         return with_own_checks(paths)
+
+
+def _for_its_kind(checks: Sequence[Check], record: Record) -> Sequence[Check]:
+    if record.manifest.get("kind") != "trace":
+        return checks
+    return [check for check in checks if not check.definition.get("not_in_trace")]
 
 
 def _assigned_to_roles(checks: Sequence[Check], record: Record) -> Sequence[Check]:

@@ -69,7 +69,7 @@ def matrix_csv(matrix: Entry) -> str:
 
 def matrix_html(matrix: Entry) -> str:
     """A complete HTML document: what is open to the outside, and then a grid for each realm."""
-    vms = sum(len(group["members"]) for group in matrix["groups"])
+    vms = len({member["port"] for group in matrix["groups"] for member in group["members"]} - {""})
     values = {"openings": _openings(matrix), "realms": list(_realms(matrix)), "vms": vms, "widest": _WIDEST_GRID, "longest": _LONGEST_LIST}
     return render("matrix", CheckDetails(), d=matrix, **values)
 
@@ -79,8 +79,13 @@ def _inert(cell: str) -> str:
 
 
 def _labels(matrix: Entry) -> dict[str, str]:
-    labels = {group["id"]: group["label"] for group in matrix["groups"]}
-    return labels | {strangers["id"]: t("matrix.strangers", vms=strangers["label"]) for strangers in matrix["strangers"]}
+    return {party["id"]: party["label"] for party in (*matrix["groups"], *matrix["strangers"])}
+
+
+def _strangers_label(groups: list[Entry], realm: str) -> str:
+    """Those in the realm have rows of their own."""
+    others = [group for group in groups if group["realm"] != realm]
+    return t("matrix.strangers", n=sum(len(group["members"]) for group in others), first=others[0]["members"][0]["name"] if others else "")
 
 
 def _receivers(groups: Mapping[str, Entry], connection: Entry) -> list[tuple[str, str]]:
@@ -118,9 +123,12 @@ def _realms(matrix: Entry) -> Iterator[_Realm]:
     for connection in matrix["connections"]:
         realm = realm_of[connection["source" if connection["kind"] == "outward" else "destination"]]
         cells[realm][connection["source"], (connection["destination"], connection["floating_ip"])] = connection
+    by_id = {group["id"]: group for group in matrix["groups"]}
+    strangers = {party["id"]: [by_id[group] for group in party["groups"]] for party in matrix["strangers"]}
     for realm in sorted(groups, key=natural):
         sources = dict.fromkeys(source for source, _destination in cells[realm])
         destinations = dict.fromkeys(destination for _source, destination in cells[realm])
+        labels.update((source, _strangers_label(strangers[source], realm)) for source in sources if source in strangers)
         columns = [_label(labels, destination, index is not None) for destination, index in destinations]
         rows = [(_label(labels, source), [cells[realm].get((source, destination)) for destination in destinations]) for source in sources]
         yield _Realm(realm, groups[realm], columns, rows)

@@ -889,12 +889,13 @@ matrix:
   open: Open to the outside
   closed: Nothing that was simulated is open to the outside.
   inside: Behind each router
-  legend: Each cell has the services that pass from its row to its column. An empty cell means that nothing does.
+  legend: Each cell has the services that pass from its row to its column. An empty cell means that nothing does. What VMs behind other routers send to the outside is listed with their own router.
   members: Members of these groups
   anywhere: the outside
   outside: "{network} outside"
   floating: "{vms}, by floating IP"
-  strangers: "behind another router: {vms}"
+  strangers: "{n:VM} behind other routers, such as {first}"
+  search: Search VMs, addresses, routers, services
   partly: "on some paths: {services}"
   unknown: "not simulated: {services}"
 

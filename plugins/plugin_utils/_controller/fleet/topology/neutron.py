@@ -12,7 +12,6 @@ from typing import Annotated, NamedTuple, TypedDict, cast
 
 from .....module_utils._host.facts.topology import Neutron, NeutronCopy, NeutronObjects, NeutronPort, NeutronRouter
 from ...network.prefixes import is_ipv4
-from ...topology.audit import Problem
 from ...topology.explain import names, security_groups
 from ...topology.explain.remedies import remedy
 from ...topology.index import GroupRule, VirtualTopology, group_by
@@ -56,9 +55,7 @@ class _Answer(NamedTuple):
 
 
 @fleet_fact("neutron_differences")
-def build_neutron_differences(
-    fleet: Fleet, virtual_topology: VirtualTopology | None, broken_promises: Sequence[Problem]
-) -> Built[Iterable[NeutronDifference] | None]:
+def build_neutron_differences(fleet: Fleet, virtual_topology: VirtualTopology | None) -> Built[Iterable[NeutronDifference] | None]:
     """One entry for each object in which Neutron and MidoNet differ, and for each list without one; null when Neutron was not asked."""
     answers = list(_answers(fleet))
     if not answers:
@@ -71,7 +68,7 @@ def build_neutron_differences(
         return None, about("unknown", reason, (), evidence)
     # The topology may come from another host, and this one's copy is from the same moment as Neutron's lists.
     topology = VirtualTopology({**fleet.topology, "neutron_copy": answer.copy})
-    return _Comparison(fleet, answer.neutron, topology).differences(broken_promises), about("known", "", (), evidence)
+    return _Comparison(fleet, answer.neutron, topology).differences(), about("known", "", (), evidence)
 
 
 def _answers(fleet: Fleet) -> Iterator[_Answer]:
@@ -112,11 +109,10 @@ class _Comparison:
         # Other users see neither bindings nor the objects of other projects.
         self._is_admin = any(port["host"] for port in neutron["ports"] or ())
 
-    def differences(self, known: Sequence[Problem]) -> list[NeutronDifference]:
-        """known: the problems that the topology has by MidoNet's own copy."""
+    def differences(self) -> list[NeutronDifference]:
         doubts = {kind: self._why_not_compared(kind) for kind in kinds.KINDS}
         drifts = {kind: self._drifts(kind) for kind, doubt in doubts.items() if not doubt}
-        harm = Harm(self._topology, list(chain.from_iterable(drifts.values())), known)
+        harm = Harm(self._topology, list(chain.from_iterable(drifts.values())))
         entries = []
         for kind, doubt in doubts.items():
             found = [] if doubt else [*self._drift_entries(drifts[kind], harm), *self._further_entries(kind, drifts[kind])]

@@ -34,15 +34,17 @@ class Drift(NamedTuple):
 
 
 class Harm:
-    """known: the problems that the topology has by MidoNet's own copy, for which no drift is to blame."""
+    """What the topology lacks even by MidoNet's own copy is not the drifts' doing."""
 
-    def __init__(self, topology: VirtualTopology, drifts: Sequence[Drift], known: Iterable[Problem]) -> None:
+    def __init__(self, topology: VirtualTopology, drifts: Sequence[Drift]) -> None:
         self._topology = topology
         self._faults: list[Problem] = []
         if drifts:
             wanted = VirtualTopology({**topology.facts, "neutron_copy": _without_drift(topology.neutron, drifts)})
-            texts = {problem.text for problem in known}
-            self._faults = [one for one in promises.differences(wanted) if one.kind in _FAULTS and one.vms and one.text not in texts]
+            self._faults = [problem for problem in promises.differences(wanted) if problem.kind in _FAULTS and problem.vms]
+        if self._faults:
+            known = {problem.text for problem in promises.differences(topology)}
+            self._faults = [fault for fault in self._faults if fault.text not in known]
 
     def vms_hurt_by(self, drift: Drift) -> list[str]:
         """UUIDs of their ports."""

@@ -60,19 +60,12 @@ def index_topology(fleet: Fleet) -> VirtualTopology | None:
     return None if fleet.topology["all_ports"] is None else VirtualTopology(fleet.topology)
 
 
-@intermediate("broken_promises")
-def find_broken_promises(virtual_topology: VirtualTopology | None) -> list[audit.Problem]:
-    return promises.problems(virtual_topology) if virtual_topology else []
-
-
 @fleet_fact("topology_problems")
-def build_topology_problems(
-    fleet: Fleet, virtual_topology: VirtualTopology | None, broken_promises: list[audit.Problem]
-) -> Built[Iterable[TopologyProblem] | None]:
+def build_topology_problems(fleet: Fleet, virtual_topology: VirtualTopology | None) -> Built[Iterable[TopologyProblem] | None]:
     """One entry for each problem, and one for each kind that has none; null when the API returned no ports."""
     if virtual_topology is None:
         return None, _about_missing_ports(fleet)
-    return _entries(fleet, virtual_topology, broken_promises), about(shared=_shared_evidence(fleet))
+    return _entries(fleet, virtual_topology), about(shared=_shared_evidence(fleet))
 
 
 @fleet_fact("topology_coverage")
@@ -124,7 +117,8 @@ def _about_missing_ports(fleet: Fleet) -> Entry:
     return about("unknown", fleet.topology_reason or "the REST API did not list ports", shared=_shared_evidence(fleet))
 
 
-def _entries(fleet: Fleet, topology: VirtualTopology, problems: list[audit.Problem]) -> list[TopologyProblem]:
+def _entries(fleet: Fleet, topology: VirtualTopology) -> list[TopologyProblem]:
+    problems = promises.problems(topology)
     entries = [_entry(topology, problem) for problem in problems]
     clear = set(audit.Kind) - {audit.Kind.NOT_SIMULATED} - {problem.kind for problem in problems}
     if not topology.neutron_ports and topology.was_read("/ports"):

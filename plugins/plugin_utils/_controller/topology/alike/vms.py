@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import string
 from collections import defaultdict
 from collections.abc import Hashable, Iterator
 from contextlib import suppress
@@ -91,7 +92,7 @@ class Population:
             for member in self._members[port["id"]]:
                 alike[self._signature(port, member)].append(member)
         groups = [self._group(members, str(self.topology.ports[members[0].port]["device"])) for members in alike.values()]
-        return sorted(groups, key=lambda group: (group.first.name, group.first.key))
+        return sorted(groups, key=lambda group: _by_name(group.first))
 
     @cached_property
     def balancers(self) -> list[Group]:
@@ -107,7 +108,7 @@ class Population:
         return self._group([Member(f"{router} {vip}", f"load balancer {vip}", "", "", vip, tuple(sorted(floating)))], router)
 
     def _group(self, members: list[Member], device: str) -> Group:
-        return Group(tuple(sorted(members, key=lambda member: (member.name, member.key))), device, self.realms.of[device])
+        return Group(tuple(sorted(members, key=_by_name)), device, self.realms.of[device])
 
     def describe(self, mentions: Mentions, value: str) -> Hashable:
         """The prefixes and groups among `mentions` that hold an address. Raises MalformedAddress."""
@@ -274,6 +275,11 @@ class Population:
         named = frozenset({member.port, member.mac} & self.everywhere.values)
         masks = frozenset(mask for mask in near.mac_masks if is_mac(mask, member.mac))
         return said, named, masks, frozenset(self._groups_with.get(member.port, ()))
+
+
+def _by_name(member: Member) -> tuple[str, int, str, str]:
+    """web2 comes before web10."""
+    return member.name.rstrip(string.digits), len(member.name), member.name, member.key
 
 
 def _filters(port: Port) -> list[str]:
