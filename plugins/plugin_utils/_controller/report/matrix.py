@@ -24,6 +24,8 @@ _COLUMNS = ("kind", "source", "source_vms", "destination", "destination_vms", *_
 _FORMULA_STARTS = ("=", "+", "-", "@", "\t", "\r")
 
 Entry = Mapping[str, Any]
+# By source and destination; the latter with the index of its floating IP.
+_Cells = dict[tuple[str, tuple[str, int | None]], Entry]
 
 
 class _Opening(NamedTuple):
@@ -119,19 +121,24 @@ def _realms(matrix: Entry) -> Iterator[_Realm]:
     groups: dict[str, list[Entry]] = defaultdict(list)
     for group in matrix["groups"]:
         groups[group["realm"]].append(group)
-    cells: dict[str, dict[tuple[str, tuple[str, int | None]], Entry]] = defaultdict(dict)
+    cells: dict[str, _Cells] = defaultdict(dict)
     for connection in matrix["connections"]:
         realm = realm_of[connection["source" if connection["kind"] == "outward" else "destination"]]
         cells[realm][connection["source"], (connection["destination"], connection["floating_ip"])] = connection
     by_id = {group["id"]: group for group in matrix["groups"]}
     strangers = {party["id"]: [by_id[group] for group in party["groups"]] for party in matrix["strangers"]}
     for realm in sorted(groups, key=natural):
-        sources = dict.fromkeys(source for source, _destination in cells[realm])
-        destinations = dict.fromkeys(destination for _source, destination in cells[realm])
-        labels.update((source, _strangers_label(strangers[source], realm)) for source in sources if source in strangers)
-        columns = [_label(labels, destination, index is not None) for destination, index in destinations]
-        rows = [(_label(labels, source), [cells[realm].get((source, destination)) for destination in destinations]) for source in sources]
-        yield _Realm(realm, groups[realm], columns, rows)
+        from_afar = {source for source, _destination in cells[realm]} & strangers.keys()
+        labels.update((source, _strangers_label(strangers[source], realm)) for source in from_afar)
+        yield _grid(realm, groups[realm], cells[realm], labels)
+
+
+def _grid(realm: str, groups: list[Entry], cells: _Cells, labels: Mapping[str, str]) -> _Realm:
+    sources = dict.fromkeys(source for source, _destination in cells)
+    destinations = dict.fromkeys(destination for _source, destination in cells)
+    columns = [_label(labels, destination, index is not None) for destination, index in destinations]
+    rows = [(_label(labels, source), [cells.get((source, destination)) for destination in destinations]) for source in sources]
+    return _Realm(realm, groups, columns, rows)
 
 
 def _label(labels: Mapping[str, str], end: str, is_floating: bool = False) -> str:

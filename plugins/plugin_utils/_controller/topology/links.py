@@ -42,6 +42,12 @@ def neighbours(topology: VirtualTopology, device: str) -> list[str]:
     return [str(peer["device"]) for peer in peers if peer]
 
 
+def shared_filters(topology: VirtualTopology, device: str) -> list[str]:
+    """The chains of a device, and of those of its ports that are no VM's: its links and uplinks."""
+    ports = [port for port in topology.known_ports(device) if port["peer"] or port["kind"] == "router"]
+    return [*topology.filters_of(device), *(chain for port in ports for chain in (port["in_filter"], port["out_filter"]) if chain)]
+
+
 def _nearest_first(topology: VirtualTopology, start: str) -> Iterator[str]:
     """`start`, and each device that links lead to from there. Raises NotSimulated."""
     seen = {start}

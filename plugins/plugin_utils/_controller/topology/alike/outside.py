@@ -9,6 +9,7 @@ from typing import Literal
 
 from ...network.endpoint import Endpoint, outside
 from ...network.prefixes import free_address, is_ipv4, is_within, network
+from ..links import shared_filters
 from .vms import Group, Population
 
 ANYWHERE = "0.0.0.0/0"
@@ -48,9 +49,7 @@ class Outside:
     def _named_by(self, device: str) -> set[str]:
         """NAT rules and forwarding routes are left out: they name the cloud's own addresses, or say only which way leads out."""
         topology = self._topology
-        ports = [port for port in topology.known_ports(device) if port["peer"] or port["kind"] == "router"]
-        filters = [*topology.filters_of(device), *(chain for port in ports for chain in (port["in_filter"], port["out_filter"]))]
-        rules = [rule for rule in topology.rules_reached(filters) if not rule["type"].endswith("nat")]
+        rules = [rule for rule in topology.rules_reached(shared_filters(topology, device)) if not rule["type"].endswith("nat")]
         stopping = [route for route in topology.known_routes(device) if route["type"] in ("blackhole", "reject")]
         return _canonical(prefix for named in (*rules, *stopping) for prefix in (named["source"], named["destination"]))
 

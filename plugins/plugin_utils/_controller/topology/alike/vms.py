@@ -18,7 +18,7 @@ from ...network.prefixes import MalformedAddress, is_ipv4
 from ..audit.cloud import Cloud
 from ..explain import names
 from ..index import NotSimulated, Port, VirtualTopology, group_by
-from ..links import floating_ips
+from ..links import floating_ips, shared_filters
 from ..simulation.conditions import is_mac
 from ..simulation.dhcp import settings_for
 from ..simulation.nat import is_static
@@ -83,6 +83,7 @@ class Population:
         self.everywhere = Mentions()
         self.mentions: dict[str, Mentions] = defaultdict(Mentions)  # by realm
         self._read_devices()
+        self._read_addresses()
         self._read_vms()
 
     @cached_property
@@ -170,21 +171,19 @@ class Population:
 
     def _read_devices(self) -> None:
         topology = self.topology
-        shared = group_by((port for port in topology.ports.values() if port["id"] not in self._members), lambda port: port["device"])
         for device in self.realms.of:
-            ports = [port for port in shared.get(device, ()) if port["peer"] or port["kind"] == "router"]
-            filters = [*topology.filters_of(device), *(chain for port in ports for chain in _filters(port))]
-            own = {port["address"] for port in ports if port["address"]}
+            own = {port["address"] for port in topology.known_ports(device) if port["address"]}
             for mentions in self._both(device):
-                for chain in topology.reachable_chains(filters):
+                for chain in topology.reachable_chains(shared_filters(topology, device)):
                     mentions.add_chain(chain, topology.known_rules(chain), own)
                 for route in topology.known_routes(device):
                     mentions.add_route(route)
-        for port in topology.neutron_ports.values():
-            for mentions in self._both(port["network"]):
-                mentions.add_prefixes(port["address_pairs"] or ())
+
+    def _read_addresses(self) -> None:
+        """Subnets, and the addresses that somebody else than their port answers for or sends to."""
         subnets = [(realm, prefix) for realm, prefixes in self.realms.networks.items() for prefix in prefixes]
-        for place, prefix in (*self._pool_members(), *subnets):
+        pairs = [(port["network"], pair) for port in self.topology.neutron_ports.values() for pair in port["address_pairs"] or ()]
+        for place, prefix in (*subnets, *pairs, *self._pool_members()):
             for mentions in self._both(place):
                 mentions.add_prefixes([prefix])
 

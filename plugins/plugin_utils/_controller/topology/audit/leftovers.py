@@ -4,14 +4,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from typing import Any
 
 from ...network.prefixes import is_ipv4
 from ..explain import names
 from ..explain.names import Named
 from ..explain.remedies import delete_rules, midonet_cli, remedy, rules_query
-from ..index import NeutronRouter, Port, Rule, group_by
+from ..index import FloatingAddress, NeutronRouter, Port, Rule, group_by
 from ..links import neighbours
 from ..simulation.nat import is_static
 from .cloud import Cloud, Kind, Problem
@@ -27,12 +27,16 @@ def translations(cloud: Cloud, wanted: NeutronRouter) -> Iterator[Problem]:
     for of_pair in by_pair.values():
         public, fixed = _translation(of_pair[0])
         floating = cloud.floating_ips.get(public)
-        is_wanted = floating is not None and (floating["fixed_address"], floating["router"] or router) == (fixed, router)
         is_neutrons = floating is not None or any(topology.chain_owner(rule["chain"])[0].startswith("OS_FLOAT_") for rule in of_pair)
-        # Then the rules are only out of date, which routers.floating_ip() reports.
-        lacks_its_own = floating is not None and floating["router"] == router and f"{public} {floating['fixed_address']}" not in by_pair
-        if is_ipv4(public) and is_ipv4(fixed) and is_neutrons and not is_wanted and not lacks_its_own:
+        if is_ipv4(public) and is_ipv4(fixed) and is_neutrons and not _is_accounted_for(floating, router, fixed, by_pair):
             yield _stale_translation(cloud, router, of_pair)
+
+
+def _is_accounted_for(floating: FloatingAddress | None, router: str, fixed: str, pairs: Collection[str]) -> bool:
+    """Neutron wants this translation, or wants another one in its place, whose lack routers.floating_ip() reports."""
+    if floating is None or not floating["fixed_address"] or floating["router"] not in (None, router):
+        return False
+    return floating["fixed_address"] == fixed or f"{floating['address']} {floating['fixed_address']}" not in pairs
 
 
 def _translation(rule: Rule) -> tuple[str, str]:

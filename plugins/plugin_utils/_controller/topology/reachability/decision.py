@@ -53,24 +53,31 @@ class Decider:
         """
         topology = self._topology
         plain = drops.explain(topology, ending, outcomes[-1].steps)
+        lost = self._lost_object(ending, plain, is_reply=len(outcomes) > 1)
+        if lost:
+            return lost
+        if drops.leads_nowhere(topology, ending):
+            return self.find_problem_on_path(outcomes) or plain
+        if ending.rule is not None and drops.is_default_deny(topology, ending.rule):
+            return self._explain_default_deny(ending, outcomes, goal) or plain
+        if ending.reason in _INDIRECT or (ending.rule is not None and drops.guards_snat(topology, ending.rule)):
+            explained = self.find_problem_on_path(outcomes) or self._no_floating_ip(outcomes, goal)
+            return explained or self._unrouted_public(outcomes[-1]) or plain
+        return plain
+
+    def _lost_object(self, ending: Ending, plain: Decision, is_reply: bool) -> Decision | None:
+        """The drops that show by themselves that MidoNet has lost something."""
+        topology = self._topology
         if ending.reason is DropReason.MISSING_CHAIN:
             subject, fix = lost_chain(topology, ending.detail, ending.device)
             return Decision(subject, f"{subject} has lost a chain: {plain.text}", fix, is_fault=True)
         if ending.reason is DropReason.MISSING_GROUP:
             subject, fix = lost_group(topology, ending.detail)
             return Decision(subject, f"MidoNet's list of the members of {subject} is gone: {plain.text}", fix, is_fault=True)
-        if drops.leads_nowhere(topology, ending):
-            return self.find_problem_on_path(outcomes) or plain
-        if ending.rule is not None and drops.is_default_deny(topology, ending.rule):
-            return self._explain_default_deny(ending, outcomes, goal) or plain
-        device = names.device(topology, ending.device)
-        if ending.reason is DropReason.FOR_ROUTER and device.kind == "load balancer" and len(outcomes) > 1:
-            text = f"{device} has lost the rule that translates the replies of its members back"
-            return Decision(device, text, "No safe command is known. Replace it with a new load balancer in Neutron.", is_fault=True)
-        if ending.reason in _INDIRECT or (ending.rule is not None and drops.guards_snat(topology, ending.rule)):
-            explained = self.find_problem_on_path(outcomes) or self._no_floating_ip(outcomes, goal)
-            return explained or self._unrouted_public(outcomes[-1]) or plain
-        return plain
+        if ending.reason is DropReason.FOR_ROUTER and plain.subject.kind == "load balancer" and is_reply:
+            text = f"{plain.subject} has lost the rule that translates the replies of its members back"
+            return Decision(plain.subject, text, "No safe command is known. Replace it with a new load balancer in Neutron.", is_fault=True)
+        return None
 
     def explain_misdelivery(self, outcomes: Sequence[Outcome], goal: Endpoint, what_happens: Decision) -> Decision:
         """Why a packet arrives elsewhere than at its goal, or with other addresses than expected.
