@@ -8,7 +8,7 @@ from collections.abc import Callable, Sequence
 from contextlib import suppress
 from typing import cast
 
-from .....module_utils._host.facts.topology import Neutron
+from .....module_utils._host.facts.topology import Neutron, NeutronPort
 from ...network.prefixes import contains, is_ipv4
 from ...topology.audit.groups import restore_rule
 from ...topology.audit.networks import after_subnet_update
@@ -38,6 +38,8 @@ class Fixes:
         self._vm_host = vm_host
         self._hosts = {fleet.member(host["id"]): host for host in listed.hosts(fleet)}
         self._copied = {copied["id"] for copied in (*(copy["networks"] or ()), *(copy["security_groups"] or ()))}
+        self._gateways = {router["id"]: router["gateway_port"] for router in copy["routers"] or ()}
+        self._missing_routers = {router["id"] for router in neutron["routers"] or () if copy["routers"]} - self._gateways.keys()
 
     def of(self, together: Sequence[Drift]) -> str:
         """For one object, or for rules of one group that the same side lacks."""
@@ -58,20 +60,30 @@ class Fixes:
         if kind is kinds.NETWORKS:
             return repair("Copy it and its subnets from Neutron. This does not cover its router.", _create_network(wanted["id"]))
         if kind is kinds.ROUTERS:
-            ports = [
-                port for port in self._neutron["ports"] or () if port["device"] == wanted["id"] and port["kind"] in (_GATEWAY, _INTERFACE)
-            ]
-            requests = [api_repairs.create(kind.resource, wanted["id"]), *(request for port in ports for request in self._attach(port))]
-            return repair("Once MidoNet has its networks, copy it and its ports from Neutron.", requests)
+            return repair("Once MidoNet has its networks, copy it and its ports from Neutron.", self._create_router(wanted["id"]))
+        if kind is kinds.FLOATING_IPS and wanted["router"] in self._missing_routers:
+            purpose = "Once MidoNet has the networks, copy it from Neutron, with its router, which MidoNet lacks too."
+            return repair(purpose, [*self._create_router(wanted["router"]), api_repairs.create(kind.resource, wanted["id"])])
         if wanted.get("protocol") in security_groups.REFUSED_PROTOCOLS:
             return _replace_refused_rule(cast(GroupRule, wanted))
         return repair("Copy it from Neutron.", [api_repairs.create(kind.resource, uuid) for uuid in ids])
 
+    def _create_router(self, router: str) -> list[Request]:
+        """MidoNet makes extra routes only when an update adds them, and only through ports that the router already has."""
+        interfaces, gateways = self._ports_of(router, _INTERFACE), self._ports_of(router, _GATEWAY)
+        requests = [api_repairs.create_bare_router(router)]
+        requests += [request for port in (*interfaces, *gateways) for request in self._attach(port)]
+        return requests if gateways else [*requests, api_repairs.update(api_repairs.ROUTERS, router)]
+
+    def _ports_of(self, router: str, kind: str) -> list[NeutronPort]:
+        return [port for port in self._neutron["ports"] or () if (port["device"], port["kind"]) == (router, kind)]
+
     def _attach(self, port: NeutronObject) -> list[Request]:
-        """Give a router its gateway or an interface."""
+        """Give a router its gateway or an interface. MidoNet does not replace a gateway, so an update removes the old one first."""
         creation = api_repairs.create(api_repairs.PORTS, port["id"])
         if port["kind"] == _GATEWAY:
-            return [creation, api_repairs.set_gateway(port["device"], port["id"])]
+            removal = [api_repairs.update(api_repairs.ROUTERS, port["device"])] if self._gateways.get(port["device"]) else []
+            return [creation, *removal, api_repairs.set_gateway(port["device"], port["id"])]
         return [creation, api_repairs.add_interface(port["device"], port["id"], self._subnet_of(port))]
 
     def _subnet_of(self, port: NeutronObject) -> str:

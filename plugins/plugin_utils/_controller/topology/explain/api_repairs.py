@@ -85,6 +85,11 @@ def recreate_port(port: str, floating_ips: Iterable[str]) -> list[Request]:
     return [*deletions, *recreate(PORTS, port), *creations]
 
 
+def create_bare_router(router: str) -> Request:
+    """Without its extra routes. Of two equal keys in a body, MidoNet takes the last."""
+    return create(ROUTERS, router)._replace(body=_json(routes=[]))
+
+
 def recreate_gateway(router: str, port: str) -> list[Request]:
     return [*recreate(PORTS, port), update(ROUTERS, router), set_gateway(router, port)]
 
