@@ -8,10 +8,10 @@ from collections.abc import Collection, Iterator, Mapping
 from typing import Any
 
 from ...network.prefixes import is_ipv4
-from ..explain import names
+from ..explain import api_repairs, names
 from ..explain.names import Named
 from ..explain.remedies import delete_rules, midonet_cli, remedy, rules_query
-from ..index import FloatingAddress, NeutronRouter, Port, Rule, group_by
+from ..index import FloatingAddress, NeutronRouter, Port, Rule, VirtualTopology, group_by
 from ..links import neighbours
 from ..simulation.nat import is_static
 from .cloud import Cloud, Kind, Problem
@@ -59,10 +59,27 @@ def _stale_translation(cloud: Cloud, router: str, rules: list[Rule]) -> Problem:
     holder = f"{fixed} of {names.port(topology, holders[0])}" if holders else fixed
     text = f"{names.device(topology, router)} still translates {subject} to {holder}, which Neutron does not associate with it"
     fix = delete_rules(rules, "Delete the rules that are left over")
+    if floating is None or floating["router"] != router:
+        fix += _delete_arp_entries(topology, _macs_of(topology, router), public)
     # Where it has moved to, it may be translated by the old rule first.
     vms = cloud.among([*holders, floating["port"] if floating and floating["router"] == router else None])
     kind = Kind.NOT_MADE if vms else Kind.DRIFT
     return Problem(kind, subject, text, fix, vms, "", [public], rules_query(rules[0]["chain"]), [rule["id"] for rule in rules])
+
+
+def _macs_of(topology: VirtualTopology, router: str) -> set[str | None]:
+    return {port["mac"] for port in topology.known_ports(router)}
+
+
+def _delete_arp_entries(topology: VirtualTopology, macs: Collection[str | None], address: str = "") -> str:
+    """The end of a fix; empty without such entries. midonet-cli leaves them behind, and has no command for them."""
+    entries = [entry for entry in topology.facts["table_entries"] or () if entry["address"] and entry["mac"] in macs]
+    requests = [
+        api_repairs.delete_arp_entry(entry["bridge"], entry["address"], entry["mac"])
+        for entry in entries
+        if address in ("", entry["address"])
+    ]
+    return api_repairs.repair(" Then delete its ARP entries, or its addresses will not work when reused.", requests) if requests else ""
 
 
 def routers(cloud: Cloud, router: str) -> Iterator[Problem]:
@@ -74,6 +91,7 @@ def routers(cloud: Cloud, router: str) -> Iterator[Problem]:
         addresses = names.listing(port["address"] for port in topology.known_ports(router) if port["address"]) or "no address"
         text = f"{subject} was made by Neutron, which no longer has it; MidoNet keeps it with {addresses}"
         fix = remedy("If no VM uses it, delete it: `{}` on an API host.", midonet_cli(("router", router, "delete")))
+        fix += _delete_arp_entries(topology, _macs_of(topology, router))
         yield Problem(Kind.DRIFT, subject, text, fix, [], nodes=[router])
 
 
@@ -85,7 +103,14 @@ def ports(cloud: Cloud, port: Port) -> Iterator[Problem]:
         subject = names.port(topology, port["id"])
         text = f"{subject} on {names.device(topology, str(port['device']))} was made by Neutron, which no longer has it"
         fix = remedy("If no VM uses it, delete it: `{}` on an API host.", midonet_cli(("port", port["id"], "delete")))
+        fix += _delete_arp_entries(topology, _stored_macs(topology, port))
         yield Problem(Kind.DRIFT, subject, text, fix, cloud.among([port["id"]]), nodes=[port["id"]])
+
+
+def _stored_macs(topology: VirtualTopology, port: Port) -> set[str | None]:
+    """The MAC addresses that lead to the port, unless one of Neutron's ports has them."""
+    macs = {entry["mac"] for entry in topology.facts["table_entries"] or () if entry["port"] == port["id"]}
+    return macs - {known["mac"] for known in topology.neutron_ports.values()}
 
 
 def enabled(cloud: Cloud, wanted: Mapping[str, Any]) -> Iterator[Problem]:

@@ -231,7 +231,7 @@ def _wrong_entries(cloud: Cloud, port: Port, mac: str, address: str) -> Iterator
     if listed_mac not in (None, mac) and not _is_shared(cloud, bridge, address):
         text = f"the ARP table of {names.device(topology, bridge)} has {listed_mac} for {address}, but {subject} has {mac}"
         purpose = f"Look for a VM that uses {address} too. If there is none, delete the entry."
-        fix = repair(purpose, [Request("DELETE", f"bridges/{bridge}/arp_table/{address}_{str(listed_mac).replace(':', '-')}")])
+        fix = repair(purpose, [api_repairs.delete_arp_entry(bridge, address, listed_mac)])
         yield Problem(Kind.NOT_MADE, subject, text, fix, [port["id"]], bridge, [address])
     listed_port = topology.port_of_mac(bridge, mac)
     if listed_port not in (None, port["id"]):

@@ -108,6 +108,10 @@ def add_interface(router: str, port: str, subnet: str) -> Request:
     return Request("PUT", f"neutron/routers/{router}/add_router_interface", "neutron.RouterInterface-v1", body=body)
 
 
+def delete_arp_entry(bridge: object, address: object, mac: object) -> Request:
+    return Request("DELETE", f"bridges/{bridge}/arp_table/{address}_{str(mac).replace(':', '-')}")
+
+
 def create_chain(chain: str, name: str) -> Request:
     """midonet-cli cannot choose the ID, by which other chains jump to it."""
     return Request("POST", "chains", "Chain-v1", body=_json(id=chain, name=name))
