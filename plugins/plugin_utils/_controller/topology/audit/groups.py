@@ -55,8 +55,12 @@ def lost_group(topology: VirtualTopology, group: str) -> tuple[Named, str]:
     if topology.chain_for("OS_SG_INGRESS", group):
         fix = "Do not restart any agent yet. Restore the group from a backup of ZooKeeper, or delete the rules that name it."
         return names.group(topology, group), fix
-    naming = [rule for rule in topology.facts["rules"] or () if group in named_groups(rule)]
-    return Named("group", group, group), delete_rules(naming, "Do not restart any agent yet. Delete the rules that name it")
+    subject, purpose = Named("group", group, group), "Do not restart any agent yet. Delete the rules that name it"
+    # Neutron deletes them with the group, without telling MidoNet. midonet-cli would leave them in the copy.
+    copied = [rule["id"] for rule in topology.neutron["security_group_rules"] or () if rule["remote_group"] == group]
+    if copied:
+        return subject, api_repairs.repair(f"{purpose}.", [api_repairs.delete(SECURITY_GROUP_RULES, rule) for rule in copied])
+    return subject, delete_rules([rule for rule in topology.facts["rules"] or () if group in named_groups(rule)], purpose)
 
 
 def _filtered_by(cloud: Cloud, chains: set[str | None]) -> list[str]:
