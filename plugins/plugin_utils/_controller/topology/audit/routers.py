@@ -186,7 +186,9 @@ def _remove_snat(topology: VirtualTopology, router: str, port: Port) -> str:
     rules = _rules(topology, topology.filters_of(router))
     own = [rule for rule in rules if rule["targets"] == [port["address"]] or rule["destination"] == f"{port['address']}/32"]
     guards = [rule for rule in rules if drops.guards_snat(topology, rule) and rule not in own]
-    return delete_rules([*guards, *own], "Delete the rules of its SNAT, which interrupts the connections that use it")
+    fix = delete_rules([*guards, *own], "Delete the rules of its SNAT, which interrupts the connections that use it")
+    # Two rules of OS_SKIP_SNAT stay, because they look like those of a floating IP. MidoNet 5.6 refuses to create them again.
+    return f"{fix} Neutron may then fail to enable SNAT on this router again."
 
 
 def _add_rule(topology: VirtualTopology, chain: str, *fields: str) -> tuple[object, ...]:
