@@ -25,13 +25,14 @@ _TCP = 6
 
 
 @cache
-def _listings() -> dict[str, Any]:
-    return json.loads(lzma.decompress((FOLDER / "listings.json.xz").read_bytes()))
+def _listings(recording: str) -> dict[str, Any]:
+    return json.loads(lzma.decompress((FOLDER / f"{recording}.json.xz").read_bytes()))
 
 
-def cloud(fault: str) -> Cloud:
+def cloud(fault: str, recording: str = "listings") -> Cloud:
     """The listings while the fault lasted."""
-    sides = ({**_listings()["healthy"][side], **_listings()[fault][side]} for side in Cloud._fields)
+    listings = _listings(recording)
+    sides = ({**listings["healthy"][side], **listings[fault][side]} for side in Cloud._fields)
     return Cloud(*({path: body for path, body in side.items() if body is not None} for side in sides))
 
 

@@ -17,13 +17,15 @@ TRIALS = json.loads((real_fixes.FOLDER / "trials.json").read_text())
 BEHAVIOUR = Path(__file__).resolve().parents[4] / "docs/behaviour.md"
 
 
-def test_the_healthy_cloud_gets_no_advice(tmp_path):
-    assert real_fixes.advice(real_fixes.cloud("healthy"), None, tmp_path) == []
+@pytest.mark.parametrize("recording", ["listings", "drifts"])
+def test_the_healthy_cloud_gets_no_advice(recording, tmp_path):
+    assert real_fixes.advice(real_fixes.cloud("healthy", recording), None, tmp_path) == []
 
 
 @pytest.mark.parametrize("fault", TRIALS)
 def test_the_fix_is_the_one_that_was_run(fault, tmp_path):
-    [(_finding, fix), *_others] = real_fixes.advice(real_fixes.cloud(fault), TRIALS[fault]["question"], tmp_path)
+    cloud = real_fixes.cloud(fault, TRIALS[fault].get("recording", "listings"))
+    [(_finding, fix), *_others] = real_fixes.advice(cloud, TRIALS[fault]["question"], tmp_path)
     commands = real_fixes.commands(fix)
     assert commands == TRIALS[fault]["commands"]
     is_destructive = any(word in command for command in commands for word in (" delete ", " unset ", "send DELETE"))
