@@ -42,9 +42,9 @@ FIELD = re.compile(
 )
 IDLE_IN_RULE = re.compile(br"(?m)^(?:(?:chain_)?id \{\n  msb: \d+\n  lsb: \d+\n\}| *\w+: false)\n")
 REPEATED = frozenset(
-    """addresses allowed_address_pairs dns_server_address extra_dhcp_opts fixed_ips host_routes hosts in_port_ids insertion_ids interfaces
-    ip_addr_ports nat_targets opt121_routes out_port_ids port_ids port_subnet route_ids routes rule_ids security_group_rules
-    security_groups""".split()
+    """addresses allowed_address_pairs dns_nameservers dns_server_address extra_dhcp_opts fixed_ips host_routes hosts in_port_ids
+    insertion_ids interfaces ip_addr_ports nat_targets opt121_routes out_port_ids port_ids port_subnet route_ids routes rule_ids
+    security_group_rules security_groups""".split()
 )
 # Of these only the existence is printed. The same goes for unknown fields of a rule, because they may decide what it matches.
 SECRETS = ("password",)

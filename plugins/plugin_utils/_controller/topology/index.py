@@ -183,7 +183,7 @@ class VirtualTopology:
     @cached_property
     def uplinks(self) -> dict[str, list[Port]]:
         """By router."""
-        return group_by(filter(is_uplink, self.ports.values()), lambda port: port["device"])
+        return group_by((port for port in self.ports.values() if is_uplink(port) and port["device"]), lambda port: port["device"])
 
     def known_rules(self, chain: str) -> list[Rule]:
         """Like rules(), as far as they were read."""

@@ -66,7 +66,9 @@ def has_static_uplinks(topology: VirtualTopology, router: str) -> bool:
     uplinks = topology.uplinks.get(router, [])
     peers = topology.facts["bgp_peers"]
     owners = {router, *(uplink["id"] for uplink in uplinks)}
-    may_learn = peers is None or topology.routers[router]["asn"] or any((peer["router"] or peer["port"]) in owners for peer in peers)
+    if peers is None or router not in topology.routers:
+        return False
+    may_learn = topology.routers[router]["asn"] or any((peer["router"] or peer["port"]) in owners for peer in peers)
     return bool(uplinks) and not may_learn and all(is_active(uplink) and uplink["admin_up"] is not False for uplink in uplinks)
 
 

@@ -252,11 +252,12 @@ def test_twice_the_tenants_take_twice_the_walks():
 
 
 def test_pairs_beyond_the_limit_are_counted_and_never_taken_for_blocked(monkeypatch):
+    whole = unchanged_matrix()
     monkeypatch.setattr(matrix_module, "_WALKS_FOR_ANY_CLOUD", 0)
     monkeypatch.setattr(matrix_module, "_WALKS_FOR_EACH_GROUP", 0)
     limited = access.Matrix(unchanged())
     assert access.describe(limited)["not_simulated"]["left_out"] > 0
-    assert {change.kind for change in access.changes(unchanged_matrix(), limited).changes} == {"unknown"}
+    assert {change.kind for change in access.changes(whole, limited).changes} == {"unknown"}
 
 
 def test_a_network_outside_that_a_rule_names_is_a_source_of_its_own():

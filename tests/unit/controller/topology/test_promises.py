@@ -20,6 +20,11 @@ EDGE_IN = f"OS_PRE_ROUTING_{uuid('router:edge')}"
 DB_INGRESS = f"OS_SG_{uuid('sg:db')}_INGRESS"
 DB1_INGRESS = f"OS_PORT_{uuid('port:db1')}_OUTBOUND"
 EVERY_VM = ["app1", "app2", "db1", "pub1", "tool1", "vpn1", "web1", "web2"]
+DB_INTERFACE = next(
+    port["id"]
+    for port in recorded_cloud.listings()["/neutron/ports"]
+    if (port["device_owner"], port["network_id"]) == ("network:router_interface", uuid("net:alpha-db"))
+)
 POSTGRES = "a43b3343-db98-4e99-ab2b-09df544dfe7d"
 
 
@@ -145,8 +150,17 @@ def new_rule(group: str, port: int) -> dict[str, Any]:
         (change_in_neutron("routers", uuid("router:r-beta"), status="ERROR"), "warn", "router r-beta is in state ERROR"),
         (change_in_neutron("ports", uuid("port:web2"), allowed_address_pairs=[]), "fail", "no allowed address pairs in Neutron"),
         (change_in_neutron("ports", uuid("port:db1"), port_security_enabled=False, security_groups=[]), "fail", "(VMs: db1)"),
+        ({"neutron": [{"path": "ports", "where": {"id": DB_INTERFACE}, "remove": True}]}, "fail", "but not in Neutron (VMs: db1)"),
     ],
-    ids=["two rules", "a rule that another covers", "router disabled", "router in error", "pair removed", "port security off"],
+    ids=[
+        "two rules",
+        "a rule that another covers",
+        "router disabled",
+        "router in error",
+        "pair removed",
+        "port security off",
+        "interface removed",
+    ],
 )
 def test_a_difference_from_neutron_is_a_fault_only_if_a_vm_is_hurt(case, status, words, tmp_path):
     findings = pipeline.evaluate(cloud_cases.write_record(case, tmp_path), "topology")

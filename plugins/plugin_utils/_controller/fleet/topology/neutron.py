@@ -112,7 +112,7 @@ class _Comparison:
     def differences(self) -> list[NeutronDifference]:
         doubts = {kind: self._why_not_compared(kind) for kind in kinds.KINDS}
         drifts = {kind: self._drifts(kind) for kind, doubt in doubts.items() if not doubt}
-        harm = Harm(self._topology, list(chain.from_iterable(drifts.values())))
+        harm = Harm(self._topology, self._neutron, list(chain.from_iterable(drifts.values())))
         entries = []
         for kind, doubt in doubts.items():
             found = [] if doubt else [*self._drift_entries(drifts[kind], harm), *self._further_entries(kind, drifts[kind])]

@@ -5,19 +5,20 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from contextlib import suppress
+from functools import cached_property
 from typing import Any, NamedTuple, cast
 
-from .....module_utils._host.facts.topology import NeutronCopy
+from .....module_utils._host.facts.topology import NeutronCopy, NeutronObjects
 from ...network.prefixes import is_ipv4
 from ...topology import promises
 from ...topology.audit import Kind, Problem
 from ...topology.audit.cloud import Cloud
-from ...topology.index import NotSimulated, VirtualTopology
+from ...topology.index import VirtualTopology
 from . import neutron_kinds as kinds
 from .neutron_kinds import NeutronObject
 
 _FAULTS = (Kind.NOT_MADE, Kind.TOO_OPEN, Kind.BROKEN)
+_INTERFACE = "network:router_interface"
 _SHARED_BY_PORTS = ("subnet", "security group", "port")
 
 
@@ -36,8 +37,9 @@ class Drift(NamedTuple):
 class Harm:
     """What the topology lacks even by MidoNet's own copy is not the drifts' doing."""
 
-    def __init__(self, topology: VirtualTopology, drifts: Sequence[Drift]) -> None:
+    def __init__(self, topology: VirtualTopology, neutron: NeutronObjects, drifts: Sequence[Drift]) -> None:
         self._topology = topology
+        self._ports = [*(neutron["ports"] or ()), *topology.neutron_ports.values()]
         self._faults: list[Problem] = []
         if drifts:
             wanted = VirtualTopology({**topology.facts, "neutron_copy": _without_drift(topology.neutron, drifts)})
@@ -55,17 +57,31 @@ class Harm:
         named = [fault for fault in self._faults if not ids.isdisjoint((fault.subject.id, fault.suspect, *fault.nodes))]
         # A port's change shows in its subnet or its groups too.
         shared = [fault for fault in self._faults if drifted["id"] in fault.vms and fault.subject.kind in _SHARED_BY_PORTS]
-        return [*(vm for fault in (*named, *shared) for vm in fault.vms), *self._diverted_by(drift)]
+        return [*(vm for fault in (*named, *shared) for vm in fault.vms), *self._routed_differently(drift)]
 
-    def _diverted_by(self, drift: Drift) -> list[str]:
-        """The VMs behind a router that keeps a route which Neutron has withdrawn. Only the copy shows that the route was Neutron's."""
+    def _routed_differently(self, drift: Drift) -> list[str]:
+        """The VMs of a router, an interface or a route that only one side has. What was made of the copy cannot show whose these are."""
         kind, in_neutron, in_midonet = drift
-        if kind is not kinds.ROUTERS or in_neutron is None or in_midonet is None or in_neutron["routes"] is None:
-            return []
-        withdrawn = [route for route in in_midonet["routes"] if route not in in_neutron["routes"] and is_ipv4(route["destination"])]
-        with suppress(NotSimulated):
-            return Cloud(self._topology).behind(in_midonet["id"]) if withdrawn else []
-        return []
+        if in_neutron and in_midonet:
+            has_withdrawn_route = kind is kinds.ROUTERS and _has_withdrawn_route(in_neutron, in_midonet)
+            return self._on_networks_of(in_midonet["id"]) if has_withdrawn_route else []
+        if kind is kinds.ROUTERS:
+            return self._on_networks_of(drift.either["id"])
+        return self._cloud.on(drift.either["network"]) if drift.either.get("kind") == _INTERFACE else []
+
+    def _on_networks_of(self, router: str) -> list[str]:
+        interfaces = [port for port in self._ports if (port["device"], port["kind"]) == (router, _INTERFACE)]
+        return [vm for port in interfaces for vm in self._cloud.on(port["network"])]
+
+    @cached_property
+    def _cloud(self) -> Cloud:
+        return Cloud(self._topology)
+
+
+def _has_withdrawn_route(in_neutron: NeutronObject, in_midonet: NeutronObject) -> bool:
+    if in_neutron["routes"] is None:
+        return False
+    return any(route not in in_neutron["routes"] and is_ipv4(route["destination"]) for route in in_midonet["routes"])
 
 
 def _without_drift(copy: NeutronCopy, drifts: Iterable[Drift]) -> NeutronCopy:

@@ -98,12 +98,15 @@ class Cloud:
     def _inner_devices(self, device: str) -> list[str]:
         """The linked devices that lie further from the outside."""
         inner = []
+        # Not by its port: while Neutron replaces a gateway, MidoNet may still have the old one.
+        gateway = self.topology.neutron_ports.get(self.gateway_ports.get(device) or "")
         for port in self.topology.ports_of(device):
             peer = self.topology.peer(port)
             if peer is None:
                 continue
             is_their_gateway = port["id"] == self.gateway_ports.get(str(peer["device"]))
             is_own_network = peer["kind"] == "bridge" and peer["id"] != self.gateway_ports.get(device)
+            is_own_network = is_own_network and not (gateway and gateway["network"] == peer["device"])
             if is_their_gateway or is_own_network:
                 inner.append(str(peer["device"]))
         return inner

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from typing import Literal
 
 from ..explain import api_repairs, drops, names, security_groups
@@ -47,7 +47,7 @@ def missing_groups(cloud: Cloud, rules: Sequence[Rule]) -> Iterator[Problem]:
         subject, fix = lost_group(topology, group)
         listed = names.listing(sorted({str(names.chain(topology, chain)) for chain in chains}))
         text = f"MidoNet's list of the members of {subject} is gone, so an agent cannot load the rules of {listed} that name it"
-        yield Problem(Kind.MISSING_CHAIN, subject, text, fix, _filtered_by(cloud, chains), cli_query=rules_query(min(map(str, chains))))
+        yield Problem(Kind.MISSING_CHAIN, subject, text, fix, _depending_on(cloud, group), cli_query=rules_query(min(map(str, chains))))
 
 
 def lost_group(topology: VirtualTopology, group: str) -> tuple[Named, str]:
@@ -63,16 +63,13 @@ def lost_group(topology: VirtualTopology, group: str) -> tuple[Named, str]:
     return subject, delete_rules([rule for rule in topology.facts["rules"] or () if group in named_groups(rule)], purpose)
 
 
-def _filtered_by(cloud: Cloud, chains: set[str | None]) -> list[str]:
-    """The running VMs whose own filters reach one of the chains, or those of a device on their way out. Raises NotSimulated."""
+def _depending_on(cloud: Cloud, group: str) -> list[str]:
+    """The VMs of each device that an agent cannot load without the group; those whose own filters name it first. Raises NotSimulated."""
     topology = cloud.topology
-
-    def reach_one(filters: Iterable[str | None]) -> bool:
-        return not chains.isdisjoint(topology.reachable_chains(filter(None, filters)))
-
-    vms = [port["id"] for port in cloud.running if reach_one((port["in_filter"], port["out_filter"]))]
-    devices = [device for device in (*topology.bridges, *topology.routers) if reach_one(topology.filters_of(device))]
-    return vms + [vm for device in devices for vm in cloud.behind(device)]
+    filters = {port["id"]: (port["in_filter"], port["out_filter"]) for port in cloud.running}
+    naming = [vm for vm, own in filters.items() if any(group in named_groups(rule) for rule in topology.rules_reached(own))]
+    devices = [device for device in (*topology.bridges, *topology.routers) if group in topology.missing_groups(device)]
+    return list(dict.fromkeys([*naming, *(vm for device in devices for vm in cloud.behind(device))]))
 
 
 def _jumps_query(topology: VirtualTopology, missing: str) -> Sequence[str]:
