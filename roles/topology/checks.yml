@@ -146,7 +146,7 @@ checks:
         text: "{problem} (VMs: {vms}){changed:aside}"
       - "{problem}{changed:aside}"
     remedy: "{fix:remedy}"
-    volatile: [changed]
+    volatile: [changed, kind]
     proof: {run: 'midonet-cli -e {cli_query}', output: topology.rules, line: jumpChainId}
 
   - id: topology.translation
@@ -163,7 +163,7 @@ checks:
     info_when: problem != ''
     message: *with_vms
     remedy: "{fix:remedy}"
-    volatile: [changed]
+    volatile: [changed, kind]
     proof: {run: 'midonet-cli -e {cli_query}', output: topology.neutron_copy, line: '{key}'}
     explains:
       - checks: [agent.log.errors]
@@ -184,7 +184,7 @@ checks:
     info_when: problem != ''
     message: *with_vms
     remedy: "{fix:remedy}"
-    volatile: [changed]
+    volatile: [changed, kind]
     proof: {run: 'midonet-cli -e {cli_query}', output: topology.rules, line: '{key}'}
 
   - id: topology.disabled
@@ -199,7 +199,7 @@ checks:
     warns_when: problem != '' and len(vm_ports) > 0
     message: *with_vms
     remedy: "{fix:remedy}"
-    volatile: [changed]
+    volatile: [changed, kind]
     proof: {output: topology.rest, line: '{key}'}
 
   - id: topology.dead_ends
@@ -213,7 +213,7 @@ checks:
     info_when: problem != '' and len(vm_ports) > 0
     message: *with_vms
     remedy: "{fix:remedy}"
-    volatile: [changed]
+    volatile: [changed, kind]
     proof: {output: topology.rules, line: '{key}'}
 
   - id: topology.coverage
