@@ -25,6 +25,7 @@ def network(text: str) -> ipaddress.IPv4Network | ipaddress.IPv6Network:
     return parsed
 
 
+@lru_cache(maxsize=65536)
 def contains(prefix: str, address: str) -> bool:
     """Whether an address is in a network of its own IP version. Raises MalformedAddress."""
     return network(address).network_address in network(prefix)

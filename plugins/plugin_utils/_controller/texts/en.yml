@@ -889,7 +889,9 @@ matrix:
   open: Open to the outside
   closed: Nothing that was simulated is open to the outside.
   inside: Behind each router
-  legend: Each cell has the services that pass from its row to its column. An empty cell means that nothing does. What VMs behind other routers send to the outside is listed with their own router.
+  legend: >-
+    Each cell has the services that pass from its row to its column. An empty cell means that nothing does.
+    What VMs behind other routers send to the outside is listed with their own router.
   members: Members of these groups
   anywhere: the outside
   outside: "{network} outside"

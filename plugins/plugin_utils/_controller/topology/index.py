@@ -8,7 +8,7 @@ import re
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping
 from functools import cached_property
-from typing import Any, TypeVar
+from typing import TypeVar
 
 from ....module_utils._host.facts._nsdb.listings import Change
 from ....module_utils._host.facts.topology import Balancers, Lease, NeutronCopy, NeutronPort, NeutronRouter, Port, Router, Topology
@@ -124,7 +124,7 @@ class VirtualTopology:
         self._routes = group_by(facts["routes"], lambda route: route["router"])
         self._subnets = group_by(facts["subnets"], lambda subnet: subnet["bridge"])
         self._missing_chains: dict[str, list[str]] = {}
-        self.fields_of_rules: dict[int, tuple[Rule, dict[str, Any]]] = {}  # the simulation's cache
+        self.conditions: dict[int, tuple[Rule, object]] = {}  # the simulation's cache
         self._missing_groups: dict[str, list[str]] = {}
 
     @cached_property
@@ -136,7 +136,7 @@ class VirtualTopology:
         return path in self._complete
 
     def has_rules_of(self, chain: str | None) -> bool:
-        return self.was_read(f"/chains/{chain}/rules")
+        return f"/chains/{chain}/rules" in self._complete
 
     def _require(self, path: str, what: str) -> None:
         if not self.was_read(path):
@@ -203,7 +203,8 @@ class VirtualTopology:
 
     def rules(self, chain: str) -> list[Rule]:
         """In the order in which they run. Raises NotSimulated."""
-        self._require(f"/chains/{chain}/rules", f"chain {self.chain_names.get(chain, chain)}")
+        if not self.has_rules_of(chain):
+            self._require(f"/chains/{chain}/rules", f"chain {self.chain_names.get(chain, chain)}")
         return self._rules.get(chain, [])
 
     def routes(self, router: str) -> list[Route]:
@@ -364,8 +365,10 @@ class VirtualTopology:
 
     def is_missing(self, chain: str) -> bool:
         """Whether a chain is known not to exist. One that was made after the list was read is not."""
+        if chain in self.chain_names:
+            return False
         may_be_new = self.has_rules_of(chain) or chain in self.changing
-        return self.was_read("/chains") and chain not in self.chain_names and not may_be_new
+        return self.was_read("/chains") and not may_be_new
 
     def is_missing_group(self, group: str) -> bool:
         """Whether an address group or port group is known not to exist."""

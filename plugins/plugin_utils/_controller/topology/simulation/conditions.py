@@ -8,7 +8,7 @@ The ports of ICMP are its type and code (case chains-by-hand/5), and the protoco
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
-from typing import Any, cast
+from typing import Any, NamedTuple, cast
 
 from ...network.packet import mac_number
 from ...network.prefixes import contains
@@ -25,20 +25,29 @@ _FRAGMENTS = {
 }
 
 
+class _Condition(NamedTuple):
+    """tests: for each field that is set, its test, its value, and whether it is inverted."""
+
+    fragments: tuple[str | None, ...]
+    tests: list[tuple[Callable[[Any, Walk], bool], Any, bool]]
+
+
 def matches(rule: Rule, walk: Walk) -> bool:
     """A rule matches if its fragment policy admits the packet, and all fields that are set match. Inversions do not affect the policy,
     and the inversion of an empty field means nothing (Condition.matches; case chains-by-hand/4).
 
     Raises NotSimulated if the answer depends on a field that is not modelled or a group that was not read, and MalformedAddress.
     """
-    fields = _remembered_fields(rule, walk.topology)
-    if walk.packet.fragment not in _admitted_fragments(rule, has_fields=bool(fields)):
+    fragments, tests = _condition(rule, walk.topology)
+    if walk.packet.fragment not in fragments:
         return False
-    inverted = rule["inverted"]
-    all_match = all(_TESTS[name](value, walk) != (name in inverted) for name, value in fields.items())
-    if all_match and rule["other"]:
+    is_inverted = "all" in rule["inverted"]
+    for test, value, must_fail in tests:
+        if test(value, walk) == must_fail:
+            return is_inverted
+    if rule["other"]:
         raise NotSimulated(f"rule {rule['id']} uses {', '.join(rule['other'])}, which is not modelled")
-    return all_match != ("all" in inverted)
+    return not is_inverted
 
 
 def set_fields(rule: Rule) -> dict[str, Any]:
@@ -47,11 +56,13 @@ def set_fields(rule: Rule) -> dict[str, Any]:
     return {name: values[name] for name in _TESTS if values[name] is not None and _is_set(values[name])}
 
 
-def _remembered_fields(rule: Rule, topology: VirtualTopology) -> dict[str, Any]:
-    """Finding them is a third of a simulation. The rule is kept too, so that its id() stays its own."""
-    if id(rule) not in topology.fields_of_rules:
-        topology.fields_of_rules[id(rule)] = rule, set_fields(rule)
-    return topology.fields_of_rules[id(rule)][1]
+def _condition(rule: Rule, topology: VirtualTopology) -> _Condition:
+    """It is kept, because to work it out is a third of a simulation. So is the rule, so that its id() stays its own."""
+    if id(rule) not in topology.conditions:
+        fields = set_fields(rule)
+        tests = [(_TESTS[name], value, name in rule["inverted"]) for name, value in fields.items()]
+        topology.conditions[id(rule)] = rule, _Condition(_admitted_fragments(rule, has_fields=bool(fields)), tests)
+    return cast(_Condition, topology.conditions[id(rule)][1])
 
 
 def _is_set(value: object) -> bool:

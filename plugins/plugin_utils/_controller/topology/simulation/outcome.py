@@ -22,8 +22,7 @@ class StepKind(Enum):
     BALANCE = "balance"  # a load balancer picked a member, or undid that for a reply
 
 
-@dataclass(frozen=True)
-class Step:
+class Step(NamedTuple):
     """One decision on a packet's path.
 
     device  UUID of the bridge or router
