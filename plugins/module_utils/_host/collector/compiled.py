@@ -8,249 +8,193 @@ from typing import Any, Dict, List
 
 # What reading an answer needs of each command; its place is its number in the answer.
 COMMANDS: List[Dict[str, Any]] = [
-    {"id": "agent.processes", "timeout_s": 5, "cap_bytes": 524288, "redact": "processes", "scrub": ("process_arguments",), "arguments": ()},
-    {"id": "agent.packages", "timeout_s": 5, "cap_bytes": 16384, "redact": "table", "scrub": ()},
-    {
-        "id": "agent.config",
-        "timeout_s": 5,
-        "cap_bytes": 65536,
-        "redact": "config",
-        "scrub": ("ini_secrets", "process_arguments"),
-        "settings": (
-            "zookeeper_hosts",
-            "root_key",
-            "midolman_root_key",
-            "servers",
-            "max_flow_count",
-            "vxlan_*_udp_port",
-            "dhcp_mtu",
-            "MIDO_ZOOKEEPER_HOSTS",
-            "MAX_HEAP_SIZE",
-            "WATCHDOG_DISABLE",
-            "*loggers.*",
-        ),
-    },
-    {
-        "id": "agent.settings",
-        "timeout_s": 10,
-        "cap_bytes": 65536,
-        "redact": "config",
-        "scrub": ("ini_secrets",),
-        "settings": (
-            "*loggers.root",
-            "max_flow_count",
-            "vxlan_*_udp_port",
-            "dhcp_mtu",
-            "max_bgp_peer_routes",
-            "servers",
-            "nova_metadata_url",
-        ),
-    },
-    {"id": "agent.files", "timeout_s": 5, "cap_bytes": 32768, "redact": "table", "scrub": ()},
-    {"id": "agent.host_id", "timeout_s": 5, "cap_bytes": 4096, "redact": "config", "scrub": (), "settings": ("host_uuid",)},
-    {"id": "agent.watchdog_log", "timeout_s": 5, "cap_bytes": 65536, "redact": "log", "scrub": ()},
-    {"id": "agent.log", "timeout_s": 8, "cap_bytes": 196608, "redact": "log", "scrub": ("ini_secrets",)},
-    {"id": "agent.metrics", "timeout_s": 5, "cap_bytes": 32768, "redact": "table", "scrub": ()},
-    {"id": "api.http", "timeout_s": 14, "cap_bytes": 65536, "redact": "api", "scrub": ()},
-    {
-        "id": "api.config",
-        "timeout_s": 5,
-        "cap_bytes": 65536,
-        "redact": "config",
-        "scrub": ("ini_secrets", "xml_secrets"),
-        "settings": ("auth-auth_provider", "zookeeper-zookeeper_hosts", "zookeeper-midolman_root_key", "api_url", "file"),
-    },
-    {"id": "api.log", "timeout_s": 8, "cap_bytes": 131072, "redact": "log", "scrub": ("ini_secrets",)},
-    {"id": "bgp.namespaces", "timeout_s": 5, "cap_bytes": 65536, "redact": "programs", "scrub": ()},
-    {"id": "bgp.links", "timeout_s": 5, "cap_bytes": 262144, "redact": "table", "scrub": ()},
-    {"id": "bgp.addresses", "timeout_s": 5, "cap_bytes": 262144, "redact": "table", "scrub": ()},
-    {"id": "bgp.neighbours", "timeout_s": 5, "cap_bytes": 65536, "redact": "table", "scrub": ()},
-    {"id": "bgp.summary", "timeout_s": 10, "cap_bytes": 262144, "redact": "table", "scrub": ()},
-    {"id": "bgp.config", "timeout_s": 10, "cap_bytes": 262144, "redact": "routing", "scrub": ("quagga_secrets",)},
-    {"id": "bgp.sessions", "timeout_s": 10, "cap_bytes": 262144, "redact": "bgp_sessions", "scrub": ()},
-    {"id": "bgp.routes", "timeout_s": 15, "cap_bytes": 262144, "redact": "table", "scrub": ()},
-    {"id": "bgp.log", "timeout_s": 8, "cap_bytes": 98304, "redact": "log", "scrub": ("quagga_secrets",)},
-    {
-        "id": "cassandra.config",
-        "timeout_s": 5,
-        "cap_bytes": 262144,
-        "redact": "config",
-        "scrub": ("yaml_secrets", "process_arguments"),
-        "settings": (
-            "cluster_name",
-            "seeds",
-            "*_address",
-            "*_interface",
-            "native_transport_port",
-            "storage_port",
-            "start_native_transport",
-            "endpoint_snitch",
-            "seed_provider",
-            "JMX_PORT",
-            "MAX_HEAP_SIZE",
-            "HEAP_NEWSIZE",
-            "num_tokens",
-            "partitioner",
-            "data_file_directories",
-            "commitlog_directory",
-        ),
-    },
-    {"id": "cassandra.native_handshake", "timeout_s": 5, "cap_bytes": 65536, "redact": "table", "scrub": ()},
-    {"id": "cassandra.log", "timeout_s": 8, "cap_bytes": 98304, "redact": "log", "scrub": ("ini_secrets",)},
-    {"id": "cassandra.nodetool_status", "timeout_s": 15, "cap_bytes": 262144, "redact": "java_tool", "scrub": ()},
-    {"id": "cassandra.nodetool_details", "timeout_s": 20, "cap_bytes": 131072, "redact": "java_tool", "scrub": ()},
-    {"id": "nsdb.sessions", "timeout_s": 5, "cap_bytes": 131072, "redact": "table", "scrub": ()},
-    {"id": "overlay.datapath", "timeout_s": 25, "cap_bytes": 1048576, "redact": "java_tool", "scrub": ()},
-    {"id": "overlay.upcalls", "timeout_s": 10, "cap_bytes": 16384, "redact": "table", "scrub": ()},
-    {"id": "overlay.hosts", "timeout_s": 15, "cap_bytes": 4194304, "redact": "midonet_cli", "scrub": ()},
-    {"id": "overlay.tunnel_zones", "timeout_s": 15, "cap_bytes": 4194304, "redact": "midonet_cli", "scrub": ()},
-    {"id": "overlay.bindings", "timeout_s": 15, "cap_bytes": 8388608, "redact": "midonet_cli", "scrub": ()},
-    {"id": "topology.routers", "timeout_s": 15, "cap_bytes": 8388608, "redact": "midonet_cli", "scrub": ()},
-    {"id": "topology.rest", "timeout_s": 20, "cap_bytes": 67108864, "redact": "api", "scrub": ()},
-    {"id": "topology.host_bindings", "timeout_s": 10, "cap_bytes": 8388608, "redact": "api", "scrub": ()},
-    {"id": "topology.neutron_copy", "timeout_s": 15, "cap_bytes": 33554432, "redact": "api", "scrub": ()},
-    {"id": "topology.subnets", "timeout_s": 15, "cap_bytes": 8388608, "redact": "api", "scrub": ()},
-    {"id": "topology.rules", "timeout_s": 20, "cap_bytes": 33554432, "redact": "api", "scrub": ()},
-    {"id": "underlay.system", "timeout_s": 5, "cap_bytes": 16384, "redact": "table", "scrub": ()},
-    {"id": "underlay.ip_link", "timeout_s": 5, "cap_bytes": 1048576, "redact": "table", "scrub": ()},
-    {"id": "underlay.ip_addr", "timeout_s": 5, "cap_bytes": 524288, "redact": "table", "scrub": ()},
-    {"id": "underlay.ip_route", "timeout_s": 5, "cap_bytes": 262144, "redact": "table", "scrub": ()},
-    {"id": "underlay.ip_neigh", "timeout_s": 5, "cap_bytes": 262144, "redact": "table", "scrub": ()},
-    {"id": "underlay.filesystems", "timeout_s": 5, "cap_bytes": 65536, "redact": "mounts", "scrub": ()},
-    {"id": "underlay.kernel_modules", "timeout_s": 5, "cap_bytes": 131072, "redact": "table", "scrub": ()},
-    {"id": "underlay.clock", "timeout_s": 5, "cap_bytes": 1024, "redact": "table", "scrub": ()},
-    {"id": "underlay.time_daemon", "timeout_s": 5, "cap_bytes": 16384, "redact": "table", "scrub": ()},
-    {"id": "underlay.firewall", "timeout_s": 5, "cap_bytes": 1048576, "redact": "firewall", "scrub": ()},
-    {"id": "underlay.ipsec", "timeout_s": 5, "cap_bytes": 262144, "redact": "table", "scrub": ()},
-    {"id": "underlay.sockets", "timeout_s": 5, "cap_bytes": 524288, "redact": "table", "scrub": ()},
-    {"id": "underlay.resources", "timeout_s": 5, "cap_bytes": 524288, "redact": "table", "scrub": ()},
-    {"id": "underlay.link_settings", "timeout_s": 5, "cap_bytes": 262144, "redact": "table", "scrub": ()},
-    {"id": "underlay.security", "timeout_s": 5, "cap_bytes": 262144, "redact": "denials", "scrub": ()},
-    {"id": "underlay.kernel_log", "timeout_s": 5, "cap_bytes": 131072, "redact": "kernel_log", "scrub": ()},
-    {"id": "underlay.names", "timeout_s": 5, "cap_bytes": 16384, "redact": "table", "scrub": ()},
-    {"id": "underlay.activity", "timeout_s": 5, "cap_bytes": 524288, "redact": "table", "scrub": ()},
-    {"id": "underlay.queues", "timeout_s": 5, "cap_bytes": 524288, "redact": "table", "scrub": ()},
-    {
-        "id": "zookeeper.config",
-        "timeout_s": 5,
-        "cap_bytes": 65536,
-        "redact": "config",
-        "scrub": ("ini_secrets",),
-        "settings": (
-            "server.*",
-            "clientPort*",
-            "secureClientPort*",
-            "dataDir",
-            "dataLogDir",
-            "tickTime",
-            "initLimit",
-            "syncLimit",
-            "maxClientCnxns",
-            "*SessionTimeout",
-            "4lw.*",
-            "leaderServes",
-            "peerType",
-            "group.*",
-            "weight.*",
-            "autopurge.*",
-            "dynamicConfigFile",
-            "reconfigEnabled",
-            "standaloneEnabled",
-            "quorumListenOnAllIPs",
-        ),
-    },
-    {"id": "zookeeper.ruok", "timeout_s": 5, "cap_bytes": 4096, "redact": "table", "scrub": ()},
-    {"id": "zookeeper.srvr", "timeout_s": 5, "cap_bytes": 65536, "redact": "table", "scrub": ()},
-    {"id": "zookeeper.mntr", "timeout_s": 5, "cap_bytes": 131072, "redact": "table", "scrub": ()},
-    {"id": "zookeeper.isro", "timeout_s": 5, "cap_bytes": 4096, "redact": "table", "scrub": ()},
-    {"id": "zookeeper.cons", "timeout_s": 5, "cap_bytes": 1048576, "redact": "table", "scrub": ()},
-    {"id": "zookeeper.conf", "timeout_s": 5, "cap_bytes": 16384, "redact": "table", "scrub": ()},
-    {"id": "zookeeper.log", "timeout_s": 8, "cap_bytes": 98304, "redact": "log", "scrub": ("ini_secrets",)},
+    {'id': 'agent.processes',
+     'timeout_s': 5,
+     'cap_bytes': 524288,
+     'redact': 'processes',
+     'scrub': ('process_arguments',),
+     'arguments': ()},
+    {'id': 'agent.packages', 'timeout_s': 5, 'cap_bytes': 16384, 'redact': 'table', 'scrub': ()},
+    {'id': 'agent.config',
+     'timeout_s': 5,
+     'cap_bytes': 65536,
+     'redact': 'config',
+     'scrub': ('ini_secrets', 'process_arguments'),
+     'settings': ('zookeeper_hosts', 'root_key', 'midolman_root_key', 'servers', 'max_flow_count', 'vxlan_*_udp_port',
+                  'dhcp_mtu', 'MIDO_ZOOKEEPER_HOSTS', 'MAX_HEAP_SIZE', 'WATCHDOG_DISABLE', '*loggers.*')},
+    {'id': 'agent.settings',
+     'timeout_s': 10,
+     'cap_bytes': 65536,
+     'redact': 'config',
+     'scrub': ('ini_secrets',),
+     'settings': ('*loggers.root', 'max_flow_count', 'vxlan_*_udp_port', 'dhcp_mtu', 'max_bgp_peer_routes', 'servers',
+                  'nova_metadata_url')},
+    {'id': 'agent.files', 'timeout_s': 5, 'cap_bytes': 32768, 'redact': 'table', 'scrub': ()},
+    {'id': 'agent.host_id', 'timeout_s': 5, 'cap_bytes': 4096, 'redact': 'config', 'scrub': (), 'settings': ('host_uuid',)},
+    {'id': 'agent.watchdog_log', 'timeout_s': 5, 'cap_bytes': 65536, 'redact': 'log', 'scrub': ()},
+    {'id': 'agent.log', 'timeout_s': 8, 'cap_bytes': 196608, 'redact': 'log', 'scrub': ('ini_secrets',)},
+    {'id': 'agent.metrics', 'timeout_s': 5, 'cap_bytes': 32768, 'redact': 'table', 'scrub': ()},
+    {'id': 'api.http', 'timeout_s': 14, 'cap_bytes': 65536, 'redact': 'api', 'scrub': ()},
+    {'id': 'api.config',
+     'timeout_s': 5,
+     'cap_bytes': 65536,
+     'redact': 'config',
+     'scrub': ('ini_secrets', 'xml_secrets'),
+     'settings': ('auth-auth_provider', 'zookeeper-zookeeper_hosts', 'zookeeper-midolman_root_key', 'api_url', 'file')},
+    {'id': 'api.log', 'timeout_s': 8, 'cap_bytes': 131072, 'redact': 'log', 'scrub': ('ini_secrets',)},
+    {'id': 'bgp.namespaces', 'timeout_s': 5, 'cap_bytes': 65536, 'redact': 'programs', 'scrub': ()},
+    {'id': 'bgp.links', 'timeout_s': 5, 'cap_bytes': 262144, 'redact': 'table', 'scrub': ()},
+    {'id': 'bgp.addresses', 'timeout_s': 5, 'cap_bytes': 262144, 'redact': 'table', 'scrub': ()},
+    {'id': 'bgp.neighbours', 'timeout_s': 5, 'cap_bytes': 65536, 'redact': 'table', 'scrub': ()},
+    {'id': 'bgp.summary', 'timeout_s': 10, 'cap_bytes': 262144, 'redact': 'table', 'scrub': ()},
+    {'id': 'bgp.config', 'timeout_s': 10, 'cap_bytes': 262144, 'redact': 'routing', 'scrub': ('quagga_secrets',)},
+    {'id': 'bgp.sessions', 'timeout_s': 10, 'cap_bytes': 262144, 'redact': 'bgp_sessions', 'scrub': ()},
+    {'id': 'bgp.routes', 'timeout_s': 15, 'cap_bytes': 262144, 'redact': 'table', 'scrub': ()},
+    {'id': 'bgp.log', 'timeout_s': 8, 'cap_bytes': 98304, 'redact': 'log', 'scrub': ('quagga_secrets',)},
+    {'id': 'cassandra.config',
+     'timeout_s': 5,
+     'cap_bytes': 262144,
+     'redact': 'config',
+     'scrub': ('yaml_secrets', 'process_arguments'),
+     'settings': ('cluster_name', 'seeds', '*_address', '*_interface', 'native_transport_port', 'storage_port',
+                  'start_native_transport', 'endpoint_snitch', 'seed_provider', 'JMX_PORT', 'MAX_HEAP_SIZE', 'HEAP_NEWSIZE',
+                  'num_tokens', 'partitioner', 'data_file_directories', 'commitlog_directory')},
+    {'id': 'cassandra.native_handshake', 'timeout_s': 5, 'cap_bytes': 65536, 'redact': 'table', 'scrub': ()},
+    {'id': 'cassandra.log', 'timeout_s': 8, 'cap_bytes': 98304, 'redact': 'log', 'scrub': ('ini_secrets',)},
+    {'id': 'cassandra.nodetool_status', 'timeout_s': 15, 'cap_bytes': 262144, 'redact': 'java_tool', 'scrub': ()},
+    {'id': 'cassandra.nodetool_details', 'timeout_s': 20, 'cap_bytes': 131072, 'redact': 'java_tool', 'scrub': ()},
+    {'id': 'nsdb.sessions', 'timeout_s': 5, 'cap_bytes': 131072, 'redact': 'table', 'scrub': ()},
+    {'id': 'overlay.datapath', 'timeout_s': 25, 'cap_bytes': 1048576, 'redact': 'java_tool', 'scrub': ()},
+    {'id': 'overlay.upcalls', 'timeout_s': 10, 'cap_bytes': 16384, 'redact': 'table', 'scrub': ()},
+    {'id': 'overlay.hosts', 'timeout_s': 15, 'cap_bytes': 4194304, 'redact': 'midonet_cli', 'scrub': ()},
+    {'id': 'overlay.tunnel_zones', 'timeout_s': 15, 'cap_bytes': 4194304, 'redact': 'midonet_cli', 'scrub': ()},
+    {'id': 'overlay.bindings', 'timeout_s': 15, 'cap_bytes': 8388608, 'redact': 'midonet_cli', 'scrub': ()},
+    {'id': 'topology.routers', 'timeout_s': 15, 'cap_bytes': 8388608, 'redact': 'midonet_cli', 'scrub': ()},
+    {'id': 'topology.rest', 'timeout_s': 20, 'cap_bytes': 67108864, 'redact': 'api', 'scrub': ()},
+    {'id': 'topology.host_bindings', 'timeout_s': 10, 'cap_bytes': 8388608, 'redact': 'api', 'scrub': ()},
+    {'id': 'topology.neutron_copy', 'timeout_s': 15, 'cap_bytes': 33554432, 'redact': 'api', 'scrub': ()},
+    {'id': 'topology.subnets', 'timeout_s': 15, 'cap_bytes': 8388608, 'redact': 'api', 'scrub': ()},
+    {'id': 'topology.rules', 'timeout_s': 20, 'cap_bytes': 33554432, 'redact': 'api', 'scrub': ()},
+    {'id': 'underlay.system', 'timeout_s': 5, 'cap_bytes': 16384, 'redact': 'table', 'scrub': ()},
+    {'id': 'underlay.ip_link', 'timeout_s': 5, 'cap_bytes': 1048576, 'redact': 'table', 'scrub': ()},
+    {'id': 'underlay.ip_addr', 'timeout_s': 5, 'cap_bytes': 524288, 'redact': 'table', 'scrub': ()},
+    {'id': 'underlay.ip_route', 'timeout_s': 5, 'cap_bytes': 262144, 'redact': 'table', 'scrub': ()},
+    {'id': 'underlay.ip_neigh', 'timeout_s': 5, 'cap_bytes': 262144, 'redact': 'table', 'scrub': ()},
+    {'id': 'underlay.filesystems', 'timeout_s': 5, 'cap_bytes': 65536, 'redact': 'mounts', 'scrub': ()},
+    {'id': 'underlay.kernel_modules', 'timeout_s': 5, 'cap_bytes': 131072, 'redact': 'table', 'scrub': ()},
+    {'id': 'underlay.clock', 'timeout_s': 5, 'cap_bytes': 1024, 'redact': 'table', 'scrub': ()},
+    {'id': 'underlay.time_daemon', 'timeout_s': 5, 'cap_bytes': 16384, 'redact': 'table', 'scrub': ()},
+    {'id': 'underlay.firewall', 'timeout_s': 5, 'cap_bytes': 1048576, 'redact': 'firewall', 'scrub': ()},
+    {'id': 'underlay.ipsec', 'timeout_s': 5, 'cap_bytes': 262144, 'redact': 'table', 'scrub': ()},
+    {'id': 'underlay.sockets', 'timeout_s': 5, 'cap_bytes': 524288, 'redact': 'table', 'scrub': ()},
+    {'id': 'underlay.resources', 'timeout_s': 5, 'cap_bytes': 524288, 'redact': 'table', 'scrub': ()},
+    {'id': 'underlay.link_settings', 'timeout_s': 5, 'cap_bytes': 262144, 'redact': 'table', 'scrub': ()},
+    {'id': 'underlay.security', 'timeout_s': 5, 'cap_bytes': 262144, 'redact': 'denials', 'scrub': ()},
+    {'id': 'underlay.kernel_log', 'timeout_s': 5, 'cap_bytes': 131072, 'redact': 'kernel_log', 'scrub': ()},
+    {'id': 'underlay.names', 'timeout_s': 5, 'cap_bytes': 16384, 'redact': 'table', 'scrub': ()},
+    {'id': 'underlay.activity', 'timeout_s': 5, 'cap_bytes': 524288, 'redact': 'table', 'scrub': ()},
+    {'id': 'underlay.queues', 'timeout_s': 5, 'cap_bytes': 524288, 'redact': 'table', 'scrub': ()},
+    {'id': 'zookeeper.config',
+     'timeout_s': 5,
+     'cap_bytes': 65536,
+     'redact': 'config',
+     'scrub': ('ini_secrets',),
+     'settings': ('server.*', 'clientPort*', 'secureClientPort*', 'dataDir', 'dataLogDir', 'tickTime', 'initLimit',
+                  'syncLimit', 'maxClientCnxns', '*SessionTimeout', '4lw.*', 'leaderServes', 'peerType', 'group.*',
+                  'weight.*', 'autopurge.*', 'dynamicConfigFile', 'reconfigEnabled', 'standaloneEnabled',
+                  'quorumListenOnAllIPs')},
+    {'id': 'zookeeper.ruok', 'timeout_s': 5, 'cap_bytes': 4096, 'redact': 'table', 'scrub': ()},
+    {'id': 'zookeeper.srvr', 'timeout_s': 5, 'cap_bytes': 65536, 'redact': 'table', 'scrub': ()},
+    {'id': 'zookeeper.mntr', 'timeout_s': 5, 'cap_bytes': 131072, 'redact': 'table', 'scrub': ()},
+    {'id': 'zookeeper.isro', 'timeout_s': 5, 'cap_bytes': 4096, 'redact': 'table', 'scrub': ()},
+    {'id': 'zookeeper.cons', 'timeout_s': 5, 'cap_bytes': 1048576, 'redact': 'table', 'scrub': ()},
+    {'id': 'zookeeper.conf', 'timeout_s': 5, 'cap_bytes': 16384, 'redact': 'table', 'scrub': ()},
+    {'id': 'zookeeper.log', 'timeout_s': 8, 'cap_bytes': 98304, 'redact': 'log', 'scrub': ('ini_secrets',)},
 ]
 
 # The script but for its beginning, which gives nonce, key, soft and token_key.
 SCRIPT: str = (
     "\nbuffer=180587392\nopen='\x1e' close='\x1f'\n"
-    "c_sed_ini_secrets='y/\x1e\x1f/??/\ns/^\\([[:blank:]#;\\\"'\\'']*[A-Za-z0-9_.-]*[Pp][Aa][Ss][Ss][Ww][A-Za-z0-9_.-]*[\\\"'\\'']\\{0"
-    ",1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\\"'\\'']*[A-Za-z0-9_.-]*[Pp][Aa][S"
-    "s][Ss][Pp][Hh][Rr][Aa][Ss][Ee][A-Za-z0-9_.-]*[\\\"'\\'']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f"
-    "/\nt\ns/^\\([[:blank:]#;\\\"'\\'']*[A-Za-z0-9_.-]*[Ss][Ee][Cc][Rr][Ee][Tt][A-Za-z0-9_.-]*[\\\"'\\'']\\{0,1\\}[[:blank:]]*[=:][[:bl"
-    "ank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\\"'\\'']*[A-Za-z0-9_.-]*[Pp][Ss][Kk][A-Za-z0-9_.-]*[\\\"'\\"
-    "'']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\\"'\\'']*[A-Za-z0-9_.-]*["
-    "Pp][Rr][Ii][Vv][Aa][Tt][Ee]_[Kk][Ee][Yy][A-Za-z0-9_.-]*[\\\"'\\'']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1"
-    "\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\\"'\\'']*[A-Za-z0-9_.-]*[Pp][Rr][Ii][Vv][Aa][Tt][Ee][Kk][Ee][Yy][A-Za-z0-9_.-]*[\\\"'\\'']\\{"
-    "0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\\"'\\'']*[A-Za-z0-9_.-]*[Cc][Rr]["
-    "Ee][Dd][Ee][Nn][Tt][Ii][Aa][Ll][A-Za-z0-9_.-]*[\\\"'\\'']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2"
-    "\x1f/\nt\ns/^\\([[:blank:]#;\\\"'\\'']*[A-Za-z0-9_.-]*[Cc][Oo][Nn][Nn][Ee][Cc][Tt][Ii][Oo][Nn]_[Ss][Tt][Rr][Ii][Nn][Gg][A-Za-z0-9_.-"
-    "]*[\\\"'\\'']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\\"'\\'']*[A-Za-"
-    "z0-9_.-]*[Cc][Oo][Mm][Mm][Uu][Nn][Ii][Tt][Yy][A-Za-z0-9_.-]*[\\\"'\\'']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$"
-    "/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\\"'\\'']*[A-Za-z0-9_.-]*[Tt][Oo][Kk][Ee][Nn][\\\"'\\'']\\{0,1\\}[[:blank:]]*[=:][[:blank:"
-    "]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\\"'\\'']*[A-Za-z0-9_.-]*[Pp][Aa][Ss][Ss][\\\"'\\'']\\{0,1\\}[["
-    ":blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\\"'\\'']*[A-Za-z0-9_.-]*[Tt][Aa][Ss][Kk]["
-    "Ss]_[Dd][Bb]_[Cc][Oo][Nn][Nn][Ee][Cc][Tt][Ii][Oo][Nn][\\\"'\\'']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1"
-    "\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\\"'\\'']*[A-Za-z0-9_.-]*[Ss][Uu][Pp][Ee][Rr][Dd][Ii][Gg][Ee][Ss][Tt][\\\"'\\'']\\{0,1\\}[[:bl"
-    "ank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns#\\(://[^/:@[:space:]]*:\\)\\([^@/[:space:]]*\\)@#\\1\x1e\\2\x1f@"
+    'c_sed_ini_secrets=\'y/\x1e\x1f/??/\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Pp][Aa][Ss][Ss][Ww][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{0'
+    ',1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Pp][Aa][S'
+    's][Ss][Pp][Hh][Rr][Aa][Ss][Ee][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f'
+    '/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Ss][Ee][Cc][Rr][Ee][Tt][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]*[=:][[:bl'
+    'ank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Pp][Ss][Kk][A-Za-z0-9_.-]*[\\"\'\\'
+    '\'\']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*['
+    'Pp][Rr][Ii][Vv][Aa][Tt][Ee]_[Kk][Ee][Yy][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1'
+    '\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Pp][Rr][Ii][Vv][Aa][Tt][Ee][Kk][Ee][Yy][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{'
+    '0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Cc][Rr]['
+    'Ee][Dd][Ee][Nn][Tt][Ii][Aa][Ll][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2'
+    '\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Cc][Oo][Nn][Nn][Ee][Cc][Tt][Ii][Oo][Nn]_[Ss][Tt][Rr][Ii][Nn][Gg][A-Za-z0-9_.-'
+    ']*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-'
+    'z0-9_.-]*[Cc][Oo][Mm][Mm][Uu][Nn][Ii][Tt][Yy][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$'
+    '/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Tt][Oo][Kk][Ee][Nn][\\"\'\\\'\']\\{0,1\\}[[:blank:]]*[=:][[:blank:'
+    ']]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Pp][Aa][Ss][Ss][\\"\'\\\'\']\\{0,1\\}[['
+    ':blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Tt][Aa][Ss][Kk]['
+    'Ss]_[Dd][Bb]_[Cc][Oo][Nn][Nn][Ee][Cc][Tt][Ii][Oo][Nn][\\"\'\\\'\']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1'
+    '\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Ss][Uu][Pp][Ee][Rr][Dd][Ii][Gg][Ee][Ss][Tt][\\"\'\\\'\']\\{0,1\\}[[:bl'
+    'ank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns#\\(://[^/:@[:space:]]*:\\)\\([^@/[:space:]]*\\)@#\\1\x1e\\2\x1f@'
     "#g'\n"
     "c_sed_process_arguments='y/\x1e\x1f/??/\ns/\\([Pp][Aa][Ss][Ss][Ww][A-Za-z0-9_.-]*=\\)\\([^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\([Pp][A"
-    "a][Ss][Ss][Pp][Hh][Rr][Aa][Ss][Ee][A-Za-z0-9_.-]*=\\)\\([^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\([Ss][Ee][Cc][Rr][Ee][Tt][A-Za-z0-9_.-]"
-    "*=\\)\\([^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\([Pp][Ss][Kk][A-Za-z0-9_.-]*=\\)\\([^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\([Cc][Rr][Ee]"
-    "[Dd][Ee][Nn][Tt][Ii][Aa][Ll][A-Za-z0-9_.-]*=\\)\\([^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\([Ss][Uu][Pp][Ee][Rr][Dd][Ii][Gg][Ee][Ss][Tt]"
-    "[A-Za-z0-9_.-]*=\\)\\([^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\([Tt][Oo][Kk][Ee][Nn]=\\)\\([^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\(--[A-"
-    "Za-z0-9-]*[Pp][Aa][Ss][Ss][Ww][A-Za-z0-9-]*[[:blank:]]\\{1,\\}\\)\\([^-[:space:]][^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\(--[A-Za-z0-9-"
-    "]*[Pp][Aa][Ss][Ss][Pp][Hh][Rr][Aa][Ss][Ee][A-Za-z0-9-]*[[:blank:]]\\{1,\\}\\)\\([^-[:space:]][^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\(-"
-    "-[A-Za-z0-9-]*[Ss][Ee][Cc][Rr][Ee][Tt][A-Za-z0-9-]*[[:blank:]]\\{1,\\}\\)\\([^-[:space:]][^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\(--[A-"
-    "Za-z0-9-]*[Tt][Oo][Kk][Ee][Nn][A-Za-z0-9-]*[[:blank:]]\\{1,\\}\\)\\([^-[:space:]][^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns#\\(://[^/:@[:spa"
+    'a][Ss][Ss][Pp][Hh][Rr][Aa][Ss][Ee][A-Za-z0-9_.-]*=\\)\\([^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\([Ss][Ee][Cc][Rr][Ee][Tt][A-Za-z0-9_.-]'
+    '*=\\)\\([^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\([Pp][Ss][Kk][A-Za-z0-9_.-]*=\\)\\([^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\([Cc][Rr][Ee]'
+    '[Dd][Ee][Nn][Tt][Ii][Aa][Ll][A-Za-z0-9_.-]*=\\)\\([^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\([Ss][Uu][Pp][Ee][Rr][Dd][Ii][Gg][Ee][Ss][Tt]'
+    '[A-Za-z0-9_.-]*=\\)\\([^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\([Tt][Oo][Kk][Ee][Nn]=\\)\\([^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\(--[A-'
+    'Za-z0-9-]*[Pp][Aa][Ss][Ss][Ww][A-Za-z0-9-]*[[:blank:]]\\{1,\\}\\)\\([^-[:space:]][^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\(--[A-Za-z0-9-'
+    ']*[Pp][Aa][Ss][Ss][Pp][Hh][Rr][Aa][Ss][Ee][A-Za-z0-9-]*[[:blank:]]\\{1,\\}\\)\\([^-[:space:]][^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\(-'
+    '-[A-Za-z0-9-]*[Ss][Ee][Cc][Rr][Ee][Tt][A-Za-z0-9-]*[[:blank:]]\\{1,\\}\\)\\([^-[:space:]][^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\(--[A-'
+    'Za-z0-9-]*[Tt][Oo][Kk][Ee][Nn][A-Za-z0-9-]*[[:blank:]]\\{1,\\}\\)\\([^-[:space:]][^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns#\\(://[^/:@[:spa'
     "ce:]]*:\\)\\([^@/[:space:]]*\\)@#\\1\x1e\\2\x1f@#g'\n"
     "c_sed_quagga_secrets='y/\x1e\x1f/??/\ns/\\(^[[:blank:]]*password[[:blank:]]\\{1,\\}\\)\\(8[[:blank:]]\\{1,\\}\\)\\{0,1\\}\\([^[:blank:"
-    "]].*\\)$/\\1\\2\x1e\\3\x1f/\nt\ns/\\(^[[:blank:]]*enable[[:blank:]]\\{1,\\}password[[:blank:]]\\{1,\\}\\)\\(8[[:blank:]]\\{1,\\}\\)\\{"
-    "0,1\\}\\([^[:blank:]].*\\)$/\\1\\2\x1e\\3\x1f/\nt\ns/\\([[:blank:]]password[[:blank:]]\\{1,\\}\\)\\(8[[:blank:]]\\{1,\\}\\)\\{0,1\\}\\"
-    "([^[:blank:]].*\\)$/\\1\\2\x1e\\3\x1f/\nt\ns/\\([[:blank:]]md5[[:blank:]]\\{1,\\}\\)\\(8[[:blank:]]\\{1,\\}\\)\\{0,1\\}\\([^[:blank:]]"
-    ".*\\)$/\\1\\2\x1e\\3\x1f/\nt\ns/\\(authentication-key[[:blank:]]\\{1,\\}\\)\\(8[[:blank:]]\\{1,\\}\\)\\{0,1\\}\\([^[:blank:]].*\\)$/\\"
-    "1\\2\x1e\\3\x1f/\nt\ns/\\(key-string[[:blank:]]\\{1,\\}\\)\\(8[[:blank:]]\\{1,\\}\\)\\{0,1\\}\\([^[:blank:]].*\\)$/\\1\\2\x1e\\3\x1f/"
+    ']].*\\)$/\\1\\2\x1e\\3\x1f/\nt\ns/\\(^[[:blank:]]*enable[[:blank:]]\\{1,\\}password[[:blank:]]\\{1,\\}\\)\\(8[[:blank:]]\\{1,\\}\\)\\{'
+    '0,1\\}\\([^[:blank:]].*\\)$/\\1\\2\x1e\\3\x1f/\nt\ns/\\([[:blank:]]password[[:blank:]]\\{1,\\}\\)\\(8[[:blank:]]\\{1,\\}\\)\\{0,1\\}\\'
+    '([^[:blank:]].*\\)$/\\1\\2\x1e\\3\x1f/\nt\ns/\\([[:blank:]]md5[[:blank:]]\\{1,\\}\\)\\(8[[:blank:]]\\{1,\\}\\)\\{0,1\\}\\([^[:blank:]]'
+    '.*\\)$/\\1\\2\x1e\\3\x1f/\nt\ns/\\(authentication-key[[:blank:]]\\{1,\\}\\)\\(8[[:blank:]]\\{1,\\}\\)\\{0,1\\}\\([^[:blank:]].*\\)$/\\'
+    '1\\2\x1e\\3\x1f/\nt\ns/\\(key-string[[:blank:]]\\{1,\\}\\)\\(8[[:blank:]]\\{1,\\}\\)\\{0,1\\}\\([^[:blank:]].*\\)$/\\1\\2\x1e\\3\x1f/'
     "\nt\ns/\\(snmp-server community[[:blank:]]\\{1,\\}\\)\\([^[:space:]]*\\)/\\1\x1e\\2\x1f/'\n"
     "c_sed_xml_secrets='y/\x1e\x1f/??/\n/<param-name>[[:blank:]]*[A-Za-z0-9_.-]*[Pp][Aa][Ss][Ss][Ww][A-Za-z0-9_.-]*/,/<\\/context-param>/{"
-    "\ns/\\(<param-value>\\)\\([^<]*[^<[:blank:]][^<]*\\)/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)\\(<\\/param-val"
-    "ue>\\)/\\1\x1e\\2\x1f\\3/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)$/\\1\x1e\\2\x1f/\nt\n}\n/^[[:blank:]]*[A-Za-z0-9_.-]*[Pp]["
-    "Aa][Ss][Ss][Ww][A-Za-z0-9_.-]*[[:blank:]]*$/,/<\\/context-param>/{\ns/\\(<param-value>\\)\\([^<]*[^<[:blank:]][^<]*\\)/\\1\x1e\\2\x1f/"
-    "\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)\\(<\\/param-value>\\)/\\1\x1e\\2\x1f\\3/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<]["
-    "^<]*\\)$/\\1\x1e\\2\x1f/\nt\n}\n/<param-name>[[:blank:]]*[A-Za-z0-9_.-]*[Tt][Oo][Kk][Ee][Nn][A-Za-z0-9_.-]*/,/<\\/context-param>/{\ns/"
-    "\\(<param-value>\\)\\([^<]*[^<[:blank:]][^<]*\\)/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)\\(<\\/param-value>"
-    "\\)/\\1\x1e\\2\x1f\\3/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)$/\\1\x1e\\2\x1f/\nt\n}\n/^[[:blank:]]*[A-Za-z0-9_.-]*[Tt][Oo]"
-    "[Kk][Ee][Nn][A-Za-z0-9_.-]*[[:blank:]]*$/,/<\\/context-param>/{\ns/\\(<param-value>\\)\\([^<]*[^<[:blank:]][^<]*\\)/\\1\x1e\\2\x1f/\nt"
-    "\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)\\(<\\/param-value>\\)/\\1\x1e\\2\x1f\\3/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]"
-    "*\\)$/\\1\x1e\\2\x1f/\nt\n}\n/<param-name>[[:blank:]]*[A-Za-z0-9_.-]*[Ss][Ee][Cc][Rr][Ee][Tt][A-Za-z0-9_.-]*/,/<\\/context-param>/{\ns"
-    "/\\(<param-value>\\)\\([^<]*[^<[:blank:]][^<]*\\)/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)\\(<\\/param-value>"
-    "\\)/\\1\x1e\\2\x1f\\3/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)$/\\1\x1e\\2\x1f/\nt\n}\n/^[[:blank:]]*[A-Za-z0-9_.-]*[Ss][Ee]"
-    "[Cc][Rr][Ee][Tt][A-Za-z0-9_.-]*[[:blank:]]*$/,/<\\/context-param>/{\ns/\\(<param-value>\\)\\([^<]*[^<[:blank:]][^<]*\\)/\\1\x1e\\2\x1f"
-    "/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)\\(<\\/param-value>\\)/\\1\x1e\\2\x1f\\3/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<]"
-    "[^<]*\\)$/\\1\x1e\\2\x1f/\nt\n}\n/<param-name>[[:blank:]]*[A-Za-z0-9_.-]*[Cc][Rr][Ee][Dd][Ee][Nn][Tt][Ii][Aa][Ll][A-Za-z0-9_.-]*/,/<\\"
-    "/context-param>/{\ns/\\(<param-value>\\)\\([^<]*[^<[:blank:]][^<]*\\)/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\"
-    ")\\(<\\/param-value>\\)/\\1\x1e\\2\x1f\\3/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)$/\\1\x1e\\2\x1f/\nt\n}\n/^[[:blank:]]*[A-"
-    "Za-z0-9_.-]*[Cc][Rr][Ee][Dd][Ee][Nn][Tt][Ii][Aa][Ll][A-Za-z0-9_.-]*[[:blank:]]*$/,/<\\/context-param>/{\ns/\\(<param-value>\\)\\([^<]*"
-    "[^<[:blank:]][^<]*\\)/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)\\(<\\/param-value>\\)/\\1\x1e\\2\x1f\\3/\nt\ns"
+    '\ns/\\(<param-value>\\)\\([^<]*[^<[:blank:]][^<]*\\)/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)\\(<\\/param-val'
+    'ue>\\)/\\1\x1e\\2\x1f\\3/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)$/\\1\x1e\\2\x1f/\nt\n}\n/^[[:blank:]]*[A-Za-z0-9_.-]*[Pp]['
+    'Aa][Ss][Ss][Ww][A-Za-z0-9_.-]*[[:blank:]]*$/,/<\\/context-param>/{\ns/\\(<param-value>\\)\\([^<]*[^<[:blank:]][^<]*\\)/\\1\x1e\\2\x1f/'
+    '\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)\\(<\\/param-value>\\)/\\1\x1e\\2\x1f\\3/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<]['
+    '^<]*\\)$/\\1\x1e\\2\x1f/\nt\n}\n/<param-name>[[:blank:]]*[A-Za-z0-9_.-]*[Tt][Oo][Kk][Ee][Nn][A-Za-z0-9_.-]*/,/<\\/context-param>/{\ns/'
+    '\\(<param-value>\\)\\([^<]*[^<[:blank:]][^<]*\\)/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)\\(<\\/param-value>'
+    '\\)/\\1\x1e\\2\x1f\\3/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)$/\\1\x1e\\2\x1f/\nt\n}\n/^[[:blank:]]*[A-Za-z0-9_.-]*[Tt][Oo]'
+    '[Kk][Ee][Nn][A-Za-z0-9_.-]*[[:blank:]]*$/,/<\\/context-param>/{\ns/\\(<param-value>\\)\\([^<]*[^<[:blank:]][^<]*\\)/\\1\x1e\\2\x1f/\nt'
+    '\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)\\(<\\/param-value>\\)/\\1\x1e\\2\x1f\\3/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]'
+    '*\\)$/\\1\x1e\\2\x1f/\nt\n}\n/<param-name>[[:blank:]]*[A-Za-z0-9_.-]*[Ss][Ee][Cc][Rr][Ee][Tt][A-Za-z0-9_.-]*/,/<\\/context-param>/{\ns'
+    '/\\(<param-value>\\)\\([^<]*[^<[:blank:]][^<]*\\)/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)\\(<\\/param-value>'
+    '\\)/\\1\x1e\\2\x1f\\3/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)$/\\1\x1e\\2\x1f/\nt\n}\n/^[[:blank:]]*[A-Za-z0-9_.-]*[Ss][Ee]'
+    '[Cc][Rr][Ee][Tt][A-Za-z0-9_.-]*[[:blank:]]*$/,/<\\/context-param>/{\ns/\\(<param-value>\\)\\([^<]*[^<[:blank:]][^<]*\\)/\\1\x1e\\2\x1f'
+    '/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)\\(<\\/param-value>\\)/\\1\x1e\\2\x1f\\3/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<]'
+    '[^<]*\\)$/\\1\x1e\\2\x1f/\nt\n}\n/<param-name>[[:blank:]]*[A-Za-z0-9_.-]*[Cc][Rr][Ee][Dd][Ee][Nn][Tt][Ii][Aa][Ll][A-Za-z0-9_.-]*/,/<\\'
+    '/context-param>/{\ns/\\(<param-value>\\)\\([^<]*[^<[:blank:]][^<]*\\)/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\'
+    ')\\(<\\/param-value>\\)/\\1\x1e\\2\x1f\\3/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)$/\\1\x1e\\2\x1f/\nt\n}\n/^[[:blank:]]*[A-'
+    'Za-z0-9_.-]*[Cc][Rr][Ee][Dd][Ee][Nn][Tt][Ii][Aa][Ll][A-Za-z0-9_.-]*[[:blank:]]*$/,/<\\/context-param>/{\ns/\\(<param-value>\\)\\([^<]*'
+    '[^<[:blank:]][^<]*\\)/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)\\(<\\/param-value>\\)/\\1\x1e\\2\x1f\\3/\nt\ns'
     "/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)$/\\1\x1e\\2\x1f/\nt\n}'\n"
-    "c_sed_yaml_secrets='y/\x1e\x1f/??/\ns/^\\([[:blank:]#;\\\"'\\'']*[A-Za-z0-9_.-]*[Pp][Aa][Ss][Ss][Ww][A-Za-z0-9_.-]*[\\\"'\\'']\\{"
-    "0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\\"'\\'']*[A-Za-z0-9_.-]*[Pp][Aa]["
-    "Ss][Ss][Pp][Hh][Rr][Aa][Ss][Ee][A-Za-z0-9_.-]*[\\\"'\\'']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2"
-    "\x1f/\nt\ns/^\\([[:blank:]#;\\\"'\\'']*[A-Za-z0-9_.-]*[Ss][Ee][Cc][Rr][Ee][Tt][A-Za-z0-9_.-]*[\\\"'\\'']\\{0,1\\}[[:blank:]]*[=:]["
-    "[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\\"'\\'']*[A-Za-z0-9_.-]*[Pp][Ss][Kk][A-Za-z0-9_.-]*[\\\""
-    "'\\'']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\\"'\\'']*[A-Za-z0-9_."
-    "-]*[Pp][Rr][Ii][Vv][Aa][Tt][Ee]_[Kk][Ee][Yy][A-Za-z0-9_.-]*[\\\"'\\'']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/"
-    "\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\\"'\\'']*[A-Za-z0-9_.-]*[Pp][Rr][Ii][Vv][Aa][Tt][Ee][Kk][Ee][Yy][A-Za-z0-9_.-]*[\\\"'\\'']"
-    "\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\\"'\\'']*[A-Za-z0-9_.-]*[Cc][R"
-    "r][Ee][Dd][Ee][Nn][Tt][Ii][Aa][Ll][A-Za-z0-9_.-]*[\\\"'\\'']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2"
-    "\x1f/\nt\ns/^\\([[:blank:]#;\\\"'\\'']*[A-Za-z0-9_.-]*[Cc][Oo][Nn][Nn][Ee][Cc][Tt][Ii][Oo][Nn]_[Ss][Tt][Rr][Ii][Nn][Gg][A-Za-z0-9_.-"
-    "]*[\\\"'\\'']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\\"'\\'']*[A-Za-"
-    "z0-9_.-]*[Cc][Oo][Mm][Mm][Uu][Nn][Ii][Tt][Yy][A-Za-z0-9_.-]*[\\\"'\\'']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$"
-    "/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\\"'\\'']*[A-Za-z0-9_.-]*[Tt][Oo][Kk][Ee][Nn][\\\"'\\'']\\{0,1\\}[[:blank:]]*[=:][[:blank:"
-    "]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\\"'\\'']*[A-Za-z0-9_.-]*[Pp][Aa][Ss][Ss][\\\"'\\'']\\{0,1\\}[["
-    ":blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\\"'\\'']*[A-Za-z0-9_.-]*[Tt][Aa][Ss][Kk]["
-    "Ss]_[Dd][Bb]_[Cc][Oo][Nn][Nn][Ee][Cc][Tt][Ii][Oo][Nn][\\\"'\\'']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1"
-    "\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\\"'\\'']*[A-Za-z0-9_.-]*[Ss][Uu][Pp][Ee][Rr][Dd][Ii][Gg][Ee][Ss][Tt][\\\"'\\'']\\{0,1\\}[[:bl"
-    "ank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns#\\(://[^/:@[:space:]]*:\\)\\([^@/[:space:]]*\\)@#\\1\x1e\\2\x1f@"
+    'c_sed_yaml_secrets=\'y/\x1e\x1f/??/\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Pp][Aa][Ss][Ss][Ww][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{'
+    '0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Pp][Aa]['
+    'Ss][Ss][Pp][Hh][Rr][Aa][Ss][Ee][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2'
+    '\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Ss][Ee][Cc][Rr][Ee][Tt][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]*[=:]['
+    '[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Pp][Ss][Kk][A-Za-z0-9_.-]*[\\"'
+    '\'\\\'\']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.'
+    '-]*[Pp][Rr][Ii][Vv][Aa][Tt][Ee]_[Kk][Ee][Yy][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/'
+    '\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Pp][Rr][Ii][Vv][Aa][Tt][Ee][Kk][Ee][Yy][A-Za-z0-9_.-]*[\\"\'\\\'\']'
+    '\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Cc][R'
+    'r][Ee][Dd][Ee][Nn][Tt][Ii][Aa][Ll][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2'
+    '\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Cc][Oo][Nn][Nn][Ee][Cc][Tt][Ii][Oo][Nn]_[Ss][Tt][Rr][Ii][Nn][Gg][A-Za-z0-9_.-'
+    ']*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-'
+    'z0-9_.-]*[Cc][Oo][Mm][Mm][Uu][Nn][Ii][Tt][Yy][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$'
+    '/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Tt][Oo][Kk][Ee][Nn][\\"\'\\\'\']\\{0,1\\}[[:blank:]]*[=:][[:blank:'
+    ']]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Pp][Aa][Ss][Ss][\\"\'\\\'\']\\{0,1\\}[['
+    ':blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Tt][Aa][Ss][Kk]['
+    'Ss]_[Dd][Bb]_[Cc][Oo][Nn][Nn][Ee][Cc][Tt][Ii][Oo][Nn][\\"\'\\\'\']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1'
+    '\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Ss][Uu][Pp][Ee][Rr][Dd][Ii][Gg][Ee][Ss][Tt][\\"\'\\\'\']\\{0,1\\}[[:bl'
+    'ank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns#\\(://[^/:@[:space:]]*:\\)\\([^@/[:space:]]*\\)@#\\1\x1e\\2\x1f@'
     "#g'\n"
     "c_0='[ -r /proc/1/stat ] || echo '\\''processes of other users are hidden (hidepid)'\\'' >&2; { ps -e -o pid= -o ppid= -o etime= -o ar"
-    "gs= 2>/dev/null || ps -o pid,ppid,args | sed '\\''s/^ *\\([0-9]*\\) *\\([0-9]*\\) */\\1 \\2 - /'\\''; } | grep -v -F \"$key\" | gr"
+    'gs= 2>/dev/null || ps -o pid,ppid,args | sed \'\\\'\'s/^ *\\([0-9]*\\) *\\([0-9]*\\) */\\1 \\2 - /\'\\\'\'; } | grep -v -F "$key" | gr'
     "ep -E -e '\\''[m]idolman|[w]dog|[b]gpd|[q]emu|[Q]uorumPeerMain|[C]assandraDaemon|[C]lusterNode|[c]atalina|[o]vs-vswitchd'\\'' -e '\\''"
     "[A]gentServicesNode|[n]eutron-openvswitch'\\'' | cut -c1-4000'\n"
     "c_1='if command -v dpkg-query >/dev/null 2>&1\nthen dpkg-query -W -f '\\''${Package} ${Version} ${db:Status-Abbrev}\\n'\\'' '\\''midol"
@@ -262,26 +206,26 @@ SCRIPT: str = (
     "c_3='command -v mn-conf >/dev/null 2>&1 || exit 127\nid_file=\nfor file in /etc/midolman/host_uuid.properties /etc/midonet_host_id.pro"
     'perties; do\n[ ! -s "$file" ] || id_file=$file\ndone\nif [ -z "$id_file" ]; then\nrequire_room_for mn-conf || exit\nsection default\nm'
     "n-conf dump -t default | grep -v _description\nexit\nfi\nsection local\nrun_python '\\''from __future__ import absolute_import, divisi"
-    "on, print_function\nimport os\nimport random\nimport re\nimport struct\nimport sys\nimport time\nimport collections\nimport os\nimport"
+    'on, print_function\nimport os\nimport random\nimport re\nimport struct\nimport sys\nimport time\nimport collections\nimport os\nimport'
     ' re\nimport socket\nimport struct\nimport time\nCONFIG_FILES = ("~/.midonetrc", "/etc/midonet/midonet.conf", "/etc/midolman/midolman.c'
     'onf", "/usr/share/midonet-api/WEB-INF/web.xml")\nOLD_ROOT = "/midonet/v1"\nGET_DATA = 4\nGET_CHILDREN = 8\nCLOSE_SESSION = -11\nNO_NOD'
-    "E = -101\nTHROTTLED = -127\nWINDOW = 10\nSLOW_S = 0.1\nTIMEOUT_S = 2\nclass ZooKeeper(object):\n    def __init__(self, server, deadlin"
-    "e):\n        self.deadline = deadline\n        self.zxid = 0\n        self.connection = connect(server, TIMEOUT_S)\n        self.conne"
+    'E = -101\nTHROTTLED = -127\nWINDOW = 10\nSLOW_S = 0.1\nTIMEOUT_S = 2\nclass ZooKeeper(object):\n    def __init__(self, server, deadlin'
+    'e):\n        self.deadline = deadline\n        self.zxid = 0\n        self.connection = connect(server, TIMEOUT_S)\n        self.conne'
     'ction.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)\n        self.replies = self.connection.makefile("rb")\n        self.conne'
     'ction.sendall(framed(struct.pack(">iqiqi17x", 0, 0, 20000, 0, 16)))\n        self.receive()\n    def receive(self):\n        size = st'
     'ruct.unpack(">i", self.take(4))[0]\n        if not 0 < size < 1 << 28:\n            raise EnvironmentError("it does not speak ZooKeepe'
-    "r'\\''\\'\\'''\\''s protocol\")\n        return self.take(size)\n    def take(self, size):\n        data = self.replies.read(s"
+    'r\'\\\'\'\\\'\\\'\'\'\\\'\'s protocol")\n        return self.take(size)\n    def take(self, size):\n        data = self.replies.read(s'
     'ize)\n        if len(data) < size:\n            raise EnvironmentError("it closed the connection, as servers without a quorum do")\n  '
-    "      return data\n    def each(self, operation, paths):\n        waiting = collections.deque(paths)\n        sent = collections.deque"
-    "()\n        while waiting or sent:\n            asked_at = time.time()\n            if asked_at > self.deadline:\n                rais"
+    '      return data\n    def each(self, operation, paths):\n        waiting = collections.deque(paths)\n        sent = collections.deque'
+    '()\n        while waiting or sent:\n            asked_at = time.time()\n            if asked_at > self.deadline:\n                rais'
     'e ValueError("the time was up")\n            if waiting and len(sent) <= WINDOW // 2:\n                batch = [waiting.popleft() for '
     '_index in range(min(len(waiting), WINDOW - len(sent)))]\n                self.connection.sendall(b"".join(request(operation, path) for'
-    " path in batch))\n                sent.extend(batch)\n            reply = self.receive()\n            path = sent.popleft()\n         "
+    ' path in batch))\n                sent.extend(batch)\n            reply = self.receive()\n            path = sent.popleft()\n         '
     '   self.zxid, error = struct.unpack_from(">qi", reply, 4)\n            waited_s = time.time() - asked_at\n            if waited_s > SL'
-    "OW_S or error == THROTTLED:\n                time.sleep(min(1, max(SLOW_S, waited_s)))\n            if error == THROTTLED:\n          "
-    "      waiting.append(path)\n            elif error in (0, NO_NODE):\n                yield path, None if error else reply[16:]\n      "
+    'OW_S or error == THROTTLED:\n                time.sleep(min(1, max(SLOW_S, waited_s)))\n            if error == THROTTLED:\n          '
+    '      waiting.append(path)\n            elif error in (0, NO_NODE):\n                yield path, None if error else reply[16:]\n      '
     '      else:\n                raise ValueError("ZooKeeper answers error %d for %s" % (error, path))\n    def one(self, operation, path)'
-    ":\n        return dict(self.each(operation, [path]))[path]\n    def close(self):\n        try:\n            self.connection.sendall(fr"
+    ':\n        return dict(self.each(operation, [path]))[path]\n    def close(self):\n        try:\n            self.connection.sendall(fr'
     'amed(struct.pack(">ii", 1, CLOSE_SESSION)))\n            self.replies.read()\n        except EnvironmentError:\n            pass\ndef '
     'connect(server, timeout_s):\n    host, port = re.match(r"\\[?(.*?)\\]?(?::(\\d+))?\\Z", server).groups()\n    return socket.create_con'
     'nection((host, int(port or 2181)), timeout_s)\ndef framed(message):\n    return struct.pack(">i", len(message)) + message\ndef request'
@@ -290,16 +234,16 @@ SCRIPT: str = (
     'end], end\ndef children_in(body):\n    names = []\n    offset = 4\n    for _index in range(struct.unpack_from(">i", body)[0] if body e'
     'lse 0):\n        name, offset = take_bytes(body, offset)\n        names.append(name.decode("utf-8", "replace"))\n    return sorted(nam'
     'es)\ndef setting(name, files=CONFIG_FILES):\n    variable = os.environ.get("MIDO_ZOOKEEPER_" + name.split("zookeeper_")[-1].upper())\n'
-    "    if variable:\n        return variable\n    for path in map(os.path.expanduser, files):\n        if os.access(path, os.R_OK):\n    "
+    '    if variable:\n        return variable\n    for path in map(os.path.expanduser, files):\n        if os.access(path, os.R_OK):\n    '
     '        with open(path, "rb") as stream:\n                text = re.sub(r"(?s)<!--.*?-->", "", stream.read().decode("latin-1"))\n     '
     '       match = re.search(r"(?m)(?:^[ \\t]*%s[ \\t]*[=:][ \\t]*|%s</param-name>\\s*<param-value>\\s*)([^<\\s][^<\\r\\n]*)" % (name, nam'
     'e), text)\n            if match:\n                return match.group(1).strip()\n    return None\nROOT = "/midonet"\nMARK_OF_V5 = ("/u'
     'sr/share/midolman/midolman.jar", "/usr/share/midonet-cluster")\nMOST_S = 10\nNO_SERVER = 75\nMEMBER = re.compile(r"""(?:"([^"\\\\]*)"|'
-    "([\\w-]+))(?: : |=| )(.+?),?\\Z\"\"\")\nMOST_REFERENCES = 20\nBARE_WORD = re.compile(r'\\''\\'\\'''\\''\"(?!include|true|false|nu"
-    "ll)[A-Za-z][A-Za-z0-9-]*\"\\Z'\\''\\'\\'''\\'')\ndef text_of(zookeeper, path):\n    body = zookeeper.one(GET_DATA, path)\n    "
+    '([\\w-]+))(?: : |=| )(.+?),?\\Z""")\nMOST_REFERENCES = 20\nBARE_WORD = re.compile(r\'\\\'\'\\\'\\\'\'\'\\\'\'"(?!include|true|false|nu'
+    'll)[A-Za-z][A-Za-z0-9-]*"\\Z\'\\\'\'\\\'\\\'\'\'\\\'\')\ndef text_of(zookeeper, path):\n    body = zookeeper.one(GET_DATA, path)\n    '
     'return take_bytes(body, 0)[0].decode("utf-8") if body else ""\ndef root_key():\n    root = setting("root_key") or OLD_ROOT\n    is_v5 '
-    "= any(os.access(path, os.F_OK) for path in MARK_OF_V5)\n    return ROOT if is_v5 and root == OLD_ROOT else root\ndef parse(text):\n   "
-    " settings = {}\n    parents = ()\n    for line in text.splitlines():\n        line = line.strip()  # noqa: PLW2901\n        member = M"
+    '= any(os.access(path, os.F_OK) for path in MARK_OF_V5)\n    return ROOT if is_v5 and root == OLD_ROOT else root\ndef parse(text):\n   '
+    ' settings = {}\n    parents = ()\n    for line in text.splitlines():\n        line = line.strip()  # noqa: PLW2901\n        member = M'
     'EMBER.match(line)\n        if line in ("}", "},"):\n            parents = parents[:-1]\n        elif member and member.group(3) == "{"'
     ':\n            parents += (member.group(1) or member.group(2),)\n        elif member and member.group(3) != "{}":\n            setting'
     's[parents + (member.group(1) or member.group(2),)] = member.group(3)\n        elif not member and line not in ("", "{", "{}"):\n      '
@@ -307,104 +251,104 @@ SCRIPT: str = (
     'ig/"\n    schemas = ["schemas/" + name for name in children_in(zookeeper.one(GET_CHILDREN, config + "schemas"))]\n    if "schemas/agen'
     't" not in schemas:\n        raise KeyError("no schema under " + config)\n    template = parse(text_of(zookeeper, config + "template-ma'
     'ppings")).get((host_id,), "default")\n    settings = {}\n    for source in schemas + ["templates/default", "templates/" + template.str'
-    "ip('\\''\\'\\'''\\''\"'\\''\\'\\'''\\''), \"nodes/\" + host_id]:\n        settings.update(parse(text_of(zookeeper, conf"
-    "ig + source)))\n    zookeeper.close()\n    return {path: resolve(value, settings) for path, value in settings.items() if not is_annota"
+    'ip(\'\\\'\'\\\'\\\'\'\'\\\'\'"\'\\\'\'\\\'\\\'\'\'\\\'\'), "nodes/" + host_id]:\n        settings.update(parse(text_of(zookeeper, conf'
+    'ig + source)))\n    zookeeper.close()\n    return {path: resolve(value, settings) for path, value in settings.items() if not is_annota'
     'tion(path, settings)}\ndef is_annotation(path, settings):\n    name, _underscore, suffix = path[-1].rpartition("_")\n    return suffix'
     ' == "description" or (suffix == "type" and path[:-1] + (name,) in settings)\ndef resolve(value, settings):\n    for _step in range(MOS'
     'T_REFERENCES):\n        if not value.startswith("${"):\n            return value\n        value = settings[tuple(value[2:-1].split("."'
     '))]\n    raise ValueError("references form a loop")\ndef unquoted(text):\n    return text[1:-1] if BARE_WORD.match(text) else text\nde'
-    "f render(settings):\n    opened = ()\n    for path in sorted(settings) + [(None,)]:\n        while opened != path[: len(opened)]:\n   "
+    'f render(settings):\n    opened = ()\n    for path in sorted(settings) + [(None,)]:\n        while opened != path[: len(opened)]:\n   '
     '         opened = opened[:-1]\n            yield "    " * len(opened) + "}"\n        for name in path[len(opened) : -1]:\n            '
-    "yield \"    \" * len(opened) + unquoted('\\''\\'\\'''\\''\"%s\"'\\''\\'\\'''\\'' % name) + \" {\"\n            opened += ("
-    "name,)\n        if path in settings:\n            yield \"    \" * len(opened) + unquoted('\\''\\'\\'''\\''\"%s\"'\\''\\'\\'"
-    "''\\'' % path[-1]) + \"=\" + unquoted(settings[path])\ndef main(host_id_file):\n    host_id = setting(\"host_uuid\", [host_id_file])\n"
+    'yield "    " * len(opened) + unquoted(\'\\\'\'\\\'\\\'\'\'\\\'\'"%s"\'\\\'\'\\\'\\\'\'\'\\\'\' % name) + " {"\n            opened += ('
+    'name,)\n        if path in settings:\n            yield "    " * len(opened) + unquoted(\'\\\'\'\\\'\\\'\'\'\\\'\'"%s"\'\\\'\'\\\'\\\''
+    '\'\'\\\'\' % path[-1]) + "=" + unquoted(settings[path])\ndef main(host_id_file):\n    host_id = setting("host_uuid", [host_id_file])\n'
     '    servers = setting("zookeeper_hosts")\n    if not host_id or not servers:\n        return 1\n    for server in sorted(servers.split'
     '(","), key=lambda _server: random.random()):\n        try:\n            lines = list(render(read_settings(ZooKeeper(server.strip(), ti'
-    "me.time() + MOST_S), host_id)))\n        except EnvironmentError:\n            continue\n        except (KeyError, ValueError, struct."
+    'me.time() + MOST_S), host_id)))\n        except EnvironmentError:\n            continue\n        except (KeyError, ValueError, struct.'
     'error):\n            return 1\n        getattr(sys.stdout, "buffer", sys.stdout).write(("\\n".join(lines) + "\\n\\n").encode("utf-8"))'
     '\n        return 0\n    sys.stderr.write("no ZooKeeper server answers\\n")\n    return NO_SERVER\nif __name__ == "__main__":\n    rais'
-    "e SystemExit(main(sys.argv[1]))\n'\\'' \"$id_file\"\ncase $? in 0 | 75) exit 0 ;; esac\nrequire_room_for mn-conf || exit\nmn-conf dum"
+    'e SystemExit(main(sys.argv[1]))\n\'\\\'\' "$id_file"\ncase $? in 0 | 75) exit 0 ;; esac\nrequire_room_for mn-conf || exit\nmn-conf dum'
     "p -h local | grep -v _description'\n"
     "c_4='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nfor place in /etc/midolman /etc/midonet /etc/midonet-cluster /etc/quagga /etc/frr /etc/z"
-    "ookeeper/conf /etc/cassandra \\\n/var/log/midolman /var/log/quagga /var/log/zookeeper /var/log/cassandra /var/log/tomcat* /var/log/mid"
+    'ookeeper/conf /etc/cassandra \\\n/var/log/midolman /var/log/quagga /var/log/zookeeper /var/log/cassandra /var/log/tomcat* /var/log/mid'
     'onet-cluster /root; do\nif [ -d "$place" ] && ! { [ -r "$place" ] && [ -x "$place" ]; }; then echo "$place: Permission denied" >&2; fi'
-    "\ndone\nset --\nfor file in /etc/midonet_host_id.properties /etc/midolman/*.* /etc/midonet/midonet.conf /etc/midonet-cluster/*.* \\\n/"
-    "var/log/midolman/midolman.log /var/log/midolman/midolman.event.log /var/log/midolman/mm-trace.log \\\n/var/log/midolman/upstart-stderr"
-    ".log /var/log/midolman/minions*.log /var/log/midolman/minions/minions.log \\\n/var/log/midolman/*.hprof /var/log/midolman/quagga.*/bgp"
-    "d.log /var/log/quagga/bgpd*.log \\\n/etc/quagga/*.conf /etc/quagga/daemons /etc/frr/*.conf /etc/frr/daemons \\\n/etc/zookeeper/conf/zo"
-    "o.cfg /etc/zookeeper/zoo.cfg /opt/zookeeper/conf/zoo.cfg /var/log/zookeeper/zookeeper*.log \\\n/var/log/zookeeper/zookeeper*.out /etc/"
-    "cassandra/*.* /etc/cassandra/conf/*.* /var/log/cassandra/*.log \\\n/usr/share/midonet-api/WEB-INF/web.xml /usr/share/midonet-api/WEB-I"
-    "NF/classes/logback.xml /var/log/tomcat*/catalina.out \\\n/var/log/tomcat*/midonet-api*.log /var/log/midonet-cluster/*.log /root/.midon"
+    '\ndone\nset --\nfor file in /etc/midonet_host_id.properties /etc/midolman/*.* /etc/midonet/midonet.conf /etc/midonet-cluster/*.* \\\n/'
+    'var/log/midolman/midolman.log /var/log/midolman/midolman.event.log /var/log/midolman/mm-trace.log \\\n/var/log/midolman/upstart-stderr'
+    '.log /var/log/midolman/minions*.log /var/log/midolman/minions/minions.log \\\n/var/log/midolman/*.hprof /var/log/midolman/quagga.*/bgp'
+    'd.log /var/log/quagga/bgpd*.log \\\n/etc/quagga/*.conf /etc/quagga/daemons /etc/frr/*.conf /etc/frr/daemons \\\n/etc/zookeeper/conf/zo'
+    'o.cfg /etc/zookeeper/zoo.cfg /opt/zookeeper/conf/zoo.cfg /var/log/zookeeper/zookeeper*.log \\\n/var/log/zookeeper/zookeeper*.out /etc/'
+    'cassandra/*.* /etc/cassandra/conf/*.* /var/log/cassandra/*.log \\\n/usr/share/midonet-api/WEB-INF/web.xml /usr/share/midonet-api/WEB-I'
+    'NF/classes/logback.xml /var/log/tomcat*/catalina.out \\\n/var/log/tomcat*/midonet-api*.log /var/log/midonet-cluster/*.log /root/.midon'
     'etrc \\\n/var/lib/cassandra/*.hprof /var/log/cassandra/*.hprof; do\n[ ! -e "$file" ] || set -- "$@" "$file"\ndone\nfor place in /var/r'
     'un/midonet-undo.*; do\nif has_timer "$place"\nthen place=$place/timer\nelif [ -s "$place/undo" ]\nthen place=$place/undo\nfi\n[ ! -e "'
-    "$place\" ] || set -- \"$@\" \"$place\"\ndone\n[ $# -eq 0 ] || stat -L -c '\\''%Y %s %a %U %n'\\'' \"$@\"'\n"
-    "c_5='root=$(service_root '\\''org[.]midonet[.]'\\'' /etc/midonet_host_id.properties /etc/midolman/host_uuid.properties)\ncat \"$"
+    '$place" ] || set -- "$@" "$place"\ndone\n[ $# -eq 0 ] || stat -L -c \'\\\'\'%Y %s %a %U %n\'\\\'\' "$@"\'\n'
+    'c_5=\'root=$(service_root \'\\\'\'org[.]midonet[.]\'\\\'\' /etc/midonet_host_id.properties /etc/midolman/host_uuid.properties)\ncat "$'
     '(first_file "$root/etc/midonet_host_id.properties" "$root/etc/midolman/host_uuid.properties")"\'\n'
     "c_6='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nfile=$(service_root '\\''org[.]midonet[.]'\\'' /var/log/midolman)/var/log/midolman/upsta"
     'rt-stderr.log\n[ -f "$file" ] || { echo "cannot open $file: no such file, or it is not regular" >&2; exit 1; }\ntail -n 200 "$file"\''
-    "\n"
+    '\n'
     "c_7='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nlogs=$(service_root '\\''org[.]midonet[.]'\\'' /var/log/midolman)/var/log/midolman\nlog_"
-    "records 60000 '\\''event[.]agent[.]'\\'' \"$logs/midolman.log\" \"$logs/minions.log\" \"$logs/midolman.event.log\"'\n"
+    'records 60000 \'\\\'\'event[.]agent[.]\'\\\'\' "$logs/midolman.log" "$logs/minions.log" "$logs/midolman.event.log"\'\n'
     "c_8='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\n[ ! -f /var/log/midolman/midolman.metrics.log ] ||\n  tail -c 400000 /var/log/midolman/m"
     "idolman.metrics.log | grep -E '\\''htbDrops|packetsOnHold|packetQueue'\\'' | tail -n 60'\n"
     "c_9_legacy='ask_api 8080'\n"
     "c_9_v5='ask_api 8181'\n"
     'c_9=\'c_either "$c_9_legacy" "$c_9_v5"\'\n'
     "c_10='for file in /usr/share/midonet-api/WEB-INF/web.xml /usr/share/midonet-api/WEB-INF/classes/logback.xml \\\n  /etc/midonet-cluster"
-    "/logback.xml \"$HOME/.midonetrc\"; do\n  [ -e \"$file\" ] || continue\n  section \"$file\"\n  grep -v '\\''^[[:space:]]*username'\\'' "
+    '/logback.xml "$HOME/.midonetrc"; do\n  [ -e "$file" ] || continue\n  section "$file"\n  grep -v \'\\\'\'^[[:space:]]*username\'\\\'\' '
     '"$file"\n  echo\ndone\'\n'
     "c_11='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nlogs=$(service_root '\\''[C]lusterNode'\\'' /var/log/midonet-cluster)/var/log/midonet-c"
-    "luster\nlog_records 40000 '\\''event[.]api[.]Nsdb'\\'' \"$logs/midonet-cluster.log\" \"$logs\"/*.event.log \\\n  /var/log/tomcat*/mi"
+    'luster\nlog_records 40000 \'\\\'\'event[.]api[.]Nsdb\'\\\'\' "$logs/midonet-cluster.log" "$logs"/*.event.log \\\n  /var/log/tomcat*/mi'
     'donet-api.log /var/log/tomcat*/midonet-api.event.log /var/log/tomcat*/catalina.out \\\n  "$(ls -t /var/log/tomcat*/localhost.2*.log 2>'
-    "/dev/null | head -n 1)\"'\n"
-    "c_12='ip netns list\n[ \"$(id -u)\" = 0 ] || echo '\\''only root can list the processes in a namespace'\\'' >&2\nfor router in $("
-    "bgp_routers); do\n  section \"$router\"\n  for pid in $(bgp_pids \"$router\"); do\n    printf '\\''%s %s\\n'\\'' \"$pid\" \"$(tr '\\'"
-    "'\\000\\n'\\'' '\\''  '\\'' < \"/proc/$pid/cmdline\")\"\n  done\ndone'\n"
+    '/dev/null | head -n 1)"\'\n'
+    'c_12=\'ip netns list\n[ "$(id -u)" = 0 ] || echo \'\\\'\'only root can list the processes in a namespace\'\\\'\' >&2\nfor router in $('
+    'bgp_routers); do\n  section "$router"\n  for pid in $(bgp_pids "$router"); do\n    printf \'\\\'\'%s %s\\n\'\\\'\' "$pid" "$(tr \'\\\''
+    '\'\\000\\n\'\\\'\' \'\\\'\'  \'\\\'\' < "/proc/$pid/cmdline")"\n  done\ndone\'\n'
     'c_13=\'for namespace in $(bgp_namespaces); do\n  section "$namespace"\n  ip netns exec "$namespace" ip -s -s -d link show\ndone\'\n'
     'c_14=\'for namespace in $(bgp_namespaces); do\n  section "$namespace"\n  ip netns exec "$namespace" ip addr show\ndone\'\n'
     'c_15=\'for namespace in $(bgp_namespaces); do\n  section "$namespace"\n  ip netns exec "$namespace" ip -4 neigh show\ndone\'\n'
-    "c_16='for router in $(bgp_routers); do\n  section \"$router\"\n  bgp_shell \"$router\" '\\''show ip bgp summary'\\''\ndone'\n"
-    "c_17='for router in $(bgp_routers); do\n  section \"$router\"\n  bgp_shell \"$router\" '\\''show running-config'\\''\ndone'\n"
-    "c_18='for router in $(bgp_routers); do\nsection \"$router\"\nbgp_shell \"$router\" '\\''show ip bgp neighbors'\\'' |\nawk '\\''{"
-    " print }\n/received \\(Cease\\/Administrative/ { ended = 1 }\nEND { exit ended }\n'\\'' ||\nbgp_shell \"$router\" '\\''show ip bgp"
-    " neighbors json'\\'' | awk '\\''/^  \"/ { peer = $0 }\n/\"lastShutdownDescription\"/ {\nprint peer\nprint\n}\n'\\''\ndone'\n"
-    "c_19='for router in $(bgp_routers); do\nsection \"$router\"\nbgp_shell \"$router\" '\\''show ip bgp'\\'' |\nawk '\\''NR <= 1000 "
+    'c_16=\'for router in $(bgp_routers); do\n  section "$router"\n  bgp_shell "$router" \'\\\'\'show ip bgp summary\'\\\'\'\ndone\'\n'
+    'c_17=\'for router in $(bgp_routers); do\n  section "$router"\n  bgp_shell "$router" \'\\\'\'show running-config\'\\\'\'\ndone\'\n'
+    'c_18=\'for router in $(bgp_routers); do\nsection "$router"\nbgp_shell "$router" \'\\\'\'show ip bgp neighbors\'\\\'\' |\nawk \'\\\'\'{'
+    ' print }\n/received \\(Cease\\/Administrative/ { ended = 1 }\nEND { exit ended }\n\'\\\'\' ||\nbgp_shell "$router" \'\\\'\'show ip bgp'
+    ' neighbors json\'\\\'\' | awk \'\\\'\'/^  "/ { peer = $0 }\n/"lastShutdownDescription"/ {\nprint peer\nprint\n}\n\'\\\'\'\ndone\'\n'
+    'c_19=\'for router in $(bgp_routers); do\nsection "$router"\nbgp_shell "$router" \'\\\'\'show ip bgp\'\\\'\' |\nawk \'\\\'\'NR <= 1000 '
     "|| /^Displayed|^Total/ {\nprint\nnext\n}\n/ 32768 / {\nif (/^ /) print before\nprint\n}\n{ before = $0 }\n'\\''\ndone'\n"
-    "c_20='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nset -- /var/log/midolman/quagga.*/bgpd.log /var/log/quagga/bgpd*.log\n[ -n \"$(bg"
-    "p_namespaces)\" ] || set -- \"$@\" /var/log/frr/*.log\nwords='\\''NOTIFICATION|MD5|MAXPFX|not properly setup|No AFI|[[]EC [0-9]'\\'"
+    'c_20=\'date \'\\\'\'+%s %Y-%m-%d %H:%M:%S %z\'\\\'\'\nset -- /var/log/midolman/quagga.*/bgpd.log /var/log/quagga/bgpd*.log\n[ -n "$(bg'
+    'p_namespaces)" ] || set -- "$@" /var/log/frr/*.log\nwords=\'\\\'\'NOTIFICATION|MD5|MAXPFX|not properly setup|No AFI|[[]EC [0-9]\'\\\''
     '\'\nlog_records 30000 "$words|[Ee]rror|[Ww]arning|[Ff]ail|[Cc]an(.t|not) |[Uu]nable|[Ii]nvalid|[Mm]alformed" "$@"\'\n'
-    "c_21='root=$(service_root '\\''[C]assandraDaemon'\\'' /etc/cassandra)\nfile=$(first_file \"$root/etc/cassandra/cassandra.yaml\" \""
+    'c_21=\'root=$(service_root \'\\\'\'[C]assandraDaemon\'\\\'\' /etc/cassandra)\nfile=$(first_file "$root/etc/cassandra/cassandra.yaml" "'
     '$root/etc/cassandra/conf/cassandra.yaml")\ncat "$file" || exit 1\necho\nsection environment\n[ ! -r "${file%/*}/cassandra-env.sh" ] ||'
     ' cat "${file%/*}/cassandra-env.sh"\'\n'
     "c_22='printf '\\''\\004\\000\\000\\000\\005\\000\\000\\000\\000'\\'' | say $(cassandra_at)'\n"
     "c_23='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nlogs=$(service_root '\\''[C]assandraDaemon'\\'' /var/log/cassandra)/var/log/cassandra\n"
-    "log_records 40000 '\\''is now DOWN|messages were dropped'\\'' \"$(first_file \"$logs/system.log\" \"$logs/cassandra.log\")\"'\n"
+    'log_records 40000 \'\\\'\'is now DOWN|messages were dropped\'\\\'\' "$(first_file "$logs/system.log" "$logs/cassandra.log")"\'\n'
     "c_24='nodetool status'\n"
     "c_25='command -v nodetool >/dev/null || { echo '\\''command not found: nodetool'\\'' >&2; exit 127; }\n"
-    "query() { section \"$1\"; nodetool \"$1\"; }\nif c_has_room 3\nthen together '\\''query info'\\'' '\\''query tpstats'\\'' '\\"
+    'query() { section "$1"; nodetool "$1"; }\nif c_has_room 3\nthen together \'\\\'\'query info\'\\\'\' \'\\\'\'query tpstats\'\\\'\' \'\\'
     "''query describecluster'\\''\nelse query info; query tpstats; query describecluster\nfi'\n"
     "c_26='keep_ss_passive\nif command -v ss >/dev/null 2>&1\nthen ss -tnp state established\nelse netstat -tnp 2>/dev/null || netstat -tn"
     "\nfi | grep -E '\\'':2181([^0-9]|$)|java'\\''\ntrue'\n"
     "c_27='run_python '\\''from __future__ import absolute_import, division, print_function\nimport os\nimport socket\nimport struct\nimpor"
-    "t sys\nfrom collections import Counter, defaultdict, namedtuple\nNETLINK_GENERIC = 16\nREQUEST_DUMP = 0x301\nMESSAGE_ERROR = 2\nMESSAG"
-    "E_DONE = 3\nCOMMAND_GET = 3\nCONTROLLER = 16\nFAMILY_ID = 1\nFAMILY_NAME = 2\nDATAPATH_NAME = 1\nDATAPATH_STATS = 3\nDATAPATH_MEGAFLOW"
-    "_STATS = 4\nDATAPATH_USER_FEATURES = 5\nDATAPATH_MASKS_CACHE = 7\nPORT_NUMBER = 1\nPORT_TYPE = 2\nPORT_NAME = 3\nPORT_STATS = 6\nPORT_"
+    't sys\nfrom collections import Counter, defaultdict, namedtuple\nNETLINK_GENERIC = 16\nREQUEST_DUMP = 0x301\nMESSAGE_ERROR = 2\nMESSAG'
+    'E_DONE = 3\nCOMMAND_GET = 3\nCONTROLLER = 16\nFAMILY_ID = 1\nFAMILY_NAME = 2\nDATAPATH_NAME = 1\nDATAPATH_STATS = 3\nDATAPATH_MEGAFLOW'
+    '_STATS = 4\nDATAPATH_USER_FEATURES = 5\nDATAPATH_MASKS_CACHE = 7\nPORT_NUMBER = 1\nPORT_TYPE = 2\nPORT_NAME = 3\nPORT_STATS = 6\nPORT_'
     'TYPES = {1: "NetDev", 2: "Internal", 3: "Gre", 4: "VXLan"}\nPORT_COUNTERS = ("rxPackets", "txPackets", "rxBytes", "txBytes", "rxErrors'
     '", "txErrors", "rxDropped", "txDropped")\nOTHER_TUNNEL_PORTS = ("tnvxlan-vtep", "tnvxlan-recirc", "tnvxlan-fip64")\nFLOW_KEY = 1\nFLOW'
-    "_ACTIONS = 2\nFLOW_STATS = 3\nFLOW_USED = 5\nFLOW_MASK = 7\nKEY_IN_PORT = 3\nKEY_ETHERNET = 4\nKEY_TUNNEL = 16\nTUNNEL_SOURCE = 1\nTUN"
+    '_ACTIONS = 2\nFLOW_STATS = 3\nFLOW_USED = 5\nFLOW_MASK = 7\nKEY_IN_PORT = 3\nKEY_ETHERNET = 4\nKEY_TUNNEL = 16\nTUNNEL_SOURCE = 1\nTUN'
     'NEL_DESTINATION = 2\nACTION_OUTPUT = 1\nACTION_SET = 3\nMOST_FLOWS = 100000\nLARGE_PACKET_BYTES = 1200\nTEST_MAC_PREFIX = b"\\xd2\\xa6'
     '\\x7e"\nMESSAGE_HEADER = struct.Struct("=IHHII")  # length, type, flags, sequence, sender\nGENERIC_HEADER = struct.Struct("=BBH")  # c'
     'ommand, version, reserved\nATTRIBUTE_HEADER = struct.Struct("=HH")  # length, type\nTYPE_BITS = 0x3FFF  # the other two are flags\nEVE'
     'RY_DATAPATH = struct.pack("=i", 0)\nPort = namedtuple("Port", "number name type counters")\nFlow = namedtuple("Flow", "in_port source '
     'peers out_ports drops packets bytes used_ms is_test")\ndef records(data, header):\n    offset = 0\n    while offset < len(data):\n    '
-    "    length, kind = header.unpack_from(data, offset)[:2]\n        if length < header.size or offset + length > len(data):\n            "
-    "raise ValueError(\"the kernel'\\''\\'\\'''\\''s reply is malformed\")\n        yield kind & TYPE_BITS, data[offset + header.siz"
+    '    length, kind = header.unpack_from(data, offset)[:2]\n        if length < header.size or offset + length > len(data):\n            '
+    'raise ValueError("the kernel\'\\\'\'\\\'\\\'\'\'\\\'\'s reply is malformed")\n        yield kind & TYPE_BITS, data[offset + header.siz'
     'e : offset + length]\n        offset += (length + 3) & ~3\ndef raise_if_failed(payload):\n    code = -struct.unpack_from("=i", payload'
-    ")[0]\n    if code:\n        raise OSError(code, os.strerror(code))\ndef attributes(data):\n    return dict(records(data, ATTRIBUTE_HEA"
+    ')[0]\n    if code:\n        raise OSError(code, os.strerror(code))\ndef attributes(data):\n    return dict(records(data, ATTRIBUTE_HEA'
     'DER))\ndef dump(channel, family, family_header=b""):\n    body = GENERIC_HEADER.pack(COMMAND_GET, 2, 0) + family_header\n    channel.s'
-    "end(MESSAGE_HEADER.pack(MESSAGE_HEADER.size + len(body), family, REQUEST_DUMP, 0, 0) + body)\n    while True:\n        for kind, paylo"
-    "ad in records(channel.recv(65536), MESSAGE_HEADER):\n            if kind in (MESSAGE_DONE, MESSAGE_ERROR):\n                raise_if_f"
-    "ailed(payload)\n                return\n            yield payload[GENERIC_HEADER.size : len(body)], attributes(payload[len(body) :])\n"
+    'end(MESSAGE_HEADER.pack(MESSAGE_HEADER.size + len(body), family, REQUEST_DUMP, 0, 0) + body)\n    while True:\n        for kind, paylo'
+    'ad in records(channel.recv(65536), MESSAGE_HEADER):\n            if kind in (MESSAGE_DONE, MESSAGE_ERROR):\n                raise_if_f'
+    'ailed(payload)\n                return\n            yield payload[GENERIC_HEADER.size : len(body)], attributes(payload[len(body) :])\n'
     'def number(value):\n    return struct.unpack("=I", value)[0]\ndef printable(name):\n    return "".join(chr(byte) if 32 < byte < 127 el'
     'se "?" for byte in bytearray(name.rstrip(b"\\0")))\ndef family_ids(channel):\n    return {printable(family[FAMILY_NAME]): struct.unpac'
     'k("=H", family[FAMILY_ID])[0] for _header, family in dump(channel, CONTROLLER)}\ndef describe(datapath):\n    user_features = number(d'
@@ -422,56 +366,56 @@ SCRIPT: str = (
     'econds()\n    flows = read_flows(dump(channel, families["ovs_flow"], index), ports)\n    return lines + totals(flows, ports, now)\ndef'
     ' read_port(port):\n    kind = number(port[PORT_TYPE])\n    counters = struct.unpack_from("=8Q", port[PORT_STATS])\n    return Port(num'
     'ber(port[PORT_NUMBER]), printable(port[PORT_NAME]), PORT_TYPES.get(kind, "Type%d" % kind), counters)\ndef describe_port(port):\n    co'
-    "unters = \", \".join(\"%s=%d\" % counter for counter in zip(PORT_COUNTERS, port.counters))\n    return \"Port #%d '\\''\\'\\'''\\'"
-    "'%s'\\''\\'\\'''\\'' %s Stats{%s}\" % (port.number, port.name, port.type, counters)\ndef uptime_centiseconds():\n    with ope"
+    'unters = ", ".join("%s=%d" % counter for counter in zip(PORT_COUNTERS, port.counters))\n    return "Port #%d \'\\\'\'\\\'\\\'\'\'\\\''
+    '\'%s\'\\\'\'\\\'\\\'\'\'\\\'\' %s Stats{%s}" % (port.number, port.name, port.type, counters)\ndef uptime_centiseconds():\n    with ope'
     'n("/proc/uptime") as uptime:\n        return int(uptime.read().split()[0].replace(".", ""))\ndef read_flows(dumped, ports):\n    other'
-    "_tunnels = {port.number for port in ports if port.name in OTHER_TUNNEL_PORTS}\n    seen = set()\n    for _index, flow in dumped:\n    "
-    "    identity = hash((flow[FLOW_KEY], flow.get(FLOW_MASK)))\n        if identity not in seen:\n            seen.add(identity)\n        "
-    "    yield read_flow(flow, other_tunnels)\ndef read_flow(flow, other_tunnels):\n    key = attributes(flow[FLOW_KEY])\n    peers = set()"
-    "\n    out_ports = set()\n    target = None\n    for kind, action in records(flow[FLOW_ACTIONS], ATTRIBUTE_HEADER):\n        if kind =="
-    " ACTION_SET:\n            target = tunnel_address(attributes(action), TUNNEL_DESTINATION) or target\n        elif kind == ACTION_OUTPU"
-    "T:\n            out_ports.add(number(action))\n            if target and number(action) not in other_tunnels:\n                peers.a"
+    '_tunnels = {port.number for port in ports if port.name in OTHER_TUNNEL_PORTS}\n    seen = set()\n    for _index, flow in dumped:\n    '
+    '    identity = hash((flow[FLOW_KEY], flow.get(FLOW_MASK)))\n        if identity not in seen:\n            seen.add(identity)\n        '
+    '    yield read_flow(flow, other_tunnels)\ndef read_flow(flow, other_tunnels):\n    key = attributes(flow[FLOW_KEY])\n    peers = set()'
+    '\n    out_ports = set()\n    target = None\n    for kind, action in records(flow[FLOW_ACTIONS], ATTRIBUTE_HEADER):\n        if kind =='
+    ' ACTION_SET:\n            target = tunnel_address(attributes(action), TUNNEL_DESTINATION) or target\n        elif kind == ACTION_OUTPU'
+    'T:\n            out_ports.add(number(action))\n            if target and number(action) not in other_tunnels:\n                peers.a'
     'dd(target)\n            target = None\n    packets, size = struct.unpack("=2Q", flow[FLOW_STATS]) if FLOW_STATS in flow else (0, 0)\n '
     '   used_ms = struct.unpack("=Q", flow[FLOW_USED])[0] if FLOW_USED in flow else 0\n    in_port = number(key[KEY_IN_PORT]) if KEY_IN_POR'
     'T in key else None\n    is_test = key.get(KEY_ETHERNET, b"").startswith(TEST_MAC_PREFIX)\n    return Flow(in_port, tunnel_address(key,'
-    " TUNNEL_SOURCE), peers, out_ports, not flow[FLOW_ACTIONS], packets, size, used_ms, is_test)\ndef tunnel_address(key, end):\n    addres"
+    ' TUNNEL_SOURCE), peers, out_ports, not flow[FLOW_ACTIONS], packets, size, used_ms, is_test)\ndef tunnel_address(key, end):\n    addres'
     's = attributes(key.get(KEY_TUNNEL, b"")).get(end)\n    return socket.inet_ntoa(address) if address and number(address) else None\ndef '
-    "totals(flows, ports, now):\n    existing = {port.number for port in ports}\n    by_peer = defaultdict(Counter)\n    lost = Counter()\n"
-    "    count = 0\n    for flow in flows:\n        count += 1\n        if flow.is_test:\n            continue\n        if flow.source:\n  "
+    'totals(flows, ports, now):\n    existing = {port.number for port in ports}\n    by_peer = defaultdict(Counter)\n    lost = Counter()\n'
+    '    count = 0\n    for flow in flows:\n        count += 1\n        if flow.is_test:\n            continue\n        if flow.source:\n  '
     '          add(by_peer[flow.source + " from"], flow)\n        elif flow.drops and flow.packets and flow.in_port is not None:\n         '
     '   lost["%d drops" % flow.in_port] += flow.packets\n        for peer in flow.peers:\n            add(by_peer[peer + " to"], flow)\n   '
     '     for port in flow.out_ports - existing:\n            lost["%d gone" % port] += flow.packets\n    columns = ("flows", "packets", "b'
     'ytes", "large", "mean", "dropped", "used_ms")\n    lines = ["%d of %d flows at %d" % (count, count, now)]\n    lines += [" ".join([pee'
     'r] + ["%.0f" % total[column] for column in columns]) for peer, total in sorted(by_peer.items())]\n    return lines + ["port %s %d" % l'
-    "oss for loss in sorted(lost.items())]\ndef add(total, flow):\n    mean_bytes = flow.bytes / flow.packets if flow.packets else 0\n    t"
+    'oss for loss in sorted(lost.items())]\ndef add(total, flow):\n    mean_bytes = flow.bytes / flow.packets if flow.packets else 0\n    t'
     'otal["flows"] += 1\n    total["packets"] += flow.packets\n    total["bytes"] += flow.bytes\n    total["mean"] = max(total["mean"], mea'
     'n_bytes)\n    total["used_ms"] = max(total["used_ms"], flow.used_ms)\n    if mean_bytes >= LARGE_PACKET_BYTES:\n        total["large"]'
     ' += flow.packets\n    if flow.drops:\n        total["dropped"] += flow.packets\ndef main(report):\n    try:\n        lines = report(so'
-    "cket.socket(socket.AF_NETLINK, socket.SOCK_RAW, NETLINK_GENERIC))\n    except (EnvironmentError, KeyError, ValueError, struct.error) a"
+    'cket.socket(socket.AF_NETLINK, socket.SOCK_RAW, NETLINK_GENERIC))\n    except (EnvironmentError, KeyError, ValueError, struct.error) a'
     's error:\n        sys.stderr.write("cannot read the datapaths: %s\\n" % error)\n        return 1\n    sys.stdout.write("\\n".join(line'
     's) + "\\n")\n    return 0\nif __name__ == "__main__":\n    raise SystemExit(main(show if sys.argv[1:] == ["show"] else features))\n\''
-    "\\'' show 2>/dev/null ||\n  c_either '\\''show_datapath --show-dp --dump-dp'\\'' '\\''show_datapath \"datapath --show\" \"data"
-    "path --dump\"'\\'''\n"
+    '\\\'\' show 2>/dev/null ||\n  c_either \'\\\'\'show_datapath --show-dp --dump-dp\'\\\'\' \'\\\'\'show_datapath "datapath --show" "data'
+    'path --dump"\'\\\'\'\'\n'
     "c_28='run_python '\\''from __future__ import absolute_import, division, print_function\nimport os\nimport socket\nimport struct\nimpor"
-    "t sys\nfrom collections import Counter, defaultdict, namedtuple\nNETLINK_GENERIC = 16\nREQUEST_DUMP = 0x301\nMESSAGE_ERROR = 2\nMESSAG"
-    "E_DONE = 3\nCOMMAND_GET = 3\nCONTROLLER = 16\nFAMILY_ID = 1\nFAMILY_NAME = 2\nDATAPATH_NAME = 1\nDATAPATH_STATS = 3\nDATAPATH_MEGAFLOW"
-    "_STATS = 4\nDATAPATH_USER_FEATURES = 5\nDATAPATH_MASKS_CACHE = 7\nPORT_NUMBER = 1\nPORT_TYPE = 2\nPORT_NAME = 3\nPORT_STATS = 6\nPORT_"
+    't sys\nfrom collections import Counter, defaultdict, namedtuple\nNETLINK_GENERIC = 16\nREQUEST_DUMP = 0x301\nMESSAGE_ERROR = 2\nMESSAG'
+    'E_DONE = 3\nCOMMAND_GET = 3\nCONTROLLER = 16\nFAMILY_ID = 1\nFAMILY_NAME = 2\nDATAPATH_NAME = 1\nDATAPATH_STATS = 3\nDATAPATH_MEGAFLOW'
+    '_STATS = 4\nDATAPATH_USER_FEATURES = 5\nDATAPATH_MASKS_CACHE = 7\nPORT_NUMBER = 1\nPORT_TYPE = 2\nPORT_NAME = 3\nPORT_STATS = 6\nPORT_'
     'TYPES = {1: "NetDev", 2: "Internal", 3: "Gre", 4: "VXLan"}\nPORT_COUNTERS = ("rxPackets", "txPackets", "rxBytes", "txBytes", "rxErrors'
     '", "txErrors", "rxDropped", "txDropped")\nOTHER_TUNNEL_PORTS = ("tnvxlan-vtep", "tnvxlan-recirc", "tnvxlan-fip64")\nFLOW_KEY = 1\nFLOW'
-    "_ACTIONS = 2\nFLOW_STATS = 3\nFLOW_USED = 5\nFLOW_MASK = 7\nKEY_IN_PORT = 3\nKEY_ETHERNET = 4\nKEY_TUNNEL = 16\nTUNNEL_SOURCE = 1\nTUN"
+    '_ACTIONS = 2\nFLOW_STATS = 3\nFLOW_USED = 5\nFLOW_MASK = 7\nKEY_IN_PORT = 3\nKEY_ETHERNET = 4\nKEY_TUNNEL = 16\nTUNNEL_SOURCE = 1\nTUN'
     'NEL_DESTINATION = 2\nACTION_OUTPUT = 1\nACTION_SET = 3\nMOST_FLOWS = 100000\nLARGE_PACKET_BYTES = 1200\nTEST_MAC_PREFIX = b"\\xd2\\xa6'
     '\\x7e"\nMESSAGE_HEADER = struct.Struct("=IHHII")  # length, type, flags, sequence, sender\nGENERIC_HEADER = struct.Struct("=BBH")  # c'
     'ommand, version, reserved\nATTRIBUTE_HEADER = struct.Struct("=HH")  # length, type\nTYPE_BITS = 0x3FFF  # the other two are flags\nEVE'
     'RY_DATAPATH = struct.pack("=i", 0)\nPort = namedtuple("Port", "number name type counters")\nFlow = namedtuple("Flow", "in_port source '
     'peers out_ports drops packets bytes used_ms is_test")\ndef records(data, header):\n    offset = 0\n    while offset < len(data):\n    '
-    "    length, kind = header.unpack_from(data, offset)[:2]\n        if length < header.size or offset + length > len(data):\n            "
-    "raise ValueError(\"the kernel'\\''\\'\\'''\\''s reply is malformed\")\n        yield kind & TYPE_BITS, data[offset + header.siz"
+    '    length, kind = header.unpack_from(data, offset)[:2]\n        if length < header.size or offset + length > len(data):\n            '
+    'raise ValueError("the kernel\'\\\'\'\\\'\\\'\'\'\\\'\'s reply is malformed")\n        yield kind & TYPE_BITS, data[offset + header.siz'
     'e : offset + length]\n        offset += (length + 3) & ~3\ndef raise_if_failed(payload):\n    code = -struct.unpack_from("=i", payload'
-    ")[0]\n    if code:\n        raise OSError(code, os.strerror(code))\ndef attributes(data):\n    return dict(records(data, ATTRIBUTE_HEA"
+    ')[0]\n    if code:\n        raise OSError(code, os.strerror(code))\ndef attributes(data):\n    return dict(records(data, ATTRIBUTE_HEA'
     'DER))\ndef dump(channel, family, family_header=b""):\n    body = GENERIC_HEADER.pack(COMMAND_GET, 2, 0) + family_header\n    channel.s'
-    "end(MESSAGE_HEADER.pack(MESSAGE_HEADER.size + len(body), family, REQUEST_DUMP, 0, 0) + body)\n    while True:\n        for kind, paylo"
-    "ad in records(channel.recv(65536), MESSAGE_HEADER):\n            if kind in (MESSAGE_DONE, MESSAGE_ERROR):\n                raise_if_f"
-    "ailed(payload)\n                return\n            yield payload[GENERIC_HEADER.size : len(body)], attributes(payload[len(body) :])\n"
+    'end(MESSAGE_HEADER.pack(MESSAGE_HEADER.size + len(body), family, REQUEST_DUMP, 0, 0) + body)\n    while True:\n        for kind, paylo'
+    'ad in records(channel.recv(65536), MESSAGE_HEADER):\n            if kind in (MESSAGE_DONE, MESSAGE_ERROR):\n                raise_if_f'
+    'ailed(payload)\n                return\n            yield payload[GENERIC_HEADER.size : len(body)], attributes(payload[len(body) :])\n'
     'def number(value):\n    return struct.unpack("=I", value)[0]\ndef printable(name):\n    return "".join(chr(byte) if 32 < byte < 127 el'
     'se "?" for byte in bytearray(name.rstrip(b"\\0")))\ndef family_ids(channel):\n    return {printable(family[FAMILY_NAME]): struct.unpac'
     'k("=H", family[FAMILY_ID])[0] for _header, family in dump(channel, CONTROLLER)}\ndef describe(datapath):\n    user_features = number(d'
@@ -489,86 +433,86 @@ SCRIPT: str = (
     'econds()\n    flows = read_flows(dump(channel, families["ovs_flow"], index), ports)\n    return lines + totals(flows, ports, now)\ndef'
     ' read_port(port):\n    kind = number(port[PORT_TYPE])\n    counters = struct.unpack_from("=8Q", port[PORT_STATS])\n    return Port(num'
     'ber(port[PORT_NUMBER]), printable(port[PORT_NAME]), PORT_TYPES.get(kind, "Type%d" % kind), counters)\ndef describe_port(port):\n    co'
-    "unters = \", \".join(\"%s=%d\" % counter for counter in zip(PORT_COUNTERS, port.counters))\n    return \"Port #%d '\\''\\'\\'''\\'"
-    "'%s'\\''\\'\\'''\\'' %s Stats{%s}\" % (port.number, port.name, port.type, counters)\ndef uptime_centiseconds():\n    with ope"
+    'unters = ", ".join("%s=%d" % counter for counter in zip(PORT_COUNTERS, port.counters))\n    return "Port #%d \'\\\'\'\\\'\\\'\'\'\\\''
+    '\'%s\'\\\'\'\\\'\\\'\'\'\\\'\' %s Stats{%s}" % (port.number, port.name, port.type, counters)\ndef uptime_centiseconds():\n    with ope'
     'n("/proc/uptime") as uptime:\n        return int(uptime.read().split()[0].replace(".", ""))\ndef read_flows(dumped, ports):\n    other'
-    "_tunnels = {port.number for port in ports if port.name in OTHER_TUNNEL_PORTS}\n    seen = set()\n    for _index, flow in dumped:\n    "
-    "    identity = hash((flow[FLOW_KEY], flow.get(FLOW_MASK)))\n        if identity not in seen:\n            seen.add(identity)\n        "
-    "    yield read_flow(flow, other_tunnels)\ndef read_flow(flow, other_tunnels):\n    key = attributes(flow[FLOW_KEY])\n    peers = set()"
-    "\n    out_ports = set()\n    target = None\n    for kind, action in records(flow[FLOW_ACTIONS], ATTRIBUTE_HEADER):\n        if kind =="
-    " ACTION_SET:\n            target = tunnel_address(attributes(action), TUNNEL_DESTINATION) or target\n        elif kind == ACTION_OUTPU"
-    "T:\n            out_ports.add(number(action))\n            if target and number(action) not in other_tunnels:\n                peers.a"
+    '_tunnels = {port.number for port in ports if port.name in OTHER_TUNNEL_PORTS}\n    seen = set()\n    for _index, flow in dumped:\n    '
+    '    identity = hash((flow[FLOW_KEY], flow.get(FLOW_MASK)))\n        if identity not in seen:\n            seen.add(identity)\n        '
+    '    yield read_flow(flow, other_tunnels)\ndef read_flow(flow, other_tunnels):\n    key = attributes(flow[FLOW_KEY])\n    peers = set()'
+    '\n    out_ports = set()\n    target = None\n    for kind, action in records(flow[FLOW_ACTIONS], ATTRIBUTE_HEADER):\n        if kind =='
+    ' ACTION_SET:\n            target = tunnel_address(attributes(action), TUNNEL_DESTINATION) or target\n        elif kind == ACTION_OUTPU'
+    'T:\n            out_ports.add(number(action))\n            if target and number(action) not in other_tunnels:\n                peers.a'
     'dd(target)\n            target = None\n    packets, size = struct.unpack("=2Q", flow[FLOW_STATS]) if FLOW_STATS in flow else (0, 0)\n '
     '   used_ms = struct.unpack("=Q", flow[FLOW_USED])[0] if FLOW_USED in flow else 0\n    in_port = number(key[KEY_IN_PORT]) if KEY_IN_POR'
     'T in key else None\n    is_test = key.get(KEY_ETHERNET, b"").startswith(TEST_MAC_PREFIX)\n    return Flow(in_port, tunnel_address(key,'
-    " TUNNEL_SOURCE), peers, out_ports, not flow[FLOW_ACTIONS], packets, size, used_ms, is_test)\ndef tunnel_address(key, end):\n    addres"
+    ' TUNNEL_SOURCE), peers, out_ports, not flow[FLOW_ACTIONS], packets, size, used_ms, is_test)\ndef tunnel_address(key, end):\n    addres'
     's = attributes(key.get(KEY_TUNNEL, b"")).get(end)\n    return socket.inet_ntoa(address) if address and number(address) else None\ndef '
-    "totals(flows, ports, now):\n    existing = {port.number for port in ports}\n    by_peer = defaultdict(Counter)\n    lost = Counter()\n"
-    "    count = 0\n    for flow in flows:\n        count += 1\n        if flow.is_test:\n            continue\n        if flow.source:\n  "
+    'totals(flows, ports, now):\n    existing = {port.number for port in ports}\n    by_peer = defaultdict(Counter)\n    lost = Counter()\n'
+    '    count = 0\n    for flow in flows:\n        count += 1\n        if flow.is_test:\n            continue\n        if flow.source:\n  '
     '          add(by_peer[flow.source + " from"], flow)\n        elif flow.drops and flow.packets and flow.in_port is not None:\n         '
     '   lost["%d drops" % flow.in_port] += flow.packets\n        for peer in flow.peers:\n            add(by_peer[peer + " to"], flow)\n   '
     '     for port in flow.out_ports - existing:\n            lost["%d gone" % port] += flow.packets\n    columns = ("flows", "packets", "b'
     'ytes", "large", "mean", "dropped", "used_ms")\n    lines = ["%d of %d flows at %d" % (count, count, now)]\n    lines += [" ".join([pee'
     'r] + ["%.0f" % total[column] for column in columns]) for peer, total in sorted(by_peer.items())]\n    return lines + ["port %s %d" % l'
-    "oss for loss in sorted(lost.items())]\ndef add(total, flow):\n    mean_bytes = flow.bytes / flow.packets if flow.packets else 0\n    t"
+    'oss for loss in sorted(lost.items())]\ndef add(total, flow):\n    mean_bytes = flow.bytes / flow.packets if flow.packets else 0\n    t'
     'otal["flows"] += 1\n    total["packets"] += flow.packets\n    total["bytes"] += flow.bytes\n    total["mean"] = max(total["mean"], mea'
     'n_bytes)\n    total["used_ms"] = max(total["used_ms"], flow.used_ms)\n    if mean_bytes >= LARGE_PACKET_BYTES:\n        total["large"]'
     ' += flow.packets\n    if flow.drops:\n        total["dropped"] += flow.packets\ndef main(report):\n    try:\n        lines = report(so'
-    "cket.socket(socket.AF_NETLINK, socket.SOCK_RAW, NETLINK_GENERIC))\n    except (EnvironmentError, KeyError, ValueError, struct.error) a"
+    'cket.socket(socket.AF_NETLINK, socket.SOCK_RAW, NETLINK_GENERIC))\n    except (EnvironmentError, KeyError, ValueError, struct.error) a'
     's error:\n        sys.stderr.write("cannot read the datapaths: %s\\n" % error)\n        return 1\n    sys.stdout.write("\\n".join(line'
     's) + "\\n")\n    return 0\nif __name__ == "__main__":\n    raise SystemExit(main(show if sys.argv[1:] == ["show"] else features))\n\''
     "\\'' features'\n"
     "c_29='midonet-cli -e '\\''list host'\\'''\n"
-    "c_30='zones=$(midonet-cli -e '\\''list tunnel-zone'\\'') || { printf '\\''%s\\n'\\'' \"$zones\"; exit 1; }\nprintf '\\''"
-    "%s\\n'\\'' \"$zones\"\nsection members\nprintf '\\''%s\\n'\\'' \"$zones\" | while read -r word id rest; do\n  [ \"$word\" = tzone ]"
-    " && printf '\\''tunnel-zone %s list member\\n'\\'' \"$id\"\ndone | midonet-cli'\n"
-    "c_31='hosts=$(midonet-cli -e '\\''list host'\\'') || { printf '\\''%s\\n'\\'' \"$hosts\"; exit 1; }\nprintf '\\''%s\\n'"
-    "\\'' \"$hosts\" | while read -r word id rest; do\n  [ \"$word\" = host ] && printf '\\''host %s list binding\\n'\\'' \"$id\"\ndone |"
+    'c_30=\'zones=$(midonet-cli -e \'\\\'\'list tunnel-zone\'\\\'\') || { printf \'\\\'\'%s\\n\'\\\'\' "$zones"; exit 1; }\nprintf \'\\\'\''
+    '%s\\n\'\\\'\' "$zones"\nsection members\nprintf \'\\\'\'%s\\n\'\\\'\' "$zones" | while read -r word id rest; do\n  [ "$word" = tzone ]'
+    ' && printf \'\\\'\'tunnel-zone %s list member\\n\'\\\'\' "$id"\ndone | midonet-cli\'\n'
+    'c_31=\'hosts=$(midonet-cli -e \'\\\'\'list host\'\\\'\') || { printf \'\\\'\'%s\\n\'\\\'\' "$hosts"; exit 1; }\nprintf \'\\\'\'%s\\n\''
+    '\\\'\' "$hosts" | while read -r word id rest; do\n  [ "$word" = host ] && printf \'\\\'\'host %s list binding\\n\'\\\'\' "$id"\ndone |'
     " midonet-cli'\n"
-    "c_32='routers=$(midonet-cli -e '\\''list router'\\'') || { printf '\\''%s\\n'\\'' \"$routers\"; exit 1; }\nprintf '\\''%"
-    "s\\n'\\'' \"$routers\"\nsection ports\nprintf '\\''%s\\n'\\'' \"$routers\" | while read -r word id rest; do\n  [ \"$word\" = router"
-    " ] && printf '\\''router %s list port\\n'\\'' \"$id\"\ndone | midonet-cli'\n"
-    "c_33='rest_login || exit\nhosts=$(rest_get /hosts collection.Host-v3 collection.Host-v2 | rest_lean)\nprintf '\\''%s\\n'\\'' \"$"
+    'c_32=\'routers=$(midonet-cli -e \'\\\'\'list router\'\\\'\') || { printf \'\\\'\'%s\\n\'\\\'\' "$routers"; exit 1; }\nprintf \'\\\'\'%'
+    's\\n\'\\\'\' "$routers"\nsection ports\nprintf \'\\\'\'%s\\n\'\\\'\' "$routers" | while read -r word id rest; do\n  [ "$word" = router'
+    ' ] && printf \'\\\'\'router %s list port\\n\'\\\'\' "$id"\ndone | midonet-cli\'\n'
+    'c_33=\'rest_login || exit\nhosts=$(rest_get /hosts collection.Host-v3 collection.Host-v2 | rest_lean)\nprintf \'\\\'\'%s\\n\'\\\'\' "$'
     'hosts"\ncase $hosts in\n"### /hosts${nl}HTTP/"[0-9]" "[45]0[13]* | "### /hosts${nl}HTTP/"[0-9].[0-9]" "[45]0[13]*) exit 1 ;;\n*"${nl}H'
-    "TTP/\"*) ;;\n*) exit 1 ;;\nesac\ncase $hosts in *'\\''\"/'\\''*) versions='\\''v2 v3'\\'' ;; *) versions='\\''v3 v2'\\'"
+    'TTP/"*) ;;\n*) exit 1 ;;\nesac\ncase $hosts in *\'\\\'\'"/\'\\\'\'*) versions=\'\\\'\'v2 v3\'\\\'\' ;; *) versions=\'\\\'\'v3 v2\'\\\''
     "' ;; esac\n"
     'list() { rest_get "/$1" "collection.$2-${versions% *}" "collection.$2-${versions#* }" | rest_lean; }\nzones=\'\\\'\'rest_get /tunnel_z'
     'ones collection.TunnelZone-v1\'\\\'\'\nif [ "${brief-}" = yes ]; then\nlists=$(together "$zones")\nelse\nlists=$(together "$zones" \''
-    "\\''list ports Port'\\'' '\\''list routers Router'\\'')\nfi\nprintf '\\''%s\\n'\\'' \"$lists\"\n"
-    "of() {\npath=$1\nshift\nprintf '\\''%s\\n'\\'' \"$lists\" | sed -n \"\\\\|^### $path\\$|,/^### /p\" | rest_ids \"$@\" | head -n 64\n}"
-    "\n"
-    "peers() {\npeers=$(of /ports hostId networkAddress | rest_each /ports/ID/bgps collection.Bgp-v1)\nprintf '\\''%s\\n'\\'' \"$peers"
-    "\"\nprintf '\\''%s'\\'' \"$peers\" | rest_ids peerAddr | head -n 64 | rest_each /bgps/ID/ad_routes collection.AdRoute-v1\n}\nmember"
+    '\\\'\'list ports Port\'\\\'\' \'\\\'\'list routers Router\'\\\'\')\nfi\nprintf \'\\\'\'%s\\n\'\\\'\' "$lists"\n'
+    'of() {\npath=$1\nshift\nprintf \'\\\'\'%s\\n\'\\\'\' "$lists" | sed -n "\\\\|^### $path\\$|,/^### /p" | rest_ids "$@" | head -n 64\n}'
+    '\n'
+    'peers() {\npeers=$(of /ports hostId networkAddress | rest_each /ports/ID/bgps collection.Bgp-v1)\nprintf \'\\\'\'%s\\n\'\\\'\' "$peers'
+    '"\nprintf \'\\\'\'%s\'\\\'\' "$peers" | rest_ids peerAddr | head -n 64 | rest_each /bgps/ID/ad_routes collection.AdRoute-v1\n}\nmember'
     "s='\\''of /tunnel_zones | rest_each /tunnel_zones/ID/hosts collection.TunnelZoneHost-v1'\\''\nstate='\\''rest_get /system_state System"
     'State-v2\'\\\'\'\nif [ "${brief-}" = yes ]; then\ntogether "$members" "$state"\nelse\ncase $versions in\nv2*) together "$members" peer'
-    "s ;;\n*)\ntogether \"$members\" '\\''of /routers asNumber | rest_each /routers/ID/bgp_peers collection.BgpPeer-v1'\\'' \\\n'\\'"
+    's ;;\n*)\ntogether "$members" \'\\\'\'of /routers asNumber | rest_each /routers/ID/bgp_peers collection.BgpPeer-v1\'\\\'\' \\\n\'\\\''
     "'of /routers asNumber | rest_each /routers/ID/bgp_networks collection.BgpNetwork-v1'\\'' \\\n'\\''of /routers asNumber | rest_each /ro"
     "uters/ID/routes collection.Route-v1'\\''\n;;\nesac\ntogether '\\''rest_get /bridges collection.Bridge-v4 collection.Bridge-v3 | rest_l"
     "ean'\\'' '\\''rest_get /chains collection.Chain-v1 | rest_lean'\\'' \\\n'\\''rest_get /traces collection.TraceRequest-v1'\\'' "
-    "\"$state\"\nfi\ncase $lists in *'\\''\"vtep\"'\\''*) rest_get /vteps collection.VTEP-v2 collection.VTEP-v1 ;; esac'\n"
+    '"$state"\nfi\ncase $lists in *\'\\\'\'"vtep"\'\\\'\'*) rest_get /vteps collection.VTEP-v2 collection.VTEP-v1 ;; esac\'\n'
     'c_34=\'[ "$generation" != v5 ] || exit 0\nrest_login || exit\nrest_get /hosts collection.Host-v3 collection.Host-v2 | rest_ids | head '
     "-n 1000 |\n  rest_each /hosts/ID/ports collection.HostInterfacePort-v1'\n"
     "c_35='rest_login && rest_neutron'\n"
     "c_36='rest_login || exit\nsubnets=$(echo bridges | rest_in_time /ID collection.Bridge-v4 collection.Bridge-v3 | rest_ids |\n  rest_in_"
-    "time /bridges/ID/dhcp collection.DhcpSubnet-v2)\n[ -n \"$subnets\" ] || exit 0\nprintf '\\''%s\\n'\\'' \"$subnets\"\nprintf '\\''"
-    "%s\\n'\\'' \"$subnets\" | rest_subnets | rest_in_time /bridges/ID/hosts collection.DhcpHost-v2'\n"
+    'time /bridges/ID/dhcp collection.DhcpSubnet-v2)\n[ -n "$subnets" ] || exit 0\nprintf \'\\\'\'%s\\n\'\\\'\' "$subnets"\nprintf \'\\\'\''
+    '%s\\n\'\\\'\' "$subnets" | rest_subnets | rest_in_time /bridges/ID/hosts collection.DhcpHost-v2\'\n'
     'c_37=\'list() {\nname=$1\nshift\necho "$name" | rest_in_time /ID "$@"\n}\n'
     'rules_of() { rest_in_time /chains/ID/rules collection.Rule-v2 | rest_lean | sed \'\\\'\'s/"[A-Za-z]*":false,//g; s/"[A-Za-z]*":\\[\\],'
     "//g'\\''; }\n"
-    "references() { printf '\\''%s\\n'\\'' \"$rules\" | tr '\\'','\\'' '\\''\\n'\\'' | sed -n \"s/.*\\\"$1\\\" *: *\\\"\\([0-9a"
+    'references() { printf \'\\\'\'%s\\n\'\\\'\' "$rules" | tr \'\\\'\',\'\\\'\' \'\\\'\'\\n\'\\\'\' | sed -n "s/.*\\"$1\\" *: *\\"\\([0-9a'
     '-fA-F-]*\\)\\".*/\\1/p" | sort -u; }\nrest_login || exit\nrouters=$(list routers collection.Router-v3 collection.Router-v2)\nprintf \''
-    "\\''%s\\n'\\'' \"$routers\" | rest_ids | rest_in_time /routers/ID/routes collection.Route-v1\nif [ -n \"$(printf '\\''%s\\n'\\'"
+    '\\\'\'%s\\n\'\\\'\' "$routers" | rest_ids | rest_in_time /routers/ID/routes collection.Route-v1\nif [ -n "$(printf \'\\\'\'%s\\n\'\\\''
     '\' "$routers" | rest_ids loadBalancerId)" ]; then\nfor part in load_balancers:LoadBalancer pools:Pool vips:VIP pool_members:PoolMember'
     '; do\nlist "${part%:*}" "collection.${part#*:}-v1"\ndone\nfi\nlist service_containers collection.ServiceContainer-v1\nchains=$(list ch'
-    "ains collection.Chain-v1 | rest_ids)\nrules=$(printf '\\''%s'\\'' \"$chains\" | rules_of)\nrules=$(printf '\\''%s\\n'\\'' \"$"
+    'ains collection.Chain-v1 | rest_ids)\nrules=$(printf \'\\\'\'%s\'\\\'\' "$chains" | rules_of)\nrules=$(printf \'\\\'\'%s\\n\'\\\'\' "$'
     'rules"; { references jumpChainId; printf \'\\\'\'%s\\n\'\\\'\' "$chains" "$chains"; } | sort | uniq -u | rules_of)\n[ -z "$rules" ] ||'
-    " printf '\\''%s\\n'\\'' \"$rules\"\nreferences '\\''ipAddrGroup[SD][a-z]*'\\'' | rest_in_time /ip_addr_groups/ID/ip_addrs co"
+    ' printf \'\\\'\'%s\\n\'\\\'\' "$rules"\nreferences \'\\\'\'ipAddrGroup[SD][a-z]*\'\\\'\' | rest_in_time /ip_addr_groups/ID/ip_addrs co'
     "llection.IpAddrGroupAddr-v1\nreferences '\\''[a-zP]*ortGroup'\\'' | rest_in_time /port_groups/ID/ports collection.PortGroupPort-v1\nbr"
-    "idges=$(list bridges collection.Bridge-v4 collection.Bridge-v3 | rest_ids)\nprintf '\\''%s'\\'' \"$bridges\" | rest_in_time /bridg"
-    "es/ID/arp_table collection.IP4Mac-v1\nprintf '\\''%s'\\'' \"$bridges\" | rest_in_time /bridges/ID/mac_table collection.MacPort-v2"
+    'idges=$(list bridges collection.Bridge-v4 collection.Bridge-v3 | rest_ids)\nprintf \'\\\'\'%s\'\\\'\' "$bridges" | rest_in_time /bridg'
+    'es/ID/arp_table collection.IP4Mac-v1\nprintf \'\\\'\'%s\'\\\'\' "$bridges" | rest_in_time /bridges/ID/mac_table collection.MacPort-v2'
     "\nlist hosts collection.Host-v3 collection.Host-v2 | rest_ids | rest_in_time /hosts/ID/interfaces collection.Interface-v1 | rest_lean'"
-    "\n"
-    "c_38='uname -a\nhostname\ncat /proc/uptime\necho \"uid=$(id -u)\"\ncat /etc/os-release /etc/redhat-release 2>/dev/null'\n"
+    '\n'
+    'c_38=\'uname -a\nhostname\ncat /proc/uptime\necho "uid=$(id -u)"\ncat /etc/os-release /etc/redhat-release 2>/dev/null\'\n'
     "c_39='ip -s -s -d link show || ip link show'\n"
     "c_40='ip addr show'\n"
     "c_41='if command -v ip >/dev/null 2>&1\nthen ip -4 route show\nelse netstat -rn\nfi || exit\nsection rules\ncommand -v ip >/dev/null 2"
@@ -577,49 +521,49 @@ SCRIPT: str = (
     "\nesac\ndone'\n"
     "c_42='ip -4 neigh show'\n"
     'c_43=\'places=-l\ntext=$(df -l -P -k)\nif [ -z "$text" ]; then\nplaces=$(while read -r device mount type rest; do\ncase $type in nfs* '
-    "| cifs | smb* | fuse* | ceph | gluster* | 9p | afs | autofs | gfs* | ocfs*) continue ;; esac\ncase $device:$type:$mount in\n*[][*?\\\\"
-    "]*) ;;\n/*:*:* | *:tmpfs:* | *:overlay:*) printf '\\''%s\\n'\\'' \"$mount\" ;;\nesac\ndone </proc/mounts)\ntext=$(df -P -k $places"
-    ")\nfi\nprintf '\\''%s\\n'\\'' \"$text\"\nsection inodes\ndf -P -i $places'\n"
-    "c_44='cat /proc/modules\nsection modinfo\nmodinfo openvswitch\nsection builtin\ngrep -E '\\''/(openvswitch|vxlan)\\.ko'\\'' \"/l"
-    "ib/modules/$(uname -r)/modules.builtin\"'\n"
+    '| cifs | smb* | fuse* | ceph | gluster* | 9p | afs | autofs | gfs* | ocfs*) continue ;; esac\ncase $device:$type:$mount in\n*[][*?\\\\'
+    ']*) ;;\n/*:*:* | *:tmpfs:* | *:overlay:*) printf \'\\\'\'%s\\n\'\\\'\' "$mount" ;;\nesac\ndone </proc/mounts)\ntext=$(df -P -k $places'
+    ')\nfi\nprintf \'\\\'\'%s\\n\'\\\'\' "$text"\nsection inodes\ndf -P -i $places\'\n'
+    'c_44=\'cat /proc/modules\nsection modinfo\nmodinfo openvswitch\nsection builtin\ngrep -E \'\\\'\'/(openvswitch|vxlan)\\.ko\'\\\'\' "/l'
+    'ib/modules/$(uname -r)/modules.builtin"\'\n'
     "c_45='date '\\''+%s %z %Z'\\'''\n"
     "c_46='answered=\nsection chronyc\ncommand -v chronyc >/dev/null 2>&1 && chronyc -n tracking && answered=yes\nsection chronyc_sources\n"
     "command -v chronyc >/dev/null 2>&1 && chronyc -n sources\nsection ntpq\ncommand -v ntpq >/dev/null 2>&1 && ntpq -pn | grep '\\'''\\'' "
     "&& answered=yes\nsection ntpctl\ncommand -v ntpctl >/dev/null 2>&1 && ntpctl -s status\nsection running\n[ -r /proc/1/stat ] || echo '"
     "\\''processes of other users are hidden (hidepid)'\\'' >&2\ncat /proc/[0-9]*/comm 2>/dev/null | grep -x -E '\\''chronyd|ntpd|openntpd|"
-    "phc2sys|systemd-timesyn'\\'' | sort -u\nsection timedatectl\n[ \"$answered\" ] || { command -v timedatectl >/dev/null 2>&1 && timedat"
+    'phc2sys|systemd-timesyn\'\\\'\' | sort -u\nsection timedatectl\n[ "$answered" ] || { command -v timedatectl >/dev/null 2>&1 && timedat'
     "ectl status; }'\n"
     "c_47='asked=\nif [ -e /proc/net/ip_tables_names ] && [ ! -r /proc/net/ip_tables_names ]; then\nasked=yes\necho '\\''only root can list"
     " the loaded iptables tables'\\'' >&2\nelif grep -q . /proc/net/ip_tables_names 2>/dev/null; then\nasked=yes\nif command -v iptables-le"
     'gacy-save >/dev/null 2>&1\nthen iptables-legacy-save -c\nelif ! is_loaded nf_tables && readlink -f "$(command -v iptables)" | grep -q '
     "nft\nthen echo '\\''legacy iptables tables are loaded, but iptables-legacy-save is not installed'\\'' >&2\nelif command -v iptables-sa"
-    "ve >/dev/null 2>&1\nthen iptables-save -c\nelif grep -qx filter /proc/net/ip_tables_names\nthen iptables -t filter -L -n -v -x\nelse a"
-    "sked=\nfi\nfi\ncase $(is_loaded nf_tables && iptables -V 2>/dev/null) in\n*nf_tables*)\nasked=yes\ntables=$(iptables-save -c) && print"
-    "f '\\''%s\\n'\\'' \"${tables:-# table filter is not loaded}\"\n;;\nesac\n[ \"$asked\" ] || echo '\\''# table filter is not loaded"
+    've >/dev/null 2>&1\nthen iptables-save -c\nelif grep -qx filter /proc/net/ip_tables_names\nthen iptables -t filter -L -n -v -x\nelse a'
+    'sked=\nfi\nfi\ncase $(is_loaded nf_tables && iptables -V 2>/dev/null) in\n*nf_tables*)\nasked=yes\ntables=$(iptables-save -c) && print'
+    'f \'\\\'\'%s\\n\'\\\'\' "${tables:-# table filter is not loaded}"\n;;\nesac\n[ "$asked" ] || echo \'\\\'\'# table filter is not loaded'
     "'\\''\nsection nft\nif ! is_loaded nf_tables\nthen echo '\\''# nf_tables is not loaded'\\''\nelif command -v nft >/dev/null 2>&1\nthen"
     " nft list ruleset && echo '\\''# these are all rules'\\''\nfi'\n"
     "c_48='! is_loaded xfrm_user || ip xfrm policy list 2>/dev/null\ntrue'\n"
-    "c_49='keep_ss_passive\nif command -v ss >/dev/null 2>&1\nthen ss -tulpn\nelse netstat -tulpen\nfi\n[ \"$(id -u)\" = 0 ] || echo '\\'"
-    "'only root can see which processes own sockets'\\'' >&2\nfor namespace in $(bgp_namespaces); do\nsection \"$namespace\"\nif command "
+    'c_49=\'keep_ss_passive\nif command -v ss >/dev/null 2>&1\nthen ss -tulpn\nelse netstat -tulpen\nfi\n[ "$(id -u)" = 0 ] || echo \'\\\''
+    '\'only root can see which processes own sockets\'\\\'\' >&2\nfor namespace in $(bgp_namespaces); do\nsection "$namespace"\nif command '
     '-v ss >/dev/null 2>&1\nthen ip netns exec "$namespace" ss -tulpn\nelse ip netns exec "$namespace" netstat -tulpen\nfi\ndone\'\n'
     "c_50='grep -s -H . /proc/meminfo /proc/sys/net/netfilter/nf_conntrack_count /proc/sys/net/netfilter/nf_conntrack_max \\\n/proc/sys/net"
-    "/ipv4/ip_forward /proc/sys/net/ipv4/conf/*/rp_filter /proc/sys/net/ipv4/conf/*/proxy_arp \\\n/proc/sys/net/ipv4/conf/all/arp_ignore /p"
-    "roc/sys/net/ipv4/conf/all/arp_filter /proc/sys/net/ipv4/neigh/default/gc_thresh3 \\\n/proc/sys/net/ipv4/icmp_echo_ignore_all /proc/sys"
-    "/net/ipv4/ip_default_ttl /proc/sys/net/ipv4/ip_no_pmtu_disc \\\n/proc/sys/net/ipv4/ip_local_port_range /proc/sys/net/ipv4/ipfrag_high_"
-    "thresh /proc/sys/net/ipv4/tcp_tw_recycle \\\n/proc/sys/net/core/netdev_max_backlog /proc/sys/net/core/somaxconn /proc/sys/net/core/rme"
+    '/ipv4/ip_forward /proc/sys/net/ipv4/conf/*/rp_filter /proc/sys/net/ipv4/conf/*/proxy_arp \\\n/proc/sys/net/ipv4/conf/all/arp_ignore /p'
+    'roc/sys/net/ipv4/conf/all/arp_filter /proc/sys/net/ipv4/neigh/default/gc_thresh3 \\\n/proc/sys/net/ipv4/icmp_echo_ignore_all /proc/sys'
+    '/net/ipv4/ip_default_ttl /proc/sys/net/ipv4/ip_no_pmtu_disc \\\n/proc/sys/net/ipv4/ip_local_port_range /proc/sys/net/ipv4/ipfrag_high_'
+    'thresh /proc/sys/net/ipv4/tcp_tw_recycle \\\n/proc/sys/net/core/netdev_max_backlog /proc/sys/net/core/somaxconn /proc/sys/net/core/rme'
     'm_max \\\n/sys/class/net/metadata/addr_assign_type\nproxied=$(ip -4 neigh show proxy 2>/dev/null) || proxied=unknown\nif [ -n "$proxie'
-    "d\" ]; then\nsection proxied\nprintf '\\''%s\\n'\\'' \"$proxied\"\nfi\nsection swapped\n[ -r /proc/1/stat ] || echo '\\''process"
+    'd" ]; then\nsection proxied\nprintf \'\\\'\'%s\\n\'\\\'\' "$proxied"\nfi\nsection swapped\n[ -r /proc/1/stat ] || echo \'\\\'\'process'
     "es of other users are hidden (hidepid)'\\'' >&2\ngrep -s -H '\\''^VmSwap:.*[1-9]'\\'' /proc/[0-9]*/status\nsection halted\ngrep -s -H "
-    "'\\''^State:.[TD] '\\'' /proc/[0-9]*/status\nfor bond in /proc/net/bonding/*; do\n[ -r \"$bond\" ] || continue\nsection \"bond ${bo"
+    '\'\\\'\'^State:.[TD] \'\\\'\' /proc/[0-9]*/status\nfor bond in /proc/net/bonding/*; do\n[ -r "$bond" ] || continue\nsection "bond ${bo'
     'nd##*/}"\ncat "$bond"\ndone\'\n'
     "c_51='command -v ethtool >/dev/null 2>&1 || { echo '\\''command not found: ethtool'\\'' >&2; exit 127; }\nfor link in /sys/class/net/*"
     '/device; do\n  [ -e "$link" ] || continue\n  link=${link%/device}\n  ethtool "${link##*/}"\n  ethtool -i "${link##*/}"\n  ethtool -k "'
-    "${link##*/}\"\ndone'\n"
+    '${link##*/}"\ndone\'\n'
     "c_52='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nsection selinux\nif [ -r /sys/fs/selinux/enforce ] || [ -r /selinux/enforce ]; then\nca"
     't "$(first_file /sys/fs/selinux/enforce /selinux/enforce)"\necho\nelse echo Disabled\nfi\nsection apparmor\nif [ -r /sys/module/apparm'
-    "or/parameters/enabled ]\nthen cat /sys/module/apparmor/parameters/enabled /sys/kernel/security/apparmor/profiles\nelse echo N\nfi\nsec"
+    'or/parameters/enabled ]\nthen cat /sys/module/apparmor/parameters/enabled /sys/kernel/security/apparmor/profiles\nelse echo N\nfi\nsec'
     "tion audit\nif [ -d /var/log/audit ] && [ ! -x /var/log/audit ]; then echo '\\''/var/log/audit: Permission denied'\\'' >&2; fi\n[ ! -r"
-    " /var/log/audit/audit.log ] ||\ntail -c 2000000 /var/log/audit/audit.log | grep -E '\\''type=AVC|apparmor=\"(DENIED|ALLOWED)\"'\\'"
+    ' /var/log/audit/audit.log ] ||\ntail -c 2000000 /var/log/audit/audit.log | grep -E \'\\\'\'type=AVC|apparmor="(DENIED|ALLOWED)"\'\\\''
     "' | tail -n 200'\n"
     "c_53='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\ncat /proc/uptime\n# Whatever is logged as an error or worse (levels 0 to 3), and lesser"
     " messages by their words.\ndmesg -r | grep -i -E \\\n  -e '\\''^<[0-3]>'\\'' \\\n  -e '\\''out of memory|watchdog|blocked for|lockup|s"
@@ -627,7 +571,7 @@ SCRIPT: str = (
     "llocation failure|file-max|error|failed|heat|throttl|reset adapter|duplicate|own address|csum'\\'' \\\n  -e '\\''table full|overflow|f"
     "looding|[ :]link |read-only|XFS.*corruption|unstable|openvswitch|apparmor=|avc:|MD5 Hash'\\'' |\n  tail -n 400 | sed '\\''s/^<[0-9]*>/"
     "/'\\'''\n"
-    "c_54='section \"$(uname -n)\"\ngetent hosts \"$(uname -n)\"\npattern='\\''s/^[[:space:]]*(zookeeper_hosts|servers)[[:space:]]*[=:][[:s"
+    'c_54=\'section "$(uname -n)"\ngetent hosts "$(uname -n)"\npattern=\'\\\'\'s/^[[:space:]]*(zookeeper_hosts|servers)[[:space:]]*[=:][[:s'
     'pace:]]*"?([^"]*)"?.*/\\2/p\'\\\'\'\nfor name in $(sed -n -E "$pattern" /etc/midolman/midolman.conf /etc/midonet/midonet.conf 2>/dev/n'
     "ull | tr '\\'','\\'' '\\''\\n'\\'' |\n  sed '\\''s/:[0-9]*$//; s/[[:space:]]//g'\\'' | grep -E '\\''^[A-Za-z][A-Za-z0-9._-]*$'\\'' | s"
     'ort -u); do\n  section "$name"\n  getent hosts "$name"\ndone\'\n'
@@ -644,21 +588,21 @@ SCRIPT: str = (
     "c_62='printf cons | say $(zookeeper_at)'\n"
     "c_63='printf conf | say $(zookeeper_at)'\n"
     "c_64='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nlogs=$(service_root '\\''[Q]uorumPeerMain'\\'' /var/log/zookeeper)/var/log/zookeeper\nl"
-    "og_records 40000 '\\''Refusing session'\\'' \"$logs\"/zookeeper*.log \"$logs\"/zookeeper*.out'\numask 077\nLC_ALL=C LANG=C LANGUAGE"
+    'og_records 40000 \'\\\'\'Refusing session\'\\\'\' "$logs"/zookeeper*.log "$logs"/zookeeper*.out\'\numask 077\nLC_ALL=C LANG=C LANGUAGE'
     '=C TERM=dumb PATH="${PATH:-/usr/bin:/bin}:/usr/local/sbin:/usr/sbin:/sbin"\nPYTHONIOENCODING=utf-8\nPYTHONDONTWRITEBYTECODE=1\nJAVA_AG'
     'ENT="$JAVA_AGENT -Duser.home=/dev/null -XX:TieredStopAtLevel=1"\nexport LC_ALL LANG LANGUAGE TERM PATH PYTHONIOENCODING PYTHONDONTWRIT'
     "EBYTECODE JAVA_AGENT\nunset ENV BASH_ENV CDPATH GREP_OPTIONS\n{ echo 1000 >/proc/self/oom_score_adj; } 2>/dev/null\nnl='\n'\n"
-    "c_now() {\nif read -r t c_rest </proc/uptime\nthen t=${t%.*}${t#*.}\nelse t=$(date +%s)00\nfi\n}\n"
+    'c_now() {\nif read -r t c_rest </proc/uptime\nthen t=${t%.*}${t#*.}\nelse t=$(date +%s)00\nfi\n}\n'
     'c_mark() {\nprintf \'\\n==%s %s\\n\' "$nonce" "$*"\n}\n'
-    "c_work() {\nexec 3>&-\n(\n"
+    'c_work() {\nexec 3>&-\n(\n'
     'c_pid=\nread -r c_pid c_rest </proc/self/stat\necho "w $lane $c_pid" >&7\nexec </dev/null 2>&6 6>&- 7>&-\nMIDONET_COLLECTOR=$key/$1/\n'
     'export MIDONET_COLLECTOR\neval "c_text=\\$c_$1"\neval "$c_text"\n)\nprintf \'\\n%s %s\\n\' "$nonce" "$?" >&6\n}\n'
-    "c_report() {\nexec 7>&-\nrc=- text='' line='' more=''\nwhile IFS= read -r line; do\ncase $line in\n\"$nonce+\"*) [ \"$lane\" != b ] "
+    'c_report() {\nexec 7>&-\nrc=- text=\'\' line=\'\' more=\'\'\nwhile IFS= read -r line; do\ncase $line in\n"$nonce+"*) [ "$lane" != b ] '
     '|| printf \'\\n%s\' "${line#*+}" ;;\n"$nonce "*) rc=${line#* }; text=${text%"$nl"}; line=\'\' ;;\n*) text=$text$line$nl ;;\nesac\nif ['
     ' ${#text} -gt 4096 ]; then\nmore=$(tail -c 4096)\nline=\ncase $more in\n*"$nonce "*) rc=${more##*"$nonce "}; more=${more%"$nl$nonce "*'
     '} ;;\nesac\ntext="${text}[...]$nl$more"\nbreak\nfi\ndone\ntext=$text${line%%"$nonce"+*}\nc_now\nprintf \'\\n==%s err %s %s %s\\n%s\\n='
     '=%s end %s\\n\' "$nonce" "$1" "$rc" "$(((t - $2) * 10))" "$text" "$nonce" "$1" >&3\ncase $rc in 0 | 69) return "$rc" ;; esac\nreturn 1'
-    "\n}\n"
+    '\n}\n'
     'c_run() {\nc_now\nif [ "$t" -ge "$soft" ]; then\nc_mark skip "$1" >&3\nreturn\nfi\n'
     'c_limit=$((t + $2)) c_timeout=$2\n[ "$c_limit" -le "$soft" ] || c_limit=$soft\nc_mark out "$1" $(((t - zero) * 10)) $(((c_limit - t) *'
     ' 10)) >&3\necho "s $lane $1 $c_limit" >&7\nif [ "$lane" = b ]\nthen c_notes=$c_notes$(c_pipe "$@")\nelse c_pipe "$@"\nfi\n'
@@ -670,10 +614,10 @@ SCRIPT: str = (
     'c_ended() {\neval "c_code=\\$ended_$1"\n[ "$c_code" != "$2" ] || return 0\nc_mark left "$3" "$1" >&3\nreturn 1\n}\nif command -v head '
     '>/dev/null\nthen c_cap() { exec head -c "$1"; }\nelse c_cap() { exec cat; }\nfi\n'
     'c_low() {\nrenice -n 10 -p "$c_shell" >/dev/null\n}\n'
-    "c_lane() {\nexec 3>&1\nlane=$1 c_notes=''\nread -r c_shell c_rest </proc/self/stat\necho \"l $lane $c_shell\" >&7\n$2\n}\n"
+    'c_lane() {\nexec 3>&1\nlane=$1 c_notes=\'\'\nread -r c_shell c_rest </proc/self/stat\necho "l $lane $c_shell" >&7\n$2\n}\n'
     "c_ticker() {\ntrap 'kill $!; exit' TERM\nexec >&7 3>&-\nwhile sleep 1 & wait $!; do echo t; done\n}\n"
-    "c_keeper() {\nexec >/dev/null 3>&-\ntrap '' HUP TERM\nread -r c_pid c_rest </proc/self/stat\nbefore=\"$before/proc/$c_pid \"\nlimit_a="
-    "'' limit_b=''\n[ -n \"$buffer\" ] || shell_b=none\nwhile read -r event a b c; do\ncase $event in\nl) eval \"shell_$a=$b\" ;;\ns) eval "
+    'c_keeper() {\nexec >/dev/null 3>&-\ntrap \'\' HUP TERM\nread -r c_pid c_rest </proc/self/stat\nbefore="$before/proc/$c_pid "\nlimit_a='
+    '\'\' limit_b=\'\'\n[ -n "$buffer" ] || shell_b=none\nwhile read -r event a b c; do\ncase $event in\nl) eval "shell_$a=$b" ;;\ns) eval '
     '"command_$a=$b limit_$a=$c work_$a=\'\' stage_$a=0" ;;\nw) eval "work_$a=$b" ;;\ne) eval "limit_$a=\'\'" ;;\nt)\nc_now\nc_watch a\nc_w'
     'atch b\n[ -d "/proc/$shell_a" ] || [ -d "/proc/$shell_b" ] || break\n;;\nq) break ;;\nesac\ndone\nc_find \'[0-9]*\' \'\'\n[ -z "$victi'
     'ms" ] || kill -KILL $victims\n}\n'
@@ -691,50 +635,50 @@ SCRIPT: str = (
     '0-9]*) line=0 ;; esac\neval "parent_${process#/proc/}=$line"\nnews="$news ${process#/proc/}"\ndone\n}\n'
     'c_grow() {\ngrown=$1\nwhile :; do\nmore=\nfor process in $news; do\ncase $grown in *" $process "*) continue ;; esac\neval "line=\\$par'
     'ent_$process"\ncase $grown in *" $line "*) grown="$grown$process " more=1 ;; esac\ndone\n[ -n "$more" ] || return 0\ndone\n}\n'
-    "c_lanes() {\nexec 7>&1 >&3\nc_ticker &\n"
+    'c_lanes() {\nexec 7>&1 >&3\nc_ticker &\n'
     'c_tick=$!\nif [ -n "$buffer" ]\nthen\n{ exec 3>&-; c_lane b c_slow; } | { exec 3>&- 7>&-; exec tail -c "$buffer"; } | (\nc_lane a c_se'
     'rial\nexec 3>&- 7>&-\nexec cat\n)\nelse c_lane a c_serial\nfi\nkill "$c_tick"\nwait\necho q >&7\n}\n'
     'c_main() {\nset -- /proc/[0-9]*\nbefore=" $* "\nc_now\nzero=$t\nsoft=$((t + soft))\nc_generation\n'
     'c_epoch=$(date +%s.%N)\nc_now\nc_mark hello 1 "$c_epoch" "$generation" $(((t - zero) * 10))\nc_lanes | (c_keeper)\nc_now\nc_mark bye $'
-    "(((t - zero) * 10))\n}\n"
-    "c_generation() {\ngeneration=-\nif [ -e /usr/share/midolman/midolman.jar ] || [ -d /usr/share/midonet-cluster ]\nthen generation=v5\ne"
+    '(((t - zero) * 10))\n}\n'
+    'c_generation() {\ngeneration=-\nif [ -e /usr/share/midolman/midolman.jar ] || [ -d /usr/share/midonet-cluster ]\nthen generation=v5\ne'
     'lse\nfor file in /usr/share/midolman/midolman-*.jar /usr/share/midonet-api; do\n[ ! -e "$file" ] || generation=legacy\ndone\nfi\n[ "$g'
     'eneration" != - ] || c_package_generation\n}\n'
-    "c_package_generation() { :; }\n"
+    'c_package_generation() { :; }\n'
     'bgp_namespaces() {\nfor c_file in /var/run/netns/mbgp* /var/run/netns/bgp-*; do\n[ ! -e "$c_file" ] || printf \'%s\\n\' "${c_file##*/}'
     '"\ndone\n}\n'
-    "bgp_routers() {\n"
+    'bgp_routers() {\n'
     'c_names=$(bgp_namespaces)\nif [ -n "$c_names" ]; then\nprintf \'%s\\n\' "$c_names"\nelif [ -n "$(bgp_pids vrf:)" ] || grep -qs \'^rout'
-    "er bgp' /etc/frr/*.conf /etc/quagga/*.conf; then\nbgp_shell vrf: 'show bgp vrfs' 2>&1 |\nawk '$1 == \"DFLT\" || $1 == \"VRF\" {\nprint"
+    'er bgp\' /etc/frr/*.conf /etc/quagga/*.conf; then\nbgp_shell vrf: \'show bgp vrfs\' 2>&1 |\nawk \'$1 == "DFLT" || $1 == "VRF" {\nprint'
     ' "vrf:" $6\nfound = 1\n}\nEND {\nif (NR && !found) print "vrf:"\n}\n\'\nfi\n}\n'
     'bgp_pids() {\ncase $1 in vrf:*) ;; *)\nip netns pids "$1"\nreturn ;;\nesac\nfor c_file in /proc/[0-9]*; do\n'
     'c_name=\nread -r c_name 2>/dev/null <"$c_file/comm"\n[ "$c_name" = bgpd ] || continue\n'
     'c_name=$(readlink "$c_file/ns/net") && [ "$c_name" != "$(readlink /proc/self/ns/net)" ] || printf \'%s\\n\' "${c_file#/proc/}"\ndone\n'
-    "}\n"
-    "bgp_shell() {\ncase $2 in\n'show '*) ;;\n*)\necho \"bgp_shell only shows, it was given: $2\" >&2\nreturn 64\n;;\nesac\nVTYSH_HISTFILE="
+    '}\n'
+    'bgp_shell() {\ncase $2 in\n\'show \'*) ;;\n*)\necho "bgp_shell only shows, it was given: $2" >&2\nreturn 64\n;;\nesac\nVTYSH_HISTFILE='
     "/dev/null HOME=/nonexistent\nexport VTYSH_HISTFILE HOME\ncase $1:$2 in\nvrf:*:'show ip bgp' | vrf:*:'show ip route')\n"
-    "c_name=$(bgp_shell \"$1\" 'show ip bgp summary' | awk '/^RIB entries/ && $3 + 0 > most { most = $3 + 0 }\nEND { print most + 0 }\n')"
+    'c_name=$(bgp_shell "$1" \'show ip bgp summary\' | awk \'/^RIB entries/ && $3 + 0 > most { most = $3 + 0 }\nEND { print most + 0 }\n\')'
     '\nif [ "$c_name" -gt 50000 ]; then\necho "not asked for: the table has $c_name entries" >&2\nreturn 1\nfi\n;;\nesac\ncase $1 in\nvrf:?'
-    "*)\ncase $2 in\n'show ip bgp '*) vtysh -c \"show bgp vrf ${1#*:} ${2#show ip bgp }\" ;;\n'show ip '*) vtysh -c \"$2 vrf ${1#*:}\" ;;\n"
+    '*)\ncase $2 in\n\'show ip bgp \'*) vtysh -c "show bgp vrf ${1#*:} ${2#show ip bgp }" ;;\n\'show ip \'*) vtysh -c "$2 vrf ${1#*:}" ;;\n'
     '\'show running-config\')\nvtysh -c "$2" | awk -v vrf="${1#*:}" \'/^[^ ]/ { other = /^router bgp / && vrf != ($4 ~ /^(vrf|view)$/ ? $5 '
     ': "default") }\n!other\n\'\n;;\n*) vtysh -c "$2" ;;\nesac\nreturn\n;;\nvrf:)\nvtysh -c "$2"\nreturn\n;;\nesac\n'
     'c_name=${1%_ns}\nfor c_file in "/var/run/frr/$c_name" "/var/run/frr/$1"; do\nif [ -d "$c_file" ]; then\nip netns exec "$1" vtysh -N "$'
     '{c_file##*/}" -c "$2"\nreturn\nfi\ndone\nip netns exec "$1" vtysh -c "$2"\n}\n'
     "show_datapath() {\nif command -v mm-dpctl >/dev/null && ! is_loaded openvswitch; then\necho 'the openvswitch kernel module is not load"
     "ed' >&2\nreturn 1\nfi\nrequire_room_for mm-dpctl || return\n"
-    "c_text=$(mm-dpctl --timeout 5 $1 midonet)\n"
+    'c_text=$(mm-dpctl --timeout 5 $1 midonet)\n'
     'c_code=$?\n[ -z "$c_text" ] || printf \'%s\\n\' "$c_text"\n[ "$c_code" = 0 ] || return "$c_code"\n'
     'c_ports=$(printf \'%s\\n\' "$c_text" | awk -v name=\'.*\' \'$1 == "Port" && $3 ~ ("^" name "$") { printf "%s ", $2 }\n\')\n'
     'c_others=$(printf \'%s\\n\' "$c_text" | awk -v name=\'.tnvxlan-(vtep|recirc|fip64).\' \'$1 == "Port" && $3 ~ ("^" name "$") { printf "'
-    "%s \", $2 }\n')\n"
-    "c_text=${c_text#*Flows}\n"
+    '%s ", $2 }\n\')\n'
+    'c_text=${c_text#*Flows}\n'
     'c_text=${c_text%%"$nl"*}\n'
     'c_text=${c_text##*[ :]}\ncase $c_text in \'\' | *[!0-9]*) return 0 ;; esac\nsection tunnels\nif [ "$c_text" = 0 ] || [ "$c_text" -gt 1'
     '00000 ]; then\necho "0 of $c_text flows at 0"\nreturn 0\nfi\nc_now\nc_guarded 15 nice -n 19 mm-dpctl --timeout 10 $2 midonet | tunnel_'
     'flows "$t" "$c_ports" "$c_others"\n}\n'
     'tunnel_flows() {\nnice -n 19 awk -v now="$1" -v ports="$2" -v others="$3" \'function value(name) {\ntext = substr($0, index($0, name) '
-    "+ length(name))\nreturn substr(text, 1, match(text, /[],}]/) - 1)\n}\nfunction add(peer) {\nflows[peer]++\npackets[peer] += p\nbytes[p"
-    "eer] += b\nif (p && b >= 1200 * p) large[peer] += p\nif (p && b > mean[peer] * p) mean[peer] = b / p\nif (drop) dropped[peer] += p\nif"
+    '+ length(name))\nreturn substr(text, 1, match(text, /[],}]/) - 1)\n}\nfunction add(peer) {\nflows[peer]++\npackets[peer] += p\nbytes[p'
+    'eer] += b\nif (p && b >= 1200 * p) large[peer] += p\nif (p && b > mean[peer] * p) mean[peer] = b / p\nif (drop) dropped[peer] += p\nif'
     ' (used > last[peer]) last[peer] = used\n}\nfunction finish() {\nif (!flow) return\nseen++\nflow = 0\nif (is_test) {\nsplit("", to)\nsp'
     'lit("", gone)\nreturn\n}\nif (from != "") add(from " from")\nfor (peer in to) {\nadd(peer " to")\ndelete to[peer]\n}\nif (drop && p &&'
     ' from == "") lost[input " drops"] += p\nfor (port in gone) {\nlost[port " gone"] += p\ndelete gone[port]\n}\n}\n{ part = substr($0, 5,'
@@ -748,105 +692,105 @@ SCRIPT: str = (
     ' $2 ~ /^flow/ { announced = $1 }\nEND {\nif (whole || (!timed && acts && seen + 1 == announced)) finish()\nprint seen + 0, "of", (anno'
     'unced == "" ? "?" : announced), "flows at", now\nfor (peer in flows)\nprintf "%s %.0f %.0f %.0f %.0f %.0f %.0f %.0f\\n", peer, flows[p'
     'eer], packets[peer], bytes[peer],\nlarge[peer], mean[peer], dropped[peer], last[peer]\nif (ports != "") for (port in lost) printf "por'
-    "t %s %.0f\\n\", port, lost[port]\n}\n'\n}\n"
+    't %s %.0f\\n", port, lost[port]\n}\n\'\n}\n'
     "c_package_generation() {\nif command -v dpkg-query >/dev/null\nthen file=$(dpkg-query -W -f '${Version}\\n' midolman midonet-api midon"
     "et-cluster 2>/dev/null)\nelif command -v rpm >/dev/null\nthen file=$(rpm -q --qf '%{VERSION}\\n' midolman midonet-api midonet-cluster "
-    "| grep -v ' ')\nelse file=\nfi\nfile=${file%%\"$nl\"*}\nfile=${file#*:}\ncase $file in\n20[0-9][0-9].* | 1.*) generation=legacy ;;\n[2"
-    "-9].*) generation=v5 ;;\nesac\n}\n"
+    '| grep -v \' \')\nelse file=\nfi\nfile=${file%%"$nl"*}\nfile=${file#*:}\ncase $file in\n20[0-9][0-9].* | 1.*) generation=legacy ;;\n[2'
+    '-9].*) generation=v5 ;;\nesac\n}\n'
     'c_either() {\ncase $generation in\nlegacy) eval "$1" ;;\nv5) eval "$2" ;;\n*)\nif c_text=$(eval "$2")\nthen printf \'%s\\n\' "$c_text"'
     '\nelse eval "$1"\nfi\n;;\nesac\n}\n'
-    "section() {\nprintf '### %s\\n' \"$*\"\n}\n"
+    'section() {\nprintf \'### %s\\n\' "$*"\n}\n'
     'first_file() {\nfor c_file in "$@"; do\nif [ -r "$c_file" ]; then\nprintf \'%s\\n\' "$c_file"\nreturn 0\nfi\ndone\nprintf \'%s\\n\' "$'
     '1"\nreturn 1\n}\n'
     'find_python() {\nfor python in python3 python2 python python2.7 /usr/libexec/platform-python; do\n! command -v "$python" >/dev/null ||'
     " return 0\ndone\necho 'Python is not installed' >&2\nreturn 69\n}\n"
     'run_python() {\nfind_python || return\nprintf %s "$1" | (cd / && exec "$python" -E -S - ${2:+"$2"})\n}\n'
-    "together() {\n"
+    'together() {\n'
     'c_one=$1\nshift\ncase $# in\n0) eval "$c_one" </dev/null ;;\n*) together "$@" | { eval "$c_one" </dev/null; cat; } ;;\nesac\n}\n'
-    "service_root() {\n"
+    'service_root() {\n'
     'c_name=$1\nshift\nfor c_file in "$@"; do\n[ ! -e "$c_file" ] || return 0\ndone\n'
     'c_text=$(grep -sl "$c_name" /proc/[0-9]*/cmdline)\nfor c_one in $c_text; do\nfor c_file in "$@"; do\n[ -e "${c_one%cmdline}root$c_file'
     '" ] || continue\necho "${c_one%cmdline}root"\nreturn 0\ndone\ndone\n}\n'
     'is_loaded() {\n[ ! -e /proc/modules ] || [ -d "/sys/module/$1" ] || grep -qs "/$1[.]ko" "/lib/modules/$(uname -r)/modules.builtin"\n}'
-    "\n"
-    "keep_ss_passive() {\nif is_loaded tcp_diag && is_loaded udp_diag; then return; fi\nPROC_ROOT=/proc\nexport PROC_ROOT\n}\n"
-    "log_records() {\n"
-    "c_bytes=$1 c_words=$2 c_text='' c_since=''\nshift 2\nif [ -n \"$log_age_s\" ]; then\n"
+    '\n'
+    'keep_ss_passive() {\nif is_loaded tcp_diag && is_loaded udp_diag; then return; fi\nPROC_ROOT=/proc\nexport PROC_ROOT\n}\n'
+    'log_records() {\n'
+    'c_bytes=$1 c_words=$2 c_text=\'\' c_since=\'\'\nshift 2\nif [ -n "$log_age_s" ]; then\n'
     'c_since=$(date -d "@$(($(date +%s) - log_age_s))" \'+%Y-%m-%d %H:%M:%S\') ||\necho "the date command cannot compute the time $log_age_'
     's seconds ago" >&2\nfi\nfor c_file in "$@"; do\n[ -f "$c_file" ] || continue\n'
     'c_text=1\nif [ ! -r "$c_file" ]; then\necho "$c_file: Permission denied" >&2\ncontinue\nfi\ntail -c "${log_bytes:-1000000}" "$c_file" '
     '|\nawk -v file="$c_file" -v limit="${log_bytes:-1000000}" -v since="$c_since" -v budget="$c_bytes" -v words="$c_words" \\\n\'function '
-    "time(text) {\nif (!match(substr(text, 1, 200), /[0-9][0-9][0-9][0-9][-.\\/][0-9][0-9][-.\\/][0-9][0-9][ T][0-9][0-9]:[0-9][0-9]:[0-9]["
+    'time(text) {\nif (!match(substr(text, 1, 200), /[0-9][0-9][0-9][0-9][-.\\/][0-9][0-9][-.\\/][0-9][0-9][ T][0-9][0-9]:[0-9][0-9]:[0-9]['
     '0-9]/)) return ""\nreturn substr(text, RSTART, RLENGTH)\n}\nfunction digits(text) {\ngsub(/[^0-9]/, "", text)\nreturn text ""\n}\nfunc'
-    "tion keep(text, first) {\nn++\nline[n] = text\nstart[n] = first\n}\nBEGIN { oldest = digits(since) }\n{\nsize += length($0) + 1\ntext "
+    'tion keep(text, first) {\nn++\nline[n] = text\nstart[n] = first\n}\nBEGIN { oldest = digits(since) }\n{\nsize += length($0) + 1\ntext '
     '= substr($0, 1, 1000)\nhead = substr(text, 1, 90)\nif (head ~ /^(SEVERE|WARNING): /) {\nif (before != "") keep(before, 1)\nkeep(text, '
     'before == "")\nmore = 1\nwanted = 1\n} else if (head ~ /^ ?\\[?([0-9][0-9]|INFO |WARN |ERROR|FATAL|DEBUG|TRACE|log4j:|[A-Z][a-z][a-z] '
-    "[0-9 ][0-9]?(, | [0-9][0-9]:))/) {\nif (NR > 1 && !whole) {\nwhole = NR\ntorn = n\nfrom = time(text)\n}\nwanted = head ~ /(^|[ :\\[])("
+    '[0-9 ][0-9]?(, | [0-9][0-9]:))/) {\nif (NR > 1 && !whole) {\nwhole = NR\ntorn = n\nfrom = time(text)\n}\nwanted = head ~ /(^|[ :\\[])('
     'ERROR|WARN|WARNING|FATAL|SEVERE)[] :]/ || (words != "" && text ~ words)\nif (wanted && oldest != "" && time(text) != "" && digits(time'
-    "(text)) < oldest) wanted = 0\nmore = 0\nif (wanted) keep(text, 1)\n} else if (wanted && more < 5) {\nmore++\nkeep(text, 0)\n} else if "
-    "(wanted && head ~ /^Caused by: /) {\nif (more++ > 5) n--\nkeep(text, 0)\n}\nbefore = head ~ /^[A-Z][a-z][a-z] [0-9][0-9]?, / ? text : "
+    '(text)) < oldest) wanted = 0\nmore = 0\nif (wanted) keep(text, 1)\n} else if (wanted && more < 5) {\nmore++\nkeep(text, 0)\n} else if '
+    '(wanted && head ~ /^Caused by: /) {\nif (more++ > 5) n--\nkeep(text, 0)\n}\nbefore = head ~ /^[A-Z][a-z][a-z] [0-9][0-9]?, / ? text : '
     '""\n}\nEND {\ncut = size >= limit + 0\nfirst = 0\nif (cut) first = whole ? torn : n\ni = n\nwhile (i > first && (kept += length(line[i'
     ']) + 1) <= budget) i--\nleft = i > first\nfor (i++; i <= n && !start[i]; i++) ;\nif (left) from = i <= n ? time(line[i]) : "?"\nelse i'
     'f (!cut) from = since\nelse if (from == "") from = "?"\nelse if (oldest != "" && digits(from) < oldest) from = since\nprintf "### %s%s'
     '\\n", file, from == "" ? "" : " from " from\nfor (; i <= n; i++) print line[i]\n}\n\'\ndone\n[ -n "$c_text" ] || echo "no log: $*" >&2'
-    "\n}\n"
-    "c_memory() {\n"
-    "c_free=0\nwhile read -r c_name c_size c_rest; do\ncase $c_name in\nMemFree: | Buffers: | Cached:) c_free=$((c_free + c_size)) ;;\nMemA"
-    "vailable:)\n"
-    "c_free=$c_size\nbreak\n;;\nesac\ndone </proc/meminfo\n}\n"
+    '\n}\n'
+    'c_memory() {\n'
+    'c_free=0\nwhile read -r c_name c_size c_rest; do\ncase $c_name in\nMemFree: | Buffers: | Cached:) c_free=$((c_free + c_size)) ;;\nMemA'
+    'vailable:)\n'
+    'c_free=$c_size\nbreak\n;;\nesac\ndone </proc/meminfo\n}\n'
     'c_has_room() {\nc_memory\n[ "$c_free" = 0 ] || [ "$c_free" -ge $((300000 * ${1:-1})) ]\n}\n'
     'c_room() {\nc_has_room || {\nc_mark skip "$1" $((c_free / 1000)) >&3\nreturn 1\n}\n}\n'
     'require_room_for() {\nc_has_room && return\necho "$((c_free / 1000)) MB of available memory are too little to start $1" >&2\nreturn 75'
-    "\n}\n"
-    "ask_api() {\npatience_s=6\n"
+    '\n}\n'
+    'ask_api() {\npatience_s=6\n'
     'c_at=$(api_at "$1")\n'
-    "c_answer=$(printf 'GET /midonet-api/ HTTP/1.0\\r\\nHost: localhost\\r\\nAccept: */*\\r\\n\\r\\n' | say $c_at)\nprintf '%s\\n' \"$c_"
+    'c_answer=$(printf \'GET /midonet-api/ HTTP/1.0\\r\\nHost: localhost\\r\\nAccept: */*\\r\\n\\r\\n\' | say $c_at)\nprintf \'%s\\n\' "$c_'
     'answer"\n[ -n "$c_answer" ] || case $(connect $c_at) in *\' open\') return 1 ;; esac\n}\n'
-    "c_rest() {\n"
-    "c_method=$1 c_paths=$2 c_patience=${rest_seconds:-$((c_timeout > 2000 ? c_timeout / 200 : 10))}\nshift 2\nif command -v curl >/dev/nul"
+    'c_rest() {\n'
+    'c_method=$1 c_paths=$2 c_patience=${rest_seconds:-$((c_timeout > 2000 ? c_timeout / 200 : 10))}\nshift 2\nif command -v curl >/dev/nul'
     'l; then\n{\nprintf \'silent\\nshow-error\\ninclude\\nmax-time = %s\\nrequest = %s\\nwrite-out = "\\\\n=== end\\\\n"\\n\' "$c_patience"'
     ' "$c_method"\nfor c_path in $c_paths; do printf \'url = "%s%s"\\n\' "$rest_url" "$c_path"; done\nfor c_header in "$@"; do printf \'hea'
     'der = "%s"\\n\' "$c_header"; done\n[ "$c_method" = GET ] || printf \'header = "Content-Length: 0"\\n\'\n} | curl -K -\nreturn\nfi\ncas'
     'e $rest_url in\nhttp://*) c_host=${rest_url#http://} ;;\n*)\necho "curl is not installed, and $rest_url is not plain HTTP" >&2\nreturn'
-    " 69\n;;\nesac\n"
+    ' 69\n;;\nesac\n'
     'c_base=/${c_host#*/}\n[ "/$c_host" != "$c_base" ] || c_base=\n'
     "c_host=${c_host%%/*}\ncase $c_host in *:*[0-9]) ;; *) c_host=$c_host:80 ;; esac\nfor c_path in $c_paths; do\n{\nprintf '%s %s%s HTTP/1"
     '.0\\r\\nHost: %s\\r\\n\' "$c_method" "$c_base" "$c_path" "$c_host"\nfor c_header in "$@"; do printf \'%s\\r\\n\' "$c_header"; done\n[ '
     '"$c_method" = GET ] || printf \'Content-Length: 0\\r\\n\'\nprintf \'\\r\\n\'\n} | patience_s=$c_patience say "${c_host%:*}" "${c_host#'
-    "#*:}\" || [ $? -ne 69 ] || return 69\nprintf '\\n=== end\\n'\ndone\n}\n"
+    '#*:}" || [ $? -ne 69 ] || return 69\nprintf \'\\n=== end\\n\'\ndone\n}\n'
     'c_answers() {\nc_memory\n{\n(c_cap $((c_free > 0 && c_free < 8000000 ? c_free * 32 : 256000000)))\n[ -z "$(c_cap 1)" ] || echo \'a res'
-    "ponse is too large for the free memory of this host' >&2\n} | tr -d '\\r' | awk -v RS='}' -v paths=\"$1\" 'function show(text, end"
+    'ponse is too large for the free memory of this host\' >&2\n} | tr -d \'\\r\' | awk -v RS=\'}\' -v paths="$1" \'function show(text, end'
     ') {\nif (!begun) {\nbegun = head = 1\nprint "### " path[++shown]\n}\nif (!within) {\nif (text end == "=== end\\n") {\nbegun = 0\nretur'
     'n\n}\nwanted = !head || text ~ /^(HTTP|[Cc]ontent-[Tt]ype|$)/\nif (text == "") head = 0\n}\nif (wanted) printf "%s%s", text, end\nwith'
     'in = end == ""\n}\nBEGIN { split(paths, path, " ") }\n{\nn = split((NR > 1 ? "}" : "") $0, line, "\\n")\nfor (i = 1; i < n; i++) show('
     'line[i], "\\n")\nif (line[n] != "") show(line[n], "")\n}\nEND {\nif (within) print ""\n}\n\' | sed \'\ns#\\("name" *: *"https\\{0,1\\}'
     ':\\)/#\\1\\\\/#g\ns#\\\\"http#\\\\u0022http#g\ns#"https\\{0,1\\}://[^"\\\\]*"#""#g\ns#\\("password" *: *"\\)[^"\\\\]*\\(\\\\.[^"\\\\]*'
     '\\)*"#\\1***REDACTED***"#g\ns#\\(/tokens/\\|find token: \\)[^",} \\\\]*#\\1***REDACTED***#g\'\n}\n'
-    "rest_login() {\n"
+    'rest_login() {\n'
     'c_file=$HOME/.midonetrc\nif [ ! -r "$c_file" ]; then\necho "$c_file cannot be read (it holds the API URL and credentials)" >&2\nreturn'
-    " 1\nfi\nrest_url=$(c_setting api_url)\nrest_url=${rest_url%/}\ncase $rest_url in\n*[!A-Za-z0-9:/._~@%\\[\\]-]* | '')\necho \"$c_file "
+    ' 1\nfi\nrest_url=$(c_setting api_url)\nrest_url=${rest_url%/}\ncase $rest_url in\n*[!A-Za-z0-9:/._~@%\\[\\]-]* | \'\')\necho "$c_file '
     'has no valid api_url" >&2\nreturn 1\n;;\nesac\ncase $c_notes in\n*"${nl}token "*)\n'
     'c_text=${c_notes##*"${nl}token "}\nrest_token=${c_text%% *}\nsection login\nprintf \'%s\\n\' "${c_text#* }"\nreturn\n;;\n*"${nl}login"'
     '*)\necho "login failed and was not retried" >&2\nreturn 1\n;;\nesac\necho "$nonce+login" >&2\n'
-    "c_text=$(printf '%s:%s' \"$(c_setting username)\" \"$(c_setting password)\" | base64 | tr -d '\\n')\n"
+    'c_text=$(printf \'%s:%s\' "$(c_setting username)" "$(c_setting password)" | base64 | tr -d \'\\n\')\n'
     'c_text=$(rest_seconds=5 c_rest POST /login "Authorization: Basic $c_text" \\\n"X-Auth-Project: $(c_setting project_id | tr -d \'\\\\"'
-    "')\" 'Accept: */*') || [ $? -ne 69 ] || return 69\nrest_token=$(printf '%s\\n' \"$c_text\" | sed -n 's/.*\"key\"[[:blank:]]*:[[:blank"
+    '\')" \'Accept: */*\') || [ $? -ne 69 ] || return 69\nrest_token=$(printf \'%s\\n\' "$c_text" | sed -n \'s/.*"key"[[:blank:]]*:[[:blank'
     ':]]*"\\([^"\\\\]*\\)".*/\\1/p\')\nif [ -n "$rest_token" ]; then\n'
     'c_text=$(printf \'%s\\n\' "${c_text%%"$nl"*}" | tr -d \'\\r\')\nprintf \'%s+token %s %s\\n\' "$nonce" "${rest_token%%"$nl"*}" "$c_text'
     '" >&2\nsection login\nprintf \'%s\\n\' "$c_text"\nreturn\nfi\nprintf \'%s\\n\' "$c_text" | c_answers login\nreturn 1\n}\n'
     'c_setting() {\ntr -d \'\\r\' <"$c_file" | sed -n "/^[[:blank:]]*$1[[:blank:]]*[=:]/{s///; s/^[[:blank:]]*//; s/[[:blank:]]*\\$//; p; }'
     '" | tail -n 1\n}\n'
-    "rest_get() {\n"
-    "c_name=$1\nshift\nfor rest_type in \"$@\" '*/*'; do\ncase $rest_type in '*/*') ;; *) rest_type=application/vnd.org.midonet.$rest_typ"
-    "e+json ;; esac\n"
+    'rest_get() {\n'
+    'c_name=$1\nshift\nfor rest_type in "$@" \'*/*\'; do\ncase $rest_type in \'*/*\') ;; *) rest_type=application/vnd.org.midonet.$rest_typ'
+    'e+json ;; esac\n'
     'c_text=$(c_rest GET "$c_name" "X-Auth-Token: $rest_token" "Accept: $rest_type" | c_answers "$c_name")\ncase $c_text in "### $c_name${n'
     'l}HTTP/"[0-9]" 406"* | "### $c_name${nl}HTTP/"[0-9].[0-9]" 406"*) ;; *) break ;; esac\ndone\nprintf \'%s\\n\' "$c_text"\n}\n'
-    "rest_each() {\n"
-    "c_each=$1\nshift\n"
+    'rest_each() {\n'
+    'c_each=$1\nshift\n'
     'c_all=$(sed "s#.*#${c_each%%ID*}&${c_each#*ID}#")\n[ -n "$c_all" ] || return 0\nrest_get "${c_all%%"$nl"*}" "$@"\ncase $c_all in *"$nl'
     '"*) ;; *) return 0 ;; esac\nprintf \'%s\\n\' "${c_all#*"$nl"}" | awk \'{ printf "%s%s", $0, NR % 8 ? " " : "\\n" }\nEND { print "" }\n'
-    "' | while read -r c_1; do\nc_in_time || continue\nread -r c_2; read -r c_3; read -r c_4\ntogether 'c_batch \"$c_1\"' 'c_batch \"$c_2\""
-    "' 'c_batch \"$c_3\"' 'c_batch \"$c_4\"'\ndone\n}\n"
+    '\' | while read -r c_1; do\nc_in_time || continue\nread -r c_2; read -r c_3; read -r c_4\ntogether \'c_batch "$c_1"\' \'c_batch "$c_2"'
+    '\' \'c_batch "$c_3"\' \'c_batch "$c_4"\'\ndone\n}\n'
     'c_in_time() {\nc_now\n[ -z "$rest_until" ] || [ "$t" -lt "$rest_until" ]\n}\n'
     'c_batch() {\n[ -z "$1" ] || c_rest GET "$1" "X-Auth-Token: $rest_token" "Accept: $rest_type" | c_answers "$1"\n}\n'
     'rest_in_time() {\nrest_until=$((c_limit - 900))\nif c_in_time; then rest_each "$@"; else cat >/dev/null; fi\n}\n'
@@ -864,113 +808,113 @@ SCRIPT: str = (
     ' substr(text, at, 1)) + index(digits, substr(text, at + 1, 1)) - 17\n}\nfunction ipv4(text) {\nreturn byte(text, 7) "." byte(text, 5) '
     '"." byte(text, 3) "." byte(text, 1)\n}\nfunction ipv6(text,  at, word, groups) {\nfor (at = 1; at < 32; at += 8) {\nword = substr(text'
     ', at, 8)\ngroups = groups (at > 1 ? ":" : "") substr(word, 7, 2) substr(word, 5, 2) ":" substr(word, 3, 2) substr(word, 1, 2)\n}\nretu'
-    "rn groups\n}\nfunction address(text) {\nif (length(text) == 8) return ipv4(text)\nif (text ~ /^0+FFFF0000/) return ipv4(substr(text, 2"
+    'rn groups\n}\nfunction address(text) {\nif (length(text) == 8) return ipv4(text)\nif (text ~ /^0+FFFF0000/) return ipv4(substr(text, 2'
     '5))\nreturn ipv6(text)\n}\nBEGIN {\ndigits = "0123456789ABCDEF"\nwanted = split(ports, port, " ")\nfor (i = 1; i <= wanted; i++) place'
     '[sprintf("%04X", port[i])] = i\n}\n$4 == "0A" && split($2, own, ":") == 2 && (i = place[own[2]]) {\ntext = own[1]\nif (text ~ /^0+$/ |'
     '| text ~ /7F$/ && (length(text) == 8 || text ~ /^0+FFFF0000/)) found[i] = "127.0.0.1"\nelse if (found[i] == "") found[i] = address(tex'
     't)\n}\nEND {\nfor (i = 1; i < wanted && found[i] == ""; i++) ;\nif (found[i] == "") i = 1\nprint (found[i] == "" ? "127.0.0.1" : found'
     "[i]), port[i]\n}\n'\n}\n"
-    "zookeeper_config() {\n"
+    'zookeeper_config() {\n'
     "c_text=$(grep -sl '[Q]uorumPeerMain' /proc/[0-9]*/cmdline)\n"
     "c_name=''\nfor c_file in $c_text; do\n"
-    "c_text=$(tr '\\000' '\\n' <\"$c_file\" | sed -n '/QuorumPeerMain$/{n;p;}')\n[ ! -f \"${c_file%cmdline}root$c_text\" ] || c_name=${c_"
+    'c_text=$(tr \'\\000\' \'\\n\' <"$c_file" | sed -n \'/QuorumPeerMain$/{n;p;}\')\n[ ! -f "${c_file%cmdline}root$c_text" ] || c_name=${c_'
     'file%cmdline}root$c_text\n[ -f "$c_text" ] && [ -r "$c_text" ] || continue\nprintf \'%s\\n\' "$c_text"\nreturn 0\ndone\nfirst_file /et'
     'c/zookeeper/conf/zoo.cfg /etc/zookeeper/zoo.cfg /opt/zookeeper/conf/zoo.cfg ${c_name:+"$c_name"}\n}\n'
     'zookeeper_port() {\nfor c_file in "$@" /etc/zookeeper/conf/zoo.cfg /etc/zookeeper/zoo.cfg /opt/zookeeper/conf/zoo.cfg; do\n[ -f "$c_fi'
     'le" ] && [ -r "$c_file" ] || continue\nsed -n \'\ns/^[[:space:]]*clientPort[[:space:]]*=[[:space:]]*\\([0-9][0-9]*\\).*/\\1/p\ns/^[[:s'
     'pace:]]*server\\.[0-9][^;]*;\\(.*:\\)\\{0,1\\}\\([0-9][0-9]*\\)[[:space:]]*$/\\2/p\' "$c_file" | tail -n 1 | grep . && return\nbreak\n'
-    "done\necho 2181\n}\n"
+    'done\necho 2181\n}\n'
     'zookeeper_at() {\nlistening "$(zookeeper_port "$(zookeeper_config)")"\n}\n'
-    "cassandra_at() {\n"
-    "c_file=$(first_file /etc/cassandra/cassandra.yaml /etc/cassandra/conf/cassandra.yaml)\n"
+    'cassandra_at() {\n'
+    'c_file=$(first_file /etc/cassandra/cassandra.yaml /etc/cassandra/conf/cassandra.yaml)\n'
     'c_text=$(sed -n \'s/^native_transport_port:[[:space:]]*\\([0-9][0-9]*\\).*/\\1/p\' "$c_file" 2>/dev/null | tail -n 1)\nlistening "${c_'
     'text:-9042}"\n}\n'
-    "api_at() {\n"
-    "c_text=$(sed -n 's#^ *api_url *[=:] *[a-z]*://[^/]*:\\([0-9][0-9]*\\).*#\\1#p' \"$HOME/.midonetrc\" 2>/dev/null | tail -n 1)\nlistenin"
+    'api_at() {\n'
+    'c_text=$(sed -n \'s#^ *api_url *[=:] *[a-z]*://[^/]*:\\([0-9][0-9]*\\).*#\\1#p\' "$HOME/.midonetrc" 2>/dev/null | tail -n 1)\nlistenin'
     'g "$1" $c_text\n}\n'
-    "c_guarded() {\nexec 4<&0\n"
+    'c_guarded() {\nexec 4<&0\n'
     'c_seconds=$1\nshift\n"$@" <&4 4<&- &\n'
-    "c_child=$!\n(\nexec >/dev/null 2>&1 4<&-\ntrap 'kill $!; exit' TERM\nsleep \"$c_seconds\" &\nwait $!\ntrap '' TERM\nc_end_family \"$c"
+    'c_child=$!\n(\nexec >/dev/null 2>&1 4<&-\ntrap \'kill $!; exit\' TERM\nsleep "$c_seconds" &\nwait $!\ntrap \'\' TERM\nc_end_family "$c'
     '_child"\n) &\n'
     'c_guard=$!\nexec 4<&-\nwait "$c_child"\n'
     'c_code=$?\nkill "$c_guard" 2>/dev/null\nwait "$c_guard" 2>/dev/null\nreturn "$c_code"\n}\n'
     'c_end_family() {\nc_scan\nc_grow " $1 "\nkill $grown\n[ "$grown" != " $1 " ] || return 0\nsleep 1\nkill -KILL $grown\n}\n'
     "c_network() {\nnet=none\nif command -v bash >/dev/null && ! bash -c ': 3<>/dev/tcp/127.0.0.1/none' 2>&1 | grep -q 'No such file'\nthen"
-    " net=bash\nelif command -v nc >/dev/null\nthen net=nc\nelif command -v ncat >/dev/null\nthen net=ncat\nelif busybox nc --help 2>&1 | g"
+    ' net=bash\nelif command -v nc >/dev/null\nthen net=nc\nelif command -v ncat >/dev/null\nthen net=ncat\nelif busybox nc --help 2>&1 | g'
     "rep -q 'PORT'\nthen net='busybox nc'\nfi\n}\n"
-    "say() {\nc_network\n"
+    'say() {\nc_network\n'
     'c_wait=${patience_s:-2}\ncase $net in\nnone)\necho "no tool for TCP here: neither bash with /dev/tcp, nc, ncat nor busybox nc" >&2\nre'
     'turn 69\n;;\nbash)\nc_guarded $((c_wait + 4)) bash -c \'trap "" PIPE\nexec 3<>"/dev/tcp/$1/$2" || exit 1\ncat >&3\nwait=$3 code=1 dd=$'
     '(command -v dd)\nwhile IFS= read -r -d "" -n 1 -t "$wait" byte <&3; do\nif [ -n "$byte" ]; then printf %s "$byte"; else printf "\\\\00'
     '0"; fi\n[ -z "$dd" ] || ! read -t 0 <&3 || dd bs=65536 count=1 2>/dev/null <&3\nwait=1 code=0\ndone\nexit "$code"\n\' bash "$1" "$2" "'
     '$c_wait"\n;;\nbusybox*) c_guarded $((c_wait + 2)) $net -w "$c_wait" "$1" "$2" ;;\n*)\nexec 5>&1\n'
     'c_text=$(c_guarded $((c_wait + 2)) $net -v -w "$c_wait" "$1" "$2" 2>&1 >&5 5>&-)\n'
-    "c_code=$?\nexec 5>&-\ncase $c_text in *') open'* | *succeeded* | *[Cc]onnected*) return 0 ;; esac\n[ -z \"$c_text\" ] || printf '%s\\"
+    'c_code=$?\nexec 5>&-\ncase $c_text in *\') open\'* | *succeeded* | *[Cc]onnected*) return 0 ;; esac\n[ -z "$c_text" ] || printf \'%s\\'
     'n\' "$c_text" >&2\nreturn "$c_code"\n;;\nesac\n'
     'c_code=$?\ncase $net:$c_code in\nbash:143)\necho "connect: timed out" >&2\nreturn 1\n;;\n*:143) return 0 ;;\nesac\nreturn "$c_code"\n}'
-    "\n"
-    "connect() {\nc_network\n"
-    "c_host=${1#[}\n"
+    '\n'
+    'connect() {\nc_network\n'
+    'c_host=${1#[}\n'
     'c_host=${c_host%]}\ncase $net in\nnone)\necho "connect $1 $2 no_tool neither bash with /dev/tcp, nc, ncat nor busybox nc"\nreturn 69\n'
     ';;\nbash) c_text=$(c_guarded 2 bash -c \': 3<>"/dev/tcp/$1/$2"\' bash "$c_host" "$2" 2>&1 </dev/null) ;;\nbusybox*) c_text=$(c_guarded'
     ' 3 $net -w 2 "$c_host" "$2" -e true 2>&1 </dev/null) ;;\n*) c_text=$(c_guarded 3 $net -v -w 2 "$c_host" "$2" 2>&1 </dev/null) ;;\nesac'
-    "\n"
+    '\n'
     "c_code=$?\ncase $net:$c_code:$c_text in\nbash:0:* | *:*[Cc]onnected* | *:*succeeded* | *:*') open'*) c_text=open ;;\n*refused*) c_text"
-    "=refused ;;\n*unreachable* | *'o route to'*) c_text=\"unreachable ${c_text##*: }\" ;;\n*'not known'* | *'not resolve'* | *'lookup"
+    '=refused ;;\n*unreachable* | *\'o route to\'*) c_text="unreachable ${c_text##*: }" ;;\n*\'not known\'* | *\'not resolve\'* | *\'lookup'
     " fail'* | *'bad address'* | *'forward host'* | *'name resolution'* | *'ervname'*)\n"
-    "c_text=unresolved ;;\n*'imed out'* | *TIMEOUT* | *:143:*) c_text=timeout ;;\n*:0:*) c_text=open ;;\n*:1:) c_text=\"timeout no word fr"
+    'c_text=unresolved ;;\n*\'imed out\'* | *TIMEOUT* | *:143:*) c_text=timeout ;;\n*:0:*) c_text=open ;;\n*:1:) c_text="timeout no word fr'
     'om $net" ;;\n*) c_text="unreachable ${c_text##*"$nl"}" ;;\nesac\necho "connect $1 $2 $c_text"\n}\n'
     'has_timer() {\n[ -r "$1/timer" ] && read -r c_pid <"$1/timer" && [ "/proc/$c_pid/fd/9" -ef "$1/undo" ]\n}\n'
     'c_filter() {\n(ulimit -t $(($2 / 200 + 1)); eval "$4")\ncase $(($? % 128)) in 9 | 24) cat >/dev/null; printf \'\\n%s -\\n\' "$nonce" >'
-    "&6 ;; esac\n}\n"
-    "c_scrub() {\n"
+    '&6 ;; esac\n}\n'
+    'c_scrub() {\n'
     'c_text=$(sed "$1" && echo x) || return\n'
-    "c_blanks=$IFS\nset -f\nIFS=$open\nset -- ${c_text%x}\nIFS=$c_blanks\n"
-    "c_value='' c_depth=0 c_hidden=0 c_last='' c_sum=unknown\n[ $# -eq 0 ] || printf %s \"$1\"\n[ $# -eq 0 ] || shift\nfor c_text do\n"
+    'c_blanks=$IFS\nset -f\nIFS=$open\nset -- ${c_text%x}\nIFS=$c_blanks\n'
+    'c_value=\'\' c_depth=0 c_hidden=0 c_last=\'\' c_sum=unknown\n[ $# -eq 0 ] || printf %s "$1"\n[ $# -eq 0 ] || shift\nfor c_text do\n'
     'c_depth=$((c_depth + 1))\nwhile [ "$c_depth" -gt 0 ]; do\ncase $c_text in\n*"$close"*)\n'
     'c_value=$c_value${c_text%%"$close"*}\n'
     'c_text=${c_text#*"$close"}\n'
-    "c_depth=$((c_depth - 1))\n;;\n*)\n"
+    'c_depth=$((c_depth - 1))\n;;\n*)\n'
     'c_value=$c_value$c_text\ncontinue 2\n;;\nesac\ndone\nc_hide\nprintf \'%s%s\' "$c_shown" "$c_text"\n'
-    "c_value=\ndone\n}\n"
-    "c_hide() {\n"
-    "c_after=${c_value##*[![:space:]]}\n"
+    'c_value=\ndone\n}\n'
+    'c_hide() {\n'
+    'c_after=${c_value##*[![:space:]]}\n'
     'c_value=${c_value%"$c_after"}\ncase $c_value in\n[\\"\\\']*[,\\;])\n'
     'c_after=${c_value#"${c_value%?}"}$c_after\n'
-    "c_value=${c_value%?}\n;;\nesac\n"
-    "c_before=\ncase $c_value in\n\\\"*\\\"*\\\" | \\'*\\'*\\') ;;\n\\\"*\\\" | \\'*\\')\n"
+    'c_value=${c_value%?}\n;;\nesac\n'
+    'c_before=\ncase $c_value in\n\\"*\\"*\\" | \\\'*\\\'*\\\') ;;\n\\"*\\" | \\\'*\\\')\n'
     'c_before=${c_value%"${c_value#?}"}\n'
-    "c_after=$c_before$c_after\n"
-    "c_value=${c_value#?}\n"
+    'c_after=$c_before$c_after\n'
+    'c_value=${c_value#?}\n'
     'c_value=${c_value%?}\n;;\nesac\n[ "$c_value" = "$c_last" ] || c_pseudonym\n'
-    "c_last=$c_value\n"
-    "c_shown=$c_before${c_value:+$c_name}$c_after\n}\n"
-    "c_pseudonym() {\n"
-    "c_name='***REDACTED***'\n[ \"$c_value\" != zebra_password ] || c_name='***REDACTED(default)***'\n"
+    'c_last=$c_value\n'
+    'c_shown=$c_before${c_value:+$c_name}$c_after\n}\n'
+    'c_pseudonym() {\n'
+    'c_name=\'***REDACTED***\'\n[ "$c_value" != zebra_password ] || c_name=\'***REDACTED(default)***\'\n'
     'c_hidden=$((c_hidden + 1))\n[ -n "$token_key" ] && [ "$c_name" = \'***REDACTED***\' ] && [ "$c_hidden" -le 200 ] || return 0\nif [ "$c'
     '_sum" = unknown ]; then\n'
-    "c_sum=\ncase $(command -v printf) in\n/*) ;;\n*)\nif command -v sha256sum\nthen c_sum=sha256sum\nelif busybox sha256sum </dev/null\nth"
-    "en c_sum='busybox sha256sum'\nelif command -v openssl\nthen c_sum='openssl dgst -sha256'\nfi >/dev/null 2>&1\n;;\nesac\nfi\n[ -n \""
+    'c_sum=\ncase $(command -v printf) in\n/*) ;;\n*)\nif command -v sha256sum\nthen c_sum=sha256sum\nelif busybox sha256sum </dev/null\nth'
+    'en c_sum=\'busybox sha256sum\'\nelif command -v openssl\nthen c_sum=\'openssl dgst -sha256\'\nfi >/dev/null 2>&1\n;;\nesac\nfi\n[ -n "'
     '$c_sum" ] || return 0\n'
     'c_digest=$(printf \'%s%s\' "$token_key" "$c_value" | $c_sum)\n'
-    "c_digest=${c_digest##*= }\n"
+    'c_digest=${c_digest##*= }\n'
     'c_digest=${c_digest%"${c_digest#????????}"}\ncase $c_digest in\n????????) case $c_digest in *[!0-9a-f]*) ;; *) c_name="***REDACTED(len'
     '=${#c_value},sha8=$c_digest)***" ;; esac ;;\nesac\n}\n\n'
-    "c_serial() {\nc_run 45 500 1025\nc_low\nc_run 0 500 524289 'c_scrub \"$c_sed_process_arguments\"'\nc_run 1 500 16385\nc_run 2 500 6553"
-    "7 'c_scrub \"$c_sed_ini_secrets$nl$c_sed_process_arguments\"'\nc_run 4 500 32769\nc_run 5 500 4097\nc_run 6 500 65537\nc_run 8 500 327"
-    "69\nc_run 10 500 65537 'c_scrub \"$c_sed_ini_secrets$nl$c_sed_xml_secrets\"'\nc_run 11 800 131073 'c_scrub \"$c_sed_ini_secrets\"'\nc_"
-    "run 12 500 65537\nc_run 13 500 262145\nc_run 14 500 262145\nc_run 15 500 65537\nc_run 21 500 262145 'c_scrub \"$c_sed_yaml_secrets$nl$"
-    "c_sed_process_arguments\"'\nc_run 22 500 65537\nc_run 26 500 131073\nc_run 28 1000 16385\nc_run 38 500 16385\nc_run 39 500 1048577\nc_"
-    "run 40 500 524289\nc_run 41 500 262145\nc_run 42 500 262145\nc_run 44 500 131073\nc_run 47 500 1048577\nc_run 48 500 262145\nc_run 49 "
-    "500 524289\nc_run 50 500 524289\nc_run 55 500 524289\nc_run 56 500 524289\nc_run 57 500 65537 'c_scrub \"$c_sed_ini_secrets\"'\nc_run "
-    "58 500 4097\nc_run 59 500 65537\nc_run 60 500 131073\nc_run 61 500 4097\nc_run 62 500 1048577\nc_run 63 500 16385\n}\n"
-    "c_slow() {\nc_low\nc_run 9 1400 65537\nc_ended 9 0 33 && c_run 33 2000 67108865\nc_ended 33 0 34 && c_run 34 1000 8388609\nc_ended 33 "
-    "0 35 && c_run 35 1500 33554433\nc_ended 33 0 36 && c_run 36 1500 8388609\nc_ended 33 0 37 && c_run 37 2000 33554433\nc_run 3 1000 6553"
-    "7 'c_scrub \"$c_sed_ini_secrets\"'\nc_run 7 800 196609 'c_scrub \"$c_sed_ini_secrets\"'\nc_run 16 1000 262145\nc_run 17 1000 262145 '"
+    'c_serial() {\nc_run 45 500 1025\nc_low\nc_run 0 500 524289 \'c_scrub "$c_sed_process_arguments"\'\nc_run 1 500 16385\nc_run 2 500 6553'
+    '7 \'c_scrub "$c_sed_ini_secrets$nl$c_sed_process_arguments"\'\nc_run 4 500 32769\nc_run 5 500 4097\nc_run 6 500 65537\nc_run 8 500 327'
+    '69\nc_run 10 500 65537 \'c_scrub "$c_sed_ini_secrets$nl$c_sed_xml_secrets"\'\nc_run 11 800 131073 \'c_scrub "$c_sed_ini_secrets"\'\nc_'
+    'run 12 500 65537\nc_run 13 500 262145\nc_run 14 500 262145\nc_run 15 500 65537\nc_run 21 500 262145 \'c_scrub "$c_sed_yaml_secrets$nl$'
+    'c_sed_process_arguments"\'\nc_run 22 500 65537\nc_run 26 500 131073\nc_run 28 1000 16385\nc_run 38 500 16385\nc_run 39 500 1048577\nc_'
+    'run 40 500 524289\nc_run 41 500 262145\nc_run 42 500 262145\nc_run 44 500 131073\nc_run 47 500 1048577\nc_run 48 500 262145\nc_run 49 '
+    '500 524289\nc_run 50 500 524289\nc_run 55 500 524289\nc_run 56 500 524289\nc_run 57 500 65537 \'c_scrub "$c_sed_ini_secrets"\'\nc_run '
+    '58 500 4097\nc_run 59 500 65537\nc_run 60 500 131073\nc_run 61 500 4097\nc_run 62 500 1048577\nc_run 63 500 16385\n}\n'
+    'c_slow() {\nc_low\nc_run 9 1400 65537\nc_ended 9 0 33 && c_run 33 2000 67108865\nc_ended 33 0 34 && c_run 34 1000 8388609\nc_ended 33 '
+    '0 35 && c_run 35 1500 33554433\nc_ended 33 0 36 && c_run 36 1500 8388609\nc_ended 33 0 37 && c_run 37 2000 33554433\nc_run 3 1000 6553'
+    '7 \'c_scrub "$c_sed_ini_secrets"\'\nc_run 7 800 196609 \'c_scrub "$c_sed_ini_secrets"\'\nc_run 16 1000 262145\nc_run 17 1000 262145 \''
     'c_scrub "$c_sed_quagga_secrets"\'\nc_run 18 1000 262145\nc_run 19 1500 262145\nc_run 20 800 98305 \'c_scrub "$c_sed_quagga_secrets"\''
-    "\nc_run 23 800 98305 'c_scrub \"$c_sed_ini_secrets\"'\nc_room 24 && c_run 24 1500 262145\nc_room 25 && c_run 25 2000 131073\nc_run 27 "
-    "2500 1048577\nc_run 43 500 65537\nc_run 46 500 16385\nc_run 51 500 262145\nc_run 52 500 262145\nc_run 53 500 131073\nc_run 54 500 1638"
-    "5\nc_run 64 800 98305 'c_scrub \"$c_sed_ini_secrets\"'\nc_ended 33 69 29 && c_run 29 1500 4194305\nc_ended 29 0 30 && c_run 30 1500 41"
-    "94305\nc_ended 29 0 31 && c_run 31 1500 8388609\nc_ended 29 0 32 && c_run 32 1500 8388609\n}\n{\nexec 3>&1 </dev/null 2>/dev/null\nc_m"
-    "ain\nexit 0\n}\n"
+    '\nc_run 23 800 98305 \'c_scrub "$c_sed_ini_secrets"\'\nc_room 24 && c_run 24 1500 262145\nc_room 25 && c_run 25 2000 131073\nc_run 27 '
+    '2500 1048577\nc_run 43 500 65537\nc_run 46 500 16385\nc_run 51 500 262145\nc_run 52 500 262145\nc_run 53 500 131073\nc_run 54 500 1638'
+    '5\nc_run 64 800 98305 \'c_scrub "$c_sed_ini_secrets"\'\nc_ended 33 69 29 && c_run 29 1500 4194305\nc_ended 29 0 30 && c_run 30 1500 41'
+    '94305\nc_ended 29 0 31 && c_run 31 1500 8388609\nc_ended 29 0 32 && c_run 32 1500 8388609\n}\n{\nexec 3>&1 </dev/null 2>/dev/null\nc_m'
+    'ain\nexit 0\n}\n'
 )
