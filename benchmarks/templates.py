@@ -48,8 +48,6 @@ TEMPLATES = {
   ^    Last used time: ${Used}
 """,
 }
-
-
 def flows_of(text: str, layout: str) -> Iterator[dict]:
     """The flows in a dump."""
     template = textfsm.TextFSM(io.StringIO(TEMPLATES[layout]))

@@ -118,7 +118,10 @@ class Fixes:
         if kind is kinds.NETWORKS and any(port["network"] == uuid for port in self._copy["ports"] or ()):
             return f"Do not delete it while it has ports. {_NEUTRON_IS_BEHIND}"
         own_ports = [port["id"] for port in self._copy["ports"] or () if kind is kinds.ROUTERS and port["device"] == uuid]
-        requests = [api_repairs.delete(api_repairs.PORTS, port) for port in own_ports]
+        # MidoNet refuses to delete a floating IP once its router is gone.
+        floating_ips = [floating["id"] for floating in self._copy["floating_ips"] or () if floating["router"] == uuid]
+        requests = [api_repairs.delete(api_repairs.FLOATING_IPS, floating) for floating in floating_ips]
+        requests += [api_repairs.delete(api_repairs.PORTS, port) for port in own_ports]
         purpose = "If it was deleted in Neutron on purpose, delete it in MidoNet too. This stops any traffic that still depends on it."
         return repair(purpose, [*requests, *(api_repairs.delete(kind.resource, one) for one in ids)])
 
