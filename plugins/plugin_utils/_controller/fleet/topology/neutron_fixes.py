@@ -117,13 +117,16 @@ class Fixes:
             return f"Do not delete it: a VM is running on it. {_NEUTRON_IS_BEHIND} Give the VM a new port, or delete the VM."
         if kind is kinds.NETWORKS and any(port["network"] == uuid for port in self._copy["ports"] or ()):
             return f"Do not delete it while it has ports. {_NEUTRON_IS_BEHIND}"
-        own_ports = [port["id"] for port in self._copy["ports"] or () if kind is kinds.ROUTERS and port["device"] == uuid]
-        # MidoNet refuses to delete a floating IP once its router is gone.
-        floating_ips = [floating["id"] for floating in self._copy["floating_ips"] or () if floating["router"] == uuid]
-        requests = [api_repairs.delete(api_repairs.FLOATING_IPS, floating) for floating in floating_ips]
-        requests += [api_repairs.delete(api_repairs.PORTS, port) for port in own_ports]
+        requests = self._empty_router(uuid) if kind is kinds.ROUTERS else []
         purpose = "If it was deleted in Neutron on purpose, delete it in MidoNet too. This stops any traffic that still depends on it."
         return repair(purpose, [*requests, *(api_repairs.delete(kind.resource, one) for one in ids)])
+
+    def _empty_router(self, router: str) -> list[Request]:
+        """Its floating IPs go first: MidoNet refuses to delete one once its router is gone."""
+        floating_ips = [floating["id"] for floating in self._copy["floating_ips"] or () if floating["router"] == router]
+        ports = [port["id"] for port in self._copy["ports"] or () if port["device"] == router]
+        requests = [api_repairs.delete(api_repairs.FLOATING_IPS, floating) for floating in floating_ips]
+        return requests + [api_repairs.delete(api_repairs.PORTS, port) for port in ports]
 
     def _differing(self, kind: kinds.Kind, wanted: NeutronObject) -> str:
         """For an object whose update MidoNet has missed. Neutron never updates a rule."""
