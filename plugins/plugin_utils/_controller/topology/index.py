@@ -46,6 +46,7 @@ __all__ = [
     "is_uplink",
     "may_use",
     "named_groups",
+    "own_filters",
 ]
 
 T = TypeVar("T")
@@ -390,7 +391,7 @@ class VirtualTopology:
         """The chains of a bridge or router itself."""
         if device in self.routers:
             return [*self.routers[device]["in_filters"], *self.routers[device]["out_filters"]]
-        return _filters(self.bridges[device]) if device in self.bridges else []
+        return own_filters(self.bridges[device]) if device in self.bridges else []
 
     def reachable_chains(self, chains: Iterable[str]) -> list[str]:
         """These chains and all that they jump to, as far as their rules were read."""
@@ -430,7 +431,7 @@ class VirtualTopology:
         for port in self._ports.get(device, ()):
             # A port that is being deleted loses its binding first. Its chains may be gone by the time that they are listed.
             is_in_use = port["peer"] or is_active(port)
-            filters += [chain for chain in _filters(port) if is_in_use or chain in self.chain_names]
+            filters += [chain for chain in own_filters(port) if is_in_use or chain in self.chain_names]
         return self.reachable_chains(filters)
 
     def _missing_group_chains(self, port: Port) -> list[str]:
@@ -447,5 +448,6 @@ class VirtualTopology:
         return names
 
 
-def _filters(owner: Port | Bridge) -> list[str]:
+def own_filters(owner: Port | Bridge) -> list[str]:
+    """The inbound and the outbound chain, as far as they are set."""
     return list(filter(None, (owner["in_filter"], owner["out_filter"])))

@@ -121,6 +121,22 @@ def test_a_route_that_bgp_has_not_learned_is_left_to_its_checks():
     assert found(bodies) == []
 
 
+@pytest.mark.parametrize(
+    ("rule", "vms", "kinds"),
+    [
+        ({"type": "accept"}, ["web1", "db1"], {Kind.TOO_OPEN}),
+        ({"type": "drop", **ports(5432)}, ["web1", "db1"], {Kind.BROKEN, Kind.CHOICE}),
+        ({"type": "accept", **ports(23)}, [vm for vm in EVERY_VM if vm != "vpn1"], set()),
+    ],
+    ids=["two are open to all", "two drop a service", "every filtered port"],
+)
+def test_a_rule_on_several_ports_is_not_always_the_operators(rule, vms, kinds):
+    bodies = recorded_cloud.listings()
+    for vm in vms:
+        first(f"OS_PORT_{uuid(f'port:{vm}')}_OUTBOUND", **rule, id=vm)(bodies)
+    assert {kind for kind, _text, _vms in found(bodies)} == kinds
+
+
 def test_what_cannot_be_simulated_is_said():
     bodies = recorded_cloud.listings()
     first(EDGE_IN, type="drop", somethingNew=True)(bodies)

@@ -39,7 +39,7 @@ class NeutronDifference(TypedDict):
 
 
 _MANY = 4  # the rules of one default security group
-_ROUTER_PORTS = ("network:router_gateway", "network:router_interface")
+_ROUTER_PORTS = (kinds.GATEWAY, kinds.INTERFACE)
 # A VM that runs on the port is hurt by any other difference, whatever the rules say.
 _FILTER_FIELDS = ("security_groups", "port_security", "address_pairs")
 _MOST_NAMED_VMS = 5

@@ -24,8 +24,6 @@ from .neutron_harm import Drift
 from .neutron_kinds import NeutronObject
 
 _NEUTRON_IS_BEHIND = "Neutron's database may have been restored from a backup."
-_GATEWAY = "network:router_gateway"
-_INTERFACE = "network:router_interface"
 
 
 class Fixes:
@@ -53,7 +51,7 @@ class Fixes:
 
     def _missing(self, kind: kinds.Kind, wanted: NeutronObject, ids: Sequence[str]) -> str:
         """For an object that only Neutron has. An update would not reach MidoNet, which ignores or refuses it."""
-        if wanted.get("kind") in (_GATEWAY, _INTERFACE):
+        if wanted.get("kind") in (kinds.GATEWAY, kinds.INTERFACE):
             return repair("Copy it from Neutron.", self._attach(wanted))
         if kind is kinds.PORTS:
             return self._missing_port(wanted)
@@ -70,7 +68,7 @@ class Fixes:
 
     def _create_router(self, router: str) -> list[Request]:
         """MidoNet makes extra routes only when an update adds them, and only through ports that the router already has."""
-        interfaces, gateways = self._ports_of(router, _INTERFACE), self._ports_of(router, _GATEWAY)
+        interfaces, gateways = self._ports_of(router, kinds.INTERFACE), self._ports_of(router, kinds.GATEWAY)
         requests = [api_repairs.create_bare_router(router)]
         requests += [request for port in (*interfaces, *gateways) for request in self._attach(port)]
         return requests if gateways else [*requests, api_repairs.update(api_repairs.ROUTERS, router)]
@@ -81,7 +79,7 @@ class Fixes:
     def _attach(self, port: NeutronObject) -> list[Request]:
         """Give a router its gateway or an interface. MidoNet does not replace a gateway, so an update removes the old one first."""
         creation = api_repairs.create(api_repairs.PORTS, port["id"])
-        if port["kind"] == _GATEWAY:
+        if port["kind"] == kinds.GATEWAY:
             removal = [api_repairs.update(api_repairs.ROUTERS, port["device"])] if self._gateways.get(port["device"]) else []
             return [creation, *removal, api_repairs.set_gateway(port["device"], port["id"])]
         return [creation, api_repairs.add_interface(port["device"], port["id"], self._subnet_of(port))]

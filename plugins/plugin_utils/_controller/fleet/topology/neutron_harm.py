@@ -18,7 +18,6 @@ from . import neutron_kinds as kinds
 from .neutron_kinds import NeutronObject
 
 _FAULTS = (Kind.NOT_MADE, Kind.TOO_OPEN, Kind.BROKEN)
-_INTERFACE = "network:router_interface"
 _SHARED_BY_PORTS = ("subnet", "security group", "port")
 
 
@@ -67,10 +66,10 @@ class Harm:
             return self._on_networks_of(in_midonet["id"]) if has_withdrawn_route else []
         if kind is kinds.ROUTERS:
             return self._on_networks_of(drift.either["id"])
-        return self._cloud.on(drift.either["network"]) if drift.either.get("kind") == _INTERFACE else []
+        return self._cloud.on(drift.either["network"]) if drift.either.get("kind") == kinds.INTERFACE else []
 
     def _on_networks_of(self, router: str) -> list[str]:
-        interfaces = [port for port in self._ports if (port["device"], port["kind"]) == (router, _INTERFACE)]
+        interfaces = [port for port in self._ports if (port["device"], port["kind"]) == (router, kinds.INTERFACE)]
         return [vm for port in interfaces for vm in self._cloud.on(port["network"])]
 
     @cached_property
@@ -102,5 +101,5 @@ def _with_gateway_ports(wanted: NeutronCopy) -> NeutronCopy:
     """Neutron does not show a router's gateway port, but that port names its router."""
     if wanted["routers"] is None:
         return wanted
-    gateways = {port["device"]: port["id"] for port in wanted["ports"] or () if port["kind"] == "network:router_gateway"}
+    gateways = {port["device"]: port["id"] for port in wanted["ports"] or () if port["kind"] == kinds.GATEWAY}
     return {**wanted, "routers": [{**router, "gateway_port": gateways.get(router["id"])} for router in wanted["routers"]]}

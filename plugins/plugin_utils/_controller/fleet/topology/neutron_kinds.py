@@ -14,6 +14,10 @@ from ...topology.index import GroupRule
 NeutronObject = Mapping[str, Any]  # of any kind
 ListName = Literal["networks", "subnets", "routers", "ports", "floating_ips", "security_groups", "security_group_rules"]
 
+# The owners of a router's ports.
+GATEWAY = "network:router_gateway"
+INTERFACE = "network:router_interface"
+
 
 class Field(NamedTuple):
     """may_be_unset: null is a value. In other fields it means that a client or a release does not report them."""

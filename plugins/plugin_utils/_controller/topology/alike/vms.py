@@ -17,7 +17,7 @@ from ...network.packet import DhcpAnswer
 from ...network.prefixes import MalformedAddress, is_ipv4
 from ..audit.cloud import Cloud
 from ..explain import names
-from ..index import NotSimulated, Port, VirtualTopology, group_by
+from ..index import NotSimulated, Port, VirtualTopology, group_by, own_filters
 from ..links import floating_ips, shared_filters
 from ..simulation.conditions import is_mac
 from ..simulation.dhcp import settings_for
@@ -199,7 +199,7 @@ class Population:
             members = self._members[port["id"]]
             realm = self.realms.of[str(port["device"])]
             own = {value for member in members for value in (member.port, member.mac, member.address)}
-            chains = [chain for chain in self.topology.reachable_chains(_filters(port)) if (realm, chain) not in seen]
+            chains = [chain for chain in self.topology.reachable_chains(own_filters(port)) if (realm, chain) not in seen]
             seen.update((realm, chain) for chain in chains)
             hops = [hop for member in members[:1] for settings in self._dhcp(port, member) for hop in _next_hops(settings)]
             for mentions in self._both(port["device"]):
@@ -236,7 +236,7 @@ class Population:
             return member.key
 
     def _of_port(self, port: Port, own: Own) -> Hashable:
-        chains = self.topology.reachable_chains(_filters(port))
+        chains = self.topology.reachable_chains(own_filters(port))
         own = {**own, **{chain: f"chain {index}" for index, chain in enumerate(chains) if self._is_own(port, chain)}}
         rules = tuple(tuple(shape(rule, own) for rule in self.topology.rules(chain)) for chain in chains if chain in own)
         filters = tuple(own.get(str(chain), chain) for chain in (port["in_filter"], port["out_filter"]))
@@ -279,10 +279,6 @@ class Population:
 def _by_name(member: Member) -> tuple[str, int, str, str]:
     """web2 comes before web10."""
     return member.name.rstrip(string.digits), len(member.name), member.name, member.key
-
-
-def _filters(port: Port) -> list[str]:
-    return list(filter(None, (port["in_filter"], port["out_filter"])))
 
 
 def _next_hops(settings: DhcpAnswer) -> Iterator[str | None]:

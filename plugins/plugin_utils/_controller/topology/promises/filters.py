@@ -174,8 +174,7 @@ class Filters:
     def _dropped_by(self, probe: _Probe, services: Services, rule: Rule, granted: Sequence[Services]) -> Problem:
         ending = Ending(Disposition.DROPPED, probe.packet(services), str(probe.port["device"]), probe.port["id"], rule=rule)
         decision = drops.explain(self._topology, ending, ())
-        kind = Kind.CHOICE if self._is_operators_own(rule) else grants.kind_of_loss(services, granted)
-        return Problem.of(decision, probe.group.ports, kind)
+        return Problem.of(decision, probe.group.ports, grants.kind_of_loss(services, granted))
 
     def _open(self, probe: _Probe, services: Services, accepting: Rule | None) -> Iterator[Problem]:
         topology, ports = self._topology, probe.group.ports
@@ -221,11 +220,14 @@ class Filters:
         return subject, text, remedy("Delete what is left over: `{}` on an API host.", midonet_cli(*deletions)), [group]
 
     def _is_operators_own(self, rule: Rule) -> bool:
-        """Whether VMs with different security groups have this rule in their own filters. Then the operator's build of MidoNet adds it.
+        """Whether the operator's build of MidoNet adds this accepting rule to the filters of ports, whatever their security groups.
 
-        Not every port need have it: MidoNet writes a port's filters only when the port changes.
+        MidoNet writes a port's filters only when the port changes, so older ports may lack it. That excuses only a rule for some addresses.
         """
-        return len(self._groups_by_rule.get(shape(rule, {}), ())) > 1
+        having = self._groups_by_rule.get(shape(rule, {}), set())
+        in_use = {groups for of_rule in self._groups_by_rule.values() for groups in of_rule if groups}
+        is_for_some_addresses = not {rule["source"], rule["destination"]} <= {None, ANYWHERE}
+        return len(having) > 1 and (is_for_some_addresses or in_use <= having)
 
     @cached_property
     def _groups_by_rule(self) -> dict[Shape, set[frozenset[str]]]:
