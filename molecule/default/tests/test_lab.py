@@ -69,13 +69,11 @@ def python(one, program):
 
 
 def within(seconds, probe):
-    """Ask until the answer is true or the time is over."""
+    """Ask until the answer is true or the time is over. Returns the last answer."""
     end = time.monotonic() + seconds
-    while not probe():
-        if time.monotonic() > end:
-            return False
+    while not (answer := probe()) and time.monotonic() < end:
         time.sleep(1)
-    return True
+    return answer
 
 
 @named("all")
@@ -237,18 +235,23 @@ def bindings(api, one):
     return api.run(f"midonet-cli -e 'host {line.split()[1]} list binding'").stdout
 
 
-@named("compute")
-def test_the_datapath_shows_the_flows_of_the_virtual_machines(one):
-    lab = described(one)
-    peer = next(other for other in hosts("compute") if other.backend.get_hostname() != one.backend.get_hostname())
-    there = described(peer)
+def flows_of_a_ping(one, peer):
+    """Ping the peer's VM from the host's own, and return the flows that the datapath then has for it, in either direction."""
+    lab, there = described(one), described(peer)
     one.check_output(f"ip netns exec vm0 ping -q -c 3 -i 0.2 10.0.0.{there['number']}")
     dump = one.check_output("mm-dpctl --dump-dp midonet" if lab["generation"] == "legacy" else "mm-dpctl datapath --dump midonet")
     pinged = [flow for flow in re.split(r"\n  Flow:?\n", dump)[1:] if "NetworkProto=icmp" in flow or "proto=1," in flow]
-    there_and_back = [flow for flow in pinged if f"10.0.0.{lab['number']}," in flow and f"10.0.0.{there['number']}," in flow]
+    return [flow for flow in pinged if f"10.0.0.{lab['number']}," in flow and f"10.0.0.{there['number']}," in flow]
+
+
+@named("compute")
+def test_the_datapath_shows_the_flows_of_the_virtual_machines(one):
+    peer = next(other for other in hosts("compute") if other.backend.get_hostname() != one.backend.get_hostname())
+    # The agent removes all flows some seconds after a binding has changed, as in the test before. That may be between a ping and the dump.
+    there_and_back = within(20, lambda: flows if len(flows := flows_of_a_ping(one, peer)) == 2 else None)
+    assert there_and_back
     (sent,) = [flow for flow in there_and_back if "SetKey{Tunnel" in flow]
-    assert f"ipv4_src={lab['underlay']}, ipv4_dst={there['underlay']}" in sent
-    assert len(there_and_back) == 2
+    assert f"ipv4_src={described(one)['underlay']}, ipv4_dst={described(peer)['underlay']}" in sent
 
 
 def test_the_api_answers_and_knows_who_lives():
