@@ -25,6 +25,7 @@ DB_INTERFACE = next(
     for port in recorded_cloud.listings()["/neutron/ports"]
     if (port["device_owner"], port["network_id"]) == ("network:router_interface", uuid("net:alpha-db"))
 )
+FREE_IN_ERROR = {"id": "f0000000-0000-4000-8000-000000000099", "floating_ip_address": "203.0.113.99", "port_id": None, "status": "ERROR"}
 POSTGRES = "a43b3343-db98-4e99-ab2b-09df544dfe7d"
 
 
@@ -164,6 +165,7 @@ def new_rule(group: str, port: int) -> dict[str, Any]:
         ({"neutron": [new_rule("web", 80)]}, "warn", "rule rule-80 (ingress tcp/80 from anywhere) of security group web"),
         (change_in_neutron("routers", uuid("router:r-beta"), admin_state_up=False), "fail", "(VMs: app1 and app2)"),
         (change_in_neutron("routers", uuid("router:r-beta"), status="ERROR"), "warn", "router r-beta is in state ERROR"),
+        ({"neutron": [{"path": "floating_ips", "add": FREE_IN_ERROR}]}, "warn", "floating address 203.0.113.99 is in state ERROR"),
         (change_in_neutron("ports", uuid("port:web2"), allowed_address_pairs=[]), "fail", "no allowed address pairs in Neutron"),
         (change_in_neutron("ports", uuid("port:db1"), port_security_enabled=False, security_groups=[]), "fail", "(VMs: db1)"),
         ({"neutron": [{"path": "ports", "where": {"id": DB_INTERFACE}, "remove": True}]}, "fail", "but not in Neutron (VMs: db1)"),
@@ -173,6 +175,7 @@ def new_rule(group: str, port: int) -> dict[str, Any]:
         "a rule that another covers",
         "router disabled",
         "router in error",
+        "free floating IP in error",
         "pair removed",
         "port security off",
         "interface removed",

@@ -186,19 +186,24 @@ class _Comparison:
         return [*(self._neutron["routers"] or ()), *(self._copy["routers"] or ())]
 
     def _further_entries(self, kind: kinds.Kind, drifts: Sequence[Drift]) -> Iterator[NeutronDifference]:
-        """What is wrong with objects although the copy agrees."""
+        """What is wrong with objects although no field differs."""
         in_neutron, in_midonet = self._sides(kind)
         in_both = [in_neutron[uuid] for uuid in sorted(self._compared_ids.intersection(in_neutron, in_midonet))]
-        drifted = {drift.either["id"] for drift in drifts}
-        for wanted in in_both:
-            if wanted.get("status") == "error" and wanted["id"] not in drifted:
-                pair = Drift(kind, wanted, in_midonet[wanted["id"]])
-                text = "is in state ERROR in Neutron, so MidoNet has missed or refused an update of it"
-                yield _entry(self._label([pair]), wanted["id"], text, self._fixes.of([pair]))
+        left_out = {drift.either["id"] for drift in drifts}.union(self._neutron["changing"] or ())
+        for uuid, wanted in sorted(in_neutron.items()):
+            if wanted.get("status") == "error" and uuid not in left_out:
+                yield self._error_entry(Drift(kind, wanted, in_midonet.get(uuid)))
         if kind is kinds.PORTS:
             yield from self._compare_bindings(in_both)
         if kind is kinds.NETWORKS:
             yield from self._compare_mtus(in_both)
+
+    def _error_entry(self, pair: Drift) -> NeutronDifference:
+        """An object that is not compared, such as a free floating IP, may be another driver's. So it gets no repair."""
+        label, uuid = self._label([pair]), pair.either["id"]
+        if uuid not in self._compared_ids:
+            return _entry(label, uuid, "is in state ERROR in Neutron", f"Search the log of neutron-server for {uuid} to see what failed.")
+        return _entry(label, uuid, "is in state ERROR in Neutron, so MidoNet has missed or refused an update of it", self._fixes.of([pair]))
 
     def _compare_mtus(self, networks: Iterable[NeutronObject]) -> Iterator[NeutronDifference]:
         """Without an MTU of its own, a subnet gets the agent's, which the checks of the overlay hold against the tunnels."""
