@@ -25,6 +25,8 @@ THROTTLED = -127
 WINDOW = 10
 SLOW_S = 0.1
 TIMEOUT_S = 2
+# Java stops for seconds to collect garbage. So a reply may take this share of the time left, and the rest still does for another server.
+PATIENCE = 0.25
 
 
 class ZooKeeper(object):
@@ -65,6 +67,7 @@ class ZooKeeper(object):
                 raise ValueError("the time was up")
             if waiting and len(sent) <= WINDOW // 2:
                 batch = [waiting.popleft() for _index in range(min(len(waiting), WINDOW - len(sent)))]
+                self.connection.settimeout(max(TIMEOUT_S, PATIENCE * (self.deadline - asked_at)))
                 self.connection.sendall(b"".join(request(operation, path) for path in batch))
                 sent.extend(batch)
             reply = self.receive()
@@ -87,6 +90,7 @@ class ZooKeeper(object):
     def close(self):
         """Wait for the server to hang up, or it logs a warning."""
         try:
+            self.connection.settimeout(TIMEOUT_S)
             self.connection.sendall(framed(struct.pack(">ii", 1, CLOSE_SESSION)))
             self.replies.read()
         except EnvironmentError:

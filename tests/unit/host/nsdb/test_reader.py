@@ -100,6 +100,20 @@ def test_another_server_finishes_what_one_began(tree):
     assert without_reading(output) == without_reading(recorded_nsdb.output_of(tree))
 
 
+def test_a_server_that_pauses_for_seconds_is_waited_for(tree):
+    pauses_s = iter([0] * 100 + [3])
+    with served(tree) as server:
+        server.before = lambda _path: time.sleep(next(pauses_s, 0))
+        output = read(server, seconds=40)
+    assert (output.exit_code, output.stderr) == (0, "")
+
+
+def test_a_server_that_stays_silent_leaves_time_for_another(tree):
+    with served(tree) as follower, served(tree, "leader") as leader:
+        follower.before = lambda path: time.sleep(12) if "/Rule/" in path else None
+        assert read(follower, leader, seconds=12).exit_code == 0
+
+
 def test_a_throttled_request_is_repeated(tree):
     errors = iter([None] * 100 + [THROTTLED] * 2)
     with served(tree) as server:
