@@ -173,6 +173,8 @@ def compressed_mb(record: Path) -> float:
 def troubleshoot(build: Build, cloud: Cloud) -> Figures:
     real, reading = cloud.run(build, "troubleshoot", {})
     replayed = run_playbook(build, "troubleshoot", real.record, {}, {})
+    if "Healthy" not in real.screen:
+        print(f"troubleshoot of {build.name} did not find the cloud healthy:\n{real.screen[-2000:]}", flush=True)
     figures = {
         "share judged, %": cloud.percent_read(build, replayed, reading),
         "causes": len(json.loads((replayed.record / "diagnosis.json").read_text("utf-8"))["causes"]),
