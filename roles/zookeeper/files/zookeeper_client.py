@@ -25,7 +25,7 @@ THROTTLED = -127
 WINDOW = 10
 SLOW_S = 0.1
 TIMEOUT_S = 2
-# Java stops for seconds to collect garbage. So a reply may take this share of the time left, and the rest still does for another server.
+# A reply may take this share of the time left, because Java pauses for seconds to collect garbage. The rest is for another server.
 PATIENCE = 0.25
 
 
