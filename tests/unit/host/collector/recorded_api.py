@@ -86,6 +86,7 @@ class _Handler(http.server.BaseHTTPRequestHandler):
         if self.headers["X-Auth-Token"] != TOKEN:
             self._send(401, "application/vnd.org.midonet.Error-v1+json", b'{"message":"No token was passed in.","code":401}')
             return
+        time.sleep(self.server.request_s)
         if path in self.server.meets:
             self.server.meets[path].wait(10)
         if path in self.server.answers:
@@ -130,11 +131,12 @@ def api(release: str, home: Path) -> Iterator[_Server]:
     refuses    status, type and body for every login
     answers    the same by path, instead of what was recorded
     silent_s   seconds that a login waits for its answer
+    request_s  seconds that every other request takes
     meets      by path, a barrier that its request waits at
     """
     server = _Server(("127.0.0.1", 0), _Handler)
     server.release, server.asked, server.refuses, server.answers, server.silent_s = release, [], None, {}, 0  # type: ignore[attr-defined]
-    server.meets = {}  # type: ignore[attr-defined]
+    server.meets, server.request_s = {}, 0  # type: ignore[attr-defined]
     threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.01}, daemon=True).start()
     url = f"http://127.0.0.1:{server.server_port}/midonet-api"
     (home / ".midonetrc").write_text(f"[cli]\napi_url = {url}\nusername = admin\npassword = secret\nproject_id = admin\n")

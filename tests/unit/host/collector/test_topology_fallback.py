@@ -15,16 +15,17 @@ import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit
 from recorded_cloud import uuid
-from support import Run, available_shells
+from support import Run, available_shells, item
 
 COMMANDS = {command.id: command for command in recorded_cloud.COMMANDS}
 FALLBACK = ("topology.rest", "topology.neutron_copy", "topology.subnets", "topology.rules")
 
 
 @contextmanager
-def serving(home, bodies: dict) -> Iterator[list]:
+def serving(home, bodies: dict, request_s: float = 0) -> Iterator[list]:
     """Serves the listings, and gives the list of requests."""
     with recorded_api.api("midonet-5.6.0", home) as server:
+        server.request_s = request_s
         for path, body in bodies.items():
             server.answers[path] = (200, "application/json", json.dumps(body, separators=(",", ":")).encode())
         yield server.asked
@@ -62,12 +63,25 @@ def test_a_chain_that_was_made_after_the_listing_is_not_missing(tmp_path):
 
 
 def test_a_cloud_that_is_too_large_is_read_until_the_deadline(tmp_path):
+    """At the 37 ms that a request takes behind Keystone, no machine is fast enough to read all."""
     bodies = recorded_cloud.listings()
-    bodies["/chains"] += [{"id": f"{number:08x}-0000-4000-8000-000000000000", "name": "more"} for number in range(30_000)]
-    with serving(tmp_path, bodies) as asked:
-        run(tmp_path, ["topology.rules"], timeout_s=14)
-    assert 0 < sum(path.endswith("/rules") for _method, path, _accept in asked) < 30_000
+    bodies["/chains"] += [{"id": f"{number:08x}-0000-4000-8000-000000000000", "name": "more"} for number in range(3000)]
+    with serving(tmp_path, bodies, request_s=0.037) as asked:
+        [output] = run(tmp_path, ["topology.rules"], timeout_s=20)
+    chains_asked = sum(path.endswith("/rules") for _method, path, _accept in asked)
+    assert 0 < chains_asked < 3000
+    assert output.stdout.count("/rules\n") == chains_asked
     assert not any(path.endswith("_table") for _method, path, _accept in asked)
+
+
+@pytest.mark.parametrize("shell", available_shells())
+def test_the_rest_of_a_list_is_dropped_at_once_when_time_is_up(tmp_path, shell):
+    """Skipping it batch by batch made a busy host miss the deadline, and lose all that it had read."""
+    command = "c_in_time() { echo late; false; }; rest_login && seq 30000 | rest_each /chains/ID/rules collection.Rule-v2"
+    with cloud(tmp_path):
+        [output] = Run([item("late", command, timeout_s=100)], shell, deadline_s=120, env={"HOME": str(tmp_path)}).answer.outputs
+    assert (output.state, output.stderr) == ("ok", "")
+    assert output.stdout.splitlines().count("late") == 1
 
 
 def test_no_time_means_no_requests(tmp_path):

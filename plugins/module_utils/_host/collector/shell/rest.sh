@@ -151,7 +151,8 @@ rest_each() {
   rest_get "${c_all%%"$nl"*}" "$@"
   case $c_all in *"$nl"*) ;; *) return 0 ;; esac
   printf '%s\n' "${c_all#*"$nl"}" | awk "$(include programs/batches.awk)" | while read -r c_1; do
-    c_in_time || continue
+    # The shell reads a byte at a time: on a busy host, it would miss the deadline just skipping the rest of a long list.
+    c_in_time || { cat >/dev/null; break; }
     read -r c_2; read -r c_3; read -r c_4
     together 'c_batch "$c_1"' 'c_batch "$c_2"' 'c_batch "$c_3"' 'c_batch "$c_4"'
   done
