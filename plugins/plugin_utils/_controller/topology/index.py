@@ -73,6 +73,10 @@ def _by_id(objects: Iterable[Listed] | None) -> dict[str, Listed]:
     return {listed["id"]: listed for listed in objects or ()}
 
 
+def _leases_path(subnet: Subnet) -> str:
+    return f"/bridges/{subnet['bridge']}/dhcp/{str(subnet['network']).replace('/', '_')}/hosts"
+
+
 def is_bound(port: Port) -> bool:
     """Whether packets leave the virtual topology at this port."""
     return bool(port["host_id"] and port["interface"]) or port["kind"] == "vxlan"
@@ -138,6 +142,9 @@ class VirtualTopology:
 
     def has_rules_of(self, chain: str | None) -> bool:
         return f"/chains/{chain}/rules" in self._complete
+
+    def has_leases_of(self, subnet: Subnet) -> bool:
+        return _leases_path(subnet) in self._complete
 
     def _require(self, path: str, what: str) -> None:
         if not self.was_read(path):
@@ -244,7 +251,7 @@ class VirtualTopology:
 
         Raises NotSimulated.
         """
-        path = f"/bridges/{subnet['bridge']}/dhcp/{str(subnet['network']).replace('/', '_')}/hosts"
+        path = _leases_path(subnet)
         self._require(path, "a subnet's DHCP entries")
         return self._leases.get(path, {})
 
@@ -373,8 +380,16 @@ class VirtualTopology:
 
     def is_missing_group(self, group: str) -> bool:
         """Whether an address group or port group is known not to exist."""
-        exists = self.was_read(f"/ip_addr_groups/{group}/ip_addrs") or self.was_read(f"/port_groups/{group}/ports")
-        return not exists and (group in (self.facts.get("missing_groups") or ()) or self._is_absent_from_nsdb(group))
+        if self._has_members_of(group):
+            return False
+        return group in (self.facts.get("missing_groups") or ()) or self._is_absent_from_nsdb(group)
+
+    def knows_group(self, group: str) -> bool:
+        """Whether a group's members were read, or it is known not to exist."""
+        return self._has_members_of(group) or self.is_missing_group(group)
+
+    def _has_members_of(self, group: str) -> bool:
+        return self.was_read(f"/ip_addr_groups/{group}/ip_addrs") or self.was_read(f"/port_groups/{group}/ports")
 
     def is_missing_device(self, device: str) -> bool:
         """Whether a bridge or router is known not to exist."""

@@ -4,12 +4,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable
+from collections.abc import Iterable, Iterator
 from typing import Annotated, Literal, TypedDict
 
+from ...network.prefixes import is_ipv4
 from ...topology import audit, promises
 from ...topology.explain import changes, names
-from ...topology.index import VirtualTopology
+from ...topology.index import Subnet, VirtualTopology, named_groups
 from ..builders import fleet_fact, intermediate
 from ..entry import Built, Entry, about
 from ..hosts import Host
@@ -36,7 +37,7 @@ class TopologyProblem(TypedDict):
 
 
 class TopologyCoverage(TypedDict):
-    complete: Annotated[bool, "The routes, rules and DHCP settings of all devices were read."]
+    complete: Annotated[bool, "All devices were read, with their routes, rules, groups, tables, DHCP and services."]
     reason: Annotated[str | None, "How much is missing."]
     has_broken_nodes: Annotated[bool, "All nodes arrived, but some are broken."]
 
@@ -49,6 +50,7 @@ class BrokenNode(TypedDict):
 
 
 _RULES = "topology.rules"
+_NEUTRON_COPY = "topology.neutron_copy"
 _LISTS = {"/hosts": "hosts", "/ports": "ports", "/bridges": "networks", "/routers": "routers", "/chains": "chains"}
 _MOST_NAMED_VMS = 5
 _RECENT_S = 3600
@@ -109,7 +111,7 @@ def recent_changes(hosts: Iterable[Host]) -> list[changes.Written]:
 
 
 def _shared_evidence(fleet: Fleet) -> list[Entry]:
-    copy = [] if fleet.has_read_nsdb else fleet.shared("topology.neutron_copy")
+    copy = [] if fleet.has_read_nsdb else fleet.shared(_NEUTRON_COPY)
     return [*fleet.shared(_RULES), *copy]
 
 
@@ -159,7 +161,7 @@ def _no_problem(kind: Kind, why_unknown: str | None) -> TopologyProblem:
 
 def _coverage(fleet: Fleet, topology: VirtualTopology) -> TopologyCoverage:
     reading = fleet.topology.get("reading")
-    missing = _missing_parts(topology)
+    missing = _missing_parts(fleet, topology)
     if reading and reading["unread"]:
         missing = f"{reading['unread']:,} of NSDB's {reading['nodes']:,} nodes"
     has_broken_nodes = bool(reading and reading["broken"] and not reading["unread"])
@@ -171,17 +173,49 @@ def _coverage(fleet: Fleet, topology: VirtualTopology) -> TopologyCoverage:
     return TopologyCoverage(complete=reason is None, reason=reason, has_broken_nodes=has_broken_nodes)
 
 
-def _missing_parts(topology: VirtualTopology) -> str:
+def _missing_parts(fleet: Fleet, topology: VirtualTopology) -> str:
     """Empty if every list was read in full."""
     missing = [f"the list of {noun}" for path, noun in _LISTS.items() if not topology.was_read(path)]
-    details: list[tuple[str, str, Collection[str]]] = [
-        ("the routes of {} routers", "/routers/{}/routes", topology.routers),
-        ("the rules of {} chains", "/chains/{}/rules", topology.chain_names),
-        ("the DHCP settings of {} networks", "/bridges/{}/dhcp", topology.bridges),
-        ("the tables of {} networks", "/bridges/{}/mac_table", topology.bridges),
-    ]
-    for what, path, ids in details:
-        unread = sum(not topology.was_read(path.format(uuid)) for uuid in ids)
-        if unread:
-            missing.append(what.format(f"{unread:,} of {len(ids):,}"))
+    details = {
+        "the routes of {} routers": [topology.was_read(f"/routers/{router}/routes") for router in topology.routers],
+        "the rules of {} chains": [topology.has_rules_of(chain) for chain in topology.chain_names],
+        "the members of {} groups": [topology.knows_group(group) for group in _groups_in_use(topology)],
+        "the DHCP settings of {} networks": [topology.was_read(f"/bridges/{bridge}/dhcp") for bridge in topology.bridges],
+        "the DHCP entries of {} subnets": [topology.has_leases_of(subnet) for subnet in _ipv4_subnets(topology)],
+        "the ARP tables of {} networks": [topology.was_read(f"/bridges/{bridge}/arp_table") for bridge in topology.bridges],
+        "the MAC tables of {} networks": [topology.was_read(f"/bridges/{bridge}/mac_table") for bridge in topology.bridges],
+    }
+    missing += [what.format(f"{read.count(False):,} of {len(read):,}") for what, read in details.items() if not all(read)]
+    missing += _missing_services(topology)
+    if _lacks_neutron_copy(fleet, topology):
+        missing.append("MidoNet's copy of Neutron's objects")
     return names.listing(missing, len(missing))
+
+
+def _groups_in_use(topology: VirtualTopology) -> set[str]:
+    return {group for rule in topology.facts["rules"] or () for group in named_groups(rule)} - topology.changing
+
+
+def _ipv4_subnets(topology: VirtualTopology) -> list[Subnet]:
+    return [subnet for subnet in topology.facts["subnets"] or () if is_ipv4(subnet["network"])]
+
+
+def _missing_services(topology: VirtualTopology) -> Iterator[str]:
+    """Not every release has these lists, so they count only if a device needs them."""
+    has_balancers = any(router["load_balancer"] for router in topology.routers.values())
+    if has_balancers and topology.facts["load_balancers"] is None:
+        yield "the lists of load balancers"
+    has_containers = any(port["container"] for port in topology.ports.values())
+    if has_containers and not topology.was_read("/service_containers"):
+        yield "the list of service containers"
+
+
+def _lacks_neutron_copy(fleet: Fleet, topology: VirtualTopology) -> bool:
+    was_requested = any(evidence["item"] == _NEUTRON_COPY for evidence in _shared_evidence(fleet))
+    copy = topology.neutron
+    # Older records have no other lists of it.
+    is_whole = None not in (copy["networks"], copy["ports"], copy["security_groups"], copy["floating_ips"])
+    if is_whole or not was_requested:
+        return False
+    roles = (topology.chain_owner(chain)[0] for chain in topology.chain_names)
+    return any(roles)  # only Neutron's chains have one
