@@ -22,8 +22,10 @@ from pathlib import Path
 from typing import NamedTuple
 
 ROOT = Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / name) for name in (".build", "testbed", "tests/accuracy", "tests/cases")]
+sys.path[:0] = [str(ROOT / name) for name in (".build", "testbed", "tests/accuracy", "tests/cases", "tests/recorded")]
 
+import cloud_cases  # noqa: E402
+import recorded_cloud  # noqa: E402
 import test_cases  # noqa: E402
 from accuracy_cases import GENERATIONS  # noqa: E402
 from accuracy_harness import faults_of, smallest  # noqa: E402
@@ -88,15 +90,20 @@ def _write_healthy(oddity: str, generation: Generation, target: Path) -> None:
 
 
 def edited_records() -> Iterator[Input]:
-    bases = generator_digest() + digest_of(test_cases.HERE / "healthy-fleet.tar.xz")
+    bases = generator_digest() + digest_of(test_cases.HERE / "healthy-fleet.tar.xz", recorded_cloud.RECORDED)
     with tempfile.TemporaryDirectory() as scratch:
         fleets = test_cases.Fleets(Path(scratch))
         for name in test_cases.NAMES:
             directory = test_cases.HERE / name
             case = json.loads((directory / "case.json").read_text("utf-8"))
-            if case["base"] not in ("parser", "shell"):
+            has_record = case["base"] not in ("parser", "shell") and "trace" not in case
+            if not has_record:
+                continue
+            if case["base"] == "cloud":
+                writer = partial(cloud_cases.write_record, case)
+            else:
                 writer = partial(test_cases.write_record, directory, case, fleets=fleets)
-                yield Input(name.replace("/", "-"), bases + digest_of(directory), writer)
+            yield Input(name.replace("/", "-"), bases + digest_of(directory), writer)
 
 
 def main(directory: str, *kinds: str) -> None:

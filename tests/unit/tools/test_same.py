@@ -6,10 +6,13 @@ from __future__ import annotations
 
 import gzip
 import json
+import subprocess
+import sys
 from pathlib import Path
 from typing import Any
 
 import pytest
+from same import inputs
 from same.compare import report
 
 BEFORE = {"outcome": "faults", "hosts": ["gw1"], "title": "the way from gw1 loses 3 packets"}
@@ -41,3 +44,15 @@ def test_a_changed_result_is_a_difference(change: dict[str, Any], tmp_path: Path
 def test_a_rewording_is_listed(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     assert changed_cases(tmp_path, BEFORE | {"title": "the path from gw1 loses 3 packets"}) == 0
     assert "wording: 'way' → 'path' (1)" in capsys.readouterr().out
+
+
+def test_the_writer_of_inputs_starts_without_pytests_search_path(tmp_path: Path) -> None:
+    subprocess.run([sys.executable, "-E", inputs.__file__, str(tmp_path)], check=True)
+
+
+def test_a_record_of_each_directory_of_cases_can_be_written(tmp_path: Path) -> None:
+    for record in inputs.edited_records():
+        target = tmp_path / record.name.partition("-")[0]
+        if not target.exists():
+            record.write(target)
+    assert (tmp_path / "topology" / "manifest.json").exists()
