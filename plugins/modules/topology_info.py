@@ -567,6 +567,8 @@ topology:
           type: list
           elements: dict
           contains: *id011
+    neutron_copy_failed: {description: Whether a request to the API for Neutron's copy failed or was cut off; null if
+        none did., type: bool}
   sample:
     source: api
     reading: null
@@ -733,6 +735,7 @@ topology:
           dhcp: true
           routes: []
           dns_servers: []
+    neutron_copy_failed: null
 about:
   description: How complete the data is, and where it came from.
   returned: when the host answered

@@ -38,7 +38,7 @@ OK = 200
 UNAUTHORIZED = 401
 NOT_FOUND = 404
 # Statuses for a list that this release does not have. A rejected media type (406) is a gap.
-_NO_SUCH_LIST = (NOT_FOUND, 405)
+NO_SUCH_LIST = (NOT_FOUND, 405)
 # Details are requested for at most this many objects of each kind.
 _MOST_DETAILS = 100
 _LONGEST_HEAD = 65536
@@ -144,7 +144,7 @@ class Responses:
 
     def _parse(self, response: Response, parse: Parser[T]) -> Optional[T]:
         """The data of a successful response. Any other is a gap, unless this release has no such list."""
-        if response.status in _NO_SUCH_LIST:
+        if response.status in NO_SUCH_LIST:
             return None
         if response.status == OK:
             parse_and_note = self._noting_completeness(response.path, parse)

@@ -276,6 +276,7 @@ class Topology(TypedDict):
     ]
     neutron: Neutron | None
     neutron_copy: NeutronCopy | None
+    neutron_copy_failed: Annotated[bool | None, "A request to the API for Neutron's copy failed or was cut off; null if none did."]
 
 
 class _NeutronOutput(NamedTuple):
@@ -376,6 +377,7 @@ def _from_api(evidence: Evidence) -> Topology:
     has_neutron_ports = neutron is not None and neutron["ports"]
     if has_neutron_ports or has_any_value(topology, besides="neutron"):
         topology["source"] = "api"
+        topology["neutron_copy_failed"] = _neutron_copy_failed(evidence, topology["neutron_copy"]) or None
         return topology
     # The anonymous request comes first. If it hangs, no others are sent.
     hangs = evidence.output(_rest.LISTS) is None and why_unanswered(evidence, "api.http") is not None
@@ -448,6 +450,7 @@ def _read_lists(evidence: Evidence, responses: Responses) -> Topology:
         test_chains=convert_each(_chain, responses.test_objects.get("/chains")),
         neutron=None,
         neutron_copy=None,
+        neutron_copy_failed=None,
     )
 
 
@@ -629,6 +632,23 @@ def _add_neutron(evidence: Evidence, topology: Topology) -> None:
         # These lists are from the same moment as Neutron's, so they replace those from NSDB.
         newer = {name: listed for name, listed in _neutron_copy(bodies).items() if listed is not None}
         topology["neutron_copy"] = cast(NeutronCopy, {**(topology["neutron_copy"] or blank(NeutronCopy)), **newer})
+
+
+def _neutron_copy_failed(evidence: Evidence, copy: Optional[NeutronCopy]) -> bool:
+    has_all_lists = copy is not None and None not in copy.values()
+    if has_all_lists or not evidence.was_collected(_NEUTRON_COPY):
+        return False
+    if evidence.ended_early(_NEUTRON_COPY) or evidence.failed(_NEUTRON_COPY):
+        return True
+    responses = _read_neutron_output(evidence, _NEUTRON_COPY).sections
+    return not all(_is_answered(text) for path, text in responses.items() if path.startswith("/neutron/"))
+
+
+def _is_answered(response: str) -> bool:
+    """Whether a response has a whole list, or says that the API has no such list."""
+    status, body, _line = http_response.split(response)
+    is_whole = status == _rest.OK and body.rstrip().endswith("]")
+    return is_whole or status in _rest.NO_SUCH_LIST
 
 
 def _read_neutron_output(evidence: Evidence, command_id: str) -> _NeutronOutput:

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Callable
 from dataclasses import replace
 from typing import Any
 
@@ -53,8 +54,6 @@ def test_real_listings_are_whole(name: str) -> None:
         ("/ip_addr_groups/.*", r"the members of \d+ of \d+ groups"),
         ("/port_groups/.*", r"the members of \d+ of \d+ groups"),
         ("/vips", "the lists of load balancers"),
-        ("/neutron/ports", "MidoNet's copy of Neutron's objects"),
-        ("/neutron/.*", "MidoNet's copy of Neutron's objects"),
     ],
 )
 def test_a_list_that_was_not_read_is_named(withheld: str, told: str) -> None:
@@ -75,7 +74,23 @@ def test_a_deleted_group_is_not_an_unread_one() -> None:
     assert through_api(bodies) == WHOLE
 
 
-def test_a_cloud_without_neutron_needs_no_copy() -> None:
-    bodies = without(recorded_cloud.listings(), "/neutron/.*")
-    bodies["/chains"] = [{**chain, "name": "by hand"} for chain in bodies["/chains"]]
+@pytest.mark.parametrize(
+    "damage",
+    [
+        lambda copy: replace(copy, state="timeout", exit_code=None, stdout=copy.stdout.partition("### /neutron/routers")[0]),
+        lambda copy: replace(copy, state="failed", exit_code=1, stdout=""),
+        lambda copy: replace(copy, stdout=copy.stdout.replace("ports\nHTTP/1.1 200 OK", "ports\nHTTP/1.1 500 Server Error")),
+        lambda copy: replace(copy, stdout=copy.stdout.partition("device_owner")[0]),
+    ],
+    ids=["timeout", "no login", "server error", "cut"],
+)
+def test_a_failed_request_for_neutrons_copy_is_named(damage: Callable[[Output], Output]) -> None:
+    lists, copy = recorded_cloud.outputs_of(recorded_cloud.listings())
+    found = coverage([lists, damage(copy), replace(lists, item="topology.rules")])
+    assert found["reason"].startswith("MidoNet's copy of Neutron's objects could not be read")
+
+
+def test_an_api_without_neutrons_lists_has_not_failed() -> None:
+    bodies = recorded_cloud.listings()
+    bodies.update({path: recorded_cloud.NOT_FOUND for path in bodies if path.startswith("/neutron/")})
     assert through_api(bodies) == WHOLE

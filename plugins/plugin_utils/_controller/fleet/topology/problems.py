@@ -50,7 +50,6 @@ class BrokenNode(TypedDict):
 
 
 _RULES = "topology.rules"
-_NEUTRON_COPY = "topology.neutron_copy"
 _LISTS = {"/hosts": "hosts", "/ports": "ports", "/bridges": "networks", "/routers": "routers", "/chains": "chains"}
 _MOST_NAMED_VMS = 5
 _RECENT_S = 3600
@@ -111,7 +110,7 @@ def recent_changes(hosts: Iterable[Host]) -> list[changes.Written]:
 
 
 def _shared_evidence(fleet: Fleet) -> list[Entry]:
-    copy = [] if fleet.has_read_nsdb else fleet.shared(_NEUTRON_COPY)
+    copy = [] if fleet.has_read_nsdb else fleet.shared("topology.neutron_copy")
     return [*fleet.shared(_RULES), *copy]
 
 
@@ -161,7 +160,7 @@ def _no_problem(kind: Kind, why_unknown: str | None) -> TopologyProblem:
 
 def _coverage(fleet: Fleet, topology: VirtualTopology) -> TopologyCoverage:
     reading = fleet.topology.get("reading")
-    missing = _missing_parts(fleet, topology)
+    missing = _missing_parts(topology)
     if reading and reading["unread"]:
         missing = f"{reading['unread']:,} of NSDB's {reading['nodes']:,} nodes"
     has_broken_nodes = bool(reading and reading["broken"] and not reading["unread"])
@@ -173,7 +172,7 @@ def _coverage(fleet: Fleet, topology: VirtualTopology) -> TopologyCoverage:
     return TopologyCoverage(complete=reason is None, reason=reason, has_broken_nodes=has_broken_nodes)
 
 
-def _missing_parts(fleet: Fleet, topology: VirtualTopology) -> str:
+def _missing_parts(topology: VirtualTopology) -> str:
     """Empty if every list was read in full."""
     missing = [f"the list of {noun}" for path, noun in _LISTS.items() if not topology.was_read(path)]
     details = {
@@ -187,7 +186,7 @@ def _missing_parts(fleet: Fleet, topology: VirtualTopology) -> str:
     }
     missing += [what.format(f"{read.count(False):,} of {len(read):,}") for what, read in details.items() if not all(read)]
     missing += _missing_services(topology)
-    if _lacks_neutron_copy(fleet, topology):
+    if topology.facts.get("neutron_copy_failed"):
         missing.append("MidoNet's copy of Neutron's objects")
     return names.listing(missing, len(missing))
 
@@ -208,14 +207,3 @@ def _missing_services(topology: VirtualTopology) -> Iterator[str]:
     has_containers = any(port["container"] for port in topology.ports.values())
     if has_containers and not topology.was_read("/service_containers"):
         yield "the list of service containers"
-
-
-def _lacks_neutron_copy(fleet: Fleet, topology: VirtualTopology) -> bool:
-    was_requested = any(evidence["item"] == _NEUTRON_COPY for evidence in _shared_evidence(fleet))
-    copy = topology.neutron
-    # Older records have no other lists of it.
-    is_whole = None not in (copy["networks"], copy["ports"], copy["security_groups"], copy["floating_ips"])
-    if is_whole or not was_requested:
-        return False
-    roles = (topology.chain_owner(chain)[0] for chain in topology.chain_names)
-    return any(roles)  # only Neutron's chains have one
