@@ -35,6 +35,9 @@ def _told(before: Mapping[str, Any], after: Mapping[str, Any]) -> bool:
     """Whether the facts report a gap or are unchanged."""
     if any(after["about"][name] != about for name, about in before["about"].items()):
         return True
+    # This gap has a field of its own, because it must not make the rest of the topology unknown.
+    if after["topology"] and after["topology"]["neutron_copy_failed"]:
+        return not before["topology"]["neutron_copy_failed"]
     return all(after[name] == value for name, value in before.items())
 
 
