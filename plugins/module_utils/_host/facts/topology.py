@@ -635,20 +635,15 @@ def _add_neutron(evidence: Evidence, topology: Topology) -> None:
 
 
 def _neutron_copy_failed(evidence: Evidence, copy: Optional[NeutronCopy]) -> bool:
-    has_all_lists = copy is not None and None not in copy.values()
-    if has_all_lists or not evidence.was_collected(_NEUTRON_COPY):
+    """Whether a list is missing although it was requested. An API that has no such list has not failed."""
+    missing = [f"/neutron/{name}" for name, listed in (copy or blank(NeutronCopy)).items() if listed is None]
+    if not missing or not evidence.was_collected(_NEUTRON_COPY):
         return False
     if evidence.ended_early(_NEUTRON_COPY) or evidence.failed(_NEUTRON_COPY):
         return True
     responses = _read_neutron_output(evidence, _NEUTRON_COPY).sections
-    return not all(_is_answered(text) for path, text in responses.items() if path.startswith("/neutron/"))
-
-
-def _is_answered(response: str) -> bool:
-    """Whether a response has a whole list, or says that the API has no such list."""
-    status, body, _line = http_response.split(response)
-    is_whole = status == _rest.OK and body.rstrip().endswith("]")
-    return is_whole or status in _rest.NO_SUCH_LIST
+    statuses = {http_response.split(responses[path])[0] for path in missing if path in responses}
+    return not statuses.issubset(_rest.NO_SUCH_LIST)
 
 
 def _read_neutron_output(evidence: Evidence, command_id: str) -> _NeutronOutput:

@@ -81,8 +81,9 @@ def test_a_deleted_group_is_not_an_unread_one() -> None:
         lambda copy: replace(copy, state="failed", exit_code=1, stdout=""),
         lambda copy: replace(copy, stdout=copy.stdout.replace("ports\nHTTP/1.1 200 OK", "ports\nHTTP/1.1 500 Server Error")),
         lambda copy: replace(copy, stdout=copy.stdout.partition("device_owner")[0]),
+        lambda copy: replace(copy, stdout=copy.stdout[: copy.stdout.index("]", copy.stdout.index("fixed_ips")) + 1]),
     ],
-    ids=["timeout", "no login", "server error", "cut"],
+    ids=["timeout", "no login", "server error", "cut", "cut after an inner list"],
 )
 def test_a_failed_request_for_neutrons_copy_is_named(damage: Callable[[Output], Output]) -> None:
     lists, copy = recorded_cloud.outputs_of(recorded_cloud.listings())
