@@ -1,0 +1,101 @@
+---
+# The fields are described in ../../agent-5.6.0/records/truth.yml.
+
+cloud-healthy-readme:
+  truth: healthy (troubleshoot, with OS_* on the controller of Ansible and no credentials on the API host)
+  exit: 0
+cloud-healthy:
+  truth: healthy (troubleshoot)
+  exit: 0
+cloud-healthy-smoke:
+  truth: healthy (smoke)
+  exit: 0
+cloud-healthy-connectivity:
+  truth: healthy (connectivity, with 203.0.113.250 as the external address and 100.64.9.9:80 as the target (it answered))
+  exit: 0
+cloud-healthy-with-downloads:
+  truth: healthy (troubleshoot, while web2 fetches 30 kB from web1 every 5 to 45 s; every download was complete)
+  exit: 0
+  known_wrong: a false cause
+cloud-changed-1:
+  truth: >-
+    healthy (smoke, after these changes to "healthy": db2 migrated to gw1; 203.0.113.22 moved from web2 to db1; group db lets tcp/80
+    in)
+  exit: 0
+cloud-changed-2:
+  truth: >-
+    healthy (troubleshoot, after these changes to "changed-1": SNAT off on r-beta; the rule for tcp/5432 of group locked deleted; port
+    security off on pub1; web2 moved from group web to group db)
+  exit: 0
+cloud-default-route-withdrawn:
+  truth: >-
+    the upstream router sends no default route; the session is up; no packet passes between any VM and the outside (6 VMs had a way
+    out)
+  exit: 2
+  causes: [bgp.prefixes gw1]
+cloud-nothing-announced:
+  truth: router edge has no BGP network, so gw1 announces nothing; the session is up; no packet passes between any VM and the outside
+  exit: 2
+  known_wrong: no cause is found
+cloud-wrong-half-announced:
+  truth: router edge announces only 203.0.113.128/25; no packet passes between any VM and the outside
+  exit: 2
+  causes: [topology.promises]
+cloud-announcement-filtered:
+  truth: the upstream router filters 203.0.113.0/24; the session is up; no packet passes between any VM and the outside
+  exit: 2
+  known_wrong: no cause is found
+cloud-migration-half-done:
+  truth: db2 runs on gw1, and Neutron says so, but its port is still bound to compute1
+  exit: 2
+  causes: [topology.port.bound gw1]
+cloud-changed-while-cluster-down:
+  truth: 203.0.113.22 was moved to db1 in Neutron only; web2 still answers; a rule of group db (tcp/80) was created in Neutron only
+  exit: 2
+  causes: [topology.sync, topology.sync gw1]
+cloud-guest-without-address:
+  truth: the guest db1 (10.0.2.11, gw1) has lost its address; web1 keeps sending to it
+  exit: 2
+  known_wrong: no cause is found
+cloud-metadata-secret-differs:
+  truth: the metadata server has another shared secret; every VM gets 403
+  exit: 2
+  known_wrong: no cause is found
+cloud-metadata-rejected-by-firewall:
+  truth: the last rule of INPUT on compute1 rejects what arrives on the interface metadata
+  exit: 2
+  causes: [underlay.firewall.ports compute1]
+cloud-edge-disabled-in-neutron:
+  truth: >-
+    router edge was disabled in Neutron; no packet passes between any VM and the outside; `openstack router set --enable edge` cures
+    it
+  exit: 2
+  causes: [topology.router.state]
+cloud-edge-enabled-in-midonet-only:
+  truth: >-
+    router edge is disabled in Neutron, and was enabled with midonet-cli, as the fix for edge-disabled-in-neutron said; all traffic
+    flows; the fix of this record cuts it again
+  exit: 2
+  causes: [topology.translation]
+cloud-path-mtu-1400:
+  truth: the switch drops packets above 1400 bytes between compute1 and gw1
+  exit: 2
+  causes: [underlay.mtu.path compute1, underlay.mtu.path gw1]
+cloud-agent-handles-no-packets:
+  truth: >-
+    the packet thread of compute1's agent has stood still for 3 minutes; process, watchdog and ZooKeeper session live; no new
+    connection of its 3 VMs works
+  exit: 2
+  known_wrong: no cause is found
+cloud-agent-with-stale-view:
+  truth: >-
+    the topology thread of compute1's agent stands still: it forwards by its old view, and a new rule (web to web, tcp/22) works from
+    web2 but not from web1
+  exit: 2
+  known_wrong: no cause is found
+cloud-agent-with-stale-view-connectivity:
+  truth: >-
+    the topology thread of compute1's agent stands still: it forwards by its old view, and a new rule (web to web, tcp/22) works from
+    web2 but not from web1
+  exit: 2
+  causes: [connectivity.agent.port compute1]
