@@ -36,6 +36,7 @@ ROW = {
         **dict.fromkeys(("exception", "regex", "lost", "risk", "refuted_by", "remedy"), TEXT),
         "routine": {"type": "boolean"},
         "lasting": {"type": "boolean"},
+        "metadata_request": {"type": "boolean"},
         "defect": DEFECT,
     },
 }

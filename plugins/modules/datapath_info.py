@@ -122,6 +122,8 @@ datapath:
         lost: {description: Number of packets lost before they reached the agent in that time., type: int}
         misses: {description: Number of packets that matched no flow in that time., type: int}
         lost_ratio: {description: Lost upcalls as a share of flow misses (0 to 1); 0 without misses., type: float}
+        flows: {description: Number of by how many the installed flows rose or fell., type: int}
+        sent_packets: {description: Number of packets that all ports sent in that time; null if ports came or went., type: int}
   sample:
     exists: true
     name: midonet

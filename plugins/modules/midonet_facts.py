@@ -772,6 +772,15 @@ ansible_facts:
                   type: float}
                 htb_drops_per_s: {description: Packets dropped by per-port rate limits in the last minute (per second).,
                   type: float}
+                throughput:
+                  description: Packets between the agent's last two reports; null without two reports of the same process.
+                  type: dict
+                  contains:
+                    seconds: {description: 'Time between the reports, in seconds.', type: float}
+                    received: {description: Number of packets that the datapath passed up., type: int}
+                    processed: {description: 'Number of packets that the workers finished, including flow state and those
+                        that a rule drops.', type: int}
+                    abandoned: {description: Number of packets that they gave up after an error or a timeout., type: int}
             tracers:
               description: Tracers in the agent; null if not requested.
               type: list

@@ -6,9 +6,9 @@ checks:
     label: agents stopped
     asserts: Exactly one agent is running.
     effect: true
-    essential: true
     guide: [G55]
     groups: [compute, gateway]
+    needed_for: [tunnels, connections, outside, dhcp, metadata, changes]
     subjects: facts.agent
     subject: {kind: host}
     # agent.process.uptime judges that; which of the two a look finds is chance.
@@ -87,6 +87,7 @@ checks:
     asserts: The agent has finished starting.
     effect: true
     groups: [compute, gateway]
+    breaks: [tunnels, connections, outside, dhcp, metadata, changes]
     subjects: facts.agent
     subject: {kind: host}
     skip_when: not running
@@ -194,6 +195,51 @@ checks:
       - through: [idle_agent]
         from_warning: false
         because: The agent keeps restarting.
+
+  - id: agent.packets.processed
+    label: agents that handle no packets
+    asserts: The agent handles the packets that match no flow.
+    effect: true
+    shows: {connections: VM traffic}
+    needed_for: [tunnels, connections, outside, dhcp, metadata]
+    subjects: fleet.packet_processing
+    subject: {kind: host}
+    none_reason: the inventory has no agent host
+    skip_when: activity == 'not_shown'
+    skip_reason: the agent's traffic shows neither that it works nor that it does not
+    fails_when: activity in ['stalled', 'abandoning', 'frozen']
+    unknown_when: activity == 'just_frozen'
+    message:
+      fail:
+        - when: activity == 'stalled'
+          text: the agent on {host} processed none of the {packets} packets that it got in {seconds:.0f} s, so no new connection works there
+        - when: activity == 'abandoning'
+          text: the agent on {host} drops every new packet after an error or a timeout ({packets} in {seconds:.0f} s), so no new connection works there
+        - >-
+          the agent on {host} handles no packets, so no new connection works there: it got {packets} in {seconds:.0f} s, sent none on, and neither
+          added nor expired a flow
+      unknown: the agent on {host} got {packets} packets in {seconds:.0f} s and shows no sign of handling them, but its metrics are too old to confirm it
+    remedy:
+      fail: >-
+        Read the end of /var/log/midolman/midolman.log on {host}. If nothing explains it, run `service midolman restart` on {host}, which
+        interrupts the VM traffic that still flows.
+      unknown: Run again in two minutes, or run midonet.diagnostics.connectivity.
+    proof:
+      run: grep -e notifications -e packetsProcessed /var/log/midolman/midolman.metrics.log | cut -d, -f1-3 | tail -n 20
+      run_legacy: mm-dpctl --show-dp midonet
+      look_for: notifications or Misses that grow, while packetsProcessed or Flows stand still
+      output: overlay.datapath
+      line: Flows|Misses
+    explained_like: [connectivity.agent.forwarding]
+    explains:
+      - through: [idle_agent]
+        because: Every packet without a flow waits for the agent.
+      - checks: [overlay.tunnel.traffic, bgp.neigh, bgp.session, bgp.session.stable]
+        join: same
+        because: Every packet without a flow waits for the agent.
+      - checks: [overlay.tunnel.delivery]
+        join: pair
+        because: The agent installs no flows for new tunnel packets.
 
   - id: agent.jvm.memory
     label: agents out of memory
@@ -472,6 +518,7 @@ checks:
   - id: agent.metadata.enabled
     label: metadata switched off
     asserts: Either all compute hosts serve metadata, or none does.
+    breaks: [metadata]
     subjects: fleet.metadata_proxies
     subject: {kind: host}
     none_reason: the inventory has no compute host
@@ -488,6 +535,7 @@ checks:
   - id: agent.metadata.proxy
     label: metadata proxy down
     asserts: Where metadata is enabled, its interface is up and the proxy takes the requests of VMs.
+    needed_for: [metadata]
     subjects: fleet.metadata_proxies
     subject: {kind: host}
     none_reason: the inventory has no compute host
@@ -528,6 +576,7 @@ checks:
   - id: agent.metadata.nova
     label: Nova unreachable
     asserts: Nova's metadata API accepts a connection from each host that forwards requests to it.
+    needed_for: [metadata]
     subjects: fleet.metadata_proxies
     subject: {kind: connection, name: nova_server}
     none_reason: the inventory has no compute host
@@ -644,6 +693,12 @@ checks:
     asserts: The agent repeats no warning or error.
     effect: true
     guide: [G22]
+    breaks:
+      connections: {signature: [address_group_missing, object_unreadable, zookeeper_reply_too_long]}
+      outside: {signature: [nat_ports_exhausted, bgp_routes_not_stored, bgpd_died]}
+      dhcp: {signature: [dhcp_beside_ipv6, interface_mtu_unknown]}
+      metadata: {signature: [metadata_rejected, metadata_failed, metadata_unreachable]}
+      changes: {signature: [zookeeper_refuses]}
     subjects: fleet.log_messages
     subject: {kind: program, name: name}
     none_reason: the inventory has no agent host

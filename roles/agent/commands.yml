@@ -119,13 +119,14 @@ commands:
 
   - id: agent.metrics
     label: the agent's metrics log
-    describes: The agent's latest queue metrics, if it is configured to write them (5.x).
+    describes: The agent's latest packet and queue metrics, if it is configured to write them (5.x).
     groups: [compute, gateway]
     command: |
       date '+%s %Y-%m-%d %H:%M:%S %z'
       [ ! -f /var/log/midolman/midolman.metrics.log ] ||
-        tail -c 400000 /var/log/midolman/midolman.metrics.log | grep -E 'htbDrops|packetsOnHold|packetQueue' | tail -n 60
-    cap: 32768
+        tail -c 400000 /var/log/midolman/midolman.metrics.log |
+        grep -E 'NetlinkMeter|packetsOnHold|packetQueue|acketsProcessed|packetsDropped' | cut -d, -f1-5 | tail -n 250
+    cap: 65536
     redact: table
 
   - id: agent.tracers

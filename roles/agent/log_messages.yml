@@ -35,10 +35,12 @@ messages:
   - id: metadata_rejected
     exception: 'UniformInterfaceException: \w+ \S*meta.data\S* returned a response status of 403'
     lost: Nova rejects the metadata requests of VMs
+    metadata_request: true
     remedy: Set agent.openstack.metadata.shared_secret in mn-conf to Nova's metadata_proxy_shared_secret
   - id: metadata_failed
     exception: 'UniformInterfaceException: \w+ \S*meta.data\S* returned a response status of 5'
     lost: Nova fails to answer the metadata requests of VMs
+    metadata_request: true
     remedy: Read the log of Nova's metadata API
   - id: bgp_too_many_routes
     pattern: Max number of peer routes reached
@@ -107,6 +109,7 @@ messages:
     pattern: [/meta-data/, /meta_data.json]
     exception: (?:Connect|NoRouteToHost|UnknownHost)Exception
     lost: VMs get no metadata
+    metadata_request: true
     refuted_by: nova_connection
     remedy: Check that Nova's metadata API answers at agent.openstack.metadata.nova_metadata_url in mn-conf
   - id: bgpd_died

@@ -9,6 +9,8 @@ checks:
     effect: true
     guide: [G55]
     groups: [api]
+    breaks: [changes]
+    redundant: true
     subjects: facts.api
     subject: {kind: server}
     fails_when: not running
@@ -59,9 +61,10 @@ checks:
     label: API errors
     asserts: The API answers requests.
     effect: true
-    essential: true
     guide: [G50]
     groups: [api]
+    needed_for: [changes]
+    redundant: true
     subjects: facts.api
     subject: {kind: server}
     # 401 is an answer of a living server to someone without a token.
@@ -94,6 +97,7 @@ checks:
   - id: api.same_cloud
     label: API of another cloud
     asserts: The API knows the agents of the inventory.
+    breaks: [changes]
     subjects: fleet.api_servers
     subject: {kind: server}
     none_reason: the inventory has no API host
@@ -120,6 +124,7 @@ checks:
     label: API read-only
     asserts: The API is not in upgrade or read-only mode.
     groups: [api]
+    breaks: [changes]
     subjects: facts.api
     subject: {kind: server}
     skip_when: known(answers) and not known(system_state)
@@ -138,6 +143,7 @@ checks:
     asserts: The API requires a login and accepts the configured client.
     guide: [G50]
     groups: [api]
+    breaks: {changes: {login.blamed: [identity_service, silence, own_credentials, token]}}
     subjects: facts.api
     subject: {kind: server}
     skip_when: not answers or http_status == 404 or (not known(login) and not known(config.auth_provider) and not known(open))
@@ -192,6 +198,7 @@ checks:
     asserts: The API server repeats no warning or error.
     effect: true
     guide: [G29]
+    breaks: {changes: {signature: [zookeeper_refuses, topology_lock_timeout, neutron_sync_failed]}}
     subjects: fleet.log_messages
     subject: {kind: server, name: name}
     none_reason: the inventory has no API host

@@ -9,6 +9,8 @@ checks:
     label: inactive uplinks
     asserts: The gateway's uplink is bound to an edge router port, and the port is active.
     guide: [G41]
+    breaks: [outside]
+    redundant: true
     subjects: fleet.uplink_ports
     subject: {kind: port, name: interface, key: key}
     none_reason: the inventory has no gateway whose uplinks are ports of a virtual router
@@ -61,6 +63,7 @@ checks:
   - id: bgp.uplink.forwarding
     label: hosts that do not forward
     asserts: A host that is the next hop of a virtual router has a route to it, and forwards its packets.
+    breaks: [outside]
     subjects: fleet.host_uplinks
     subject: {kind: port, name: interface, key: key}
     none_reason: no uplink ends on its own host
@@ -97,6 +100,7 @@ checks:
   - id: bgp.uplink.proxy_arp
     label: hosts without proxy ARP
     asserts: A host that routes a part of its own subnet to a virtual router answers ARP for it.
+    breaks: [outside]
     subjects: fleet.host_uplinks
     subject: {kind: port, name: interface, key: key}
     none_reason: no uplink ends on its own host
@@ -131,23 +135,25 @@ checks:
     asserts: When packets leave by the uplinks, others come back.
     rate: true
     effect: true
+    breaks: [outside]
+    shows: {outside: traffic on the uplinks}
     subjects: fleet.outside
     subject: {kind: outside}
     skip_when: len(uplinks) == 0 or not sees_all_uplinks or not sampled_twice
     skip_reason: needs two samples of the counters of all uplinks
     # BGP keepalives, ARP and the announcements of switches still arrive.
     fails_when: sent >= limit('bgp_uplink_traffic_least') and received <= seconds and received * 20 < sent
-    info_when: sent < limit('bgp_uplink_traffic_least') or received <= seconds
+    # A pass shows that the outside answers, so it takes more than that noise in both directions, and answers in proportion.
+    info_when: min(sent, received) <= (seconds + 10) * len(uplinks) or received * 4 < sent
     message:
       fail: "{sent} packets left by the uplinks ({uplinks}) in {seconds:.0f} s, and only {received} came back"
-      info: traffic to the outside was not tested, because the uplinks carried too little ({sent} packets out, {received} in)
+      info: "uplinks: {sent} packets out and {received} in, in {seconds:.0f} s; not conclusive"
     remedy:
       fail: >-
         Check that the upstream routers have a route to the floating IP networks, accept the announced prefixes, and do not filter these
         addresses. VMs that only send are not a fault.
       info: To test it, start a download in a VM and run again.
     proof: {module: datapath_info, output: underlay.ip_link}
-    probes_outside: true
     explains:
       - checks: [connectivity.gateway.outside]
         join: all
@@ -436,8 +442,9 @@ checks:
     label: BGP sessions down
     asserts: The BGP session is established.
     effect: true
-    essential: true
     guide: [G38, G42]
+    needed_for: [outside]
+    redundant: true
     subjects: fleet.bgp_peers
     subject: {kind: peer, name: address, key: key}
     none_reason: no gateway has a BGP session
@@ -539,6 +546,8 @@ checks:
     asserts: The peer sends prefixes, and stays below the agent's limit.
     effect: true
     guide: [G38]
+    breaks: [outside]
+    redundant: true
     subjects: fleet.bgp_peers
     subject: {kind: peer, name: address, key: key}
     none_reason: no gateway has a BGP session
@@ -580,6 +589,8 @@ checks:
     asserts: The daemon announces the networks listed in NSDB, including floating IP ranges.
     effect: true
     guide: [G39]
+    needed_for: [outside]
+    redundant: true
     subjects: fleet.bgp_routers
     subject: {kind: namespace, name: namespace}
     none_reason: no gateway has a BGP namespace
@@ -625,6 +636,7 @@ checks:
     asserts: The daemon has learned a default route.
     effect: true
     guide: [G39]
+    needed_for: [outside]
     subjects: fleet.bgp_routers
     subject: {kind: namespace, name: namespace}
     none_reason: no gateway has a BGP namespace
@@ -651,6 +663,7 @@ checks:
     label: gateways without BGP
     asserts: Every gateway has an established BGP session.
     guide: [G42]
+    breaks: [outside]
     subjects: fleet.bgp
     subject: {kind: fleet}
     skip_when: not uses_bgp
@@ -680,7 +693,8 @@ checks:
     label: BGP sessions that drop
     asserts: BGP sessions stay up throughout a watch.
     rate: true
-    essential: true
+    needed_for: [outside]
+    redundant: true
     subjects: fleet.watched
     subject: {kind: peer, name: name, key: name}
     where: kind == 'bgp'

@@ -67,9 +67,10 @@ checks:
     label: CQL unavailable
     asserts: Cassandra accepts CQL connections.
     effect: true
-    essential: true
     guide: [G25]
     groups: [cassandra]
+    needed_for: [connections]
+    breaks: []    # connections only need Cassandra to survive a migration or a restart
     subjects: facts.cassandra
     subject: {kind: server}
     fails_when: (not native_answers and not probe_lost) or (known(native_transport) and not native_transport)
@@ -110,7 +111,8 @@ checks:
     label: Cassandra ring degraded
     asserts: Every node in the ring sees this node as up and normal.
     effect: true
-    essential: true
+    needed_for: [connections]
+    breaks: []    # connections only need Cassandra to survive a migration or a restart
     subjects: fleet.ring
     subject: {kind: server, name: address, key: key}
     none_reason: the inventory has no Cassandra server

@@ -6,8 +6,9 @@ checks:
   - id: connectivity.agent.port
     label: new ports not activated
     asserts: The agent activates a new port.
-    essential: true
     effect: true
+    needed_for: [changes]
+    shows: {changes: a new test port}
     subjects: fleet.probed_agents
     subject: {kind: host}
     fails_when: not plugged
@@ -22,6 +23,7 @@ checks:
     label: agents that answer no ARP
     asserts: The agent answers ARP for a virtual router.
     effect: true
+    breaks: [connections, dhcp]
     subjects: fleet.probed_agents
     subject: {kind: host}
     skip_when: not plugged
@@ -36,6 +38,8 @@ checks:
     label: DHCP failures
     asserts: DHCP offers a port its address and an MTU.
     effect: true
+    needed_for: [dhcp]
+    shows: {dhcp: test packets}
     subjects: fleet.probed_agents
     subject: {kind: host}
     skip_when: not answers_arp
@@ -54,8 +58,9 @@ checks:
   - id: connectivity.agent.forwarding
     label: agents that do not forward
     asserts: The agent routes packets between two ports of its own host.
-    essential: true
     effect: true
+    needed_for: [connections]
+    shows: {connections: test packets}
     subjects: fleet.probed_agents
     subject: {kind: host}
     skip_when: not answers_arp
@@ -74,8 +79,9 @@ checks:
   - id: connectivity.tunnel.delivery
     label: test packets lost
     asserts: Test packets arrive through the tunnel, on each of several flows.
-    essential: true
     effect: true
+    needed_for: [tunnels]
+    shows: {tunnels: test packets}
     subjects: fleet.probed_paths
     subject: {kind: pair}
     none_reason: &no_pair no two hosts with a working agent share a tunnel zone
@@ -131,6 +137,7 @@ checks:
     label: protocols lost
     asserts: Pings, TCP and UDP are answered by another host, across a bridge and through a router.
     effect: true
+    breaks: [tunnels]
     subjects: fleet.probed_paths
     subject: {kind: pair}
     none_reason: *no_pair
@@ -148,6 +155,7 @@ checks:
     label: full-size test packets lost
     asserts: The tunnel carries packets as large as the MTU that DHCP offers.
     effect: true
+    breaks: [tunnels]
     subjects: fleet.probed_paths
     subject: {kind: pair}
     none_reason: *no_pair
@@ -176,6 +184,7 @@ checks:
     label: stalled transfers
     asserts: A TCP transfer of several segments gets through the tunnel.
     effect: true
+    breaks: [tunnels]
     subjects: fleet.probed_paths
     subject: {kind: pair}
     none_reason: *no_pair
@@ -199,6 +208,7 @@ checks:
     label: flow state lost
     asserts: A reply from another host passes a filter that refuses new connections.
     effect: true
+    breaks: [connections]
     subjects: fleet.probed_paths
     subject: {kind: pair}
     none_reason: *no_pair
@@ -230,8 +240,9 @@ checks:
   - id: connectivity.gateway.outside
     label: no way out
     asserts: A target outside the cloud answers a port on the external network.
-    essential: true
     effect: true
+    needed_for: [outside]
+    shows: {outside: test packets}
     subjects: fleet.ways_out
     subject: {kind: host}
     fails_when: not answered
@@ -251,6 +262,7 @@ checks:
     label: slow tunnels
     asserts: The first packet of a flow is answered promptly.
     effect: true
+    breaks: [tunnels]
     subjects: fleet.probed_paths
     subject: {kind: pair}
     none_reason: *no_pair
@@ -280,9 +292,9 @@ checks:
   - id: connectivity.watch.tunnel
     label: intermittent tunnels
     asserts: Test packets get through each tunnel throughout a watch.
-    essential: true
     rate: true
     effect: true
+    needed_for: [tunnels]
     subjects: fleet.watched
     subject: {kind: pair, peer: peer}
     where: kind == 'tunnel'
@@ -307,6 +319,7 @@ checks:
     asserts: Full-size test packets get through each tunnel throughout a watch.
     rate: true
     effect: true
+    breaks: [tunnels]
     subjects: fleet.watched
     subject: {kind: pair, peer: peer}
     where: kind == 'full_size'

@@ -57,9 +57,9 @@ checks:
     label: NSDB sessions lost
     asserts: The agent or API server is connected to ZooKeeper.
     effect: true
-    essential: true
     guide: [G23]
     groups: [compute, gateway, api]
+    needed_for: [connections, changes]
     subjects: facts.nsdb
     subject: {kind: host}
     # Exit codes that tell of another reason: see agent.process.uptime.
@@ -169,8 +169,8 @@ checks:
     label: ZooKeeper connections that drop
     asserts: Clients stay connected to ZooKeeper throughout a watch.
     rate: true
-    essential: true
     effect: true
+    needed_for: [connections, changes]
     subjects: fleet.watched
     subject: {kind: host}
     where: kind == 'session'

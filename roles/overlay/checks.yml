@@ -6,6 +6,7 @@ checks:
     label: no tunnel zone
     asserts: There is a tunnel zone for the overlay.
     guide: [G13]
+    breaks: [tunnels]
     subjects: fleet.overlay
     subject: {kind: fleet}
     # A zone of type vtep serves hardware VTEPs only.
@@ -29,6 +30,7 @@ checks:
     label: zone membership problems
     asserts: Every agent host is a member of an overlay zone.
     guide: [G14]
+    needed_for: [tunnels]
     subjects: fleet.agents
     subject: {kind: host, key: host_id}
     none_reason: the inventory has no agent host
@@ -62,6 +64,7 @@ checks:
     label: split tunnel zones
     asserts: Hosts that share a virtual network also share a tunnel zone, with each other and with the gateways.
     guide: [G14]
+    breaks: [tunnels]
     subjects: fleet.zone_company
     subject: {kind: host}
     none_reason: the inventory has no agent host
@@ -87,6 +90,7 @@ checks:
     label: wrong zone addresses
     asserts: The host's tunnel zone address is its own, and is in the same subnet as other members.
     guide: [G14]
+    breaks: [tunnels]
     subjects: fleet.tunnel_endpoints
     subject: {kind: address, name: address, peer: owner, key: zone}
     none_reason: no agent host is a member of a tunnel zone
@@ -155,6 +159,7 @@ checks:
     label: VM MTU too large
     asserts: The MTU that DHCP gives VMs fits into their host's tunnels.
     guide: [G21]
+    breaks: [tunnels]
     subjects: fleet.announced_mtus
     subject: {kind: link, name: link}
     none_reason: the inventory has no compute host
@@ -172,6 +177,7 @@ checks:
     asserts: NSDB shows the agent as alive.
     effect: true
     guide: [G15, G19]
+    breaks: [tunnels, connections, outside, dhcp, metadata, changes]
     subjects: fleet.agents
     subject: {kind: host, key: host_id}
     none_reason: the inventory has no agent host
@@ -208,9 +214,9 @@ checks:
     label: missing datapaths
     asserts: The datapath exists.
     effect: true
-    essential: true
     guide: [G17, G51]
     groups: [compute, gateway]
+    needed_for: [tunnels, connections, outside, dhcp, metadata, changes]
     subjects: facts.datapath
     subject: {kind: datapath, name: name}
     fails_when: not exists
@@ -247,6 +253,7 @@ checks:
     asserts: The datapath has the port that carries the zone's tunnels.
     effect: true
     guide: [G17]
+    needed_for: [tunnels]
     subjects: fleet.tunnel_ports
     subject: {kind: port, name: name}
     none_reason: the inventory has no agent host
@@ -271,6 +278,7 @@ checks:
     asserts: The datapath sends packets without a flow to the agent's sockets.
     guide: [G17]
     groups: [compute, gateway]
+    breaks: [connections, outside, dhcp, metadata]
     subjects: facts.upcalls
     subject: {kind: host}
     fails_when: per_cpu
@@ -306,6 +314,7 @@ checks:
     effect: true
     guide: [G17]
     groups: [compute, gateway]
+    breaks: [connections, outside, dhcp, metadata]
     subjects: facts.datapath
     subject: {kind: datapath, name: name}
     skip_when: not exists or (exists and not known(delta))
@@ -407,6 +416,7 @@ checks:
     label: wrong tunnel ports
     asserts: All agents use the same UDP port for tunnels, and a different one for hardware VTEPs.
     guide: [G16]
+    breaks: [tunnels]
     subjects: fleet.agent_settings
     subject: {kind: host}
     none_reason: the inventory has no agent host
@@ -516,6 +526,8 @@ checks:
     rate: true
     effect: true
     guide: [G16]
+    breaks: [tunnels]
+    shows: {tunnels: VM traffic}
     subjects: fleet.tunnel_traffic
     subject: {kind: pair, name: to_address}
     none_reason: no tunnel carried a packet between the two samples
@@ -563,6 +575,7 @@ checks:
     rate: true
     effect: true
     guide: [G20]
+    breaks: [tunnels]
     subjects: fleet.tunnel_traffic
     subject: {kind: pair, name: to_address}
     none_reason: no tunnel carried a packet between the two samples
@@ -592,6 +605,7 @@ checks:
     label: tunnels to the wrong host
     asserts: Tunnel packets are sent to the host that has the virtual port.
     guide: [G16]
+    breaks: [tunnels]
     subjects: fleet.tunnel_traffic
     subject: {kind: pair, name: to_address}
     none_reason: no tunnel carried a packet between the two samples

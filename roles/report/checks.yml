@@ -78,7 +78,7 @@ checks:
     label: hosts without an agent
     asserts: Compute and gateway hosts have a MidoNet agent.
     layer: simulation    # it is about MidoNet's services, unlike the rest of this role
-    essential: true
+    needed_for: [tunnels, connections]
     subjects: fleet.expected_agents
     subject: {kind: host, key: group}
     none_reason: the inventory has no compute or gateway hosts
@@ -94,7 +94,7 @@ checks:
     label: agents outside the inventory
     asserts: Every live agent in NSDB is in the inventory.
     layer: simulation    # it is about MidoNet's services, unlike the rest of this role
-    essential: true
+    needed_for: [tunnels, connections]
     subjects: fleet.registered_hosts
     subject: {kind: agent, name: name, key: id}
     none_reason: NSDB lists no agents

@@ -6,6 +6,7 @@ checks:
     label: disabled routers
     asserts: An edge router is up and has an AS number.
     guide: [G40]
+    needed_for: [outside]
     subjects: fleet.virtual_routers
     subject: {kind: router, name: name, key: key}
     none_reason: there are no virtual routers
@@ -34,6 +35,7 @@ checks:
   - id: topology.router.routes
     label: routes not installed
     asserts: The default route that a router's gateways have learned is in NSDB.
+    breaks: [outside]
     subjects: fleet.virtual_routers
     subject: {kind: router, name: name, key: key}
     none_reason: no virtual router with ports on gateways has an AS number
@@ -56,6 +58,8 @@ checks:
     label: disabled ports
     asserts: A router port that is bound to a host is up.
     guide: [G41]
+    breaks: [outside]
+    redundant: true
     subjects: fleet.virtual_ports
     subject: {kind: port, name: interface, key: key}
     none_reason: there are no router ports
@@ -80,6 +84,7 @@ checks:
     label: VMs on disabled ports
     asserts: The port of a running VM is administratively up.
     guide: [G19]
+    breaks: [connections]
     subjects: fleet.vm_ports
     subject: {kind: port, name: interface, key: key}
     none_reason: no bridge port is bound to a host in the inventory
@@ -100,6 +105,7 @@ checks:
     label: wrong VM bindings
     asserts: Each VM's port is bound to the host that the VM runs on.
     guide: [G19]
+    breaks: [connections]
     subjects: fleet.taps
     subject: {kind: port, name: interface, key: key}
     none_reason: no host has a tap for a known virtual port
@@ -136,6 +142,7 @@ checks:
     asserts: All chains, groups and devices that ports, devices and rules refer to exist.
     guide: [G27]
     not_in_trace: true
+    breaks: [connections]
     subjects: fleet.topology_problems
     subject: {kind: object, name: name, key: key}
     where: kind == 'missing_chain'
@@ -154,6 +161,8 @@ checks:
     asserts: MidoNet has the rules, address groups, NAT rules, routes, router interfaces and DHCP entries that Neutron asked for, and no others.
     guide: [G26, G27]
     not_in_trace: true
+    keeps: [function]
+    breaks: &its_function {connections: {function: [connections]}, outside: {function: [outside]}, dhcp: {function: [dhcp]}}
     subjects: fleet.topology_problems
     subject: {kind: object, name: name, key: key}
     none_reason: MidoNet's copy of Neutron's objects was not read, or there is none
@@ -177,6 +186,8 @@ checks:
       In the simulation, running VMs reach their neighbours, metadata and the outside as their security groups allow, and each floating IP is
       announced and reached from each uplink.
     not_in_trace: true
+    keeps: [function]
+    breaks: *its_function
     subjects: fleet.topology_problems
     subject: {kind: object, name: name, key: key}
     where: kind in ['broken', 'not_simulated']
@@ -186,6 +197,11 @@ checks:
     remedy: "{fix:remedy}"
     volatile: [changed, kind]
     proof: {run: 'midonet-cli -e {cli_query}', output: topology.rules, line: '{key}'}
+    explains:
+      - checks: [bgp.uplink.replies, connectivity.gateway.outside]
+        join: all
+        because: The virtual topology has no way out and back.
+        when: [{cause: function, in: [outside]}]
 
   - id: topology.disabled
     label: disabled routers and networks
@@ -219,7 +235,7 @@ checks:
   - id: topology.coverage
     label: unread parts of the topology
     asserts: The whole virtual topology was read.
-    essential: true
+    needed_for: [connections, outside, dhcp]
     subjects: fleet.topology_coverage
     subject: {kind: fleet}
     unknown_when: not complete
@@ -267,7 +283,6 @@ checks:
         text: "{name} {difference} (VMs: {vms})"
       - "{name} {difference}"
     remedy: "{fix:remedy}"
-    compares_neutron: true
     proof: {output: topology.neutron}
     explains:
       - checks: [topology.port.vm_admin]

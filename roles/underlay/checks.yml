@@ -54,8 +54,10 @@ checks:
   - id: underlay.link.oper_up
     label: links down
     asserts: Interfaces in use are operational.
-    essential: true
     guide: [G02]
+    needed_for: [tunnels]
+    keeps: [used_for]
+    breaks: {tunnels: {used_for: [tunnel]}, outside: {used_for: [uplink]}}
     subjects: fleet.used_links
     subject: {kind: link, name: name}
     # UNKNOWN is what drivers without link detection say; DOWN, LOWERLAYERDOWN, DORMANT and NOTPRESENT mean what they say.
@@ -420,6 +422,7 @@ checks:
     label: MTU too small
     asserts: The tunnel interface has room for a full-size VM packet plus the tunnel overhead.
     guide: [G20]
+    breaks: [tunnels]
     subjects: fleet.tunnel_endpoints
     subject: {kind: link, name: link, key: zone}
     none_reason: no agent host is a member of a tunnel zone
@@ -497,6 +500,7 @@ checks:
   - id: underlay.mtu.uplink
     label: low uplink MTU
     asserts: Gateway uplinks have room for a full-size VM packet.
+    breaks: [outside]
     subjects: fleet.uplinks
     subject: {kind: link, name: name}
     none_reason: the inventory has no gateway with an uplink
@@ -516,6 +520,7 @@ checks:
     asserts: Full-size packets pass unfragmented between tunnel addresses wherever small ones do.
     effect: true
     guide: [G20]
+    breaks: [tunnels]
     subjects: fleet.tunnel_pairs
     subject: {kind: pair, name: to_address}
     none_reason: no host has a tunnel peer to probe
@@ -557,6 +562,7 @@ checks:
     label: missing tunnel addresses
     asserts: The host's tunnel zone address is configured on an interface that is up.
     guide: [G14]
+    breaks: [tunnels]
     subjects: fleet.tunnel_endpoints
     subject: {kind: address, name: address, key: zone}
     none_reason: no agent host is a member of a tunnel zone
@@ -867,8 +873,8 @@ checks:
     asserts: Tunnel peers answer pings.
     rate: true
     effect: true
-    essential: true
     guide: [G04, G23]
+    needed_for: [tunnels]
     subjects: fleet.tunnel_pairs
     subject: {kind: pair, name: to_address}
     none_reason: no host has a tunnel peer to probe
@@ -1060,6 +1066,7 @@ checks:
     label: blocked ports
     asserts: The firewall allows the traffic that the host's roles need, in both directions.
     guide: [G05]
+    breaks: {tunnels: {service: [tunnel]}, metadata: {service: [metadata]}}
     subjects: fleet.firewall_ports
     subject: {kind: service, name: service, key: key}
     fails_when: verdict in ['drop', 'reject'] or (known(new_packets) and new_packets >= limit('underlay_link_drop_least'))
@@ -1139,6 +1146,7 @@ checks:
   - id: underlay.ipsec.policy
     label: IPsec policies on tunnels
     asserts: No IPsec policy blocks tunnel packets, or protects them at one end only.
+    breaks: [tunnels]
     subjects: fleet.tunnel_policies
     subject: {kind: host}
     none_reason: no agent host was asked for its IPsec policies
@@ -1320,6 +1328,7 @@ checks:
   - id: underlay.port.conflict
     label: UDP port conflicts
     asserts: No other program uses the UDP ports of the agent's tunnels.
+    breaks: [tunnels]
     subjects: fleet.agent_settings
     subject: {kind: host}
     none_reason: the inventory has no agent host
@@ -2037,7 +2046,7 @@ checks:
     label: intermittent links
     asserts: Links in use keep their carrier throughout a watch.
     rate: true
-    essential: true
+    needed_for: [tunnels]
     subjects: fleet.watched
     subject: {kind: link, name: name}
     where: kind == 'link'
@@ -2068,8 +2077,8 @@ checks:
     label: hosts that drop off the network
     asserts: No host loses several others at once during a watch.
     rate: true
-    essential: true
     effect: true
+    needed_for: [tunnels]
     subjects: fleet.watched
     subject: {kind: host}
     where: kind == 'host'
@@ -2105,8 +2114,8 @@ checks:
     label: intermittent paths
     asserts: Pings between hosts are answered throughout a watch.
     rate: true
-    essential: true
     effect: true
+    needed_for: [tunnels]
     subjects: fleet.watched
     subject: {kind: pair, name: name, peer: peer}
     where: kind == 'path'
@@ -2131,7 +2140,7 @@ checks:
     asserts: MidoNet's processes and Cassandra keep running throughout a watch.
     layer: simulation    # it is about MidoNet's services, unlike the rest of this role
     rate: true
-    essential: true
+    needed_for: [connections, changes]
     subjects: fleet.watched
     subject: {kind: process, name: name}
     where: kind == 'process'

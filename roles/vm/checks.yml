@@ -49,6 +49,7 @@ checks:
     label: taps down
     asserts: The interface of a VM or container is up, and its other end is attached.
     guide: [G47]
+    breaks: [connections]
     subjects: fleet.bindings
     subject: {kind: port, name: interface, key: key}
     where: purpose != 'uplink'
@@ -89,8 +90,8 @@ checks:
   - id: vm.tap.datapath
     label: taps not in the datapath
     asserts: The interface of a VM or container is in the datapath.
-    essential: true
     guide: [G17]
+    needed_for: [connections]
     subjects: fleet.bindings
     subject: {kind: port, name: interface, key: key}
     where: purpose != 'uplink'

@@ -109,8 +109,9 @@ checks:
     label: ZooKeeper not serving
     asserts: ZooKeeper is serving requests as a member of its ensemble.
     effect: true
-    essential: true
     guide: [G44]
+    needed_for: [changes]
+    redundant: true
     subjects: fleet.ensemble_states
     subject: {kind: server}
     none_reason: the inventory has no ZooKeeper server
@@ -143,6 +144,7 @@ checks:
     label: separate ZooKeeper databases
     asserts: The ZooKeeper servers form one ensemble.
     guide: [G44]
+    breaks: [changes]
     subjects: fleet.ensemble
     subject: {kind: ensemble}
     fails_when: alone_count > 1
@@ -167,6 +169,7 @@ checks:
     label: sessions refused
     asserts: Agents that connect to ZooKeeper get a session.
     guide: [G23, G44]
+    breaks: [changes]
     subjects: fleet.zookeeper_sessions
     subject: {kind: ensemble}
     skip_when: clients < 2 or not fleet.ensemble.has_quorum
@@ -192,8 +195,8 @@ checks:
     label: quorum lost or at risk
     asserts: All voters are serving, with exactly one leader.
     effect: true
-    essential: true
     guide: [G44]
+    needed_for: [connections, changes]
     subjects: fleet.ensemble
     subject: {kind: ensemble}
     skip_when: known(alone_count) and alone_count > 1
@@ -624,7 +627,8 @@ checks:
     label: ZooKeeper servers that pause
     asserts: ZooKeeper answers within a second throughout a watch.
     rate: true
-    essential: true
+    needed_for: [changes]
+    redundant: true
     subjects: fleet.watched
     subject: {kind: server}
     where: kind == 'zookeeper'
@@ -649,8 +653,9 @@ checks:
     label: ZooKeeper servers that lose the quorum
     asserts: ZooKeeper stays in its quorum throughout a watch.
     rate: true
-    essential: true
     effect: true
+    needed_for: [changes]
+    redundant: true
     subjects: fleet.watched
     subject: {kind: server}
     where: kind == 'quorum'

@@ -16,6 +16,7 @@ jobs:
       - run: >-
           .venv/bin/ansible-playbook midonet.diagnostics.smoke -i inventory --become --private-key "$SSH_KEY"
           -e midonet_record_dir=records -e midonet_wait=300 -e midonet_connectivity=true
+          -e midonet_require=tunnels,connections,dhcp,changes
       - if: always()
         run: cat records/*/report.md >> "$GITHUB_STEP_SUMMARY"
       - if: always()

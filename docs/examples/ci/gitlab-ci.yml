@@ -12,6 +12,7 @@ midonet:
     - >-
       ansible-playbook midonet.diagnostics.smoke -i inventory --become --private-key "$SSH_KEY"
       -e midonet_record_dir=records -e midonet_wait=300 -e midonet_connectivity=true
+      -e midonet_require=tunnels,connections,dhcp,changes
   artifacts:
     when: always
     paths: [records/]

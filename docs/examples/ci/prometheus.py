@@ -10,6 +10,9 @@ hosts = diagnosis["coverage"]["hosts"]
 print("# TYPE midonet_diagnosis_outcome gauge")
 for outcome in ("healthy", "unexplained", "incomplete", "faults"):
     print(f'midonet_diagnosis_outcome{{outcome="{outcome}"}} {int(diagnosis["verdict"]["outcome"] == outcome)}')
+print("# TYPE midonet_diagnosis_function gauge")
+for function in diagnosis["functions"]:
+    print(f'midonet_diagnosis_function{{name="{function["name"]}",state="{function["state"]}"}} 1')
 print("# TYPE midonet_diagnosis_causes gauge")
 print("midonet_diagnosis_causes", len(diagnosis["causes"]))
 print("# TYPE midonet_diagnosis_unexplained_messages gauge")

@@ -12,7 +12,7 @@ import traceback
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Any, Literal, NamedTuple
+from typing import Any, Literal, NamedTuple, get_args
 
 Status = Literal["pass", "info", "warn", "fail", "unknown", "skipped", "error"]
 
@@ -20,6 +20,8 @@ Status = Literal["pass", "info", "warn", "fail", "unknown", "skipped", "error"]
 STATUSES: tuple[Status, ...] = ("error", "fail", "warn", "unknown", "info", "skipped", "pass")
 # Statuses that need no action.
 QUIET: tuple[Status, ...] = ("pass", "skipped")
+# Statuses of a check that was carried out.
+EVALUATED: tuple[Status, ...] = ("pass", "info", "warn", "fail")
 
 # Among the values of a failure that is one only because it is true of all subjects: what the cloud therefore lacks.
 CONSEQUENCE = "true_of_all"
@@ -37,6 +39,10 @@ Layer = Literal["underlay", "overlay", "simulation", "topology"]
 
 # Lowest first, as in MidoNet's troubleshooting guide.
 LAYERS: tuple[Layer, ...] = ("underlay", "overlay", "simulation", "topology")
+
+# What users need from the network: traffic between hosts, new connections, the way out and in, DHCP, metadata, and making changes.
+Function = Literal["tunnels", "connections", "outside", "dhcp", "metadata", "changes"]
+FUNCTIONS: tuple[Function, ...] = get_args(Function)
 
 _TIME_UNITS = {"days": 86400, "h": 3600, "min": 60}
 

@@ -191,7 +191,8 @@ def compare(before: Record, after: Record, threshold: Threshold = "fail") -> dic
 
     Raises RecordError and FileError as diagnose() does.
     """
-    changes = comparison(_comparison_side(before), _comparison_side(after), threshold, connection_changes(before, after))
+    sides = _comparison_side(before), _comparison_side(after)
+    changes = comparison(*sides, threshold, connection_changes(before, after), bool(after.rules.get("accept_incomplete")))
     result: dict[str, Any] = json.loads(json.dumps(changes))
     with contextlib.suppress(RecordError):
         after.write_json("comparison.json", result)

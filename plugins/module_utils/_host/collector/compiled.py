@@ -33,7 +33,7 @@ COMMANDS: List[Dict[str, Any]] = [
     {'id': 'agent.host_id', 'timeout_s': 5, 'cap_bytes': 4096, 'redact': 'config', 'scrub': (), 'settings': ('host_uuid',)},
     {'id': 'agent.watchdog_log', 'timeout_s': 5, 'cap_bytes': 65536, 'redact': 'log', 'scrub': ()},
     {'id': 'agent.log', 'timeout_s': 8, 'cap_bytes': 196608, 'redact': 'log', 'scrub': ('ini_secrets',)},
-    {'id': 'agent.metrics', 'timeout_s': 5, 'cap_bytes': 32768, 'redact': 'table', 'scrub': ()},
+    {'id': 'agent.metrics', 'timeout_s': 5, 'cap_bytes': 65536, 'redact': 'table', 'scrub': ()},
     {'id': 'api.http', 'timeout_s': 14, 'cap_bytes': 65536, 'redact': 'api', 'scrub': ()},
     {'id': 'api.config',
      'timeout_s': 5,
@@ -291,7 +291,8 @@ SCRIPT: str = (
     "c_7='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nlogs=$(service_root '\\''org[.]midonet[.]'\\'' /var/log/midolman)/var/log/midolman\nlog_"
     'records 60000 \'\\\'\'event[.]agent[.]\'\\\'\' "$logs/midolman.log" "$logs/minions.log" "$logs/midolman.event.log"\'\n'
     "c_8='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\n[ ! -f /var/log/midolman/midolman.metrics.log ] ||\n  tail -c 400000 /var/log/midolman/m"
-    "idolman.metrics.log | grep -E '\\''htbDrops|packetsOnHold|packetQueue'\\'' | tail -n 60'\n"
+    "idolman.metrics.log |\n  grep -E '\\''NetlinkMeter|packetsOnHold|packetQueue|acketsProcessed|packetsDropped'\\'' | cut -d, -f1-5 | tai"
+    "l -n 250'\n"
     "c_9_legacy='ask_api 8080'\n"
     "c_9_v5='ask_api 8181'\n"
     'c_9=\'c_either "$c_9_legacy" "$c_9_v5"\'\n'
@@ -902,8 +903,8 @@ SCRIPT: str = (
     'c_digest=${c_digest%"${c_digest#????????}"}\ncase $c_digest in\n????????) case $c_digest in *[!0-9a-f]*) ;; *) c_name="***REDACTED(len'
     '=${#c_value},sha8=$c_digest)***" ;; esac ;;\nesac\n}\n\n'
     'c_serial() {\nc_run 45 500 1025\nc_low\nc_run 0 500 524289 \'c_scrub "$c_sed_process_arguments"\'\nc_run 1 500 16385\nc_run 2 500 6553'
-    '7 \'c_scrub "$c_sed_ini_secrets$nl$c_sed_process_arguments"\'\nc_run 4 500 32769\nc_run 5 500 4097\nc_run 6 500 65537\nc_run 8 500 327'
-    '69\nc_run 10 500 65537 \'c_scrub "$c_sed_ini_secrets$nl$c_sed_xml_secrets"\'\nc_run 11 800 131073 \'c_scrub "$c_sed_ini_secrets"\'\nc_'
+    '7 \'c_scrub "$c_sed_ini_secrets$nl$c_sed_process_arguments"\'\nc_run 4 500 32769\nc_run 5 500 4097\nc_run 6 500 65537\nc_run 8 500 655'
+    '37\nc_run 10 500 65537 \'c_scrub "$c_sed_ini_secrets$nl$c_sed_xml_secrets"\'\nc_run 11 800 131073 \'c_scrub "$c_sed_ini_secrets"\'\nc_'
     'run 12 500 65537\nc_run 13 500 262145\nc_run 14 500 262145\nc_run 15 500 65537\nc_run 21 500 262145 \'c_scrub "$c_sed_yaml_secrets$nl$'
     'c_sed_process_arguments"\'\nc_run 22 500 65537\nc_run 26 500 131073\nc_run 28 1000 16385\nc_run 38 500 16385\nc_run 39 500 1048577\nc_'
     'run 40 500 524289\nc_run 41 500 262145\nc_run 42 500 262145\nc_run 44 500 131073\nc_run 47 500 1048577\nc_run 48 500 262145\nc_run 49 '

@@ -100,6 +100,15 @@ class Settings(TypedDict):
     nova_metadata_url: Annotated[str | None, "Where it forwards their requests; null if not set or not recorded."]
 
 
+class Throughput(TypedDict):
+    """Packets between the agent's last two reports; null without two reports of the same process."""
+
+    seconds: Annotated[float, "Time between the reports, in seconds."]
+    received: Annotated[int | None, "Packets that the datapath passed up (count)."]
+    processed: Annotated[int, "Packets that the workers finished, including flow state and those that a rule drops (count)."]
+    abandoned: Annotated[int | None, "Packets that they gave up after an error or a timeout (count)."]
+
+
 class Pipeline(TypedDict):
     """The agent's queue metrics (5.x); null if it logs none."""
 
@@ -110,6 +119,7 @@ class Pipeline(TypedDict):
         "Packets dropped by full worker queues in the last minute (per second).",
     ]
     htb_drops_per_s: Annotated[float | None, "Packets dropped by per-port rate limits in the last minute (per second)."]
+    throughput: Throughput | None
 
 
 class Agent(TypedDict):
@@ -571,7 +581,39 @@ def _pipeline(evidence: Evidence) -> Optional[Pipeline]:
         packets_on_hold=total(".packetsOnHold", "count"),
         queue_overflows_per_s=total(".packetQueue.overflow", "m1"),
         htb_drops_per_s=total(".htbDrops", "m1"),
+        throughput=_throughput(metrics["measures"]),
     )
+
+
+def _throughput(measures: List[metrics_log.Measure]) -> Optional[Throughput]:
+    history: Dict[str, List[metrics_log.Measure]] = {}
+    for measure in measures:
+        history.setdefault(measure["name"], []).append(measure)
+
+    def growth(*name_suffixes: str) -> Optional[int]:
+        """Summed over all workers."""
+        growths = [_last_growth(series) for name, series in history.items() if name.endswith(name_suffixes)]
+        return sum(filter(None, growths)) if growths and None not in growths else None
+
+    reports = next((series for name, series in history.items() if name.endswith(".packetsProcessed")), None)
+    processed = growth(".packetsProcessed", ".statePacketsProcessed")
+    if reports is None or processed is None:
+        return None
+    earlier_s, later_s = (report["time_s"] for report in reports[-2:])
+    if earlier_s is None or later_s is None:
+        return None
+    received = growth("NetlinkMeter.notifications")
+    return Throughput(seconds=round(later_s - earlier_s), received=received, processed=processed, abandoned=growth(".packetsDropped"))
+
+
+def _last_growth(series: List[metrics_log.Measure]) -> Optional[int]:
+    """None without two counts, or if a restart has reset the counter."""
+    if len(series) < 2:
+        return None
+    earlier, later = (measure["values"].get("count") for measure in series[-2:])
+    if earlier is None or later is None or later < earlier:
+        return None
+    return int(later - earlier)
 
 
 # The agent's tools

@@ -83,6 +83,8 @@ class Growth(TypedDict):
     lost: Annotated[int | None, "Packets lost before they reached the agent in that time (count)."]
     misses: Annotated[int | None, "Packets that matched no flow in that time (count)."]
     lost_ratio: Annotated[float | None, "Lost upcalls as a share of flow misses (0 to 1); 0 without misses."]
+    flows: Annotated[int | None, "By how many the installed flows rose or fell (count)."]
+    sent_packets: Annotated[int | None, "Packets that all ports sent in that time (count); null if ports came or went."]
 
 
 class Datapath(TypedDict):
@@ -215,13 +217,14 @@ def _datapath(evidence: Evidence, first: mm_dpctl.Datapath, second: Optional[mm_
         lost=stats["lost"],
         misses=stats["misses"],
         ports=_ports([port for port in first["ports"] if not is_test_interface(port["name"])], later_ports, seconds),
-        delta=_growth(first, second, seconds),
+        delta=_growth(evidence, first, second),
         open_vswitch=other_switches.open_vswitch,
         linux_bridges=other_switches.linux_bridges,
     )
 
 
-def _growth(first: mm_dpctl.Datapath, second: Optional[mm_dpctl.Datapath], seconds: Optional[float]) -> Optional[Growth]:
+def _growth(evidence: Evidence, first: mm_dpctl.Datapath, second: Optional[mm_dpctl.Datapath]) -> Optional[Growth]:
+    seconds = evidence.seconds_between(_DATAPATH)
     if second is None or seconds is None:
         return None
     deltas = counter_deltas(first["stats"], second["stats"], ("hits", "lost", "misses"))
@@ -231,7 +234,26 @@ def _growth(first: mm_dpctl.Datapath, second: Optional[mm_dpctl.Datapath], secon
     misses = deltas["misses"]
     # Lost packets are also counted as misses.
     lost_ratio = 0.0 if lost == misses == 0 else share(lost, misses)
-    return Growth(seconds=seconds, hits=deltas["hits"], lost=lost, misses=misses, lost_ratio=lost_ratio)
+    flows_before, flows_after = first["stats"]["flows"], second["stats"]["flows"]
+    has_same_ports = list(map(_port_identity, first["ports"])) == list(map(_port_identity, second["ports"]))
+    return Growth(
+        seconds=seconds,
+        hits=deltas["hits"],
+        lost=lost,
+        misses=misses,
+        lost_ratio=lost_ratio,
+        flows=None if flows_before is None or flows_after is None else flows_after - flows_before,
+        sent_packets=_sent_packets(evidence) if has_same_ports else None,
+    )
+
+
+def _sent_packets(evidence: Evidence) -> Optional[int]:
+    outputs = (evidence.output(_DATAPATH, round_number) for round_number in (1, 2))
+    before, after = (mm_dpctl.sent_packets(output.stdout or "") if output else [] for output in outputs)
+    growths = [later - earlier for earlier, later in zip(before, after)]
+    if not growths or len(before) != len(after) or min(growths) < 0:
+        return None
+    return sum(growths)
 
 
 def _ports(first: List[mm_dpctl.Port], second: List[mm_dpctl.Port], seconds: Optional[float]) -> List[Port]:

@@ -62,6 +62,11 @@ class _PortReading(NamedTuple):
     problem_column: Optional[int] = None
 
 
+def sent_packets(text: str) -> list[int]:
+    """How many packets each port of a datapath has sent. Much faster than parse_show() with the counters of taps."""
+    return list(map(int, re.findall(r"txPackets=([0-9]{1,19}),", text)))
+
+
 def parse_show(text: str, tap_counters: bool = True) -> Parsed[Datapath]:
     """One datapath: name, index, whether the kernel has megaflows, counters, ports.
 

@@ -40,20 +40,25 @@ class ActionModule(BaseAction):
         connections = comparison["connections"]
         exceeded = comparison["verdict"]["exceeded"]
         titles = {change: [cause["title"] for cause in causes[change]] for change in ("new", "still", "gone")}
-        summary = ""
-        if exceeded:
-            when = moment(comparison["before"]["started"])
-            is_about_connections = connections["counts"] and not causes["new"]
-            summary = t("compare.verdict", n=len(causes["new"]), when=when)
-            if is_about_connections:
-                summary = connections["not_compared"] or t("connections.verdict", when=when)
         return {
             "comparison": str(after.path / "comparison.json"),
             **titles,
             "connections": [change["text"] for change in connections["changes"]],
-            "summary": summary,
+            "summary": _why_failed(comparison) if exceeded else "",
             "exceeded": exceeded,
         }
+
+
+def _why_failed(comparison: Mapping[str, Any]) -> str:
+    """The last line of a comparison that ends with exit code 2."""
+    when = moment(comparison["before"]["started"])
+    new_causes = comparison["causes"]["new"]
+    gaps = comparison["verdict"]["gaps"]
+    if not new_causes and comparison["connections"]["counts"]:
+        return t("connections.verdict", when=when)
+    if not new_causes and gaps:
+        return t("verdict.line_incomplete", reason=gaps[0], more=len(gaps) - 1)
+    return t("compare.verdict", n=len(new_causes), when=when)
 
 
 def _open_side(name: str, arguments: Mapping[str, Any], options: Mapping[str, Any]) -> Record:

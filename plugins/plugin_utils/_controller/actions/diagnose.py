@@ -12,7 +12,7 @@ from ..record.record import Record, RecordError
 from ..report.pictures import hosts_at_fault
 from ..report.recheck import Changes, changes
 from ..report.screen import screen
-from ..report.verdict import HEALTHY, INCOMPLETE, UNEXPLAINED, exceeded, reach
+from ..report.verdict import HEALTHY, INCOMPLETE, UNEXPLAINED, exceeded, extent, unmet_requirements
 from ..texts import t
 from . import common, display
 from . import options as public
@@ -119,6 +119,7 @@ def _artifacts(record: Record, diagnosis: Mapping[str, Any], verdict: RunResult)
     return {
         "midonet_outcome": verdict.outcome,
         "midonet_summary": verdict.line,
+        "midonet_functions": {function["name"]: {key: function[key] for key in ("state", "detail")} for function in diagnosis["functions"]},
         "midonet_causes": causes,
         "midonet_unexplained": unexplained,
         "midonet_report": str(record.path / "report.html"),
@@ -128,13 +129,14 @@ def _artifacts(record: Record, diagnosis: Mapping[str, Any], verdict: RunResult)
 def summary(diagnosis: Mapping[str, Any]) -> str:
     """The verdict of a run in one line."""
     verdict = diagnosis["verdict"]
-    scope = f" ({reach(verdict)})" if reach(verdict) else ""
+    scope = f" ({extent(diagnosis)})" if extent(diagnosis) else ""
     if verdict["outcome"] == "faults":
         return t("verdict.line_faults", causes=len(diagnosis["causes"]), warnings=len(diagnosis["warnings"])) + scope
     if verdict["outcome"] == "incomplete":
         first, *others = verdict["not_checked"]
         line = t("verdict.line_incomplete", reason=first["text"], more=len(others)) + scope
-        return t("verdict.accept", verdict=line) if verdict["exceeded"] else line
+        can_be_accepted = verdict["exceeded"] and not unmet_requirements(diagnosis["functions"])
+        return t("verdict.accept", verdict=line) if can_be_accepted else line
     if verdict["outcome"] == UNEXPLAINED:
         return t("verdict.line_unexplained", n=len(diagnosis["unexplained"])) + scope
     return t("outcome.healthy") + scope

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import contextlib
 from collections import Counter
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from .. import pipeline
@@ -60,10 +60,10 @@ class ActionModule(FleetAction):
         """The findings of a role that is used alone, and what else decides which hosts fail."""
         checks = pipeline.checks_for(record)
         self._note_checks_of_other_roles(checks, role)
-        essential = {check.id for check in checks if check.essential}
+        needed_for = {check.id: check.needed_for for check in checks}
         how_to_ask = self._how_to_ask(record, role, task_vars)
         return {
-            "findings": [_as_dict(finding, finding.check in essential, how_to_ask) for finding in findings],
+            "findings": [_as_dict(finding, needed_for.get(finding.check, ()), how_to_ask) for finding in findings],
             "members": _members(record, role),
             "accept_incomplete": bool(record.manifest.get("accept_incomplete")),
         }
@@ -112,13 +112,13 @@ def _members(record: Record, role: str) -> dict[str, list[str]]:
     return {group: [name for name, entry in hosts.items() if group in entry["groups"]] for group in groups}
 
 
-def _as_dict(finding: Finding, is_essential: bool, how_to_ask: str) -> dict[str, Any]:
+def _as_dict(finding: Finding, needed_for: Sequence[str], how_to_ask: str) -> dict[str, Any]:
     """Convert a finding to a dictionary for playbooks."""
     subject = finding.subject
     message, remedy = finding.message, finding.remedy
     if finding.status in ("unknown", "error"):
         message = finding.reason
-    if finding.status == "unknown" and is_essential:
+    if finding.status == "unknown" and needed_for:
         remedy = remedy or how_to_ask
     return {
         "check": finding.check,
@@ -128,6 +128,6 @@ def _as_dict(finding: Finding, is_essential: bool, how_to_ask: str) -> dict[str,
         "message": message,
         "remedy": remedy,
         "reason": finding.reason,
-        "essential": is_essential,
+        "needed_for": list(needed_for),
         "waived": finding.waiver is not None,
     }

@@ -12,11 +12,12 @@ import difflib
 import math
 import os
 import re
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from ..model import FUNCTIONS
 from ..network.addresses import is_ipv4
 from .errors import UserError
 from .layers import GROUPS, LAYERS, ROLES
@@ -74,12 +75,17 @@ def _paths(value: Any) -> list[str]:
     return [_path(entry) for entry in _list(value)]
 
 
-def _layers(value: Any) -> list[str]:
-    names = _list(value)
-    for name in names:
-        if name not in LAYERS:
-            raise _InvalidValue(f"a list of layers: {name!r} is not one of {', '.join(LAYERS)}{did_you_mean(name, LAYERS)}")
-    return names
+def _list_of(what: str, known: Sequence[str]) -> Callable[[Any], list[str]]:
+    """A reader for a list of these names."""
+
+    def read(value: Any) -> list[str]:
+        names = _list(value)
+        for name in names:
+            if name not in known:
+                raise _InvalidValue(f"a list of {what}: {name!r} is not one of {', '.join(known)}{did_you_mean(name, known)}")
+        return names
+
+    return read
 
 
 def _seconds(value: Any) -> float:
@@ -252,7 +258,8 @@ OPTIONS: dict[str, Option] = {
             False,
             "Exit with 0 if no fault was found, even if the run is incomplete.",
         ),
-        Option("midonet_layers", _layers, [], "Check only these layers; all by default."),
+        Option("midonet_require", _list_of("functions", FUNCTIONS), [], "Exit with 2 unless these functions are seen working."),
+        Option("midonet_layers", _list_of("layers", LAYERS), [], "Check only these layers; all by default."),
         Option("midonet_waivers", _path, "", "A file of accepted findings, each with a reason and an expiry date."),
         Option(
             "midonet_rules",

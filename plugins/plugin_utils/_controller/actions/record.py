@@ -419,6 +419,8 @@ def _diagnosis_so_far(record: Record) -> dict[str, Any]:
     """The diagnosis that the run would have if it finished now. The manifest on disk still shows it as unfinished."""
     finished = common.open_record(record.path)
     finished.manifest["finished"] = _timestamp(datetime.now(timezone.utc))
+    # The connectivity test comes after the wait, so nothing that only it can show is waited for.
+    finished.manifest.update(connectivity=False, require=[])
     return common.as_user_error(lambda: pipeline.diagnose(finished))
 
 

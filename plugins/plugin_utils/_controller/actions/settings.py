@@ -175,7 +175,8 @@ class Settings:
 
     def _exit_code_rules(self) -> dict[str, Any]:
         """Exit code options, which are never taken from a record."""
-        return {"threshold": self.options["fail_on"], "accept_incomplete": self.options["accept_incomplete"]}
+        options = self.options
+        return {"threshold": options["fail_on"], "accept_incomplete": options["accept_incomplete"], "require": options["require"]}
 
 
 def _recorded_limits(manifest: Mapping[str, Any]) -> dict[str, Any]:

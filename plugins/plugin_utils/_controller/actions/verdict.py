@@ -80,7 +80,7 @@ def _failures_of(host: str, statuses: tuple[str, ...], arguments: Mapping[str, A
     failures = [finding for finding in own if finding["status"] in statuses]
     failures += [finding for finding in of_others if finding["status"] == "fail"]
     if not arguments.get("accept_incomplete"):
-        failures += filter(_is_essential_gap, [*own, *of_others])
+        failures += filter(_is_gap, [*own, *of_others])
     return failures
 
 
@@ -90,14 +90,14 @@ def _other_members(members: Mapping[str, list[str]], host: str) -> set[str]:
     return set[str]().union(*groups) - {host}
 
 
-def _is_essential_gap(finding: Mapping[str, Any]) -> bool:
-    return finding["status"] in ("unknown", "error") and bool(finding.get("essential"))
+def _is_gap(finding: Mapping[str, Any]) -> bool:
+    return finding["status"] in ("unknown", "error") and bool(finding.get("needed_for"))
 
 
 def _describe(finding: Mapping[str, Any], host: str) -> str:
     """Why a finding fails this host, and what to do."""
     where = "" if finding["host"] in (host, "") else f" on {finding['host']} (in the same group as {host})"
-    unchecked = " could not be checked" if _is_essential_gap(finding) else ""
+    unchecked = " could not be checked" if _is_gap(finding) else ""
     fix = f"; fix: {finding['remedy']}" if finding.get("remedy") else ""
     return f"{finding['check']}{unchecked}{where}: {finding['message']}{fix}"
 

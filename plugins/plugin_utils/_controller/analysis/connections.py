@@ -5,9 +5,12 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
+from typing import NamedTuple
 
 from ..fleet.index import index_hosts
+from ..fleet.topology.problems import coverage_of
 from ..model import Finding, Subject, Waiver
+from ..network.services import EVERY_SERVICE
 from ..record.record import Record
 from ..report.comparison import not_compared
 from ..report.plain import natural
@@ -15,26 +18,37 @@ from ..report.types import ConnectionChange, ConnectionChanges, ConnectionEnd
 from ..texts import t
 from ..topology import access
 from ..topology.access.changes import End
+from ..topology.alike import ANYWHERE
 from ..topology.index import VirtualTopology
 from .facts import LoadedFacts
-from .rules import Rules
+from .rules import Rules, roles_of
 
 # What a waiver names in place of a check. opened: newly open to the outside.
 WAIVABLE = {"lost": "compare.connection.lost", "opened": "compare.connection.opened", "unknown": "compare.connection.unknown"}
 _MOST_NAMED = 4
 
 
+class _Reading(NamedTuple):
+    """A record's topology; None if it lacks the rules. cut: what else it lacks. is_expected: the run was meant to have one."""
+
+    topology: VirtualTopology | None
+    cut: str | None
+    is_expected: bool
+
+
 def connection_changes(before: Record, after: Record) -> ConnectionChanges:
     """By the waivers of the later record."""
-    earlier, later = _topology_of(before), _topology_of(after)
-    if earlier is None or later is None:
-        return not_compared(has_earlier=earlier is not None, has_later=later is not None)
-    matrices = access.Matrix(earlier), access.Matrix(later)
+    earlier, later = _reading_of(before), _reading_of(after)
+    if earlier.topology is None or later.topology is None:
+        return not_compared(earlier.topology is not None, later.topology is not None, earlier.is_expected or later.is_expected)
+    matrices = access.Matrix(earlier.topology), access.Matrix(later.topology)
     found = access.changes(*matrices)
     rules = Rules.of(after)
-    changes = [_entry(change, rules) for change in found.changes]
+    changes = [_stranded(host, vms, rules) for host, vms in found.stranded.items()]
+    changes += [_entry(change, rules) for change in found.changes]
     return ConnectionChanges(
         not_compared="",
+        gaps=list(_gaps(earlier, later, matrices)),
         changes=changes,
         came=found.came,
         went=found.went,
@@ -44,9 +58,30 @@ def connection_changes(before: Record, after: Record) -> ConnectionChanges:
     )
 
 
-def _topology_of(record: Record) -> VirtualTopology | None:
-    facts = index_hosts(LoadedFacts(record).hosts).topology
-    return None if facts["all_ports"] is None or facts["rules"] is None else VirtualTopology(facts)
+def _reading_of(record: Record) -> _Reading:
+    fleet = index_hosts(LoadedFacts(record).hosts)
+    if fleet.topology["all_ports"] is None or fleet.topology["rules"] is None:
+        has_midonet = bool(fleet.agents or fleet.in_group("api"))
+        return _Reading(None, None, is_expected=has_midonet and "topology" in roles_of(record))
+    topology = VirtualTopology(fleet.topology)
+    return _Reading(topology, coverage_of(fleet, topology)["reason"], is_expected=True)
+
+
+def _gaps(earlier: _Reading, later: _Reading, matrices: Iterable[access.Matrix]) -> Iterator[str]:
+    if earlier.cut:
+        yield t("connections.cut_before", reason=earlier.cut)
+    if later.cut:
+        yield t("connections.cut_after", reason=later.cut)
+    if left_out := max(matrix.left_out for matrix in matrices):
+        yield t("connections.left_out", n=left_out)
+
+
+def _stranded(host: str, vms: Iterable[End], rules: Rules) -> ConnectionChange:
+    """The VMs of a failed host have not gone: they have lost everything."""
+    anywhere = End(ANYWHERE, "anywhere", is_outside=True)
+    reason = t("connections.host_failed", host=host)
+    entry = _entry(access.Change("lost", frozenset(vms), frozenset([anywhere]), EVERY_SERVICE, reason), rules)
+    return {**entry, "text": t("connections.all_lost", sources=_listed(end["name"] for end in entry["sources"]), reason=reason)}
 
 
 def _entry(change: access.Change, rules: Rules) -> ConnectionChange:

@@ -14,9 +14,10 @@ from typing import Any
 
 from .. import fleet
 from ..checks import Check
+from ..fleet.providers import providers
 from ..fleet.topology.problems import recent_changes
 from ..fleet.topology.vms import bound_vms
-from ..model import Vm, crash_text
+from ..model import Function, Vm, crash_text
 from ..record.record import Record, RecordError
 from ..record.untrusted import as_dict
 from ..report import timeline
@@ -39,7 +40,7 @@ class HostOverview:
     unread   what could not be read of the record
     vms      the fields of each model.Vm
     timeline the outages during a watch
-    agents   how many hosts have an agent
+    providers  by function of the cloud, its hosts; None if it is not offered
     changes  the last hour's changes to the topology
     """
 
@@ -48,7 +49,7 @@ class HostOverview:
     unread: list[str]
     vms: Sequence[Sequence[Any]]
     timeline: list[TimelineRow]
-    agents: int
+    providers: dict[Function, list[str] | None]
     changes: list[RecentChange]
 
     @classmethod
@@ -102,8 +103,15 @@ class LoadedFacts:
     def overview(self, record: Record) -> HostOverview:
         infos = {host.name: host.info for host in self.hosts}
         known = {name: _describe_host(record, name, infos.get(name, {})) for name in record.hosts()}
-        agents = sum(host.is_agent for host in self.hosts)
-        return HostOverview(known, list(self._crashes()), record.problems, self._vms(), self._timeline(), agents, self._changes())
+        crashes = list(self._crashes())
+        return HostOverview(known, crashes, record.problems, self._vms(), self._timeline(), self._providers(), self._changes())
+
+    def _providers(self) -> dict[Function, list[str] | None]:
+        try:
+            return providers(self.hosts)
+        except Exception as error:  # the causes hold without them
+            self.errors.append(f"finding the hosts of each function: {crash_text(error)}")
+            return {}
 
     def _vms(self) -> list[Vm]:
         try:

@@ -8,16 +8,18 @@ import datetime
 import os
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
+from itertools import chain
 from pathlib import Path
 from typing import Any
 
 from .. import causes
-from ..model import STATUSES, Finding, Vm, crash_text
+from ..model import FUNCTIONS, STATUSES, Finding, Vm, crash_text
 from ..record.findings import CheckResults
 from ..record.record import ANSWERED, ERROR_LOG, Record
 from ..record.untrusted import as_dict, as_list, as_text
 from ..report.confirm import as_given
-from ..report.diagnosis import THRESHOLDS, HostSummary, Material
+from ..report.diagnosis import THRESHOLDS
+from ..report.material import HostSummary, Material
 from ..report.types import Threshold, Times
 from ..report.verdict import scope
 from .differences import with_differences
@@ -59,6 +61,11 @@ class _AllResults:
             return
         for check in self._probing_checks:
             yield from (finding for finding in self.quiet_of(check) if finding.subject.peer in hosts)
+
+    def hosts_that_passed(self, check: str) -> set[str]:
+        """Both ends of a pair count. An empty name stands for the fleet."""
+        passed = chain.from_iterable(role_results.passed_pairs(check) for role_results in self._results)
+        return {name for host, peer in passed for name in (host, peer or host)}
 
     def counts_by_layer(self, rules: Rules) -> dict[tuple[str, str], Mapping[str, int]]:
         layer_of = {check.id: check.layer for check in rules.checks}
@@ -104,7 +111,8 @@ def gather_material(record: Record) -> Material:
         unread=sorted({*record.problems, *overview.unread}),
         timeline=overview.timeline,
         changes=overview.changes,
-        agents=overview.agents,
+        providers=overview.providers,
+        passed_on={check: results.hosts_that_passed(check) for check in rules.details.having("shows")},
         uids={name: host["uid"] for name, host in overview.known.items() if isinstance(host.get("uid"), int)},
     )
     return _with_run_details(material, record, rules)
@@ -146,18 +154,19 @@ def _with_run_details(material: Material, record: Record, rules: Rules) -> Mater
     threshold: Threshold = manifest["threshold"] if manifest.get("threshold") in THRESHOLDS else "fail"
     login, options = as_given(_command_line(record))
 
-    essential = {check.id for check in rules.checks if check.essential}
+    needed = {check.id: check.role for check in rules.checks if check.needed_for}
     if left_out:  # agents outside the inventory cannot be told from hosts that --limit left out
-        essential.discard("meta.inventory.matches")
+        del needed["meta.inventory.matches"]
 
     return replace(
         material,
-        essential=essential,
+        needed=needed,
+        required=[name for name in FUNCTIONS if name in as_list(manifest.get("require"))],
         threshold=threshold,
         accept_incomplete=bool(manifest.get("accept_incomplete")),
         scope=scope(kind, layers, left_out),
         has_test=bool(manifest.get("connectivity")),
-        is_single_host=material.agents == 1 and not left_out,
+        is_limited=bool(left_out) or kind == "role",
         interrupted=kind in _KINDS_THAT_COLLECT and manifest.get("finished", "") is None,
         login=login,
         options=options,

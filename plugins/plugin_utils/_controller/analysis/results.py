@@ -159,10 +159,10 @@ def _file_by_role(
 
 
 def _checks_with_subjects_always_kept(rules: Rules) -> Collection[str]:
-    """The checks whose quiet subjects causes or pictures need, even if all of them passed."""
+    """The checks whose quiet subjects causes, functions or pictures need, even if all of them passed."""
     traits = rules.edges.traits
     for_causes = causes.checks_to_know(rules.edges, ()).union(*traits.ruled_out_by.values(), traits.shows_partition)
-    return for_causes.union(checks_drawn(rules.details), rules.details.having("probes_peer"))
+    return for_causes.union(checks_drawn(rules.details), rules.details.having("probes_peer"), rules.details.having("shows"))
 
 
 def _causes_need_subjects(check: str, results: CheckResults, rules: Rules) -> bool:

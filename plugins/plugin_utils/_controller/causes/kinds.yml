@@ -21,7 +21,7 @@
 - identity: [clock.stratum, bgp.software, agent.watchdog, agent.restarts_last_hour, datapath.delta.lost*]
 - identity: [server_pings, watch, zookeeper.followers_synced, cassandra.native_answers, agent.last_exit_code, agent.jvm_error, agent.last_output, agent.ended_*]
 - identity: ["*.probe_lost", agent.restarts_stopped, agent.session_lost, agent.pipeline.age_s, agent.starts_last_hour, firewall.loaded]
-- identity: [agent.minions_errors, stack.proxy_arp.entries]
+- identity: [agent.minions_errors, agent.pipeline.throughput, datapath.delta.flows, datapath.delta.sent_packets, stack.proxy_arp.entries]
 - name: [links.name, addresses.link, addresses.family, routes.destination, routing_rules.source, routing_rules.destination, routing_rules.table]
 - name: [filesystems.mount, clock.sources.name, "firewall.*name", firewall.rules.text, sockets.protocol, sockets.port, sockets.address, link_settings.name]
 - name: [bonds.name, bonds.members.name, memory.swapped.program, stack.*.link, security.denials.system, security.denials.command, security.denials.object]

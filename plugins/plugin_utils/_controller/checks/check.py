@@ -12,7 +12,7 @@ from itertools import product
 from typing import Any
 
 from ..check_files import Definition
-from ..model import Layer, Status
+from ..model import Function, Layer, Status
 from .expression import Expression
 from .template import Template
 
@@ -46,7 +46,7 @@ class Check:
     verdicts    status and condition, the worst first
     messages    by status; remedies likewise
     effect      a failure shows an effect and not what caused it
-    essential   a run is incomplete where this check could not be carried out
+    needed_for  the functions of the cloud that are unknown where this check could not be carried out
     log         the service whose log says why the check fails
     proof_fields  the fields of an entry that its proof needs
     keeps       the fields of an entry that a finding keeps among its values, although no condition or text reads them
@@ -73,7 +73,7 @@ class Check:
     none_reason: str = ""
     unknown_reason: str = ""
     effect: bool = False
-    essential: bool = False
+    needed_for: tuple[Function, ...] = ()
     log: str = ""
     escalation: Escalation | None = None
     proof_fields: tuple[str, ...] = ()

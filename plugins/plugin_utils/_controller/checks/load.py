@@ -207,7 +207,7 @@ class _Compiler:
             none_reason=raw.get("none_reason", ""),
             unknown_reason=raw.get("unknown_reason", ""),
             effect=raw.get("effect", False),
-            essential=raw.get("essential", False),
+            needed_for=tuple(raw.get("needed_for", ())),
             log=raw.get("log", ""),
             escalation=self._escalation(),
             proof_fields=self._proof_fields(),

@@ -21,6 +21,7 @@ from ....module_utils._host.facts.cassandra import Cassandra
 from ....module_utils._host.facts.cassandra import Config as CassandraConfig
 from ....module_utils._host.facts.clock import Clock
 from ....module_utils._host.facts.datapath import Datapath, Port
+from ....module_utils._host.facts.datapath import Growth as DatapathGrowth
 from ....module_utils._host.facts.host import Host as HostInfo
 from ....module_utils._host.facts.links import Growth as LinkGrowth
 from ....module_utils._host.facts.links import Link
@@ -102,6 +103,7 @@ class KeptFacts(HostFacts):
     macs: list[str]
     port_names: frozenset[str] | None
     flows: int | None
+    datapath_growth: DatapathGrowth | None
     tunnel_ports: dict[str, Port]
     tunnel_seconds: float | None  # between the two samples of the flows
     sent_to: list[Peer] | None  # the peers of "tunnels", by direction
@@ -422,11 +424,12 @@ def _tunnel_summaries(tunnels: Tunnels | None) -> dict[str, Any]:
 
 def _datapath_summaries(datapath: Datapath | None) -> dict[str, Any]:
     if datapath is None:
-        return {"port_names": None, "flows": None, "tunnel_ports": {}}
+        return {"port_names": None, "flows": None, "datapath_growth": None, "tunnel_ports": {}}
     ports = datapath["ports"] or ()
     return {
         "port_names": _port_names(datapath),
         "flows": datapath["flows"],
+        "datapath_growth": datapath["delta"],
         "tunnel_ports": {port["name"]: port for port in ports if port["name"].startswith(("tngre", "tnvxlan"))},
     }
 

@@ -37,6 +37,7 @@ class Meaning(NamedTuple):
     lasting     it is logged once, and its effect may last as long as the process
     refuted_by  the measurement that shows that the lost function works
     defect      the bug of which it is the sign
+    metadata_request  it is logged once for each metadata request that fails
     """
 
     lost: str = ""
@@ -46,6 +47,7 @@ class Meaning(NamedTuple):
     refuted_by: str = ""
     remedy: str = ""
     defect: Defect | None = None
+    metadata_request: bool = False
 
 
 def meaning_of(signature: str | None) -> Meaning:
@@ -81,4 +83,5 @@ def _meaning(row: dict[str, Any]) -> Meaning:
         refuted_by=row.get("refuted_by", ""),
         remedy=row.get("remedy", ""),
         defect=Defect(**row["defect"]) if "defect" in row else None,
+        metadata_request=row.get("metadata_request", False),
     )

@@ -17,6 +17,7 @@ from ....module_utils._host.facts._messages import MessageGroup
 from ....module_utils._host.facts._rhythm import SHORTEST_SILENCE_S
 from ..model import duration
 from ..texts import t
+from .agent import metadata
 from .agent.software import installed_release
 from .builders import fleet_fact
 from .entry import Built, Facts, HostEntry, about
@@ -66,6 +67,7 @@ _SOURCES = {
 _EVIDENCE = (*(f"{service}.log" for service in PROGRAMS), "underlay.kernel_log")
 _MIN_COVERED_S = 300  # a shorter log may not cover the period being checked
 _FULL_RATIO = 0.95
+_FRESH_S = 60
 _NO_LOG_FILE = ".log: no log:"
 # An address, a host's name or its ID in NSDB.
 _NAME = re.compile(r"(?:[0-9a-f]{1,4}:){7}[0-9a-f]{1,4}|\w[\w.-]*\w")
@@ -100,7 +102,34 @@ MEASUREMENTS: dict[str, Callable[[Host], bool]] = {
 @fleet_fact("log_messages")
 def build_log_messages(fleet: Fleet) -> Built[Iterable[LogMessage]]:
     """Warnings and errors of the last hour by message; an entry for the rest of each log."""
-    return _all_entries(fleet), about(evidence=_EVIDENCE)
+    return _with_failed_metadata(fleet, _all_entries(fleet)), about(evidence=_EVIDENCE)
+
+
+def _with_failed_metadata(fleet: Fleet, entries: Iterable[LogMessage]) -> Iterator[LogMessage]:
+    """VMs ask for metadata only now and then, so its failures need not repeat. It is lost if every host that was asked has a fresh one."""
+    refusals = []
+    for entry in entries:
+        if _is_fresh_refusal(fleet, entry):
+            refusals.append(entry)
+        else:
+            yield entry
+    if not refusals:
+        return
+    refusing = {refusal["host"] for refusal in refusals}
+    works_elsewhere = any(metadata.new_packets(host) for host in fleet.agents if host.name not in refusing)
+    for refusal in refusals:
+        yield refusal if works_elsewhere else {**refusal, "weight": "lost"}
+
+
+def _is_fresh_refusal(fleet: Fleet, entry: LogMessage) -> bool:
+    if not entry["signature"] or entry["age_s"] is None or entry["age_s"] > _FRESH_S:
+        return False
+    meaning = meaning_of(entry["signature"])
+    return meaning.metadata_request and not _is_refuted(fleet.by_name[entry["host"]], meaning)
+
+
+def _is_refuted(host: Host, meaning: Meaning) -> bool:
+    return bool(meaning.refuted_by) and MEASUREMENTS[meaning.refuted_by](host)
 
 
 def _all_entries(fleet: Fleet) -> Iterator[LogMessage]:
@@ -199,7 +228,7 @@ def _meaning_on(host: Host, service: str, group: MessageGroup) -> Meaning:
     if service == "kernel":
         return Meaning(routine=not concerns_network(host, group["message"]))
     meaning = meaning_of(group["signature"])
-    if meaning.refuted_by and MEASUREMENTS[meaning.refuted_by](host):
+    if _is_refuted(host, meaning):
         return meaning._replace(lost="", risk=t("message.refuted"))
     if meaning.defect and not meaning.defect.affects(installed_release(host, service)):
         return meaning._replace(defect=None)

@@ -24,7 +24,7 @@ from .record import ANSWER_STATES, ERROR_LOG, EVIDENCE_CAP, JSON_CAP, HostEntry,
 from .untrusted import as_text
 
 # Settings that must match for all slices to be checked consistently.
-_RULES = ("kind", "limits", "waivers", "checks", "roles", "threshold", "accept_incomplete")
+_RULES = ("kind", "limits", "waivers", "checks", "roles", "threshold", "accept_incomplete", "require")
 
 # Keys of the manifest that contain the author's local paths.
 _LOCAL_KEYS = ("given", "last_healthy", "recheck")

@@ -22,8 +22,10 @@ _KEYS = (
     "impact",
     "note",
     "probes_peer",
-    "probes_outside",
-    "compares_neutron",
+    "needed_for",
+    "breaks",
+    "redundant",
+    "shows",
     "tunnel_map",
     "picture",
 )

@@ -10,24 +10,24 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from ..model import Finding, Subject
+from ..model import EVALUATED, Finding, Subject
 from ..texts import t
 from .check_details import CheckDetails
 from .diagnosis import finding_dict
 from .entries import FindingKey, entry_key, finding_key, symptoms_of
 from .plain import natural
 from .types import ConnectionChanges, Threshold
+from .verdict import unmet_requirements
 
-FORMAT = 1
+FORMAT = 2
 
 # The statuses that count as a problem at each threshold. With "never", they are still reported.
 _COUNTING: dict[str, tuple[str, ...]] = {"fail": ("fail",), "warn": ("fail", "warn"), "never": ()}
 _PROBLEMS = ("fail", "warn")
-_EVALUATED = ("pass", "info", "warn", "fail")
 _MOST_HOSTS = 20  # named for a value that changed
 _SECRET = re.compile(r"\*\*\*REDACTED[^*]*\*\*\*")
 
@@ -59,15 +59,20 @@ class _Pair:
     latest: Finding
 
 
-def comparison(before: Side, after: Side, threshold: Threshold = "fail", connections: ConnectionChanges | None = None) -> dict[str, Any]:
-    """The changes from `before` to `after`. Only new problems, and connections that were lost or opened, affect the verdict."""
-    connections = connections or not_compared(has_earlier=False, has_later=False)
+def comparison(
+    before: Side, after: Side, threshold: Threshold = "fail", connections: ConnectionChanges | None = None, accept_incomplete: bool = False
+) -> dict[str, Any]:
+    """The changes from `before` to `after`. New problems, lost or opened connections, and what was not compared decide the verdict."""
+    connections = connections or not_compared(has_earlier=False, has_later=False, is_expected=False)
     details = CheckDetails(CheckDetails.of(before.diagnosis).own | CheckDetails.of(after.diagnosis).own)
     pairs = _pairs(before, after, details)
     findings = _finding_changes(before, after, pairs)
     regressions = findings["appeared"] + findings["worse"]
     exceeded = any(change["after"] in _COUNTING[threshold] for change in regressions)
-    exceeded |= connections["counts"] and threshold != "never"
+    gaps = [*_functions_out_of_sight(before, after), *connections["gaps"]]
+    unmet = [gap["text"] for gap in unmet_requirements(after.diagnosis["functions"])]
+    is_incomplete = bool(unmet or (gaps and not accept_incomplete))
+    exceeded |= (connections["counts"] or is_incomplete) and threshold != "never"
     return {
         "format": FORMAT,
         "before": _side(before),
@@ -83,16 +88,27 @@ def comparison(before: Side, after: Side, threshold: Threshold = "fail", connect
         "causes": _cause_changes(before, after, pairs),
         "findings": findings,
         "values": _values(pairs.values(), details),
-        "verdict": {"threshold": threshold, "exceeded": exceeded},
+        "verdict": {"threshold": threshold, "exceeded": exceeded, "gaps": unmet + gaps},
         **({"own_checks": details.own} if details.own else {}),
     }
 
 
-def not_compared(has_earlier: bool, has_later: bool) -> ConnectionChanges:
-    """If a side lacks the topology. One that could be read before and cannot now must not pass for unchanged."""
+def not_compared(has_earlier: bool, has_later: bool, is_expected: bool) -> ConnectionChanges:
+    """If a side lacks the topology. That is a gap, unless the fleet has no MidoNet or the operator left that layer out."""
     lacking = "after" if has_earlier else "before"
     reason = t(f"connections.no_topology_{lacking if has_earlier or has_later else 'at_all'}")
-    return ConnectionChanges(not_compared=reason, changes=[], came=[], went=[], not_simulated=0, unaddressed=0, counts=has_earlier)
+    gaps = [reason] if is_expected else []
+    return ConnectionChanges(not_compared=reason, gaps=gaps, changes=[], came=[], went=[], not_simulated=0, unaddressed=0, counts=False)
+
+
+def _functions_out_of_sight(before: Side, after: Side) -> Iterator[str]:
+    """A line for each function that worked, and is no longer known to. One that is broken now has a new failure instead."""
+    earlier = {function["name"]: function["state"] for function in before.diagnosis["functions"]}
+    for function in after.diagnosis["functions"]:
+        name, state = function["name"], function["state"]
+        if earlier.get(name) in ("seen_working", "configured") and state in ("unknown", "left_out", "not_offered"):
+            states = {"before": t(f"function_state.{earlier[name]}"), "after": t(f"function_state.{state}")}
+            yield t("compare.function", name=t(f"function.{name}"), detail=function["detail"], **states)
 
 
 # ---- findings of both sides, put together
@@ -118,11 +134,11 @@ def _is_problem(finding: Finding | None) -> bool:
 def _was_checked(finding: Finding | None) -> bool:
     if finding is None:
         return False
-    return finding.status in _EVALUATED or finding.waiver is not None
+    return finding.status in EVALUATED or finding.waiver is not None
 
 
 def _is_healthy(finding: Finding) -> bool:
-    return finding.status in _EVALUATED and not _is_problem(finding)
+    return finding.status in EVALUATED and not _is_problem(finding)
 
 
 def _stable_values(finding: Finding) -> dict[str, Any]:

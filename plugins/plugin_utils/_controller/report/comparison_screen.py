@@ -45,8 +45,11 @@ class _Comparison(Page):
         self._others(compared)
         self._context(compared)
         self.blank()
-        self._reach_of_connections(connections)
-        has_news = any(causes.values()) or any(compared["findings"].values()) or connections["changes"] or connections["counts"]
+        gaps = compared["verdict"]["gaps"]
+        for gap in gaps:
+            self.put(" ?  ", plain(gap), "yellow", most=3)
+        self._reach_of_connections(connections, is_green=not gaps and not compared["verdict"]["exceeded"])
+        has_news = any(causes.values()) or any(compared["findings"].values()) or connections["changes"] or gaps
         if not has_news:
             self.put(" ok ", t("compare.same"), "green")
         return self.text()
@@ -63,10 +66,11 @@ class _Comparison(Page):
             if len(of_kind) > _CAUSES:
                 self.put(lead, t("word.more", n=len(of_kind) - _CAUSES), style)
 
-    def _reach_of_connections(self, connections: Mapping[str, Any]) -> None:
-        """What their comparison left out."""
+    def _reach_of_connections(self, connections: Mapping[str, Any], is_green: bool) -> None:
+        """What their comparison left out. It is of the virtual topology only, so beside other trouble it says nothing about VMs."""
         if connections["not_compared"]:
-            self.put(" ?  ", connections["not_compared"], "yellow")
+            if not connections["gaps"]:
+                self.put(" ?  ", connections["not_compared"], "yellow")
             return
         for side in ("came", "went"):
             if connections[side]:
@@ -74,8 +78,12 @@ class _Comparison(Page):
         gaps = [gap for gap in ("not_simulated", "unaddressed") if connections[gap]]
         for gap in gaps:
             self.put(" ?  ", t(f"connections.{gap}", n=connections[gap]), "yellow")
-        if not connections["changes"]:
-            self.put(" ok ", t("connections.same_as_far" if gaps else "connections.same"), "green")
+        if connections["changes"]:
+            return
+        if is_green and not gaps:
+            self.put(" ok ", t("connections.same"), "green")
+        else:
+            self.put(" -  ", t("connections.same_as_far"))
 
     def _head(self, compared: Mapping[str, Any]) -> None:
         sides = []

@@ -7,19 +7,19 @@ The output is deterministic: lists are sorted, and timestamps are kept under "ti
 
 from __future__ import annotations
 
-import datetime
-import math
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from itertools import chain
 
-from ..model import LAYERS, STATUSES, Cause, Finding, Message, Status, Subject, Symptom, Vm
+from ..model import EVALUATED, LAYERS, STATUSES, Cause, Finding, Message, Status, Subject, Symptom
 from ..texts import t
 from . import verdict
 from .check_details import CheckDetails
 from .confirm import look_for, on_hosts, prove, rerun, trace
+from .functions import Functions
 from .impact import Cloud
+from .material import HostSummary, Material
 from .plain import hosts as host_list
 from .plain import natural, natural_order
 from .types import (
@@ -27,6 +27,7 @@ from .types import (
     CheckCoverage,
     Diagnosis,
     FindingEntry,
+    FunctionStatus,
     HostCoverage,
     IncompleteHost,
     MessageEntry,
@@ -35,18 +36,15 @@ from .types import (
     Note,
     NumberedCause,
     PossibleCause,
-    RecentChange,
     SymptomGroup,
     Threshold,
-    TimelineRow,
-    Times,
     UnknownGroup,
     Verdict,
     WarningGroup,
 )
 from .waiver import waiver_for
 
-FORMAT = 1
+FORMAT = 2
 
 THRESHOLDS: tuple[Threshold, ...] = ("fail", "warn", "never")
 _LESSER: tuple[Status, ...] = ("warn", "unknown", "info")
@@ -55,84 +53,6 @@ _MOST_EVIDENCE = 20  # places named per finding
 _WITH_EVIDENCE = 300  # symptoms per check. When a fault affects the whole fleet, evidence would be half of the diagnosis.
 _NOTES_PER_CHECK = 3
 _QUOTED_START = 80  # characters; findings shorten the messages that they quote
-_EVALUATED = ("pass", "info", "warn", "fail")
-
-
-@dataclass(frozen=True)
-class HostSummary:
-    """A host's collection status: complete, partial, not_reached or failed. `missing` lists command IDs."""
-
-    name: str
-    groups: tuple[str, ...] = ()
-    state: str = "complete"
-    reason: str = ""
-    missing: tuple[str, ...] = ()
-    generation: str | None = None
-
-    @property
-    def answered(self) -> bool:
-        return self.state in ("complete", "partial")
-
-
-@dataclass(frozen=True)
-class Material:
-    """The input of a diagnosis.
-
-    findings     at least those of every check that did not pass everywhere
-    counts       status counts by layer and check; computed from `findings` if empty
-    asserts      the assertion of each evaluated check, by ID
-    details      how each check is reported
-    vms          the VMs of the cloud
-    waived       waived causes; their symptoms are waived too
-    unconfirmed  failures that are not counted as causes
-    unexplained  log messages that belong to no cause
-    today        the day from which a suggested waiver runs
-    tool_errors  internal errors, one line each
-    unread       unreadable parts of the record
-    essential    ids of the checks without which a run is incomplete
-    uids         by host, the user that ran the commands there
-    scope        what the run left out on purpose, in a few words
-    agents       how many hosts have an agent
-    has_test     a connectivity test was asked for
-    is_single_host  the whole cloud has one agent, and so no tunnel
-    interrupted  the run was stopped before everything was collected
-    login        Ansible's connection options: inventory, user, privileges
-    options      playbook options to repeat in a recheck
-    record       name of the record
-    asked        the hosts that a recheck queried; empty for other runs, which query all
-    """
-
-    hosts: Sequence[HostSummary]
-    findings: Iterable[Finding]
-    counts: Mapping[tuple[str, str], Mapping[str, int]] = field(default_factory=dict)
-    causes: Sequence[Cause] = ()
-    vms: Sequence[Vm] = ()
-    waived: Sequence[Cause] = ()
-    unconfirmed: Sequence[Finding] = ()
-    unexplained: Sequence[Message] = ()
-    today: datetime.date = field(default_factory=datetime.date.today)
-    asserts: Mapping[str, str] = field(default_factory=dict)
-    details: CheckDetails = field(default_factory=CheckDetails)
-    tool_errors: Sequence[str] = ()
-    unread: Sequence[str] = ()
-    essential: Collection[str] = ()
-    uids: Mapping[str, int] = field(default_factory=dict)
-    threshold: Threshold = "fail"
-    accept_incomplete: bool = False
-    scope: str = ""
-    agents: int = 0
-    has_test: bool = False
-    is_single_host: bool = False
-    interrupted: bool = False
-    login: str = "-i INVENTORY"
-    options: str = ""
-    record: str = ""
-    kind: str = ""
-    version: str = ""
-    times: Times = field(default_factory=Times)
-    asked: Collection[str] = ()
-    timeline: Sequence[TimelineRow] = ()
-    changes: Sequence[RecentChange] = ()
 
 
 def diagnosis(material: Material) -> Diagnosis:
@@ -146,6 +66,7 @@ def diagnosis(material: Material) -> Diagnosis:
     tool_errors = sorted({*material.tool_errors, *crashes})
     hosts = _host_coverage([host for host in material.hosts if not material.asked or host.name in material.asked], index)
     silent = {host.name for host in material.hosts if not host.answered}
+    functions = Functions(material, index.kept, index.by_check, index.waived, failed_causes).statuses()
     result: Diagnosis = {
         "format": FORMAT,
         "tool": {"name": "midonet.diagnostics", "version": material.version},
@@ -173,8 +94,9 @@ def diagnosis(material: Material) -> Diagnosis:
         "notes": _notes(_in_order(index.of("info")), material.details),
         "broken": [finding_dict(finding) for finding in index.of("error")],
         "tool_errors": tool_errors,
-        "verdict": _verdict(index, material, silent, bool(tool_errors)),
-        "next": _next_steps(bool(tool_errors), bool(failed_causes), silent, material),
+        "functions": functions,
+        "verdict": _verdict(index, material, functions, silent, bool(tool_errors)),
+        "next": _next_steps(bool(tool_errors), bool(failed_causes), functions, silent, material),
     }
     if material.details.own:
         result["own_checks"] = material.details.own
@@ -375,7 +297,7 @@ def _incomplete_host(host: HostSummary, index: _FindingIndex) -> IncompleteHost:
 
 def _check_coverage(asserts: Mapping[str, str], index: _FindingIndex) -> CheckCoverage:
     checks = {*asserts, *index.by_check}
-    evaluated = _checks_with(_EVALUATED, index)
+    evaluated = _checks_with(EVALUATED, index)
     unknown = _checks_with(["unknown"], index)
     crashed = _checks_with(["error"], index)
     return {
@@ -488,7 +410,7 @@ def _suspects(cause: Cause) -> list[PossibleCause]:
     for suspect in cause.suspects:
         finding = suspect.finding
         reason = finding.reason or finding.message
-        grouped[finding.check, reason, suspect.because, finding.status in _EVALUATED].append(finding)
+        grouped[finding.check, reason, suspect.because, finding.status in EVALUATED].append(finding)
     return [
         {"check": check, "hosts": _host_names(findings), "reason": reason, "because": because, "judged": evaluated}
         for (check, reason, because, evaluated), findings in grouped.items()
@@ -587,59 +509,24 @@ def _unknown(findings: Sequence[Finding], silent: set[str]) -> list[UnknownGroup
     return sorted(entries, key=lambda entry: (entry["no_answer"], -entry["count"], entry["reason"], entry["checks"]))
 
 
-def _verdict(index: _FindingIndex, material: Material, silent: set[str], tool_failed: bool) -> Verdict:
+def _verdict(index: _FindingIndex, material: Material, functions: Sequence[FunctionStatus], silent: set[str], tool_failed: bool) -> Verdict:
     worst = _worst_status(index, material.unconfirmed)
-    gaps = _gaps(index, material, silent)
+    unmet = verdict.unmet_requirements(functions)
+    gaps = _gaps(index, material, functions, silent) + unmet
+    accept_incomplete = material.accept_incomplete and not unmet
     outcome = verdict.outcome(worst, material.threshold, gaps, bool(material.unexplained))
     if material.unexplained and worst != "fail":
         worst = "warn"
     return {
         "outcome": outcome,
-        "tested_pairs": _tested_pairs(material),
-        "tunnels": _about_tunnels(material, outcome),
-        "neutron": _about_neutron(material),
+        "tested_pairs": material.tested_pairs,
         "scope": material.scope,
         "not_checked": gaps,
         "worst": worst,
         "threshold": material.threshold,
-        "exceeded": verdict.exceeded(outcome, material.threshold, material.accept_incomplete, bool(material.unexplained)),
+        "exceeded": verdict.exceeded(outcome, material.threshold, accept_incomplete, bool(material.unexplained)),
         "tool_failed": tool_failed,
     }
-
-
-def _tunnels_measured(material: Material, evidence: str) -> int:
-    """How many tunnels were evaluated, each direction for itself, by the checks whose pass is drawn as `evidence`."""
-    checks = [check for check, states in material.details.having("tunnel_map").items() if states["pass"] == evidence]
-    all_counts = [counts for (_layer, check), counts in material.counts.items() if check in checks]
-    return max((sum(counts.get(status, 0) for status in _EVALUATED) for counts in all_counts), default=0)
-
-
-def _tested_pairs(material: Material) -> int:
-    return math.ceil(_tunnels_measured(material, "tested") / 2)
-
-
-def _tested_no_tunnel(material: Material) -> bool:
-    """Whether there may be tunnels, and neither test packets nor the traffic of VMs went through any."""
-    return material.agents > 1 and not _tested_pairs(material) and not _tunnels_measured(material, "fine")
-
-
-def _about_tunnels(material: Material, outcome: str) -> str:
-    if pairs := _tested_pairs(material):
-        return t("verdict.tested", n=pairs)
-    if not _tested_no_tunnel(material):
-        return ""
-    # Until the faults and gaps are dealt with, the test is not the next step.
-    is_next_step = outcome in (verdict.HEALTHY, verdict.UNEXPLAINED) and not material.has_test
-    return t("verdict.no_tunnel" if is_next_step else "verdict.no_pair")
-
-
-def _about_neutron(material: Material) -> str:
-    checks = material.details.having("compares_neutron")
-    all_counts = [counts for (_layer, check), counts in material.counts.items() if check in checks]
-    if not any(counts.get("unknown") for counts in all_counts):
-        return ""
-    is_partial = any(counts.get(status) for counts in all_counts for status in _EVALUATED)
-    return t("verdict.neutron_partly" if is_partial else "verdict.no_neutron")
 
 
 def _worst_status(index: _FindingIndex, unconfirmed: Iterable[Finding]) -> Status:
@@ -648,23 +535,24 @@ def _worst_status(index: _FindingIndex, unconfirmed: Iterable[Finding]) -> Statu
     return next(filter(index.of, _LESSER), "pass")
 
 
-def _gaps(index: _FindingIndex, material: Material, silent: set[str]) -> list[NotChecked]:
+def _gaps(index: _FindingIndex, material: Material, functions: Sequence[FunctionStatus], silent: set[str]) -> list[NotChecked]:
     """The reasons why the run is incomplete."""
-    gaps = verdict.gaps(index.of("unknown"), material.essential, silent, material.uids)
+    gaps = verdict.gaps(index.of("unknown"), material.needed, silent, material.uids)
     if material.interrupted:
         gaps.insert(0, verdict.interrupted())
     for finding in _in_order(material.unconfirmed):
         if finding.status == "fail" and silent.isdisjoint((finding.subject.host, finding.subject.peer)):
             gaps.append(verdict.unconfirmed(finding))
             break
-    if not gaps and material.has_test and not material.is_single_host and not _tested_pairs(material):
-        gaps.append({"text": t("gap.no_pair"), "hosts": [], "fix": t("gap.no_pair_fix")})
-    if not gaps and not _checks_with(_EVALUATED, index):
+    gaps = gaps or verdict.unknown_functions(functions)
+    if not gaps and not _checks_with(EVALUATED, index):
         gaps.append({"text": t("gap.nothing"), "hosts": [], "fix": t("gap.nothing_fix")})
     return gaps
 
 
-def _next_steps(tool_failed: bool, has_causes: bool, silent: set[str], material: Material) -> list[NextStep]:
+def _next_steps(
+    tool_failed: bool, has_causes: bool, functions: Sequence[FunctionStatus], silent: set[str], material: Material
+) -> list[NextStep]:
     """Suggested next steps, most useful first."""
     steps: list[NextStep] = []
     if tool_failed:
@@ -676,7 +564,8 @@ def _next_steps(tool_failed: bool, has_causes: bool, silent: set[str], material:
         if command:
             steps.append({"why": t("next.silent", host=name), "do": f"{command} -vvv"})
             break
-    if not has_causes and not material.has_test and _tested_no_tunnel(material):
+    has_quiet_tunnels = any(function["name"] == "tunnels" and function["state"] == "configured" for function in functions)
+    if not has_causes and has_quiet_tunnels:
         steps.append({"why": t("next.connectivity"), "do": f"ansible-playbook midonet.diagnostics.connectivity {material.login}"})
     groups = set(chain.from_iterable(host.groups for host in material.hosts))
     if not has_causes and {"api", "compute"} <= groups:

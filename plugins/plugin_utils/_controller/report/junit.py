@@ -1,8 +1,8 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Render findings as JUnit XML: one suite per layer, one case per check and host role.
+"""Render findings as JUnit XML: one suite per layer, one case per check and host role, and a suite for the functions of the cloud.
 
-Symptoms and unexplained log messages become skipped cases, so a pipeline only shows the causes as failures.
+Symptoms and unexplained log messages become skipped cases, so a pipeline only shows the causes, and what they break, as failures.
 PRIVATE to the collection: may change without notice.
 """
 
@@ -21,6 +21,8 @@ from ..texts import t
 from .check_details import CheckDetails
 from .entries import FindingKey, entry_key, finding_key, symptoms_of
 from .plain import perhaps_from, plain
+from .types import FunctionStatus
+from .verdict import described
 
 # Characters that XML 1.0 does not allow.
 _NOT_XML = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f\ud800-\udfff\ufffe\uffff]")
@@ -34,6 +36,7 @@ _ELEMENTS = {
     "not checked": "skipped",
     "waived": "skipped",
     "warned": "system-out",
+    "noted": "system-out",
     "pass": "",
     "not applicable": "skipped",
 }
@@ -88,7 +91,7 @@ def _suites(
     causes = _cause_titles(diagnosis)
     doubts = _doubts(diagnosis)
     unexplained = {entry_key(entry) for message in diagnosis["unexplained"] for entry in message["findings"]}
-    suites: dict[str, dict[tuple[str, str], _Case]] = {layer: defaultdict(_Case) for layer in (*LAYERS, "tool")}
+    suites: dict[str, dict[tuple[str, str], _Case]] = {layer: defaultdict(_Case) for layer in (*LAYERS, "functions", "tool")}
     for summary in quiet:
         for (role, status, reason), number in summary.counts.items():
             example = Finding(summary.check, Subject(summary.kind), status, summary.layer, "", reason=reason)
@@ -103,9 +106,20 @@ def _suites(
             case.counts[kind] += 1
         else:
             case.add(*_outcome(finding, causes, doubts))
+    for function in diagnosis["functions"]:
+        suites["functions"][function["name"], "fleet"].add(_function_outcome(function), described(function))
     for error in diagnosis["tool_errors"]:
         suites["tool"]["internal_errors", "tool"].add("broke", error)
     return suites
+
+
+def _function_outcome(function: FunctionStatus) -> str:
+    """A key of _ELEMENTS."""
+    if function["state"] == "seen_working":
+        return "noted"
+    if function["required"] or function["state"] == "broken":
+        return "failed"
+    return {"configured": "noted", "not_offered": "not applicable"}.get(function["state"], "not checked")
 
 
 def _cause_titles(diagnosis: Mapping[str, Any]) -> dict[FindingKey, str]:

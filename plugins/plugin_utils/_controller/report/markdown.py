@@ -17,10 +17,11 @@ from .entries import impact_of
 from .pictures import hosts_at_fault
 from .plain import hosts, moment, plain, with_commands
 from .quotes import Quote, key_lines
+from .verdict import described
 
 _CAUSES = 10
 _GAPS = 5
-_MESSAGES = 5
+_MESSAGES = 6
 _MARKUP = re.compile(r"([\\`*_\[\]<>|~&$!])")
 # Trackers detect links and mentions after parsing Markdown. An invisible word joiner prevents that.
 _LINKS = re.compile(r"(@|#|://|www\.)")
@@ -46,6 +47,7 @@ def _lines(diagnosis: Mapping[str, Any], quote: Quote | None) -> Iterator[str]:
         yield "\n" + t("ticket.more_causes", n=len(causes) - _CAUSES)
     if causes:
         yield from _section(t("page.changes"), [change["text"] for change in diagnosis.get("changes", ())])
+    yield from _section(t("page.functions"), list(map(described, diagnosis["functions"])))
     yield from _section(t("page.unexplained"), [message["title"] for message in diagnosis["unexplained"]])
     if verdict["not_checked"]:
         yield f"\n### {t('page.not_checked')}\n"
@@ -71,8 +73,6 @@ def _subtitle(diagnosis: Mapping[str, Any]) -> str:
         moment(started) if started else "",
         t("ticket.coverage", n=coverage["total"], complete=coverage["complete"]),
         diagnosis["verdict"]["scope"],
-        diagnosis["verdict"]["tunnels"],
-        diagnosis["verdict"].get("neutron"),
     ]
     return " · ".join(map(_text, filter(None, parts)))
 

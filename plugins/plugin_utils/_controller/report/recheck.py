@@ -36,7 +36,7 @@ def failures(diagnosis: Mapping[str, Any]) -> list[Mapping[str, Any]]:
 
 
 def hosts_to_ask(diagnosis: Mapping[str, Any]) -> set[str]:
-    """Hosts with causes, symptoms or their evidence, plus hosts with missing essential checks."""
+    """Hosts with causes, symptoms or their evidence, plus hosts that make the run incomplete."""
     details = CheckDetails.of(diagnosis)
     hosts = set()
     for finding in failures(diagnosis):

@@ -16,7 +16,7 @@ from .check_details import CheckDetails
 from .entries import impact_of, silent_hosts
 from .page import Page
 from .plain import hosts, label, not_checked, perhaps_from, plain, shorten, width_of, wrap
-from .verdict import coverage, headline, reach, witnesses
+from .verdict import coverage, headline, witnesses
 
 _FULL_CAUSES = 3  # causes with all their lines
 _SHORT_CAUSES = 6  # causes with title and advice; those after them get one line for all
@@ -38,6 +38,8 @@ _NOTES = 2
 _QUOTES = 2  # log messages per cause
 _UNEXPLAINED = 3
 _CHANGES = 3
+_NARROWEST_TABLE = 72
+_FUNCTION_STYLES = {"seen_working": "green", "configured": "", "broken": "red", "unknown": "yellow"}
 _HEADLINES = {"fail": (" !! ", "red"), "unknown": (" ?  ", "yellow"), "warn": (" ~  ", "yellow"), "pass": (" ok ", "green")}
 
 
@@ -80,6 +82,8 @@ class _Screen(Page):
             self.put(" … ", t("screen.more_causes", n=len(rest), failures=failures), "red")
         if causes:
             self._changes(diagnosis.get("changes", ()))
+        if diagnosis["kind"] != "role":  # one role leaves nearly all of them out
+            self._functions(diagnosis["functions"], most_lines=1 if causes else 2)
         self.blank()
         self._marks(diagnosis)
         self._foot(diagnosis, report)
@@ -93,8 +97,8 @@ class _Screen(Page):
         lead, style = _HEADLINES[status]
         self.blank()
         self.put(lead, sentence, style)
-        if reach(verdict):
-            self.put("    ", _sentence(plain(reach(verdict))), "dim")
+        if verdict["scope"]:
+            self.put("    ", _sentence(plain(verdict["scope"])), "dim")
         for gap in verdict["not_checked"][:_GAPS]:
             self.put("    ", plain(gap["text"]), most=2)
             self.fix(gap["fix"])
@@ -137,6 +141,18 @@ class _Screen(Page):
             self.put("      ", plain(change["text"]), most=2)
         if len(changes) > _CHANGES:
             self.put("      ", t("screen.more_facts", n=len(changes) - _CHANGES), "dim")
+
+    def _functions(self, functions: Sequence[Mapping[str, Any]], most_lines: int) -> None:
+        self.blank()
+        for function in functions:
+            name = t(f"function.{function['name']}")
+            state = t(f"function_state.{function['state']}")
+            detail = plain(function["detail"])
+            style = _FUNCTION_STYLES.get(function["state"], "dim")
+            if self.width < _NARROWEST_TABLE:
+                self.put("    ", f"{name}: {state}, {detail}", style, most_lines)
+            else:
+                self.put(f"    {name:<23}{state:<14}", detail, style, most_lines)
 
     def _quotes(self, quotes: Sequence[Mapping[str, Any]]) -> None:
         """Never shortened, because the exception comes last."""

@@ -6,10 +6,11 @@ from __future__ import annotations
 
 from typing import Annotated, Any, Literal, TypedDict
 
-from ..model import Layer, Status
+from ..model import Function, Layer, Status
 
 Threshold = Literal["fail", "warn", "never"]
 Outcome = Literal["faults", "incomplete", "unexplained", "healthy"]
+FunctionState = Literal["seen_working", "configured", "broken", "unknown", "not_offered", "left_out"]
 
 
 class Source(TypedDict):
@@ -318,17 +319,32 @@ class NotChecked(TypedDict):
     fix: Annotated[str, "How to complete the run."]
 
 
+class FunctionStatus(TypedDict):
+    """One thing that users need from the network."""
+
+    name: Annotated[Function, "Traffic between hosts, new connections, the way out and in, DHCP, metadata, or making changes."]
+    state: Annotated[
+        FunctionState,
+        "configured: all that it needs was checked, but no traffic showed it; left_out: by the run's layers or hosts.",
+    ]
+    detail: Annotated[str, "What showed it, what breaks it, or why neither is known."]
+    fix: Annotated[str, "How to find out whether it works; empty if that is known."]
+    hosts: Annotated[list[str], "Where it was seen working, is broken or is unknown."]
+    host_count: Annotated[int, "Hosts of this run that provide it."]
+    causes: Annotated[list[int], "The numbers of the causes that break it."]
+    required: Annotated[bool, "midonet_require names it."]
+
+
 class Verdict(TypedDict):
     """The overall result, which determines the exit code."""
 
     outcome: Annotated[
         Outcome,
-        "faults: some were found; incomplete: none was found, but hosts or essential checks are missing; unexplained: "
-        "nothing measured has failed, but messages of unknown effect keep coming; healthy: every layer was checked.",
+        "faults: some were found; incomplete: none was found, but a host did not answer, or a function is unknown or "
+        "required and not seen working; unexplained: "
+        "nothing measured has failed, but messages of unknown effect keep coming; healthy: none of these.",
     ]
     tested_pairs: Annotated[int, "Pairs of hosts between which the connectivity test sent real packets."]
-    tunnels: Annotated[str, "That tunnels were tested with real packets, or that none was tested; else empty."]
-    neutron: Annotated[str, "That the topology could not be compared with Neutron's own database, or only partly; else empty."]
     scope: Annotated[str, "What the run left out on purpose; empty when it looked at everything."]
     not_checked: Annotated[list[NotChecked], "Why the run is incomplete."]
     worst: Annotated[Status, "The worst status among the findings that are not waived."]
@@ -377,6 +393,7 @@ class Diagnosis(_WithOwnChecks):
     notes: Annotated[list[Note], "Information about the whole fleet that is not a fault."]
     broken: Annotated[list[FindingEntry], "Checks that crashed."]
     tool_errors: Annotated[list[str], "Internal errors, one line each. If there are any, the diagnosis is incomplete."]
+    functions: Annotated[list[FunctionStatus], "What works, what is broken, and what is unknown."]
     verdict: Annotated[Verdict, "The overall result, which determines the exit code."]
     next: Annotated[list[NextStep], "Suggested next steps."]
 
@@ -487,17 +504,19 @@ class ConnectionChange(TypedDict):
 
 class ConnectionChanges(TypedDict):
     not_compared: Annotated[str, "Why connections were not compared; empty if they were."]
+    gaps: Annotated[list[str], "What should have been compared and was not: a missing or cut topology, and pairs that were left out."]
     changes: Annotated[list[ConnectionChange], "Lost ones first."]
     came: Annotated[list[str], "VMs that run only in the later record. Their connections are no change."]
-    went: Annotated[list[str], "VMs that run only in the earlier record."]
+    went: Annotated[list[str], "VMs that run only in the earlier record. Those of a failed host are among the changes."]
     not_simulated: Annotated[int, "Pairs of groups with services that could not be simulated in one record or both."]
     unaddressed: Annotated[int, "Running VMs that are left out, because the topology has no IPv4 address for them."]
-    counts: Annotated[bool, "A change other than gained is not waived, or only the earlier record has a topology."]
+    counts: Annotated[bool, "A change other than gained is not waived."]
 
 
 class ComparisonVerdict(TypedDict):
     threshold: Threshold
-    exceeded: Annotated[bool, "Whether a problem at or above the threshold appeared or got worse, or a change of connections counts."]
+    exceeded: Annotated[bool, "Whether a problem at or above the threshold appeared or got worse, or connections or gaps count."]
+    gaps: Annotated[list[str], "Functions that are required or worked before and are not known to work now, and the gaps of `connections`."]
 
 
 class Comparison(_WithOwnChecks):

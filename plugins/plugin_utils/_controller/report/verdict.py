@@ -2,7 +2,8 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The verdict of a run: faults, incomplete, unexplained or healthy. PRIVATE to the collection: may change without notice.
 
-A run is incomplete if a host did not answer or an essential check could not run. Other gaps are reported but do not change the verdict.
+A run is incomplete if a host did not answer or a function of the cloud is unknown (functions.py).
+Other gaps are reported but do not change the verdict.
 """
 
 from __future__ import annotations
@@ -12,9 +13,8 @@ from typing import Any, Final
 
 from ..model import Finding
 from ..texts import count, t
-from .check_details import CheckDetails
 from .plain import hosts, listed, natural, not_checked, plain
-from .types import NotChecked, Outcome
+from .types import FunctionStatus, NotChecked, Outcome
 
 FAULTS: Final = "faults"
 INCOMPLETE: Final = "incomplete"
@@ -44,11 +44,11 @@ def exceeded(verdict: str, threshold: str, accept_incomplete: bool, has_unexplai
     return verdict == FAULTS
 
 
-def gaps(unknown: Iterable[Finding], essential: Collection[str], silent: Collection[str], uids: Mapping[str, int]) -> list[NotChecked]:
+def gaps(unknown: Iterable[Finding], needed: Collection[str], silent: Collection[str], uids: Mapping[str, int]) -> list[NotChecked]:
     """The gaps that make a run incomplete, largest first: {"text", "hosts", "fix"}.
 
     unknown    findings of checks that could not be carried out
-    essential  ids of the checks without which a run is incomplete
+    needed     ids of the checks that a function needs
     silent     hosts that gave no usable answer
     uids       by host, the user that ran the commands there
     """
@@ -56,7 +56,7 @@ def gaps(unknown: Iterable[Finding], essential: Collection[str], silent: Collect
     unprivileged = set()
     by_reason: dict[tuple[str, str], list[Finding]] = {}
     for finding in unchecked:
-        if finding.check not in essential:
+        if finding.check not in needed:
             continue
         if uids.get(finding.subject.host, _ROOT) != _ROOT:
             unprivileged.add(finding.subject.host)
@@ -66,11 +66,11 @@ def gaps(unknown: Iterable[Finding], essential: Collection[str], silent: Collect
     if unprivileged:
         entries.append(_needs_root(unchecked, unprivileged))
     largest_first = sorted(by_reason, key=lambda key: (-len(by_reason[key]), key))
-    return entries + [_essential_gap(by_reason[key], unchecked) for key in largest_first]
+    return entries + [_gap(by_reason[key], unchecked) for key in largest_first]
 
 
-def _essential_gap(findings: Sequence[Finding], unchecked: Iterable[Finding]) -> NotChecked:
-    """The gap for essential findings with one reason and remedy. Its text counts all checks that have this reason."""
+def _gap(findings: Sequence[Finding], unchecked: Iterable[Finding]) -> NotChecked:
+    """The gap for needed findings with one reason and remedy. Its text counts all checks that have this reason."""
     first = findings[0]
     names = {finding.subject.host for finding in findings} - {""}
     text = first.reason
@@ -101,6 +101,22 @@ def interrupted() -> NotChecked:
     return {"text": t("gap.interrupted"), "hosts": [], "fix": t("gap.interrupted_fix")}
 
 
+def unknown_functions(functions: Iterable[FunctionStatus]) -> list[NotChecked]:
+    unknown = (function for function in functions if function["state"] == "unknown")
+    return [{"text": function["detail"], "hosts": function["hosts"], "fix": function["fix"]} for function in unknown]
+
+
+def unmet_requirements(functions: Iterable[FunctionStatus]) -> list[NotChecked]:
+    """A gap for each function that midonet_require names in vain."""
+    unmet = (function for function in functions if function["required"] and function["state"] != "seen_working")
+    return [{"text": t("gap.required", function=described(function)), "hosts": [], "fix": function["fix"]} for function in unmet]
+
+
+def described(function: FunctionStatus) -> str:
+    """Such as "DHCP: seen working (by test packets, on 3 of 3 hosts)"."""
+    return f"{t('function.' + function['name'])}: {t('function_state.' + function['state'])} ({function['detail']})"
+
+
 def scope(kind: str, layers: Sequence[str], hosts_left_out: int) -> str:
     """Describe what the run skipped on purpose; empty for a full run."""
     parts = []
@@ -114,9 +130,15 @@ def scope(kind: str, layers: Sequence[str], hosts_left_out: int) -> str:
     return "; ".join(parts)
 
 
-def reach(verdict: Mapping[str, Any]) -> str:
-    """What a verdict covers: what was left out, how tunnels were tested, and whether Neutron could be asked."""
-    return "; ".join(filter(None, (verdict["scope"], verdict["tunnels"], verdict.get("neutron"))))
+def extent(diagnosis: Mapping[str, Any]) -> str:
+    """What a verdict rests on: the functions by state, and what the run left out. Beside faults or gaps, only the bad news."""
+    is_green = diagnosis["verdict"]["outcome"] in (HEALTHY, UNEXPLAINED)
+    parts = []
+    for state in ("seen_working", "configured", "left_out") if is_green else ("broken", "unknown"):
+        names = [t(f"function.{function['name']}") for function in diagnosis["functions"] if function["state"] == state]
+        if names:
+            parts.append(f"{t(f'function_state.{state}')}: {', '.join(names)}")
+    return "; ".join(filter(None, (*parts, diagnosis["verdict"]["scope"])))
 
 
 def headline(diagnosis: Mapping[str, Any]) -> tuple[str, str]:
@@ -133,9 +155,6 @@ def headline(diagnosis: Mapping[str, Any]) -> tuple[str, str]:
         return "unknown", t("verdict.incomplete")
     if result == UNEXPLAINED:
         return "warn", t("verdict.unexplained", n=len(diagnosis["unexplained"]))
-    # The info finding of such a check means that there was too little traffic to show that the uplinks work.
-    if any(diagnosis["counts"]["by_check"].get(check, {}).get("info") for check in CheckDetails.of(diagnosis).having("probes_outside")):
-        return "pass", t("verdict.healthy_inside")
     return "pass", t("verdict.healthy")
 
 

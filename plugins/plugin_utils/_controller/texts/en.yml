@@ -215,16 +215,46 @@ verdict:
   unexplained: "Nothing measured has failed; {n:message is} unexplained."
   line_unexplained: "nothing measured has failed; {n:message is} unexplained"
   healthy: "Healthy: no fault found."
-  healthy_inside: "Healthy: no fault found. The uplinks were idle, so the outside was not tested."
   warnings: Nothing is broken, but midonet_fail_on counts {n:warning} as a failure.
   line_faults: ["faults: {causes:cause}", "faults: {warnings:warning}"]
   line_incomplete: ["incomplete: {reason}, and {more:more reason}", "incomplete: {reason}"]
-  tested: "tested with real packets: {n:host pair}"
-  no_tunnel: "no tunnel was tested: run midonet.diagnostics.connectivity"
-  no_neutron: not compared with Neutron's database
-  neutron_partly: only partly compared with Neutron's database
-  no_pair: no tunnel was tested
   accept: "{verdict}; -e midonet_accept_incomplete=true makes this exit code 0"
+
+# What users need from the network.
+function:
+  {tunnels: traffic between hosts, connections: new connections, outside: the way out and in, dhcp: DHCP, metadata: metadata, changes: making changes}
+function_state: {seen_working: seen working, configured: configured, broken: broken, unknown: unknown, not_offered: not offered, left_out: left out}
+function_detail:
+  vms: ["for {n:VM}", ""]
+  share: on {n} of {total:host}
+  seen: ["by {means}, {where}", "by {means}"]
+  cause: ["{where}: cause {numbers}", "cause {numbers}"]
+  causes: ["{where}: causes {numbers}", "causes {numbers}"]
+  waived: ["{detail}; {n:failure} waived", "{detail}"]
+  layers: "it needs more layers: {layers}"
+  no_hosts: no host of this run provides it
+  no_servers: this run has no host of the group {group}
+function_quiet:
+  tunnels: no tunnel was tested
+  connections: no agent was seen setting one up
+  outside: the traffic on the uplinks was not measured
+  dhcp: no request was sent
+  metadata: no request was sent
+  changes: only the connectivity test makes one
+function_absent:
+  tunnels: the cloud has a single agent
+  outside: no virtual router has an uplink
+  dhcp: no network has a DHCP subnet
+  metadata: the agents do not serve it; other proxies are not checked
+function_fix:
+  tunnels: &test run midonet.diagnostics.connectivity, or add -e midonet_connectivity=true
+  connections: *test
+  outside: run midonet.diagnostics.connectivity with midonet_external_address and midonet_external_target
+  dhcp: *test
+  metadata: request http://169.254.169.254/latest/meta-data/ from a VM; no run does that
+  changes: *test
+  no_servers: add the hosts of the group {group} to the inventory and the run
+  unknown: look up the failed command under "Not checked" in the report, correct it and run again
 
 gap:
   not_checked: ["not checked: {what} on {hosts}: {reason}", "not checked: {what}: {reason}"]
@@ -243,6 +273,7 @@ gap:
   no_agent: No MidoNet agent is installed on {hosts}, so MidoNet was not checked there
   no_pair: the connectivity test sent no packet through a tunnel
   no_pair_fix: run it on at least two working agents of one tunnel zone
+  required: "required, but not seen working: {function}"
   smoke: one round of checks
   layers: only {layers}
   limit: "{n:host} left out by --limit"
@@ -350,7 +381,9 @@ page:
   tool_failed: Internal errors
   tool_failed_why: The diagnosis is incomplete because of errors in the diagnostics themselves.
   more: … and {n} more in {file}
-  gaps: Some hosts or essential checks are missing from this run
+  gaps: Why this run is incomplete
+  functions: What works
+  find_out: "To find out:"
   skip: Skip the charts
   search: Search hosts, checks, messages
   matches: "Matches:"
@@ -377,7 +410,7 @@ page:
 
 column:
   {reason: reason, hosts: hosts, checks: checks, check: check, layer: layer, finding: finding, until: until, setting: setting, change: change,
-   source: from, destination: to, service: service, vms: VMs}
+   source: from, destination: to, service: service, vms: VMs, function: function, state: state, detail: detail}
 
 picture:
   hosts: Hosts
@@ -831,6 +864,7 @@ junit:
   waived: "{n} of {total} waived"
   unexplained: "{n} of {total} unexplained"
   warned: "{n} of {total} warned"
+  noted: passed
   not applicable: not applicable
   until: "{where}: until {until}: {reason}"
   follows: "follows from: {cause}"
@@ -840,6 +874,7 @@ compare:
   before: "before {when}: {hosts:host}, {causes:cause}"
   after: "after {when}: {hosts:host}, {causes:cause}"
   same: Nothing new, nothing fixed.
+  function: "{name}: {before} before, {after} now ({detail})"
   same_causes: no causes in either run
   verdict: ["{n:new cause} since {when}", "new or worse findings since {when}"]
   new: "new: {title}"
@@ -872,7 +907,12 @@ connections:
   and_more: ["{some} and {n} more", "{some}"]
   waived: "waived until {until}: {reason}"
   same: No VM has lost or gained a connection.
-  same_as_far: No VM has lost or gained a connection, as far as they were simulated.
+  same_as_far: In the virtual topology, none of the connections that were compared has changed.
+  left_out: "not compared: {n:pair of groups}, because there are too many to simulate them all"
+  cut_before: "not all connections were compared: in the earlier run, {reason}"
+  cut_after: "not all connections were compared: in the later run, {reason}"
+  host_failed: the agent on {host} is no longer alive
+  all_lost: "all connections of {sources} are lost: {reason}"
   verdict: "connections changed since {when}"
   count: "{n:changed connection}"
   came: "VMs that run only in the later run: {vms}"

@@ -78,6 +78,12 @@ def nova_server(host: Host) -> str | None:
     return f"{url.hostname}:{port}" if url.hostname and port else None
 
 
+def new_packets(host: Host) -> int | None:
+    """How many packets VMs sent to the host's proxy between the two samples."""
+    counters = host.facts["link_counters"].get(INTERFACE) or host.link(INTERFACE)
+    return counters["delta"]["rx_packets"] if counters and counters["delta"] else None
+
+
 def _proxies(fleet: Fleet) -> Iterator[MetadataProxy]:
     hosts = fleet.in_group("compute")
     states = list(map(is_enabled, hosts))
@@ -112,8 +118,7 @@ def _add_interface(proxy: MetadataProxy, host: Host) -> None:
     if host.state("addresses") == "known":
         proxy["has_address"] = any(assigned["address"] == ADDRESS and assigned["link"] == INTERFACE for assigned in host.addresses)
     counters = host.facts["link_counters"].get(INTERFACE, link)
-    if counters["delta"]:
-        proxy["new_packets"] = counters["delta"]["rx_packets"]
+    proxy["new_packets"] = new_packets(host)
     if host.state("neighbours") == "known":
         # To answer a VM, the host has to resolve its address on this interface.
         has_answered = any(neighbour["link"] == INTERFACE for neighbour in host.neighbours)

@@ -43,8 +43,7 @@ def wanted_networks(fleet: Fleet, host: Host, daemon: Daemon, all_announcements:
     if not host.is_in("gateway"):
         return Wanted(_configured_networks(daemon), "configuration")
     in_nsdb = _networks_in_nsdb(fleet, daemon)
-    # If there are none, the API may not have been asked about this router.
-    if in_nsdb:
+    if in_nsdb or _were_networks_read(fleet, daemon):
         return Wanted(in_nsdb, "nsdb")
     announced_by_others = []
     for other in all_announcements:
@@ -108,6 +107,13 @@ def _networks_in_nsdb(fleet: Fleet, daemon: Daemon) -> list[str]:
         if network["network"] and owner_id in owner_ids:
             wanted.add(_normalise(network["network"]))
     return sorted(wanted)
+
+
+def _were_networks_read(fleet: Fleet, daemon: Daemon) -> bool:
+    """Whether NSDB's list for the daemon is known, even if it is empty."""
+    owners = _network_owners(fleet, daemon)
+    lists = {f"/routers/{owner}/bgp_networks" for owner in owners} | {f"/bgps/{owner}/ad_routes" for owner in owners}
+    return not lists.isdisjoint(fleet.topology["complete_lists"] or ())
 
 
 def _network_owners(fleet: Fleet, daemon: Daemon) -> set[str | None]:

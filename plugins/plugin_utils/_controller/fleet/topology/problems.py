@@ -28,6 +28,7 @@ class TopologyProblem(TypedDict):
     name: Annotated[str, "The kind of object and its name."]
     key: Annotated[str, "UUID of the object; empty in the entry that stands for a kind without problems."]
     problem: Annotated[str | None, "What is wrong; empty if nothing of this kind is, null if that is unknown."]
+    function: Annotated[str, "The function that its VMs lose, such as outside; empty if they lose none."]
     fix: Annotated[str, "What to do about it."]
     cli_query: Annotated[list[str], "The words with which midonet-cli shows it; empty if it cannot."]
     vm_ports: Annotated[list[str], "UUIDs of the ports of the running VMs that it hurts."]
@@ -77,7 +78,7 @@ def build_topology_coverage(fleet: Fleet, virtual_topology: VirtualTopology | No
     shared = _shared_evidence(fleet)
     if not fleet.has_read_nsdb and not any(evidence["item"] == _RULES for evidence in shared):
         return None, about("not_applicable", f"{_RULES} was not run")
-    return _coverage(fleet, virtual_topology), about(shared=shared)
+    return coverage_of(fleet, virtual_topology), about(shared=shared)
 
 
 @fleet_fact("broken_nodes")
@@ -142,6 +143,7 @@ def _entry(topology: VirtualTopology, problem: audit.Problem) -> TopologyProblem
         name=str(problem.subject),
         key=problem.subject.id,
         problem=problem.text,
+        function="" if problem.kind is audit.Kind.TOO_OPEN else problem.function,
         fix=problem.fix,
         cli_query=list(problem.cli_query),
         vm_ports=vms,
@@ -154,11 +156,12 @@ def _entry(topology: VirtualTopology, problem: audit.Problem) -> TopologyProblem
 def _no_problem(kind: Kind, why_unknown: str | None) -> TopologyProblem:
     problem = None if why_unknown else ""
     return TopologyProblem(
-        kind=kind, name="", key="", problem=problem, fix="", cli_query=[], vm_ports=[], vms="", changed="", reason=why_unknown
+        kind=kind, name="", key="", problem=problem, function="", fix="", cli_query=[], vm_ports=[], vms="", changed="", reason=why_unknown
     )
 
 
-def _coverage(fleet: Fleet, topology: VirtualTopology) -> TopologyCoverage:
+def coverage_of(fleet: Fleet, topology: VirtualTopology) -> TopologyCoverage:
+    """How much of the fleet's topology was read."""
     reading = fleet.topology.get("reading")
     missing = _missing_parts(topology)
     if reading and reading["unread"]:

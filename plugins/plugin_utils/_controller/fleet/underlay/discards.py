@@ -11,6 +11,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Annotated, Literal, NamedTuple
 
 from .....module_utils._host.parsers._parsed import blank
+from ..agent.processing import has_stopped
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
@@ -148,6 +149,7 @@ def _in_agent(host: Host) -> Iterator[_Growth]:
     rates = {"packetQueue.overflow": metrics["queue_overflows_per_s"], "htbDrops": metrics["htb_drops_per_s"]}
     for name, rate in rates.items():
         dropped = round((rate or 0) * _METRICS_WINDOW_S)
-        if dropped > 0:
+        # The queues of an agent that stands still are full for no reason of their own.
+        if dropped > 0 and not has_stopped(host):
             victims: Victims = "maybe_vms" if name == "htbDrops" else "vms"  # a port's rate limit drops on purpose
             yield _Growth(name, "agent", victims, dropped, None, seconds=_METRICS_WINDOW_S)

@@ -55,11 +55,17 @@ class Change:
 
 
 class Changes(NamedTuple):
-    """came, went: VMs that run on one side only. not_simulated: pairs of groups with services that are unknown on either side."""
+    """All that differs between two matrices.
+
+    came, went     VMs that run on one side only
+    stranded       by the name of a host whose agent has died since, its VMs
+    not_simulated  pairs of groups with services that are unknown on either side
+    """
 
     changes: list[Change]
     came: list[str]
     went: list[str]
+    stranded: dict[str, set[End]]
     not_simulated: int
 
 
@@ -105,9 +111,23 @@ def changes(before: Matrix, after: Matrix) -> Changes:
     members = [{member.key: (group, member) for group in matrix.groups for member in group.members} for matrix in (before, after)]
     comparison = _Comparison(before, after, _cohorts(*members))
     came = sorted({members[1][key][1].name for key in members[1].keys() - members[0].keys()})
-    went = sorted({members[0][key][1].name for key in members[0].keys() - members[1].keys()})
+    went = set()
+    stranded: dict[str, set[End]] = defaultdict(set)
+    for key in members[0].keys() - members[1].keys():
+        _group, member = members[0][key]
+        if host := _failed_host(after.topology, member.port):
+            stranded[host].add(End(key, member.name))
+        elif member.port not in after.population.unaddressed:
+            went.add(member.name)
     found = comparison.changes()
-    return Changes(_merged(found), came, went, comparison.not_simulated + max(before.left_out, after.left_out))
+    return Changes(_merged(found), came, sorted(went), dict(sorted(stranded.items())), comparison.not_simulated)
+
+
+def _failed_host(topology: VirtualTopology, port_id: str) -> str:
+    """The name of the host that a port is bound to, if its agent is dead; else empty."""
+    port = topology.ports.get(port_id)
+    dead = (host["id"] for host in topology.facts["hosts"] or () if host["alive"] is False)
+    return names.host(topology, port["host_id"]) if port and port["host_id"] in dead else ""
 
 
 def _cohorts(before: dict[str, tuple[Group, Member]], after: dict[str, tuple[Group, Member]]) -> list[_Cohort]:

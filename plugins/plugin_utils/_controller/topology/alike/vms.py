@@ -15,6 +15,7 @@ from typing import NamedTuple
 from ...network.endpoint import Endpoint, address
 from ...network.packet import DhcpAnswer
 from ...network.prefixes import MalformedAddress, is_ipv4
+from ..announcements import Announcements
 from ..audit.cloud import Cloud
 from ..explain import names
 from ..index import NotSimulated, Port, VirtualTopology, group_by, own_filters
@@ -180,10 +181,11 @@ class Population:
                     mentions.add_route(route)
 
     def _read_addresses(self) -> None:
-        """Subnets, and the addresses that somebody else than their port answers for or sends to."""
+        """Subnets, announced networks, and the addresses that somebody else than their port answers for or sends to."""
         subnets = [(realm, prefix) for realm, prefixes in self.realms.networks.items() for prefix in prefixes]
         pairs = [(port["network"], pair) for port in self.topology.neutron_ports.values() for pair in port["address_pairs"] or ()]
-        for place, prefix in (*subnets, *pairs, *self._pool_members()):
+        announced = [(edge, prefix) for edge, prefixes in Announcements(self.topology).networks.items() for prefix in prefixes]
+        for place, prefix in (*subnets, *pairs, *announced, *self._pool_members()):
             for mentions in self._both(place):
                 mentions.add_prefixes([prefix])
 

@@ -9,14 +9,19 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 from contextlib import suppress
+from dataclasses import replace
 from typing import Any
 
+from ...model import Function
 from ...network.prefixes import MalformedAddress
 from ..index import NotSimulated, VirtualTopology
 from . import groups, leftovers, networks, routers
 from .cloud import Cloud, Kind, Problem
 
 __all__ = ["Kind", "Problem", "problems"]
+
+# The problems of all other inspections concern connections.
+_FUNCTIONS: dict[object, Function] = {networks.dhcp: "dhcp", routers.gateway: "outside", routers.floating_ip: "outside"}
 
 
 def problems(topology: VirtualTopology) -> list[Problem]:
@@ -53,8 +58,9 @@ def problems(topology: VirtualTopology) -> list[Problem]:
     ]
     found: list[Problem] = []
     for inspect, subjects in inspections:
+        function = _FUNCTIONS.get(inspect, "connections")
         for subject in subjects or ():
             with suppress(NotSimulated, MalformedAddress):
                 for problem in inspect(cloud, subject):
-                    found.append(problem)  # noqa: PERF402  # one by one, to keep those before an unread list
+                    found.append(replace(problem, function=function))  # noqa: PERF401  # one by one, to keep those before an unread list
     return [problem for problem in found if problem.subject.id not in topology.changing]

@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from enum import Enum
 from functools import cached_property
 
+from ...model import Function
 from ...network.prefixes import contains
 from ..explain.drops import Decision
 from ..explain.names import Named
@@ -40,6 +41,7 @@ class Problem:
     cli_query  the words with which midonet-cli shows it; empty if it cannot
     nodes      UUIDs of the objects whose last change may have brought it about
     suspect    UUID of the rule, group or port, if it is a fault only where it changes what passes a VM's filter
+    function   what its VMs lose, if they lose anything
     """
 
     kind: Kind
@@ -52,6 +54,7 @@ class Problem:
     cli_query: Sequence[str] = ()
     nodes: Sequence[str | None] = ()
     suspect: str | None = None
+    function: Function = "connections"
 
     @classmethod
     def of(cls, decision: Decision, vms: Sequence[str], otherwise: Kind = Kind.NOT_MADE) -> Problem:

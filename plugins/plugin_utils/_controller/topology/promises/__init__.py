@@ -40,7 +40,7 @@ def problems(topology: VirtualTopology) -> list[Problem]:
     paths = Paths(population, decider)
     broken += [problem for group in population.vms for problem in paths.check(group)]
     broken += [problem for group in population.balancers for problem in paths.check_balancer(group)]
-    broken += ends.problems(population)
+    broken += ends.problems(population, decider)
     # A route that somebody chose is no mere note once it breaks a promise.
     breaking = {node for problem in broken if problem.kind is Kind.BROKEN for node in problem.nodes}
     audited = [paths.graded(problem) for problem in audited if problem.kind is not Kind.CHOICE or breaking.isdisjoint(problem.nodes)]

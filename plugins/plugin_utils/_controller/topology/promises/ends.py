@@ -7,17 +7,19 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator
 from contextlib import suppress
+from dataclasses import replace
 
 from ...network.endpoint import outside
 from ...network.packet import TCP, first_packet
-from ...network.prefixes import MalformedAddress, contains, is_ipv4
+from ...network.prefixes import MalformedAddress, is_ipv4
 from ...network.service import Service
-from ..alike import ANYWHERE, Group, Population
+from ..alike import Group, Population
 from ..audit import Kind, Problem
 from ..explain import drops, names
-from ..explain.remedies import midonet_cli, remedy
+from ..explain.remedies import remedy
 from ..index import BalancerPart, NotSimulated, VirtualTopology
-from ..links import nearest_uplinks, subnet_of
+from ..links import nearest_uplinks
+from ..reachability import Decider
 from ..simulation import Disposition, Outcome, StepKind, balancer, simulate
 from .paths import TOLD_ELSEWHERE
 
@@ -30,14 +32,14 @@ _CONTAINERS = {
 _CLIENT_MAC = "02:00:00:00:00:01"
 
 
-def problems(population: Population) -> list[Problem]:
+def problems(population: Population, decider: Decider) -> list[Problem]:
     """Never raises."""
     found: list[Problem] = []
     for group in population.balancers:
         with suppress(NotSimulated, MalformedAddress):
             found += _dead_members(population, group)
     with suppress(NotSimulated, MalformedAddress):
-        found += _unannounced(population)
+        found += _unannounced(population, decider)
     return [*found, *_stopped_containers(population)]
 
 
@@ -102,38 +104,21 @@ def _stopped_containers(population: Population) -> Iterator[Problem]:
             )
 
 
-def _unannounced(population: Population) -> Iterator[Problem]:
-    """An edge that has only BGP gets no traffic for what it does not announce. Raises NotSimulated or MalformedAddress."""
-    topology = population.topology
-    announced = _announced_by(topology)
-    missing: dict[tuple[str, str], list[str]] = defaultdict(list)
-    for group in population.vms if announced else ():
-        edges = {str(uplink["device"]) for uplink in nearest_uplinks(topology, group.device)} & announced.keys()
-        for edge, address in ((edge, address) for edge in edges for address in _public_addresses(population, group)):
-            subnet = _subnet_of_edge(topology, edge, address)
-            if subnet and not any(contains(prefix, address) for prefix in announced[edge]):
-                missing[edge, subnet] += group.ports
-    for (edge, subnet), vms in missing.items():
-        subject = names.device(topology, edge)
-        text = f"{subject} does not announce {subnet} to its BGP peers, so nothing from outside reaches the addresses in it"
-        command = midonet_cli(("router", edge, "add", "bgp-network", "net", subnet))
-        fix = remedy("Unless the upstream routers have a static route to it, announce it: `{}` on an API host.", command)
-        yield Problem(Kind.BROKEN, subject, text, fix, vms, cli_query=("router", edge, "list", "bgp-network"))
-
-
-def _announced_by(topology: VirtualTopology) -> dict[str, list[str]]:
-    """The networks of each router of 5.x that announces some, and has no static default route."""
-    announced = defaultdict(list)
-    for listed in topology.facts["bgp_networks"] or ():
-        if listed["router"] and is_ipv4(listed["network"]):
-            announced[listed["router"]].append(str(listed["network"]))
-
-    def has_static_default(router: str) -> bool:
-        return any(
-            route["destination"] == ANYWHERE and route["type"] == "normal" and not route["learned"] for route in topology.routes(router)
-        )
-
-    return {router: networks for router, networks in announced.items() if not has_static_default(router)}
+def _unannounced(population: Population, decider: Decider) -> Iterator[Problem]:
+    """Raises NotSimulated or MalformedAddress."""
+    announcements = decider.announcements
+    for edge, announced in announcements.networks.items():
+        missing: dict[str | None, list[str]] = defaultdict(list)
+        for group in population.vms:
+            is_behind_edge = any(uplink["device"] == edge for uplink in nearest_uplinks(population.topology, group.device))
+            for address in _public_addresses(population, group) if is_behind_edge else ():
+                network = announcements.public_network(address)
+                if network and announcements.is_missing(edge, address):
+                    missing[network] += group.ports
+        if not announced and not missing:
+            missing[None] = population.cloud.behind(edge)
+        for network, vms in missing.items():
+            yield replace(Problem.of(decider.explain_unannounced(edge, network), vms), kind=Kind.BROKEN, function="outside")
 
 
 def _public_addresses(population: Population, group: Group) -> list[str]:
@@ -141,10 +126,3 @@ def _public_addresses(population: Population, group: Group) -> list[str]:
     addresses = [floating for member in group.members for floating in member.floating]
     gateways = [str(port["address"]) for port in population.realms.gateways.get(group.realm, ()) if is_ipv4(port["address"])]
     return addresses or gateways or [member.address for member in group.members]
-
-
-def _subnet_of_edge(topology: VirtualTopology, edge: str, address: str) -> str | None:
-    """Neutron's subnet that holds an address, on a network that routers have their gateways on and that the edge is linked to."""
-    peers = filter(None, map(topology.peer, topology.ports_of(edge)))
-    subnets = (subnet_of(topology, peer["device"], address) for peer in peers if peer["device"] in topology.external_networks)
-    return next((subnet["prefix"] for subnet in subnets if subnet), None)

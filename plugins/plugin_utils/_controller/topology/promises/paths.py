@@ -27,7 +27,7 @@ from . import grants
 # Other checks name what is disabled or gone.
 TOLD_ELSEWHERE = (DropReason.PORT_DOWN, DropReason.BRIDGE_DOWN, DropReason.ROUTER_DOWN, DropReason.MISSING_CHAIN, DropReason.MISSING_GROUP)
 _CUTTING_OFF = (Kind.NOT_MADE, Kind.MISSING_CHAIN, Kind.DISABLED)
-_WITHOUT_AGENTS_PROXY = World(agent_metadata=False)
+_WORLD = World(agent_metadata=False, routed_upstream=True)  # ends.py checks the announcements
 
 
 class _Promise(NamedTuple):
@@ -104,7 +104,7 @@ class Paths:
     def graded(self, problem: Problem) -> Problem:
         """A dead end is a fault if it is the way out that Neutron promised."""
         is_way_out = problem.kind is Kind.DEAD_END and problem.text in self._on_the_way_out
-        return replace(problem, kind=Kind.BROKEN) if is_way_out else problem
+        return replace(problem, kind=Kind.BROKEN, function="outside") if is_way_out else problem
 
     # The promises
 
@@ -205,7 +205,7 @@ class Paths:
         among = union(promise.granted) & union(TRACKED)
         lost: dict[tuple[str, str], Services] = defaultdict(Services)
         examples: dict[tuple[str, str], tuple[RoundTrip, Decision]] = {}
-        for part in self._sweeper.sweep(promise.source, promise.destination, among, _WITHOUT_AGENTS_PROXY):
+        for part in self._sweeper.sweep(promise.source, promise.destination, among, _WORLD):
             for round_trip in part.round_trips:
                 decision = round_trip.decision
                 if decision and round_trip.verdict is Reachability.UNKNOWN:
@@ -215,7 +215,7 @@ class Paths:
                     lost[key] |= part.services
                     examples.setdefault(key, (round_trip, decision))
         for key, (round_trip, decision) in examples.items():
-            problem = Problem.of(decision, promise.vms)
+            problem = replace(Problem.of(decision, promise.vms), function="outside" if promise.is_with_outside else "connections")
             yield replace(problem, kind=self._kind(promise, lost[key], round_trip), text=promise.broken_on(lost[key], round_trip, decision))
 
     def _kind(self, promise: _Promise, lost: Services, round_trip: RoundTrip) -> Kind:

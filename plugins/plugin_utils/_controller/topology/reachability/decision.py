@@ -11,11 +11,12 @@ from functools import cached_property
 from ...network.endpoint import Endpoint
 from ...network.prefixes import MalformedAddress, contains
 from .. import audit
+from ..announcements import Announcements
 from ..audit import Kind, Problem
 from ..audit.groups import lost_chain, lost_group, lost_reply_rule, restore_rule
 from ..explain import drops, names, security_groups
 from ..explain.drops import Decision
-from ..explain.remedies import Command, add_route, remedy
+from ..explain.remedies import Command, add_route, midonet_cli, remedy
 from ..index import GroupRule, VirtualTopology, is_uplink
 from ..links import device_of, external_network, floating_ips, neighbours, subnet_of
 from ..simulation import DropReason, Ending, Outcome, Step, StepKind
@@ -45,6 +46,24 @@ class Decider:
     @cached_property
     def problems(self) -> list[Problem]:
         return audit.problems(self._topology)
+
+    @cached_property
+    def announcements(self) -> Announcements:
+        return Announcements(self._topology)
+
+    def explain_unannounced(self, edge: str, network: str | None) -> Decision:
+        """Why nothing comes in for a network. None: the edge announces nothing, and the topology does not tell what it should."""
+        router = names.device(self._topology, edge)
+        sessions = self.announcements.port_sessions(edge)
+        owners: list[tuple[str, ...]] = [("port", port, "bgp", session) for session, port in sessions.items()] or [("router", edge)]
+        noun = "route" if sessions else "bgp-network"
+        if network:
+            text = f"{router} does not announce {network} to its BGP peers, so nothing from outside reaches the addresses in it"
+        else:
+            text = f"{router} announces no network to its BGP peers, so nothing from outside reaches the cloud"
+        commands = " and ".join(remedy("`{}`", midonet_cli((*owner, "add", noun, "net", network or "NETWORK"))) for owner in owners)
+        fix = f"Unless the upstream routers have a static route to the public network, announce it: {commands} on an API host."
+        return Decision(router, text, fix, is_fault=True, cli_query=(*owners[0], "list", noun), nodes=[edge])
 
     def explain_drop(self, ending: Ending, outcomes: Sequence[Outcome], goal: Endpoint) -> Decision:
         """Why a packet was dropped. outcomes: the round trip so far, ending with that packet's. goal: where it was meant to arrive.

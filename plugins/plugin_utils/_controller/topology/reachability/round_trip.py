@@ -340,11 +340,28 @@ class _Conversation:
         if back is None:
             return replace(self._conclude_failure(request, reply, conditions), arrival=arrival)
         if back.packet.flow == request.steps[0].packet.flow.reversed():
-            return RoundTrip(Reachability.REACHES, request, reply, arrival, None, conditions)
+            return self._check_way_in(RoundTrip(Reachability.REACHES, request, reply, arrival, None, conditions))
         subject = names.device(self.topology, back.device)
         mismatch = Decision(subject, f"it comes back as {names.headers(back.packet)}, which {source.label} does not expect")
         decision = self.decider.explain_misdelivery([request, reply], source, mismatch)
         return RoundTrip(Reachability.BLOCKED, request, reply, arrival, decision, conditions)
+
+    def _check_way_in(self, round_trip: RoundTrip) -> RoundTrip:
+        """The packet from outside, be it the request or the reply, only gets to an uplink if the upstream routers know the way."""
+        if self.world.routed_upstream:
+            return round_trip
+        announcements = self.decider.announcements
+        for outcome in round_trip.outcomes:
+            first = outcome.steps[0]
+            port = self.topology.ports.get(first.port or "")
+            address = first.packet.destination
+            enters_by_uplink = first.kind is StepKind.INTO_PORT and port is not None and is_uplink(port) and port["address"] != address
+            if enters_by_uplink and announcements.is_missing(first.device, address):
+                decision = self.decider.explain_unannounced(first.device, announcements.public_network(address))
+                if outcome is round_trip.request:
+                    return RoundTrip(Reachability.BLOCKED, decision=decision, conditions=round_trip.conditions)
+                return replace(round_trip, verdict=Reachability.BLOCKED, reply=None, decision=decision)
+        return round_trip
 
     def _misses_unbound(self, outcome: Outcome, goal: Endpoint) -> bool:
         """Whether the goal's network floods a packet, which leaves out the goal's port because that is not bound."""

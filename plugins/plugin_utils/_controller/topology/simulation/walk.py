@@ -24,11 +24,13 @@ class World:
                     the neighbours of uplinks are assumed to answer, and the outcome names that as a condition.
     agent_metadata  the agent serves metadata itself (agent.openstack.metadata.enabled); None: unknown
     snat_port       the port that dynamic SNAT picks; None: any
+    routed_upstream the upstream routers are assumed to have a route to every address, whatever BGP announces
     """
 
     arp_answers: Mapping[str, Mapping[str, str]] | None = None
     agent_metadata: bool | None = None
     snat_port: int | None = None
+    routed_upstream: bool = False
 
 
 class Stop(Exception):

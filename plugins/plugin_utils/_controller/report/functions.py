@@ -1,0 +1,204 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The state of each function of the cloud, from the checks that declare needed_for, breaks or shows (docs/result.md).
+
+PRIVATE to the collection: may change without notice.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any, NamedTuple
+
+from ..model import FUNCTIONS, Finding, Function
+from ..texts import t
+from . import verdict
+from .entries import entry_key, finding_key, symptoms_of
+from .material import Material
+from .plain import listed, natural_order
+from .types import FunctionState, FunctionStatus, NotChecked, NumberedCause
+
+# The groups that a function needs besides its own hosts.
+_SERVER_GROUPS: Mapping[Function, Sequence[str]] = {"changes": ("api", "zookeeper")}
+# The test only adds evidence, so a run without its role leaves nothing out.
+_OPTIONAL_ROLE = "connectivity"
+_MOST_CAUSES = 4
+
+
+class _Assessment(NamedTuple):
+    """The fields of a FunctionStatus that depend on its state."""
+
+    state: FunctionState
+    detail: str
+    hosts: Iterable[str] = ()
+    fix: str = ""
+    causes: Sequence[int] = ()
+
+
+class Functions:
+    """Assesses the functions of one run.
+
+    findings  by status, those that did not pass and are not waived
+    counts    by check and status, of all findings
+    """
+
+    def __init__(
+        self,
+        material: Material,
+        findings: Mapping[str, Sequence[Finding]],
+        counts: Mapping[str, Mapping[str, int]],
+        waived: Sequence[Finding],
+        causes: Sequence[NumberedCause],
+    ) -> None:
+        self._material = material
+        self._details = material.details
+        self._findings = findings
+        self._counts = counts
+        self._waived = [*waived, *(symptom.finding for cause in material.waived for symptom in cause.symptoms)]
+        self._causes = causes
+        self._hosts = {function: frozenset(providers or ()) for function, providers in material.providers.items()}
+
+    def statuses(self) -> list[FunctionStatus]:
+        return [self._status(function) for function in FUNCTIONS if function in self._hosts]
+
+    def _status(self, function: Function) -> FunctionStatus:
+        bad_news = self._broken(function) or self._unknown(function)
+        assessment = bad_news or self._seen_working(function) or self._absent(function) or self._configured(function)
+        waived = len(self._breaking(function, self._waived))
+        return FunctionStatus(
+            name=function,
+            state=assessment.state,
+            detail=t("function_detail.waived", detail=assessment.detail, n=waived),
+            fix=assessment.fix,
+            hosts=natural_order(assessment.hosts),
+            host_count=len(self._hosts[function]),
+            causes=list(assessment.causes),
+            required=function in self._material.required,
+        )
+
+    # Broken
+
+    def _broken(self, function: Function) -> _Assessment | None:
+        failures = self._breaking(function, self._findings.get("fail", ()))
+        if not failures:
+            return None
+        keys = set(map(finding_key, failures))
+        causes = [cause for cause in self._causes if not keys.isdisjoint(map(entry_key, _findings_of(cause)))]
+        if not causes:
+            return _unknown_from(verdict.unconfirmed(failures[0]))
+        numbers = [cause["number"] for cause in causes]
+        named = t("title.more", title=listed(list(map(str, numbers[:_MOST_CAUSES]))), n=len(numbers[_MOST_CAUSES:]))
+        where = self._extent(function, failures, causes)
+        detail = t("function_detail.causes" if numbers[1:] else "function_detail.cause", where=where, numbers=named)
+        return _Assessment("broken", detail, {failure.subject.host for failure in failures} - {""}, causes=numbers)
+
+    def _extent(self, function: Function, failures: Sequence[Finding], causes: Sequence[NumberedCause]) -> str:
+        """For how many VMs or on how many hosts it is broken; empty if the failures do not tell."""
+        is_about_ports = all(failure.subject.kind in ("port", "object") for failure in failures)
+        if is_about_ports and len(causes) == 1:
+            return t("function_detail.vms", n=causes[0]["impact"]["vm_count"])
+        failing = {failure.subject.host for failure in failures}
+        return self._share(function, failing) if failing <= self._hosts[function] else ""
+
+    def _breaking(self, function: Function, findings: Iterable[Finding]) -> list[Finding]:
+        """The failures among these findings that break the function."""
+        conditions = self._conditions_for_breaking(function)
+        failures = (finding for finding in findings if finding.check in conditions and finding.status == "fail")
+        return [failure for failure in failures if self._concerns(function, failure) and _has_values(failure, conditions[failure.check])]
+
+    def _conditions_for_breaking(self, function: Function) -> dict[str, Mapping[str, Sequence[Any]]]:
+        """For each check that can break the function, the values that its failure must have."""
+        conditions = {}
+        for check, counts in self._counts.items():
+            breaks = self._details.get(check, "breaks", self._details.get(check, "needed_for", ()))
+            may_have_stand_in = self._details.get(check, "redundant") and any(map(counts.get, ("pass", "warn", "unknown")))
+            if function in breaks and not may_have_stand_in:
+                conditions[check] = breaks[function] if isinstance(breaks, Mapping) else {}
+        return conditions
+
+    def _concerns(self, function: Function, finding: Finding) -> bool:
+        """A check of a host speaks only for the functions that this host provides."""
+        host = finding.subject.host
+        return not host or host in self._hosts[function] or self._details.get(finding.check, "impact", "host") != "host"
+
+    # Unknown
+
+    def _unknown(self, function: Function) -> _Assessment | None:
+        material = self._material
+        needed = self._needed(function)
+        undecided = (*self._findings.get("unknown", ()), *self._findings.get("error", ()))
+        unchecked = [finding for finding in undecided if finding.check in needed and self._concerns(function, finding)]
+        if unchecked:
+            silent = {host.name for host in material.hosts if not host.answered} & {finding.subject.host for finding in unchecked}
+            return _unknown_from(verdict.gaps(unchecked, needed, silent, material.uids)[0])
+        if material.providers[function] is None:
+            return None
+        if material.interrupted:
+            return _unknown_from(verdict.interrupted())
+        if function == "tunnels" and material.has_test and not material.tested_pairs:
+            return _Assessment("unknown", t("gap.no_pair"), fix=t("gap.no_pair_fix"))
+        return None
+
+    def _needed(self, function: Function) -> dict[str, str]:
+        """The role of each check that the function needs."""
+        return {check: role for check, role in self._material.needed.items() if function in self._details.get(check, "needed_for", ())}
+
+    # Seen working, configured, or neither offered nor asked for
+
+    def _seen_working(self, function: Function) -> _Assessment | None:
+        shown_by = {check: means for check, means in self._witnesses(function).items() if self._material.passed_on.get(check)}
+        if not shown_by:
+            return None
+        # Traffic through the gateways as a whole does not tell which of them carried it.
+        of_hosts = (check for check in shown_by if self._details.get(check, "impact", "host") == "host")
+        seen_on = self._hosts[function].intersection(host for check in of_hosts for host in self._material.passed_on[check])
+        detail = t("function_detail.seen", means=listed(sorted(set(shown_by.values()))), where=self._share(function, seen_on))
+        return _Assessment("seen_working", detail, seen_on)
+
+    def _witnesses(self, function: Function) -> dict[str, str]:
+        """For each check whose pass shows the function working, by what it does."""
+        return {check: shows[function] for check, shows in self._details.having("shows").items() if function in shows}
+
+    def _absent(self, function: Function) -> _Assessment | None:
+        material = self._material
+        if material.providers[function] is None:
+            return _Assessment("not_offered", t(f"function_absent.{function}"))
+        layers = {role for check, role in self._needed(function).items() if check not in material.asserts} - {_OPTIONAL_ROLE}
+        if layers:
+            return _Assessment("left_out", t("function_detail.layers", layers=", ".join(sorted(layers))))
+        if not self._hosts[function]:
+            return _Assessment("left_out", t("function_detail.no_hosts"))
+        groups = {group for host in material.hosts for group in host.groups}
+        missing = [group for group in _SERVER_GROUPS.get(function, ()) if group not in groups]
+        if not missing:
+            return None
+        state: FunctionState = "left_out" if material.is_limited else "unknown"
+        return _Assessment(state, t("function_detail.no_servers", group=missing[0]), fix=t("function_fix.no_servers", group=missing[0]))
+
+    def _configured(self, function: Function) -> _Assessment:
+        witnesses = self._witnesses(function)
+        figures = next((note.message for note in self._findings.get("info", ()) if note.check in witnesses), "")
+        return _Assessment("configured", figures or t(f"function_quiet.{function}"), fix=t(f"function_fix.{function}"))
+
+    def _share(self, function: Function, names: Iterable[str]) -> str:
+        """Such as "on 2 of 40 hosts"; empty without any."""
+        number = len(set(names))
+        return t("function_detail.share", n=number, total=len(self._hosts[function])) if number else ""
+
+
+def _findings_of(cause: NumberedCause) -> Iterable[Mapping[str, Any]]:
+    return (*cause["findings"], *symptoms_of(cause))
+
+
+def _has_values(finding: Finding, allowed: Mapping[str, Sequence[Any]]) -> bool:
+    """Of a value that is a list, one element is enough."""
+    for name, options in allowed.items():
+        value = finding.values.get(name)
+        elements = value if isinstance(value, list) else [value]
+        if not any(element in options for element in elements):
+            return False
+    return True
+
+
+def _unknown_from(gap: NotChecked) -> _Assessment:
+    return _Assessment("unknown", gap["text"], gap["hosts"], gap["fix"] or t("function_fix.unknown"))

@@ -1,0 +1,103 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The input of a diagnosis. PRIVATE to the collection: may change without notice."""
+
+from __future__ import annotations
+
+import datetime
+import math
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from dataclasses import dataclass, field
+
+from ..model import EVALUATED, Cause, Finding, Function, Message, Vm
+from .check_details import CheckDetails
+from .types import RecentChange, Threshold, TimelineRow, Times
+
+
+@dataclass(frozen=True)
+class HostSummary:
+    """A host's collection status: complete, partial, not_reached or failed. `missing` lists command IDs."""
+
+    name: str
+    groups: tuple[str, ...] = ()
+    state: str = "complete"
+    reason: str = ""
+    missing: tuple[str, ...] = ()
+    generation: str | None = None
+
+    @property
+    def answered(self) -> bool:
+        return self.state in ("complete", "partial")
+
+
+@dataclass(frozen=True)
+class Material:
+    """The input of a diagnosis.
+
+    findings     at least those of every check that did not pass everywhere
+    counts       status counts by layer and check; computed from `findings` if empty
+    asserts      the assertion of each evaluated check, by ID
+    details      how each check is reported
+    vms          the VMs of the cloud
+    waived       waived causes; their symptoms are waived too
+    unconfirmed  failures that are not counted as causes
+    unexplained  log messages that belong to no cause
+    today        the day from which a suggested waiver runs
+    tool_errors  internal errors, one line each
+    unread       unreadable parts of the record
+    needed       the role of each check that a function of the cloud needs, by ID, whether it was evaluated or not
+    required     the functions that must be seen working
+    uids         by host, the user that ran the commands there
+    scope        what the run left out on purpose, in a few words
+    providers    by function, its hosts in this run; None if the cloud does not offer it
+    passed_on    for each check that can show a function working, the hosts on which it passed; "" is the fleet
+    has_test     a connectivity test was asked for
+    is_limited   the operator chose a part of the inventory
+    interrupted  the run was stopped before everything was collected
+    login        Ansible's connection options: inventory, user, privileges
+    options      playbook options to repeat in a recheck
+    record       name of the record
+    asked        the hosts that a recheck queried; empty for other runs, which query all
+    """
+
+    hosts: Sequence[HostSummary]
+    findings: Iterable[Finding]
+    counts: Mapping[tuple[str, str], Mapping[str, int]] = field(default_factory=dict)
+    causes: Sequence[Cause] = ()
+    vms: Sequence[Vm] = ()
+    waived: Sequence[Cause] = ()
+    unconfirmed: Sequence[Finding] = ()
+    unexplained: Sequence[Message] = ()
+    today: datetime.date = field(default_factory=datetime.date.today)
+    asserts: Mapping[str, str] = field(default_factory=dict)
+    details: CheckDetails = field(default_factory=CheckDetails)
+    tool_errors: Sequence[str] = ()
+    unread: Sequence[str] = ()
+    needed: Mapping[str, str] = field(default_factory=dict)
+    required: Collection[Function] = ()
+    uids: Mapping[str, int] = field(default_factory=dict)
+    threshold: Threshold = "fail"
+    accept_incomplete: bool = False
+    scope: str = ""
+    providers: Mapping[Function, Sequence[str] | None] = field(default_factory=dict)
+    passed_on: Mapping[str, Collection[str]] = field(default_factory=dict)
+    has_test: bool = False
+    is_limited: bool = False
+    interrupted: bool = False
+    login: str = "-i INVENTORY"
+    options: str = ""
+    record: str = ""
+    kind: str = ""
+    version: str = ""
+    times: Times = field(default_factory=Times)
+    asked: Collection[str] = ()
+    timeline: Sequence[TimelineRow] = ()
+    changes: Sequence[RecentChange] = ()
+
+    @property
+    def tested_pairs(self) -> int:
+        """Between how many pairs of hosts the connectivity test sent packets. Each direction has a finding of its own."""
+        checks = [check for check, states in self.details.having("tunnel_map").items() if states["pass"] == "tested"]
+        all_counts = [counts for (_layer, check), counts in self.counts.items() if check in checks]
+        directions = (sum(counts.get(status, 0) for status in EVALUATED) for counts in all_counts)
+        return math.ceil(max(directions, default=0) / 2)

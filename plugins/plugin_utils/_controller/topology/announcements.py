@@ -1,0 +1,55 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What edge routers announce by BGP. An edge that has nothing but BGP gets no traffic for the rest."""
+
+from __future__ import annotations
+
+from ..network.prefixes import contains, is_ipv4
+from .index import VirtualTopology
+from .links import subnet_of
+
+
+class Announcements:
+    """The announcements of one topology.
+
+    networks  by router, of those whose way in depends on BGP. An empty list is an answer: a router is absent if its lists were not read
+    """
+
+    def __init__(self, topology: VirtualTopology) -> None:
+        self._topology = topology
+        self.networks = {edge: self._networks_of(edge) for edge in topology.uplinks if self._depends_on_bgp(edge) and self._is_known(edge)}
+
+    def is_missing(self, edge: str, address: str) -> bool:
+        """Whether the edge must announce an address, and does not. Raises MalformedAddress."""
+        announced = self.networks.get(edge)
+        if announced is None or any(contains(prefix, address) for prefix in announced):
+            return False
+        # Only Neutron tells which addresses are meant to be public. But nobody wants none of them to be.
+        return not announced or self.public_network(address) is not None
+
+    def public_network(self, address: str) -> str | None:
+        """The subnet of an external network that holds an address."""
+        subnets = (subnet_of(self._topology, network, address) for network in self._topology.external_networks)
+        return next((subnet["prefix"] for subnet in subnets if subnet), None)
+
+    def port_sessions(self, edge: str) -> dict[str, str]:
+        """The uplink of each BGP session up to 2015.06, where networks belong to a session and not to the router."""
+        uplinks = {uplink["id"] for uplink in self._topology.uplinks[edge]}
+        return {str(peer["id"]): str(peer["port"]) for peer in self._topology.facts["bgp_peers"] or () if peer["port"] in uplinks}
+
+    def _depends_on_bgp(self, edge: str) -> bool:
+        """Where the way out is a static route, so is the way in."""
+        defaults = (route for route in self._topology.known_routes(edge) if route["destination"] == "0.0.0.0/0")
+        if any(route["type"] == "normal" and not route["learned"] for route in defaults):
+            return False
+        has_peers = any(peer["router"] == edge for peer in self._topology.facts["bgp_peers"] or ())
+        return has_peers or bool(self.port_sessions(edge) or self._networks_of(edge))
+
+    def _is_known(self, edge: str) -> bool:
+        lists = [f"/bgps/{session}/ad_routes" for session in self.port_sessions(edge)] or [f"/routers/{edge}/bgp_networks"]
+        return all(map(self._topology.was_read, [*lists, f"/routers/{edge}/routes"]))
+
+    def _networks_of(self, edge: str) -> list[str]:
+        owners = {edge, *self.port_sessions(edge)}
+        own = (listed for listed in self._topology.facts["bgp_networks"] or () if (listed["router"] or listed["peer"]) in owners)
+        return [str(listed["network"]) for listed in own if is_ipv4(listed["network"])]
