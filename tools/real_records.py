@@ -26,6 +26,7 @@ class RealRecord:
     playbook: str = "analyse"
     vars: Mapping[str, str] = field(default_factory=dict)
     causes: Sequence[str] = ()
+    functions: Mapping[str, str] = field(default_factory=dict)
     says: Sequence[str] = ()
     never: Sequence[str] = ()
     known_wrong: str = ""

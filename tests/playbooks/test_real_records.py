@@ -34,6 +34,8 @@ def assert_truth(real: RealRecord, record: Path, ended: Ended) -> None:
     assert [words for words in real.never if words in screen] == [], ended.output
     if real.playbook == "analyse":
         assert causes_in(record) == sorted(real.causes)
+        states = {function["name"]: function["state"] for function in json.loads((record / "diagnosis.json").read_text())["functions"]}
+        assert {name: states[name] for name in real.functions} == real.functions
 
 
 @pytest.mark.parametrize("real", [case_of(name, real) for name, real in RECORDS.items()])

@@ -242,6 +242,12 @@
 - {check: overlay.datapath.lost, host: c1, item: overlay.datapath, expect: pass, note: history only, replace: ["Lost   0", "Lost   100000"]}
 - {check: overlay.datapath.lost, host: c1, item: overlay.datapath, expect: unknown}
 
+- {check: agent.packets.processed, host: c1, item: overlay.datapath, round: 2, expect: pass, replace: ["Flows  50\n  Hits   100000", "Flows  60\n  Hits   52500"]}
+- {check: agent.packets.processed, host: c1, item: overlay.datapath, round: 2, expect: fail, says: handles no packets, replace: ["Hits   100000", "Hits   54000"],
+   and: [{host: c1, item: overlay.datapath, replace: ["172.16.0.12 to 1 ", "172.16.0.12 to 40 "]}]}
+- {check: agent.packets.processed, host: c1, item: overlay.datapath, round: 2, expect: skipped, note: too few flows were due to expire, replace: ["Hits   100000", "Hits   54000"]}
+- {check: agent.packets.processed, host: c1, item: overlay.datapath, expect: unknown}
+
 - {check: overlay.datapath.bound_ports, host: g1, item: overlay.datapath, expect: fail, replace: ["'eth2'", "'eth3'"]}
 - {check: overlay.datapath.bound_ports, host: g1, item: overlay.datapath, expect: unknown}
 
@@ -1135,7 +1141,7 @@
 - {check: bgp.uplink.proxy_arp, host: g1, item: underlay.resources, expect: unknown, and: [*veth_uplink, *veth_address, *own_range]}
 - &nothing_returns {check: bgp.uplink.replies, host: [g1, g2], item: underlay.ip_link, at: "", expect: fail, says: only 0 came back, regex: ['(?s)( eth2: .*?RX: [^\n]*\n +\d+ +)\d+', '\g<1>5000']}
 - {<<: *nothing_returns, host: g1, expect: pass, says: "", note: replies come by the other gateway}
-- {check: bgp.uplink.replies, host: [g1, g2], item: underlay.ip_link, at: "", expect: info, says: not tested, regex: ['(?s)( eth2: .*?TX: [^\n]*\n +\d+ +)\d+', '\g<1>5000'], and: [*nothing_returns]}
+- {check: bgp.uplink.replies, host: [g1, g2], item: underlay.ip_link, at: "", expect: info, says: 0 packets out and 0 in, regex: ['(?s)( eth2: .*?TX: [^\n]*\n +\d+ +)\d+', '\g<1>5000'], and: [*nothing_returns]}
 - {check: bgp.uplink.replies, host: g2, item: underlay.ip_link, at: "", expect: unknown, and: [{<<: *nothing_returns, host: g1}]}
 
 # ---- bonds and teams; tests/recorded/test_bonds.py has the texts of a real kernel

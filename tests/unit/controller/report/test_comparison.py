@@ -57,7 +57,7 @@ def test_nothing_changed() -> None:
         assert (result["causes"]["new"], result["causes"]["gone"]) == ([], [])
         assert len(result["causes"]["still"]) == len(diagnosis(material)["causes"])
         assert (result["values"], result["limits"], result["hosts"]) == ([], {}, {"added": [], "removed": [], "changed": []})
-        assert result["verdict"] == {"threshold": "fail", "exceeded": False}
+        assert result["verdict"] == {"threshold": "fail", "exceeded": False, "gaps": []}
 
 
 def test_what_came_goes_the_other_way() -> None:

@@ -83,7 +83,25 @@ def test_a_topology_that_can_no_longer_be_read_is_not_unchanged(tmp_path):
     after = Record.create(tmp_path / "after", {"kind": "troubleshoot", "hosts": {}})
     comparison = pipeline.compare(before, after)
     assert "connections were not compared" in comparison_screen(comparison, 200)
-    assert comparison["connections"]["counts"]
+    assert comparison["verdict"]["exceeded"]
+
+
+def test_pairs_that_were_left_out_do_not_pass(tmp_path, monkeypatch):
+    monkeypatch.setattr(access.matrix, "_WALKS_FOR_ANY_CLOUD", 0)
+    monkeypatch.setattr(access.matrix, "_WALKS_FOR_EACH_GROUP", 0)
+    comparison = compared(tmp_path, {}, {})
+    screen = comparison_screen(comparison, 200)
+    assert comparison["verdict"]["exceeded"]
+    assert "too many to simulate" in screen and " ok " not in screen
+
+
+def test_the_vms_of_a_failed_host_have_lost_their_connections(tmp_path):
+    host = next(port["hostId"] for port in recorded_cloud.listings()["/ports"] if port["id"] == uuid("port:web2"))
+    dead = {"path": "/hosts", "where": {"id": host}, "set": {"alive": False}}
+    inactive = {"path": "/ports", "where": {"id": uuid("port:web2")}, "set": {"active": False}}
+    connections = compared(tmp_path, {}, {"changes": [dead, inactive]})["connections"]
+    assert connections["went"] == []
+    assert connections["changes"][0]["text"].startswith("all connections of web2 are lost: the agent on")
 
 
 def described(**names: str) -> access.Description:

@@ -52,8 +52,6 @@ def test_broken_fleet() -> None:
         "exceeded": True,
         "tool_failed": False,
         "tested_pairs": 0,
-        "tunnels": "",
-        "neutron": "",
     }
     assert made["coverage"]["hosts"]["total"] == 16
     (silent,) = [one for one in made["coverage"]["hosts"]["incomplete"] if one["state"] == "not_reached"]

@@ -206,7 +206,7 @@ def expected_kind(before: str, after: str) -> list[str]:
 def test_a_random_change_gives_exactly_what_a_walk_of_every_pair_finds(seed):
     """A change that alters no connection proves little, so changes are added until one does."""
     chance, bodies = random.Random(seed), with_twins(recorded_cloud.listings())
-    found = access.Changes([], [], [], 0)
+    found = access.Changes([], [], [], {}, 0)
     while not found.changes:
         CHANGES[seed % len(CHANGES) if chance.random() < 0.7 else chance.randrange(len(CHANGES) - 1)](bodies, chance)
         changed = recorded_cloud.topology_of(bodies)

@@ -10,7 +10,6 @@ import cloud_cases
 import pytest
 import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.verdict import reach
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import promises
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.audit import Kind
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import names
@@ -187,14 +186,7 @@ def test_a_difference_from_neutron_is_a_fault_only_if_a_vm_is_hurt(case, status,
     assert (finding.status, words in finding.message) == (status, True), finding.message
 
 
-@pytest.mark.parametrize(
-    ("case", "words"),
-    [
-        ({}, "not compared with Neutron's database"),
-        ({"neutron": [{"path": "subnets", "body": []}]}, "only partly compared with Neutron's database"),
-        ({"neutron": []}, ""),
-    ],
-)
-def test_the_verdict_says_how_far_neutron_was_asked(case, words, tmp_path):
-    verdict = pipeline.diagnose(cloud_cases.write_record(case, tmp_path))["verdict"]
-    assert (verdict["neutron"], words in reach(verdict)) == (words, True)
+@pytest.mark.parametrize(("case", "said"), [({}, True), ({"neutron": [{"path": "subnets", "body": []}]}, True), ({"neutron": []}, False)])
+def test_the_diagnosis_says_if_neutron_was_not_fully_compared(case, said, tmp_path):
+    unknown = pipeline.diagnose(cloud_cases.write_record(case, tmp_path))["unknown"]
+    assert any("topology.sync" in group["checks"] for group in unknown) is said

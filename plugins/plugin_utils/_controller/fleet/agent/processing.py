@@ -101,7 +101,11 @@ def _sends_packets(growth: Growth) -> bool | None:
     """Whether the ports sent more than the flows account for; None if they cannot be compared."""
     if growth["sent_packets"] is None or growth["hits"] is None:
         return None
-    return _upcalls(growth) > 0 and growth["sent_packets"] - growth["hits"] > _SAMPLING_ERROR * _upcalls(growth)
+    surplus = growth["sent_packets"] - growth["hits"]
+    error = _SAMPLING_ERROR * _upcalls(growth)
+    if surplus < -error:  # flows that drop packets would hide those that the agent sent
+        return None
+    return _upcalls(growth) > 0 and surplus > error
 
 
 def _shows_no_result(growth: Growth) -> bool:

@@ -1,0 +1,129 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What the records of the whole real cloud say about its functions, as they are and after an edit."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+from typing import Any
+from xml.etree import ElementTree
+
+import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.comparison_screen import comparison_screen
+from real_records import real_records
+
+RECORDS = real_records()
+
+
+def opened(name: str, directory: Path, **manifest: Any) -> Record:
+    record = Record.open(RECORDS[f"cloud-{name}"].unpack(directory / name))
+    record.update_manifest(manifest)
+    return record
+
+
+def edit(record: Record, file: str, pattern: str, replacement: str) -> Record:
+    path = record.path / "hosts" / f"{file}.evidence"
+    text, count = re.subn(pattern, replacement, path.read_text("utf-8"))
+    assert count
+    path.write_text(text, "utf-8")
+    return record
+
+
+def without(record: Record, host: str, command: str) -> Record:
+    """As if the command had never answered."""
+    return edit(record, f"{host}/{command.partition('.')[0]}", rf"(?ms)^==== {command} .*?(?=^====)", "")
+
+
+def states(diagnosis: dict[str, Any]) -> dict[str, str]:
+    return {function["name"]: function["state"] for function in diagnosis["functions"]}
+
+
+@pytest.mark.parametrize(("name", "outcome"), [("healthy", "incomplete"), ("healthy-connectivity", "healthy")])
+def test_a_required_function_must_be_seen_working(name, outcome, tmp_path):
+    record = opened(name, tmp_path, require=["changes"], accept_incomplete=True)
+    diagnosis = pipeline.diagnose(record)
+    assert (diagnosis["verdict"]["outcome"], diagnosis["verdict"]["exceeded"]) == (outcome, outcome != "healthy")
+    assert pipeline.render(record, diagnosis) == []
+    failed = [case.get("name") for case in ElementTree.parse(record.path / "junit.xml").findall(".//testcase[failure]")]
+    assert failed == ([] if outcome == "healthy" else ["changes"])
+    assert all("making changes" in (record.path / file).read_text() for file in ("report.html", "report.md", "screen.txt"))
+
+
+def test_a_function_whose_check_could_not_run_is_unknown_and_says_how_to_find_out(tmp_path):
+    diagnosis = pipeline.diagnose(without(opened("healthy", tmp_path), "gw1", "bgp.routes"))
+    [unknown] = [function for function in diagnosis["functions"] if function["state"] == "unknown"]
+    assert (unknown["name"], unknown["hosts"], diagnosis["verdict"]["outcome"]) == ("outside", ["gw1"], "incomplete")
+    assert unknown["fix"]
+
+
+def test_layers_that_were_not_chosen_leave_functions_out(tmp_path):
+    diagnosis = pipeline.diagnose(opened("healthy", tmp_path, roles=["underlay", "report"]))
+    assert (set(states(diagnosis).values()), diagnosis["verdict"]["outcome"]) == ({"left_out"}, "healthy")
+
+
+def test_a_waived_failure_is_named_beside_its_function(tmp_path):
+    waiver = {"check": "topology.promises", "reason": "static routes upstream", "until": "2999-01-01"}
+    diagnosis = pipeline.diagnose(opened("nothing-announced", tmp_path, waivers=[waiver]))
+    assert [function["name"] for function in diagnosis["functions"] if "1 failure waived" in function["detail"]] == ["outside"]
+
+
+def test_one_refusal_breaks_no_metadata_that_another_host_serves(tmp_path):
+    record = edit(opened("metadata-secret-differs", tmp_path), "gw1/agent", "status of 403", "status of 404")
+    assert states(pipeline.diagnose(record))["metadata"] == "broken"
+    edit(record, "gw1/underlay", r"(?s)(underlay.ip_link round=2 .*? metadata: .*?RX:[^\n]*\n +\d+ +)", r"\g<1>9")
+    assert states(pipeline.diagnose(Record.open(record.path)))["metadata"] == "configured"
+
+
+def metrics(minute: int, received: int, processed: int, dropped: int) -> str:
+    counts = {"NetlinkMeter.notifications": received, "worker-0.packetsProcessed": processed, "worker-0.packetsDropped": dropped}
+    return "".join(f"2026.12.29 05:{minute}:15.400 compute1 - type=METER, name={name}, count={count}\n" for name, count in counts.items())
+
+
+@pytest.mark.parametrize(
+    ("later", "words"),
+    [
+        pytest.param(metrics(42, 600, 500, 0), ["processed none of the 100"], id="stalled"),
+        pytest.param(metrics(42, 600, 500, 100), ["drops every new packet"], id="gives-up"),
+        pytest.param(metrics(42, 600, 600, 0), [], id="packets-need-no-flow"),
+        pytest.param(metrics(42, 500, 500, 0), [], id="idle-until-the-run"),
+        pytest.param(metrics(42, 100, 0, 0), [], id="restarted"),
+    ],
+)
+def test_the_metrics_decide_where_the_datapath_shows_no_result(later, words, tmp_path):
+    record = edit(opened("agent-handles-no-packets", tmp_path), "compute1/overlay", " to 33 ", " to 1 ")
+    edit(record, "compute1/agent", r"(?ms)(^==== agent.metrics [^\n]*\n[^\n]*\n).*?(?=^====)", rf"\g<1>{metrics(41, 500, 500, 0)}{later}")
+    diagnosis = pipeline.diagnose(record)
+    assert diagnosis["verdict"]["outcome"] == ("faults" if words else "healthy")
+    assert all(expected in cause["title"] for expected, cause in zip(words, diagnosis["causes"], strict=True))
+
+
+def test_compare_passes_on_the_healthy_cloud(tmp_path):
+    comparison = pipeline.compare(opened("healthy-connectivity", tmp_path), opened("healthy", tmp_path))
+    assert comparison["verdict"] == {"threshold": "fail", "exceeded": False, "gaps": []}
+
+
+def test_compare_names_the_connections_that_an_announcement_took_along(tmp_path):
+    comparison = pipeline.compare(opened("healthy", tmp_path), opened("nothing-announced", tmp_path))
+    changes = comparison["connections"]["changes"]
+    assert {(change["kind"], "does not announce 203.0.113.0/24" in change["reason"]) for change in changes} == {("lost", True)}
+    assert {"the outside", "db1"} <= {source["name"] for change in changes for source in change["sources"]}
+
+
+@pytest.mark.parametrize("accepted", [False, True])
+def test_compare_does_not_pass_a_function_that_has_become_unknown(accepted, tmp_path):
+    after = without(opened("healthy-readme", tmp_path, accept_incomplete=accepted), "gw1", "bgp.routes")
+    comparison = pipeline.compare(opened("healthy", tmp_path), after)
+    assert comparison["verdict"]["exceeded"] is not accepted
+    assert "the way out and in: configured before, unknown now" in comparison_screen(comparison)
+    assert " ok " not in comparison_screen(comparison)
+
+
+def test_compare_does_not_pass_a_topology_that_was_cut_both_times(tmp_path):
+    last_lines = r"(?m)(^==== topology.nsdb .*\n(?:.*\n)*?)(?:.*\n){5}(?=====)"
+    sides = (edit(opened(name, tmp_path), "controller/topology", last_lines, r"\1") for name in ("healthy", "healthy-readme"))
+    verdict = pipeline.compare(*sides)["verdict"]
+    assert verdict["exceeded"]
+    assert any("in the earlier run" in gap for gap in verdict["gaps"])
