@@ -106,6 +106,7 @@ datapath:
           contains:
             seconds: {description: 'Time between the two samples, in seconds.', type: float}
             rx_packets: {description: Number of packets received between the samples., type: int}
+            rx_bytes: {description: Bytes received between the samples., type: int}
             rx_errors: {description: Number of receive errors between the samples., type: int}
             rx_dropped: {description: Number of receive drops and misses between the samples., type: int}
             tx_packets: {description: Number of packets sent between the samples., type: int}
@@ -122,10 +123,19 @@ datapath:
         lost: {description: Number of packets lost before they reached the agent in that time., type: int}
         misses: {description: Number of packets that matched no flow in that time., type: int}
         lost_ratio: {description: Lost upcalls as a share of flow misses (0 to 1); 0 without misses., type: float}
+    samples:
+      description: When the counters and flows were read.
+      type: list
+      elements: dict
+      contains:
+        started_s: {description: 'When the query started by the host''s clock, in seconds since 1970-01-01 UTC.', type: float}
+        duration_s: {description: 'How long the query took, in seconds.', type: float}
   sample:
     exists: true
     name: midonet
     index: 5
+    samples:
+      - {started_s: 1798315974.0, duration_s: 0.97}
     flows: 0
     hits: 0
     lost: 0
@@ -166,20 +176,22 @@ tunnels:
         large_packets: {description: Number of packets in flows that average at least 1200 bytes per packet., type: int}
         largest_mean_bytes: {description: 'The highest mean packet size of any flow, in bytes.', type: int}
         dropped_packets: {description: Number of packets in drop flows., type: int}
-        idle_s: {description: Seconds since any of the flows was last used; null if never., type: float}
+        idle_s: {description: 'Seconds since any of the flows was last used, negative if during the dump; null if never.',
+          type: float}
         delta:
           description: Traffic between the two samples (a lower bound); null without a second sample.
           type: dict
           contains:
-            active: {description: Whether a packet used one of the flows in that time; null when the flows were removed.,
-              type: bool}
+            active: {description: Whether a packet used one of the flows in that time; null if only flows that ended could
+                tell., type: bool}
             packets: {description: Number of packets in that time., type: int}
             bytes: {description: Bytes in that time., type: int}
             large_packets: {description: Number of new packets in flows that average at least 1200 bytes per packet.,
               type: int}
             dropped_packets: {description: Number of new packets in drop flows., type: int}
-            intact: {description: 'Whether both samples have flows, and none is known to have ended in between and taken
-                its counters with it.', type: bool}
+            intact: {description: 'Whether no total has fallen. A flow that ends takes its counters with it, which the
+                growth of others can hide.', type: bool}
+            idle_before_s: {description: 'idle_s at the first sample, in seconds; null if no flow had been used.', type: float}
     drops:
       description: Flows that drop packets from local ports.
       type: dict

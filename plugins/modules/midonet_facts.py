@@ -150,6 +150,7 @@ ansible_facts:
               contains:
                 seconds: {description: 'Time between the two samples, in seconds.', type: float}
                 rx_packets: {description: Number of packets received between the samples., type: int}
+                rx_bytes: {description: Bytes received between the samples., type: int}
                 rx_errors: {description: Number of receive errors between the samples., type: int}
                 rx_dropped: {description: Number of receive drops and misses between the samples., type: int}
                 tx_packets: {description: Number of packets sent between the samples., type: int}
@@ -1058,6 +1059,8 @@ ansible_facts:
           exists: true
           name: midonet
           index: 5
+          samples:
+            - {started_s: 1798315974.0, duration_s: 0.97}
           flows: 0
           hits: 0
           lost: 0

@@ -500,8 +500,10 @@ checks:
     subject: {kind: port, name: name}
     none_reason: the inventory has no agent host
     # What gateways send may come back by another one.
-    skip_when: not has_machines or not present or (present and not known(delta))
-    skip_reason: needs a compute host, the port and a second sample of its counters
+    skip_when: >-
+      not has_machines or not present or (present and not known(delta))
+      or (delta.rx_packets < 1 and delta.tx_packets < limit('overlay_tunnel_traffic_least'))
+    skip_reason: needs a compute host, the port, a second sample of its counters and some traffic
     warns_when: delta.tx_packets >= limit('overlay_tunnel_traffic_least') and delta.rx_packets < 1
     message: "{name} sent {delta.tx_packets} packets and received none in {delta.seconds:.0f} s"
     remedy: >-
@@ -520,16 +522,18 @@ checks:
     subject: {kind: pair, name: to_address}
     none_reason: no tunnel carried a packet between the two samples
     where: peer != ''
-    skip_when: sent < limit('overlay_tunnel_delivery_least') and not arrived
+    skip_when: sent_possibly < limit('overlay_tunnel_delivery_least') and not (known(arrived) and arrived)
     skip_reason: too few packets were sent to tell
-    # The two ends count at slightly different times, so a burst can look like loss. It is certain if older packets are missing too, or if all
-    # tunnels of one end show it.
+    # The two ends count at slightly different times, so a burst can look like loss. It is certain if the far end counted all the while, or
+    # if all tunnels of one end show it.
     fails_when: >-
       not arrived or (known(delivered_ratio) and delivered_ratio < limit('overlay_tunnel_delivered_ratio')
-      and ((known(lifetime_ratio) and lifetime_ratio < limit('overlay_tunnel_delivered_ratio'))
+      and ((known(proven_ratio) and proven_ratio < limit('overlay_tunnel_delivered_ratio'))
       or (known(best_ratio) and best_ratio < limit('overlay_tunnel_delivered_ratio'))))
     warns_when: known(delivered_ratio) and delivered_ratio < limit('overlay_tunnel_delivered_ratio')
     message:
+      - when: not arrived and sent < sent_possibly
+        text: "{peer} received none of the tunnel packets that {host} sent in {seconds:.0f} s"
       - when: not arrived
         text: "{peer} received none of {sent} tunnel packets that {host} sent in {seconds:.0f} s"
       - "{peer} received only {delivered_ratio:.0%} of the tunnel traffic that {host} sent in {seconds:.0f} s ({received} of {sent} packets)"
@@ -567,8 +571,11 @@ checks:
     subject: {kind: pair, name: to_address}
     none_reason: no tunnel carried a packet between the two samples
     where: peer != ''
-    skip_when: sent_large < limit('overlay_tunnel_delivery_least') or not arrived
-    skip_reason: no large packets were sent, or nothing arrives
+    skip_when: >-
+      sent_large < limit('overlay_tunnel_delivery_least') or not arrived
+      or (received_largest_bytes < limit('overlay_tunnel_large_bytes') and received_mean_bytes * 2 < sent_mean_bytes
+      and not (known(proven_ratio) and proven_ratio < limit('overlay_tunnel_delivered_ratio')))
+    skip_reason: no large packets were sent, nothing arrives, or the two ends may not have counted the same packets
     # All packets from a peer to a port share one flow, so many small ones lower its mean without any being lost.
     fails_when: received_largest_bytes < limit('overlay_tunnel_large_bytes') and received_mean_bytes * 2 < sent_mean_bytes
     message: >-
@@ -597,7 +604,7 @@ checks:
     none_reason: no tunnel carried a packet between the two samples
     skip_when: peer != '' and not arrived
     skip_reason: nothing arrives
-    fails_when: (peer == '' and sent >= limit('overlay_tunnel_delivery_least')) or dropped >= limit('overlay_tunnel_delivery_least')
+    fails_when: (peer == '' and sent_possibly >= limit('overlay_tunnel_delivery_least')) or dropped >= limit('overlay_tunnel_delivery_least')
     message:
       - when: peer == ''
         text: "{host} sends tunnel packets to {to_address}, which is not in any tunnel zone"

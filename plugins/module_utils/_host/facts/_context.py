@@ -18,7 +18,7 @@ U = TypeVar("U")
 N = TypeVar("N", int, float)
 
 # A command's result (collector.command.Output). Duck-typed, because this code also runs on managed hosts: state, exit_code, stdout, stderr,
-# truncated, reason, started.
+# truncated, reason, started, duration_ms.
 Output = Any
 # By command ID and round.
 Outputs = Mapping[Tuple[str, int], Output]

@@ -28,6 +28,7 @@ from ._context import (
     Parser,
     convert_each,
     counter_deltas,
+    epoch_seconds,
     sections_by_name,
     share,
 )
@@ -85,6 +86,11 @@ class Growth(TypedDict):
     lost_ratio: Annotated[float | None, "Lost upcalls as a share of flow misses (0 to 1); 0 without misses."]
 
 
+class Sample(TypedDict):
+    started_s: Annotated[float, "When the query started by the host's clock, in seconds since 1970-01-01 UTC."]
+    duration_s: Annotated[float, "How long the query took, in seconds."]
+
+
 class Datapath(TypedDict):
     """The kernel datapath that carries all virtual traffic."""
 
@@ -102,6 +108,7 @@ class Datapath(TypedDict):
     open_vswitch: OpenVswitch | None
     ports: Annotated[list[Port] | None, "Its ports; null when there is no datapath."]
     delta: Growth | None
+    samples: Annotated[list[Sample], "When the counters and flows were read."]
 
 
 class _OtherSwitches(NamedTuple):
@@ -184,6 +191,16 @@ def _is_empty(sample: mm_dpctl.Datapath) -> bool:
     return sample["name"] is None and sample["index"] is None and not sample["ports"]
 
 
+def _samples(evidence: Evidence) -> List[Sample]:
+    outputs = (evidence.output(_DATAPATH, round_number) for round_number in (1, 2))
+    samples = []
+    for output in filter(None, outputs):
+        started_s = epoch_seconds(output.started)
+        if started_s is not None:
+            samples.append(Sample(started_s=started_s, duration_s=output.duration_ms / 1000))
+    return samples
+
+
 def _absent_datapath(evidence: Evidence) -> Datapath:
     other_switches = _other_switches(evidence)
     return Datapath(
@@ -196,6 +213,7 @@ def _absent_datapath(evidence: Evidence) -> Datapath:
         misses=None,
         ports=None,
         delta=None,
+        samples=_samples(evidence),
         open_vswitch=other_switches.open_vswitch,
         linux_bridges=other_switches.linux_bridges,
     )
@@ -210,6 +228,7 @@ def _datapath(evidence: Evidence, first: mm_dpctl.Datapath, second: Optional[mm_
         exists=True,
         name=first["name"],
         index=first["index"],
+        samples=_samples(evidence),
         flows=stats["flows"],
         hits=stats["hits"],
         lost=stats["lost"],

@@ -25,6 +25,7 @@ class Growth(TypedDict):
 
     seconds: Annotated[float, "Time between the two samples, in seconds."]
     rx_packets: Annotated[int | None, "Packets received between the samples (count)."]
+    rx_bytes: Annotated[int | None, "Bytes received between the samples."]
     rx_errors: Annotated[int | None, "Receive errors between the samples (count)."]
     rx_dropped: Annotated[int | None, "Receive drops and misses between the samples (count)."]
     tx_packets: Annotated[int | None, "Packets sent between the samples (count)."]
@@ -92,6 +93,8 @@ def growth(before: Mapping[str, Any], after: Optional[Mapping[str, Any]], second
     return Growth(
         seconds=seconds,
         rx_packets=deltas["rx_packets"],
+        # Where counters have 32 bits, this one wraps long before the others.
+        rx_bytes=(counter_deltas(before, after, ("rx_bytes",)) or {}).get("rx_bytes"),
         rx_errors=deltas["rx_errors"],
         rx_dropped=rx_dropped,
         tx_packets=deltas["tx_packets"],

@@ -95,6 +95,7 @@ class _FlowTotals:
     """The flows of one dump that carry the same traffic."""
 
     traffic: Traffic
+    flows: int = 0
     packets: int = 0
     bytes: int = 0
     last_used_ms: int = 0
@@ -234,6 +235,7 @@ def _read_dump(dump: Section) -> _Dump:
             raise Missing(f"{_COMMAND}: a flow was not understood")
         traffic = traffic_of(flow)
         totals = totals_by_traffic.setdefault(tuple(map(str, traffic.values())), _FlowTotals(traffic))
+        totals.flows += 1
         totals.packets += max(0, flow["packets"] or 0)
         totals.bytes += max(0, flow["bytes"] or 0)
         totals.last_used_ms = max(totals.last_used_ms, flow["last_used_ms"] or 0)
@@ -249,9 +251,12 @@ def _path_flow(before: Optional[_FlowTotals], after: _FlowTotals, first_dump_ms:
     """Add the growth since the first sample. A recreated flow restarts at zero, and the packet that creates a flow is not counted."""
     new_packets = after.packets
     new_bytes = after.bytes
-    if before is not None and before.packets <= after.packets:
+    if before is not None and before.packets <= after.packets and before.bytes <= after.bytes:
         new_packets -= before.packets
         new_bytes -= before.bytes
+    elif before is not None and before.flows > 1:
+        # One of several flows has ended, and the packets of the others may all be old.
+        new_packets = 0
     return PathFlow(
         **after.traffic,
         packets=after.packets,

@@ -18,7 +18,7 @@ from typing import (
 from ..annotated import Annotated
 from ..parsers import mm_dpctl, tunnel_flows
 from ..parsers._sections import sections
-from ._context import Evidence, Missing, NotApplicable
+from ._context import FINISHED, Evidence, Missing, NotApplicable
 
 Direction = Literal["to", "from"]
 
@@ -26,12 +26,13 @@ Direction = Literal["to", "from"]
 class Growth(TypedDict):
     """Traffic between the two samples (a lower bound); null without a second sample."""
 
-    active: Annotated[bool | None, "A packet used one of the flows in that time; null when the flows were removed."]
+    active: Annotated[bool | None, "A packet used one of the flows in that time; null if only flows that ended could tell."]
     packets: Annotated[int, "Packets in that time (count)."]
     bytes: Annotated[int, "Bytes in that time."]
     large_packets: Annotated[int, "New packets in flows that average at least 1200 bytes per packet (count)."]
     dropped_packets: Annotated[int, "New packets in drop flows (count)."]
-    intact: Annotated[bool, "Both samples have flows, and none is known to have ended in between and taken its counters with it."]
+    intact: Annotated[bool, "No total has fallen. A flow that ends takes its counters with it, which the growth of others can hide."]
+    idle_before_s: Annotated[float | None, "idle_s at the first sample, in seconds; null if no flow had been used."]
 
 
 class Peer(TypedDict):
@@ -45,7 +46,7 @@ class Peer(TypedDict):
     large_packets: Annotated[int, "Packets in flows that average at least 1200 bytes per packet (count)."]
     largest_mean_bytes: Annotated[int, "The highest mean packet size of any flow, in bytes."]
     dropped_packets: Annotated[int, "Packets in drop flows (count)."]
-    idle_s: Annotated[float | None, "Seconds since any of the flows was last used; null if never."]
+    idle_s: Annotated[float | None, "Seconds since any of the flows was last used, negative if during the dump; null if never."]
     delta: Growth | None
 
 
@@ -87,6 +88,10 @@ GROUPS = ("compute", "gateway")
 # The kernel derives the last-used time from an age in ticks, so it varies between dumps.
 _JITTER_MS = 2000
 _WORST_PORTS = 5
+_LARGE_PACKET_BYTES = 1200
+_NO_FLOWS = tunnel_flows.Peer(
+    address="", direction="", flows=0, packets=0, bytes=0, large_packets=0, largest_mean_bytes=0, dropped_packets=0, last_used_ms=0
+)
 
 
 def build(evidence: Evidence) -> Tunnels:
@@ -105,9 +110,18 @@ def build(evidence: Evidence) -> Tunnels:
     )
 
 
+def _whole_text(evidence: Evidence, round_number: int) -> str:
+    """Raises Missing if the output was cut, because a peer that is missing would seem to have had no flows."""
+    text = evidence.text(_COMMAND, round_number)
+    output = evidence.output(_COMMAND, round_number)
+    if output and (output.truncated or output.state not in FINISHED):
+        raise Missing(evidence.describe_gaps())
+    return text
+
+
 def _read_sample(evidence: Evidence, round_number: int) -> _Sample:
     """Raises Missing unless all flows were summed, or NotApplicable for a record without flow totals."""
-    text = evidence.text(_COMMAND, round_number)
+    text = _whole_text(evidence, round_number)
     section = next((section for section in sections(text) if section.name == "tunnels"), None)
     if section is None and evidence.gaps:
         raise Missing(evidence.describe_gaps())
@@ -136,20 +150,13 @@ def _peers_with_growth(first: _Sample, second: _Sample) -> List[Peer]:
     """The peers of either sample, each with its newest totals."""
     peers = []
     for key in sorted(first.peers.keys() | second.peers.keys()):
-        if key in second.peers:
-            growth = _growth(first.peers.get(key), second.peers[key])
-            peers.append(_peer(second.peers[key], second.at_ms, growth))
-        else:
-            # Its flows may have carried something before they were removed.
-            growth = Growth(active=None, packets=0, bytes=0, large_packets=0, dropped_packets=0, intact=False)
-            peers.append(_peer(first.peers[key], first.at_ms, growth))
+        growth = _growth(first.peers.get(key, _NO_FLOWS), second.peers.get(key, _NO_FLOWS), first.at_ms)
+        newest = second if key in second.peers else first
+        peers.append(_peer(newest.peers[key], newest.at_ms, growth))
     return peers
 
 
 def _peer(totals: tunnel_flows.Peer, sampled_ms: int, delta: Optional[Growth]) -> Peer:
-    idle_s = None
-    if totals["last_used_ms"]:
-        idle_s = max(0, sampled_ms - totals["last_used_ms"]) / 1000
     return Peer(
         address=totals["address"],
         direction=cast(Direction, totals["direction"]),
@@ -159,44 +166,48 @@ def _peer(totals: tunnel_flows.Peer, sampled_ms: int, delta: Optional[Growth]) -
         large_packets=totals["large_packets"],
         largest_mean_bytes=totals["largest_mean_bytes"],
         dropped_packets=totals["dropped_packets"],
-        idle_s=idle_s,
+        idle_s=_idle_s(totals, sampled_ms),
         delta=delta,
     )
 
 
-def _growth(before: Optional[tunnel_flows.Peer], after: tunnel_flows.Peer) -> Growth:
-    """Growth between the samples. This is a lower bound, because expired flows take their counters with them."""
-    if before is None:
-        return Growth(
-            active=True,
-            packets=after["packets"],
-            bytes=after["bytes"],
-            large_packets=after["large_packets"],
-            dropped_packets=after["dropped_packets"],
-            intact=False,
-        )
+def _idle_s(totals: tunnel_flows.Peer, sampled_ms: int) -> Optional[float]:
+    if not totals["last_used_ms"]:
+        return None
+    return (sampled_ms - totals["last_used_ms"]) / 1000
+
+
+def _growth(before: tunnel_flows.Peer, after: tunnel_flows.Peer, first_sample_ms: int) -> Growth:
+    """Growth between the samples. Flows end one by one, so all that is left of a fallen total may be old."""
+    intact = after["flows"] >= before["flows"] and after["packets"] >= before["packets"] and after["bytes"] >= before["bytes"]
+    idle_before_s = _idle_s(before, first_sample_ms)
     if not _was_used(before, after):
-        return Growth(active=False, packets=0, bytes=0, large_packets=0, dropped_packets=0, intact=True)
+        active = False if intact else None
+        return Growth(active=active, packets=0, bytes=0, large_packets=0, dropped_packets=0, intact=intact, idle_before_s=idle_before_s)
+    new_bytes = max(0, after["bytes"] - before["bytes"])
+    more_large_packets = max(0, after["large_packets"] - before["large_packets"])
     return Growth(
         active=True,
-        packets=_increase(before["packets"], after["packets"]),
-        bytes=_increase(before["bytes"], after["bytes"]),
-        large_packets=_increase(before["large_packets"], after["large_packets"]),
-        dropped_packets=_increase(before["dropped_packets"], after["dropped_packets"]),
-        intact=after["flows"] >= before["flows"] and after["packets"] >= before["packets"],
+        packets=max(0, after["packets"] - before["packets"]),
+        bytes=new_bytes,
+        # A flow whose mean size passes the threshold brings its old packets along.
+        large_packets=min(more_large_packets, new_bytes // _LARGE_PACKET_BYTES),
+        dropped_packets=_newly_dropped(before["dropped_packets"], after["dropped_packets"]),
+        intact=intact,
+        idle_before_s=idle_before_s,
     )
 
 
 def _was_used(before: tunnel_flows.Peer, after: tunnel_flows.Peer) -> bool:
-    has_more_packets = after["packets"] > before["packets"]
+    has_more_packets = after["packets"] > before["packets"] or after["bytes"] > before["bytes"]
     # The packet that makes a flow is not counted in it.
     has_more_flows = after["flows"] > before["flows"]
     was_used_later = after["last_used_ms"] > before["last_used_ms"] + _JITTER_MS
     return has_more_packets or has_more_flows or was_used_later
 
 
-def _increase(before: int, after: int) -> int:
-    """A total that has fallen belongs to new flows, which started at zero."""
+def _newly_dropped(before: int, after: int) -> int:
+    """The flow for an unknown tunnel key lives only five seconds, so a total that has fallen belongs to new flows."""
     return after if after < before else after - before
 
 

@@ -20,7 +20,7 @@ from ....module_utils._host.facts.api import Api
 from ....module_utils._host.facts.cassandra import Cassandra
 from ....module_utils._host.facts.cassandra import Config as CassandraConfig
 from ....module_utils._host.facts.clock import Clock
-from ....module_utils._host.facts.datapath import Datapath, Port
+from ....module_utils._host.facts.datapath import Datapath, Port, Sample
 from ....module_utils._host.facts.host import Host as HostInfo
 from ....module_utils._host.facts.links import Growth as LinkGrowth
 from ....module_utils._host.facts.links import Link
@@ -104,6 +104,7 @@ class KeptFacts(HostFacts):
     flows: int | None
     tunnel_ports: dict[str, Port]
     tunnel_seconds: float | None  # between the two samples of the flows
+    datapath_samples: list[Sample]
     sent_to: list[Peer] | None  # the peers of "tunnels", by direction
     received_from: list[Peer] | None
     has_nftables: bool
@@ -422,11 +423,12 @@ def _tunnel_summaries(tunnels: Tunnels | None) -> dict[str, Any]:
 
 def _datapath_summaries(datapath: Datapath | None) -> dict[str, Any]:
     if datapath is None:
-        return {"port_names": None, "flows": None, "tunnel_ports": {}}
+        return {"port_names": None, "flows": None, "tunnel_ports": {}, "datapath_samples": []}
     ports = datapath["ports"] or ()
     return {
         "port_names": _port_names(datapath),
         "flows": datapath["flows"],
+        "datapath_samples": datapath["samples"],
         "tunnel_ports": {port["name"]: port for port in ports if port["name"].startswith(("tngre", "tnvxlan"))},
     }
 

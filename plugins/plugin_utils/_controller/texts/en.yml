@@ -659,6 +659,7 @@ trace_fix:
 unseen:
   shared: '{host} counts them together with other traffic; -e midonet_capture=true tells them apart'
   sparse: too few packets were sent to tell; send at least one a second
+  apart: '{host} was sampled at a different time; run again with more forks'
   no_flow: pings through security groups or NAT leave no flow; use TCP, or -e midonet_capture=true
   no_flow_or_capture: pings through security groups or NAT leave no flow, and a capture is missing or was full
   capture: the capture on {host} is missing or was full

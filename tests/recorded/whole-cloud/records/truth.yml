@@ -16,7 +16,6 @@ cloud-healthy-connectivity:
 cloud-healthy-with-downloads:
   truth: healthy (troubleshoot, while web2 fetches 30 kB from web1 every 5 to 45 s; every download was complete)
   exit: 0
-  known_wrong: a false cause
 cloud-changed-1:
   truth: >-
     healthy (smoke, after these changes to "healthy": db2 migrated to gw1; 203.0.113.22 moved from web2 to db1; group db lets tcp/80

@@ -829,23 +829,26 @@
 
 - {check: overlay.tunnel.traffic, host: c1, item: overlay.datapath, round: 2, expect: warn, says: sent 2000 packets and received none, replace: ["VXLan Stats{rxPackets=2000", "VXLan Stats{rxPackets=1000"]}
 - {check: overlay.tunnel.traffic, host: g1, item: overlay.datapath, round: 2, expect: skipped, note: a gateway, replace: ["VXLan Stats{rxPackets=2000", "VXLan Stats{rxPackets=1000"]}
+- {check: overlay.tunnel.traffic, host: c1, item: overlay.datapath, expect: skipped, note: an idle port, regex: ['xPackets=\d+', 'xPackets=7']}
 - {check: overlay.tunnel.traffic, host: c1, item: overlay.datapath, expect: unknown}
 
 # c1 has 172.16.0.11, c2 172.16.0.12.
 - {check: overlay.tunnel.delivery, host: c2, item: overlay.datapath, round: 2, at: c1, name: 172.16.0.12, expect: fail, says: c2 received none of 300 tunnel packets, note: what was seen before is all there is,
    replace: ["172.16.0.11 from 1 600 840000 600 1400 0 864019600", "172.16.0.11 from 1 300 420000 300 1400 0 864009600"]}
-- {check: overlay.tunnel.delivery, host: c2, item: overlay.datapath, round: 2, at: c1, name: 172.16.0.12, expect: fail, note: its flows ended and none were made, replace: ["172.16.0.11 from 1 600 840000 600 1400 0 864019600\n", ""]}
+- {check: overlay.tunnel.delivery, host: c2, item: overlay.datapath, round: 2, at: c1, name: 172.16.0.12, expect: fail, note: its flows ended and none were made, replace: ["172.16.0.11 from 1 600 840000 600 1400 0 864019600\n", ""],
+   and: [{host: c2, item: overlay.datapath, round: 1, replace: ["172.16.0.11 from 1 300 420000 300 1400 0 864009600", "172.16.0.11 from 1 300 420000 300 1400 0 864000000"]}]}
 - {check: overlay.tunnel.delivery, host: c2, item: overlay.datapath, round: 2, at: c1, name: 172.16.0.12, expect: unknown, note: and nothing is sent any more, says: expired, replace: ["172.16.0.11 from 1 600 840000 600 1400 0 864019600\n", ""],
    and: [{host: c1, item: overlay.datapath, round: 2, replace: ["172.16.0.12 to 1 600 840000 600 1400 0 864019600", "172.16.0.12 to 1 600 840000 600 1400 0 864012600"]}]}
 - {check: overlay.tunnel.delivery, host: c2, item: overlay.datapath, round: 2, at: c1, name: 172.16.0.12, expect: unknown, note: in a record of two runs, says: at a different time,
-   replace: ["172.16.0.11 from 1 600 840000 600 1400 0 864019600", "172.16.0.11 from 1 300 420000 300 1400 0 864009600"],
-   and: [{host: c2, item: underlay.clock, text: "1795318147 +0900 JST\n", output: {started: "2026-11-22T03:29:07Z"}}]}
+   replace: ["172.16.0.11 from 1 600 840000 600 1400 0 864019600", "172.16.0.11 from 1 300 420000 300 1400 0 864009600"], clock: {skew_s: -15, skew_error_s: 0.002}}
 - {check: overlay.tunnel.delivery, host: c2, item: overlay.datapath, round: 2, at: c1, name: 172.16.0.12, expect: skipped, note: too few were sent,
    replace: ["172.16.0.11 from 1 600 840000 600 1400 0 864019600", "172.16.0.11 from 1 300 420000 300 1400 0 864009600"],
    and: [{host: c1, item: overlay.datapath, round: 2, replace: ["172.16.0.12 to 1 600 840000", "172.16.0.12 to 1 302 422800"]}]}
 - {check: overlay.tunnel.delivery, host: c2, item: overlay.datapath, at: c1, name: 172.16.0.12, expect: unknown}
 
-- {check: overlay.tunnel.large, host: c2, item: overlay.datapath, at: c1, name: 172.16.0.12, expect: fail, says: received only small ones, round: 2, replace: ["172.16.0.11 from 1 600 840000 600 1400", "172.16.0.11 from 1 400 40000 0 100"]}
+- {check: overlay.tunnel.large, host: c2, item: overlay.datapath, at: c1, name: 172.16.0.12, expect: fail, says: received only small ones, round: 2, replace: ["172.16.0.11 from 1 600 840000 600 1400", "172.16.0.11 from 1 400 40000 0 100"],
+   and: [{host: c2, item: overlay.datapath, round: 1, replace: ["172.16.0.11 from 1 300 420000 300 1400", "172.16.0.11 from 1 200 20000 0 100"]}]}
+- {check: overlay.tunnel.large, host: c2, item: overlay.datapath, at: c1, name: 172.16.0.12, expect: skipped, note: the flow that had them ended, round: 2, replace: ["172.16.0.11 from 1 600 840000 600 1400", "172.16.0.11 from 1 400 40000 0 100"]}
 - {check: overlay.tunnel.large, host: c2, item: overlay.datapath, round: 2, at: c1, name: 172.16.0.12, expect: pass, note: large and small packets share the receiver's flow,
    replace: ["172.16.0.11 from 1 600 840000 600 1400", "172.16.0.11 from 1 3600 1140000 0 317"],
    and: [{host: c1, item: overlay.datapath, round: 2, replace: ["172.16.0.12 to 1 600 840000", "172.16.0.12 to 2 3600 1140000"]}]}

@@ -228,7 +228,7 @@ def _attachment(side: str, flows: list[dict[str, Any]], options: dict[str, Any])
     ]
     facts = filled(links=[link, {"name": "eth0", "mtu": options.pop("underlay_mtu", 1500)}], path_flows=sample, about={}, bgp=None)
     facts |= filled(datapath={"exists": True, "flows": 7, "ports": ports}, routes=[], routing_rules=[], neighbours=[])
-    facts |= filled(firewall=None, stack=None, probes=None)
+    facts |= filled(firewall=None, stack=None, probes=None, clock=None)
     tunnel = options.pop("tunnel", [f"172.16.0.{host[1:]}"])
     attachment = Attachment(endpoint, host, options.pop("facts", facts), frozenset(tunnel))
     assert not options, options

@@ -72,6 +72,7 @@ def healthy() -> dict[str, Any]:
             "routes": [],
             "routing_rules": [],
             "neighbours": [],
+            "clock": None,
             "probes": {"ping": [], "ping_full_size": []},
             "agent": {"host_id": f"id-{host}"},
             "links": [{"name": f"tap-{host}", "admin_up": True, "carrier": True, "mtu": 1450}],

@@ -101,3 +101,10 @@ def test_the_growth_of_all_flows_is_summed_by_tunnel_key(tmp_path: Path) -> None
     dump = (ROOT / "tests/recorded/agent-5.6.0/dpctl/dump.pings.txt").read_text()
     grown = re.sub(r"packets=([0-9]+)", lambda found: f"packets={int(found[1]) + 2}", dump)
     assert sampled(tmp_path, [dump, grown])["tunnel_keys"] == [{"key": 1849502, "sent": 2}, {"key": 7, "sent": 2}]
+
+
+def test_what_is_left_of_a_fallen_total_is_not_new(tmp_path: Path) -> None:
+    dump = (ROOT / "tests/golden/data/v5/dump-06.txt").read_text()
+    shared = dump.replace("KeyIPv4{src=255.255.255.255, dst=0.0.0.0", "KeyIPv4{src=0.0.0.0, dst=0.0.0.0")
+    every_flow_twice = shared + shared.partition("\n")[2]
+    assert {flow["more"] for flow in sampled(tmp_path, [every_flow_twice, shared])["flows"]} == {0}

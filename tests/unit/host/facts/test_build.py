@@ -236,6 +236,7 @@ class TestTwoSamples:
         assert deltas["eth0"] == {
             "seconds": 10.5,
             "rx_packets": 990,
+            "rx_bytes": 10000,
             "rx_errors": 0,
             "rx_dropped": 10,
             "tx_packets": 0,

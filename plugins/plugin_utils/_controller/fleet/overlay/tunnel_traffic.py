@@ -2,8 +2,8 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Compare the tunnel packets that one host sent with those that the other received, using their flow counters.
 
-Pings don't test tunnels, because a router may pass ICMP and drop UDP. Packets sent between the two samples that the peer never saw were
-lost in transit.
+Pings don't test tunnels, because a router may pass ICMP and drop UDP. Missing packets prove a loss only if they were sent while
+the peer was counting, and if no flow that has ended since can have counted them.
 """
 
 from __future__ import annotations
@@ -23,6 +23,7 @@ from ..entry import Built, Entry, about
 from ..hosts import Host
 from ..index import Fleet
 from ..round_two import NO_SECOND_ROUND
+from .tunnel_timing import Period, Timing, period_of
 from .tunnels import Endpoint
 
 
@@ -32,6 +33,7 @@ class TunnelTraffic(TypedDict):
     from_address: Annotated[str | None, "Tunnel address of host."]
     to_address: Annotated[str, "Tunnel address to which it is sent."]
     sent: Annotated[int, "Packets sent (count), at least."]
+    sent_possibly: Annotated[int, "The same, or all packets of the remaining flows if others ended between the samples (count)."]
     sent_large: Annotated[int, "Packets sent in flows with 1200 bytes a packet or more (count)."]
     sent_mean_bytes: Annotated[int, "Mean size of the packets sent, in bytes."]
     seconds: Annotated[float | None, "Time between the two samples of the host that sends, in seconds."]
@@ -44,7 +46,7 @@ class TunnelTraffic(TypedDict):
         float | None,
         "Bytes per second at the far end, as a share of those sent; null if they cannot be compared. Cards merge packets, not bytes.",
     ]
-    lifetime_ratio: Annotated[float | None, "All bytes in the far end's flows, as a share of those that were sent before the first sample."]
+    proven_ratio: Annotated[float | None, "The largest share of the bytes that can have arrived; null if the counters prove no limit."]
     best_ratio: Annotated[
         float | None,
         "The best delivered_ratio of the busy tunnels from host or of those to peer, whichever is lower; null if no host is lossy.",
@@ -67,13 +69,11 @@ class TunnelCoverage(TypedDict):
 _EVIDENCE = ("overlay.datapath",)
 # Entries to keep per host in addition to its sampled peers (tunnels.plan_probes), so that findings don't grow quadratically.
 _MAX_EXTRA_PEERS = 32
-_ACTIVE_FLOW_S = 3.0  # a flow that was used this recently is still active
-_SLACK_S = 30  # tolerance for clock skew and sampling times
 _SHOWN_HOSTS = 3
 _BUSY_PACKETS = 100  # with fewer, a few packets at the edges of the periods distort the share that arrived
-_MAX_OFFSET = 0.2  # of their length, by which two periods may differ at either end and still show the same traffic
+_LEAST_TUNNELS = 3  # of one host, which rarely all have a burst at the same moment
 _LOSSLESS_RATIO = 0.9
-_NO_GROWTH = Growth(active=None, packets=0, bytes=0, large_packets=0, dropped_packets=0, intact=False)
+_NO_GROWTH = Growth(active=None, packets=0, bytes=0, large_packets=0, dropped_packets=0, intact=False, idle_before_s=None)
 
 
 class _Received(NamedTuple):
@@ -86,6 +86,7 @@ class _Received(NamedTuple):
     bytes: int = 0
     lifetime_bytes: int = 0
     intact: bool = True
+    idle_before_s: float = math.inf
 
     def plus(self, flows: Peer) -> _Received:
         growth = flows["delta"] or _NO_GROWTH
@@ -97,32 +98,11 @@ class _Received(NamedTuple):
             bytes=self.bytes + growth["bytes"],
             lifetime_bytes=self.lifetime_bytes + flows["bytes"],
             intact=self.intact and growth["intact"],
+            idle_before_s=min(self.idle_before_s, _idle_before_s(growth)),
         )
 
 
 _NOTHING_RECEIVED = _Received()
-
-
-class _Period(NamedTuple):
-    """When a host took its first sample, and the seconds until its second."""
-
-    start: float | None
-    seconds: float | None
-
-    def overlaps(self, other: _Period) -> bool:
-        """Periods may be apart in a merged record. One that is unknown is assumed to overlap."""
-        if self.start is None or other.start is None:
-            return True
-        earliest = -(other.seconds or 0) - _SLACK_S
-        latest = (self.seconds or 0) + _SLACK_S
-        return earliest <= other.start - self.start <= latest
-
-    def coincides_with(self, other: _Period) -> bool:
-        if self.start is None or other.start is None or not self.seconds or not other.seconds:
-            return False
-        start_offset = other.start - self.start
-        end_offset = start_offset + other.seconds - self.seconds
-        return max(abs(start_offset), abs(end_offset)) <= _MAX_OFFSET * self.seconds
 
 
 @dataclass(frozen=True)
@@ -133,13 +113,25 @@ class _TrafficIndex:
     address_by_host: Mapping[str, str]
     zone_addresses: frozenset[str] | None  # including those of hosts outside the inventory; None unless all are known
     received: Mapping[str, Mapping[str, _Received]]  # by receiver, then by sender
-    periods: Mapping[str, _Period]  # by host
+    periods: Mapping[str, Period | None]  # by host
+    unassigned_bytes: Mapping[str, int]  # by receiver; see _unassigned_bytes()
 
     def is_outside_all_zones(self, address: str) -> bool:
         return self.zone_addresses is not None and address not in self.zone_addresses
 
-    def were_sampled_together(self, host: Host, other: Host) -> bool:
-        return self.periods[host.name].overlaps(self.periods[other.name])
+    def timing(self, sender: str, receiver: str, sent: Peer, received: _Received) -> Timing | None:
+        sending = self.periods[sender]
+        receiving = self.periods[receiver]
+        if sending is None or receiving is None:
+            return None
+        return Timing(
+            sender=sending,
+            receiver=receiving,
+            sender_idle_at_start_s=_idle_before_s(sent["delta"] or _NO_GROWTH),
+            # Flows without a time may have been used just now.
+            sender_idle_at_end_s=sent["idle_s"] or 0.0,
+            receiver_idle_at_start_s=received.idle_before_s,
+        )
 
 
 class _Ratios:
@@ -159,11 +151,11 @@ class _Ratios:
                 self._tunnels[end] += 1
 
     def has_lossy_host(self) -> bool:
-        return any(ratio < _LOSSLESS_RATIO and self._tunnels[end] > 1 for end, ratio in self._best.items())
+        return any(ratio < _LOSSLESS_RATIO and self._tunnels[end] >= _LEAST_TUNNELS for end, ratio in self._best.items())
 
     def best(self, entry: TunnelTraffic) -> float | None:
         ends = (("from", entry["host"]), ("to", entry["peer"]))
-        return min((self._best[end] for end in ends if self._tunnels[end] > 1), default=None)
+        return min((self._best[end] for end in ends if self._tunnels[end] >= _LEAST_TUNNELS), default=None)
 
 
 class TunnelCounts(NamedTuple):
@@ -243,8 +235,20 @@ def _index_traffic(fleet: Fleet, endpoints: list[Endpoint], receivers: list[Host
         address_by_host={name: address for address, name in owners.items()},
         zone_addresses=_zone_addresses(fleet),
         received={host.name: _received_by_sender(fleet, host, holders) for host in receivers},
-        periods={host.name: _Period(host.asked_at, host.facts["tunnel_seconds"]) for host in fleet.hosts},
+        periods={host.name: period_of(host) for host in fleet.hosts},
+        unassigned_bytes={host.name: _unassigned_bytes(host) for host in receivers},
     )
+
+
+def _unassigned_bytes(host: Host) -> int:
+    """What the tunnel ports received beyond the growth of the flows. Flows that have ended may have counted it, for any sender."""
+    at_ports = sum(port["delta"]["rx_bytes"] or 0 for port in host.tunnel_ports.values() if port["delta"])
+    in_flows = sum(flows["delta"]["bytes"] for flows in host.facts["received_from"] or () if flows["delta"])
+    return max(0, at_ports - in_flows)
+
+
+def _idle_before_s(growth: Growth) -> float:
+    return math.inf if growth["idle_before_s"] is None else growth["idle_before_s"]
 
 
 def _zone_addresses(fleet: Fleet) -> frozenset[str] | None:
@@ -298,69 +302,78 @@ def _traffic(fleet: Fleet, host: Host, peer: str, flows: Peer, growth: Growth, i
         "from_address": index.address_by_host.get(host.name),
         "to_address": flows["address"],
         "sent": growth["packets"],
+        "sent_possibly": growth["packets"] if growth["intact"] else flows["packets"],
         "sent_large": growth["large_packets"],
         "sent_mean_bytes": _mean_size(growth["bytes"], growth["packets"]),
-        "seconds": index.periods[host.name].seconds,
+        "seconds": host.facts["tunnel_seconds"],
         "arrived": False,
         "received": None,
         "received_largest_bytes": None,
         "received_mean_bytes": None,
         "dropped": None,
         "delivered_ratio": None,
-        "lifetime_ratio": None,
+        "proven_ratio": None,
         "best_ratio": None,
         "reason": None,
     }
     received = index.received.get(peer, {}).get(host.name, _NOTHING_RECEIVED)
     receiver = fleet.by_name.get(peer)
+    timing = index.timing(host.name, peer, flows, received) if receiver else None
     if receiver is not None:
-        entry["arrived"] = _has_arrived(host, receiver, flows, received, index)
+        entry["arrived"] = _has_arrived(receiver, growth, received, timing, index)
         if entry["arrived"] is None:
-            entry["reason"] = _why_arrival_unknown(host, receiver, index)
+            entry["reason"] = _why_arrival_unknown(receiver, received, timing, index)
             return entry
     entry["received"] = received.packets
     entry["received_largest_bytes"] = received.largest_bytes
     entry["received_mean_bytes"] = _mean_size(received.bytes, received.packets)
     entry["dropped"] = received.dropped
-    if entry["arrived"] and received.intact and growth["intact"] and growth["packets"] >= _BUSY_PACKETS:
-        _add_ratios(entry, flows, growth, received, index)
+    if timing and entry["arrived"] and received.intact and growth["bytes"]:
+        _add_ratios(entry, flows, received, timing, index.unassigned_bytes[peer])
     return entry
 
 
-def _add_ratios(entry: TunnelTraffic, sent: Peer, growth: Growth, received: _Received, index: _TrafficIndex) -> None:
-    """Compare the amounts, if the two hosts counted at the same time."""
-    sending = index.periods[entry["host"]]
-    receiving = index.periods[entry["peer"]]
-    if not (growth["bytes"] and sending.seconds and receiving.seconds and sending.coincides_with(receiving)):
+def _add_ratios(entry: TunnelTraffic, sent: Peer, received: _Received, timing: Timing, unassigned_bytes: int) -> None:
+    """Compare the amounts, as far as the two hosts counted at the same time."""
+    growth = sent["delta"] or _NO_GROWTH
+    if timing.covers_all_packets:
+        entry["proven_ratio"] = (received.bytes + unassigned_bytes) / growth["bytes"]
+    if not growth["intact"]:
         return
-    entry["delivered_ratio"] = (received.bytes / receiving.seconds) / (growth["bytes"] / sending.seconds)
+    if timing.coincides and growth["packets"] >= _BUSY_PACKETS:
+        entry["delivered_ratio"] = (received.bytes / timing.receiver.seconds) / (growth["bytes"] / timing.sender.seconds)
     earlier_bytes = sent["bytes"] - growth["bytes"]
-    if earlier_bytes > 0:
-        entry["lifetime_ratio"] = received.lifetime_bytes / earlier_bytes
+    if entry["proven_ratio"] is None and timing.covers_steady_stream and earlier_bytes > 0:
+        # The clocks leave room for a burst at the edge, but that would not explain why older bytes are missing too.
+        entry["proven_ratio"] = max(received.bytes / growth["bytes"], received.lifetime_bytes / earlier_bytes)
 
 
-def _has_arrived(sender: Host, receiver: Host, sent: Peer, received: _Received, index: _TrafficIndex) -> bool | None:
-    """Whether the receiver got anything from the sender between its samples; None if unknown."""
-    if not index.were_sampled_together(sender, receiver):
+def _has_arrived(receiver: Host, sent: Growth, received: _Received, timing: Timing | None, index: _TrafficIndex) -> bool | None:
+    """True if the receiver got anything from the sender between its samples, False if it should have and did not, else None."""
+    if received.active:
+        return True
+    if timing is None:
         return None
+    was_counting = timing.covers_last_packet or timing.covers_steady_stream
+    if was_counting and receiver.tunnels_are_idle("rx_packets"):
+        return False
     if receiver.name not in index.received:
         # There are too many flows to sum, but a port that received nothing got nothing from this host.
-        return False if receiver.tunnels_are_idle("rx_packets") else None
-    if index.periods[receiver.name].seconds is None:
-        return None
-    if received.active is not None:
-        return received.active
-    # The receiver's flows expired between the samples. Continuing traffic would have created new ones.
-    is_still_sending = sent["idle_s"] is not None and sent["idle_s"] <= _ACTIVE_FLOW_S
-    return False if is_still_sending else None
+        return False if timing.was_already_losing and receiver.tunnels_are_idle("rx_packets") else None
+    may_be_in_ended_flows = not received.intact or 2 * index.unassigned_bytes[receiver.name] > sent["bytes"]
+    if was_counting and not may_be_in_ended_flows:
+        return False
+    return False if timing.was_already_losing else None
 
 
-def _why_arrival_unknown(sender: Host, receiver: Host, index: _TrafficIndex) -> str:
-    if not index.were_sampled_together(sender, receiver):
-        return f"{receiver.name} was sampled at a different time"
+def _why_arrival_unknown(receiver: Host, received: _Received, timing: Timing | None, index: _TrafficIndex) -> str:
     if receiver.name not in index.received:
         return receiver.why("tunnels")
-    return f"the flows on {receiver.name} expired between the samples"
+    if timing is None or not timing.overlaps:
+        return f"{receiver.name} was sampled at a different time"
+    if timing.covers_last_packet or not received.intact:
+        return f"flows on {receiver.name} may have counted the packets and expired between the samples"
+    return f"the packets may have arrived just before or after the samples of {receiver.name}"
 
 
 def _limit_entries(entries: list[TunnelTraffic], sampled_peers: list[str]) -> list[TunnelTraffic]:

@@ -248,10 +248,7 @@ def _tunnel_counts_are_comparable(requests: Measurements, replies: Measurements)
 
 
 def _was_counted_for_whole_interval(measured: Measurements) -> bool:
-    """Whether both hosts counted bytes, and the receiver's flows existed before the first sample. A newer flow has missed some."""
-    if not measured.sent_bytes or not measured.arrived_bytes:
-        return False
-    return all(flow["more"] < flow["packets"] for flow in measured.arrived_flows)
+    return bool(measured.sent_bytes and measured.arrived_bytes) and measured.counts_are_comparable
 
 
 def _arriving_share(trace: Trace) -> float:

@@ -86,6 +86,8 @@ def _check_tunnel_exit_without_flow(measured: Measurements) -> HopResult:
     if not measured.entering_flows and taps.check_receiver_tap(measured).loss:
         return NOT_APPLICABLE
     component = phrase("hop.tunnel_from", host=sender.host_label)
+    if measured.sent_flows and sender.was_sampled_apart_from(receiver):
+        return unchecked(measured, receiver, component, FLOWS, phrase("unseen.apart", host=receiver.host_label))
     # The hosts don't sample at the same instant: the receiver may have counted these packets earlier, or just after.
     if measured.sent_flows and abs(count_lifetime_packets(measured.sent_flows) - count_lifetime_packets(measured.receiver_flows)) <= 1:
         return unchecked(measured, receiver, component, FLOWS, phrase("unseen.sparse"))
@@ -149,6 +151,8 @@ def _missing_bytes_suggest_mtu_loss(measured: Measurements) -> bool:
 
 def _missing_packets_are_large(measured: Measurements) -> bool:
     """Whether enough packets are missing, and the missing bytes show that they are large."""
+    if not measured.counts_are_comparable:
+        return False
     missing_packets = measured.sent_packets - measured.arrived_packets
     missing_bytes = measured.sent_bytes - measured.arrived_bytes
     # If other VMs had sent the small packets that arrive, more bytes would be missing than the missing packets can hold.

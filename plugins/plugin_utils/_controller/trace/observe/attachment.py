@@ -143,6 +143,19 @@ class Attachment:
         """When the counters were read, by the host's clock: two times, or none. All captures were running meanwhile."""
         return self.flow_sample["window"] if len(self.flow_sample["window"]) == 2 else []
 
+    def was_sampled_apart_from(self, other: Attachment) -> bool:
+        """Whether one host had finished counting before the other began."""
+        if not self.window or not other.window:
+            return False
+        start, end = (time - self._skew_s for time in self.window)
+        other_start, other_end = (time - other._skew_s for time in other.window)
+        return end < other_start or other_end < start
+
+    @property
+    def _skew_s(self) -> float:
+        clock = self.facts["clock"] if self.facts else None
+        return (clock["skew_s"] or 0.0) if clock else 0.0
+
     def is_in_window(self, time: float) -> bool:
         """Whether a time, by the host's clock, lies within `window`."""
         start, end = self.window

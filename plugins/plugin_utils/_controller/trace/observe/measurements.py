@@ -366,6 +366,13 @@ class Measurements:
         return count_bytes(self.arrived_flows)
 
     @property
+    def counts_are_comparable(self) -> bool:
+        """Whether both hosts counted at one time, and the receiver's flows existed before its first sample. A newer one has missed some."""
+        if self.sender.was_sampled_apart_from(self.receiver):
+            return False
+        return all(flow["more"] < flow["packets"] for flow in self.arrived_flows)
+
+    @property
     def arrivals_are_from_sender(self) -> bool:
         """Whether the packets that arrived are the sender's: their flows say so, or its host's other taps received too few."""
         if not any_wildcard_source(self._active_receiver_flows):

@@ -260,3 +260,14 @@ def test_one_peer_and_one_route_suffice_for_an_announcement():
 def test_the_mtu_is_that_of_the_route_to_the_receiver():
     assert leaving(sent(9, 1500), a_routes=[route(f"{C2}/32")]) == TOO_LARGE
     assert leaving(sent(), b_outside=True, b_floating=[FLOATING]) == "?"
+
+
+def test_hosts_that_counted_one_after_the_other_prove_no_loss():
+    later = {"b_window": [110.0, 115.0]}
+    assert [leaving(sent(), **later), leaving(sent(), **later, b_clock={"skew_s": 10.0})] == ["?", ALL_LOST]
+
+
+def test_a_flow_that_is_newer_than_a_download_proves_no_mtu():
+    download = (sent(20, 1400), sent(5, 98))
+    assert by_size(*download, arrived(5, 98, **ANYONE)) == TOO_LARGE
+    assert by_size(*download, arrived(5, 98, packets=5, **ANYONE)) != TOO_LARGE

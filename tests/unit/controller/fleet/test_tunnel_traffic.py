@@ -1,0 +1,122 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Flow counters show no loss where there is none, whenever flows start and end, and whenever the two hosts are sampled."""
+
+from __future__ import annotations
+
+from collections import Counter
+from datetime import datetime, timezone
+from pathlib import Path
+from random import Random
+from typing import NamedTuple
+
+import pytest
+import read_datapath
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks, fleet
+from simulator import healthy
+
+ROLES = Path(__file__).parents[4] / "roles"
+DELIVERY = "overlay.tunnel.delivery"
+LARGE = "overlay.tunnel.large"
+CHECKS = [check for check in checks.load_checks(sorted(ROLES.glob("*/checks.yml"))) if check.id in (DELIVERY, LARGE)]
+LIMITS = checks.load_limits([ROLES / "overlay/defaults/main.yml"])
+BOOTED = 1_800_000_000
+RUNS = 100
+
+
+class Packet(NamedTuple):
+    time: float
+    size: int
+    connection: int
+
+
+def downloads(chance: Random) -> list[Packet]:
+    """Short transfers, and in some runs a slow stream of small packets beside them."""
+    packets = stream(98, chance.uniform(0.5, 4)) if chance.random() < 0.5 else []
+    for connection in range(1, chance.randint(10, 60)):
+        start = chance.uniform(600, 1100)
+        size = chance.choice((70, 1400))
+        packets += [Packet(start + number / 500, size, connection) for number in range(chance.choice((5, 25, 150)))]
+    return sorted(packets)
+
+
+def stream(size: int, pause_s: float, connection: int = 0) -> list[Packet]:
+    return [Packet(600 + number * pause_s, size, connection) for number in range(int(500 / pause_s))]
+
+
+def flows_at(now: float, packets: list[Packet], is_sender: bool, seed: int) -> list[read_datapath.Flow]:
+    """The sender has a flow for each connection, the receiver one for each of three ports. A flow does not count its first packet."""
+    chance = Random(seed)
+    ends: dict[int, float] = {}
+    counted: dict[int, list[Packet]] = {}
+    for packet in packets:
+        key = packet.connection if is_sender else packet.connection % 3
+        if packet.time < ends.get(key, 0):
+            counted[key].append(packet)
+        else:
+            ends[key] = packet.time + chance.uniform(5, 60 if is_sender else 300)
+            counted[key] = []
+    return [flow(counted[key], is_sender) for key in counted if ends[key] > now]
+
+
+def flow(packets: list[Packet], is_sender: bool) -> read_datapath.Flow:
+    source, peers = (None, {"172.16.0.12"}) if is_sender else ("172.16.0.11", set())
+    used_ms = 1000 * packets[-1].time if packets else 0
+    return read_datapath.Flow(2, source, peers, set(), False, len(packets), sum(packet.size for packet in packets), used_ms, False)
+
+
+def sampled(name: str, packets: list[Packet], times: tuple[float, float], seed: int) -> dict:
+    """The facts of c1, which sends, or c2."""
+    evidence = {key: output for key, output in healthy.evidence(name).items() if key[0] in ("underlay.ip_addr", "underlay.clock")}
+    for round_number, now in enumerate(times, 1):
+        past = [packet for packet in packets if packet.time <= now]
+        port = read_datapath.Port(2, "tnvxlan-overlay", "VXLan", (len(past), 0, sum(packet.size for packet in past), 0, 0, 0, 0, 0))
+        totals = read_datapath.totals(flows_at(now, past, name == "c1", seed), [], 100 * now)
+        text = "\n".join(["Name: midonet", "Index: 7", read_datapath.describe_port(port), "### tunnels", *totals, ""])
+        started = datetime.fromtimestamp(BOOTED + int(now), timezone.utc).isoformat()
+        evidence["overlay.datapath", round_number] = Output("overlay.datapath", round_number, exit_code=0, stdout=text, started=started)
+    return facts.build(evidence, healthy.host(name))
+
+
+def period(chance: Random, apart_s: float) -> tuple[float, float]:
+    start = 1000 + chance.uniform(0, apart_s)
+    return start, start + chance.uniform(17, 21)
+
+
+def statuses(*hosts: dict) -> dict[str, str]:
+    return {finding.check: finding.status for finding in checks.evaluate(CHECKS, hosts, fleet.build(hosts), LIMITS)}
+
+
+@pytest.mark.parametrize("apart_s", [3, 60], ids=["one run", "slices"])
+def test_without_loss_nothing_fails_and_only_arrivals_pass(apart_s: float) -> None:
+    seen: Counter[str] = Counter()
+    for seed in range(RUNS):
+        chance = Random(seed)
+        packets = downloads(chance)
+        start, end = period(chance, apart_s)
+        found = statuses(sampled("c1", packets, period(chance, apart_s), seed), sampled("c2", packets, (start, end), seed))
+        assert not {"fail", "error"} & set(found.values()), seed
+        assert found[DELIVERY] != "pass" or any(start < packet.time <= end for packet in packets), seed
+        seen[found[DELIVERY]] += 1
+    assert seen["pass"] > RUNS / 2
+
+
+def test_a_dead_tunnel_is_found_although_flows_end() -> None:
+    packets = sorted(packet for connection in range(3) for packet in stream(98, 1, connection))
+    arrived = [packet for packet in packets if packet.time < 990]
+    seen: Counter[str] = Counter()
+    for seed in range(RUNS // 4):
+        chance = Random(seed)
+        seen[statuses(sampled("c1", packets, period(chance, 3), seed), sampled("c2", arrived, period(chance, 3), seed))[DELIVERY]] += 1
+    # A flow that ends can cancel out what the others sent.
+    assert set(seen) <= {"fail", "skipped"}
+    assert seen["skipped"] <= seen["fail"] / 10
+
+
+@pytest.mark.parametrize(("counted", "status"), [((998, 1022), "fail"), ((998, 1018), "skipped"), ((1002, 1022), "skipped")])
+def test_large_packets_are_lost_only_if_the_receiver_counted_all_the_while(counted: tuple[int, int], status: str) -> None:
+    small = [packet for packet in stream(98, 1) if packet.time > 990]
+    large = [packet for packet in stream(1400, 1, connection=1) if packet.time > 990]
+    assert statuses(sampled("c1", sorted(small + large), (1000, 1020), 0), sampled("c2", small, counted, 0))[LARGE] == status
