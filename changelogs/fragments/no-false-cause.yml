@@ -2,3 +2,4 @@
 bugfixes:
   - troubleshoot, merge, trace - flows that end between the samples, and hosts that were sampled at different times, no longer look like lost packets.
   - troubleshoot - ``overlay.tunnel.traffic`` is skipped for an idle tunnel port, instead of passing.
+  - troubleshoot - a process that has the class of an agent or server among its arguments is no longer counted as one.

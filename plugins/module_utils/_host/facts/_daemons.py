@@ -11,7 +11,6 @@ from typing import (
     Literal,
     Mapping,
     Optional,
-    Pattern,
     Tuple,
     TypedDict,
 )
@@ -20,6 +19,7 @@ from ..annotated import Annotated
 from ..parsers import listening, midolman_conf, ps, shell_variables
 from . import _shared
 from ._context import FINISHED, Evidence, Missing, convert_each, first_line
+from ._programs import identify_program
 
 
 class Connection(TypedDict):
@@ -66,12 +66,12 @@ def hides_processes(evidence: Evidence, command_id: str) -> bool:
     return True
 
 
-def is_running(evidence: Evidence, command_line: Pattern[str]) -> Optional[bool]:
-    """Whether the command line of any process matches; None if that is unknown."""
+def is_running(evidence: Evidence, program: str) -> Optional[bool]:
+    """Whether a process of this program exists; None if that is unknown."""
     processes = read_processes(evidence)
     if processes is None:
         return None
-    if any(command_line.search(process["command"]) for process in processes):
+    if any(identify_program(process["command"]) == program for process in processes):
         return True
     # It may be in the truncated part of the list.
     return None if PROCESSES in evidence.truncated else False

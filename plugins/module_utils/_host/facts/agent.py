@@ -29,7 +29,6 @@ from ..parsers import (
     shell_variables,
     watchdog_log,
 )
-from ..parsers._memo import memoised
 from ..parsers._numbers import maybe_integer
 from ..parsers._sections import sections
 from . import _daemons, _log, _shared
@@ -44,6 +43,7 @@ from ._context import (
     first_line,
     sum_of_known,
 )
+from ._programs import identify_program
 from ._rhythm import is_overdue
 
 EndedBy = Literal["exit", "signal", "watchdog", "request"]
@@ -209,7 +209,6 @@ COMMANDS = (_daemons.PROCESSES, _PACKAGES, _CONFIG, _SETTINGS, _HOST_ID, _WATCHD
 # API hosts have no agent, but use the same configuration file to find NSDB.
 GROUPS = ("compute", "gateway", "api")
 
-_MAIN_CLASS = re.compile(r"(?:^|\s)(?:[a-z]{1,20}\.)+Midolman(?:\s|$)")
 _VERSIONED_PACKAGES = ("midolman", "midonet-cluster", "midonet-api")
 _UNREADABLE_FILE = re.compile(r"(?i)no such file|cannot open|can't open|permission denied")
 _ZOOKEEPER_PORT = 2181
@@ -284,9 +283,11 @@ def _processes(evidence: Evidence) -> _Processes:
     processes = _daemons.read_processes(evidence)
     if processes is None:
         return _Processes()
-    agents = [process for process in processes if _is_agent(process["command"])]
+    jvms = {process["pid"]: process for process in processes if identify_program(process["command"]) == "agent"}
+    # A child of the agent has the same command line until it has started its own program.
+    agents = [process for process in jvms.values() if process["parent_pid"] not in jvms]
     newest = min(agents, key=lambda process: process["age_s"] or 0, default=None)
-    has_watchdog = any(_is_watchdog(process["command"]) for process in processes)
+    has_watchdog = any(identify_program(process["command"]) == "watchdog" for process in processes)
     status = _Processes(running=bool(agents), agents=len(agents), watchdog=has_watchdog)
     if _daemons.PROCESSES in evidence.truncated:
         # What was not found may be in the truncated part of the list.
@@ -294,17 +295,6 @@ def _processes(evidence: Evidence) -> _Processes:
     if newest is None:
         return status
     return status._replace(pid=newest["pid"], uptime_s=newest["age_s"])
-
-
-def _is_watchdog(command_line: str) -> bool:
-    """The watchdog is a binary in 5.x and a Python script before, so check the first two words."""
-    return any(word.rsplit("/", 1)[-1] == "wdog" for word in command_line.split(None, 2)[:2])
-
-
-@memoised
-def _is_agent(command_line: str) -> bool:
-    """Whether this is the agent's JVM. The watchdog's command line also contains the agent's class."""
-    return _MAIN_CLASS.search(command_line) is not None and not _is_watchdog(command_line)
 
 
 def _installed_packages(evidence: Evidence) -> Optional[List[Package]]:

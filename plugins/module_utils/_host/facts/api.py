@@ -11,7 +11,6 @@ from typing import (
     Literal,
     NamedTuple,
     Optional,
-    Pattern,
     Tuple,
     TypedDict,
 )
@@ -25,6 +24,7 @@ from ._context import (
     first_line,
     with_detail,
 )
+from ._programs import identify_program
 from ._rest import DETAILS, LISTS, OK, UNAUTHORIZED, Response, Responses
 
 ServerKind = Literal["tomcat", "cluster"]
@@ -116,10 +116,7 @@ _SERVICE_LOG = re.compile(r"/var/log/(tomcat[0-9]{0,2}|midonet-cluster)/")
 _ERROR_MESSAGE = re.compile(r'"message" ?: ?"([^"]{1,200})"')
 # An API that is waiting for ZooKeeper logs this at least every thirty seconds.
 _RECENT_S = 150
-_COMMAND_LINES: Dict[ServerKind, Pattern[str]] = {
-    "cluster": re.compile(r"\borg\.midonet\.cluster\.ClusterNode\b|\bClusterNode\b"),
-    "tomcat": re.compile(r"\borg\.apache\.catalina\.startup\.Bootstrap\b|[/-]catalina\b|\bcatalina\.home\b"),
-}
+_SERVER_KINDS: Tuple[ServerKind, ...] = ("cluster", "tomcat")
 # The API's login errors, by culprit. The first match wins.
 _LOGIN_ERRORS: Dict[Culprit, Tuple[str, ...]] = {
     "identity_service": ("Connection to Keystone failed", "Could not connect to Keystone"),
@@ -178,8 +175,8 @@ def _server_process(evidence: Evidence) -> _Server:
     processes = _daemons.read_processes(evidence)
     if processes is None:
         return _Server(kind=None, running=None)
-    for kind, command_line in _COMMAND_LINES.items():
-        if any(command_line.search(process["command"]) for process in processes):
+    for kind in _SERVER_KINDS:
+        if any(identify_program(process["command"]) == kind for process in processes):
             return _Server(kind, running=True)
     if _daemons.PROCESSES in evidence.truncated:
         return _Server(kind=None, running=None)  # the rest of the list may have it

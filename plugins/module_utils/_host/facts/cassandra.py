@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import re
 from typing import (
     Dict,
     List,
@@ -99,13 +98,12 @@ _COMPACTIONS = "cassandra.compactions"
 COMMANDS = (_CONFIG, _HANDSHAKE, _STATUS, _DETAILS, _LOG, _COMPACTIONS)
 GROUPS = ("cassandra",)
 
-_COMMAND_LINE = re.compile(r"\bCassandraDaemon\b")
 _DEFAULT_PORT = 9042
 
 
 def build(evidence: Evidence) -> Cassandra:
     """The server's configuration, its handshake, and what nodetool reports."""
-    running = _daemons.is_running(evidence, _COMMAND_LINE)
+    running = _daemons.is_running(evidence, "cassandra")
     config = _config(evidence)
     handshake = _handshake(evidence, running, config)
     ring = evidence.read_optional(_STATUS, cassandra.parse_status, empty_is_known=False)

@@ -16,7 +16,7 @@ from . import _shared
 from ._context import Evidence, Missing, share
 from ._daemons import PROCESSES, hides_processes
 from ._kernel_files import RESOURCES, read_resources
-from .processes import identify_program
+from ._programs import identify_program
 
 
 class Swapped(TypedDict):

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import re
 from typing import (
     Any,
     Dict,
@@ -143,7 +142,6 @@ _LOG = "zookeeper.log"
 COMMANDS = (_CONFIG, _RUOK, _SRVR, _MNTR, _ISRO, _CONS, _CONF, _PEERS, _TREE, _LOG)
 GROUPS = ("zookeeper",)
 
-_COMMAND_LINE = re.compile(r"\borg\.apache\.zookeeper\.server\.(?:quorum\.QuorumPeerMain|ZooKeeperServerMain)\b|\bQuorumPeerMain\b")
 _STATUS_COMMANDS = (_RUOK, _SRVR, _MNTR, _ISRO)
 _DEFAULT_PORT = 2181
 _SERVING_MODES = ("leader", "follower", "observer", "standalone")
@@ -151,7 +149,7 @@ _SERVING_MODES = ("leader", "follower", "observer", "standalone")
 
 def build(evidence: Evidence) -> Zookeeper:
     """The server's configuration and its replies to the four-letter words. Where two replies have a value, either will do."""
-    running = _daemons.is_running(evidence, _COMMAND_LINE)
+    running = _daemons.is_running(evidence, "zookeeper")
     config = _config(evidence)
     unanswered = _unanswered_commands(evidence, running, config)
     replies = _Replies(

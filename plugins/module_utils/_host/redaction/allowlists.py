@@ -42,7 +42,9 @@ _QUANTITY = re.compile(r""""?[0-9]{1,10} ?(?:ms|[smh]|[kKMG]i?B?)?"?\s*""")
 # The PID, parent PID and age precede the command line.
 _PROCESS = re.compile(r"(\s*[0-9]+\s+[0-9]+\s+[0-9:-]+\s+)(\S.*)", re.DOTALL)
 _INTERPRETER = re.compile(r"(?:\S*/)?(?:python[0-9.]*|sh|bash|dash|env)")
-_ARGUMENT = re.compile(r"(?:org|com)\.(?:[a-z][\w-]*\.)+[A-Z]\w*|-X(?:m[sxn]|ss|X:[A-Za-z]+Size=)[0-9]+[kKmMgG]?|-XX:[+-]\w+")
+_ARGUMENT = re.compile(
+    r"-jar|(?:org|com|net|io|sun)\.(?:[a-z][\w-]*\.)+[A-Z]\w*|-X(?:m[sxn]|ss|X:[A-Za-z]+Size=)[0-9]+[kKmMgG]?|-XX:[+-]\w+"
+)
 _PROPERTY = re.compile(r"-D([\w.-]+)=\S*")
 
 
