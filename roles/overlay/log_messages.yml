@@ -11,3 +11,6 @@ messages:
   # The kernel has found a packet good that the card called bad, and delivers it.
   - id: checksum_failure
     remedy: Turn off the card's receive offload (ethtool -K NAME rx off), and update its driver
+  # Another program's datapath. If it carries the underlay, pings and tunnel counters measure that.
+  - id: other_datapath
+    routine: true

@@ -8,12 +8,13 @@ from typing import (
     Dict,
     List,
     Optional,
+    Set,
     Tuple,
     TypedDict,
 )
 
 from ..annotated import Annotated
-from ..parsers import kernel_log
+from ..parsers import ip_link, kernel_log
 from . import _messages
 from ._context import Evidence, Missing, age_s
 from ._log import is_in_last_hour
@@ -43,6 +44,9 @@ class KernelLog(TypedDict):
 _COMMAND = "underlay.kernel_log"
 _ANY_DATAPATH_MESSAGE = "openvswitch"
 _DATAPATH_SIGNATURES = (_ANY_DATAPATH_MESSAGE, "datapath_over_mtu", "datapath_loop", "checksum_failure")
+_OUR_DATAPATH = "midonet"
+_OPEN_VSWITCH_DATAPATH = "ovs-system"
+_OTHER_DATAPATH = "other_datapath"
 
 COMMANDS = (_COMMAND,)
 GROUPS = ()
@@ -59,9 +63,26 @@ def build(evidence: Evidence) -> KernelLog:
     of_host = [event for event in log["events"] if event["signature"] not in _DATAPATH_SIGNATURES and event["epoch_s"] is not None]
     return KernelLog(
         events=[_event(messages, log["now_s"]) for messages in _group(log["events"])],
-        datapath=_messages.group(_occurrence(event, log["now_s"]) for event in of_datapath),
+        datapath=_messages.group(_occurrence(event, log["now_s"]) for event in _mark_other_datapaths(evidence, of_datapath)),
         messages=_messages.group(_occurrence(event, log["now_s"]) for event in (*of_host, *log["unlisted"])),
     )
+
+
+def _mark_other_datapaths(evidence: Evidence, events: List[kernel_log.Event]) -> List[kernel_log.Event]:
+    """Give a signature of their own to the messages about other datapaths and their ports, which share MidoNet's kernel module."""
+    if not events:
+        return []
+    links = ip_link.parse(evidence.without_gaps().stdout("underlay.ip_link")).data
+    foreign_names = {_OPEN_VSWITCH_DATAPATH, *(link["name"] for link in links if link["master"] == _OPEN_VSWITCH_DATAPATH)}
+    return [{**event, "signature": _OTHER_DATAPATH} if _is_foreign(event, foreign_names) else event for event in events]
+
+
+def _is_foreign(event: kernel_log.Event, foreign_names: Set[str]) -> bool:
+    names_a_datapath = event["signature"] == "datapath_loop"
+    if names_a_datapath:
+        return event["subject"] not in (None, _OUR_DATAPATH)
+    is_about_a_card = event["signature"] == "checksum_failure"
+    return event["subject"] in foreign_names and not is_about_a_card
 
 
 def _occurrence(event: kernel_log.Event, now: Optional[float]) -> _messages.Occurrence:
