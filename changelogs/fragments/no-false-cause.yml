@@ -4,3 +4,4 @@ bugfixes:
   - troubleshoot - ``overlay.tunnel.traffic`` is skipped for an idle tunnel port, instead of passing.
   - troubleshoot - a process that has the class of an agent or server among its arguments is no longer counted as one.
   - troubleshoot - kernel messages about another datapath, such as ``ovs-system``, or about its ports, are no longer faults of MidoNet's.
+  - troubleshoot - the screen lists a recent change to the topology only if it touches a cause. The reports keep the whole list.

@@ -12,6 +12,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple
 
 from ..texts import t
+from .changes import changes_touching
 from .check_details import CheckDetails
 from .entries import impact_of, silent_hosts
 from .page import Page
@@ -78,8 +79,7 @@ class _Screen(Page):
             failures = sum(cause["explains"]["findings"] for cause in rest)
             self.blank()
             self.put(" … ", t("screen.more_causes", n=len(rest), failures=failures), "red")
-        if causes:
-            self._changes(diagnosis.get("changes", ()))
+        self._changes(changes_touching(causes[:_SHORT_CAUSES], diagnosis.get("changes", ())))
         self.blank()
         self._marks(diagnosis)
         self._foot(diagnosis, report)

@@ -20,6 +20,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import changes
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import Traffic, build_question
 from formats import nsdb
+from real_records import real_records
 from recorded_nsdb import MODELS, in_protobuf
 
 BY_HAND = "12 min ago, through MidoNet's API and not by Neutron"
@@ -86,6 +87,14 @@ def test_a_chain_that_lost_a_rule_is_named_with_its_last_change(tmp_path):
     assert rule["id"] in cause["title"] and change["text"] in cause["title"]
     assert " ".join(screen({**diagnosis, "causes": [cause] * 2, "changes": []}).split()).count(change["text"]) == 2
     assert all("Changed in the topology in the last hour" in render(diagnosis) for render in (screen, markdown, html))
+
+
+@pytest.mark.parametrize(("name", "shown"), [("cloud-path-mtu-1400", set()), ("cloud-wrong-half-announced", {"edge"})])
+def test_the_screen_shows_only_the_changes_that_touch_a_cause(name, shown, tmp_path):
+    diagnosis = pipeline.diagnose(Record.open(real_records()[name].unpack(tmp_path)))
+    on_screen = " ".join(screen(diagnosis).split())
+    assert {change["name"] for change in diagnosis["changes"] if change["text"] in on_screen} == shown
+    assert "perhaps by a connectivity test" in markdown(diagnosis)
 
 
 @pytest.mark.parametrize("name", ["5.6.0-every-kind", "2015.06-every-kind"])

@@ -98,8 +98,16 @@ def _clause(topology: VirtualTopology, what: str, change: Change) -> str:
         text = f"{what}, or a reference to it, last changed {when}"
     if change["writer"] not in _WRITERS:
         return text
+    if _may_be_connectivity_test(topology, change):
+        return f"{text}, through MidoNet's API, perhaps by a connectivity test"
     bypasses_neutron = change["writer"] == "api" and topology.neutron_ports
     return f"{text}, {_WRITERS[change['writer']]}{' and not by Neutron' if bypasses_neutron else ''}"
+
+
+def _may_be_connectivity_test(topology: VirtualTopology, change: Change) -> bool:
+    """The test's port on the external network leaves no other trace once it is removed."""
+    is_reference_by_api = change["writer"] == "api" and change["written"] == "reference"
+    return is_reference_by_api and change["id"] in topology.external_networks
 
 
 def _describe(topology: VirtualTopology, change: Change) -> tuple[Named, str]:
