@@ -41,7 +41,7 @@ commands:
       done
     cap: 65536
     redact: config
-    scrub: [ini_secrets, process_arguments]
+    scrub: [config_secrets, process_arguments, xml_secrets]
     settings: [
       zookeeper_hosts, root_key, midolman_root_key, servers, max_flow_count, 'vxlan_*_udp_port', dhcp_mtu, MIDO_ZOOKEEPER_HOSTS,
       MAX_HEAP_SIZE, WATCHDOG_DISABLE, '*loggers.*'
@@ -58,7 +58,7 @@ commands:
     timeout: 10
     cap: 65536
     redact: config
-    scrub: [ini_secrets]
+    scrub: [config_secrets]
     settings: ['*loggers.root', max_flow_count, 'vxlan_*_udp_port', dhcp_mtu, max_bgp_peer_routes, servers, nova_metadata_url]
 
   - id: agent.nova_connect

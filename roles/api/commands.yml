@@ -27,7 +27,7 @@ commands:
       done
     cap: 65536
     redact: config
-    scrub: [ini_secrets, xml_secrets]
+    scrub: [config_secrets, xml_secrets]
     settings: [auth-auth_provider, zookeeper-zookeeper_hosts, zookeeper-midolman_root_key, api_url, file]
 
   - id: api.log

@@ -14,7 +14,7 @@ commands:
       [ ! -r "${file%/*}/cassandra-env.sh" ] || cat "${file%/*}/cassandra-env.sh"
     cap: 262144
     redact: config
-    scrub: [yaml_secrets, process_arguments]
+    scrub: [config_secrets, process_arguments]
     settings: [
       cluster_name, seeds, '*_address', '*_interface', native_transport_port, storage_port, start_native_transport,
       endpoint_snitch, seed_provider, JMX_PORT, MAX_HEAP_SIZE, HEAP_NEWSIZE, num_tokens, partitioner, data_file_directories,

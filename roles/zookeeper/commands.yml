@@ -19,7 +19,7 @@ commands:
       cat "$root$(setting dataDir)/myid"
     cap: 65536
     redact: config
-    scrub: [ini_secrets]
+    scrub: [config_secrets]
     settings: [
       'server.*', 'clientPort*', 'secureClientPort*', dataDir, dataLogDir, tickTime, initLimit, syncLimit, maxClientCnxns,
       '*SessionTimeout', '4lw.*', leaderServes, peerType, 'group.*', 'weight.*', 'autopurge.*', dynamicConfigFile, reconfigEnabled,

@@ -19,14 +19,14 @@ COMMANDS: List[Dict[str, Any]] = [
      'timeout_s': 5,
      'cap_bytes': 65536,
      'redact': 'config',
-     'scrub': ('ini_secrets', 'process_arguments'),
+     'scrub': ('config_secrets', 'process_arguments', 'xml_secrets'),
      'settings': ('zookeeper_hosts', 'root_key', 'midolman_root_key', 'servers', 'max_flow_count', 'vxlan_*_udp_port',
                   'dhcp_mtu', 'MIDO_ZOOKEEPER_HOSTS', 'MAX_HEAP_SIZE', 'WATCHDOG_DISABLE', '*loggers.*')},
     {'id': 'agent.settings',
      'timeout_s': 10,
      'cap_bytes': 65536,
      'redact': 'config',
-     'scrub': ('ini_secrets',),
+     'scrub': ('config_secrets',),
      'settings': ('*loggers.root', 'max_flow_count', 'vxlan_*_udp_port', 'dhcp_mtu', 'max_bgp_peer_routes', 'servers',
                   'nova_metadata_url')},
     {'id': 'agent.files', 'timeout_s': 5, 'cap_bytes': 32768, 'redact': 'table', 'scrub': ()},
@@ -39,7 +39,7 @@ COMMANDS: List[Dict[str, Any]] = [
      'timeout_s': 5,
      'cap_bytes': 65536,
      'redact': 'config',
-     'scrub': ('ini_secrets', 'xml_secrets'),
+     'scrub': ('config_secrets', 'xml_secrets'),
      'settings': ('auth-auth_provider', 'zookeeper-zookeeper_hosts', 'zookeeper-midolman_root_key', 'api_url', 'file')},
     {'id': 'api.log', 'timeout_s': 8, 'cap_bytes': 131072, 'redact': 'log', 'scrub': ('ini_secrets',)},
     {'id': 'bgp.namespaces', 'timeout_s': 5, 'cap_bytes': 65536, 'redact': 'programs', 'scrub': ()},
@@ -55,7 +55,7 @@ COMMANDS: List[Dict[str, Any]] = [
      'timeout_s': 5,
      'cap_bytes': 262144,
      'redact': 'config',
-     'scrub': ('yaml_secrets', 'process_arguments'),
+     'scrub': ('config_secrets', 'process_arguments'),
      'settings': ('cluster_name', 'seeds', '*_address', '*_interface', 'native_transport_port', 'storage_port',
                   'start_native_transport', 'endpoint_snitch', 'seed_provider', 'JMX_PORT', 'MAX_HEAP_SIZE', 'HEAP_NEWSIZE',
                   'num_tokens', 'partitioner', 'data_file_directories', 'commitlog_directory')},
@@ -98,7 +98,7 @@ COMMANDS: List[Dict[str, Any]] = [
      'timeout_s': 5,
      'cap_bytes': 65536,
      'redact': 'config',
-     'scrub': ('ini_secrets',),
+     'scrub': ('config_secrets',),
      'settings': ('server.*', 'clientPort*', 'secureClientPort*', 'dataDir', 'dataLogDir', 'tickTime', 'initLimit',
                   'syncLimit', 'maxClientCnxns', '*SessionTimeout', '4lw.*', 'leaderServes', 'peerType', 'group.*',
                   'weight.*', 'autopurge.*', 'dynamicConfigFile', 'reconfigEnabled', 'standaloneEnabled',
@@ -115,84 +115,78 @@ COMMANDS: List[Dict[str, Any]] = [
 # The script but for its beginning, which gives nonce, key, soft and token_key.
 SCRIPT: str = (
     "\nbuffer=180587392\nopen='\x1e' close='\x1f'\n"
-    'c_sed_ini_secrets=\'y/\x1e\x1f/??/\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Pp][Aa][Ss][Ss][Ww][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{0'
-    ',1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Pp][Aa][S'
-    's][Ss][Pp][Hh][Rr][Aa][Ss][Ee][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f'
-    '/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Ss][Ee][Cc][Rr][Ee][Tt][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]*[=:][[:bl'
-    'ank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Pp][Ss][Kk][A-Za-z0-9_.-]*[\\"\'\\'
-    '\'\']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*['
-    'Pp][Rr][Ii][Vv][Aa][Tt][Ee]_[Kk][Ee][Yy][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1'
-    '\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Pp][Rr][Ii][Vv][Aa][Tt][Ee][Kk][Ee][Yy][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{'
-    '0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Cc][Rr]['
-    'Ee][Dd][Ee][Nn][Tt][Ii][Aa][Ll][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2'
-    '\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Cc][Oo][Nn][Nn][Ee][Cc][Tt][Ii][Oo][Nn]_[Ss][Tt][Rr][Ii][Nn][Gg][A-Za-z0-9_.-'
-    ']*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-'
-    'z0-9_.-]*[Cc][Oo][Mm][Mm][Uu][Nn][Ii][Tt][Yy][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$'
-    '/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Tt][Oo][Kk][Ee][Nn][\\"\'\\\'\']\\{0,1\\}[[:blank:]]*[=:][[:blank:'
-    ']]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Pp][Aa][Ss][Ss][\\"\'\\\'\']\\{0,1\\}[['
-    ':blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Tt][Aa][Ss][Kk]['
-    'Ss]_[Dd][Bb]_[Cc][Oo][Nn][Nn][Ee][Cc][Tt][Ii][Oo][Nn][\\"\'\\\'\']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1'
-    '\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Ss][Uu][Pp][Ee][Rr][Dd][Ii][Gg][Ee][Ss][Tt][\\"\'\\\'\']\\{0,1\\}[[:bl'
-    'ank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns#\\(://[^/:@[:space:]]*:\\)\\([^@/[:space:]]*\\)@#\\1\x1e\\2\x1f@'
-    "#g'\n"
-    "c_sed_process_arguments='y/\x1e\x1f/??/\ns/\\([Pp][Aa][Ss][Ss][Ww][A-Za-z0-9_.-]*=\\)\\([^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\([Pp][A"
-    'a][Ss][Ss][Pp][Hh][Rr][Aa][Ss][Ee][A-Za-z0-9_.-]*=\\)\\([^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\([Ss][Ee][Cc][Rr][Ee][Tt][A-Za-z0-9_.-]'
-    '*=\\)\\([^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\([Pp][Ss][Kk][A-Za-z0-9_.-]*=\\)\\([^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\([Cc][Rr][Ee]'
-    '[Dd][Ee][Nn][Tt][Ii][Aa][Ll][A-Za-z0-9_.-]*=\\)\\([^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\([Ss][Uu][Pp][Ee][Rr][Dd][Ii][Gg][Ee][Ss][Tt]'
-    '[A-Za-z0-9_.-]*=\\)\\([^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\([Tt][Oo][Kk][Ee][Nn]=\\)\\([^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\(--[A-'
-    'Za-z0-9-]*[Pp][Aa][Ss][Ss][Ww][A-Za-z0-9-]*[[:blank:]]\\{1,\\}\\)\\([^-[:space:]][^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\(--[A-Za-z0-9-'
-    ']*[Pp][Aa][Ss][Ss][Pp][Hh][Rr][Aa][Ss][Ee][A-Za-z0-9-]*[[:blank:]]\\{1,\\}\\)\\([^-[:space:]][^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\(-'
-    '-[A-Za-z0-9-]*[Ss][Ee][Cc][Rr][Ee][Tt][A-Za-z0-9-]*[[:blank:]]\\{1,\\}\\)\\([^-[:space:]][^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\(--[A-'
-    'Za-z0-9-]*[Tt][Oo][Kk][Ee][Nn][A-Za-z0-9-]*[[:blank:]]\\{1,\\}\\)\\([^-[:space:]][^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns#\\(://[^/:@[:spa'
-    "ce:]]*:\\)\\([^@/[:space:]]*\\)@#\\1\x1e\\2\x1f@#g'\n"
-    "c_sed_quagga_secrets='y/\x1e\x1f/??/\ns/\\(^[[:blank:]]*password[[:blank:]]\\{1,\\}\\)\\(8[[:blank:]]\\{1,\\}\\)\\{0,1\\}\\([^[:blank:"
-    ']].*\\)$/\\1\\2\x1e\\3\x1f/\nt\ns/\\(^[[:blank:]]*enable[[:blank:]]\\{1,\\}password[[:blank:]]\\{1,\\}\\)\\(8[[:blank:]]\\{1,\\}\\)\\{'
-    '0,1\\}\\([^[:blank:]].*\\)$/\\1\\2\x1e\\3\x1f/\nt\ns/\\([[:blank:]]password[[:blank:]]\\{1,\\}\\)\\(8[[:blank:]]\\{1,\\}\\)\\{0,1\\}\\'
-    '([^[:blank:]].*\\)$/\\1\\2\x1e\\3\x1f/\nt\ns/\\([[:blank:]]md5[[:blank:]]\\{1,\\}\\)\\(8[[:blank:]]\\{1,\\}\\)\\{0,1\\}\\([^[:blank:]]'
-    '.*\\)$/\\1\\2\x1e\\3\x1f/\nt\ns/\\(authentication-key[[:blank:]]\\{1,\\}\\)\\(8[[:blank:]]\\{1,\\}\\)\\{0,1\\}\\([^[:blank:]].*\\)$/\\'
-    '1\\2\x1e\\3\x1f/\nt\ns/\\(key-string[[:blank:]]\\{1,\\}\\)\\(8[[:blank:]]\\{1,\\}\\)\\{0,1\\}\\([^[:blank:]].*\\)$/\\1\\2\x1e\\3\x1f/'
-    "\nt\ns/\\(snmp-server community[[:blank:]]\\{1,\\}\\)\\([^[:space:]]*\\)/\\1\x1e\\2\x1f/'\n"
-    "c_sed_xml_secrets='y/\x1e\x1f/??/\n/<param-name>[[:blank:]]*[A-Za-z0-9_.-]*[Pp][Aa][Ss][Ss][Ww][A-Za-z0-9_.-]*/,/<\\/context-param>/{"
-    '\ns/\\(<param-value>\\)\\([^<]*[^<[:blank:]][^<]*\\)/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)\\(<\\/param-val'
-    'ue>\\)/\\1\x1e\\2\x1f\\3/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)$/\\1\x1e\\2\x1f/\nt\n}\n/^[[:blank:]]*[A-Za-z0-9_.-]*[Pp]['
-    'Aa][Ss][Ss][Ww][A-Za-z0-9_.-]*[[:blank:]]*$/,/<\\/context-param>/{\ns/\\(<param-value>\\)\\([^<]*[^<[:blank:]][^<]*\\)/\\1\x1e\\2\x1f/'
-    '\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)\\(<\\/param-value>\\)/\\1\x1e\\2\x1f\\3/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<]['
-    '^<]*\\)$/\\1\x1e\\2\x1f/\nt\n}\n/<param-name>[[:blank:]]*[A-Za-z0-9_.-]*[Tt][Oo][Kk][Ee][Nn][A-Za-z0-9_.-]*/,/<\\/context-param>/{\ns/'
-    '\\(<param-value>\\)\\([^<]*[^<[:blank:]][^<]*\\)/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)\\(<\\/param-value>'
-    '\\)/\\1\x1e\\2\x1f\\3/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)$/\\1\x1e\\2\x1f/\nt\n}\n/^[[:blank:]]*[A-Za-z0-9_.-]*[Tt][Oo]'
-    '[Kk][Ee][Nn][A-Za-z0-9_.-]*[[:blank:]]*$/,/<\\/context-param>/{\ns/\\(<param-value>\\)\\([^<]*[^<[:blank:]][^<]*\\)/\\1\x1e\\2\x1f/\nt'
-    '\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)\\(<\\/param-value>\\)/\\1\x1e\\2\x1f\\3/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]'
-    '*\\)$/\\1\x1e\\2\x1f/\nt\n}\n/<param-name>[[:blank:]]*[A-Za-z0-9_.-]*[Ss][Ee][Cc][Rr][Ee][Tt][A-Za-z0-9_.-]*/,/<\\/context-param>/{\ns'
-    '/\\(<param-value>\\)\\([^<]*[^<[:blank:]][^<]*\\)/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)\\(<\\/param-value>'
-    '\\)/\\1\x1e\\2\x1f\\3/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)$/\\1\x1e\\2\x1f/\nt\n}\n/^[[:blank:]]*[A-Za-z0-9_.-]*[Ss][Ee]'
-    '[Cc][Rr][Ee][Tt][A-Za-z0-9_.-]*[[:blank:]]*$/,/<\\/context-param>/{\ns/\\(<param-value>\\)\\([^<]*[^<[:blank:]][^<]*\\)/\\1\x1e\\2\x1f'
-    '/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)\\(<\\/param-value>\\)/\\1\x1e\\2\x1f\\3/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<]'
-    '[^<]*\\)$/\\1\x1e\\2\x1f/\nt\n}\n/<param-name>[[:blank:]]*[A-Za-z0-9_.-]*[Cc][Rr][Ee][Dd][Ee][Nn][Tt][Ii][Aa][Ll][A-Za-z0-9_.-]*/,/<\\'
-    '/context-param>/{\ns/\\(<param-value>\\)\\([^<]*[^<[:blank:]][^<]*\\)/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\'
-    ')\\(<\\/param-value>\\)/\\1\x1e\\2\x1f\\3/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)$/\\1\x1e\\2\x1f/\nt\n}\n/^[[:blank:]]*[A-'
-    'Za-z0-9_.-]*[Cc][Rr][Ee][Dd][Ee][Nn][Tt][Ii][Aa][Ll][A-Za-z0-9_.-]*[[:blank:]]*$/,/<\\/context-param>/{\ns/\\(<param-value>\\)\\([^<]*'
-    '[^<[:blank:]][^<]*\\)/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)\\(<\\/param-value>\\)/\\1\x1e\\2\x1f\\3/\nt\ns'
-    "/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)$/\\1\x1e\\2\x1f/\nt\n}'\n"
-    'c_sed_yaml_secrets=\'y/\x1e\x1f/??/\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Pp][Aa][Ss][Ss][Ww][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{'
-    '0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Pp][Aa]['
-    'Ss][Ss][Pp][Hh][Rr][Aa][Ss][Ee][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2'
-    '\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Ss][Ee][Cc][Rr][Ee][Tt][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]*[=:]['
-    '[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Pp][Ss][Kk][A-Za-z0-9_.-]*[\\"'
-    '\'\\\'\']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.'
-    '-]*[Pp][Rr][Ii][Vv][Aa][Tt][Ee]_[Kk][Ee][Yy][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/'
-    '\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Pp][Rr][Ii][Vv][Aa][Tt][Ee][Kk][Ee][Yy][A-Za-z0-9_.-]*[\\"\'\\\'\']'
-    '\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Cc][R'
-    'r][Ee][Dd][Ee][Nn][Tt][Ii][Aa][Ll][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2'
-    '\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Cc][Oo][Nn][Nn][Ee][Cc][Tt][Ii][Oo][Nn]_[Ss][Tt][Rr][Ii][Nn][Gg][A-Za-z0-9_.-'
-    ']*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-'
-    'z0-9_.-]*[Cc][Oo][Mm][Mm][Uu][Nn][Ii][Tt][Yy][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$'
-    '/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Tt][Oo][Kk][Ee][Nn][\\"\'\\\'\']\\{0,1\\}[[:blank:]]*[=:][[:blank:'
-    ']]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Pp][Aa][Ss][Ss][\\"\'\\\'\']\\{0,1\\}[['
-    ':blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Tt][Aa][Ss][Kk]['
-    'Ss]_[Dd][Bb]_[Cc][Oo][Nn][Nn][Ee][Cc][Tt][Ii][Oo][Nn][\\"\'\\\'\']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1'
-    '\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Ss][Uu][Pp][Ee][Rr][Dd][Ii][Gg][Ee][Ss][Tt][\\"\'\\\'\']\\{0,1\\}[[:bl'
-    'ank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns#\\(://[^/:@[:space:]]*:\\)\\([^@/[:space:]]*\\)@#\\1\x1e\\2\x1f@'
-    "#g'\n"
+    'c_sed_config_secrets=\'x\n/./!b fresh\nG\n/\\n### /b ended\n/\\n[A-Za-z4][A-Za-z0-9_.-]* *= *[^=\\"\'\\\'\'[:space:]][^\\"\'\\\'\']*$/'
+    'b ended\n/\\\\[[:cntrl:]]\\{0,1\\}\\n[[:blank:]]*[^[:cntrl:]]*[[:space:]]*$/b continued\n/\x12"[^"\\\\]*\\(\\\\.[^"\\\\]*\\)*\\n[[:bla'
+    'nk:]]*[^[:cntrl:]]*[[:space:]]*$/b continued\n/\x12\'\\\'\'[^\'\\\'\']*\\n[[:blank:]]*[^[:cntrl:]]*[[:space:]]*$/b continued\n/\x12"""'
+    '\\("\\{0,2\\}[^"]\\)*\\n[[:blank:]]*[^[:cntrl:]]*[[:space:]]*$/b continued\n/^\\([[:blank:]]*\\)[^[:blank:]].*\x12[|>].*\\n\\1[[:blank'
+    ':]]\\{1,\\}[^[:cntrl:]]*[[:space:]]*$/b continued\n/^\\([[:blank:]]*\\)[^[:blank:]].*\\n\\1[[:blank:]]\\{1,\\}[^]}[:space:]][^{=:[:cnt'
+    'rl:]]*=*[[:space:]]*$/b continued\n/\x12[[:space:]]*\\n[\\"\'\\\'\'[:alnum:]][^{=:[:cntrl:]]*[[:space:]]*$/b continued\n/\x12[[:space:'
+    ']]*\\n\\(.*\\n\\)\\{0,1\\}[[:blank:]]*- [^=:[:cntrl:]]*=*[[:space:]]*$/b continued\n/\\n[[:space:]]*$/b continued\nb ended\n:continued'
+    '\nx\ns/[^[:space:]].*/\x1e&\x1f/\nb\n:ended\ns/.*//\n:fresh\nx\n/^[[:blank:]]*</b settled\ns/[Pp][Aa][Ss][Ss][Ww][A-Za-z0-9_.-]*[\\"\''
+    '\\\'\']\\{0,1\\}[[:blank:]]*+\\{0,1\\}[=:][[:blank:]]*/&\x12/g\ns/[Pp][Aa][Ss][Ss][Pp][Hh][Rr][Aa][Ss][Ee][A-Za-z0-9_.-]*[\\"\'\\\'\']'
+    '\\{0,1\\}[[:blank:]]*+\\{0,1\\}[=:][[:blank:]]*/&\x12/g\ns/[Ss][Ee][Cc][Rr][Ee][Tt][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]*+'
+    '\\{0,1\\}[=:][[:blank:]]*/&\x12/g\ns/[Pp][Ss][Kk][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]*+\\{0,1\\}[=:][[:blank:]]*/&\x12/g\n'
+    's/[Pp][Rr][Ii][Vv][Aa][Tt][Ee]_[Kk][Ee][Yy][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]*+\\{0,1\\}[=:][[:blank:]]*/&\x12/g\ns/[Pp]'
+    '[Rr][Ii][Vv][Aa][Tt][Ee][Kk][Ee][Yy][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]*+\\{0,1\\}[=:][[:blank:]]*/&\x12/g\ns/[Cc][Rr][Ee'
+    '][Dd][Ee][Nn][Tt][Ii][Aa][Ll][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]*+\\{0,1\\}[=:][[:blank:]]*/&\x12/g\ns/[Cc][Oo][Nn][Nn][E'
+    'e][Cc][Tt][Ii][Oo][Nn]_[Ss][Tt][Rr][Ii][Nn][Gg][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]*+\\{0,1\\}[=:][[:blank:]]*/&\x12/g\ns/'
+    '[Cc][Oo][Mm][Mm][Uu][Nn][Ii][Tt][Yy][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]*+\\{0,1\\}[=:][[:blank:]]*/&\x12/g\ns/[Tt][Oo][Kk'
+    '][Ee][Nn][\\"\'\\\'\']\\{0,1\\}[[:blank:]]*+\\{0,1\\}[=:][[:blank:]]*/&\x12/g\ns/[Pp][Aa][Ss][Ss][\\"\'\\\'\']\\{0,1\\}[[:blank:]]*+\\'
+    '{0,1\\}[=:][[:blank:]]*/&\x12/g\ns/[Tt][Aa][Ss][Kk][Ss]_[Dd][Bb]_[Cc][Oo][Nn][Nn][Ee][Cc][Tt][Ii][Oo][Nn][\\"\'\\\'\']\\{0,1\\}[[:blan'
+    'k:]]*+\\{0,1\\}[=:][[:blank:]]*/&\x12/g\ns/[Ss][Uu][Pp][Ee][Rr][Dd][Ii][Gg][Ee][Ss][Tt][\\"\'\\\'\']\\{0,1\\}[[:blank:]]*+\\{0,1\\}[=:'
+    '][[:blank:]]*/&\x12/g\n/\x12/!s/^[[:blank:]]*[A-Za-z0-9_.-]*[Pp][Aa][Ss][Ss][Ww][Oo][Rr][Dd][[:blank:]]\\{1,\\}/&\x12/\n/^[^#]*\x12/h'
+    '\ns/^\\([[:blank:]#;\\"\'\\\'\'-]*[A-Za-z0-9_.-]*[[:blank:]\\"\'\\\'\'+=:]*\\)\x12\\(.*\\)/\\1\x1e\\2\x1f/\ns/\x12\\(""".*\\)/\x1e\\1'
+    '\x1f/g\ns/\x12\\("[^"\\\\]*\\(\\\\.[^"\\\\]*\\)*"\\)/\x1e\\1\x1f/g\ns/\x12\\(\'\\\'\'.*\'\\\'\'\\)/\x1e\\1\x1f/g\ns/\x12\\(\\[.*]\\)/'
+    '\x1e\\1\x1f/g\ns/\x12\\(["\'\\\'\'].*\\)/\x1e\\1\x1f/g\ns/\x12\\([^,}]*\\)/\x1e\\1\x1f/g\ns/\x12//g\ns#\\(://[^/:@[:space:]]*:\\)\\([^'
+    "@/[:space:]]*\\)@#\\1\x1e\\2\x1f@#g\n:settled'\n"
+    'c_sed_ini_secrets=\'s/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Pp][Aa][Ss][Ss][Ww][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]'
+    '*+\\{0,1\\}[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Pp][Aa][Ss][Ss]'
+    '[Pp][Hh][Rr][Aa][Ss][Ee][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]*+\\{0,1\\}[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2'
+    '\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Ss][Ee][Cc][Rr][Ee][Tt][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]*+\\{0'
+    ',1\\}[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Pp][Ss][Kk][A-Za-z0-9'
+    '_.-]*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]*+\\{0,1\\}[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\''
+    '\\\'\']*[A-Za-z0-9_.-]*[Pp][Rr][Ii][Vv][Aa][Tt][Ee]_[Kk][Ee][Yy][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]*+\\{0,1\\}[=:][[:blan'
+    'k:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Pp][Rr][Ii][Vv][Aa][Tt][Ee][Kk][Ee][Y'
+    'y][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]*+\\{0,1\\}[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:bla'
+    'nk:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Cc][Rr][Ee][Dd][Ee][Nn][Tt][Ii][Aa][Ll][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]*+\\{0,1\\}['
+    '=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Cc][Oo][Nn][Nn][Ee][Cc][Tt]'
+    '[Ii][Oo][Nn]_[Ss][Tt][Rr][Ii][Nn][Gg][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]*+\\{0,1\\}[=:][[:blank:]]*\\)\\([^[:blank:]].*\\'
+    ')$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Cc][Oo][Mm][Mm][Uu][Nn][Ii][Tt][Yy][A-Za-z0-9_.-]*[\\"\'\\\'\']'
+    '\\{0,1\\}[[:blank:]]*+\\{0,1\\}[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_'
+    '.-]*[Tt][Oo][Kk][Ee][Nn][\\"\'\\\'\']\\{0,1\\}[[:blank:]]*+\\{0,1\\}[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\'
+    '([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Pp][Aa][Ss][Ss][\\"\'\\\'\']\\{0,1\\}[[:blank:]]*+\\{0,1\\}[=:][[:blank:]]*\\)\\([^[:blank:]'
+    '].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Tt][Aa][Ss][Kk][Ss]_[Dd][Bb]_[Cc][Oo][Nn][Nn][Ee][Cc][Tt][I'
+    'i][Oo][Nn][\\"\'\\\'\']\\{0,1\\}[[:blank:]]*+\\{0,1\\}[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;'
+    '\\"\'\\\'\']*[A-Za-z0-9_.-]*[Ss][Uu][Pp][Ee][Rr][Dd][Ii][Gg][Ee][Ss][Tt][\\"\'\\\'\']\\{0,1\\}[[:blank:]]*+\\{0,1\\}[=:][[:blank:]]*\\'
+    ")\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns#\\(://[^/:@[:space:]]*:\\)\\([^@/[:space:]]*\\)@#\\1\x1e\\2\x1f@#g'\n"
+    "c_sed_process_arguments='s/\\([Pp][Aa][Ss][Ss][Ww][A-Za-z0-9_.-]*=\\)\\([^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\([Pp][Aa][Ss][Ss][Pp][H"
+    'h][Rr][Aa][Ss][Ee][A-Za-z0-9_.-]*=\\)\\([^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\([Ss][Ee][Cc][Rr][Ee][Tt][A-Za-z0-9_.-]*=\\)\\([^[:spac'
+    'e:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\([Pp][Ss][Kk][A-Za-z0-9_.-]*=\\)\\([^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\([Cc][Rr][Ee][Dd][Ee][Nn][Tt]'
+    '[Ii][Aa][Ll][A-Za-z0-9_.-]*=\\)\\([^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\([Ss][Uu][Pp][Ee][Rr][Dd][Ii][Gg][Ee][Ss][Tt][A-Za-z0-9_.-]*='
+    '\\)\\([^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\([Tt][Oo][Kk][Ee][Nn]=\\)\\([^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\(--[A-Za-z0-9-]*[Pp][A'
+    'a][Ss][Ss][Ww][A-Za-z0-9-]*[[:blank:]]\\{1,\\}\\)\\([^-[:space:]][^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\(--[A-Za-z0-9-]*[Pp][Aa][Ss][S'
+    's][Pp][Hh][Rr][Aa][Ss][Ee][A-Za-z0-9-]*[[:blank:]]\\{1,\\}\\)\\([^-[:space:]][^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\(--[A-Za-z0-9-]*[S'
+    's][Ee][Cc][Rr][Ee][Tt][A-Za-z0-9-]*[[:blank:]]\\{1,\\}\\)\\([^-[:space:]][^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\(--[A-Za-z0-9-]*[Tt][O'
+    'o][Kk][Ee][Nn][A-Za-z0-9-]*[[:blank:]]\\{1,\\}\\)\\([^-[:space:]][^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns#\\(://[^/:@[:space:]]*:\\)\\([^@'
+    "/[:space:]]*\\)@#\\1\x1e\\2\x1f@#g'\n"
+    "c_sed_quagga_secrets='s/\\(^[[:blank:]!#]*password[[:blank:]]\\{1,\\}\\)\\(8[[:blank:]]\\{1,\\}\\)\\{0,1\\}\\([^[:blank:]].*\\)$/\\1\\"
+    '2\x1e\\3\x1f/\nt\ns/\\(^[[:blank:]]*enable[[:blank:]]\\{1,\\}password[[:blank:]]\\{1,\\}\\)\\(8[[:blank:]]\\{1,\\}\\)\\{0,1\\}\\([^[:b'
+    'lank:]].*\\)$/\\1\\2\x1e\\3\x1f/\nt\ns/\\([[:blank:]]password[[:blank:]]\\{1,\\}\\)\\(8[[:blank:]]\\{1,\\}\\)\\{0,1\\}\\([^[:blank:]].'
+    '*\\)$/\\1\\2\x1e\\3\x1f/\nt\ns/\\([[:blank:]]md5[[:blank:]]\\{1,\\}\\)\\(8[[:blank:]]\\{1,\\}\\)\\{0,1\\}\\([^[:blank:]].*\\)$/\\1\\2'
+    '\x1e\\3\x1f/\nt\ns/\\(authentication-key[[:blank:]]\\{1,\\}\\)\\(8[[:blank:]]\\{1,\\}\\)\\{0,1\\}\\([^[:blank:]].*\\)$/\\1\\2\x1e\\3'
+    '\x1f/\nt\ns/\\(key-string[[:blank:]]\\{1,\\}\\)\\(8[[:blank:]]\\{1,\\}\\)\\{0,1\\}\\([^[:blank:]].*\\)$/\\1\\2\x1e\\3\x1f/\nt\ns/\\(sn'
+    "mp-server community[[:blank:]]\\{1,\\}\\)\\([^[:space:]]*\\)/\\1\x1e\\2\x1f/'\n"
+    "c_sed_xml_secrets='/^[[:blank:]]*<[?!A-Za-z]/!b\n:read\n/\\n### \\//!{\n$!{\nN\nb read\n}\n}\ns/[Pp][Aa][Ss][Ss][Ww]/&\x11/g\ns/[Pp][A"
+    'a][Ss][Ss][Pp][Hh][Rr][Aa][Ss][Ee]/&\x11/g\ns/[Tt][Oo][Kk][Ee][Nn]/&\x11/g\ns/[Ss][Ee][Cc][Rr][Ee][Tt]/&\x11/g\ns/[Cc][Rr][Ee][Dd][Ee]'
+    '[Nn][Tt][Ii][Aa][Ll]/&\x11/g\ns/<\\/[a-z]*-param/\x14&/g\ns/<\\/param-value/\x13&/g\n:parameter\ns/\\(<param-name[^\\/]*\x11[^\x14]*<p'
+    'aram-value[^>\\/]*>\\)\\([^\x12]\\)/\\1\x12\\2/\nt parameter\ns/<\\/[A-Za-z0-9_.:-]*\x11[A-Za-z0-9_.\x11-]*/\x13&/g\ns/\\(<[A-Za-z0-9_'
+    '.:-]*\x11[A-Za-z0-9_.\x11-]*[^>\\/]*>\\)\\([^\x13]*\x13<\\/[A-Za-z0-9_.:-]*\x11[A-Za-z0-9_.\x11-]*\\)/\\1\x12\\2/g\ns/\\([A-Za-z0-9_.:'
+    '-]*\x11[A-Za-z0-9_.\x11-]*[[:space:]]*=[[:space:]]*"\\)\\([^"<]*\\)"/\\1\x12\\2\x13"/g\ns/\\([A-Za-z0-9_.:-]*\x11[A-Za-z0-9_.\x11-]*[['
+    ':space:]]*=[[:space:]]*\'\\\'\'\\)\\([^\'\\\'\'<]*\\)\'\\\'\'/\\1\x12\\2\x13\'\\\'\'/g\ns/\\([A-Za-z0-9_.:-]*\x11[A-Za-z0-9_.\x11-]*["'
+    '\'\\\'\'][[:space:]]*value[[:space:]]*=[[:space:]]*"\\)\\([^"<]*\\)"/\\1\x12\\2\x13"/g\ns/\\([A-Za-z0-9_.:-]*\x11[A-Za-z0-9_.\x11-]*["'
+    "'\\''][[:space:]]*value[[:space:]]*=[[:space:]]*'\\''\\)\\([^'\\''<]*\\)'\\''/\\1\x12\\2\x13'\\''/g\ns/[\x11\x14]//g\n:mark\ns/\x12\\("
+    '[[:space:]]*\\)\\([^[:cntrl:] ][^[:cntrl:]]*\\)/\\1\x1e\\2\x1f\x12/g\nt mark\ns/[\x12\x13]//g\ns#\\(://[^/:@[:space:]]*:\\)\\([^@/[:sp'
+    "ace:]]*\\)@#\\1\x1e\\2\x1f@#g'\n"
     "c_0='[ -r /proc/1/stat ] || echo '\\''processes of other users are hidden (hidepid)'\\'' >&2; { ps -e -o pid= -o ppid= -o etime= -o ar"
     'gs= 2>/dev/null || ps -o pid,ppid,args | sed \'\\\'\'s/^ *\\([0-9]*\\) *\\([0-9]*\\) */\\1 \\2 - /\'\\\'\'; } | grep -v -F "$key" | gr'
     "ep -E -e '\\''[m]idolman|[w]dog|[b]gpd|[q]emu|[Q]uorumPeerMain|[C]assandraDaemon|[C]lusterNode|[c]atalina|[o]vs-vswitchd'\\'' -e '\\''"
@@ -869,7 +863,7 @@ SCRIPT: str = (
     'c_filter() {\n(ulimit -t $(($2 / 200 + 1)); eval "$4")\ncase $(($? % 128)) in 9 | 24) cat >/dev/null; printf \'\\n%s -\\n\' "$nonce" >'
     '&6 ;; esac\n}\n'
     'c_scrub() {\n'
-    'c_text=$(sed "$1" && echo x) || return\n'
+    'c_text=$(sed "y/$open$close/??/$nl$1" && echo x) || return\n'
     'c_blanks=$IFS\nset -f\nIFS=$open\nset -- ${c_text%x}\nIFS=$c_blanks\n'
     'c_value=\'\' c_depth=0 c_hidden=0 c_last=\'\' c_sum=unknown\n[ $# -eq 0 ] || printf %s "$1"\n[ $# -eq 0 ] || shift\nfor c_text do\n'
     'c_depth=$((c_depth + 1))\nwhile [ "$c_depth" -gt 0 ]; do\ncase $c_text in\n*"$close"*)\n'
@@ -902,20 +896,21 @@ SCRIPT: str = (
     'c_digest=${c_digest%"${c_digest#????????}"}\ncase $c_digest in\n????????) case $c_digest in *[!0-9a-f]*) ;; *) c_name="***REDACTED(len'
     '=${#c_value},sha8=$c_digest)***" ;; esac ;;\nesac\n}\n\n'
     'c_serial() {\nc_run 45 500 1025\nc_low\nc_run 0 500 524289 \'c_scrub "$c_sed_process_arguments"\'\nc_run 1 500 16385\nc_run 2 500 6553'
-    '7 \'c_scrub "$c_sed_ini_secrets$nl$c_sed_process_arguments"\'\nc_run 4 500 32769\nc_run 5 500 4097\nc_run 6 500 65537\nc_run 8 500 327'
-    '69\nc_run 10 500 65537 \'c_scrub "$c_sed_ini_secrets$nl$c_sed_xml_secrets"\'\nc_run 11 800 131073 \'c_scrub "$c_sed_ini_secrets"\'\nc_'
-    'run 12 500 65537\nc_run 13 500 262145\nc_run 14 500 262145\nc_run 15 500 65537\nc_run 21 500 262145 \'c_scrub "$c_sed_yaml_secrets$nl$'
-    'c_sed_process_arguments"\'\nc_run 22 500 65537\nc_run 26 500 131073\nc_run 28 1000 16385\nc_run 38 500 16385\nc_run 39 500 1048577\nc_'
-    'run 40 500 524289\nc_run 41 500 262145\nc_run 42 500 262145\nc_run 44 500 131073\nc_run 47 500 1048577\nc_run 48 500 262145\nc_run 49 '
-    '500 524289\nc_run 50 500 524289\nc_run 55 500 524289\nc_run 56 500 524289\nc_run 57 500 65537 \'c_scrub "$c_sed_ini_secrets"\'\nc_run '
-    '58 500 4097\nc_run 59 500 65537\nc_run 60 500 131073\nc_run 61 500 4097\nc_run 62 500 1048577\nc_run 63 500 16385\n}\n'
+    '7 \'c_scrub "$c_sed_config_secrets$nl$c_sed_process_arguments$nl$c_sed_xml_secrets"\'\nc_run 4 500 32769\nc_run 5 500 4097\nc_run 6 50'
+    '0 65537\nc_run 8 500 32769\nc_run 10 500 65537 \'c_scrub "$c_sed_config_secrets$nl$c_sed_xml_secrets"\'\nc_run 11 800 131073 \'c_scrub'
+    ' "$c_sed_ini_secrets"\'\nc_run 12 500 65537\nc_run 13 500 262145\nc_run 14 500 262145\nc_run 15 500 65537\nc_run 21 500 262145 \'c_scr'
+    'ub "$c_sed_config_secrets$nl$c_sed_process_arguments"\'\nc_run 22 500 65537\nc_run 26 500 131073\nc_run 28 1000 16385\nc_run 38 500 16'
+    '385\nc_run 39 500 1048577\nc_run 40 500 524289\nc_run 41 500 262145\nc_run 42 500 262145\nc_run 44 500 131073\nc_run 47 500 1048577\nc'
+    '_run 48 500 262145\nc_run 49 500 524289\nc_run 50 500 524289\nc_run 55 500 524289\nc_run 56 500 524289\nc_run 57 500 65537 \'c_scrub "'
+    '$c_sed_config_secrets"\'\nc_run 58 500 4097\nc_run 59 500 65537\nc_run 60 500 131073\nc_run 61 500 4097\nc_run 62 500 1048577\nc_run 6'
+    '3 500 16385\n}\n'
     'c_slow() {\nc_low\nc_run 9 1400 65537\nc_ended 9 0 33 && c_run 33 2000 67108865\nc_ended 33 0 34 && c_run 34 1000 8388609\nc_ended 33 '
     '0 35 && c_run 35 1500 33554433\nc_ended 33 0 36 && c_run 36 1500 8388609\nc_ended 33 0 37 && c_run 37 2000 33554433\nc_run 3 1000 6553'
-    '7 \'c_scrub "$c_sed_ini_secrets"\'\nc_run 7 800 196609 \'c_scrub "$c_sed_ini_secrets"\'\nc_run 16 1000 262145\nc_run 17 1000 262145 \''
-    'c_scrub "$c_sed_quagga_secrets"\'\nc_run 18 1000 262145\nc_run 19 1500 262145\nc_run 20 800 98305 \'c_scrub "$c_sed_quagga_secrets"\''
-    '\nc_run 23 800 98305 \'c_scrub "$c_sed_ini_secrets"\'\nc_room 24 && c_run 24 1500 262145\nc_room 25 && c_run 25 2000 131073\nc_run 27 '
-    '2500 1048577\nc_run 43 500 65537\nc_run 46 500 16385\nc_run 51 500 262145\nc_run 52 500 262145\nc_run 53 500 131073\nc_run 54 500 1638'
-    '5\nc_run 64 800 98305 \'c_scrub "$c_sed_ini_secrets"\'\nc_ended 33 69 29 && c_run 29 1500 4194305\nc_ended 29 0 30 && c_run 30 1500 41'
-    '94305\nc_ended 29 0 31 && c_run 31 1500 8388609\nc_ended 29 0 32 && c_run 32 1500 8388609\n}\n{\nexec 3>&1 </dev/null 2>/dev/null\nc_m'
-    'ain\nexit 0\n}\n'
+    '7 \'c_scrub "$c_sed_config_secrets"\'\nc_run 7 800 196609 \'c_scrub "$c_sed_ini_secrets"\'\nc_run 16 1000 262145\nc_run 17 1000 262145'
+    ' \'c_scrub "$c_sed_quagga_secrets"\'\nc_run 18 1000 262145\nc_run 19 1500 262145\nc_run 20 800 98305 \'c_scrub "$c_sed_quagga_secrets"'
+    '\'\nc_run 23 800 98305 \'c_scrub "$c_sed_ini_secrets"\'\nc_room 24 && c_run 24 1500 262145\nc_room 25 && c_run 25 2000 131073\nc_run 2'
+    '7 2500 1048577\nc_run 43 500 65537\nc_run 46 500 16385\nc_run 51 500 262145\nc_run 52 500 262145\nc_run 53 500 131073\nc_run 54 500 16'
+    '385\nc_run 64 800 98305 \'c_scrub "$c_sed_ini_secrets"\'\nc_ended 33 69 29 && c_run 29 1500 4194305\nc_ended 29 0 30 && c_run 30 1500 '
+    '4194305\nc_ended 29 0 31 && c_run 31 1500 8388609\nc_ended 29 0 32 && c_run 32 1500 8388609\n}\n{\nexec 3>&1 </dev/null 2>/dev/null\nc'
+    '_main\nexit 0\n}\n'
 )

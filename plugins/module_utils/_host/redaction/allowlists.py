@@ -11,29 +11,40 @@ from __future__ import annotations
 
 import re
 from fnmatch import fnmatchcase
-from typing import List, Sequence, Tuple
+from typing import Sequence
 
 HIDDEN = "***"
 
-_SECTION = re.compile(r"### .*|\[\s*[^\]\s]*\s*\]")
-_COMMENT = re.compile(r"(\s*)(#|;|//)")
+# The heading that a command prints before each file. Any other line that starts like this is a comment.
+_HEADING = re.compile(r"(?m)^(### (?:/.+|myid|environment|default|local)\r?)$")
+_SECTION = re.compile(r"\[\s*[^\]\s]*\s*\]")
+_COMMENT = re.compile(r"(\s*)(#|;|!|//)")
 _SETTING = re.compile(r"""(\s*(?:-\s+)*(?:export\s+)?["']?([A-Za-z_$][\w.$/-]*)["']?\s*\+?[=:]\s*)([^\s=].*|(?<!=))""", re.DOTALL)
 # A pasted password that happens to contain ":" or "=".
 _PASTED = re.compile(r"[A-Za-z]+[0-9][A-Za-z0-9/]+")
 _OBJECT = re.compile(r"""\s*["']?[\w.$/-]+["']?\s*(?:[=:]\s*)?[\[{]\s*""")
 # A command, or a Java property without "=": it does not continue the value above it.
-_STATEMENT = re.compile(r"\s*[A-Za-z/.][\w./-]*\s+[^\s,\\]")
+_STATEMENT = re.compile(r"\s*[A-Za-z/.$][\w./-]*\s+[^\s,\\]")
+_NAME_BEFORE_BREAK = re.compile(r"\s*[A-Za-z][\w.-]*\s+\\\s*")
 _TRAILER = re.compile(
-    r""""[^"]*"|'[^']*'|(?P<rest>\s[#;]|\s//|&&|(?<=["']);(?=\s*[A-Za-z])|;(?=\s+[a-z]+\s)|(?<=[\w"'])(?<!export)\s(?=\w+=))"""
+    r""""[^"]*"|'[^']*'|(?P<rest>#|\s;|(?<![:/])(?<![A-Za-z])//|&&|(?<=["']);(?=\s*[A-Za-z])|;(?=\s+[a-z]+\s)|(?<=[\w"'])(?<!export)\s(?=\w+=))"""
 )
 # A line that can continue a value: indented, a list item, or an address.
 _CONTINUATION = re.compile(r"""[\s"',-]|[\w.-]+[:.]\d""")
+# A further setting on the same line. Unlike the port of an address, its value does not start with a digit right after a colon.
+_INLINE_SETTING = re.compile(
+    r"""([{\[,;]\s*(?:export\s+)?["']?([A-Za-z_][\w.-]*)["']?\s*(?:\+?=|:(?![\d/]|[0-9a-fA-F]*:))\s*)"""
+    r"""("{3}.*|"(?:\\.|[^"\\])*"|'.*'|["'].*|\[[^{\]]*(?:\]|$)|[^\s,{}\[][^,}]*|$)"""
+)
+# A setting whose name has blanks or unusual characters.
+_ODD_SETTING = re.compile(r"""=|:\s|["']\s*:""")
+_QUOTED = re.compile(r"""(?s)"{3}.*?"{3}|"(?!"")(?:\\.|[^"\\])*"|'[^']*'""")
 # The password before a host name, and the query of a URL.
 _LOGIN = re.compile(r"(?<=\w[:%])(?!//|\*\*\*)[^\s,\"']{1,200}(?=@)|(?<=[\w/]\?)[^\s\"'<]+|(?<=[/ =])[^\s/:@]{1,200}(?=@)")
 # Punctuation, or a number by itself such as that of a ZooKeeper server.
 _WORDLESS = re.compile(r"\W*|\s*[0-9]{1,3}\s*")
 # Values that only open a block.
-_OPENING = re.compile(r"(?:[\[{|>][-+]?)?\s*")
+_OPENING = re.compile(r"[\[{]?\s*")
 _SWITCH = re.compile(r"""(?:true|false|"?(?i:TRACE|DEBUG|INFO|WARN|ERROR|OFF)"?),?\s*(?:\s#.*)?""")
 # A number may be a PIN, so the setting's name must say that it is a quantity.
 _QUANTITY_NAME = re.compile(r"(?i)(?:time|timeout|interval|keepalive|retry|size|buffer|_count|limit|threads|threshold|_ms|_[km]b)$")
@@ -51,20 +62,12 @@ def settings(text: str, names: Sequence[str]) -> str:
 
     Reads `name = value`, `name: value`, shell variables, YAML and HOCON, and XML; a list below a setting belongs to it.
     """
-    lines: List[str] = []
-    in_allowed = False
-    xml = None
-    for line in text.split("\n"):
-        if line.startswith("### "):  # the next file
-            in_allowed = False
-            xml = _Xml(names) if line.rstrip().endswith(".xml") else None
-            lines.append(line)
-        elif xml is not None:
-            lines.append(xml.mask_line(line))
-        else:
-            masked, in_allowed = _mask_line(line, in_allowed, names)
-            lines.append(masked)
-    return without_logins("\n".join(lines))
+    first, *rest = _HEADING.split(text)
+    masked = [_Lines(names).mask(first)]
+    for heading, content in zip(rest[::2], rest[1::2]):
+        is_xml = heading.rstrip().endswith(".xml")
+        masked += [heading, _Xml(names).mask(content) if is_xml else _Lines(names).mask(content)]
+    return without_logins("".join(masked))
 
 
 def without_logins(text: str) -> str:
@@ -72,27 +75,84 @@ def without_logins(text: str) -> str:
     return _LOGIN.sub(HIDDEN, text) if "@" in text or "?" in text else text
 
 
-def _mask_line(line: str, in_allowed: bool, names: Sequence[str]) -> Tuple[str, bool]:
-    """Return the masked line, and whether the following lines belong to an allowed setting."""
-    comment = _COMMENT.match(line)
-    if comment is not None:
-        return comment.group(), in_allowed
+class _Lines:
+    """Masks a file of any format but XML."""
 
-    setting = _SETTING.fullmatch(line)
-    if setting is not None and not _PASTED.fullmatch(setting.group(2)):
+    def __init__(self, names: Sequence[str]) -> None:
+        self.names = names
+        self.in_allowed = False
+        self.hidden = ""  # the masked value so far, which the next line may continue
+        self.indent = 0  # of that value's name
+        self.awaits_hidden = False  # the last setting is not allowed, and its value may follow below it
+
+    def mask(self, text: str) -> str:
+        return "\n".join(map(self._mask_line, text.split("\n")))
+
+    def _mask_line(self, line: str) -> str:
+        comment = _COMMENT.match(line)
+        if comment is not None:
+            return comment.group()
+        if not line.strip():
+            return line
+        if self._continues_hidden(line):
+            self.hidden += "\n" + line
+            return "#"
+        self.hidden = ""
+
+        setting = _SETTING.fullmatch(line)
+        if setting is not None and not _PASTED.fullmatch(setting.group(2)):
+            return self._mask_setting(setting)
+        is_list = self.awaits_hidden and line[0].isspace() and _SECTION.fullmatch(line.strip())
+        if is_list:
+            return "#"
+        self.in_allowed = self._belongs_to_allowed(line)
+        return self._keep(line) if self.in_allowed or _is_structure(line) else "#"
+
+    def _continues_hidden(self, line: str) -> bool:
+        """Whether a line is part of a masked value, even if it looks like a name or a section."""
+        if not self.hidden:
+            return False
+        # The format is not known, so a stray quote or indent must not hide a setting that facts need.
+        first_word = re.split(r"""[\s=:"']""", line.lstrip(" \t\"'-"), maxsplit=1)[0]
+        setting = _SETTING.fullmatch(line)
+        if _is_allowed(setting.group(2) if setting else first_word, self.names):
+            return False
+        is_in_quotes = self.hidden[0] in "\"'" and not _QUOTED.match(self.hidden) and HIDDEN not in self.hidden
+        if is_in_quotes or self.hidden.rstrip().endswith("\\"):
+            return True
+        is_indented = len(line) - len(line.lstrip()) > self.indent
+        if self.hidden[0] in "|>":
+            return is_indented
+        is_tuning = setting is not None and bool(setting.group(3)) and _is_harmless(setting.group(2), setting.group(3))
+        return is_indented and not is_tuning and not _OBJECT.fullmatch(line) and not _WORDLESS.fullmatch(line)
+
+    def _mask_setting(self, setting: re.Match[str]) -> str:
         before_value, name, value = setting.groups()
-        is_allowed = _is_allowed(name, names)
-        if is_allowed or _is_harmless(name, value):
-            return _without_trailer(line), is_allowed
-        return before_value + HIDDEN, False
+        self.in_allowed = _is_allowed(name, self.names)
+        self.indent = setting.start(2)
+        self.awaits_hidden = not self.in_allowed and not value.strip()
+        if self.in_allowed or _is_harmless(name, value):
+            return self._keep(setting.group())
+        self.hidden = value
+        return before_value + HIDDEN
 
-    if _STATEMENT.match(line):
-        in_allowed = _is_allowed(line.split(maxsplit=1)[0], names)
-    elif not _CONTINUATION.match(line) and not _WORDLESS.fullmatch(line):
-        in_allowed = False
-    if in_allowed or _is_structure(line):
-        return _without_trailer(line), in_allowed
-    return "#", False
+    def _belongs_to_allowed(self, line: str) -> bool:
+        if _STATEMENT.match(line) or _NAME_BEFORE_BREAK.fullmatch(line):
+            return _is_allowed(line.split(maxsplit=1)[0], self.names)
+        if _ODD_SETTING.search(_INLINE_SETTING.sub("", _without_trailer(line))) or _OBJECT.fullmatch(line):
+            return False
+        return self.in_allowed and bool(_CONTINUATION.match(line) or _WORDLESS.fullmatch(line))
+
+    def _keep(self, line: str) -> str:
+        """The line without its comment, and without the values of other settings on it."""
+        return _INLINE_SETTING.sub(self._mask_inline, _without_trailer(line))
+
+    def _mask_inline(self, setting: re.Match[str]) -> str:
+        before_value, name, value = setting.groups()
+        self.in_allowed = _is_allowed(name, self.names)
+        if self.in_allowed or _is_harmless(name, value):
+            return setting.group()
+        return before_value + HIDDEN
 
 
 def _is_structure(line: str) -> bool:
@@ -152,12 +212,14 @@ def _is_allowed(name: str, names: Sequence[str]) -> bool:
     return any(fnmatchcase(name, pattern) or fnmatchcase(last_component, pattern) for pattern in names)
 
 
-# Text between tags, or the value of an attribute.
-_XML_VALUE = re.compile(
-    r"""(?P<text>(?:(?<=>)|^)[^<>\w]*\w[^<>]*(?=<|$))|\b(?P<name>[\w:.-]{1,200})(?P<is>\s*=\s*)(?P<value>"[^"]*"|'[^']*')"""
+_XML_TOKEN = re.compile(
+    r"<!--(?P<comment>.*?)(?:-->|\Z)"
+    r"|<!\[CDATA\[(?P<data>.*?)(?:\]\]>|\Z)"
+    r"""|(?P<start><[/?]?(?P<tag>[\w:.-]+))(?P<attributes>(?:\s+[\w:.-]+\s*=\s*(?:"[^"<]*"|'[^'<]*'))*)(?P<end>\s*[/?]?>)"""
+    r"|<?[^<]+",
+    re.DOTALL,
 )
-_TAG = re.compile(r"<([\w:.-]+)")
-_CDATA = re.compile(r"<!\[CDATA\[|\]\]>")
+_ATTRIBUTE = re.compile(r"""([\w:.-]+)(\s*=\s*)("[^"]*"|'[^']*')""")
 _ALWAYS = ("param-name", "name", "level")
 
 
@@ -167,38 +229,42 @@ class _Xml:
     def __init__(self, names: Sequence[str]) -> None:
         self.names = names
         self.parameter = ""
-        self.tag = ""
-        self.in_comment = False
+        self.element = ""  # empty after a closing tag
 
-    def mask_line(self, line: str) -> str:
-        pieces = []
-        for piece in re.split(r"(<!--|-->)", _CDATA.sub("", line)):
-            if piece in ("<!--", "-->"):
-                self.in_comment = piece == "<!--"
-                pieces.append(piece)
-            elif not self.in_comment:
-                pieces.append(_XML_VALUE.sub(self._mask, piece))
-        return "".join(pieces)
+    def mask(self, text: str) -> str:
+        return _XML_TOKEN.sub(self._mask_token, text)
 
-    def _mask(self, match: re.Match[str]) -> str:
-        last_opening = max(0, match.string.rfind("<", 0, match.start()))
-        tag = _TAG.match(match.string, last_opening, match.start())
-        if tag:
-            self.tag = tag.group(1)
-        if match["name"]:
-            return self._mask_attribute(match)
-        return self._mask_text(match["text"])
+    def _mask_token(self, token: re.Match[str]) -> str:
+        if token["comment"] is not None:
+            return "<!--" + "\n" * token["comment"].count("\n") + "-->"
+        if token["data"] is not None:
+            return self._mask_text(token["data"])
+        if token["tag"]:
+            return self._mask_tag(token)
+        if token.group().startswith("<"):  # a declaration, or a malformed tag
+            self.element = ""
+        return self._mask_text(token.group())
 
-    def _mask_attribute(self, match: re.Match[str]) -> str:
-        name = self.tag if match["name"] == "value" else match["name"]
-        if name in _ALWAYS:
-            return match.group()
-        return f'{match["name"]}{match["is"]}"{HIDDEN}"'
+    def _mask_tag(self, token: re.Match[str]) -> str:
+        self.element = token["tag"]
+        attributes = _ATTRIBUTE.sub(self._mask_attribute, token["attributes"])
+        is_between_name_and_value = token["start"] in ("</param-name", "<param-value") or token["tag"] == "description"
+        if not is_between_name_and_value:
+            self.parameter = ""
+        if "/" in token["start"] + token["end"]:
+            self.element = ""
+        return token["start"] + attributes + token["end"]
+
+    def _mask_attribute(self, attribute: re.Match[str]) -> str:
+        name, equals, value = attribute.groups()
+        if (self.element if name == "value" else name) in _ALWAYS:
+            return attribute.group()
+        return f'{name}{equals}"{HIDDEN}"' + "\n" * value.count("\n")
 
     def _mask_text(self, text: str) -> str:
-        if self.tag == "param-name":
-            self.parameter = text.strip()
-        name = self.parameter if self.tag == "param-value" else self.tag
+        if self.element == "param-name":
+            self.parameter += text.strip()
+        name = self.parameter if self.element == "param-value" else self.element
         if name in _ALWAYS or _is_allowed(name, self.names):
             return text
-        return HIDDEN
+        return re.sub(r"\S[^\r\n]*", HIDDEN, text)

@@ -175,12 +175,12 @@ _RULE_OPTION = re.compile(
 _SAVED_RULE = re.compile(r"(?:\[\d+:\d+\] )?-A ")
 # Statements of a routing daemon that take only names, addresses and numbers.
 _ROUTING = re.compile(
-    r"###.*|\w+=(?:yes|no)|(?:Building|Current) configuration.*|(?!.* (?:description|remark|message) ) *(?:no )?"
+    r"### \S+|\w+=(?:yes|no)|(?:Building|Current) configuration.*|(?!.* (?:description|remark|message) ) *(?:no )?"
     r"(?:frr|hostname|log|debug|service|line|router|bgp|address-family|network|redistribute|timers|maximum-paths|aggregate-address|vrf"
     r"|interface|route-map|match|set|access-list|(?:ip|ipv6) (?:route|address|forwarding|prefix-list|as-path|nht)"
     r"|neighbor \S+ (?:activate|shutdown|timers|interface|passive|port|bfd|weight|capability|(?!\S*(?:auth|key|pas))\w+-[\w-]+))(?: .*)?"
 )
-_STATEMENT = re.compile(r" *(?:no )?(?:neighbor \S+ )?(?:[a-z][a-z-]* |exit\S*|end$)?")
+_STATEMENT = re.compile(r"[ \t]*(?:no )?(?:neighbor \S+ )?(?:[a-z][a-z-]*[ \t]|exit\S*|end$)?")
 # What start scripts, the JVM and loggers print around a tool's own output, whose lines have a number or a label.
 _CHATTER = re.compile(r"(?:^| )-[DX]\w|^\++ |^\w+ ?= ?|\b(?:DEBUG|INFO|WARN|WARNING|ERROR)\b|Exception\b|://|^(?!###|.*(?:[:=]|\b\d+\b))")
 _DENIED_FILE = re.compile(r'\b((?:path|name)=")([^"\n]*)')

@@ -15,12 +15,16 @@ from collections.abc import Mapping
 OPEN, CLOSE = "\x1e", "\x1f"
 
 # Basic regular expressions only, without \| and without the flag I: the host may have any sed.
-_NO_SEPARATORS = f"y/{OPEN}{CLOSE}/??/"
 _BLANK = "[[:blank:]]"
 # The second group of a match, marked as a secret.
 _SECOND = rf"{OPEN}\2{CLOSE}"
 # Skips the remaining rules once a line has matched.
 _DONE = "\nt"
+_SPACES = "[[:space:]]*"
+_NAME = "[A-Za-z0-9_.-]*"
+_EQUALS = rf"[\"']\{{0,1\}}{_BLANK}*+\{{0,1\}}[=:]{_BLANK}*"
+# Temporary marks, because sed has no shortest match: a secret's keyword, the start and end of its value, and the end of a parameter.
+_KEYWORD, _START, _END, _LIMIT = "\x11", "\x12", "\x13", "\x14"
 
 
 def _any_case(word: str) -> str:
@@ -30,15 +34,75 @@ def _any_case(word: str) -> str:
 _KEYS = ("passw", "passphrase", "secret", "psk", "private_key", "privatekey", "credential", "connection_string", "community")
 # The key must end in these: "num_tokens" and "passive" are not secrets.
 _EXACT_KEYS = ("token", "pass", "tasks_db_connection", "superdigest")
+_SECRET_NAMES = (*(_any_case(key) + _NAME for key in _KEYS), *map(_any_case, _EXACT_KEYS))
 
 
 def _assignments() -> str:
     """Rules for "key = value" and "key: value" lines. The secret is the rest of the line."""
-    start = rf"^\([[:blank:]#;\"']*[A-Za-z0-9_.-]*%s[A-Za-z0-9_.-]*[\"']\{{0,1\}}{_BLANK}*[=:]{_BLANK}*\)\([^[:blank:]].*\)$"
-    exact = rf"^\([[:blank:]#;\"']*[A-Za-z0-9_.-]*%s[\"']\{{0,1\}}{_BLANK}*[=:]{_BLANK}*\)\([^[:blank:]].*\)$"
-    lines = [f"s/{start % _any_case(key)}/\\1{_SECOND}/{_DONE}" for key in _KEYS]
-    lines += [f"s/{exact % _any_case(key)}/\\1{_SECOND}/{_DONE}" for key in _EXACT_KEYS]
+    lines = [rf"s/^\([[:blank:]#;\"']*{_NAME}{name}{_EQUALS}\)\([^[:blank:]].*\)$/\1{_SECOND}/{_DONE}" for name in _SECRET_NAMES]
     return "\n".join([*lines, _URLS])
+
+
+def _settings() -> str:
+    """Rules for configuration files, in which a setting may share its line with others, or span several."""
+    return "\n".join(
+        [
+            *_continued_values(),
+            # Tags are left to the rules for XML.
+            f"/^{_BLANK}*</b settled",
+            *(f"s/{name}{_EQUALS}/&{_START}/g" for name in _SECRET_NAMES),
+            # Java's properties need no "=".
+            rf"/{_START}/!s/^{_BLANK}*{_NAME}{_any_case('password')}{_BLANK}\{{1,\}}/&{_START}/",
+            f"/^[^#]*{_START}/h",
+            # The first setting of a line takes all of it.
+            rf"s/^\([[:blank:]#;\"'-]*{_NAME}[[:blank:]\"'+=:]*\){_START}\(.*\)/\1{_SECOND}/",
+            *(rf"s/{_START}\({value}\)/{OPEN}\1{CLOSE}/g" for value in _INLINE_VALUES),
+            f"s/{_START}//g",
+            _URLS,
+            ":settled",
+        ]
+    )
+
+
+_IN_QUOTES = r'[^"\\]*\(\\.[^"\\]*\)*'
+_INLINE_VALUES = ('""".*', rf'"{_IN_QUOTES}"', "'.*'", r"\[.*]", "[\"'].*", "[^,}]*")
+
+
+def _continued_values() -> list[str]:
+    """Rules for the further lines of a secret. The hold space has its lines so far, and each pattern ends with the current line."""
+    line = r"\n[[:blank:]]*[^[:cntrl:]]*[[:space:]]*$"
+    deeper = rf"\n\1{_BLANK}\{{1,\}}"
+    indented = rf"^\({_BLANK}*\)[^[:blank:]].*"
+    no_setting = rf"[^=:[:cntrl:]]*=*{_SPACES}$"
+    continues = {
+        "after a backslash": rf"\\[[:cntrl:]]\{{0,1\}}{line}",
+        "in double quotes": rf'{_START}"{_IN_QUOTES}{line}',
+        "in single quotes": rf"{_START}'[^']*{line}",
+        "in triple quotes": rf'{_START}"""\("\{{0,2\}}[^"]\)*{line}',
+        "in a block of YAML": rf"{indented}{_START}[|>].*{deeper}[^[:cntrl:]]*{_SPACES}$",
+        "indented": rf"{indented}{deeper}[^]}}[:space:]][^{{=:[:cntrl:]]*=*{_SPACES}$",
+        "below its name": rf"{_START}{_SPACES}\n[\"'[:alnum:]][^{{=:[:cntrl:]]*{_SPACES}$",
+        "in a list": rf"{_START}{_SPACES}\n\(.*\n\)\{{0,1\}}{_BLANK}*- {no_setting}",
+        "empty": rf"\n{_SPACES}$",
+    }
+    return [
+        "x",
+        "/./!b fresh",
+        "G",
+        # A password may begin with a quote that nothing closes, which must not hide the next setting or file.
+        r"/\n### /b ended",
+        rf"/\n[A-Za-z4]{_NAME} *= *[^=\"'[:space:]][^\"']*$/b ended",
+        *(f"/{pattern}/b continued" for pattern in continues.values()),
+        "b ended",
+        ":continued",
+        "x",
+        rf"s/[^[:space:]].*/{OPEN}&{CLOSE}/",
+        "b",
+        ":ended",
+        "s/.*//",
+        ":fresh",
+        "x",
+    ]
 
 
 # user:password@ in a URL.
@@ -51,7 +115,7 @@ _TO_END = rf"\(8{_BLANK}\{{1,\}}\)\{{0,1\}}\([^[:blank:]].*\)$"
 def _routing_passwords() -> str:
     """Rules for the configuration of Quagga and FRR."""
     keywords = (
-        rf"^{_BLANK}*password",
+        "^[[:blank:]!#]*password",
         rf"^{_BLANK}*enable{_BLANK}\{{1,\}}password",
         rf"{_BLANK}password",
         rf"{_BLANK}md5",
@@ -77,30 +141,39 @@ def _arguments() -> str:
     return "\n".join([*lines, _URLS])
 
 
-def _parameters() -> str:
-    """Rules for secret parameters in web.xml, whose values may span several lines."""
-    lines = []
-    for key in ("passw", "token", "secret", "credential"):
-        word = rf"[A-Za-z0-9_.-]*{_any_case(key)}[A-Za-z0-9_.-]*"
-        for start in (rf"<param-name>{_BLANK}*{word}", rf"^{_BLANK}*{word}{_BLANK}*$"):
-            lines += [
-                rf"/{start}/,/<\/context-param>/{{",
-                rf"s/\(<param-value>\)\([^<]*[^<[:blank:]][^<]*\)/\1{_SECOND}/{_DONE}",
-                rf"s/^\({_BLANK}*\)\([^[:blank:]<][^<]*\)\(<\/param-value>\)/\1{_SECOND}\3/{_DONE}",
-                rf"s/^\({_BLANK}*\)\([^[:blank:]<][^<]*\)$/\1{_SECOND}/{_DONE}",
-                "}",
-            ]
-    return "\n".join(lines)
+def _xml() -> str:
+    """Rules for secret parameters, elements and attributes. Lines mean nothing in XML, so the rest of the file is read first."""
+    name = f"[A-Za-z0-9_.:-]*{_KEYWORD}[A-Za-z0-9_.{_KEYWORD}-]*"
+    read_file = [f"/^{_BLANK}*<[?!A-Za-z]/!b", ":read", r"/\n### \//!{", "$!{", "N", "b read", "}", "}"]
+    find_keywords = [f"s/{_any_case(key)}/&{_KEYWORD}/g" for key in ("passw", "passphrase", "token", "secret", "credential")]
+    find_parameters = [
+        rf"s/<\/[a-z]*-param/{_LIMIT}&/g",
+        rf"s/<\/param-value/{_END}&/g",
+        ":parameter",
+        rf"s/\(<param-name[^\/]*{_KEYWORD}[^{_LIMIT}]*<param-value[^>\/]*>\)\([^{_START}]\)/\1{_START}\2/",
+        "t parameter",
+    ]
+    find_elements = [rf"s/<\/{name}/{_END}&/g", rf"s/\(<{name}[^>\/]*>\)\([^{_END}]*{_END}<\/{name}\)/\1{_START}\2/g"]
+    find_attributes = [
+        rf"s/\({before}{_SPACES}={_SPACES}{quote}\)\([^{quote}<]*\){quote}/\1{_START}\2{_END}{quote}/g"
+        for before in (name, f"{name}[\"']{_SPACES}value")
+        for quote in "\"'"
+    ]
+    mark_each_line = [
+        f"s/[{_KEYWORD}{_LIMIT}]//g",
+        ":mark",
+        rf"s/{_START}\({_SPACES}\)\([^[:cntrl:] ][^[:cntrl:]]*\)/\1{_SECOND}{_START}/g",
+        "t mark",
+        f"s/[{_START}{_END}]//g",
+    ]
+    return "\n".join([*read_file, *find_keywords, *find_parameters, *find_elements, *find_attributes, *mark_each_line, _URLS])
 
 
-# The sed program for each name in a command's "scrub" list.
+# The sed program for each name in a command's "scrub" list. xml_secrets ends the program, so it comes last in a list.
 HOST_RULES: Mapping[str, str] = {
-    name: f"{_NO_SEPARATORS}\n{program}"
-    for name, program in (
-        ("quagga_secrets", _routing_passwords()),
-        ("ini_secrets", _assignments()),
-        ("yaml_secrets", _assignments()),
-        ("xml_secrets", _parameters()),
-        ("process_arguments", _arguments()),
-    )
+    "quagga_secrets": _routing_passwords(),
+    "ini_secrets": _assignments(),
+    "config_secrets": _settings(),
+    "xml_secrets": _xml(),
+    "process_arguments": _arguments(),
 }

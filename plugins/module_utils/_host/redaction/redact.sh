@@ -20,7 +20,7 @@ c_filter() {
 # c_scrub PROGRAM: remove secrets from standard input. The sed PROGRAM wraps each secret in $open and $close (host_rules.py); for nested pairs,
 # the outer one counts. Costs one process, plus one per secret.
 c_scrub() {
-  c_text=$(sed "$1" && echo x) || return
+  c_text=$(sed "y/$open$close/??/$nl$1" && echo x) || return
   c_blanks=$IFS
   set -f
   IFS=$open

@@ -214,7 +214,7 @@ ON_HOST = {
         *("ospf", "key chain", "username"),
     ),
     "ini_secrets": ("ini", "ini with blanks", "commented out", "mn-conf", "connection string", "tasks db", "midonetrc", "url"),
-    "yaml_secrets": ("yaml",),
+    "config_secrets": ("yaml", "ini", "ini with blanks", "commented out", "mn-conf", "connection string", "tasks db", "midonetrc", "url"),
     "xml_secrets": ("web.xml", "web.xml apart"),
     "process_arguments": ("ps -D", "ps option", "url"),
 }
