@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import re
 import time
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
@@ -116,6 +116,23 @@ def try_fixes(fleet: Fleet, cause: Mapping[str, Any], recheck: str) -> str:
         if _is_gone(cause, recheck):
             return "cured by the fallback" if number else "cured"
     return "NOT CURED: recheck does not report it as fixed"
+
+
+def confirm_cures(advice: Sequence[Advice], whole_run: Callable[[], str]) -> None:
+    """Withdraw the cures unless a whole run is clean: recheck does not see what a fix breaks elsewhere.
+
+    whole_run  returns what troubleshoot still objects to; empty if nothing
+    """
+    cured = [one for one in advice if one.fixed.startswith("cured")]
+    if not cured:
+        return
+    for seconds in (0, *_WAITS_BEFORE_RECHECK_S[1:]):
+        time.sleep(seconds)
+        objection = whole_run()
+        if not objection:
+            return
+    for one in cured:
+        one.fixed = f"NOT CURED: the next whole run {objection}"
 
 
 def _is_gone(cause: Mapping[str, Any], recheck: str) -> bool:

@@ -29,7 +29,7 @@ from xml.etree import ElementTree
 
 from faults import FaultError
 
-from lab.advice import Advice, firewalls_restored, judge_proof, printed_for, run_proof, try_fixes
+from lab.advice import Advice, confirm_cures, firewalls_restored, judge_proof, printed_for, run_proof, try_fixes
 from lab.commands import LabError
 from lab.controller import on_controller
 from lab.fault_file import Fault, Named, checks, every, load
@@ -221,6 +221,21 @@ def _follow_advice(fleet: Fleet, result: Result, fault: Fault, diagnosis: dict[s
     with firewalls_restored(fleet, {finding["subject"]["host"] for finding in findings_of(diagnosis, "fail")}):
         for one, cause in zip(result.advice, causes, strict=True):
             one.fixed = try_fixes(fleet, cause, recheck)
+        unfixed = [cause for one, cause in zip(result.advice, causes, strict=True) if not one.fixed.startswith("cured")]
+        with _records(fault.id, None) as directory:
+            confirm_cures(result.advice, lambda: objection(troubleshoot(directory), unfixed))
+
+
+def objection(diagnosis: dict[str, Any], unfixed: list[dict[str, Any]]) -> str:
+    """Why a run after the fixes is not clean; empty if it is. Causes that no command has fixed may remain."""
+    remaining = {label(finding) for cause in unfixed for finding in cause["findings"]}
+    named = {label(finding) for finding in findings_of(diagnosis, "fail")}
+    if named - remaining:
+        return f"names {in_short(sorted(named - remaining))}"
+    if diagnosis["tool_errors"]:
+        return "failed"
+    outcome = diagnosis["verdict"]["outcome"]
+    return "" if named or outcome == "healthy" else f"is {outcome}"
 
 
 def _judge_advice(result: Result, fault: Fault) -> None:
@@ -277,11 +292,15 @@ def write_junit(path: Path, results: list[Result]) -> None:
     bad = [one for one in results if one.verdict not in GOOD]
     suite = ElementTree.Element("testsuite", name="faults", tests=str(len(results)), failures=str(len(bad)))
     for one in results:
-        case = ElementTree.SubElement(suite, "testcase", classname="faults", name=f"{one.id} {one.title}", time=f"{sum(one.seconds.values()):.1f}")
+        case = ElementTree.SubElement(
+            suite, "testcase", classname="faults", name=f"{one.id} {one.title}", time=f"{sum(one.seconds.values()):.1f}"
+        )
         if one.verdict == "waits":
             ElementTree.SubElement(case, "skipped", message=one.why)
         elif one.verdict not in GOOD:
-            ElementTree.SubElement(case, "failure", message=f"{one.verdict}: {one.why}").text = f"named: {', '.join(one.named) or 'nothing'}"
+            ElementTree.SubElement(
+                case, "failure", message=f"{one.verdict}: {one.why}"
+            ).text = f"named: {', '.join(one.named) or 'nothing'}"
     path.write_bytes(ElementTree.tostring(suite, encoding="utf-8", xml_declaration=True))
 
 

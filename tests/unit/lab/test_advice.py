@@ -6,7 +6,7 @@ from subprocess import CompletedProcess
 from typing import Any
 
 import pytest
-from lab import advice
+from lab import advice, run_faults
 from lab.advice import Advice, Fix
 from lab.commands import LabError
 from lab.fleet import load
@@ -46,7 +46,7 @@ def test_a_proof_shows_what_only_the_faulty_lab_has(faulty: str, healthy: str, p
         ("Replace the cable.", "prose", []),
     ],
 )
-def test_only_recheck_decides_whether_a_fix_cured(remedy: str, result: str, commands: list[str], monkeypatch: pytest.MonkeyPatch) -> None:
+def test_recheck_decides_whether_a_cause_is_gone(remedy: str, result: str, commands: list[str], monkeypatch: pytest.MonkeyPatch) -> None:
     taken: list[str] = []
 
     def take(_fleet: Any, step: Any) -> None:
@@ -64,3 +64,24 @@ def test_only_recheck_decides_whether_a_fix_cured(remedy: str, result: str, comm
     cause = {"title": TITLE, "remedy": remedy, "findings": [{"remedy": remedy, "subject": {"host": host}} for host in ("zk1", "zk2")]}
     assert advice.try_fixes(load("default"), cause, "recheck") == result
     assert taken == commands
+
+
+def cause_of(check: str) -> dict[str, Any]:
+    return {"severity": "fail", "findings": [{"check": check, "status": "fail", "subject": {"host": "gw1", "name": "", "peer": ""}}]}
+
+
+@pytest.mark.parametrize(
+    ("checks", "outcome", "result"),
+    [
+        ([], "healthy", "cured"),
+        (["no.command"], "faults", "cured"),
+        (["no.command", "new.fault"], "faults", "NOT CURED: the next whole run names new.fault@gw1"),
+        ([], "incomplete", "NOT CURED: the next whole run is incomplete"),
+    ],
+)
+def test_a_cure_needs_a_clean_whole_run(checks: list[str], outcome: str, result: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(advice, "_WAITS_BEFORE_RECHECK_S", (0,))
+    diagnosis = {"causes": list(map(cause_of, checks)), "warnings": [], "tool_errors": [], "verdict": {"outcome": outcome}}
+    printed = Advice("a.b", "", "", fixed="cured")
+    advice.confirm_cures([printed], lambda: run_faults.objection(diagnosis, [cause_of("no.command")]))
+    assert printed.fixed == result
