@@ -37,6 +37,12 @@
           code: 2
           asked: [zk1, zk2]
           says: ["this run does not include 1 of the 3 voters"]
+        - name: nobody vouches for the other gateway
+          playbook: gateways.yml
+          options: [--limit, gw1, -e, "midonet_replay={{ healthy }}"]
+          code: 2
+          asked: [gw1]
+          says: ["Not asked: gw2"]
         - name: the operator accepts what is unknown
           options: [--limit, zk1, -e, midonet_accept_incomplete=true]
           restarted: [zk1]

@@ -111,6 +111,12 @@ members:
   type: dict
   sample:
     zookeeper: [zk1, zk2, zk3]
+unasked:
+  description: By group, a refusal that names the members that were not asked and that no other member vouches for.
+  returned: with O(findings=true)
+  type: dict
+  sample:
+    gateway: "Not asked: gw2. Nothing shows that the rest of the group gateway works."
 accept_incomplete:
   description: The value of C(midonet_accept_incomplete).
   returned: with O(findings=true)

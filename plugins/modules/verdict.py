@@ -30,6 +30,9 @@ options:
     description: For a role used alone, the findings that M(midonet.diagnostics.judge) returned.
     type: list
     elements: dict
+  unasked:
+    description: For a role used alone, the refusals that M(midonet.diagnostics.judge) returned. Each fails the hosts of its group.
+    type: dict
   members:
     description: For a role used alone, the hosts of each group, as M(midonet.diagnostics.judge) returned them. A failure on one fails all.
     type: dict

@@ -34,7 +34,8 @@ from .analysis.results import certain_causes, results_by_role
 from .analysis.rules import Rules, collection_checks, collection_edges, limits_of, parts_of, roles, roles_of, with_own_checks
 from .checks import Check
 from .connectivity import plan as connectivity
-from .fleet import watch
+from .fleet import unasked, watch
+from .fleet.index import index_hosts
 from .host_facts import facts_of
 from .model import Finding
 from .record.findings import CheckResults
@@ -63,6 +64,7 @@ __all__ = [
     "render",
     "roles",
     "seconds_watched",
+    "unvouched_members",
     "with_own_checks",
 ]
 
@@ -136,6 +138,15 @@ def evaluate(record: Record, role: str, prepared: Path | None = None) -> CheckRe
     """
     rules = Rules.of(record, same_run=True)
     return results_by_role(record, [role], rules, prepared=prepared)[role]
+
+
+def unvouched_members(record: Record, left_out: Mapping[str, Sequence[str]]) -> dict[str, Sequence[str]]:
+    """By group, the members that were not asked and that nobody vouches for. left_out: the inventory's unasked hosts, by group."""
+    if not left_out:
+        return {}
+    asked = index_hosts(LoadedFacts(record).hosts)
+    by_group = {group: unasked.unvouched(asked, group, hosts) for group, hosts in left_out.items()}
+    return {group: hosts for group, hosts in by_group.items() if hosts}
 
 
 def checks_for(record: Record) -> Sequence[Check]:

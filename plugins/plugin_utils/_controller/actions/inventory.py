@@ -67,6 +67,12 @@ def servers_left_out(task_vars: Mapping[str, Any], options: Mapping[str, Any], h
     return sorted(of_role.difference(hosts) or members["api"].difference(hosts))
 
 
+def members_left_out(task_vars: Mapping[str, Any], options: Mapping[str, Any], asked: Mapping[str, list[str]]) -> dict[str, list[str]]:
+    """For each group of which some hosts were asked, its other hosts in the inventory."""
+    members = _members_by_group(task_vars, common.group_names(options))
+    return {group: sorted(members[group].difference(hosts)) for group, hosts in asked.items() if hosts}
+
+
 def slice_of(hosts: Mapping[str, dict[str, Any]], number: int, count: int) -> dict[str, dict[str, Any]]:
     """All servers, and every `count`th of the other hosts from the `number`th on."""
     others = [name for name, entry in hosts.items() if not SERVERS.intersection(entry["groups"])]

@@ -22,7 +22,7 @@ from . import common, display, layers
 from . import options as public
 from .base import FleetAction
 from .errors import UserError
-from .inventory import servers_left_out
+from .inventory import members_left_out, servers_left_out
 
 # Compile once in the parent process. Errors surface when the record is opened.
 with contextlib.suppress(FileError):
@@ -66,7 +66,17 @@ class ActionModule(FleetAction):
             "findings": [_as_dict(finding, finding.check in essential, how_to_ask) for finding in findings],
             "members": _members(record, role),
             "accept_incomplete": bool(record.manifest.get("accept_incomplete")),
+            "unasked": self._unasked(record, role, task_vars),
         }
+
+    def _unasked(self, record: Record, role: str, task_vars: Mapping[str, Any]) -> dict[str, str]:
+        """The refusal for each group that has members of unknown state."""
+        left_out = members_left_out(task_vars, self._group_options(task_vars), _members(record, role))
+        unvouched = pipeline.unvouched_members(record, left_out)
+        return {group: t("guard.unasked", group=group, hosts=plain.hosts(hosts)) for group, hosts in unvouched.items()}
+
+    def _group_options(self, task_vars: Mapping[str, Any]) -> Mapping[str, Any]:
+        return public.read(task_vars, self.template, [f"midonet_{group}_group" for group in layers.GROUPS])
 
     def _note_checks_of_other_roles(self, checks: Iterable[Check], role: str) -> None:
         """An operator's check is never left out silently."""
@@ -77,8 +87,7 @@ class ActionModule(FleetAction):
 
     def _how_to_ask(self, record: Record, role: str, task_vars: Mapping[str, Any]) -> str:
         """The remedy for unknown findings if servers or gateways were not asked; otherwise empty."""
-        options = public.read(task_vars, self.template, [f"midonet_{group}_group" for group in layers.GROUPS])
-        left_out = servers_left_out(task_vars, options, record.hosts(), role)
+        left_out = servers_left_out(task_vars, self._group_options(task_vars), record.hosts(), role)
         if not left_out:
             return ""
         return t("guard.add_to_limit" if task_vars.get("ansible_limit") else "guard.add_to_play", hosts=plain.hosts(left_out))

@@ -64,9 +64,21 @@ def _role_verdict(arguments: Mapping[str, Any], crashes: list[str], host: str) -
         return errors.as_failure(errors.crash_result(crashes[0]))
     statuses = _FAILING_STATUSES.get(str(arguments.get("fail_on")))
     failures = _failures_of(host, statuses, arguments) if statuses else []
-    if not failures:
-        return {"msg": "nothing at or above the threshold"}
-    return {"failed": True, "msg": f"{_describe(failures[0], host)}{_and_more(failures)}"}
+    if failures:
+        return {"failed": True, "msg": f"{_describe(failures[0], host)}{_and_more(failures)}"}
+    refusals = _refusals_for_unasked(host, arguments) if statuses else []
+    if refusals:
+        return {"failed": True, "msg": " ".join(refusals)}
+    return {"msg": "nothing at or above the threshold"}
+
+
+def _refusals_for_unasked(host: str, arguments: Mapping[str, Any]) -> list[str]:
+    """A host may be the last working member of a group whose other members were not asked."""
+    if arguments.get("accept_incomplete"):
+        return []
+    members = arguments.get("members") or {}
+    unasked = arguments.get("unasked") or {}
+    return [refusal for group, refusal in unasked.items() if host in members.get(group, ())]
 
 
 def _failures_of(host: str, statuses: tuple[str, ...], arguments: Mapping[str, Any]) -> list[Mapping[str, Any]]:

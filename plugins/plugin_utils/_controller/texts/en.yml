@@ -622,6 +622,7 @@ trace_fix:
   port_down: 'Unless it was disabled on purpose, enable the port. If Neutron has it disabled, run `openstack port set --enable {port}`,
     otherwise `midonet-cli -e port {port} set state up` on an API host.'
   chain: 'If this traffic should pass, change or delete that rule: see `midonet-cli -e chain {chain} list rule` on an API host.'
+  firewall_chain: If this traffic should pass, enable the router's firewall in Neutron, or add a rule to its policy there.
   neutron_inbound: If this traffic should pass, add an egress rule to a security group of port {port}.
   neutron_outbound: If this traffic should pass, add an ingress rule to a security group of port {port}.
   neutron_anti_spoof: Give the VM the addresses of its port, or add the others to the allowed address pairs of port {port}.
@@ -806,6 +807,8 @@ tool:
 
 guard:
   other_check: '{check} was not run: it belongs to the role {role}'
+  unasked: "Not asked: {hosts}. Nothing shows that the rest of the group {group} works. Add them to the inventory's group, the play's `hosts`
+    and any --limit, and use `serial` to go one host at a time. To go ahead without them, set midonet_accept_incomplete=true."
   add_to_play: "Not asked: {hosts}. If the check needs them, add them to the play's `hosts`, and use `serial` to go one host at a time."
   add_to_limit: "Not asked: {hosts}. If the check needs them, add them to --limit and the play's `hosts`, and use `serial` to go one host at a time."
 

@@ -21,5 +21,6 @@
     problem: "{{ report_judged.problem | default('') }}"
     findings: "{{ report_judged.findings | default([]) }}"
     members: "{{ report_judged.members | default({}) }}"
+    unasked: "{{ report_judged.unasked | default({}) }}"
     accept_incomplete: "{{ report_judged.accept_incomplete | default(false) }}"
     fail_on: "{{ lookup('ansible.builtin.vars', role_name ~ '_fail_on', default='never') }}"
