@@ -16,7 +16,7 @@ checks:
       fail: "router {name}, with ports on {hosts}, is administratively down{changed:aside}"
       info: "router {name}, with ports on {hosts}, has no AS number: it does not speak BGP"
     remedy:
-      fail: Unless it was disabled on purpose, run `midonet-cli -e router {key} set state up` on an API host.
+      fail: "{fix:remedy}"
     proof:
       run: midonet-cli -e router {key} show
       look_for: state down
@@ -62,7 +62,7 @@ checks:
     where: bound
     fails_when: not admin_up
     message: port {address} of router {router}, bound to {interface} on {host}, is administratively down{changed:aside}
-    remedy: Unless it was disabled on purpose, run `midonet-cli -e port {key} set state up` on an API host.
+    remedy: "{fix:remedy}"
     proof:
       run: midonet-cli -e port {key} show
       look_for: state down
@@ -89,10 +89,7 @@ checks:
     message:
       - "VM {vm} on {host} is cut off: its port is administratively down ({interface}, network {network}){changed:aside}"
       - "the VM behind {interface} on {host} is cut off: its port is administratively down (network {network}){changed:aside}"
-    remedy:
-      - when: disabled_in_neutron
-        text: Unless it was disabled on purpose, run `openstack port set --enable {key}`.
-      - Unless it was disabled on purpose, run `midonet-cli -e port {key} set state up` on an API host.
+    remedy: "{fix:remedy}"
     proof: {output: topology.rest, line: '{key}'}
     volatile: [changed]
 

@@ -116,6 +116,13 @@ def test_a_breach_is_one_problem_with_its_vms(breach):
     assert (found_kind, words in text, found_vms) == (kind, True, vms), text
 
 
+def test_a_static_route_of_neutrons_edge_is_added_in_neutron():
+    bodies = recorded_cloud.listings()
+    without_a_default_route(bodies)
+    [fix] = [problem.fix for problem in promises.problems(recorded_cloud.topology_of(bodies)) if problem.kind is Kind.BROKEN]
+    assert "openstack router set --route destination=0.0.0.0/0" in fix
+
+
 def test_a_route_that_bgp_has_not_learned_is_left_to_its_checks():
     bodies = recorded_cloud.listings()
     without_a_default_route(bodies, has_bgp=True)

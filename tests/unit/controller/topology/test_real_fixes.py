@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import subprocess
 from pathlib import Path
 
@@ -15,6 +16,13 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 
 TRIALS = json.loads((real_fixes.FOLDER / "trials.json").read_text())
 BEHAVIOUR = Path(__file__).resolve().parents[4] / "docs/behaviour.md"
+SWITCHED_OFF_IN_NEUTRON = re.compile("Neutron has disabled was set up|missed that (a network|a router|a port|DHCP|SNAT) was disabled")
+
+
+def with_token_as_argument(command: str) -> str:
+    """A repair as the trials ran it. Only the token's way to curl has changed since."""
+    command = re.sub(r"token=(.*?); call\(\) .*?; }", r'auth="X-Auth-Token: \1"', command)
+    return re.sub(r"{ call( -o /dev/null)?", r'{ curl -fsS\1 -H "$auth"', command)
 
 
 @pytest.mark.parametrize("recording", ["listings", "drifts"])
@@ -27,7 +35,10 @@ def test_the_fix_is_the_one_that_was_run(fault, tmp_path):
     cloud = real_fixes.cloud(fault, TRIALS[fault].get("recording", "listings"))
     [(_finding, fix), *_others] = real_fixes.advice(cloud, TRIALS[fault]["question"], tmp_path)
     commands = real_fixes.commands(fix)
-    assert commands == TRIALS[fault]["commands"]
+    if fault_is_two_sided := fix.startswith("To keep traffic flowing"):
+        assert re.fullmatch(r"openstack \w+ set .*--(enable|dhcp|enable-snat) \S+", commands.pop(0))
+    assert fault_is_two_sided == bool(SWITCHED_OFF_IN_NEUTRON.search(TRIALS[fault]["fault"]))
+    assert list(map(with_token_as_argument, commands)) == TRIALS[fault]["commands"]
     is_destructive = any(word in command for command in commands for word in (" delete ", " unset ", "send DELETE"))
     prose = " ".join(fix.split("`")[::2]).lower()
     assert not is_destructive or "delete" in prose or "interrupts" in prose
@@ -48,11 +59,14 @@ def test_the_document_has_the_result_of_each_trial():
 @pytest.mark.parametrize(("answer", "methods"), [('{"port": {"id": "a"}}', ["DELETE", "POST"]), ("", [])])
 def test_a_repair_deletes_nothing_that_neutron_does_not_return(answer, methods, tmp_path):
     """curl and openstack are stand-ins here."""
-    stand_ins = {"openstack": "echo x", "curl": 'case $* in */v2.0/*) printf %s "$ANSWER" ;; *) echo "$7" ;; esac'}
+    curl = 'echo "$*" >>~/arguments; cat >>~/input; case $* in */v2.0/*) printf %s "$ANSWER" ;; *) echo "$7" ;; esac'
+    stand_ins = {"openstack": 'echo "the-$1"', "curl": curl}
     for name, text in stand_ins.items():
         (tmp_path / name).write_text(f"#!/bin/sh\n{text}\n")
         (tmp_path / name).chmod(0o755)
     [command] = real_fixes.commands(api_repairs.repair("", api_repairs.recreate(api_repairs.PORTS, "a'; echo injected; '")))
     environment = {"PATH": f"{tmp_path}:{os.defpath}", "HOME": str(tmp_path), "ANSWER": answer}
-    result = subprocess.run(["/bin/sh", "-c", command], env=environment, capture_output=True, text=True, check=False)
+    result = subprocess.run(["/bin/sh", "-c", command], env=environment, input="", capture_output=True, text=True, check=False)
     assert result.stdout.split() == methods
+    assert "the-token" in (tmp_path / "input").read_text()
+    assert "the-token" not in (tmp_path / "arguments").read_text()

@@ -13,8 +13,9 @@ from ...network.prefixes import contains, is_ipv4
 from ...topology.audit.groups import restore_rule
 from ...topology.audit.networks import after_subnet_update
 from ...topology.explain import api_repairs, security_groups
+from ...topology.explain.admin_state import enable_in_neutron, keep_or_cut
 from ...topology.explain.api_repairs import Request, rebuild, repair
-from ...topology.explain.remedies import associate_again, remedy, resend
+from ...topology.explain.remedies import Command, associate_again, remedy, resend
 from ...topology.index import GroupRule, NotSimulated, VirtualTopology
 from .. import listed
 from ..agent.bindings import tap_name
@@ -24,6 +25,7 @@ from .neutron_harm import Drift
 from .neutron_kinds import NeutronObject
 
 _NEUTRON_IS_BEHIND = "Neutron's database may have been restored from a backup."
+_PROTOCOLS_OF_EVERY_RELEASE = ("tcp", "udp", "icmp", "icmpv6")
 
 
 class Fixes:
@@ -47,7 +49,7 @@ class Fixes:
             return self._left_over(kind, in_midonet or {}, ids)
         if in_midonet is None:
             return self._missing(kind, in_neutron, ids)
-        return self._differing(kind, in_neutron)
+        return self._differing(kind, in_neutron, in_midonet)
 
     def _missing(self, kind: kinds.Kind, wanted: NeutronObject, ids: Sequence[str]) -> str:
         """For an object that only Neutron has. An update would not reach MidoNet, which ignores or refuses it."""
@@ -126,18 +128,33 @@ class Fixes:
         requests = [api_repairs.delete(api_repairs.FLOATING_IPS, floating) for floating in floating_ips]
         return requests + [api_repairs.delete(api_repairs.PORTS, port) for port in ports]
 
-    def _differing(self, kind: kinds.Kind, wanted: NeutronObject) -> str:
+    def _differing(self, kind: kinds.Kind, wanted: NeutronObject, copied: NeutronObject) -> str:
         """For an object whose update MidoNet has missed. Neutron never updates a rule."""
         if kind is kinds.RULES:
-            return restore_rule(self._topology, wanted["id"])
+            return _delete_widened_rule(wanted) if _lost_its_protocol(wanted, copied) else restore_rule(self._topology, wanted["id"])
         if kind is kinds.SUBNETS:
             with suppress(NotSimulated):
-                return resend("subnet", [wanted["id"]]) + after_subnet_update(self._topology, wanted["network"])
+                return self._update(kind, wanted, copied) + after_subnet_update(self._topology, wanted["network"])
         if kind is not kinds.FLOATING_IPS:
-            return resend(kind.label, [wanted["id"]])
+            return self._update(kind, wanted, copied)
         if wanted["port"]:
             return associate_again(wanted["id"], wanted["port"], wanted["fixed_address"])
         return repair("Disassociate it in MidoNet too, which stops its traffic.", [api_repairs.update(kind.resource, wanted["id"])])
+
+    def _update(self, kind: kinds.Kind, wanted: NeutronObject, copied: NeutronObject) -> str:
+        """Repeat the update. If that would switch off something that works, first offer to switch it on in Neutron."""
+        uuid = wanted["id"]
+        repeat = resend(kind.label, [uuid])
+        switched_off = {field.name for field in kinds.differing_fields(kind, wanted, copied) if wanted[field.name] is False}
+        if "admin_up" in switched_off:
+            return keep_or_cut(enable_in_neutron(kind.label, uuid), f"all traffic through the {kind.label}", repeat)
+        if "dhcp" in switched_off:
+            return keep_or_cut(Command.of("openstack", "subnet", "set", "--dhcp", uuid), "off its VMs when their leases end", repeat)
+        if "snat" in switched_off:
+            external = next((port["network"] for port in self._ports_of(uuid, kinds.GATEWAY)), None) or "NETWORK"
+            enable = Command.of("openstack", "router", "set", "--external-gateway", external, "--enable-snat", uuid)
+            return keep_or_cut(enable, "VMs without a floating IP off from the outside", repeat)
+        return repeat
 
     def without_virtual_port(self, port_id: str) -> str:
         floating_ips = [floating["id"] for floating in self._copy["floating_ips"] or () if floating["port"] == port_id]
@@ -152,6 +169,23 @@ class Fixes:
 
 def _create_network(network: str) -> list[Request]:
     return [api_repairs.create(api_repairs.NETWORKS, network), api_repairs.create_subnets_of(network)]
+
+
+def _lost_its_protocol(wanted: NeutronObject, copied: NeutronObject) -> bool:
+    """MidoNet 5.4 silently stores a rule without its protocol if it does not know that name or number."""
+    protocol = security_groups.protocol_name(cast(GroupRule, wanted))
+    is_known = protocol in _PROTOCOLS_OF_EVERY_RELEASE and wanted["protocol"] not in security_groups.REFUSED_PROTOCOLS
+    return protocol is not None and not is_known and copied["protocol"] is None
+
+
+def _delete_widened_rule(rule: NeutronObject) -> str:
+    return remedy(
+        "This MidoNet does not know the protocol {0} and allows every protocol instead, so sending the rule again changes nothing. "
+        "Delete it, which also stops protocol {0}: `openstack security group rule delete {1}`. "
+        "If VMs need that protocol, add a rule without a protocol, for trusted addresses only.",
+        rule["protocol"],
+        rule["id"],
+    )
 
 
 def _replace_refused_rule(rule: GroupRule) -> str:

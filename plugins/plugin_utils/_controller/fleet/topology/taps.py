@@ -10,6 +10,7 @@ from typing import Annotated
 from .....module_utils._host.facts.links import Link
 from .....module_utils._host.facts.topology import NeutronPort, Port
 from .....module_utils._host.parsers._parsed import blank
+from ...topology.explain import admin_state
 from ...topology.explain.changes import last_write
 from ...topology.index import VirtualTopology
 from .. import listed
@@ -36,6 +37,7 @@ class VmPort(HostEntry):
     key: Annotated[str, "UUID of the virtual port."]
     admin_up: Annotated[bool | None, "The port is administratively up. One that is down stays active."]
     disabled_in_neutron: Annotated[bool, "Neutron has it down too, so that it must be enabled there; only for a port that is down."]
+    fix: Annotated[str, "How to enable it; empty unless it is down."]
     attached: Annotated[bool | None, "A VM is attached to the interface; only for a port that is down."]
     network: Annotated[str | None, "Name of its network, else the network's UUID."]
     vm: Annotated[str | None, "The VM's addresses in Neutron, else the MAC address that its tap implies; only for a port that is down."]
@@ -196,6 +198,7 @@ def _vm_ports(fleet: Fleet, ports: Iterable[Port], topology: VirtualTopology | N
             "key": port["id"],
             "admin_up": port["admin_up"],
             "disabled_in_neutron": False,
+            "fix": "",
             "attached": None,
             "changed": "" if port["admin_up"] else last_write(topology, port["id"], "port"),
             "network": network_names.get(port["device"]) or port["device"],
@@ -207,6 +210,8 @@ def _vm_ports(fleet: Fleet, ports: Iterable[Port], topology: VirtualTopology | N
             entry["attached"] = _has_vm_attached(host, interface)
             neutron_port = neutron_ports.get(_neutron_id(port)) or blank(NeutronPort)
             entry["disabled_in_neutron"] = neutron_port["admin_up"] is False
+            owners_id = _neutron_id(port) if entry["disabled_in_neutron"] else port["id"]
+            entry["fix"] = admin_state.enable(fleet.topology, "port", owners_id)
             entry["vm"] = _vm_name(neutron_port["addresses"], host.link(interface))
             if entry["attached"] is None:
                 entry["reason"] = host.why("links")

@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Annotated, TypedDict
 
+from ...topology.explain import admin_state
 from ...topology.explain.changes import last_write
 from ...topology.index import VirtualTopology
 from .. import listed
@@ -21,6 +22,7 @@ class VirtualRouter(TypedDict):
     key: Annotated[str | None, "Id of the router."]
     name: Annotated[str | None, "Name of the router."]
     admin_up: Annotated[bool | None, "Whether it is administratively up."]
+    fix: Annotated[str, "How to enable it; empty unless it is down."]
     asn: Annotated[int | None, "AS number; null or 0 when it does not speak BGP."]
     hosts: Annotated[list[str] | None, "Hosts to which its uplinks are bound."]
     is_edge: Annotated[bool, "Whether it has an uplink: a port that is bound to a host, and not to a service container."]
@@ -38,6 +40,7 @@ class VirtualPort(TypedDict):
     router: Annotated[str | None, "Name of its router."]
     address: Annotated[str | None, "Address of the port."]
     admin_up: Annotated[bool | None, "Whether it is administratively up."]
+    fix: Annotated[str, "How to enable it; empty unless it is down."]
     plugged: Annotated[bool | None, "Whether something is plugged in."]
     bound: Annotated[bool, "Whether it is bound to an interface of a host of the inventory."]
     changed: Annotated[str, "When and by whom it was last changed, as a clause; empty if NSDB does not tell."]
@@ -84,6 +87,7 @@ def _virtual_routers(fleet: Fleet, binding_by_port: Mapping[str, Binding], topol
             "key": router["id"],
             "name": router["name"],
             "admin_up": router["admin_up"],
+            "fix": admin_state.enable(fleet.topology, "router", router["id"]) if router["admin_up"] is False else "",
             "asn": router["asn"],
             "hosts": hosts,
             "is_edge": bool(hosts),
@@ -141,6 +145,7 @@ def _virtual_ports(fleet: Fleet, binding_by_port: Mapping[str, Binding], topolog
             "router": router_names.get(port["device"] or ""),
             "address": port["address"],
             "admin_up": port["admin_up"],
+            "fix": admin_state.enable(fleet.topology, "port", port["id"]) if port["admin_up"] is False else "",
             "plugged": port["plugged"],
             "bound": False,
             "changed": last_write(topology, port["id"], "port"),

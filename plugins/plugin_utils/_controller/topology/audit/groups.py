@@ -149,6 +149,19 @@ def restore_rule(topology: VirtualTopology, rule: str) -> str:
     return rebuild(topology, "Delete what MidoNet has left of the rule, and copy it from Neutron again.", requests)
 
 
+def correct_rule(topology: VirtualTopology, rule: str) -> str:
+    """The fix for a rule that MidoNet has, with another effect than Neutron's."""
+    change = topology.last_changes.get(rule)
+    is_as_translated = change is not None and change["created"] and change["writer"] == "neutron"
+    if not is_as_translated:
+        return restore_rule(topology, rule)
+    return remedy(
+        "MidoNet itself translated the rule this way, so sending it again changes nothing. Delete it, which stops the traffic that "
+        "it allows: `openstack security group rule delete {}`. Then allow what VMs need with different rules.",
+        rule,
+    )
+
+
 def foreign_rules(cloud: Cloud, group: str) -> Iterator[Problem]:
     """A rule with ports has a twin for later fragments, under another ID. Raises NotSimulated."""
     topology = cloud.topology

@@ -8,7 +8,7 @@ from collections.abc import Collection, Iterator, Mapping
 from typing import Any
 
 from ...network.prefixes import is_ipv4
-from ..explain import api_repairs, names
+from ..explain import admin_state, api_repairs, names
 from ..explain.names import Named
 from ..explain.remedies import delete_rules, midonet_cli, remedy, rules_query
 from ..index import FloatingAddress, NeutronRouter, Port, Rule, VirtualTopology, group_by
@@ -121,8 +121,7 @@ def enabled(cloud: Cloud, wanted: Mapping[str, Any]) -> Iterator[Problem]:
         return
     is_port = identity in topology.ports
     subject = names.port(topology, identity) if is_port else names.device(topology, identity)
-    noun = "bridge" if identity in topology.bridges else "router"
-    command = midonet_cli(("port" if is_port else noun, identity, "set", "state", "down"))
-    fix = remedy("Disable it in MidoNet too, which stops its traffic: `{}` on an API host.", command)
+    noun: admin_state.Noun = "network" if identity in topology.bridges else "router"
+    fix = admin_state.reconcile(topology.facts, "port" if is_port else noun, identity)
     vms = cloud.among([identity]) if is_port else cloud.behind(identity)
     yield Problem(Kind.TOO_OPEN, subject, f"{subject} is administratively down in Neutron, but up in MidoNet", fix, vms, nodes=[identity])

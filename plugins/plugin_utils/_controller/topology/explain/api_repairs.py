@@ -15,15 +15,16 @@ from typing import NamedTuple
 from ..index import VirtualTopology
 from .remedies import Command, remedy
 
-_LOG_IN = 'auth="X-Auth-Token: $(openstack token issue -f value -c id)"'
+# Any user can read a program's arguments, so curl gets the token on standard input, from a built-in of the shell.
+_LOG_IN = 'token=$(openstack token issue -f value -c id); call() { echo "header = X-Auth-Token:$token" | curl -fsS -K - "$@"; }'
 _DEFINE_SEND = (
-    'send() { curl -fsS -o /dev/null -H "$auth" -X "$1" -H "Content-Type: application/vnd.org.midonet.$3+json" -d "$4" '
+    'send() { call -o /dev/null -X "$1" -H "Content-Type: application/vnd.org.midonet.$3+json" -d "$4" '
     "\"$(sed -n 's/^api_url *= *//p' ~/.midonetrc)/$2\"; }"
 )
 # Neutron wraps an object as {"port": {…}}, and MidoNet takes it bare.
 _DEFINE_GET = (
     "neutron=$(openstack endpoint list --service network --interface public -f value -c URL | head -n 1); "
-    'get() { curl -fsS -H "$auth" "$neutron/v2.0/$1" | sed -n \'s/^[^:]*:\\(.*\\)}$/\\1/p\' | grep .; }'
+    "get() { call \"$neutron/v2.0/$1\" | sed -n 's/^[^:]*:\\(.*\\)}$/\\1/p' | grep .; }"
 )
 
 

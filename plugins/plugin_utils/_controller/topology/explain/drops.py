@@ -13,7 +13,7 @@ from ..index import NeutronPort, Rule, VirtualTopology, is_bound, is_uplink, may
 from ..links import external_network, has_static_uplinks
 from ..simulation import DropReason, Ending, Step, StepKind
 from ..simulation.conditions import set_fields
-from . import names, security_groups
+from . import admin_state, names, security_groups
 from .changes import listed_in
 from .names import Named
 from .remedies import Command, midonet_cli, remedy, resend, route_addition, routes_query, rules_query
@@ -127,39 +127,36 @@ def _no_static_route(topology: VirtualTopology, ending: Ending) -> Decision:
     router = names.device(topology, ending.device)
     uplinks = [uplink["id"] for uplink in topology.uplinks[ending.device]]
     text = f"{router} has no route to {ending.packet.destination}, and no BGP peer to learn one from"
-    command = midonet_cli(route_addition(router.id, "0.0.0.0/0", uplinks[0], "ADDRESS"))
-    fix = remedy("Add a default route, with the upstream router's address: `{}` on an API host.", command)
+    fix = _add_default_route(topology, router.id, uplinks[0])
     return Decision(router, text, fix, cli_query=routes_query(router.id), nodes=listed_in(topology, *uplinks))
+
+
+def _add_default_route(topology: VirtualTopology, router: str, uplink: str) -> str:
+    """Neutron accepts a next hop only on an uplink that it made."""
+    address = topology.ports[uplink]["address"]
+    is_neutrons = any(port["device"] == router and address in (port["addresses"] or ()) for port in topology.neutron_ports.values())
+    purpose = "Add a default route, with the upstream router's address"
+    if is_neutrons:
+        return purpose + remedy(": `openstack router set --route destination=0.0.0.0/0,gateway=ADDRESS {}`.", router)
+    return purpose + remedy(": `{}` on an API host.", midonet_cli(route_addition(router, "0.0.0.0/0", uplink, "ADDRESS")))
 
 
 def disabled_device(topology: VirtualTopology, device_id: str) -> Decision:
     device = names.device(topology, device_id)
     kind = "router" if device_id in topology.routers else "bridge"
-    up_in_neutron = _neutron_states(topology)
-    is_fault = up_in_neutron.get(device_id) is True
+    noun: admin_state.Noun = "router" if kind == "router" else "network"
+    is_fault = admin_state.is_up_in(topology.neutron, noun, device_id) is True
     text = f"{device} is administratively down"
-    command = Command.of("midonet-cli", "-e", kind, device_id, "set", "state", "up")
     if is_fault:
         text += " in MidoNet, but up in Neutron"
-    elif device_id in up_in_neutron:
-        command = Command.of("openstack", device.kind, "set", "--enable", device.id)
-    fix = remedy("Unless it was disabled on purpose, run `{}`.", command)
+    fix = admin_state.enable(topology.facts, noun, device_id)
     return Decision(device, text, fix, is_fault, (kind, device_id, "show"), [device_id])
-
-
-def _neutron_states(topology: VirtualTopology) -> dict[str, bool | None]:
-    """Whether each of Neutron's networks and routers is administratively up."""
-    networks = {network["id"]: network["admin_up"] for network in topology.neutron["networks"] or ()}
-    return networks | {router["id"]: router["admin_up"] for router in topology.neutron["routers"] or ()}
 
 
 def disabled_port(topology: VirtualTopology, port_id: str) -> Decision:
     port = names.port(topology, port_id)
     device = names.device(topology, str(topology.ports[port_id]["device"]))
-    command = Command.of("midonet-cli", "-e", "port", port_id, "set", "state", "up")
-    if port_id in topology.neutron_ports and topology.neutron_ports[port_id]["admin_up"] is False:
-        command = Command.of("openstack", "port", "set", "--enable", port_id)
-    fix = remedy("Unless it was disabled on purpose, run `{}`.", command)
+    fix = admin_state.enable(topology.facts, "port", port_id)
     return Decision(port, f"{port} of {device} is administratively down", fix, nodes=[port_id])
 
 

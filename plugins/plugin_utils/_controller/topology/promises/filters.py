@@ -17,7 +17,7 @@ from ...network.services import EVERY_SERVICE, TRACKED, Services, union
 from ..alike import ANYWHERE, Group, Population, Sweeper
 from ..alike.mentions import Shape, shape
 from ..audit import Kind, Problem
-from ..audit.groups import restore_rule
+from ..audit.groups import correct_rule
 from ..explain import drops, names, security_groups
 from ..explain.remedies import delete_rules, midonet_cli, remedy, resend, rules_query
 from ..index import NotSimulated, Port, Rule, may_use
@@ -169,7 +169,7 @@ class Filters:
                 about = f"rule {rule['id']} of {names.group(topology, str(rule['group']))} ({security_groups.describe(topology, rule)})"
                 subject = names.Named("security group rule", rule["id"], rule["id"])
                 text = f"{about} is narrower in MidoNet than in Neutron: it does not let {probe.traffic(lost)}"
-                yield Problem(Kind.NOT_MADE, subject, text, restore_rule(topology, rule["id"]), ports, nodes=[rule["id"]])
+                yield Problem(Kind.NOT_MADE, subject, text, correct_rule(topology, rule["id"]), ports, nodes=[rule["id"]])
 
     def _dropped_by(self, probe: _Probe, services: Services, rule: Rule, granted: Sequence[Services]) -> Problem:
         ending = Ending(Disposition.DROPPED, probe.packet(services), str(probe.port["device"]), probe.port["id"], rule=rule)
@@ -209,7 +209,7 @@ class Filters:
             return self._former_members(listed)
         about = f"rule {wanted['id']} of {names.group(topology, owner)} ({security_groups.describe(topology, wanted)})"
         subject = names.Named("security group rule", wanted["id"], wanted["id"])
-        return subject, f"{about} is wider in MidoNet than in Neutron", restore_rule(topology, wanted["id"]), [wanted["id"]]
+        return subject, f"{about} is wider in MidoNet than in Neutron", correct_rule(topology, wanted["id"]), [wanted["id"]]
 
     def _former_members(self, group: str) -> tuple[names.Named, str, str, list[str | None]]:
         topology = self._topology

@@ -12,7 +12,7 @@ from ...network.endpoint import Endpoint
 from ...network.prefixes import MalformedAddress, contains
 from .. import audit
 from ..audit import Kind, Problem
-from ..audit.groups import lost_chain, lost_group, lost_reply_rule, restore_rule
+from ..audit.groups import correct_rule, lost_chain, lost_group, lost_reply_rule
 from ..explain import drops, names, security_groups
 from ..explain.drops import Decision
 from ..explain.remedies import Command, add_route, remedy
@@ -126,7 +126,7 @@ class Decider:
                     return _as_decision(found[0])
                 subject = names.group(topology, group)
                 text = f"rule {rule['id']} of {subject} ({security_groups.describe(topology, rule)}) has no effect in MidoNet"
-                return Decision(subject, text, restore_rule(topology, rule["id"]), is_fault=True)
+                return Decision(subject, text, correct_rule(topology, rule["id"]), is_fault=True)
         return None
 
     def _no_floating_ip(self, outcomes: Sequence[Outcome], goal: Endpoint) -> Decision | None:

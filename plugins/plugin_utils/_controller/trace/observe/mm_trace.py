@@ -120,7 +120,8 @@ def _describe_rule(chain_id: str, chain: str, rule: str, names: Mapping[str, str
     """The step for a rule that dropped a packet, with its fix. A chain that Neutron made is named after its port."""
     neutron = _NEUTRON_CHAIN.fullmatch(chain)
     if neutron is None:
-        return _LogStep("filter", t("agent_trace.rule", chain=chain, rule=rule), True, t("trace_fix.chain", chain=chain_id))
+        fix = t("trace_fix.firewall_chain") if chain.startswith("OS_FW_") else t("trace_fix.chain", chain=chain_id)
+        return _LogStep("filter", t("agent_trace.rule", chain=chain, rule=rule), True, fix)
     port, kind = neutron[1], neutron[2].lower()
     text = t(f"agent_trace.neutron_{kind}", what=names.get(port, port))
     return _LogStep("filter", text, True, t(f"trace_fix.neutron_{kind}", port=port))

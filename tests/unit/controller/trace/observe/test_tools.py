@@ -188,6 +188,10 @@ def test_each_message_of_the_agent_says_whether_it_drops():
     assert traced([f"Bridge {UUID} is down"], names={UUID: "blue"}).drop_reason == t("agent_trace.bridge_down", what="blue")
 
 
+def test_a_firewall_is_changed_in_neutron():
+    assert traced([f"Testing against Chain [name=OS_FW_FORWARD_{UUID} id={UUID}", RULE, REFUSED]).fix == t("trace_fix.firewall_chain")
+
+
 def test_a_dropping_rule_is_named_once_with_its_chain():
     log = [f"Testing against Chain [name=logged id={UUID}", RULE, REFUSED]
     assert traced(log)[1:] == (t("agent_trace.rule", chain="logged", rule="DROP (nw-proto=1)"), t("trace_fix.chain", chain=UUID))

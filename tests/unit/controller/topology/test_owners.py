@@ -1,0 +1,75 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A fix goes through the object's owner, and does not repeat what has made the difference."""
+
+from __future__ import annotations
+
+import tarfile
+from copy import deepcopy
+
+import pytest
+import real_fixes
+import recorded_cloud
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import promises
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import admin_state
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.index import VirtualTopology
+
+
+@pytest.mark.parametrize("name", ["edge-disabled-in-neutron", "edge-enabled-in-midonet-only"])
+def test_a_real_edge_router_is_enabled_in_neutron(name, tmp_path):
+    with tarfile.open(real_fixes.FOLDER.parent / f"whole-cloud/records/cloud-{name}.tar.xz") as archive:
+        archive.extractall(tmp_path, filter="data")
+    record = Record.open(next(tmp_path.rglob("hosts")).parent)
+    [fix] = [finding.remedy for finding in pipeline.evaluate(record, "topology") if finding.status == "fail"]
+    assert real_fixes.commands(fix)[0].startswith("openstack router set --enable ")
+
+
+@pytest.mark.parametrize("noun", ["port", "network", "router"])
+@pytest.mark.parametrize(
+    ("fix", "in_neutron", "in_copy", "words"),
+    [
+        (admin_state.enable, False, False, ["--enable"]),
+        (admin_state.enable, None, False, ["--enable"]),
+        (admin_state.enable, True, False, ["--name"]),
+        (admin_state.enable, True, True, ["state up"]),
+        (admin_state.enable, None, None, ["--enable", "state up"]),
+        (admin_state.reconcile, False, False, ["--enable", "state down"]),
+        (admin_state.reconcile, True, False, ["--name"]),
+    ],
+)
+def test_the_side_that_disabled_an_object_enables_it(noun, fix, in_neutron, in_copy, words):
+    def side(is_up):
+        return None if is_up is None else {f"{noun}s": [{"id": "a", "admin_up": is_up}]}
+
+    facts = {"neutron": side(in_neutron), "neutron_copy": side(in_copy), "all_ports": [], "neutron_copy_failed": in_copy is None}
+    commands = real_fixes.commands(fix(facts, noun, "a"))
+    assert all(word in command for word, command in zip(words, commands, strict=True))
+
+
+@pytest.mark.parametrize(("protocol", "words"), [("vrrp", "group rule delete"), ("47", "group rule delete"), ("tcp", "send POST")])
+def test_a_rule_whose_protocol_midonet_drops_is_not_sent_again(protocol, words, tmp_path):
+    cloud = deepcopy(real_fixes.cloud("healthy", "drifts"))
+    for rule in rules_in(cloud.neutron):
+        rule["protocol"] = rule["protocol"] or protocol
+    advice = real_fixes.advice(cloud, None, tmp_path)
+    assert advice
+    assert all(words in fix for _finding, fix in advice)
+
+
+def rules_in(listing):
+    if isinstance(listing, dict) and "direction" in listing:
+        yield listing
+    elif isinstance(listing, dict | list):
+        for part in listing.values() if isinstance(listing, dict) else listing:
+            yield from rules_in(part)
+
+
+@pytest.mark.parametrize(("is_unedited", "words"), [(True, "group rule delete"), (False, "send POST")])
+def test_a_rule_that_is_as_midonet_translated_it_is_not_sent_again(is_unedited, words):
+    facts = recorded_cloud.topology_of(real_fixes.cloud("rule-wider", "drifts").midonet).facts
+    change = {"kind": "Rule", "age_s": 9, "created": is_unedited, "writer": "neutron", "written": "object"}
+    topology = VirtualTopology({**facts, "changes": [{**change, "id": rule["id"]} for rule in facts["rules"]]})
+    [fix] = {problem.fix for problem in promises.problems(topology) if "is wider" in problem.text}
+    assert words in fix
