@@ -11,6 +11,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ac
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.facts import LoadedFacts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.index import index_hosts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.unasked import unvouched
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.zookeeper import ensemble
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 
 
@@ -45,6 +46,9 @@ def test_the_leader_vouches_for_synced_followers(hosts, synced, expected, monkey
     fleet = only(hosts, "zk3")
     monkeypatch.setitem(fleet.hosts[0].zookeeper, "followers_synced", synced)
     assert unvouched(fleet, "zookeeper", ["zk1", "zk2"]) == expected
+    states, _about = ensemble.build_ensemble_states(fleet)
+    built, _about = ensemble.build_ensemble(fleet, states)
+    assert built["has_quorum"] is (None if expected else True)
 
 
 @pytest.mark.parametrize(("field", "value"), [("up", False), ("state", "joining")])

@@ -178,10 +178,16 @@ def _ensemble(fleet: Fleet, states: list[EnsembleState], voters: int) -> Ensembl
     if absent_count:
         ensemble["leader_count"] = len(leaders) or None
         ensemble["reason"] = f"this run does not include {absent_count} of the {voters} voters"
+        ensemble["has_quorum"] = _leader_vouches_for_all(ensemble) or ensemble["has_quorum"]
     if possible_leaders:
         ensemble["leader_count"] = len(leaders) or None
         ensemble["reason"] = f"{', '.join(possible_leaders)}: {fleet.by_name[possible_leaders[0]].why('zookeeper')}"
     return ensemble
+
+
+def _leader_vouches_for_all(ensemble: Ensemble) -> bool:
+    synced = ensemble["followers_synced"]
+    return synced is not None and synced >= ensemble["voters"] - 1 and not ensemble["down"]
 
 
 def _voters_by_state(states: list[EnsembleState], voters: int) -> tuple[list[str], list[str], list[str]]:
