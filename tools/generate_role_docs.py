@@ -103,7 +103,7 @@ def argument_specs(role: Role) -> str:
                 "type": "raw",
                 "default": "never",
                 "description": "The lowest severity that makes the role fail for a host. One of V(fail), V(warn) or V(never). "
-                "Unless it is V(never), an essential check that is unknown fails the host too.",
+                "Unless it is V(never), an unknown check that a function of the cloud needs fails the host too.",
             }
         }
     for one in role.thresholds:
@@ -148,7 +148,7 @@ def readme(role: Role) -> str:
                 f"    - role: midonet.diagnostics.{role.name}\n      vars:\n        {role.name}_fail_on: fail"
             ),
             f"`{role.name}_findings` then holds the findings that neither passed nor were skipped: a list of `check`, `status`, `host`,\n"
-            "`subject`, `message`, `remedy`, `reason`, `essential` and `waived`.\n"
+            "`subject`, `message`, `remedy`, `reason`, `needed_for` and `waived`.\n"
             f"The role needs `strategy: linear` and {_effect(role)}.\n"
             "[Roles in your own playbook](../../docs/roles.md) explains `serial`, `--limit` and which hosts fail.",
         ]

@@ -5,7 +5,7 @@ minor_changes:
     is switched off. Records now keep ``nova_metadata_url``, without any login in it.
   - Every bound interface must exist, whatever its name. Its virtual port tells whether it belongs to a VM, a service container or an uplink.
   - An uplink that leads through its own host needs a route, ``ip_forward`` and an open FORWARD chain (``bgp.uplink.forwarding``).
-  - Packets that leave by the uplinks without any coming back are a fault, and a healthy verdict says if the uplinks were idle.
+  - Packets that leave by the uplinks without any coming back are a fault.
   - >-
     Bonds, teams and the cards of Open vSwitch are checked by the carrier of each member. Repeated failovers, a bond that still sends over a dead
     member, and an unmet ``min_links`` are reported.

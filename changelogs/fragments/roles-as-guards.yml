@@ -1,7 +1,7 @@
 ---
 bugfixes:
   - A role no longer takes "unknown" for a pass. Under ``serial`` it also asks the play's other servers and gateways. With ``<role>_fail_on``,
-    a host fails if an essential check is unknown, or if another member of its group fails or does not answer.
+    a host fails if a check that a function needs is unknown, or if another member of its group fails or does not answer.
   - A role runs the operator's own checks, or says that they belong to another role.
   - In a role, a mistake in an option or a file fails the task, instead of marking the host as unreachable.
   - In ``<role>_findings``, the ``message`` of an unknown finding is the reason.

@@ -97,10 +97,11 @@ findings:
       description: Why it could not be checked.
       returned: always
       type: str
-    essential:
-      description: Whether a run is incomplete without this check.
+    needed_for:
+      description: The functions of the cloud that are unknown without this check.
       returned: always
-      type: bool
+      type: list
+      elements: str
     waived:
       description: Whether a waiver covers it.
       returned: always

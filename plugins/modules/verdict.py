@@ -37,7 +37,7 @@ options:
     description: For a role used alone, the hosts of each group, as M(midonet.diagnostics.judge) returned them. A failure on one fails all.
     type: dict
   accept_incomplete:
-    description: For a role used alone, pass even if an essential check is unknown.
+    description: For a role used alone, pass even if a check that a function of the cloud needs is unknown.
     type: bool
     default: false
   fail_on:
@@ -72,8 +72,8 @@ msg:
   type: str
   sample: "faults: 2 causes"
 verdict:
-  description: "C(healthy): every host answered, every essential check was carried out, no fault was found. C(faults): faults were found.
-    C(incomplete): none was found, but hosts or essential checks are missing.
+  description: "C(healthy): every host answered, no function of the cloud is unknown, no fault was found. C(faults): faults were found.
+    C(incomplete): none was found, but a host is missing, or a function is unknown or required and not seen working.
     C(unexplained): nothing measured has failed, but log messages of unknown effect keep coming."
   returned: for a record that was diagnosed
   type: str

@@ -10,7 +10,7 @@ from .shop import ROOT
 
 DEMO = ("-i", str(ROOT / "inventories" / "demo"))
 HEALTHY = ("-e", f"midonet_replay={ROOT / 'inventories' / 'demo-healthy'}")
-LEFT_OUT = "no tunnel was tested: run midonet.diagnostics.connectivity; not compared with Neutron's database"
+EXTENT = "seen working: the way out and in; configured: traffic between hosts, new connections, DHCP, making changes"
 
 
 def test_slices_share_one_plan(shop):
@@ -25,7 +25,7 @@ def test_slices_share_one_plan(shop):
     # AWX passes the artifacts of an earlier job on as variables.
     options = "midonet_records=records midonet_keep_records=1 midonet_outcome=x midonet_unexplained=x"
     ended = shop.run("ansible-playbook", "midonet.diagnostics.merge", "-e", options)
-    assert (ended.code, ended.lines[-1]) == (0, f"healthy ({LEFT_OUT})"), ended.output
+    assert (ended.code, ended.lines[-1]) == (0, f"healthy ({EXTENT})"), ended.output
     assert [(path / "report.html").exists() for path in shop.records()] == [True]
 
 

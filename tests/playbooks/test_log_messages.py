@@ -32,7 +32,7 @@ from .shop import ROOT
 pytestmark = pytest.mark.newest_only
 
 ONGOING = (65, 45, 25, 5)
-UNTESTED = " (no tunnel was tested: run midonet.diagnostics.connectivity)"
+EXTENT = " (seen working: the way out and in; configured: traffic between hosts, new connections, DHCP, making changes)"
 UNKNOWN = "Cannot update the table\njava.lang.RuntimeException: failed\nCaused by: java.lang.IllegalStateException: queue is closed"
 PACKET = "Exception while processing packet\n"
 NAT = PACKET + "org.midonet.midolman.state.NatLeaser$NoNatBindingException$: null"
@@ -152,7 +152,7 @@ def test_unexplained_shows_everywhere_and_fails_only_on_request(in_process: InPr
     record = record_of(in_process.path, Logged("HEALTHY", UNKNOWN))
     for threshold, code in (("warn", 2), ("fail", 0)):
         ended = in_process.read_record("analyse", {"midonet_record": str(record.path), "midonet_fail_on": threshold})
-        assert (ended.code, ended.output.splitlines()[-1]) == (code, "nothing measured has failed; 1 message is unexplained" + UNTESTED)
+        assert (ended.code, ended.output.splitlines()[-1]) == (code, "nothing measured has failed; 1 message is unexplained" + EXTENT)
         assert waiting.hosts_to_ask(record, json.loads(record.read_text("diagnosis.json"))) == []
     for report in ("screen.txt", "report.md", "report.html", "junit.xml"):
         text = " ".join(record.read_text(report).split())
@@ -169,7 +169,7 @@ def test_the_printed_waiver_accepts_that_message_and_no_other(text: str, in_proc
     file = in_process.path / "waivers.yml"
     for accepted, last_line in ((waivers[:1], "1 message is unexplained"), (waivers, "healthy")):
         file.write_text("".join(accepted))
-        assert in_process.read_record("analyse", {**variables, "midonet_waivers": str(file)}).output.endswith(last_line + UNTESTED)
+        assert in_process.read_record("analyse", {**variables, "midonet_waivers": str(file)}).output.endswith(last_line + EXTENT)
 
 
 def test_the_printed_waiver_does_not_hide_a_later_fault(in_process: InProcess) -> None:

@@ -109,6 +109,7 @@ def test_two_records(shop, judged):
     later = record.parent / "later"
     shutil.copytree(record, later)
     compare = ("ansible-playbook", "midonet.diagnostics.compare", "-e", f"midonet_before={record}", "-e", f"midonet_after={later}")
+    compare += ("-e", "midonet_accept_incomplete=true")  # this fleet's records have no rules
     ended = shop.run(*compare)
     assert ended.code == 0, ended.output
     told = json.loads((later / "comparison.json").read_text())

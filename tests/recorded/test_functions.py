@@ -122,8 +122,8 @@ def test_compare_does_not_pass_a_function_that_has_become_unknown(accepted, tmp_
 
 
 def test_compare_does_not_pass_a_topology_that_was_cut_both_times(tmp_path):
-    last_lines = r"(?m)(^==== topology.nsdb .*\n(?:.*\n)*?)(?:.*\n){5}(?=====)"
-    sides = (edit(opened(name, tmp_path), "controller/topology", last_lines, r"\1") for name in ("healthy", "healthy-readme"))
+    last_nodes = r"(?m)^.*\n### changes\n(?:\[.*\n)*"
+    sides = (edit(opened(name, tmp_path), "controller/topology", last_nodes, "") for name in ("healthy", "healthy-readme"))
     verdict = pipeline.compare(*sides)["verdict"]
     assert verdict["exceeded"]
     assert any("in the earlier run" in gap for gap in verdict["gaps"])

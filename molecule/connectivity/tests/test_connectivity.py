@@ -77,7 +77,7 @@ def last_line(output):
 def test_a_healthy_cloud_is_tested_with_real_packets(tmp_path):
     code, output = play(tmp_path)
     assert code == 0, output
-    assert "tested with real packets" in last_line(output), output
+    assert "seen working: traffic between hosts, new connections" in last_line(output), output
 
 
 def test_dropped_tunnels_between_the_racks_are_named(tmp_path):

@@ -15,7 +15,7 @@ argument_specs:
         type: raw
         default: never
         description: The lowest severity that makes the role fail for a host. One of V(fail), V(warn) or V(never). Unless
-          it is V(never), an essential check that is unknown fails the host too.
+          it is V(never), an unknown check that a function of the cloud needs fails the host too.
       bgp_session_settle_s:
         type: raw
         default: 120

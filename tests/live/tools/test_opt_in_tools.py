@@ -233,7 +233,7 @@ def is_test_network_gone(controller: Controller) -> bool:
 def test_a_connectivity_test_that_finishes(login: str, before: Snapshot, tmp_path: Path) -> None:
     controller = Controller(login, tmp_path)
     screen = controller.run("smoke", {"midonet_connectivity": True})
-    assert "tested with real packets: 3 host pairs" in screen and "connectivity.tunnel" not in screen, screen
+    assert "3 host pairs tested" in " ".join(screen.split()) and "connectivity.tunnel" not in screen, screen
     assert is_test_network_gone(controller)
     disconnect()
     assert changes_after(20, before) == []

@@ -152,7 +152,8 @@ class Functions:
         # Traffic through the gateways as a whole does not tell which of them carried it.
         of_hosts = (check for check in shown_by if self._details.get(check, "impact", "host") == "host")
         seen_on = self._hosts[function].intersection(host for check in of_hosts for host in self._material.passed_on[check])
-        detail = t("function_detail.seen", means=listed(sorted(set(shown_by.values()))), where=self._share(function, seen_on))
+        pairs = self._material.tested_pairs if function == "tunnels" else 0
+        detail = t("function_detail.seen", means=listed(sorted(set(shown_by.values()))), where=self._share(function, seen_on), pairs=pairs)
         return _Assessment("seen_working", detail, seen_on)
 
     def _witnesses(self, function: Function) -> dict[str, str]:

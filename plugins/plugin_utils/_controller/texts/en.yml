@@ -227,7 +227,7 @@ function_state: {seen_working: seen working, configured: configured, broken: bro
 function_detail:
   vms: ["for {n:VM}", ""]
   share: on {n} of {total:host}
-  seen: ["by {means}, {where}", "by {means}"]
+  seen: ["by {means}, {where}; {pairs:host pair} tested", "by {means}, {where}", "by {means}"]
   cause: ["{where}: cause {numbers}", "cause {numbers}"]
   causes: ["{where}: causes {numbers}", "causes {numbers}"]
   waived: ["{detail}; {n:failure} waived", "{detail}"]

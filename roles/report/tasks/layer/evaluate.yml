@@ -15,7 +15,7 @@
     "{{ role_name }}_findings": "{{ report_judged.findings | default([]) }}" # noqa: var-naming[no-jinja]
   run_once: true # noqa: run-once[task]
 
-- name: Fail hosts with findings at or above the role's threshold, or with essential checks missing
+- name: Fail hosts with findings at or above the role's threshold, or with needed checks missing
   midonet.diagnostics.verdict:
     record: "{{ report_opened.record }}"
     problem: "{{ report_judged.problem | default('') }}"

@@ -5,7 +5,7 @@ connectivity-healthy:
   truth: healthy and without VMs; the agents had just started
   vars: &with_its_waivers {midonet_rules: record}
   exit: 0
-  says: ["healthy (tested with real packets: 3 host pairs;"]
+  says: [3 host pairs tested]
   never: [mdt, midonet-diagnostics-]
 connectivity-left-behind:
   truth: healthy, without a test; an earlier one was killed, and the API host's timer was disabled
@@ -17,13 +17,13 @@ connectivity-after-a-killed-one:
   truth: healthy; this test removed the objects of that one
   vars: *with_its_waivers
   exit: 0
-  says: ["healthy (tested with real packets: 3 host pairs;"]
+  says: [3 host pairs tested]
   never: [cut short]
 connectivity-healthy-way-out:
   truth: healthy, with an edge router and a static uplink on gw1
   vars: *with_its_waivers
   exit: 0
-  says: ["healthy (tested with real packets: 3 host pairs;", ", outside "]
+  says: [3 host pairs tested, ", outside "]
 connectivity-topology-thread-hung:
   truth: the agent on compute2 keeps its session, but its thread for the topology is suspended
   vars: *with_its_waivers
@@ -72,7 +72,7 @@ connectivity-2015.06-healthy:
   truth: healthy, with GRE; the logs have the errors that follow the removal of a test network
   vars: *with_its_waivers
   exit: 0
-  says: ["healthy (tested with real packets: 1 host pair;"]
+  says: [1 host pair tested]
 connectivity-2015.06-gre-dropped-one-way:
   truth: the network drops GRE from compute1 to compute2
   vars: *with_its_waivers

@@ -7,12 +7,14 @@ cloud-healthy-readme:
 cloud-healthy:
   truth: healthy (troubleshoot)
   exit: 0
+  functions: {tunnels: seen_working, connections: seen_working, dhcp: configured, metadata: configured, changes: configured}
 cloud-healthy-smoke:
   truth: healthy (smoke)
   exit: 0
 cloud-healthy-connectivity:
   truth: healthy (connectivity, with 203.0.113.250 as the external address and 100.64.9.9:80 as the target (it answered))
   exit: 0
+  functions: {tunnels: seen_working, connections: seen_working, outside: seen_working, dhcp: seen_working, changes: seen_working}
 cloud-healthy-with-downloads:
   truth: healthy (troubleshoot, while web2 fetches 30 kB from web1 every 5 to 45 s; every download was complete)
   exit: 0
@@ -32,18 +34,22 @@ cloud-default-route-withdrawn:
     out)
   exit: 2
   causes: [bgp.prefixes gw1]
+  functions: {outside: broken}
 cloud-nothing-announced:
   truth: router edge has no BGP network, so gw1 announces nothing; the session is up; no packet passes between any VM and the outside
   exit: 2
-  known_wrong: no cause is found
+  causes: [topology.promises]
+  functions: {outside: broken}
+  says: [add bgp-network net 203.0.113.0/24]
 cloud-wrong-half-announced:
   truth: router edge announces only 203.0.113.128/25; no packet passes between any VM and the outside
   exit: 2
   causes: [topology.promises]
 cloud-announcement-filtered:
   truth: the upstream router filters 203.0.113.0/24; the session is up; no packet passes between any VM and the outside
-  exit: 2
-  known_wrong: no cause is found
+  exit: 0    # VMs that only send would look the same
+  functions: {outside: configured}
+  says: [40 packets out and 5 in]
 cloud-migration-half-done:
   truth: db2 runs on gw1, and Neutron says so, but its port is still bound to compute1
   exit: 2
@@ -54,16 +60,17 @@ cloud-changed-while-cluster-down:
   causes: [topology.sync, topology.sync gw1]
 cloud-guest-without-address:
   truth: the guest db1 (10.0.2.11, gw1) has lost its address; web1 keeps sending to it
-  exit: 2
-  known_wrong: no cause is found
+  exit: 0    # a silent guest breaks no function
 cloud-metadata-secret-differs:
   truth: the metadata server has another shared secret; every VM gets 403
   exit: 2
-  known_wrong: no cause is found
+  causes: [agent.log.errors compute1, agent.log.errors gw1]
+  functions: {metadata: broken}
 cloud-metadata-rejected-by-firewall:
   truth: the last rule of INPUT on compute1 rejects what arrives on the interface metadata
   exit: 2
   causes: [underlay.firewall.ports compute1]
+  functions: {metadata: broken, tunnels: seen_working}
 cloud-edge-disabled-in-neutron:
   truth: >-
     router edge was disabled in Neutron; no packet passes between any VM and the outside; `openstack router set --enable edge` cures
@@ -85,16 +92,18 @@ cloud-agent-handles-no-packets:
     the packet thread of compute1's agent has stood still for 3 minutes; process, watchdog and ZooKeeper session live; no new
     connection of its 3 VMs works
   exit: 2
-  known_wrong: no cause is found
+  causes: [agent.packets.processed compute1]
+  functions: {connections: broken}
 cloud-agent-with-stale-view:
   truth: >-
     the topology thread of compute1's agent stands still: it forwards by its old view, and a new rule (web to web, tcp/22) works from
     web2 but not from web1
-  exit: 2
-  known_wrong: no cause is found
+  exit: 0    # only the connectivity test can show it
+  functions: {changes: configured}
 cloud-agent-with-stale-view-connectivity:
   truth: >-
     the topology thread of compute1's agent stands still: it forwards by its old view, and a new rule (web to web, tcp/22) works from
     web2 but not from web1
   exit: 2
   causes: [connectivity.agent.port compute1]
+  functions: {changes: broken}

@@ -39,7 +39,7 @@ def test_datapath_and_its_second_sample() -> None:
     )
     found = built("compute", overlay__datapath=SHOW, overlay__datapath_2=printed(later, started="2026-11-22T03:14:37Z"))["datapath"]
     assert (found["exists"], found["name"], found["index"], found["lost"]) == (True, "midonet", 17, 0)
-    assert found["delta"] == {"seconds": 30.0, "hits": 0, "lost": 3, "misses": 300, "lost_ratio": 0.01}
+    assert found["delta"] == {"seconds": 30.0, "hits": 0, "lost": 3, "misses": 300, "lost_ratio": 0.01, "flows": 0, "sent_packets": 0}
     port = found["ports"][2]
     assert (port["number"], port["name"], port["kind"], port["rx_packets"]) == (2, "tnvxlan-overlay", "vxlan", 15256690)
     assert (port["delta"]["rx_packets"], port["delta"]["rx_dropped"]) == (100, 5)

@@ -232,7 +232,7 @@ def test_files_of_the_routing_daemons() -> None:
 
 def test_queues_of_the_agent() -> None:
     found = built("compute", agent__metrics=fixture("metrics_log", "agent_5.4"))["agent"]["pipeline"]
-    assert found == {"age_s": 41.875, "packets_on_hold": 3.0, "queue_overflows_per_s": None, "htb_drops_per_s": 0.2}
+    assert found == {"age_s": 41.875, "packets_on_hold": 3.0, "queue_overflows_per_s": None, "htb_drops_per_s": 0.2, "throughput": None}
     assert built("compute", agent__metrics=CLOCK, agent__log=LOG)["agent"]["pipeline"] is None
 
 
