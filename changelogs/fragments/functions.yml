@@ -11,3 +11,4 @@ bugfixes:
   - An agent that processes no packets is a fault, and so is metadata that has just failed on every host that was asked for it.
   - compare - the VMs of a host whose agent has died have lost their connections, and are no longer listed as gone.
   - smoke - with ``midonet_connectivity``, ``midonet_wait`` ends as soon as the cloud is up.
+  - An openrc file on the API host may have several assignments on a line. The rest of the line, password included, became a part of the first.

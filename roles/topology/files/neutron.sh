@@ -14,11 +14,20 @@ if [ -z "$OS_AUTH_URL" ]; then
   done
   # Read and never run. What only a shell could work out, such as a password that it asks for, is left out.
   [ ! -r "$file" ] || while IFS= read -r line; do
-    line=${line#export }
-    name=${line%%=*} value=${line#*=}
-    case $name in *[!A-Z0-9_]*) continue ;; OS_*) ;; *) continue ;; esac
-    case $value in \"*\" | \'*\') value=${value#?} value=${value%?} ;; esac
-    case $value in *[\$\`]*) ;; *) export "$name=$value" ;; esac
+    # A line may have several assignments, and a password must not end up in the URL before it.
+    while :; do
+      line=${line#"${line%%[![:space:];]*}"}
+      line=${line#export }
+      name=${line%%=*}
+      case $name in '' | "$line" | *[!A-Z0-9_]*) break ;; esac
+      line=${line#*=}
+      case $line in
+        \"*\"*) line=${line#?} && value=${line%%\"*} && line=${line#*\"} ;;
+        \'*\'*) line=${line#?} && value=${line%%\'*} && line=${line#*\'} ;;
+        *) value=${line%%[[:space:];]*} && line=${line#"$value"} ;;
+      esac
+      case $name=$value in *[\$\`]*) ;; OS_*) export "$name=$value" ;; esac
+    done
   done <"$file"
 fi
 for file in "$OS_CLIENT_CONFIG_FILE" "$HOME/.config/openstack/clouds.yaml" /etc/openstack/clouds.yaml ''; do

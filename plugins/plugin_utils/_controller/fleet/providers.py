@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from ..model import Function
-from ..topology.index import is_bound, is_uplink
+from ..topology.index import Port, is_bound, is_uplink
 from .agent import metadata
 from .hosts import Host
 from .index import Fleet, index_hosts
@@ -19,7 +19,7 @@ def providers(hosts: Iterable[Host]) -> dict[Function, list[str] | None]:
     agents = [host.name for host in fleet.agents]
     is_single_host = len(agents) == 1 and len(fleet.topology["hosts"] or ()) == 1
     computes = fleet.in_group("compute")
-    lacks_metadata = bool(computes) and all(metadata.is_enabled(host) is False for host in computes)
+    lacks_metadata = set(metadata.enabled_states(computes)) == {False}
     return {
         "tunnels": None if is_single_host else agents,
         "connections": agents,
@@ -43,11 +43,17 @@ def _gateways(fleet: Fleet) -> list[str] | None:
     ports = fleet.topology["all_ports"]
     if ports is None:
         return [*(host.name for host in fleet.in_group("gateway")), *plain_routers]
-    neutron = fleet.topology["neutron_copy"]
-    neutron_ports = {port["id"]: port for port in neutron["ports"] or ()} if neutron else {}
-    external = {port["network"] for port in neutron_ports.values() if port["kind"] == "network:router_gateway"}
-    on_external = [port for port in ports if port["device"] in external and port["id"] not in neutron_ports]
-    exits = [*filter(is_uplink, ports), *filter(is_bound, on_external)]
+    exits = [*filter(is_uplink, ports), *_physical_on_external(fleet, ports)]
     if not exits:
         return plain_routers or None
     return sorted({fleet.member(port["host_id"] or "") for port in exits}.union(plain_routers) - {""})
+
+
+def _physical_on_external(fleet: Fleet, ports: Iterable[Port]) -> list[Port]:
+    """A bound port that is not Neutron's leads to a physical network."""
+    neutron = fleet.topology["neutron_copy"]
+    if neutron is None:
+        return []
+    neutron_ids = {port["id"] for port in neutron["ports"] or ()}
+    external = {port["network"] for port in neutron["ports"] or () if port["kind"] == "network:router_gateway"}
+    return [port for port in ports if port["device"] in external and port["id"] not in neutron_ids and is_bound(port)]

@@ -36,8 +36,8 @@ def test_lists_with_the_credentials_of_the_file(tmp_path: Path, shell: str, clie
         program.chmod(0o755)
     credentials = tmp_path / "adminrc"
     credentials.write_text(
-        f"touch {tmp_path}/ran\nread -r unused\nexport OS_USERNAME='admin'\nOS_PASSWORD=Canary9x7Q\nOS_PASSWORD=$unused\n"
-        "OS_AUTH_URL=http://127.0.0.1:5000/v3\n"
+        f"touch {tmp_path}/ran\nread -r unused\nexport OS_USERNAME='admin'  # a comment\n"
+        'export OS_AUTH_URL=http://127.0.0.1:5000/v3 OS_PASSWORD="Canary9x7Q"; export OS_PASSWORD=$unused\n'
     )
     command = COMMAND.replace("/root/adminrc", str(credentials)).replace("/root/", f"{tmp_path}/none/")
     path = f"{tmp_path / 'bin'}:/usr/bin:/bin"

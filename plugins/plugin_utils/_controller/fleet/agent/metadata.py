@@ -8,7 +8,7 @@ The agent redirects their requests to its own interface `metadata`, takes them o
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from typing import Annotated
 from urllib.parse import urlsplit
 
@@ -65,6 +65,14 @@ def is_enabled(host: Host) -> bool | None:
     return True if host.link(INTERFACE) else None
 
 
+def enabled_states(hosts: Sequence[Host]) -> list[bool | None]:
+    """is_enabled() for each. Where no host is known to serve metadata, the lack of the interface stands in for unread settings."""
+    states = list(map(is_enabled, hosts))
+    if any(states):
+        return states
+    return [False if state is None and host.lacks_link(INTERFACE) else state for host, state in zip(hosts, states, strict=True)]
+
+
 def nova_server(host: Host) -> str | None:
     """Where the host's agent forwards requests, as address:port; None if it forwards none or its URL is unknown."""
     settings = host.facts["agent_settings"]
@@ -86,7 +94,7 @@ def new_packets(host: Host) -> int | None:
 
 def _proxies(fleet: Fleet) -> Iterator[MetadataProxy]:
     hosts = fleet.in_group("compute")
-    states = list(map(is_enabled, hosts))
+    states = enabled_states(hosts)
     enabled_hosts = states.count(True)
     disabled_hosts = states.count(False)
     results = Counter((host.facts["metadata"] or _NO_METADATA)["nova_result"] for host in hosts)

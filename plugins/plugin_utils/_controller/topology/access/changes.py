@@ -126,7 +126,7 @@ def changes(before: Matrix, after: Matrix) -> Changes:
 def _failed_host(topology: VirtualTopology, port_id: str) -> str:
     """The name of the host that a port is bound to, if its agent is dead; else empty."""
     port = topology.ports.get(port_id)
-    dead = (host["id"] for host in topology.facts["hosts"] or () if host["alive"] is False)
+    dead = {host["id"] for host in topology.facts["hosts"] or () if host["alive"] is False}
     return names.host(topology, port["host_id"]) if port and port["host_id"] in dead else ""
 
 
