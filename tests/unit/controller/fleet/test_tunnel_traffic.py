@@ -23,7 +23,9 @@ LARGE = "overlay.tunnel.large"
 CHECKS = [check for check in checks.load_checks(sorted(ROLES.glob("*/checks.yml"))) if check.id in (DELIVERY, LARGE)]
 LIMITS = checks.load_limits([ROLES / "overlay/defaults/main.yml"])
 BOOTED = 1_800_000_000
-RUNS = 100
+RUNS = 60
+# In these runs, the only busy flow of the receiver ends just before its second sample.
+RARE_SEEDS = (1815, 2128, 2962, 3156)
 
 
 class Packet(NamedTuple):
@@ -92,7 +94,7 @@ def statuses(*hosts: dict) -> dict[str, str]:
 @pytest.mark.parametrize("apart_s", [3, 60], ids=["one run", "slices"])
 def test_without_loss_nothing_fails_and_only_arrivals_pass(apart_s: float) -> None:
     seen: Counter[str] = Counter()
-    for seed in range(RUNS):
+    for seed in (*range(RUNS), *RARE_SEEDS):
         chance = Random(seed)
         packets = downloads(chance)
         start, end = period(chance, apart_s)
@@ -107,7 +109,7 @@ def test_a_dead_tunnel_is_found_although_flows_end() -> None:
     packets = sorted(packet for connection in range(3) for packet in stream(98, 1, connection))
     arrived = [packet for packet in packets if packet.time < 990]
     seen: Counter[str] = Counter()
-    for seed in range(RUNS // 4):
+    for seed in range(RUNS // 2):
         chance = Random(seed)
         seen[statuses(sampled("c1", packets, period(chance, 3), seed), sampled("c2", arrived, period(chance, 3), seed))[DELIVERY]] += 1
     # A flow that ends can cancel out what the others sent.

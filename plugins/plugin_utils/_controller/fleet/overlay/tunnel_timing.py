@@ -91,6 +91,12 @@ class Timing(NamedTuple):
         sent_at = self.sender.start - self.sender_idle_at_start_s
         return was_sending and went_on and self.overlaps and self._is_after_last_arrival(sent_at)
 
+    @property
+    def is_one_sided_throughout(self) -> bool:
+        """Whether the sender was busy at both of its samples, and the receiver had fallen idle well before its first."""
+        is_sender_busy = max(self.sender_idle_at_start_s, self.sender_idle_at_end_s) <= _RETRY_PAUSE_S
+        return is_sender_busy and self.receiver_idle_at_start_s > _RETRY_PAUSE_S
+
     def _is_after_last_arrival(self, sent_at: float) -> bool:
         """Whether a packet is newer than any in the receiver's first sample, and in time for the second."""
         return self._last_arrival + self._error_s < sent_at < self.receiver.end - self._error_s

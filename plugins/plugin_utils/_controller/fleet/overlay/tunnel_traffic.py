@@ -354,16 +354,24 @@ def _has_arrived(receiver: Host, sent: Growth, received: _Received, timing: Timi
         return True
     if timing is None:
         return None
+    return False if _silence_proves_loss(receiver, sent, received, timing, index) else None
+
+
+def _silence_proves_loss(receiver: Host, sent: Growth, received: _Received, timing: Timing, index: _TrafficIndex) -> bool:
     was_counting = timing.covers_last_packet or timing.covers_steady_stream
-    if was_counting and receiver.tunnels_are_idle("rx_packets"):
-        return False
+    if receiver.tunnels_are_idle("rx_packets"):
+        # Unlike a flow, a port forgets nothing. This also holds where there are too many flows to sum.
+        return was_counting or timing.was_already_losing
     if receiver.name not in index.received:
-        # There are too many flows to sum, but a port that received nothing got nothing from this host.
-        return False if timing.was_already_losing and receiver.tunnels_are_idle("rx_packets") else None
-    may_be_in_ended_flows = not received.intact or 2 * index.unassigned_bytes[receiver.name] > sent["bytes"]
-    if was_counting and not may_be_in_ended_flows:
         return False
-    return False if timing.was_already_losing else None
+    # A flow that has ended may have counted the packets, but it would not explain a lasting silence.
+    is_lasting = timing.was_already_losing and timing.is_one_sided_throughout
+    if not received.intact:
+        return is_lasting and timing.coincides
+    may_be_in_short_flows = 2 * index.unassigned_bytes[receiver.name] > sent["bytes"]
+    if may_be_in_short_flows:
+        return is_lasting
+    return was_counting or timing.was_already_losing
 
 
 def _why_arrival_unknown(receiver: Host, received: _Received, timing: Timing | None, index: _TrafficIndex) -> str:
