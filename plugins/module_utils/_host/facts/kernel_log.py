@@ -43,10 +43,10 @@ class KernelLog(TypedDict):
 
 _COMMAND = "underlay.kernel_log"
 _ANY_DATAPATH_MESSAGE = "openvswitch"
-_DATAPATH_SIGNATURES = (_ANY_DATAPATH_MESSAGE, "datapath_over_mtu", "datapath_loop", "checksum_failure")
+_OTHER_DATAPATH = "other_datapath"
+_DATAPATH_SIGNATURES = (_ANY_DATAPATH_MESSAGE, _OTHER_DATAPATH, "datapath_over_mtu", "datapath_loop", "checksum_failure")
 _OUR_DATAPATH = "midonet"
 _OPEN_VSWITCH_DATAPATH = "ovs-system"
-_OTHER_DATAPATH = "other_datapath"
 
 COMMANDS = (_COMMAND,)
 GROUPS = ()
@@ -73,7 +73,7 @@ def _mark_other_datapaths(evidence: Evidence, events: List[kernel_log.Event]) ->
     if not events:
         return []
     links = ip_link.parse(evidence.without_gaps().stdout("underlay.ip_link")).data
-    foreign_names = {_OPEN_VSWITCH_DATAPATH, *(link["name"] for link in links if link["master"] == _OPEN_VSWITCH_DATAPATH)}
+    foreign_names = {link["name"] for link in links if link["master"] == _OPEN_VSWITCH_DATAPATH}
     return [{**event, "signature": _OTHER_DATAPATH} if _is_foreign(event, foreign_names) else event for event in events]
 
 

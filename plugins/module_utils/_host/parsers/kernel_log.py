@@ -83,6 +83,7 @@ SIGNATURES: Tuple[Tuple[str, str], ...] = (
     ),
     ("clock_unstable", r"Marking clocksource '?(\S{1,16}?)'? as unstable|Clocksource (\S{1,16}) unstable"),
     ("openvswitch_loaded", r"openvswitch: Open vSwitch (?:kernel|switching) datapath"),
+    ("other_datapath", r"\bopenvswitch: (ovs-system): "),
     ("datapath_over_mtu", r"\bopenvswitch: (?:(\S{1,32}): )?dropped over-mtu"),
     ("datapath_loop", r"\bopenvswitch: .{0,40}?recursion limit reached on datapath ([^\s,]{1,32})"),
     ("datapath_loop", r"\bopenvswitch: (?:(?!ovs:)(\S{1,32}): )?.{0,40}?(?:deferred actions?|recursion) limit reached"),
