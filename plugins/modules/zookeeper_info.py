@@ -62,8 +62,14 @@ zookeeper:
             observer: {description: Whether it is an observer and does not vote., type: bool}
         my_id: {description: This server's own number; null when the myid file was not read., type: int}
         client_port: {description: TCP port for clients; null if not set., type: int}
+        secure_client_port: {description: TCP port for clients that use TLS; null if not set., type: int}
+        requires_authentication: {description: Whether clients must authenticate., type: bool}
         data_dir: {description: The snapshot directory., type: str}
         data_log_dir: {description: The transaction log directory; null if it is data_dir., type: str}
+    tls_only: {description: 'Whether it runs and accepts only TLS, so it could not be asked; null if its configuration
+        was not read.', type: bool}
+    requires_authentication: {description: 'Whether its configuration, command line or log shows that clients must authenticate;
+        null if its configuration was not read.', type: bool}
     ruok: {description: 'The reply to ruok: imok, not_allowed (not whitelisted), silent (connected, no reply), refused
         or timeout.', type: str}
     serving: {description: 'Whether it accepts reads and writes. False if it is down, unresponsive or read-only.', type: bool}
@@ -195,8 +201,12 @@ zookeeper:
         - {id: 1, host: 172.16.1.11, peer_port: 2888, election_port: 3888, observer: false}
       my_id: 1
       client_port: 2181
+      secure_client_port: null
+      requires_authentication: false
       data_dir: /var/lib/zookeeper
       data_log_dir: null
+    tls_only: false
+    requires_authentication: false
     ruok: imok
     serving: true
     mode: follower

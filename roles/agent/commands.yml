@@ -14,7 +14,7 @@ commands:
     cap: 524288
     redact: processes
     scrub: [process_arguments]
-    arguments: []
+    arguments: [zookeeper.sessionRequireClientSASLAuth, zookeeper.enforce.auth.enabled]
 
   - id: agent.packages
     label: the package list

@@ -15,6 +15,8 @@ checks:
     unknown_reason: no connection to this server was tried, or the host has no tool to test it
     message: "cannot connect to {server}: {result} ({open} of {servers} servers accept connections)"
     remedy: &unconnected
+      - when: result == 'refused' and tls_only
+        text: The server on {peer} accepts only TLS. Give it a clientPort in zoo.cfg, or take it out of zookeeper_hosts on {host}.
       - when: result == 'refused' and accepts_others
         text: Other hosts can connect, so look for a firewall rule that rejects connections from {host} to {server if peer == '' else peer}.
       - when: result == 'refused' and serves_itself

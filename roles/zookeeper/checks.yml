@@ -68,6 +68,8 @@ checks:
     groups: [zookeeper]
     subjects: facts.zookeeper
     subject: {kind: server}
+    skip_when: known(tls_only) and tls_only
+    skip_reason: the server accepts only TLS
     fails_when: ruok not in ['imok', 'not_allowed'] and not (ruok in ['timeout', 'silent'] and known(serving) and serving)
     info_when: ruok != 'imok'
     message:
@@ -138,6 +140,35 @@ checks:
         join: same
         because: The agent shuts down if it can only reach the local server and that server is not serving.
         when: [{effect: session_lost, in: [true]}]
+
+  - id: zookeeper.access
+    label: clients refused
+    asserts: ZooKeeper requires no authentication that its clients lack.
+    guide: [G44]
+    subjects: fleet.zookeeper_access
+    subject: {kind: server}
+    none_reason: no ZooKeeper server is serving
+    fails_when: refuses_clients
+    keeps: [all_refuse]
+    message: ZooKeeper on {host} requires authentication (SASL), and no client has a session there
+    remedy: >-
+      Give the agents and API servers credentials for ZooKeeper. If the requirement is a mistake, remove sessionRequireClientSASLAuth and
+      enforce.auth.enabled from zoo.cfg and the Java options on {host}, check that the other servers have a quorum, and run `service zookeeper
+      restart`, which interrupts this server's part in it.
+    unknown_reason: the server's configuration or its clients are unknown
+    proof:
+      run: grep -Rsh -E 'sessionRequireClientSASLAuth|enforce.auth|expected authentication scheme' /etc/zookeeper /var/log/zookeeper | tail -n 20
+      look_for: the setting, or sessions that were closed for lack of authentication
+      output: zookeeper.config
+    explains:
+      - checks: [zookeeper.sessions, nsdb.zookeeper.session, overlay.host.alive, zookeeper.clients_present, agent.bindings.port_active, nsdb.events.expired]
+        join: all
+        because: Every server closes the sessions of clients that do not authenticate.
+        when: &all_refuse [{cause: all_refuse, in: [true]}]
+      - checks: [agent.process.uptime, agent.process.midolman, bgp.session, bgp.session.stable, bgp.redundancy, api.http]
+        join: all
+        because: Neither agents nor the API work without a session.
+        when: *all_refuse
 
   - id: zookeeper.separate
     label: separate ZooKeeper databases

@@ -23,7 +23,7 @@ commands:
     settings: [
       'server.*', 'clientPort*', 'secureClientPort*', dataDir, dataLogDir, tickTime, initLimit, syncLimit, maxClientCnxns,
       '*SessionTimeout', '4lw.*', leaderServes, peerType, 'group.*', 'weight.*', 'autopurge.*', dynamicConfigFile, reconfigEnabled,
-      standaloneEnabled, quorumListenOnAllIPs
+      standaloneEnabled, quorumListenOnAllIPs, sessionRequireClientSASLAuth, enforce.auth.enabled
     ]
 
   - id: zookeeper.ruok

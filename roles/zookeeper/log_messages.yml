@@ -21,6 +21,17 @@ messages:
     routine: true
   - id: zookeeper_session_refused
     pattern: Refusing session request for client
+  - id: zookeeper_authentication_required
+    pattern: does not match with any of the expected authentication scheme
+    routine: true
+  # A client without TLS, such as ours, on the secure port.
+  - id: zookeeper_handshake_failed
+    pattern: Unsuccessful handshake with session 0x0
+    routine: true
+  - id: zookeeper_not_tls
+    pattern: Exception caught
+    exception: '(?:DecoderException: .*)?NotSslRecordException'
+    routine: true
   - id: zookeeper_slow_disk
     pattern:
       - [fsync-ing the write ahead log, took]

@@ -20,6 +20,7 @@ GET_DATA = 4
 GET_CHILDREN = 8
 CLOSE_SESSION = -11
 NO_NODE = -101
+AUTHENTICATION_REQUIRED = -124
 THROTTLED = -127
 # Half of what our own check of outstanding requests warns about.
 WINDOW = 10
@@ -81,6 +82,8 @@ class ZooKeeper(object):
                 waiting.append(path)
             elif error in (0, NO_NODE):
                 yield path, None if error else reply[16:]
+            elif error == AUTHENTICATION_REQUIRED:
+                raise EnvironmentError("it requires clients to authenticate")
             else:
                 raise ValueError("ZooKeeper answers error %d for %s" % (error, path))
 

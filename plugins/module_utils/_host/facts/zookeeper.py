@@ -24,6 +24,7 @@ from ._context import (
     complete_lines,
     sections_by_name,
 )
+from ._programs import identify_program
 
 
 class Server(TypedDict):
@@ -43,6 +44,8 @@ class Config(TypedDict):
     ]
     my_id: Annotated[int | None, "This server's own number; null when the myid file was not read."]
     client_port: Annotated[int | None, "TCP port for clients; null if not set."]
+    secure_client_port: Annotated[int | None, "TCP port for clients that use TLS; null if not set."]
+    requires_authentication: Annotated[bool, "Clients must authenticate."]
     data_dir: Annotated[str | None, "The snapshot directory."]
     data_log_dir: Annotated[str | None, "The transaction log directory; null if it is data_dir."]
 
@@ -81,6 +84,10 @@ class Zookeeper(TypedDict):
 
     running: Annotated[bool | None, "ZooKeeper is running."]
     config: Config | None
+    tls_only: Annotated[bool | None, "It runs and accepts only TLS, so it could not be asked; null if its configuration was not read."]
+    requires_authentication: Annotated[
+        bool | None, "Its configuration, command line or log shows that clients must authenticate; null if its configuration was not read."
+    ]
     ruok: Annotated[
         Literal["imok", "not_allowed", "silent", "refused", "timeout"] | None,
         "The reply to ruok: imok, not_allowed (not whitelisted), silent (connected, no reply), refused or timeout.",
@@ -144,6 +151,7 @@ GROUPS = ("zookeeper",)
 
 _STATUS_COMMANDS = (_RUOK, _SRVR, _MNTR, _ISRO)
 _DEFAULT_PORT = 2181
+_RECENT_S = 300
 _SERVING_MODES = ("leader", "follower", "observer", "standalone")
 
 
@@ -163,10 +171,17 @@ def build(evidence: Evidence) -> Zookeeper:
     if replies.ruok or mode:
         # A server that answers is running, whatever its process is called.
         running = True
+    tls_only = _is_tls_only(config, running, replies)
+    if tls_only:
+        unanswered = {}
+        evidence.note_gap("ZooKeeper accepts only TLS connections, so it could not be asked")
+    log = _log.build(evidence, _LOG)
 
     server = Zookeeper(
         running=running,
         config=config,
+        tls_only=tls_only,
+        requires_authentication=_requires_authentication(evidence, config, log),
         ruok=replies.ruok.get("answer") or unanswered.get(_RUOK),
         serving=_is_serving(mode, replies, unanswered),
         mode=mode,
@@ -184,7 +199,7 @@ def build(evidence: Evidence) -> Zookeeper:
         outstanding_again=_outstanding_in_second_sample(evidence),
         peers=_daemons.read_connections(evidence, _PEERS),
         tree=_tree(evidence),
-        log=_log.build(evidence, _LOG),
+        log=log,
     )
     evidence.require_any(server, "nothing was collected about ZooKeeper", besides="latency_ms")
     return server
@@ -207,6 +222,8 @@ def _config(evidence: Evidence) -> Optional[Config]:
         servers=settings["servers"],
         my_id=settings["my_id"],
         client_port=settings["client_port"],
+        secure_client_port=settings["secure_client_port"],
+        requires_authentication=settings["requires_authentication"],
         data_dir=settings["data_dir"],
         data_log_dir=settings["data_log_dir"],
     )
@@ -222,6 +239,33 @@ def _config(evidence: Evidence) -> Optional[Config]:
     elif config["servers"]:  # a standalone server needs no ID
         evidence.note_gap(f"{_CONFIG}: the myid file was not read")
     return config
+
+
+def _is_tls_only(config: Optional[Config], running: Optional[bool], replies: _Replies) -> Optional[bool]:
+    if config is None:
+        return None
+    secure_port = config["secure_client_port"]
+    has_plain_port = config["client_port"] not in (None, secure_port)
+    # A server that answers was started with another configuration.
+    return bool(secure_port) and not has_plain_port and running is not False and not any(replies)
+
+
+def _requires_authentication(evidence: Evidence, config: Optional[Config], log: Optional[_log.Log]) -> Optional[bool]:
+    """No four-letter word shows this, and a session of our own would spoil the average latency of a quiet server."""
+    processes = [process for process in _daemons.read_processes(evidence) or () if identify_program(process["command"]) == "zookeeper"]
+    arguments = {argument for process in processes for argument in process["command"].split()}
+    if any(f"-Dzookeeper.{switch}=true" in arguments for switch in zookeeper.AUTHENTICATION_SWITCHES):
+        return True
+    # The restart that ends the refusals leaves them in the log.
+    within_s = min([_RECENT_S, *(process["age_s"] for process in processes if process["age_s"] is not None)])
+    if log and _has_refused_a_client(log, within_s):
+        return True
+    return config["requires_authentication"] if config else None
+
+
+def _has_refused_a_client(log: _log.Log, within_s: int) -> bool:
+    ages_s = (group["age_s"] for group in log["messages"] if group["signature"] == "zookeeper_authentication_required")
+    return any(age_s is not None and age_s < within_s for age_s in ages_s)
 
 
 def _unanswered_commands(evidence: Evidence, running: Optional[bool], config: Optional[Config]) -> Dict[str, _daemons.NoAnswer]:

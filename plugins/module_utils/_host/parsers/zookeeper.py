@@ -226,6 +226,8 @@ _WANTED = frozenset(
     " serverId dataDirSize dataLogSize dynamicConfigFile autopurge.purgeInterval autopurge.snapRetainCount 4lw.commands.whitelist"
     " electionAlg".split()
 )
+# Each is also a Java property, with "zookeeper." before it.
+AUTHENTICATION_SWITCHES = ("sessionRequireClientSASLAuth", "enforce.auth.enabled")
 _SETTING = re.compile(r"(\w[\w.\-]*)(?:\s*[=:]\s*|\s+|$)(.*)")
 
 
@@ -252,7 +254,7 @@ def parse_config(text: str) -> Parsed[Answer]:
     Data: servers [{id, host, peer_port, election_port, observer}], client_port, data_dir, data_log_dir (None: the data directory),
     tick_ms, init_ticks, sync_ticks, max_client_connections (from one address; 0: no limit), min_session_timeout_ms,
     max_session_timeout_ms, data_size_bytes, log_size_bytes (both only in the answer to conf), purge_interval_h,
-    snapshots_kept, whitelist (words, or None), my_id (always None here).
+    snapshots_kept, whitelist (words, or None), my_id (always None here), secure_client_port, requires_authentication.
     Unset values are None; the defaults depend on the version. A server without `servers` is standalone.
     """
     scan = Scan(text)
@@ -309,6 +311,8 @@ def _config(settings: Dict[str, str]) -> Answer:
         "servers": _servers(settings),
         "my_id": None,
         "client_port": maybe_integer(settings.get("clientPort", "")) or _dynamic_client_port(settings),
+        "secure_client_port": maybe_integer(settings.get("secureClientPort", "")),
+        "requires_authentication": any(settings.get(name, "").lower() == "true" for name in AUTHENTICATION_SWITCHES),
         "data_dir": settings.get("dataDir"),
         "data_log_dir": settings.get("dataLogDir"),
         "tick_ms": maybe_integer(settings.get("tickTime", "")),

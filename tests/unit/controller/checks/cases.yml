@@ -437,6 +437,10 @@
    and: [{host: z1, item: [zookeeper.ruok, zookeeper.srvr, zookeeper.mntr, zookeeper.isro]},
          {host: z1, item: agent.processes, replace: ["org.apache.zookeeper.server.quorum.QuorumPeerMain", "org.example.Other"]}]}
 - {check: zookeeper.process, host: z1, item: agent.processes, expect: pass, note: something answers, replace: ["org.apache.zookeeper.server.quorum.QuorumPeerMain", "org.example.Other"]}
+- &sasl {check: zookeeper.access, host: z1, item: zookeeper.config, expect: fail, replace: ["clientPort=", "enforce.auth.enabled=true\nclientPort="],
+         and: [{host: z1, item: zookeeper.cons, regex: ['^.*sid=.*\n', '']}]}
+- {<<: *sasl, host: [z1, z2, z3], at: z1, expect: pass, note: the clients have credentials}
+- {check: zookeeper.access, host: z1, item: zookeeper.config, expect: unknown}
 - {check: zookeeper.process, host: z1, item: agent.processes, expect: unknown, and: [{host: z1, item: [zookeeper.ruok, zookeeper.srvr, zookeeper.mntr, zookeeper.isro]}]}
 
 - {check: zookeeper.config.files, host: z1, item: agent.files, expect: fail, says: no zoo.cfg, replace: ["/etc/zookeeper/conf/zoo.cfg", "/etc/zookeeper/conf/zoo.cfg.old"],

@@ -15,6 +15,7 @@ checked through another fact that is derived from it:
   - stack.delta.*
   - stack.*.changes
   - upcalls.user_features
+  - zookeeper.config.secure_client_port
   - "*.last_epoch_s"
 
 only compared with the peers of a host that is already suspected:

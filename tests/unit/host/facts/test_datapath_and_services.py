@@ -196,7 +196,7 @@ def test_a_refusal_counts_where_the_server_listens(
     outputs: dict[str, Any] = dict.fromkeys(("zookeeper__ruok", "zookeeper__srvr", "zookeeper__mntr", "zookeeper__isro"), REFUSED)
     outputs |= {
         "zookeeper__config": f"tickTime=2000\n{config}",
-        "agent__processes": "1 1 01:00 java QuorumPeerMain zoo.cfg\n" if runs else "9 1 1 x\n",
+        "agent__processes": "1 1 01:00 java org.apache.zookeeper.server.quorum.QuorumPeerMain zoo.cfg\n" if runs else "9 1 1 x\n",
     }
     if sockets:
         outputs["underlay__sockets"] = HEADING + sockets

@@ -16,6 +16,7 @@ import recorded_nsdb
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit
 from recorded_nsdb import MODELS, in_protobuf, read, recording, served
 
+AUTHENTICATION_REQUIRED = -124
 THROTTLED = -127
 INCOMPLETE = 75
 
@@ -112,6 +113,12 @@ def test_a_server_that_stays_silent_leaves_time_for_another(tree):
     with served(tree) as follower, served(tree, "leader") as leader:
         follower.before = lambda path: time.sleep(12) if "/Rule/" in path else None
         assert read(follower, leader, seconds=12).exit_code == 0
+
+
+def test_a_server_that_requires_authentication_is_passed_over(tree):
+    with served(tree) as follower, served(tree, "leader") as leader:
+        follower.before = lambda _path: AUTHENTICATION_REQUIRED
+        assert read(follower, leader).exit_code == 0
 
 
 def test_a_throttled_request_is_repeated(tree):

@@ -30,6 +30,7 @@ class ServerConnection(PairEntry):
     probe_lost: Annotated[bool, "The client's only attempt timed out, but it holds a session with that server."]
     cut_off: Annotated[bool, "The server answers on its own host, but several remote clients try and none connects."]
     serves_itself: Annotated[bool, "The service answers on the server's own host."]
+    tls_only: Annotated[bool, "The server accepts only TLS."]
 
 
 _CLIENT_GROUPS = {
@@ -100,6 +101,7 @@ def _connections_of(fleet: Fleet, host: Host, service: _Service) -> list[ServerC
                 "servers": tried_count,
                 "open": open_count,
                 "serves_itself": _answers_locally(fleet.by_name.get(peer), service),
+                "tls_only": service == "zookeeper" and _is_tls_only(fleet.by_name.get(peer)),
                 "reason": reason,
             }
         )
@@ -118,6 +120,10 @@ def _why_not_tried(host: Host, service: _Service) -> str | None:
     if host.facts["nsdb"] is None:
         return host.why("nsdb")
     return "connections are tried in the second round"
+
+
+def _is_tls_only(server: Host | None) -> bool:
+    return server is not None and bool(server.zookeeper["tls_only"])
 
 
 def _answers_locally(server: Host | None, service: _Service) -> bool:

@@ -45,6 +45,11 @@ class EnsembleState(HostEntry):
     read_only: Annotated[bool | None, "Whether it serves read-only clients only."]
 
 
+class Access(HostEntry):
+    refuses_clients: Annotated[bool | None, "It requires authentication, and no client has a session on any server that does."]
+    all_refuse: Annotated[bool, "The same holds for every server."]
+
+
 class Voter(HostEntry):
     running: Annotated[bool | None, "Whether the server runs."]
     witnesses: Annotated[int | None, "Other voters that tried to connect and reach at least one voter (count); null when there is none."]
@@ -89,6 +94,37 @@ def build_zookeeper_voters(fleet: Fleet) -> Built[Iterable[Voter] | None]:
     return voters, about(evidence=["agent.processes"], shared=[{"host": host.name, "item": _PEERS_COMMAND_ID} for host in witnesses])
 
 
+@fleet_fact("zookeeper_access")
+def build_zookeeper_access(fleet: Fleet) -> Built[list[Access]]:
+    """Whether each ZooKeeper server that serves also lets MidoNet's clients in."""
+    servers = [host for host in zookeeper_hosts(fleet) if host.zookeeper["serving"] is not False]
+    strict = [host for host in servers if host.zookeeper["requires_authentication"]]
+    # Clients have the same credentials for all servers, and may all have chosen another one.
+    are_refused = _have_no_sessions(fleet, strict) if strict else False
+    entries = [
+        Access(
+            host=host.name,
+            refuses_clients=host.zookeeper["requires_authentication"] and are_refused,
+            all_refuse=bool(are_refused) and len(strict) == len(servers),
+            reason=None if host.zookeeper["config"] else host.why("zookeeper"),
+        )
+        for host in servers
+    ]
+    return entries, about(evidence=("zookeeper.config", "zookeeper.cons", "zookeeper.log", "agent.processes"))
+
+
+def _have_no_sessions(fleet: Fleet, servers: list[Host]) -> bool | None:
+    """By the servers' own lists of clients, or else by the clients' sockets; None if neither is known."""
+    listings = [host.zookeeper["clients"] for host in servers]
+    if any(listings):
+        return False
+    if None not in listings:
+        return True
+    if all(host.nsdb["sessions"] is None for host in fleet.hosts):
+        return None
+    return _servers_with_sessions(fleet).isdisjoint(host.name for host in servers)
+
+
 # --- the state of each server
 
 
@@ -107,7 +143,19 @@ def _states(fleet: Fleet, servers: list[Host], voters: int) -> list[EnsembleStat
         leader["mode"] = "leader"
         leader["serving"] = True
         leader["read_only"] = False
+    for follower in _followers_behind_tls(fleet, states, voters):
+        follower["mode"] = "follower"
+        follower["serving"] = True
+        follower["read_only"] = False
     return states
+
+
+def _followers_behind_tls(fleet: Fleet, states: list[EnsembleState], voters: int) -> list[EnsembleState]:
+    """The voters that could not be asked, if the leader counts every voter as in sync."""
+    hosts = [fleet.by_name[state["host"]] for state in states]
+    if not any(host.zookeeper["followers_synced"] == voters - 1 for host in hosts):
+        return []
+    return [state for state, host in zip(states, hosts, strict=True) if host.zookeeper["tls_only"] and _is_voter(fleet, host)]
 
 
 def _reported_state(host: Host) -> EnsembleState:
@@ -134,12 +182,14 @@ def _leader_without_clients(fleet: Fleet, states: list[EnsembleState], voters: i
     if voters < 2 or len(states) != voters:
         return None
     others = [state for state in states if state["mode"] != "follower" or not state["serving"]]
-    if len(others) != 1 or others[0]["serving"] is not False:
+    if len(others) != 1:
         return None
     candidate = others[0]
     zookeeper = fleet.by_name[candidate["host"]].zookeeper
+    if zookeeper["tls_only"]:  # it could not be asked, but all the others follow somebody
+        return candidate
     is_alive = zookeeper["ruok"] == "imok" and zookeeper["running"] is not False
-    return candidate if is_alive else None
+    return candidate if is_alive and candidate["serving"] is False else None
 
 
 # --- the quorum
