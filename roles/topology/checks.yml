@@ -158,7 +158,6 @@ checks:
     asserts: MidoNet has the rules, address groups, NAT rules, routes, router interfaces and DHCP entries that Neutron asked for, and no others.
     guide: [G26, G27]
     not_in_trace: true
-    keeps: [function]
     breaks: &its_function {connections: {function: [connections]}, outside: {function: [outside]}, dhcp: {function: [dhcp]}}
     subjects: fleet.topology_problems
     subject: {kind: object, name: name, key: key}
@@ -183,7 +182,6 @@ checks:
       In the simulation, running VMs reach their neighbours, metadata and the outside as their security groups allow, and each floating IP is
       announced and reached from each uplink.
     not_in_trace: true
-    keeps: [function]
     breaks: *its_function
     subjects: fleet.topology_problems
     subject: {kind: object, name: name, key: key}

@@ -56,7 +56,6 @@ checks:
     asserts: Interfaces in use are operational.
     guide: [G02]
     needed_for: [tunnels]
-    keeps: [used_for]
     breaks: {tunnels: {used_for: [tunnel]}, outside: {used_for: [uplink]}}
     subjects: fleet.used_links
     subject: {kind: link, name: name}

@@ -146,6 +146,7 @@ checks:
     label: clients refused
     asserts: ZooKeeper requires no authentication that its clients lack.
     guide: [G44]
+    breaks: {changes: {all_refuse: [true]}}
     subjects: fleet.zookeeper_access
     subject: {kind: server}
     none_reason: no ZooKeeper server is serving

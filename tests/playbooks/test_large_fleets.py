@@ -10,7 +10,7 @@ from .shop import ROOT
 
 DEMO = ("-i", str(ROOT / "inventories" / "demo"))
 HEALTHY = ("-e", f"midonet_replay={ROOT / 'inventories' / 'demo-healthy'}")
-EXTENT = "seen working: the way out and in; configured: traffic between hosts, new connections, DHCP, making changes"
+EXTENT = "configured: traffic between hosts, new connections, the way out and in, DHCP, making changes"
 
 
 def test_slices_share_one_plan(shop):

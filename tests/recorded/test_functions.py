@@ -127,3 +127,12 @@ def test_compare_does_not_pass_a_topology_that_was_cut_both_times(tmp_path):
     verdict = pipeline.compare(*sides)["verdict"]
     assert verdict["exceeded"]
     assert any("in the earlier run" in gap for gap in verdict["gaps"])
+
+
+@pytest.mark.parametrize("name", ["2015.06-healthy", "healthy"])
+def test_an_edge_without_neutron_must_announce_something_too(name, tmp_path):
+    record = Record.open(RECORDS[name].unpack(tmp_path))
+    edit(record, "nsdb1/topology", r"(?s)(### \S+/(?:ad_routes|bgp_networks)\n.*?\n\n)\[.*?\]", r"\1[]")
+    diagnosis = pipeline.diagnose(record)
+    assert ["announces no network" in cause["title"] for cause in diagnosis["causes"]] == [True]
+    assert states(diagnosis)["outside"] == "broken"

@@ -211,11 +211,19 @@ class _Compiler:
             log=raw.get("log", ""),
             escalation=self._escalation(),
             proof_fields=self._proof_fields(),
-            keeps=tuple(self._value("keeps", name) for name in raw.get("keeps", ())),
+            keeps=self._kept_fields(),
             limits=self.scope.limits,
             place=self.place,
             definition=raw,
         )
+
+    def _kept_fields(self) -> tuple[Expression, ...]:
+        """Those under keeps, and those by which a failure breaks a function."""
+        key_of_field = dict.fromkeys(self.raw.get("keeps", ()), "keeps")
+        breaks = self.raw.get("breaks")
+        for values in breaks.values() if isinstance(breaks, dict) else ():
+            key_of_field.update(dict.fromkeys(values, "breaks"))
+        return tuple(self._value(key, name) for name, key in key_of_field.items())
 
     def _error(self, key: str, what: str, column: int = 0, text: str = "") -> CheckError:
         message = f"{self.place}: {self.raw['id']}: {key}: {what}"

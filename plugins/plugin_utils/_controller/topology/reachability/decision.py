@@ -55,7 +55,8 @@ class Decider:
         """Why nothing comes in for a network. None: the edge announces nothing, and the topology does not tell what it should."""
         router = names.device(self._topology, edge)
         sessions = self.announcements.port_sessions(edge)
-        owners: list[tuple[str, ...]] = [("port", port, "bgp", session) for session, port in sessions.items()] or [("router", edge)]
+        owners: list[tuple[str, ...]] = [("router", edge, "port", port, "bgp", session) for session, port in sessions.items()]
+        owners = owners or [("router", edge)]
         noun = "route" if sessions else "bgp-network"
         if network:
             text = f"{router} does not announce {network} to its BGP peers, so nothing from outside reaches the addresses in it"
