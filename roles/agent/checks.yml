@@ -209,6 +209,9 @@ checks:
     skip_reason: the agent's traffic shows neither that it works nor that it does not
     fails_when: activity in ['stalled', 'abandoning', 'frozen']
     unknown_when: activity == 'just_frozen'
+    info_when: activity == 'no_result'
+    note: true
+    volatile: [activity]
     message:
       fail:
         - when: activity == 'stalled'
@@ -219,10 +222,12 @@ checks:
           the agent on {host} handles no packets, so no new connection works there: it got {packets} in {seconds:.0f} s, sent none on, and neither
           added nor expired a flow
       unknown: the agent on {host} got {packets} packets in {seconds:.0f} s and shows no sign of handling them, but its metrics are too old to confirm it
+      info: the agent on {host} got {packets} packets in {seconds:.0f} s and sent next to none on
     remedy:
       fail: >-
         Read the end of /var/log/midolman/midolman.log on {host}. If nothing explains it, run `service midolman restart` on {host}, which
         interrupts the VM traffic that still flows.
+      info: Rules may drop them, or it has just stopped. To tell, run again in two minutes, or run midonet.diagnostics.connectivity.
       unknown: Run again in two minutes, or run midonet.diagnostics.connectivity.
     proof:
       run: grep -e notifications -e packetsProcessed /var/log/midolman/midolman.metrics.log | cut -d, -f1-3 | tail -n 20

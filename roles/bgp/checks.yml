@@ -56,6 +56,11 @@ checks:
       - checks: [agent.bindings.port_active]
         join: port
         because: The inactive port is the uplink.
+      # Seen on a real gateway, whose learned routes outlasted the binding.
+      - checks: [topology.promises]
+        join: all
+        because: Without any uplink, the edge router's way out ends at an unbound port.
+        when: [{cause: share, at_least: 1}, {cause: bound, in: [false]}, {effect: function, in: [outside]}]
       - checks: [connectivity.gateway.outside]
         join: all
         because: The test packets for the outside, and their replies, pass through the gateways.
@@ -136,15 +141,16 @@ checks:
     rate: true
     effect: true
     breaks: [outside]
-    shows: {outside: traffic on the uplinks}
+    shows: {outside: data coming in by the uplinks}
     subjects: fleet.outside
     subject: {kind: outside}
     skip_when: len(uplinks) == 0 or not sees_all_uplinks or not sampled_twice
     skip_reason: needs two samples of the counters of all uplinks
     # BGP keepalives, ARP and the announcements of switches still arrive.
     fails_when: sent >= limit('bgp_uplink_traffic_least') and received <= seconds and received * 20 < sent
-    # A pass shows that the outside answers, so it takes more than that noise in both directions, and answers in proportion.
-    info_when: min(sent, received) <= (seconds + 10) * len(uplinks) or received * 4 < sent
+    # A pass shows that the outside answers. Pings and port scans come in even if nothing gets out, but data follows only on a handshake.
+    info_when: >-
+      min(sent, received) <= (seconds + 10) * len(uplinks) or received * 4 < sent or received_bytes < received * limit('bgp_uplink_data_bytes')
     message:
       fail: "{sent} packets left by the uplinks ({uplinks}) in {seconds:.0f} s, and only {received} came back"
       info: "uplinks: {sent} packets out and {received} in, in {seconds:.0f} s; not conclusive"

@@ -522,6 +522,20 @@ checks:
     needs_network: true
     depends_on: *of_tunnels
 
+  - id: overlay.tunnel.balance
+    label: tunnel packets that nobody counted
+    asserts: Some of a host's tunnel packets reach another host.
+    guide: [G16]
+    needed_for: [tunnels]
+    subjects: fleet.tunnel_balances
+    subject: {kind: host}
+    skip_when: sent < limit('overlay_tunnel_balance_least') or (received > 0 and others_sent == 0)
+    skip_reason: too few packets were sent to tell, or a whole exchange fell outside the samples of the others
+    # Ports do not tell when they sent, and a burst can fall between the samples of two hosts. So this is no proof.
+    unknown_when: others_received == 0
+    message: "{host} sent {sent} packets into its tunnels, and no host received any"
+    remedy: Run midonet.diagnostics.connectivity, which finds the tunnels that lose packets.
+
   - id: overlay.tunnel.delivery
     label: broken tunnels
     asserts: Tunnel packets arrive at the host they are sent to.
@@ -642,8 +656,8 @@ checks:
     info_when: untested > 0
     message:
       - when: unread_count > 0
-        text: tunnels were tested for {tested:,} of {pairs:,} host pairs; the others carried no traffic or have too many flows to read
-      - tunnels were tested for {tested:,} of {pairs:,} host pairs; the others carried no traffic
+        text: tunnels were tested for {tested:,} of {pairs:,} host pairs; the others had no active flow, or have too many flows to read
+      - tunnels were tested for {tested:,} of {pairs:,} host pairs; the others had no active flow
     remedy:
       - when: has_test
         text: The connectivity test samples the pairs of a large zone. To test one more, such as {example}, limit it to those and an API host.

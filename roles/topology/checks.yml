@@ -32,6 +32,32 @@ checks:
         join: port
         because: A disabled router does not run BGP.
 
+  - id: topology.router.bgp
+    label: edge routers with half of BGP
+    asserts: An edge router that needs BGP for its default route has both an AS number and a peer.
+    needed_for: [outside]
+    subjects: fleet.virtual_routers
+    subject: {kind: router, name: name, key: key}
+    none_reason: no edge router has a list of BGP peers
+    where: known(has_peers)
+    # With neither, its routes are static, and topology.promises follows them.
+    fails_when: has_peers != (known(asn) and asn > 0) and not has_default
+    message:
+      - when: has_peers
+        text: "router {name} has a BGP peer but no AS number, and no default route, so no traffic gets in or out{changed:aside}"
+      - "router {name} has no BGP peer and no default route, so no traffic gets in or out{changed:aside}"
+    remedy:
+      - when: has_peers
+        text: "Give it the AS number that its peers expect: `midonet-cli -e router {key} set asn NUMBER` on an API host."
+      - "Add the upstream router as a peer: `midonet-cli -e router {key} add bgp-peer asn NUMBER address ADDRESS` on an API host."
+    proof: {run: 'midonet-cli -e router {key} show; midonet-cli -e router {key} list bgp-peer', look_for: 'asn -1, or no peer', group: api}
+    volatile: [changed]
+    impact: gateway
+    explains:
+      - checks: [connectivity.gateway.outside]
+        join: all
+        because: The edge router has no route to the outside.
+
   - id: topology.router.routes
     label: routes not installed
     asserts: The default route that a router's gateways have learned is in NSDB.

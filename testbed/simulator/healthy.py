@@ -94,6 +94,8 @@ def _set_host(one: model.Host, number: int) -> None:
     for index, (name, addresses) in enumerate({"eth0": [f"{one.management}/24"], "eth1": [f"{one.address}/24"], "eth2": []}.items(), 2):
         if name in one.links:
             one.links[name] = model.Link(name, layout.mac(0, index << 8 | number), addresses, rx=_counters(9000), tx=_counters(8000))
+    if "eth2" in one.links:
+        one.links["eth2"].rx.size = 900  # downloads come in by the uplink
     one.routes = [model.Route("default", "10.0.0.1", "eth0")]
     one.firewall = model.Firewall(True, "DROP", [model.Rule(f"-A INPUT {rule} -j ACCEPT", 10) for rule in _ACCEPTED])
     one.machine = model.Machine(processors=2, memory_kb=16_000_000, available_ratio=9 / 16, tracked_limit=65536)

@@ -5,8 +5,8 @@ Nothing was logged, counted or changed lately:
    api.log.loggers, api.log.messages, api.log.newest, bgp.log.files, kernel_log.events, kernel_log.messages, neighbours, stack.carrier_changes,
    stack.discards, topology.changes, tunnels.peers, zookeeper.log.files, zookeeper.log.loggers, zookeeper.log.messages, zookeeper.log.newest]
 Checks read another fact from the same output, with which the list would be empty too:
-  [api.config.files, bgp.namespaces, files.found, files.needed, kernel.modules, links.flags, names.addresses, nsdb.sessions, processes,
-   topology.all_ports.bgp_sessions, topology.bindings, topology.chains]
+  [api.config.files, bgp.namespaces, datapath.samples, files.found, files.needed, kernel.modules, links.flags, names.addresses,
+   nsdb.sessions, processes, topology.all_ports.bgp_sessions, topology.bindings, topology.chains]
 Established sessions or answered pings show that what it configures works:
   [bgp.routers.configured.neighbours, bgp.routers.configured.networks, routes, routing_rules, topology.bgp_peers]
 The screen says that a check could not run, or warns, and no function needs that check:

@@ -25,5 +25,8 @@ bgp_default_route_wanted: true
 # Packets that must leave by the uplinks between the two samples before missing replies count as a fault.
 bgp_uplink_traffic_least: 100
 
+# Mean size in bytes from which the packets that come in by the uplinks count as data, and not as pings, scans or keepalives.
+bgp_uplink_data_bytes: 300
+
 # Beside a failure of its host, quote an error that was last logged within this many seconds.
 bgp_log_recent_s: 300

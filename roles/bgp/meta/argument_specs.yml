@@ -60,6 +60,11 @@ argument_specs:
         default: 100
         description: Packets that must leave by the uplinks between the two samples before missing replies count as a fault.
           Must be a number.
+      bgp_uplink_data_bytes:
+        type: raw
+        default: 300
+        description: Mean size in bytes from which the packets that come in by the uplinks count as data, and not as pings,
+          scans or keepalives. Must be a number.
       bgp_log_recent_s:
         type: raw
         default: 300

@@ -18,6 +18,9 @@ overlay_datapath_flows_warn_ratio: 0.8
 # Warn if a tunnel port sent at least this many packets between the two samples and received none.
 overlay_tunnel_traffic_least: 100
 
+# The tunnels are unknown if a host sent at least this many packets into them between the two samples, and no host received any.
+overlay_tunnel_balance_least: 10
+
 # Fail if a host sent at least this many tunnel packets to another and none arrived. It is low because unanswered connections send few
 # packets.
 overlay_tunnel_delivery_least: 3

@@ -40,6 +40,11 @@ argument_specs:
         default: 100
         description: Warn if a tunnel port sent at least this many packets between the two samples and received none. Must
           be a number.
+      overlay_tunnel_balance_least:
+        type: raw
+        default: 10
+        description: The tunnels are unknown if a host sent at least this many packets into them between the two samples,
+          and no host received any. Must be a number.
       overlay_tunnel_delivery_least:
         type: raw
         default: 3

@@ -63,9 +63,9 @@ class _AllResults:
             yield from (finding for finding in self.quiet_of(check) if finding.subject.peer in hosts)
 
     def hosts_that_passed(self, check: str) -> set[str]:
-        """Both ends of a pair count. An empty name stands for the fleet."""
-        passed = chain.from_iterable(role_results.passed_pairs(check) for role_results in self._results)
-        return {name for host, peer in passed for name in (host, peer or host)}
+        """A pair counts only if it passed in both directions. An empty name stands for the fleet."""
+        passed = set(chain.from_iterable(role_results.passed_pairs(check) for role_results in self._results))
+        return {host for host, peer in passed if not peer or (peer, host) in passed}
 
     def counts_by_layer(self, rules: Rules) -> dict[tuple[str, str], Mapping[str, int]]:
         layer_of = {check.id: check.layer for check in rules.checks}

@@ -169,6 +169,8 @@ class Functions:
             return _Assessment("left_out", t("function_detail.layers", layers=", ".join(sorted(layers))))
         if not self._hosts[function]:
             return _Assessment("left_out", t("function_detail.no_hosts"))
+        if function == "tunnels" and len(self._hosts[function]) == 1:
+            return _Assessment("left_out", t("function_detail.one_host"))
         groups = {group for host in material.hosts for group in host.groups}
         missing = [group for group in _SERVER_GROUPS.get(function, ()) if group not in groups]
         if not missing:

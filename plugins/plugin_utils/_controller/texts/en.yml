@@ -233,9 +233,10 @@ function_detail:
   waived: ["{detail}; {n:failure} waived", "{detail}"]
   layers: "it needs more layers: {layers}"
   no_hosts: no host of this run provides it
+  one_host: this run has only one agent
   no_servers: this run has no host of the group {group}
 function_quiet:
-  tunnels: no tunnel was tested
+  tunnels: no tunnel was tested in both directions
   connections: no agent was seen setting one up
   outside: the traffic on the uplinks was not measured
   dhcp: no request was sent

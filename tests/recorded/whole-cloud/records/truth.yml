@@ -107,3 +107,41 @@ cloud-agent-with-stale-view-connectivity:
   exit: 2
   causes: [connectivity.agent.port compute1]
   functions: {changes: broken}
+
+cloud2-agent-stalled:
+  truth: the packet thread of compute1's agent has stood still for 150 s; the metrics have packetsProcessed
+  exit: 2
+  causes: [agent.packets.processed compute1]
+  says: [processed none of the 76 packets]
+cloud2-healthy-dropped-pings:
+  truth: healthy; for two minutes, the only traffic was pings that a security group drops or that go to a dead address
+  exit: 0
+cloud2-no-as-number:
+  truth: router edge has lost its AS number; no packet passes between any VM and the outside
+  exit: 2
+  causes: [topology.router.bgp]
+  functions: {outside: broken}
+cloud2-no-bgp-peer:
+  truth: the BGP peer of router edge was deleted; no packet passes between any VM and the outside
+  exit: 2
+  causes: [topology.router.bgp]
+cloud2-uplink-unbound:
+  truth: the only uplink was unbound 17 s earlier; its learned default route is still in NSDB
+  exit: 2
+  causes: [bgp.uplink.plugged gw1]
+cloud2-tunnel-one-way:
+  truth: the switch drops the tunnel packets from gw1 to compute1; all pings and TCP between the hosts are lost
+  exit: 2
+  functions: {tunnels: unknown}
+  says: [no host received any]
+cloud2-upstream-drops:
+  truth: the upstream router discards all that comes from the cloud, while pings go in and out at the same rate
+  exit: 0    # no host can see it
+  functions: {outside: configured}
+cloud2-nothing-announced-trace:
+  truth: router edge announces nothing, and web1 pings the outside in vain
+  playbook: trace
+  vars: {midonet_from: web1, midonet_to: 100.64.9.9}
+  exit: 2
+  says: [does not announce 203.0.113.0/24]
+  never: [delivers]

@@ -245,7 +245,7 @@
 - {check: agent.packets.processed, host: c1, item: overlay.datapath, round: 2, expect: pass, replace: ["Flows  50\n  Hits   100000", "Flows  60\n  Hits   52500"]}
 - {check: agent.packets.processed, host: c1, item: overlay.datapath, round: 2, expect: fail, says: handles no packets, replace: ["Hits   100000", "Hits   54000"],
    and: [{host: c1, item: overlay.datapath, replace: ["172.16.0.12 to 1 ", "172.16.0.12 to 40 "]}]}
-- {check: agent.packets.processed, host: c1, item: overlay.datapath, round: 2, expect: skipped, note: too few flows were due to expire, replace: ["Hits   100000", "Hits   54000"]}
+- {check: agent.packets.processed, host: c1, item: overlay.datapath, round: 2, expect: info, note: too few flows were due to expire, replace: ["Hits   100000", "Hits   54000"]}
 - {check: agent.packets.processed, host: c1, item: overlay.datapath, expect: unknown}
 
 - {check: overlay.datapath.bound_ports, host: g1, item: overlay.datapath, expect: fail, replace: ["'eth2'", "'eth3'"]}
@@ -851,6 +851,9 @@
 - {check: overlay.tunnel.traffic, host: c1, item: overlay.datapath, expect: skipped, note: an idle port, regex: ['xPackets=\d+', 'xPackets=7']}
 - {check: overlay.tunnel.traffic, host: c1, item: overlay.datapath, expect: unknown}
 
+- {check: overlay.tunnel.balance, host: [c1, c2, c3, g1, g2], at: c1, item: overlay.datapath, round: 2, expect: unknown, says: no host received any, replace: ["VXLan Stats{rxPackets=2000", "VXLan Stats{rxPackets=1000"]}
+- {check: overlay.tunnel.balance, host: c1, at: "", item: overlay.datapath, expect: skipped}
+
 # c1 has 172.16.0.11, c2 172.16.0.12.
 - {check: overlay.tunnel.delivery, host: c2, item: overlay.datapath, round: 2, at: c1, name: 172.16.0.12, expect: fail, says: c2 received none of 300 tunnel packets, note: what was seen before is all there is,
    replace: ["172.16.0.11 from 1 600 840000 600 1400 0 864019600", "172.16.0.11 from 1 300 420000 300 1400 0 864009600"]}
@@ -877,7 +880,7 @@
 - {check: overlay.tunnel.destination, host: c1, item: overlay.datapath, name: 172.16.9.9, expect: fail, says: not in any tunnel zone, replace: ["172.16.0.12 to", "172.16.9.9 to"]}
 - {check: overlay.tunnel.destination, host: c2, item: overlay.datapath, at: c1, name: 172.16.0.12, expect: unknown}
 
-- {check: overlay.tunnel.tested, host: c1, item: overlay.datapath, at: "", expect: info, says: the others carried no traffic, replace: ["172.16.0.12 to", "172.16.0.12 from"], and: [{host: c2, item: overlay.datapath, replace: ["172.16.0.11 to", "172.16.0.11 from"]}]}
+- {check: overlay.tunnel.tested, host: c1, item: overlay.datapath, at: "", expect: info, says: the others had no active flow, replace: ["172.16.0.12 to", "172.16.0.12 from"], and: [{host: c2, item: overlay.datapath, replace: ["172.16.0.11 to", "172.16.0.11 from"]}]}
 - {check: overlay.tunnel.tested, host: a1, item: overlay.tunnel_zones, at: "", expect: unknown, and: [{host: a1, item: topology.rest}]}
 
 - {check: overlay.flow.output_port, host: c1, item: overlay.datapath, round: 2, expect: fail, says: to port 9, replace: ["at 86402000\n", "at 86402000\nport 9 gone 900\n"],
@@ -972,6 +975,11 @@
 - {check: overlay.mtu.dhcp, host: c1, item: underlay.ip_link, expect: unknown}
 - {check: overlay.mtu.dhcp, host: c1, item: underlay.ip_link, expect: pass, note: the subnet has less than the agent, replace: ["LOWER_UP> mtu 1500", "LOWER_UP> mtu 1400"], and: [{host: c1, item: agent.packages, replace: ["midolman 5.2.2", "midolman 2:2015.06.1-1"]}, {host: a1, item: topology.subnets, replace: ['"interfaceMTU":null', '"interfaceMTU": 1350']}]}
 - {check: overlay.mtu.dhcp, host: c1, item: agent.settings, expect: unknown, note: what the agent works out is not known, and: [{host: c1, item: agent.packages, replace: ["midolman 5.2.2", "midolman 2:2015.06.1-1"]}]}
+
+- {check: topology.router.bgp, host: a1, item: topology.rest, at: "", expect: pass, note: it has a default route, regex: &no_peer ['(BgpPeer-v1\+json\s+)\[.*', '\1[]']}
+- {check: topology.router.bgp, host: a1, item: topology.rest, at: "", expect: fail, says: has no BGP peer, regex: *no_peer,
+   and: [{host: a1, item: topology.rest, replace: ['"dstNetworkAddr":"0.0.0.0","dstNetworkLength":0', '"dstNetworkAddr":"198.18.0.0","dstNetworkLength":15']}]}
+- {check: topology.router.bgp, host: a1, host_state: not_reached, item: [topology.rest, topology.rules, topology.routers], at: "", expect: unknown}
 
 - {check: topology.router.routes, host: a1, item: topology.rest, at: "", expect: fail, says: "g1, g2 learned a default route", replace: ['"dstNetworkAddr":"0.0.0.0","dstNetworkLength":0', '"dstNetworkAddr":"198.18.0.0","dstNetworkLength":15']}
 - {check: topology.router.routes, host: a1, item: topology.rest, at: "", expect: skipped, note: nobody learnt one, replace: ['"dstNetworkAddr":"0.0.0.0","dstNetworkLength":0', '"dstNetworkAddr":"198.18.0.0","dstNetworkLength":15'],
@@ -1109,7 +1117,7 @@
 - {check: agent.metadata.nova, host: c1, item: agent.nova_connect, round: 2, expect: warn, note: one probe is lost, text: "connect 10.0.0.21 8775 timeout\n",
    and: [*metadata_on, {host: c2, item: agent.nova_connect, round: 2, text: "connect 10.0.0.21 8775 open\n"}]}
 - {check: agent.metadata.nova, host: c1, item: agent.settings, expect: fail, says: "localhost:8775: refused", replace: ["10.0.0.21:8775", "localhost:8775"], and: [*metadata_on]}
-- {check: agent.metadata.nova, host: c1, item: agent.settings, expect: unknown}
+- {check: agent.metadata.nova, host: c1, item: agent.settings, expect: unknown, and: [{<<: *metadata_on, host: c2}]}
 
 # ---- uplinks through the host, and the outside
 - &veth_uplink {check: bgp.uplink.forwarding, host: g1, item: underlay.ip_link, at: "", expect: skipped, note: its other end has no address,

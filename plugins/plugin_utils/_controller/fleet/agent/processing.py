@@ -8,7 +8,7 @@ An agent whose packet thread stands still keeps its watchdog and its session, an
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import Annotated, Literal
+from typing import Annotated, Literal, NamedTuple
 
 from .....module_utils._host.facts.agent import Throughput
 from .....module_utils._host.facts.datapath import Growth
@@ -17,20 +17,28 @@ from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
 
-Activity = Literal["forwarding", "stalled", "abandoning", "frozen", "just_frozen", "not_shown"]
+Activity = Literal["forwarding", "stalled", "abandoning", "frozen", "just_frozen", "no_result", "not_shown"]
 
 
 class PacketProcessing(HostEntry):
     activity: Annotated[
         Activity | None,
-        "forwarding: it sends packets and changes flows. By its metrics, stalled: it finishes none; abandoning: it gives all up. "
-        "By the datapath, frozen: it does nothing; just_frozen: only since its last metrics. not_shown: too little happened.",
+        "forwarding: it sends packets on. By its metrics, stalled: it finishes none; abandoning: it gives all up. "
+        "By the datapath, frozen: it does nothing; just_frozen: only since its last metrics; no_result: it sends nothing on, perhaps "
+        "by right. not_shown: too little happened.",
     ]
     packets: Annotated[int, "Packets that it was given (count)."]
     seconds: Annotated[float, "The time in which they were counted, in seconds."]
 
 
-_LEAST_PACKETS = 10  # fewer may all have come just before a count
+class _Observation(NamedTuple):
+    activity: Activity
+    packets: int
+    seconds: float
+
+
+_NOT_SHOWN = _Observation("not_shown", 0, 0)
+_LEAST_PACKETS = 10  # fewer may be keepalives, or may all have come just before a count
 _FLOW_LIFETIME_S = 60  # for packets from local ports, whether the flow is in use or not (FlowExpirationIndexer)
 _LEAST_EXPIRIES = 5
 _SAMPLING_ERROR = 0.1  # of the misses: a datapath and its ports are not read at the same instant
@@ -48,29 +56,30 @@ def has_stopped(host: Host) -> bool:
 
 
 def _processing(host: Host) -> PacketProcessing:
-    def entry(activity: Activity | None, packets: int = 0, seconds: float = 0) -> PacketProcessing:
-        reason = None if activity else host.why("datapath")
-        return PacketProcessing(host=host.name, activity=activity, packets=packets, seconds=seconds, reason=reason)
-
     if host.state("datapath") == "unknown":
-        return entry(None)
+        return PacketProcessing(host=host.name, activity=None, packets=0, seconds=0, reason=host.why("datapath"))
+    activity, packets, seconds = _observe(host)
+    return PacketProcessing(host=host.name, activity=activity, packets=packets, seconds=seconds, reason=None)
+
+
+def _observe(host: Host) -> _Observation:
     growth = host.facts["datapath_growth"]
     # The counters are newer than the metrics.
-    if growth and _sends_packets(growth) and growth["flows"]:
-        return entry("forwarding", _upcalls(growth), growth["seconds"])
-
+    if growth and _is_forwarding(growth):
+        return _counted("forwarding", _upcalls(growth), growth["seconds"]) or _NOT_SHOWN
     metrics = _current_metrics(host)
     if metrics and not metrics["processed"]:
-        abandoned = metrics["abandoned"] or 0
-        if abandoned >= _LEAST_PACKETS:
-            return entry("abandoning", abandoned, metrics["seconds"])
-        packets, seconds = _demand(metrics, growth)
-        if packets >= _LEAST_PACKETS:
-            return entry("stalled", packets, seconds)
+        failure = _counted("abandoning", metrics["abandoned"] or 0, metrics["seconds"]) or _counted("stalled", *_demand(metrics, growth))
+        if failure:
+            return failure
+    if growth is None or not _shows_no_result(growth):
+        return _NOT_SHOWN
+    return _counted(_without_result(host, growth, metrics), _upcalls(growth), growth["seconds"]) or _NOT_SHOWN
 
-    if growth and _is_frozen(host, growth):
-        return entry("just_frozen" if metrics else "frozen", _upcalls(growth), growth["seconds"])
-    return entry("not_shown")
+
+def _counted(activity: Activity, packets: int, seconds: float) -> _Observation | None:
+    """None if there were too few packets to tell."""
+    return _Observation(activity, packets, seconds) if packets >= _LEAST_PACKETS else None
 
 
 def _current_metrics(host: Host) -> Throughput | None:
@@ -112,12 +121,16 @@ def _shows_no_result(growth: Growth) -> bool:
     return growth["flows"] == 0 and _sends_packets(growth) is False
 
 
-def _is_frozen(host: Host, growth: Growth) -> bool:
+def _is_forwarding(growth: Growth) -> bool:
+    """A flow that floods also sends more packets than it matches, so where flows were used, some must have come or gone too."""
+    return bool(_sends_packets(growth) and (growth["flows"] or not growth["hits"]))
+
+
+def _without_result(host: Host, growth: Growth, metrics: Throughput | None) -> Activity:
     """Pings that a rule drops leave no result either. But the same thread expires flows, so a working agent would have removed some."""
-    if _upcalls(growth) < _LEAST_PACKETS or not _shows_no_result(growth):
-        return False
     peers = host.facts["sent_to"] or ()
-    if not all(peer["delta"] and peer["delta"]["intact"] for peer in peers):
-        return False
-    share_due = min(1, growth["seconds"] / _FLOW_LIFETIME_S)
-    return sum(peer["flows"] for peer in peers) * share_due >= _LEAST_EXPIRIES
+    kept_all_flows = all(peer["delta"] and peer["delta"]["intact"] for peer in peers)
+    due_to_expire = sum(peer["flows"] for peer in peers) * min(1, growth["seconds"] / _FLOW_LIFETIME_S)
+    if not kept_all_flows or due_to_expire < _LEAST_EXPIRIES:
+        return "no_result"
+    return "just_frozen" if metrics else "frozen"

@@ -124,3 +124,10 @@ def certain_count(count: int, is_complete: bool) -> int | None:
 
 def without_prefix_length(address: str | None) -> str:
     return (address or "").partition("/")[0]
+
+
+def has_peers(fleet: Fleet, router_id: str | None) -> bool | None:
+    """Whether a router of 5.x has a BGP peer; None if its list was not read. Without one, the agent starts no daemon."""
+    if any(peer["router"] == router_id for peer in fleet.topology["bgp_peers"] or ()):
+        return True
+    return False if f"/routers/{router_id}/bgp_peers" in (fleet.topology["complete_lists"] or ()) else None

@@ -20,6 +20,7 @@ from .daemons import (
     certain_count,
     count_working_sessions,
     daemons_of,
+    has_peers,
     midonet_gateways,
     nsdb_lists_as_numbers,
 )
@@ -79,9 +80,9 @@ def _are_uplinks_known(fleet: Fleet) -> bool:
 
 
 def _count_bgp_uplinks(fleet: Fleet, bindings: list[Binding]) -> Counter[str]:
-    """By host, the bound ports of virtual routers that have an AS number."""
+    """By host, the bound ports of virtual routers that have an AS number and a peer."""
     host_by_port = {binding["key"]: binding["host"] for binding in bindings}
-    bgp_routers = as_numbers_by_router(fleet)
+    bgp_routers = {router for router in as_numbers_by_router(fleet) if has_peers(fleet, router) is not False}
     uplinks: Counter[str] = Counter()
     for port in listed.router_ports(fleet):
         if port["id"] in host_by_port and port["device"] in bgp_routers:

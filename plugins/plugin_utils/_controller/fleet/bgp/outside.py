@@ -21,6 +21,7 @@ class Outside(TypedDict):
     sampled_twice: Annotated[bool | None, "The counters of all uplinks were sampled twice."]
     sent: Annotated[int | None, "Packets that left by the uplinks between the two samples (count)."]
     received: Annotated[int | None, "Packets that came in by them (count)."]
+    received_bytes: Annotated[int | None, "Their size, in bytes."]
     seconds: Annotated[float | None, "Time between the samples, in seconds."]
     reason: Annotated[str | None, "Why values are null; null when nothing is missing."]
 
@@ -39,6 +40,7 @@ def build_outside(fleet: Fleet, router_bindings: list[Binding]) -> Built[Outside
         sampled_twice=None,
         sent=None,
         received=None,
+        received_bytes=None,
         seconds=None,
         reason=None,
     )
@@ -75,4 +77,5 @@ def _add_traffic(outside: Outside, fleet: Fleet, uplinks: list[Binding]) -> None
     outside["sampled_twice"] = len(measured) == len(growths)
     outside["sent"] = sum(growth["tx_packets"] or 0 for growth in measured)
     outside["received"] = sum(growth["rx_packets"] or 0 for growth in measured)
+    outside["received_bytes"] = sum(growth["rx_bytes"] or 0 for growth in measured)
     outside["seconds"] = max((growth["seconds"] for growth in measured), default=0)

@@ -12,6 +12,7 @@ from ...topology.explain.changes import last_write
 from ...topology.index import VirtualTopology
 from .. import listed
 from ..agent.bindings import Binding
+from ..bgp.daemons import has_peers
 from ..bgp.routers import default_route_learners
 from ..builders import fleet_fact
 from ..entry import Built, Entry, about
@@ -26,6 +27,7 @@ class VirtualRouter(TypedDict):
     asn: Annotated[int | None, "AS number; null or 0 when it does not speak BGP."]
     hosts: Annotated[list[str] | None, "Hosts to which its uplinks are bound."]
     is_edge: Annotated[bool, "Whether it has an uplink: a port that is bound to a host, and not to a service container."]
+    has_peers: Annotated[bool | None, "It has a BGP peer; null unless it is an edge router of 5.x whose peers were read."]
     has_default: Annotated[bool | None, "It has a learned or static default route; null if not requested."]
     learnt_by: Annotated[list[str], "Gateways of its AS whose daemon has learned a default route by a session that has lasted."]
     routes_offered: Annotated[bool, "The API lists routes of routers, as far as is known."]
@@ -91,6 +93,7 @@ def _virtual_routers(fleet: Fleet, binding_by_port: Mapping[str, Binding], topol
             "asn": router["asn"],
             "hosts": hosts,
             "is_edge": bool(hosts),
+            "has_peers": has_peers(fleet, router["id"]) if hosts else None,
             "routes_offered": routes_offered,
             "has_default": _has_default_route(fleet, router["id"]),
             "learnt_by": sorted(learners_by_asn.get(router["asn"], ())),
