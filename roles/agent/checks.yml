@@ -200,7 +200,7 @@ checks:
     label: agents that handle no packets
     asserts: The agent handles the packets that match no flow.
     effect: true
-    shows: {connections: VM traffic}
+    shows: {connections: forwarded first packets}
     needed_for: [tunnels, connections, outside, dhcp, metadata]
     subjects: fleet.packet_processing
     subject: {kind: host}

@@ -118,7 +118,8 @@ def _with_failed_metadata(fleet: Fleet, entries: Iterable[LogMessage]) -> Iterat
     refusing = {refusal["host"] for refusal in refusals}
     works_elsewhere = any(metadata.new_packets(host) for host in fleet.agents if host.name not in refusing)
     for refusal in refusals:
-        yield refusal if works_elsewhere else {**refusal, "weight": "lost"}
+        remedy = t("message.until_stale", fix=refusal["remedy"], seconds=_FRESH_S)
+        yield refusal if works_elsewhere else {**refusal, "weight": "lost", "remedy": remedy}
 
 
 def _is_fresh_refusal(fleet: Fleet, entry: LogMessage) -> bool:

@@ -146,6 +146,7 @@ message:
   defect:
     - "{consequence} (a known defect of MidoNet {release}, fixed in {fixed_in}: {defect})"
     - "{consequence} (a known defect of MidoNet {release} that no release fixes: {defect})"
+  until_stale: "{fix} Agents log no successes, so wait {seconds} s before you check again."
   refuted: something failed that works in this run
   upgrade: Upgrade MidoNet to {release} or later. Restarting an agent interrupts VM traffic.
   accept: "To accept a message, put its line into a file and run with -e midonet_waivers=FILE:"
