@@ -12,5 +12,5 @@ bugfixes:
   - compare - the VMs of a host whose agent has died have lost their connections, and are no longer listed as gone.
   - smoke - with ``midonet_connectivity``, ``midonet_wait`` ends as soon as the cloud is up.
   - An openrc file on the API host may have several assignments on a line. The rest of the line, password included, became a part of the first.
-  - An edge router without a default route is a fault if it has only one of an AS number and a BGP peer.
+  - An edge router without a default route is a fault if it is set up for BGP and lacks its AS number or its peer.
   - A run is incomplete if a host sent tunnel packets that no host received, even if they left no flow.

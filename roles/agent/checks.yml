@@ -221,7 +221,7 @@ checks:
         - >-
           the agent on {host} handles no packets, so no new connection works there: it got {packets} in {seconds:.0f} s, sent none on, and neither
           added nor expired a flow
-      unknown: the agent on {host} got {packets} packets in {seconds:.0f} s and shows no sign of handling them, but its metrics are too old to confirm it
+      unknown: the agent on {host} got {packets} packets in {seconds:.0f} s and shows no sign of handling them, but its last metrics do not confirm it
       info: the agent on {host} got {packets} packets in {seconds:.0f} s and sent next to none on
     remedy:
       fail: >-

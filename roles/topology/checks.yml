@@ -38,10 +38,10 @@ checks:
     needed_for: [outside]
     subjects: fleet.virtual_routers
     subject: {kind: router, name: name, key: key}
-    none_reason: no edge router has a list of BGP peers
-    where: known(has_peers)
-    # With neither, its routes are static, and topology.promises follows them.
-    fails_when: has_peers != (known(asn) and asn > 0) and not has_default
+    none_reason: no edge router of 5.x is set up for BGP
+    # Without any sign of BGP its routes are static, and topology.promises follows them.
+    where: known(has_peers) and (has_peers or has_networks or (known(asn) and asn > 0))
+    fails_when: not (has_peers and known(asn) and asn > 0) and not has_default
     message:
       - when: has_peers
         text: "router {name} has a BGP peer but no AS number, and no default route, so no traffic gets in or out{changed:aside}"
@@ -49,6 +49,10 @@ checks:
     remedy:
       - when: has_peers
         text: "Give it the AS number that its peers expect: `midonet-cli -e router {key} set asn NUMBER` on an API host."
+      - when: not known(asn) or asn <= 0
+        text: >-
+          Give it an AS number, and the upstream router as a peer:
+          `midonet-cli -e router {key} set asn NUMBER && midonet-cli -e router {key} add bgp-peer asn PEER_NUMBER address ADDRESS` on an API host.
       - "Add the upstream router as a peer: `midonet-cli -e router {key} add bgp-peer asn NUMBER address ADDRESS` on an API host."
     proof: {run: 'midonet-cli -e router {key} show; midonet-cli -e router {key} list bgp-peer', look_for: 'asn -1, or no peer', group: api}
     volatile: [changed]
@@ -57,6 +61,10 @@ checks:
       - checks: [connectivity.gateway.outside]
         join: all
         because: The edge router has no route to the outside.
+      - checks: [topology.promises]
+        join: port
+        because: The edge router has no route to the outside.
+        when: [{effect: function, in: [outside]}]
 
   - id: topology.router.routes
     label: routes not installed

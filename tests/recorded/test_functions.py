@@ -83,20 +83,20 @@ def metrics(minute: int, received: int, processed: int, dropped: int) -> str:
 
 
 @pytest.mark.parametrize(
-    ("later", "words"),
+    ("later", "outcome", "words"),
     [
-        pytest.param(metrics(42, 600, 500, 0), ["processed none of the 100"], id="stalled"),
-        pytest.param(metrics(42, 600, 500, 100), ["drops every new packet"], id="gives-up"),
-        pytest.param(metrics(42, 600, 600, 0), [], id="packets-need-no-flow"),
-        pytest.param(metrics(42, 500, 500, 0), [], id="idle-until-the-run"),
-        pytest.param(metrics(42, 100, 0, 0), [], id="restarted"),
+        pytest.param(metrics(42, 600, 500, 0), "faults", ["processed none of the 100"], id="stalled"),
+        pytest.param(metrics(42, 600, 500, 100), "faults", ["drops every new packet"], id="gives-up"),
+        pytest.param(metrics(42, 600, 600, 0), "healthy", [], id="packets-need-no-flow"),
+        pytest.param(metrics(42, 500, 500, 0), "incomplete", [], id="hung-or-idle-until-the-run"),
+        pytest.param(metrics(42, 100, 0, 0), "healthy", [], id="restarted"),
     ],
 )
-def test_the_metrics_decide_where_the_datapath_shows_no_result(later, words, tmp_path):
+def test_the_metrics_decide_where_the_datapath_shows_no_result(later, outcome, words, tmp_path):
     record = edit(opened("agent-handles-no-packets", tmp_path), "compute1/overlay", " to 33 ", " to 1 ")
     edit(record, "compute1/agent", r"(?ms)(^==== agent.metrics [^\n]*\n[^\n]*\n).*?(?=^====)", rf"\g<1>{metrics(41, 500, 500, 0)}{later}")
     diagnosis = pipeline.diagnose(record)
-    assert diagnosis["verdict"]["outcome"] == ("faults" if words else "healthy")
+    assert diagnosis["verdict"]["outcome"] == outcome
     assert all(expected in cause["title"] for expected, cause in zip(words, diagnosis["causes"], strict=True))
 
 

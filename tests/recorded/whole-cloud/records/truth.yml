@@ -145,3 +145,8 @@ cloud2-nothing-announced-trace:
   exit: 2
   says: [does not announce 203.0.113.0/24]
   never: [delivers]
+cloud2-only-bgp-network-left:
+  truth: router edge has lost its AS number and its peer; a static default route did not cure it, because nothing leads back
+  exit: 2
+  causes: [topology.router.bgp]
+  never: [--route]

@@ -24,8 +24,8 @@ class PacketProcessing(HostEntry):
     activity: Annotated[
         Activity | None,
         "forwarding: it sends packets on. By its metrics, stalled: it finishes none; abandoning: it gives all up. "
-        "By the datapath, frozen: it does nothing; just_frozen: only since its last metrics; no_result: it sends nothing on, perhaps "
-        "by right. not_shown: too little happened.",
+        "By the datapath, frozen: it does nothing; just_frozen: its metrics do not confirm that; no_result: it sends nothing on, "
+        "perhaps by right. not_shown: too little happened.",
     ]
     packets: Annotated[int, "Packets that it was given (count)."]
     seconds: Annotated[float, "The time in which they were counted, in seconds."]
@@ -128,6 +128,8 @@ def _is_forwarding(growth: Growth) -> bool:
 
 def _without_result(host: Host, growth: Growth, metrics: Throughput | None) -> Activity:
     """Pings that a rule drops leave no result either. But the same thread expires flows, so a working agent would have removed some."""
+    if metrics and not metrics["processed"]:
+        return "just_frozen"
     peers = host.facts["sent_to"] or ()
     kept_all_flows = all(peer["delta"] and peer["delta"]["intact"] for peer in peers)
     due_to_expire = sum(peer["flows"] for peer in peers) * min(1, growth["seconds"] / _FLOW_LIFETIME_S)

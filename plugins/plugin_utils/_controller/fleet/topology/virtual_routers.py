@@ -28,6 +28,7 @@ class VirtualRouter(TypedDict):
     hosts: Annotated[list[str] | None, "Hosts to which its uplinks are bound."]
     is_edge: Annotated[bool, "Whether it has an uplink: a port that is bound to a host, and not to a service container."]
     has_peers: Annotated[bool | None, "It has a BGP peer; null unless it is an edge router of 5.x whose peers were read."]
+    has_networks: Annotated[bool, "It has networks to announce by BGP (5.x)."]
     has_default: Annotated[bool | None, "It has a learned or static default route; null if not requested."]
     learnt_by: Annotated[list[str], "Gateways of its AS whose daemon has learned a default route by a session that has lasted."]
     routes_offered: Annotated[bool, "The API lists routes of routers, as far as is known."]
@@ -82,6 +83,7 @@ def _virtual_routers(fleet: Fleet, binding_by_port: Mapping[str, Binding], topol
     hosts_by_router = _hosts_by_router(fleet, binding_by_port)
     learners_by_asn = default_route_learners(fleet)
     routes_offered = _api_offers_routes(fleet)
+    announcing = {network["router"] for network in fleet.topology["bgp_networks"] or ()}
     entries = []
     for router in routers:
         hosts = sorted(hosts_by_router.get(router["id"], ()))
@@ -94,6 +96,7 @@ def _virtual_routers(fleet: Fleet, binding_by_port: Mapping[str, Binding], topol
             "hosts": hosts,
             "is_edge": bool(hosts),
             "has_peers": has_peers(fleet, router["id"]) if hosts else None,
+            "has_networks": router["id"] in announcing,
             "routes_offered": routes_offered,
             "has_default": _has_default_route(fleet, router["id"]),
             "learnt_by": sorted(learners_by_asn.get(router["asn"], ())),
