@@ -62,9 +62,9 @@ checks:
         join: all
         because: The edge router has no route to the outside.
       - checks: [topology.promises]
-        join: port
+        join: all
         because: The edge router has no route to the outside.
-        when: [{effect: function, in: [outside]}]
+        when: [{match: key}, {effect: function, in: [outside]}]
 
   - id: topology.router.routes
     label: routes not installed
@@ -217,6 +217,7 @@ checks:
       announced and reached from each uplink.
     not_in_trace: true
     breaks: *its_function
+    keeps: [key]
     subjects: fleet.topology_problems
     subject: {kind: object, name: name, key: key}
     where: kind in ['broken', 'not_simulated']

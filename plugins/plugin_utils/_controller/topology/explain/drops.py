@@ -135,7 +135,7 @@ def _add_default_route(topology: VirtualTopology, router: str, uplink: str) -> s
     """Neutron accepts a next hop only on an uplink that it made."""
     address = topology.ports[uplink]["address"]
     is_neutrons = any(port["device"] == router and address in (port["addresses"] or ()) for port in topology.neutron_ports.values())
-    purpose = "Make sure that the upstream router has a route to the public networks. Add a default route, with the upstream router's address"
+    purpose = "Make sure that the upstream router has a route back. Add a default route, with the upstream router's address"
     if is_neutrons:
         return purpose + remedy(": `openstack router set --route destination=0.0.0.0/0,gateway=ADDRESS {}`.", router)
     return purpose + remedy(": `{}` on an API host.", midonet_cli(route_addition(router, "0.0.0.0/0", uplink, "ADDRESS")))
