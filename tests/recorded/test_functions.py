@@ -11,6 +11,7 @@ from xml.etree import ElementTree
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.record import _diagnosis_so_far
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.comparison_screen import comparison_screen
 from real_records import real_records
@@ -50,6 +51,11 @@ def test_a_required_function_must_be_seen_working(name, outcome, tmp_path):
     failed = [case.get("name") for case in ElementTree.parse(record.path / "junit.xml").findall(".//testcase[failure]")]
     assert failed == ([] if outcome == "healthy" else ["changes"])
     assert all("making changes" in (record.path / file).read_text() for file in ("report.html", "report.md", "screen.txt"))
+
+
+def test_a_wait_ends_without_what_only_the_later_test_can_show(tmp_path):
+    record = opened("healthy-smoke", tmp_path, connectivity=True, require=["changes"])
+    assert _diagnosis_so_far(record)["verdict"]["outcome"] == "healthy"
 
 
 def test_a_function_whose_check_could_not_run_is_unknown_and_says_how_to_find_out(tmp_path):

@@ -93,10 +93,14 @@ class Functions:
         return _Assessment("broken", detail, {failure.subject.host for failure in failures} - {""}, causes=numbers)
 
     def _extent(self, function: Function, failures: Sequence[Finding], causes: Sequence[NumberedCause]) -> str:
-        """For how many VMs or on how many hosts it is broken; empty if the failures do not tell."""
+        """For how many VMs, pairs or hosts it is broken; empty if the failures do not tell."""
         is_about_ports = all(failure.subject.kind in ("port", "object") for failure in failures)
         if is_about_ports and len(causes) == 1:
             return t("function_detail.vms", n=causes[0]["impact"]["vm_count"])
+        # Every host fails towards one that is cut off, so their number would overstate it.
+        pairs = {frozenset((failure.subject.host, failure.subject.peer)) for failure in failures if failure.subject.kind == "pair"}
+        if pairs:
+            return t("function_detail.pairs", n=len(pairs))
         failing = {failure.subject.host for failure in failures}
         return self._share(function, failing) if failing <= self._hosts[function] else ""
 

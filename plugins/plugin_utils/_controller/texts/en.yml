@@ -227,6 +227,7 @@ function:
 function_state: {seen_working: seen working, configured: configured, broken: broken, unknown: unknown, not_offered: not offered, left_out: left out}
 function_detail:
   vms: ["for {n:VM}", ""]
+  pairs: for at least {n:host pair}
   share: on {n} of {total:host}
   seen: ["by {means}, {where}; {pairs:host pair} tested", "by {means}, {where}", "by {means}"]
   cause: ["{where}: cause {numbers}", "cause {numbers}"]
