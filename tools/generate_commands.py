@@ -32,7 +32,7 @@ HEAD = '''# Copyright (c) the MidoNet diagnostics authors
 
 from __future__ import annotations
 
-from typing import Any, Dict, List
+from typing import Any
 
 '''
 
@@ -52,7 +52,7 @@ def generated() -> str:
     literals = "\n".join(f"    {piece!r}" for piece in _pieces(text.removeprefix(beginning)))
     return (
         f"{HEAD}# What reading an answer needs of each command; its place is its number in the answer.\n"
-        f"COMMANDS: List[Dict[str, Any]] = [\n{entries}\n]\n\n"
+        f"COMMANDS: list[dict[str, Any]] = [\n{entries}\n]\n\n"
         f"# The script but for its beginning, which gives nonce, key, soft and token_key.\n"
         f"SCRIPT: str = (\n{literals}\n)\n"
     )

@@ -53,12 +53,12 @@ MODULE = '''\
 
 from __future__ import annotations
 
-from typing import Dict, Optional, Tuple
+from typing import Optional, Tuple
 
 # A message's ID (None: it is harmless), the phrases that it must contain, and a pattern for the start of its innermost exception.
 Signature = Tuple[Optional[str], Tuple[str, ...], str]
 
-SIGNATURES: Dict[str, Tuple[Signature, ...]] = {{
+SIGNATURES: dict[str, tuple[Signature, ...]] = {{
 {signatures}}}
 
 PHRASES = tuple(phrase for signatures in SIGNATURES.values() for _id, phrases, _exception in signatures for phrase in phrases)

@@ -4,10 +4,10 @@
 
 from __future__ import annotations
 
-from typing import Any, Dict, List
+from typing import Any
 
 # What reading an answer needs of each command; its place is its number in the answer.
-COMMANDS: List[Dict[str, Any]] = [
+COMMANDS: list[dict[str, Any]] = [
     {'id': 'agent.processes',
      'timeout_s': 5,
      'cap_bytes': 524288,

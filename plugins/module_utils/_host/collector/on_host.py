@@ -7,7 +7,7 @@ from __future__ import annotations
 import hashlib
 import os
 import subprocess
-from typing import Any, Dict, Iterable, List, Union
+from typing import Any, Iterable
 
 from .. import facts as host_facts
 from ..facts._subsets import result, wanted_subsystems
@@ -20,7 +20,7 @@ from .stream import Answer, decode
 _RESERVE_S = 3.0
 
 
-def facts(gather_subset: Union[str, Iterable[str]], timeout_s: float) -> Dict[str, Any]:
+def facts(gather_subset: str | Iterable[str], timeout_s: float) -> dict[str, Any]:
     """The wanted subsystems with their "about". ValueError for an unknown subset."""
     wanted = wanted_subsystems(gather_subset, host_facts.SUBSYSTEMS)
     nonce = os.urandom(16).hex()
@@ -59,6 +59,6 @@ def read(stream: bytes, nonce: str) -> Answer:
     return decode(stream, nonce, commands())
 
 
-def commands() -> List[Command]:
+def commands() -> list[Command]:
     """The commands of script(), in their order."""
     return [Command(commands={}, role="", describes="", **fields) for fields in compiled.COMMANDS]

@@ -21,7 +21,7 @@ from __future__ import annotations
 import traceback
 from functools import lru_cache
 from importlib import import_module
-from typing import Any, Dict, FrozenSet, List, Literal, Mapping, Optional, Sequence, Tuple, TypedDict, cast
+from typing import Any, Literal, Mapping, Sequence, TypedDict, cast
 
 from ..annotated import Annotated
 from ..parsers._memo import forget
@@ -139,7 +139,7 @@ class HostFacts(TypedDict):
 
 
 # Builders by name. Each is imported explicitly above, because Ansible only ships modules that it finds in imports.
-SUBSYSTEMS: Dict[str, Any] = {name: import_module(f"{__name__}.{name}") for name in HostFacts.__annotations__ if name != "about"}
+SUBSYSTEMS: dict[str, Any] = {name: import_module(f"{__name__}.{name}") for name in HostFacts.__annotations__ if name != "about"}
 
 __all__ = ["SUBSYSTEMS", "Evidence", "HostFacts", "Missing", "NotApplicable", "build", "build_each", "forget", "not_collected"]
 
@@ -154,15 +154,15 @@ def build(outputs: Outputs, host: Mapping[str, Any]) -> HostFacts:
     return build_each([(outputs, host)])[0]
 
 
-def build_each(answers: Sequence[Tuple[Outputs, Mapping[str, Any]]]) -> List[HostFacts]:
+def build_each(answers: Sequence[tuple[Outputs, Mapping[str, Any]]]) -> list[HostFacts]:
     """Like build() for several hosts. Going subsystem by subsystem keeps the CPU's caches warm, which saves a fifth of the time."""
     answers = [(outputs, _with_actual_groups(outputs, host)) for outputs, host in answers]
-    all_facts: List[Dict[str, Any]] = [{"about": {}} for _answer in answers]
+    all_facts: list[dict[str, Any]] = [{"about": {}} for _answer in answers]
     for name, builder in SUBSYSTEMS.items():
         for (outputs, host), facts in zip(answers, all_facts):
             visible_outputs = {} if name in host.get("skip", ()) else outputs
             facts[name], facts["about"][name] = _build_subsystem(builder, visible_outputs, host)
-    return cast(List[HostFacts], all_facts)
+    return cast("list[HostFacts]", all_facts)
 
 
 def _with_actual_groups(outputs: Outputs, host: Mapping[str, Any]) -> Mapping[str, Any]:
@@ -174,7 +174,7 @@ def _with_actual_groups(outputs: Outputs, host: Mapping[str, Any]) -> Mapping[st
     return {**host, "groups": groups, "without_agent": without_agent}
 
 
-def _build_subsystem(builder: Any, outputs: Outputs, host: Mapping[str, Any]) -> Tuple[Any, About]:
+def _build_subsystem(builder: Any, outputs: Outputs, host: Mapping[str, Any]) -> tuple[Any, About]:
     """The facts of one subsystem, or None, and how complete they are."""
     evidence = Evidence(outputs, host)
     if not _applies(builder, outputs, host):
@@ -203,13 +203,13 @@ def _applies(builder: Any, outputs: Outputs, host: Mapping[str, Any]) -> bool:
     return any((command_id, 1) in outputs or (command_id, 2) in outputs for command_id in builder.COMMANDS)
 
 
-def _about(evidence: Evidence, state: State, reason: str, crash: Optional[str] = None) -> About:
+def _about(evidence: Evidence, state: State, reason: str, crash: str | None = None) -> About:
     return _shared_about(state, reason, frozenset(evidence.command_ids), frozenset(evidence.truncated), evidence.unread, crash)
 
 
 @lru_cache(maxsize=512)
 def _shared_about(
-    state: State, reason: str, command_ids: FrozenSet[str], truncated: FrozenSet[str], unread: int, crash: Optional[str]
+    state: State, reason: str, command_ids: frozenset[str], truncated: frozenset[str], unread: int, crash: str | None
 ) -> About:
     """The same on most hosts, so they share one object: do not change it."""
     return About(state=state, reason=reason, evidence=sorted(command_ids), cut=sorted(truncated), unread=unread, crash=crash)

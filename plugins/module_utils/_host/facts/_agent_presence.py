@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import re
-from typing import Any, List, Mapping, Optional
+from typing import Any, Mapping
 
 from ..parsers import packages
 from ._context import FINISHED, Output, Outputs
@@ -17,7 +17,7 @@ _AGENT_PROCESS = re.compile(r"midolman", re.IGNORECASE)
 _AGENT_FILE = re.compile(r"/midolman\b|/midonet_host_id\.")
 
 
-def groups_without_agent(outputs: Outputs, host: Mapping[str, Any]) -> List[str]:
+def groups_without_agent(outputs: Outputs, host: Mapping[str, Any]) -> list[str]:
     """The host's agent groups, if it has no agent package, process, file or log.
 
     Empty if any of these exists or could not be checked.
@@ -43,7 +43,7 @@ def _agent_is_absent(outputs: Outputs) -> bool:
     return not _may_have_files(file_list)
 
 
-def _complete_output(outputs: Outputs, command_id: str) -> Optional[Output]:
+def _complete_output(outputs: Outputs, command_id: str) -> Output | None:
     output = outputs.get((command_id, 1))
     if output is None or output.state not in FINISHED or output.truncated:
         return None

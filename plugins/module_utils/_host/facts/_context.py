@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import re
 from datetime import datetime
-from typing import Any, Callable, Collection, Dict, Iterable, List, Literal, Mapping, Optional, Set, Tuple, TypeVar
+from typing import Any, Callable, Collection, Iterable, Literal, Mapping, Optional, Tuple, TypeVar
 
 from ..parsers._lines import strip_ansi
 from ..parsers._memo import memoised
@@ -69,10 +69,10 @@ class Evidence:
     def __init__(self, outputs: Outputs, host: Mapping[str, Any]) -> None:
         self._outputs = outputs
         self.host = host
-        self.command_ids: Set[str] = set()
+        self.command_ids: set[str] = set()
         self.unread = 0
-        self.gaps: List[str] = []
-        self.truncated: Set[str] = set()
+        self.gaps: list[str] = []
+        self.truncated: set[str] = set()
 
     # The host
 
@@ -81,11 +81,11 @@ class Evidence:
         return str(self.host.get("name", ""))
 
     @property
-    def groups(self) -> Tuple[str, ...]:
+    def groups(self) -> tuple[str, ...]:
         return tuple(self.host.get("groups") or ())
 
     @property
-    def generation(self) -> Optional[Generation]:
+    def generation(self) -> Generation | None:
         """The detected generation: "legacy" (up to 2015.06), "v5" or None."""
         return generation(self._outputs, self.host)
 
@@ -93,13 +93,13 @@ class Evidence:
     def wants_tap_counters(self) -> bool:
         return "tap counters" not in self.host.get("skip", ())
 
-    def not_obtained(self) -> List[str]:
+    def not_obtained(self) -> list[str]:
         """Sorted IDs of the commands that were skipped, could not start or did not finish."""
         return sorted({command_id for (command_id, _round), output in self._outputs.items() if _was_not_obtained(output)})
 
     # Raw output
 
-    def output(self, command_id: str, round_number: int = 1) -> Optional[Output]:
+    def output(self, command_id: str, round_number: int = 1) -> Output | None:
         """The output of a command in one round, or None when it was not collected."""
         self.command_ids.add(command_id)
         return self._outputs.get((command_id, round_number))
@@ -131,7 +131,7 @@ class Evidence:
         """The first line of the command's standard error, fit to be shown; empty if there is none."""
         return first_line(self.stderr(command_id))
 
-    def exit_code(self, command_id: str) -> Optional[int]:
+    def exit_code(self, command_id: str) -> int | None:
         output = self.output(command_id)
         return None if output is None else output.exit_code
 
@@ -146,12 +146,12 @@ class Evidence:
             return False
         return bool(output.truncated) or output.state in _UNFINISHED
 
-    def rounds_of(self, command_id: str) -> List[int]:
+    def rounds_of(self, command_id: str) -> list[int]:
         """The rounds that have an output of the command, in order."""
         self.command_ids.add(command_id)
         return sorted(round_number for item, round_number in self._outputs if item == command_id)
 
-    def seconds_between(self, command_id: str) -> Optional[float]:
+    def seconds_between(self, command_id: str) -> float | None:
         """Seconds from a command's first to its second sample by the host's own clock; None when not known or not positive."""
         first = self._outputs.get((command_id, 1))
         second = self._outputs.get((command_id, 2))
@@ -189,7 +189,7 @@ class Evidence:
             self.truncated.add(command_id)
         return text
 
-    def text_optional(self, command_id: str, round_number: int = 1, accept: ExitCodes = (0,)) -> Optional[str]:
+    def text_optional(self, command_id: str, round_number: int = 1, accept: ExitCodes = (0,)) -> str | None:
         """Like text(), but notes a gap and returns None instead of raising."""
         try:
             return self.text(command_id, round_number, accept)
@@ -197,7 +197,7 @@ class Evidence:
             self.note_gap(str(missing))
             return None
 
-    def sections(self, command_id: str) -> Dict[str, Section]:
+    def sections(self, command_id: str) -> dict[str, Section]:
         """The command's text() as sections_by_name(). Ignores the exit code, which only reflects the last section."""
         return _shared_sections(self.text(command_id, accept=None))
 
@@ -223,7 +223,7 @@ class Evidence:
             self.truncated.add(command_id)
         return parsed.data
 
-    def take_optional(self, command_id: str, parsed: Parsed[T], empty_is_known: bool = True) -> Optional[T]:
+    def take_optional(self, command_id: str, parsed: Parsed[T], empty_is_known: bool = True) -> T | None:
         """Like take(), but notes a gap and returns None instead of raising."""
         try:
             return self.take(command_id, parsed, empty_is_known)
@@ -238,7 +238,7 @@ class Evidence:
 
     def read_optional(
         self, command_id: str, parse: Parser[T], round_number: int = 1, accept: ExitCodes = (0,), empty_is_known: bool = True
-    ) -> Optional[T]:
+    ) -> T | None:
         """Like read(), but notes a gap and returns None instead of raising. Use it for commands that a subsystem can do without."""
         try:
             return self.read(command_id, parse, round_number, accept, empty_is_known)
@@ -246,13 +246,13 @@ class Evidence:
             self.note_gap(str(missing))
             return None
 
-    def read_if_answered(self, command_id: str, parse: Parser[T]) -> Optional[T]:
+    def read_if_answered(self, command_id: str, parse: Parser[T]) -> T | None:
         """Like read_optional(), but it is no gap if the command was not run or printed nothing."""
         if not self.was_collected(command_id) or not self.stdout(command_id).strip():
             return None
         return self.read_optional(command_id, parse, accept=None)
 
-    def read_second_sample(self, command_id: str, parse: Parser[T], accept: ExitCodes = (0,)) -> Optional[T]:
+    def read_second_sample(self, command_id: str, parse: Parser[T], accept: ExitCodes = (0,)) -> T | None:
         """A command's second sample (round 2), or None. A missing one is not a gap, because smoke runs have only one round."""
         if (command_id, 2) not in self._outputs:
             return None
@@ -262,11 +262,11 @@ class Evidence:
         self.truncated = truncated
         return sample
 
-    def parse_section(self, command_id: str, section: Section, parse: Parser[T], empty_is_known: bool = True) -> Optional[T]:
+    def parse_section(self, command_id: str, section: Section, parse: Parser[T], empty_is_known: bool = True) -> T | None:
         """Parse one section of a command's output. Notes a gap and returns None if it cannot be parsed."""
         return self.take_optional(command_id, placed(parse(section.text), section), empty_is_known)
 
-    def parse_section_if_any(self, command_id: str, section: Optional[Section], parse: Parser[T]) -> Optional[T]:
+    def parse_section_if_any(self, command_id: str, section: Section | None, parse: Parser[T]) -> T | None:
         """Like parse_section(), but returns None without a gap if the section is absent or blank."""
         if section is None or not section.text.strip():
             return None
@@ -309,12 +309,12 @@ def not_collected(command_id: str) -> str:
     return f"{command_id} was not collected"
 
 
-def with_detail(message: str, detail: Optional[str]) -> str:
+def with_detail(message: str, detail: str | None) -> str:
     """The message, followed by a colon and the detail if there is one."""
     return f"{message}: {detail}" if detail else message
 
 
-def sections_by_name(text: str, is_name: Optional[Callable[[str], bool]] = None) -> Dict[str, Section]:
+def sections_by_name(text: str, is_name: Callable[[str], bool] | None = None) -> dict[str, Section]:
     """The sections of a text, with "" for the part before the first header."""
     return {section.name: section for section in sections(text, is_name)}
 
@@ -327,7 +327,7 @@ def is_path(header: str) -> bool:
     return header.startswith("/")
 
 
-def file_sections(text: str) -> List[Section]:
+def file_sections(text: str) -> list[Section]:
     """The files that a command printed, each as a section named by its path."""
     return [section for section in sections(text, is_name=is_path) if section.name]
 
@@ -337,25 +337,25 @@ def complete_lines(text: str) -> str:
     return text[: text.rfind("\n") + 1]
 
 
-def convert_each(convert: Callable[[T], U], values: Optional[Iterable[T]]) -> Optional[List[U]]:
+def convert_each(convert: Callable[[T], U], values: Iterable[T] | None) -> list[U] | None:
     """Convert each entry of a list that may be unknown. An unknown list stays unknown."""
     if values is None:
         return None
     return [convert(value) for value in values]
 
 
-def sum_of_known(values: Iterable[Optional[N]]) -> Optional[N]:
+def sum_of_known(values: Iterable[N | None]) -> N | None:
     """The sum of the values that are known; None if none is."""
     known = [value for value in values if value is not None]
     return sum(known) if known else None
 
 
-def counter_deltas(before: Mapping[str, Any], after: Mapping[str, Any], names: Iterable[str]) -> Optional[Dict[str, Optional[int]]]:
+def counter_deltas(before: Mapping[str, Any], after: Mapping[str, Any], names: Iterable[str]) -> dict[str, int | None] | None:
     """The growth of each named counter between two samples, or None for a counter that one of them lacks.
 
     None as a whole if any counter was reset (agent restart, recreated interface).
     """
-    deltas: Dict[str, Optional[int]] = {}
+    deltas: dict[str, int | None] = {}
     for name in names:
         old = before.get(name)
         new = after.get(name)
@@ -368,21 +368,21 @@ def counter_deltas(before: Mapping[str, Any], after: Mapping[str, Any], names: I
     return deltas
 
 
-def share(part: Optional[float], whole: Optional[float]) -> Optional[float]:
+def share(part: float | None, whole: float | None) -> float | None:
     """The part as a fraction of the whole; None if either is unknown or the whole is zero."""
     if part is None or not whole:
         return None
     return round(part / whole, 6)
 
 
-def age_s(time_s: Optional[float], now_s: Optional[float]) -> Optional[float]:
+def age_s(time_s: float | None, now_s: float | None) -> float | None:
     """Seconds since a time, to the millisecond; None if either is unknown."""
     if time_s is None or now_s is None:
         return None
     return round(now_s - time_s, 3)
 
 
-def epoch_seconds(iso_time: Optional[str]) -> Optional[float]:
+def epoch_seconds(iso_time: str | None) -> float | None:
     """Seconds since the epoch of an ISO time in UTC ("2026-11-22T03:14:07.25Z"); None for anything else."""
     match = _ISO_TIME.match(iso_time or "")
     if match is None:
@@ -395,7 +395,7 @@ def epoch_seconds(iso_time: Optional[str]) -> Optional[float]:
     return moment.timestamp() + float(fraction or 0)
 
 
-def generation(outputs: Outputs, host: Mapping[str, Any]) -> Optional[Generation]:
+def generation(outputs: Outputs, host: Mapping[str, Any]) -> Generation | None:
     """MidoNet's generation on a host. Tries the packages, then mm-dpctl's output format, then the collector's guess."""
     version = _PACKAGE_VERSION.search(_stdout(outputs.get(("agent.packages", 1))))
     if version:
@@ -411,7 +411,7 @@ def generation(outputs: Outputs, host: Mapping[str, Any]) -> Optional[Generation
     return guess if guess in ("legacy", "v5") else None
 
 
-def _stdout(output: Optional[Output]) -> str:
+def _stdout(output: Output | None) -> str:
     if output is None:
         return ""
     return output.stdout or ""
@@ -438,7 +438,7 @@ def _was_not_obtained(output: Output) -> bool:
     return output.exit_code in (NOT_EXECUTABLE, COMMAND_NOT_FOUND) and not _stdout(output).strip()
 
 
-def first_line(text: Optional[str], longest: int = _LONGEST_LINE) -> str:
+def first_line(text: str | None, longest: int = _LONGEST_LINE) -> str:
     """The first non-blank line, shortened, without control characters or shell noise."""
     if not text:
         return ""

@@ -7,11 +7,8 @@ from __future__ import annotations
 import re
 from typing import (
     Any,
-    List,
     Literal,
     Mapping,
-    Optional,
-    Tuple,
     TypedDict,
 )
 
@@ -45,7 +42,7 @@ _REFUSED = re.compile(r"[Cc]onnection refused|\brefused\b")
 _TIMED_OUT = re.compile(r"[Tt]imed out|TIMEOUT")
 
 
-def read_processes(evidence: Evidence) -> Optional[List[ps.Process]]:
+def read_processes(evidence: Evidence) -> list[ps.Process] | None:
     """The relevant processes, or None if unavailable. The list may be incomplete if the kernel hides some."""
     # The exit code comes from the end of the pipeline. No output on either stream means no such process.
     processes = evidence.read_optional(PROCESSES, _shared.parse_ps, accept=(0, 1))
@@ -66,7 +63,7 @@ def hides_processes(evidence: Evidence, command_id: str) -> bool:
     return True
 
 
-def is_running(evidence: Evidence, program: str) -> Optional[bool]:
+def is_running(evidence: Evidence, program: str) -> bool | None:
     """Whether a process of this program exists; None if that is unknown."""
     processes = read_processes(evidence)
     if processes is None:
@@ -77,7 +74,7 @@ def is_running(evidence: Evidence, program: str) -> Optional[bool]:
     return None if PROCESSES in evidence.truncated else False
 
 
-def why_unanswered(evidence: Evidence, command_id: str) -> Optional[NoAnswer]:
+def why_unanswered(evidence: Evidence, command_id: str) -> NoAnswer | None:
     """Why a TCP exchange got no answer.
 
     None when there was an answer, or when it is not known (nothing was collected, or the host has no tool for TCP).
@@ -97,7 +94,7 @@ def why_unanswered(evidence: Evidence, command_id: str) -> Optional[NoAnswer]:
 
 
 def refusal_is_conclusive(
-    evidence: Evidence, command_id: str, running: Optional[bool], configured_port: Optional[int], default_ports: Tuple[int, ...]
+    evidence: Evidence, command_id: str, running: bool | None, configured_port: int | None, default_ports: tuple[int, ...]
 ) -> bool:
     """Whether a refused connection proves that the service is not listening. Notes a gap if it may listen on another address."""
     listeners = _tcp_listeners(evidence)
@@ -120,7 +117,7 @@ def _may_be_java(socket: listening.Socket) -> bool:
     return not socket["owners"] or any(owner["name"] in (None, "java") for owner in socket["owners"])
 
 
-def _tcp_listeners(evidence: Evidence) -> Optional[List[listening.Socket]]:
+def _tcp_listeners(evidence: Evidence) -> list[listening.Socket] | None:
     """Listening TCP sockets in the host's own namespace; None if unknown."""
     if not evidence.was_collected(_SOCKETS):
         return None
@@ -134,7 +131,7 @@ def _tcp_listeners(evidence: Evidence) -> Optional[List[listening.Socket]]:
     return [socket for socket in sockets if socket["protocol"] == "tcp"]
 
 
-def read_connections(evidence: Evidence, command_id: str) -> Optional[List[Connection]]:
+def read_connections(evidence: Evidence, command_id: str) -> list[Connection] | None:
     """The result of connecting to each server, or None without a second round."""
     if not evidence.was_collected(command_id, round_number=2):
         return None
@@ -151,14 +148,14 @@ def _connection(attempt: Mapping[str, Any]) -> Connection:
     )
 
 
-def server_list(setting: object, default_port: int) -> Optional[List[str]]:
+def server_list(setting: object, default_port: int) -> list[str] | None:
     """The servers that a setting names, as address:port; None if it is not set."""
     if not isinstance(setting, str):
         return None
     return midolman_conf.servers(setting, default_port)
 
 
-def max_heap_bytes(environment: Mapping[str, str]) -> Optional[int]:
+def max_heap_bytes(environment: Mapping[str, str]) -> int | None:
     """The heap size among the variables of a JVM's start script; None if it is not set or is not a size."""
     try:
         return shell_variables.size_bytes(environment.get("MAX_HEAP_SIZE", ""))

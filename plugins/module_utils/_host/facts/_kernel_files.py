@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import re
-from typing import Dict, Optional
 
 from ..parsers._grep import files
 from ._context import Evidence, Missing
@@ -18,20 +17,20 @@ ACTIVITY = "underlay.activity"
 _LINE_WITHOUT_PATH = re.compile(r"\n(?!/)[^\S\n]*\S.*\n")
 
 
-def read_resources(evidence: Evidence) -> Dict[str, str]:
+def read_resources(evidence: Evidence) -> dict[str, str]:
     """The files that underlay.resources printed, by path. Raises Missing."""
     section = evidence.sections(RESOURCES).get("")
     text = section.text if section else ""
     return _by_path(evidence, RESOURCES, text)
 
 
-def read_activity(evidence: Evidence, round_number: int = 1) -> Dict[str, str]:
+def read_activity(evidence: Evidence, round_number: int = 1) -> dict[str, str]:
     """The files that underlay.activity printed in one round, by path. Raises Missing."""
     text = evidence.text(ACTIVITY, round_number, accept=(0, 1, 2))
     return _by_path(evidence, ACTIVITY, text)
 
 
-def read_second_activity(evidence: Evidence) -> Optional[Dict[str, str]]:
+def read_second_activity(evidence: Evidence) -> dict[str, str] | None:
     """Like read_activity(), for round 2, but returns None instead of raising. It is no gap if there was no second round."""
     if evidence.output(ACTIVITY, 2) is None:
         return None
@@ -42,7 +41,7 @@ def read_second_activity(evidence: Evidence) -> Optional[Dict[str, str]]:
         return None
 
 
-def _by_path(evidence: Evidence, command_id: str, text: str) -> Dict[str, str]:
+def _by_path(evidence: Evidence, command_id: str, text: str) -> dict[str, str]:
     """Group lines by path. Lines without a path are reported, because they may hold missing data."""
     if _LINE_WITHOUT_PATH.search("\n" + text):
         evidence.note_gap(f"{command_id}: a line has no file name")

@@ -6,10 +6,6 @@ from __future__ import annotations
 
 from typing import (
     Any,
-    Dict,
-    List,
-    Optional,
-    Tuple,
     TypedDict,
 )
 
@@ -90,7 +86,7 @@ _LONGEST_STACK_LINE = 300
 _READING_TIME_S = 60
 
 
-def build(evidence: Evidence, command_id: str) -> Optional[Log]:
+def build(evidence: Evidence, command_id: str) -> Log | None:
     """The summary of the logs that an optional command printed; None if it was not run or no log was readable."""
     if not evidence.was_collected(command_id):
         return None
@@ -100,7 +96,7 @@ def build(evidence: Evidence, command_id: str) -> Optional[Log]:
     return summarise(log, lacks_end(evidence, command_id))
 
 
-def read(evidence: Evidence, command_id: str) -> Optional[logs.Log]:
+def read(evidence: Evidence, command_id: str) -> logs.Log | None:
     """A command's log records, or None if no log was readable. Any unreadable log is noted as a gap."""
     log = evidence.read_optional(command_id, parse_logs, accept=None)
     if log is None:
@@ -133,7 +129,7 @@ def has_event_log(log: logs.Log) -> bool:
     return any(file.endswith(EVENT_LOG) for file in log["files"])
 
 
-def is_in_last_hour(time_s: Optional[float], now_s: Optional[float]) -> bool:
+def is_in_last_hour(time_s: float | None, now_s: float | None) -> bool:
     """False if either time is unknown."""
     return time_s is not None and now_s is not None and now_s - time_s <= HOUR_S
 
@@ -164,13 +160,13 @@ def summarise(log: logs.Log, end_is_missing: bool, skip_event_logs: bool = False
     )
 
 
-def own_records(log: logs.Log) -> List[logs.Record]:
+def own_records(log: logs.Log) -> list[logs.Record]:
     """The dated records of the agent's main process, oldest first."""
     dated = [record for record in _without_minions(log["records"]) if record["time_s"] is not None]
     return sorted(dated, key=lambda record: record["time_s"] or 0)
 
 
-def minions_errors_before(log: logs.Log, last: logs.Record) -> List[Message]:
+def minions_errors_before(log: logs.Log, last: logs.Record) -> list[Message]:
     """The errors in minions.log in the minute up to a record, followed by that record."""
     end_s = last["time_s"] or 0
     errors = [record for record in log["records"] if _is_of_minions(record) and record["level"] in _ERROR_LEVELS]
@@ -178,13 +174,13 @@ def minions_errors_before(log: logs.Log, last: logs.Record) -> List[Message]:
     return [_message(record, log["now_s"]) for record in (*_last_burst(recent), last)]
 
 
-def _reaches_back_s(log: logs.Log) -> Optional[float]:
+def _reaches_back_s(log: logs.Log) -> float | None:
     """The period that all log files cover, or None if they were read from the start. Falls back to a file's oldest record."""
     now = log["now_s"]
     partly_read = {file: since for file, since in log["since_s"].items() if not _is_console_copy(file, log)}
     if now is None or not partly_read:
         return None
-    oldest_by_file: Dict[Optional[str], float] = {}
+    oldest_by_file: dict[str | None, float] = {}
     for record in log["records"]:
         if record["time_s"] is not None:
             oldest_by_file.setdefault(record["file"], record["time_s"])
@@ -197,7 +193,7 @@ def _is_console_copy(file: str, log: logs.Log) -> bool:
     return file.endswith("/catalina.out") and any(other.endswith("/midonet-api.log") for other in log["files"])
 
 
-def _relevant_records(log: logs.Log, skip_event_logs: bool) -> List[logs.Record]:
+def _relevant_records(log: logs.Log, skip_event_logs: bool) -> list[logs.Record]:
     records = [record for record in _without_copies(log["records"]) if not record["benign"]]
     if not skip_event_logs:
         return records
@@ -205,7 +201,7 @@ def _relevant_records(log: logs.Log, skip_event_logs: bool) -> List[logs.Record]
     return [record for record in records if record["file"] not in event_logs]
 
 
-def _without_minions(records: List[logs.Record]) -> List[logs.Record]:
+def _without_minions(records: list[logs.Record]) -> list[logs.Record]:
     return [record for record in records if not _is_of_minions(record)]
 
 
@@ -213,9 +209,9 @@ def _is_of_minions(record: logs.Record) -> bool:
     return (record["file"] or "").endswith(_MINIONS_LOG)
 
 
-def _without_copies(records: List[logs.Record]) -> List[logs.Record]:
+def _without_copies(records: list[logs.Record]) -> list[logs.Record]:
     """Drop records that another file already has: Tomcat's catalina.out repeats the API's log."""
-    first_files: Dict[Tuple[Any, ...], Optional[str]] = {}
+    first_files: dict[tuple[Any, ...], str | None] = {}
     originals = []
     for record in records:
         content = (record["time_s"], record["level"], record["message"])
@@ -234,46 +230,46 @@ def _has_no_levels(record: logs.Record) -> bool:
     return record["level"] is None and (record["logger"] or "").isupper()
 
 
-def _occurrence(record: logs.Record, now: Optional[int]) -> _messages.Occurrence:
+def _occurrence(record: logs.Record, now: int | None) -> _messages.Occurrence:
     age = _age(record, now)
     return _messages.Occurrence(age, record["level"], record["signature"], record["message"], record["stack"], record["thread"])
 
 
-def _last_burst(errors: List[logs.Record]) -> List[logs.Record]:
+def _last_burst(errors: list[logs.Record]) -> list[logs.Record]:
     dated = sorted((error for error in errors if error["time_s"] is not None), key=lambda error: error["time_s"] or 0)
-    first_by_message: Dict[str, logs.Record] = {}
+    first_by_message: dict[str, logs.Record] = {}
     for error in dated:
         if (dated[-1]["time_s"] or 0) - (error["time_s"] or 0) <= BURST_S:
             first_by_message.setdefault(error["message"], error)
     return list(first_by_message.values())[:_NEWEST_MESSAGES]
 
 
-def _count_last_hour(records: List[logs.Record], now: Optional[int]) -> int:
+def _count_last_hour(records: list[logs.Record], now: int | None) -> int:
     return sum(is_in_last_hour(record["time_s"], now) for record in records)
 
 
-def _age(record: logs.Record, now: Optional[int]) -> Optional[float]:
+def _age(record: logs.Record, now: int | None) -> float | None:
     age = age_s(record["time_s"], now)
     if age is not None and -_READING_TIME_S < age < 0:
         return 0.0
     return age
 
 
-def _age_of_newest(records: List[logs.Record], now: Optional[int]) -> Optional[float]:
+def _age_of_newest(records: list[logs.Record], now: int | None) -> float | None:
     ages = [_age(record, now) for record in records]
     return min((age for age in ages if age is not None), default=None)
 
 
-def _signatures(records: List[logs.Record], now: Optional[int]) -> List[Signature]:
+def _signatures(records: list[logs.Record], now: int | None) -> list[Signature]:
     """Known messages by ID, with how often and how long ago."""
-    occurrences: Dict[str, List[logs.Record]] = {}
+    occurrences: dict[str, list[logs.Record]] = {}
     for record in records:
         if record["signature"] is not None:
             occurrences.setdefault(record["signature"], []).append(record)
     return [_signature(name, occurrences[name], now) for name in sorted(occurrences)]
 
 
-def _signature(name: str, occurrences: List[logs.Record], now: Optional[int]) -> Signature:
+def _signature(name: str, occurrences: list[logs.Record], now: int | None) -> Signature:
     last = occurrences[-1]
     last_dated = next((record for record in reversed(occurrences) if record["time_s"] is not None), last)
     return Signature(
@@ -285,9 +281,9 @@ def _signature(name: str, occurrences: List[logs.Record], now: Optional[int]) ->
     )
 
 
-def _loggers(records: List[logs.Record]) -> List[Logger]:
+def _loggers(records: list[logs.Record]) -> list[Logger]:
     """Loggers with errors or warnings, most errors first."""
-    loggers: Dict[str, Logger] = {}
+    loggers: dict[str, Logger] = {}
     for record in records:
         if record["level"] not in _PROBLEM_LEVELS:
             continue
@@ -301,7 +297,7 @@ def _loggers(records: List[logs.Record]) -> List[Logger]:
     return busiest_first[:_BUSIEST_LOGGERS]
 
 
-def _message(record: logs.Record, now: Optional[int]) -> Message:
+def _message(record: logs.Record, now: int | None) -> Message:
     return Message(
         file=record["file"],
         age_s=_age(record, now),

@@ -6,11 +6,8 @@ from __future__ import annotations
 
 import re
 from typing import (
-    Dict,
     Iterable,
-    List,
     NamedTuple,
-    Optional,
     Sequence,
     TypedDict,
 )
@@ -38,12 +35,12 @@ class MessageGroup(TypedDict):
 class Occurrence(NamedTuple):
     """One entry of a log. stack: the lines that follow its message."""
 
-    age_s: Optional[float]
-    level: Optional[str]
-    signature: Optional[str]
+    age_s: float | None
+    level: str | None
+    signature: str | None
     message: str
     stack: Sequence[str] = ()
-    thread: Optional[str] = None
+    thread: str | None = None
 
 
 _OLDEST_S = 3600
@@ -61,9 +58,9 @@ _CONTEXT = re.compile(r"^(?:\[[^\]]*\] *)+")
 _VARIABLE = re.compile(r"[0-9/*]")
 
 
-def group(occurrences: Iterable[Occurrence]) -> List[MessageGroup]:
+def group(occurrences: Iterable[Occurrence]) -> list[MessageGroup]:
     """The messages of the last hour: up to 20, ongoing and recent ones first. An entry without a time only counts if it is known."""
-    by_name: Dict[str, List[Occurrence]] = {}
+    by_name: dict[str, list[Occurrence]] = {}
     for occurrence in filter(_is_recent, occurrences):
         by_name.setdefault(occurrence.signature or _name(occurrence), []).append(occurrence)
     groups = [_summarise(name, alike) for name, alike in by_name.items()]
@@ -88,7 +85,7 @@ def _pattern(message: str) -> str:
     return " ".join("#" if _VARIABLE.search(word) else word for word in words)
 
 
-def _summarise(name: str, alike: List[Occurrence]) -> MessageGroup:
+def _summarise(name: str, alike: list[Occurrence]) -> MessageGroup:
     dated = [occurrence for occurrence in alike if occurrence.age_s is not None]
     last = min(reversed(dated), key=lambda occurrence: occurrence.age_s or 0, default=alike[-1])
     newest_s = last.age_s or 0.0
@@ -113,7 +110,7 @@ def _is_ongoing(ages_s: Sequence[float]) -> bool:
 
 
 def _count_occasions(ages_s: Iterable[float]) -> int:
-    occasions: List[float] = []
+    occasions: list[float] = []
     for age_s in sorted(ages_s):
         if not occasions or age_s - occasions[-1] >= _BURST_S:
             occasions.append(age_s)

@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import re
-from typing import List, Optional
 
 from ..parsers._memo import memoised
 
@@ -31,7 +30,7 @@ _INTERPRETER = re.compile(r"python[0-9.]*|sh|bash|dash|env")
 
 
 @memoised
-def identify_program(command_line: str) -> Optional[str]:
+def identify_program(command_line: str) -> str | None:
     """The kind of program that has this command line; None if it is of no interest."""
     words = command_line.split()
     if not words:
@@ -46,7 +45,7 @@ def identify_program(command_line: str) -> Optional[str]:
     return next((program for program, pattern in _EXECUTABLES if pattern.fullmatch(executable)), None)
 
 
-def _main_class(arguments: List[str]) -> str:
+def _main_class(arguments: list[str]) -> str:
     """The class that a JVM runs, without its package; empty if it is not named."""
     for argument in arguments:
         if argument == "-jar":

@@ -14,7 +14,7 @@ Content-Type: application/vnd.org.midonet.collection.Route-v1+json
 from __future__ import annotations
 
 import re
-from typing import Any, Dict, List, Mapping, NamedTuple, Optional, TypeVar, cast
+from typing import Any, Mapping, NamedTuple, TypeVar, cast
 
 from ..parsers import _parsed, http_response
 from ..parsers._parsed import TOOL_ERROR, Parsed
@@ -49,7 +49,7 @@ class Response(NamedTuple):
 
     command_id: str
     path: str
-    status: Optional[int]
+    status: int | None
     command_output: str
     body_span: slice
     body_line: int
@@ -62,13 +62,13 @@ class Response(NamedTuple):
 class Responses:
     """API responses by path. A failed login is a gap, but a command that was not run is not."""
 
-    def __init__(self, evidence: Evidence, from_nsdb: Optional[_nsdb.Listings] = None) -> None:
+    def __init__(self, evidence: Evidence, from_nsdb: _nsdb.Listings | None = None) -> None:
         """from_nsdb: lists to use in place of the API's."""
         self._evidence = evidence
-        self._by_path: Dict[str, Response] = {}
+        self._by_path: dict[str, Response] = {}
         self._incomplete = from_nsdb.incomplete if from_nsdb else set()
-        self.complete_paths: List[str] = []  # those that were parsed so far, and in full
-        self.test_objects: Dict[str, List[Any]] = {}  # by path, what read_list() has left out so far
+        self.complete_paths: list[str] = []  # those that were parsed so far, and in full
+        self.test_objects: dict[str, list[Any]] = {}  # by path, what read_list() has left out so far
         if from_nsdb:
             bodies = {path: body for path, body in from_nsdb.bodies.items() if not has_test_id(path)}
             self._by_path = {path: Response(_nsdb.COMMAND, path, OK, body, slice(0, len(body)), 1) for path, body in bodies.items()}
@@ -79,27 +79,27 @@ class Responses:
         if evidence.was_collected(_WAY, 2):
             self._add_responses_of(_WAY, 2)
 
-    def get(self, path: str) -> Optional[Response]:
+    def get(self, path: str) -> Response | None:
         """The response to a path, or to "login"; None if it was not requested."""
         return self._by_path.get(path)
 
-    def answered_ids(self, path_pattern: str, status: int = OK) -> List[str]:
+    def answered_ids(self, path_pattern: str, status: int = OK) -> list[str]:
         """The pattern's first group in each path that was answered with this status."""
         matches = [re.fullmatch(path_pattern, path) for path, response in self._by_path.items() if response.status == status]
         return [match[1] for match in matches if match]
 
-    def read_object(self, path: str, parse: Parser[T]) -> Optional[T]:
+    def read_object(self, path: str, parse: Parser[T]) -> T | None:
         """The data of one response, or None if it is missing."""
         response = self._by_path.get(path)
         return None if response is None else self._parse(response, parse)
 
-    def read_list(self, path_pattern: str, parse: Parser[List[T]]) -> Optional[List[T]]:
+    def read_list(self, path_pattern: str, parse: Parser[list[T]]) -> list[T] | None:
         """The objects of all responses whose path matches, or None if there are no such responses.
 
         Named groups become fields of each object, because an object's parent often appears only in the path. The objects of
         connectivity tests are left out.
         """
-        objects: List[T] = []
+        objects: list[T] = []
         any_was_read = False
         detail_requests = 0
         pattern = re.compile(path_pattern)
@@ -118,7 +118,7 @@ class Responses:
             self._evidence.note_gap(f"{DETAILS} is limited to {_MOST_DETAILS} {parent_kind}")
         return objects if any_was_read else None
 
-    def _without_test_objects(self, listed: List[Any], response: Response) -> List[Any]:
+    def _without_test_objects(self, listed: list[Any], response: Response) -> list[Any]:
         if response.command_output.find(ID_PREFIX, response.body_span.start, response.body_span.stop) < 0:
             return listed
         self.test_objects[response.path] = list(filter(is_test_object, listed))
@@ -142,7 +142,7 @@ class Responses:
         if login is not None and login.status != OK:
             self._evidence.note_gap(f"{command_id}: API login failed ({login.status or 'no answer'})")
 
-    def _parse(self, response: Response, parse: Parser[T]) -> Optional[T]:
+    def _parse(self, response: Response, parse: Parser[T]) -> T | None:
         """The data of a successful response. Any other is a gap, unless this release has no such list."""
         if response.status in NO_SUCH_LIST:
             return None
@@ -167,13 +167,13 @@ def _is_request(header: str) -> bool:
     return header.startswith("/") or header == "login"
 
 
-def _why_failed(status: Optional[int], body: Parsed[T]) -> str:
+def _why_failed(status: int | None, body: Parsed[T]) -> str:
     if body.state == TOOL_ERROR and body.error:
         return body.error
     return f"status {status}" if status else "no answer"
 
 
-def _with_parent(objects: List[T], path_groups: Mapping[str, Optional[str]]) -> List[T]:
+def _with_parent(objects: list[T], path_groups: Mapping[str, str | None]) -> list[T]:
     """The objects with the IDs from their path as fields."""
     parent = {field: uuid for field, uuid in path_groups.items() if uuid}
     for record in cast("list[dict[str, object]]", objects):

@@ -5,10 +5,10 @@
 from __future__ import annotations
 
 from difflib import get_close_matches
-from typing import Any, Dict, Iterable, List, Mapping, Set, Union
+from typing import Any, Iterable, Mapping
 
 # The options of midonet_facts, wherever it runs. gather_facts gives all fact modules the others; `query` is for the controller only.
-ARGUMENTS: Dict[str, Any] = {
+ARGUMENTS: dict[str, Any] = {
     "gather_subset": {"type": "list", "elements": "str", "default": ["all"]},
     "gather_timeout": {"type": "int", "default": 30},
     "fact_path": {"type": "path"},
@@ -21,9 +21,9 @@ ARGUMENTS: Dict[str, Any] = {
 _NEED_PARAMETERS = {"probes": "no peers were given; use midonet.diagnostics.ping_info to probe them"}
 
 
-def result(facts: Mapping[str, Any], wanted: Iterable[str]) -> Dict[str, Any]:
+def result(facts: Mapping[str, Any], wanted: Iterable[str]) -> dict[str, Any]:
     """The wanted subsystems with their "about", as midonet_facts returns them."""
-    chosen: Dict[str, Any] = {name: facts[name] for name in wanted}
+    chosen: dict[str, Any] = {name: facts[name] for name in wanted}
     about = {name: facts["about"][name] for name in chosen}
     for name, reason in _NEED_PARAMETERS.items():
         if name in about and about[name]["state"] == "unknown":
@@ -31,7 +31,7 @@ def result(facts: Mapping[str, Any], wanted: Iterable[str]) -> Dict[str, Any]:
     return {**chosen, "about": about}
 
 
-def wanted_subsystems(gather_subset: Union[str, Iterable[str]], known: Iterable[str]) -> List[str]:
+def wanted_subsystems(gather_subset: str | Iterable[str], known: Iterable[str]) -> list[str]:
     """The subsystems that `gather_subset` names, in the order of `known`; all of them when it only leaves some out.
 
     "all" is all, "min" is "host", "!name" leaves one out, "!all" all but "host" and those named. Words of
@@ -42,8 +42,8 @@ def wanted_subsystems(gather_subset: Union[str, Iterable[str]], known: Iterable[
     subsets = {"all": set(names), "min": {"host"}}
     subsets.update((name, {name}) for name in names)
 
-    included: Set[str] = set()
-    excluded: Set[str] = set()
+    included: set[str] = set()
+    excluded: set[str] = set()
     for word in _words(gather_subset):
         if word.startswith("!"):
             excluded.add(_validated(word[1:], subsets))
@@ -58,19 +58,19 @@ def wanted_subsystems(gather_subset: Union[str, Iterable[str]], known: Iterable[
     return [name for name in names if name in chosen]
 
 
-def names_subsystems(gather_subset: Union[str, Iterable[str]]) -> bool:
+def names_subsystems(gather_subset: str | Iterable[str]) -> bool:
     """Whether subsystems are selected by name rather than by "all" or by exclusion."""
     included = [word for word in _words(gather_subset) if not word.startswith("!")]
     return bool(included) and "all" not in included
 
 
-def _words(gather_subset: Union[str, Iterable[str]]) -> List[str]:
+def _words(gather_subset: str | Iterable[str]) -> list[str]:
     """The option's words. It may be a list, a comma-separated string, or a list of such strings."""
     text = gather_subset if isinstance(gather_subset, str) else ",".join(map(str, gather_subset))
     return [word.strip() for word in text.split(",") if word.strip()]
 
 
-def _validated(name: str, subsets: Mapping[str, Set[str]]) -> str:
+def _validated(name: str, subsets: Mapping[str, set[str]]) -> str:
     if name in subsets or name in _SETUP_SUBSETS:
         return name
     similar = get_close_matches(name, subsets, n=1)
@@ -78,7 +78,7 @@ def _validated(name: str, subsets: Mapping[str, Set[str]]) -> str:
     raise ValueError(f"gather_subset: {name} is not a subset{hint}")
 
 
-def _expand(names: Iterable[str], subsets: Mapping[str, Set[str]]) -> Set[str]:
+def _expand(names: Iterable[str], subsets: Mapping[str, set[str]]) -> set[str]:
     """The subsystems in the named subsets."""
     return {subsystem for name in names for subsystem in subsets.get(name, ())}
 

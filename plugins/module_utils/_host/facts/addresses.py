@@ -4,8 +4,6 @@
 
 from __future__ import annotations
 
-from typing import List
-
 from ..parsers import ip_addr
 from ._context import Evidence
 
@@ -20,6 +18,6 @@ COMMANDS = (_COMMAND,)
 GROUPS = ()
 
 
-def build(evidence: Evidence) -> List[Address]:
+def build(evidence: Evidence) -> list[Address]:
     """The addresses as `ip addr` lists them. Every host has one, so empty output means unknown."""
     return evidence.read(_COMMAND, ip_addr.parse, empty_is_known=False)

@@ -7,12 +7,9 @@ from __future__ import annotations
 import re
 from itertools import zip_longest
 from typing import (
-    Dict,
-    List,
     Literal,
     Mapping,
     NamedTuple,
-    Optional,
     TypedDict,
     TypeVar,
     cast,
@@ -177,11 +174,11 @@ class Agent(TypedDict):
 class _Processes(NamedTuple):
     """The fields of Agent that come from the list of processes."""
 
-    running: Optional[bool] = None
-    agents: Optional[int] = None
-    pid: Optional[int] = None
-    uptime_s: Optional[int] = None
-    watchdog: Optional[bool] = None
+    running: bool | None = None
+    agents: int | None = None
+    pid: int | None = None
+    uptime_s: int | None = None
+    watchdog: bool | None = None
 
 
 class _Ending(NamedTuple):
@@ -194,12 +191,12 @@ class _Ending(NamedTuple):
 class _History(NamedTuple):
     """The fields of Agent that come from the watchdog's log."""
 
-    restarts_last_hour: Optional[int] = None
-    restarts_stopped: Optional[bool] = None
-    last_exit_code: Optional[int] = None
-    jvm_error: Optional[str] = None
-    last_output: Optional[str] = None
-    ending: Optional[_Ending] = None
+    restarts_last_hour: int | None = None
+    restarts_stopped: bool | None = None
+    last_exit_code: int | None = None
+    jvm_error: str | None = None
+    last_output: str | None = None
+    ending: _Ending | None = None
 
 
 T = TypeVar("T")
@@ -307,14 +304,14 @@ def _processes(evidence: Evidence) -> _Processes:
     return status._replace(pid=newest["pid"], uptime_s=newest["age_s"])
 
 
-def _installed_packages(evidence: Evidence) -> Optional[List[Package]]:
+def _installed_packages(evidence: Evidence) -> list[Package] | None:
     packages = evidence.read_optional(_PACKAGES, _shared.parse_packages, accept=(0, 1))
     if packages is None:
         return None
     return [Package(name=package["name"], version=package["version"]) for package in packages if package["installed"]]
 
 
-def _version(packages: Optional[List[Package]]) -> Optional[str]:
+def _version(packages: list[Package] | None) -> str | None:
     versions = {package["name"]: package["version"] for package in packages or []}
     return next((versions[name] for name in _VERSIONED_PACKAGES if versions.get(name)), None)
 
@@ -322,7 +319,7 @@ def _version(packages: Optional[List[Package]]) -> Optional[str]:
 # Configuration
 
 
-def _config(evidence: Evidence) -> Optional[Config]:
+def _config(evidence: Evidence) -> Config | None:
     """The settings in midolman.conf or midonet.conf, the start script's environment, and logback.xml."""
     text = evidence.text_optional(_CONFIG)
     if text is None:
@@ -330,7 +327,7 @@ def _config(evidence: Evidence) -> Optional[Config]:
     if evidence.ended_early(_CONFIG):
         text = complete_lines(text)  # "10.0.0.18:218" may have been 10.0.0.18:2181
     files = file_sections(text)
-    values: Dict[str, str] = {}
+    values: dict[str, str] = {}
     environment = None
     log_level = None
     has_main_file = False
@@ -351,7 +348,7 @@ def _config(evidence: Evidence) -> Optional[Config]:
     return _config_from(values, environment, log_level)
 
 
-def _config_from(values: Mapping[str, str], environment: Optional[Mapping[str, str]], log_level: Optional[str]) -> Config:
+def _config_from(values: Mapping[str, str], environment: Mapping[str, str] | None, log_level: str | None) -> Config:
     variables = environment or {}
     zookeeper_servers = variables.get("MIDO_ZOOKEEPER_HOSTS") or values.get("zookeeper.zookeeper_hosts")
     return Config(
@@ -368,7 +365,7 @@ def _config_from(values: Mapping[str, str], environment: Optional[Mapping[str, s
     )
 
 
-def _settings(evidence: Evidence) -> Optional[Settings]:
+def _settings(evidence: Evidence) -> Settings | None:
     """The effective settings from mn-conf. None, without a gap, if it was not run or does not exist (before 2015.03)."""
     if not evidence.was_collected(_SETTINGS):
         return None
@@ -401,16 +398,16 @@ def _settings(evidence: Evidence) -> Optional[Settings]:
     )
 
 
-def _url(value: object) -> Optional[str]:
+def _url(value: object) -> str | None:
     """None for a value that was masked as a whole, as older records have it."""
     return value if isinstance(value, str) and "://" in value else None
 
 
-def _log_level(value: object) -> Optional[str]:
+def _log_level(value: object) -> str | None:
     return value.upper() if isinstance(value, str) else None
 
 
-def _integer(value: object) -> Optional[int]:
+def _integer(value: object) -> int | None:
     """A setting as an integer, whether it is written as a number or as a string; None for anything else."""
     if isinstance(value, str):
         return maybe_integer(value)
@@ -440,7 +437,7 @@ def _history(evidence: Evidence, is_running: bool) -> _History:
     )
 
 
-def _restarts_last_hour(evidence: Evidence, log: watchdog_log.WatchdogLog) -> Optional[int]:
+def _restarts_last_hour(evidence: Evidence, log: watchdog_log.WatchdogLog) -> int | None:
     events = log["events"]
     if log["now_s"] is None or any(event["time_s"] is None for event in events):
         evidence.note_gap(f"{_WATCHDOG_LOG}: restart times could not be read")
@@ -451,7 +448,7 @@ def _restarts_last_hour(evidence: Evidence, log: watchdog_log.WatchdogLog) -> Op
     return sum(_log.is_in_last_hour(restart["time_s"], log["now_s"]) for restart in restarts)
 
 
-def _recent_death_ages_s(log: watchdog_log.WatchdogLog) -> List[float]:
+def _recent_death_ages_s(log: watchdog_log.WatchdogLog) -> list[float]:
     now_s = log["now_s"]
     if now_s is None:
         return []
@@ -459,7 +456,7 @@ def _recent_death_ages_s(log: watchdog_log.WatchdogLog) -> List[float]:
     return [now_s - time_s for time_s in times_s if time_s is not None and _log.is_in_last_hour(time_s, now_s)]
 
 
-def _is_same_restart(event: watchdog_log.Event, following: Optional[watchdog_log.Event]) -> bool:
+def _is_same_restart(event: watchdog_log.Event, following: watchdog_log.Event | None) -> bool:
     """Whether the event is an unresponsive child whose death follows soon afterwards."""
     if following is None or event["event"] == "died" or following["event"] != "died":
         return False
@@ -467,7 +464,7 @@ def _is_same_restart(event: watchdog_log.Event, following: Optional[watchdog_log
     return seconds_apart <= _SAME_RESTART_S
 
 
-def _ending(log: watchdog_log.WatchdogLog) -> Optional[_Ending]:
+def _ending(log: watchdog_log.WatchdogLog) -> _Ending | None:
     ending = log["ending"]
     if ending is None or ending["time_s"] is None or log["now_s"] is None:
         return None
@@ -477,14 +474,14 @@ def _ending(log: watchdog_log.WatchdogLog) -> Optional[_Ending]:
 # The agent's own logs
 
 
-def _has_logged_since(ending: _Ending, log: Optional[_log.Log]) -> bool:
+def _has_logged_since(ending: _Ending, log: _log.Log | None) -> bool:
     if log is None:
         return False
     ages = [message["age_s"] for message in log["newest"] if message["age_s"] is not None]
     return any(age < ending.age_s - _SAME_RESTART_S for age in ages)
 
 
-def _minions_errors(log: Optional[logs.Log], history: _History, is_running: Optional[bool]) -> Optional[List[_log.Message]]:
+def _minions_errors(log: logs.Log | None, history: _History, is_running: bool | None) -> list[_log.Message] | None:
     if log is None or is_running is None:
         return None
     records = _log.own_records(log)
@@ -500,7 +497,7 @@ def _minions_errors(log: Optional[logs.Log], history: _History, is_running: Opti
     return _log.minions_errors_before(log, exits[-1]) if gave_up else None
 
 
-def _ends_with_failed_starts(records: List[logs.Record], exits: List[logs.Record]) -> bool:
+def _ends_with_failed_starts(records: list[logs.Record], exits: list[logs.Record]) -> bool:
     """Without the watchdog's log, this is the only sign: the agent logs that it gives up only at DEBUG."""
     last_exit_s = exits[-1]["time_s"] or 0
     failed_starts = sum(last_exit_s - (record["time_s"] or 0) <= _MINIONS_PERIOD_S for record in exits)
@@ -508,7 +505,7 @@ def _ends_with_failed_starts(records: List[logs.Record], exits: List[logs.Record
     return failed_starts >= _MINIONS_STARTS and not went_on
 
 
-def _starts_last_hour(log: Optional[logs.Log], end_is_missing: bool) -> Optional[int]:
+def _starts_last_hour(log: logs.Log | None, end_is_missing: bool) -> int | None:
     """Count the starts in the event log."""
     if log is None or end_is_missing:
         return None
@@ -517,7 +514,7 @@ def _starts_last_hour(log: Optional[logs.Log], end_is_missing: bool) -> Optional
     return sum(_log.is_in_last_hour(record["time_s"], log["now_s"]) for record in log["records"] if _is_start(record))
 
 
-def _is_starting(evidence: Evidence, processes: _Processes, log: Optional[logs.Log]) -> Optional[bool]:
+def _is_starting(evidence: Evidence, processes: _Processes, log: logs.Log | None) -> bool | None:
     """Only up to 2015.06 does the event log tell the end of a start. Of 5.x, only the wait for ZooKeeper can be seen."""
     if processes.running is None:
         return None
@@ -527,7 +524,7 @@ def _is_starting(evidence: Evidence, processes: _Processes, log: Optional[logs.L
         return None
     now_s = log["now_s"]
 
-    def logged_within(seconds: float) -> List[logs.Record]:
+    def logged_within(seconds: float) -> list[logs.Record]:
         return [record for record in log["records"] if record["time_s"] is not None and now_s - record["time_s"] <= seconds]
 
     if evidence.generation == "legacy" and _log.has_event_log(log):
@@ -540,7 +537,7 @@ def _is_start(record: logs.Record) -> bool:
     return file.endswith(_log.EVENT_LOG) and record["message"].startswith("START")
 
 
-def _session_lost(log: Optional[_log.Log], end_is_missing: bool) -> Optional[bool]:
+def _session_lost(log: _log.Log | None, end_is_missing: bool) -> bool | None:
     """Whether the agent ended within the last hour because ZooKeeper was lost."""
     if log is None:
         return None
@@ -556,14 +553,14 @@ def _is_session_loss(signature: _log.Signature) -> bool:
     return signature["signature"] == "zookeeper_exit" or "KeeperState is Expired" in signature["message"]
 
 
-def _pipeline(evidence: Evidence) -> Optional[Pipeline]:
+def _pipeline(evidence: Evidence) -> Pipeline | None:
     """The latest queue metrics. None, without a gap, if the agent logs none."""
     metrics = evidence.read_if_answered(_METRICS, metrics_log.parse)
     if not metrics or not metrics["measures"]:
         return None
     latest = {measure["name"]: measure["values"] for measure in metrics["measures"]}
 
-    def total(name_suffix: str, field: str) -> Optional[float]:
+    def total(name_suffix: str, field: str) -> float | None:
         return sum_of_known(values.get(field) for name, values in latest.items() if name.endswith(name_suffix))
 
     return Pipeline(
@@ -575,12 +572,12 @@ def _pipeline(evidence: Evidence) -> Optional[Pipeline]:
     )
 
 
-def _throughput(measures: List[metrics_log.Measure]) -> Optional[Throughput]:
-    history: Dict[str, List[metrics_log.Measure]] = {}
+def _throughput(measures: list[metrics_log.Measure]) -> Throughput | None:
+    history: dict[str, list[metrics_log.Measure]] = {}
     for measure in measures:
         history.setdefault(measure["name"], []).append(measure)
 
-    def growth(*name_suffixes: str) -> Optional[int]:
+    def growth(*name_suffixes: str) -> int | None:
         """Summed over all workers."""
         growths = [_last_growth(series) for name, series in history.items() if name.endswith(name_suffixes)]
         return sum(filter(None, growths)) if growths and None not in growths else None
@@ -596,7 +593,7 @@ def _throughput(measures: List[metrics_log.Measure]) -> Optional[Throughput]:
     return Throughput(seconds=round(later_s - earlier_s), received=received, processed=processed, abandoned=growth(".packetsDropped"))
 
 
-def _last_growth(series: List[metrics_log.Measure]) -> Optional[int]:
+def _last_growth(series: list[metrics_log.Measure]) -> int | None:
     """None without two counts, or if a restart has reset the counter."""
     if len(series) < 2:
         return None
@@ -609,7 +606,7 @@ def _last_growth(series: List[metrics_log.Measure]) -> Optional[int]:
 # The agent's tools
 
 
-def _hosts(evidence: Evidence) -> Optional[List[mm_ctl.Host]]:
+def _hosts(evidence: Evidence) -> list[mm_ctl.Host] | None:
     """The hosts that mm-ctl lists. None if it was not run or cannot list them (2015.06 and newer)."""
     if not evidence.was_collected(_HOSTS):
         return None
@@ -618,7 +615,7 @@ def _hosts(evidence: Evidence) -> Optional[List[mm_ctl.Host]]:
     return evidence.read_optional(_HOSTS, mm_ctl.parse)
 
 
-def _optional_list(evidence: Evidence, command_id: str, parse: Parser[List[T]]) -> Optional[List[T]]:
+def _optional_list(evidence: Evidence, command_id: str, parse: Parser[list[T]]) -> list[T] | None:
     """Tracers or meters, which only modules collect. Empty output with an error message means unknown."""
     if not evidence.was_collected(command_id):
         return None

@@ -6,12 +6,8 @@ from __future__ import annotations
 
 import re
 from typing import (
-    Dict,
-    List,
     Literal,
     NamedTuple,
-    Optional,
-    Tuple,
     TypedDict,
 )
 
@@ -87,16 +83,16 @@ class Api(TypedDict):
 class _Server(NamedTuple):
     """The program that serves the API."""
 
-    kind: Optional[ServerKind]
-    running: Optional[bool]
+    kind: ServerKind | None
+    running: bool | None
 
 
 class _Probe(NamedTuple):
     """The outcome of the anonymous request to the API's root."""
 
-    answers: Optional[bool]
-    no_answer: Optional[_daemons.NoAnswer] = None
-    response: Optional[http_response.Response] = None
+    answers: bool | None
+    no_answer: _daemons.NoAnswer | None = None
+    response: http_response.Response | None = None
 
 
 _HTTP = "api.http"
@@ -116,9 +112,9 @@ _SERVICE_LOG = re.compile(r"/var/log/(tomcat[0-9]{0,2}|midonet-cluster)/")
 _ERROR_MESSAGE = re.compile(r'"message" ?: ?"([^"]{1,200})"')
 # An API that is waiting for ZooKeeper logs this at least every thirty seconds.
 _RECENT_S = 150
-_SERVER_KINDS: Tuple[ServerKind, ...] = ("cluster", "tomcat")
+_SERVER_KINDS: tuple[ServerKind, ...] = ("cluster", "tomcat")
 # The API's login errors, by culprit. The first match wins.
-_LOGIN_ERRORS: Dict[Culprit, Tuple[str, ...]] = {
+_LOGIN_ERRORS: dict[Culprit, tuple[str, ...]] = {
     "identity_service": ("Connection to Keystone failed", "Could not connect to Keystone"),
     # Keystone returns 404 for an unknown token; the wording varies by release.
     "token": ("code=404", "Authentication error", "Token not found", "token has expired"),
@@ -183,7 +179,7 @@ def _server_process(evidence: Evidence) -> _Server:
     return _Server(kind=None, running=False)
 
 
-def _service_name(evidence: Evidence, log: Optional[logs.Log]) -> Optional[str]:
+def _service_name(evidence: Evidence, log: logs.Log | None) -> str | None:
     """Distributions name Tomcat's service like its log directory."""
     if evidence.generation == "v5":
         return "midonet-cluster"
@@ -201,7 +197,7 @@ def _server_that_responded(process: _Server, response: http_response.Response) -
     return _Server(kind, process.running)
 
 
-def _kind_from_header(server_header: Optional[str]) -> Optional[ServerKind]:
+def _kind_from_header(server_header: str | None) -> ServerKind | None:
     name = (server_header or "").lower()
     if "jetty" in name:
         return "cluster"
@@ -210,7 +206,7 @@ def _kind_from_header(server_header: Optional[str]) -> Optional[ServerKind]:
     return None
 
 
-def _config(evidence: Evidence) -> Optional[Config]:
+def _config(evidence: Evidence) -> Config | None:
     """Settings from the server's and client's configuration files; None if none was collected."""
     if not evidence.was_collected(_CONFIG):
         return None
@@ -218,8 +214,8 @@ def _config(evidence: Evidence) -> Optional[Config]:
     files = file_sections(evidence.text_optional(_CONFIG, accept=(0, 1)) or "")
     if not files:
         return None
-    server_settings: Dict[str, str] = {}
-    client_settings: Dict[str, str] = {}
+    server_settings: dict[str, str] = {}
+    client_settings: dict[str, str] = {}
     log_level = None
     for file in files:
         if file.name.endswith("web.xml"):
@@ -244,7 +240,7 @@ def _config(evidence: Evidence) -> Optional[Config]:
 # The anonymous request
 
 
-def _probe(evidence: Evidence, server: _Server, config: Optional[Config]) -> _Probe:
+def _probe(evidence: Evidence, server: _Server, config: Config | None) -> _Probe:
     no_answer = _daemons.why_unanswered(evidence, _HTTP)
     if no_answer is None:
         response = evidence.read_optional(_HTTP, http_response.parse, accept=(0, 1), empty_is_known=False)
@@ -254,7 +250,7 @@ def _probe(evidence: Evidence, server: _Server, config: Optional[Config]) -> _Pr
     return _Probe(answers=False, no_answer=no_answer)
 
 
-def _client_port(config: Optional[Config]) -> Optional[int]:
+def _client_port(config: Config | None) -> int | None:
     """The API port that midonet-cli uses."""
     if config is None or not config["client_api_url"]:
         return None
@@ -262,7 +258,7 @@ def _client_port(config: Optional[Config]) -> Optional[int]:
     return int(port[1]) if port else None
 
 
-def _is_json(response: Optional[http_response.Response], truncated: bool) -> Optional[bool]:
+def _is_json(response: http_response.Response | None, truncated: bool) -> bool | None:
     """Whether the body is JSON; None if it is missing or too short to tell."""
     if response is None or response["body"] is None:
         return None
@@ -274,7 +270,7 @@ def _is_json(response: Optional[http_response.Response], truncated: bool) -> Opt
 # Requests with a login
 
 
-def _login(evidence: Evidence, responses: Responses) -> Optional[Login]:
+def _login(evidence: Evidence, responses: Responses) -> Login | None:
     """Whether the login succeeded, and if not, which side failed. None if it was not attempted."""
     login = responses.get("login")
     if login is None:
@@ -320,14 +316,14 @@ def _timed_out(evidence: Evidence, command_id: str) -> bool:
     return not evidence.ended_early(command_id)
 
 
-def _host_ids(evidence: Evidence) -> Optional[List[str]]:
+def _host_ids(evidence: Evidence) -> list[str] | None:
     """A list that is missing is a gap in the topology, not here."""
     responses = Responses(evidence.without_gaps())
     hosts = responses.read_list("/hosts", rest_hosts.parse)
     return [host["id"] for host in hosts or ()] if "/hosts" in responses.complete_paths else None
 
 
-def _reads_database(evidence: Evidence, responses: Responses) -> Optional[bool]:
+def _reads_database(evidence: Evidence, responses: Responses) -> bool | None:
     """Whether the API can read NSDB; None if unknown."""
     anonymous_response = evidence.stdout(_HTTP)
     if any(error in anonymous_response for error in _DATABASE_ERRORS):
@@ -344,7 +340,7 @@ def _reads_database(evidence: Evidence, responses: Responses) -> Optional[bool]:
 # The API's problem, worded to end a sentence about it
 
 
-def _trouble_without_response(probe: _Probe) -> Optional[str]:
+def _trouble_without_response(probe: _Probe) -> str | None:
     if probe.answers is None:
         return None
     if probe.no_answer == "refused":
@@ -352,7 +348,7 @@ def _trouble_without_response(probe: _Probe) -> Optional[str]:
     return "accepts requests but does not answer them"
 
 
-def _trouble_with_response(api: Api, response_text: str, log: Optional[logs.Log]) -> Optional[str]:
+def _trouble_with_response(api: Api, response_text: str, log: logs.Log | None) -> str | None:
     """None if the API is healthy or its state is unknown."""
     status = api["http_status"]
     if status == _NOT_FOUND:
@@ -367,14 +363,14 @@ def _trouble_with_response(api: Api, response_text: str, log: Optional[logs.Log]
     return with_detail(f"answers with HTTP status {status}", message[1] if message else None)
 
 
-def _waits_for_zookeeper(log: Optional[logs.Log]) -> bool:
+def _waits_for_zookeeper(log: logs.Log | None) -> bool:
     if log is None or log["now_s"] is None:
         return False
     times = [record["time_s"] for record in log["records"] if record["signature"] == "zookeeper_unreachable"]
     return any(time is not None and log["now_s"] - time < _RECENT_S for time in times)
 
 
-def _why_not_started(log: Optional[logs.Log]) -> Optional[str]:
+def _why_not_started(log: logs.Log | None) -> str | None:
     """Tomcat's reason for failing to start the web application."""
     if log is None:
         return None

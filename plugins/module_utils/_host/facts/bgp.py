@@ -8,11 +8,9 @@ import re
 from typing import (
     Any,
     Dict,
-    List,
     Literal,
     Mapping,
     Optional,
-    Tuple,
     TypedDict,
     TypeVar,
     cast,
@@ -274,7 +272,7 @@ class _Namespace:
         self.name = name
         self._sections_by_command = sections_by_command
 
-    def section(self, command_id: str) -> Optional[Section]:
+    def section(self, command_id: str) -> Section | None:
         by_namespace = self._sections_by_command.get(command_id) or {}
         return by_namespace.get(self.name)
 
@@ -282,7 +280,7 @@ class _Namespace:
         section = self.section(command_id)
         return section is not None and _NO_ROUTER.match(section.text.strip()) is not None
 
-    def read(self, command_id: str, parse: Parser[T], empty_is_known: bool = False) -> Optional[T]:
+    def read(self, command_id: str, parse: Parser[T], empty_is_known: bool = False) -> T | None:
         """Parse this namespace's section of a command. None if there is nothing, which is a gap where something was due."""
         section = self.section(command_id)
         if section is None:
@@ -372,7 +370,7 @@ def _error_in_brackets(evidence: Evidence, command_id: str) -> str:
 # The host
 
 
-def _all_namespaces(evidence: Evidence) -> Optional[List[str]]:
+def _all_namespaces(evidence: Evidence) -> list[str] | None:
     """All of the host's network namespaces, not only MidoNet's. None in older records."""
     listing = sections_by_name(evidence.stdout(_NAMESPACES), is_name=_is_namespace).get("")
     parsed = ip_netns.parse(listing.text if listing else "")
@@ -383,13 +381,13 @@ def _all_namespaces(evidence: Evidence) -> Optional[List[str]]:
     return sorted(namespace["name"] for namespace in parsed.data)
 
 
-def _files(evidence: Evidence) -> Optional[Files]:
+def _files(evidence: Evidence) -> Files | None:
     """The routing daemons' start-up configuration, which only modules collect."""
     if not evidence.was_collected(_FILES):
         return None
     text = evidence.text_optional(_FILES, accept=(0, 1)) or ""
     files = {file.name: file for file in file_sections(text)}
-    variables: Dict[str, str] = {}
+    variables: dict[str, str] = {}
     daemon_configs = []
     for path, file in files.items():
         if path.endswith(("/daemons", "/debian.conf")):
@@ -409,7 +407,7 @@ def _files(evidence: Evidence) -> Optional[Files]:
 # One router
 
 
-def _read_router(namespace: _Namespace, process_list: Section) -> Tuple[Router, Optional[Software]]:
+def _read_router(namespace: _Namespace, process_list: Section) -> tuple[Router, Software | None]:
     """The router in a namespace, and the software that it runs."""
     daemon_pids = _daemon_pids(namespace.evidence, process_list)
     links = namespace.read(_LINKS, ip_link.parse)
@@ -447,12 +445,12 @@ def _read_router(namespace: _Namespace, process_list: Section) -> Tuple[Router, 
     return router, _software(summary, config)
 
 
-def _software(*answers: Optional[Mapping[str, Any]]) -> Optional[Software]:
+def _software(*answers: Mapping[str, Any] | None) -> Software | None:
     """The software that the first of the daemon's answers reveals."""
     return next((answer["software"] for answer in answers if answer and answer["software"]), None)
 
 
-def _daemon_pids(evidence: Evidence, process_list: Section) -> Optional[List[int]]:
+def _daemon_pids(evidence: Evidence, process_list: Section) -> list[int] | None:
     """The PIDs of bgpd in a namespace; None if none is listed and the list cannot be trusted."""
     lines = [line.strip() for line in process_list.text.split("\n") if line.strip()]
     pids = [int(bgpd[1]) for bgpd in map(_BGPD_PROCESS.fullmatch, lines) if bgpd]
@@ -465,7 +463,7 @@ def _daemon_pids(evidence: Evidence, process_list: Section) -> Optional[List[int
     return pids
 
 
-def _link(link: ip_link.Link, addresses: Optional[List[ip_addr.Address]]) -> RouterLink:
+def _link(link: ip_link.Link, addresses: list[ip_addr.Address] | None) -> RouterLink:
     own_addresses = None
     if addresses is not None:
         own_addresses = [_cidr(address) for address in addresses if address["link"] == link["name"]]
@@ -484,7 +482,7 @@ def _cidr(address: ip_addr.Address) -> str:
     return f"{address['address']}/{address['prefix_length']}"
 
 
-def _peer(peer: vtysh.Peer, neighbours: Optional[List[ip_neigh.Neighbour]]) -> Peer:
+def _peer(peer: vtysh.Peer, neighbours: list[ip_neigh.Neighbour] | None) -> Peer:
     return Peer(
         address=peer["address"],
         family=peer["family"],
@@ -498,7 +496,7 @@ def _peer(peer: vtysh.Peer, neighbours: Optional[List[ip_neigh.Neighbour]]) -> P
     )
 
 
-def _neighbour_state(address: str, neighbours: Optional[List[ip_neigh.Neighbour]]) -> Optional[str]:
+def _neighbour_state(address: str, neighbours: list[ip_neigh.Neighbour] | None) -> str | None:
     # Only the IPv4 neighbour table is collected.
     if neighbours is None or ":" in address:
         return None
@@ -566,7 +564,7 @@ def _path(route: vtysh_rib.Route) -> Path:
     )
 
 
-def _configured(config: vtysh_config.Config, namespace: str) -> Optional[Configured]:
+def _configured(config: vtysh_config.Config, namespace: str) -> Configured | None:
     """The first router configured in the VRF; None if there is none, for example because bgpd is stopped."""
     vrf = namespace[len(_VRF_PREFIX) :] if _is_vrf(namespace) else ""
     for router in config["routers"]:
@@ -580,7 +578,7 @@ def _configured_neighbour(neighbour: Mapping[str, Any]) -> ConfiguredNeighbour:
     return ConfiguredNeighbour(address=neighbour["address"], remote_as=neighbour["remote_as"], shutdown=neighbour["shutdown"])
 
 
-def _zebra(evidence: Evidence, section: Optional[Section]) -> Optional[Zebra]:
+def _zebra(evidence: Evidence, section: Section | None) -> Zebra | None:
     """The daemon version and routes of one namespace; None if not collected."""
     if section is None:
         return None
@@ -602,7 +600,7 @@ def _zebra(evidence: Evidence, section: Optional[Section]) -> Optional[Zebra]:
     )
 
 
-def _zebra_subsections(section: Section) -> Dict[str, Section]:
+def _zebra_subsections(section: Section) -> dict[str, Section]:
     """The version, which has no header, and the route table. Their lines are counted from the start of the command's output."""
     lines_before = section.first_line - 1
     subsections = sections(section.text, is_name=lambda header: header.startswith("routes of "))
@@ -628,7 +626,7 @@ def _next_hop(hop: vtysh_routes.NextHop) -> NextHop:
 # Daemons that share a control socket
 
 
-def _discard_borrowed_answers(evidence: Evidence, routers: List[Router]) -> None:
+def _discard_borrowed_answers(evidence: Evidence, routers: list[Router]) -> None:
     """Namespaces share the file system, so one daemon may answer for all of them, and they then have the same router ID.
 
     Its answer is assigned to the namespace with the router's address, and the others become unknown.

@@ -4,8 +4,6 @@
 
 from __future__ import annotations
 
-from typing import List, Optional
-
 from ..annotated import Annotated
 from ..parsers import bonding
 from ._context import Evidence
@@ -26,10 +24,10 @@ _SECTION_PREFIX = "bond "
 _NO_PARTNER = "00:00:00:00:00:00"
 
 
-def build(evidence: Evidence) -> List[Bond]:
+def build(evidence: Evidence) -> list[Bond]:
     """The bonds in /proc/net/bonding, each of which has a section of its own."""
     read_resources(evidence)  # raises Missing for unusable output, which must not pass for "no bonds"
-    bonds: List[Bond] = []
+    bonds: list[Bond] = []
     for header, section in evidence.sections(RESOURCES).items():
         if header.startswith(_SECTION_PREFIX):
             name = header[len(_SECTION_PREFIX) :]
@@ -59,7 +57,7 @@ def _bond(name: str, status: bonding.Bond) -> Bond:
     )
 
 
-def _is_unbundled(member: bonding.Member, bond_partner: Optional[str], in_active_aggregator: bool) -> bool:
+def _is_unbundled(member: bonding.Member, bond_partner: str | None, in_active_aggregator: bool) -> bool:
     """Whether the member gets no LACP answer, or its switch does not bundle it."""
     partner = member["partner_mac"]
     if (partner or bond_partner) == _NO_PARTNER:

@@ -5,11 +5,8 @@
 from __future__ import annotations
 
 from typing import (
-    Dict,
-    List,
     Literal,
     NamedTuple,
-    Optional,
     TypedDict,
     TypeVar,
     cast,
@@ -82,8 +79,8 @@ class Cassandra(TypedDict):
 class _Handshake(NamedTuple):
     """Whether the native port answered as Cassandra does, and the protocol versions that it named."""
 
-    answers: Optional[bool]
-    versions: Optional[List[int]] = None
+    answers: bool | None
+    versions: list[int] | None = None
 
 
 T = TypeVar("T")
@@ -136,7 +133,7 @@ def build(evidence: Evidence) -> Cassandra:
     return server
 
 
-def _config(evidence: Evidence) -> Optional[Config]:
+def _config(evidence: Evidence) -> Config | None:
     """The settings in cassandra.yaml, with the heap size from cassandra-env.sh."""
     text = evidence.text_optional(_CONFIG) or ""
     files = sections_by_name(text, is_name=lambda name: name == "environment")
@@ -157,7 +154,7 @@ def _config(evidence: Evidence) -> Optional[Config]:
     )
 
 
-def _handshake(evidence: Evidence, running: Optional[bool], config: Optional[Config]) -> _Handshake:
+def _handshake(evidence: Evidence, running: bool | None, config: Config | None) -> _Handshake:
     no_answer = _daemons.why_unanswered(evidence, _HANDSHAKE)
     if no_answer == "refused" and not _daemons.refusal_is_conclusive(evidence, _HANDSHAKE, running, _native_port(config), (_DEFAULT_PORT,)):
         return _Handshake(answers=None)
@@ -169,26 +166,26 @@ def _handshake(evidence: Evidence, running: Optional[bool], config: Optional[Con
     return _Handshake(frame["answers"], frame["native_versions"])
 
 
-def _native_port(config: Optional[Config]) -> Optional[int]:
+def _native_port(config: Config | None) -> int | None:
     if config is None:
         return None
     return config["native_transport_port"] or _DEFAULT_PORT
 
 
-def _nodetool_sections(evidence: Evidence) -> Dict[str, Section]:
+def _nodetool_sections(evidence: Evidence) -> dict[str, Section]:
     """The output of each nodetool subcommand; empty if they were not run."""
     if not evidence.was_collected(_DETAILS):
         return {}
     return sections_by_name(evidence.stdout(_DETAILS), is_name=lambda name: name in ("info", "tpstats", "describecluster"))
 
 
-def _read_details(evidence: Evidence, section: Optional[Section], parse: Parser[T]) -> Optional[T]:
+def _read_details(evidence: Evidence, section: Section | None, parse: Parser[T]) -> T | None:
     if section is None:
         return None
     return evidence.parse_section(_DETAILS, section, parse, empty_is_known=False)
 
 
-def _compactions(evidence: Evidence) -> Optional[nodetool_compactionstats.Compactions]:
+def _compactions(evidence: Evidence) -> nodetool_compactionstats.Compactions | None:
     if not evidence.was_collected(_COMPACTIONS):
         return None
     return evidence.read_optional(_COMPACTIONS, nodetool_compactionstats.parse, empty_is_known=False)

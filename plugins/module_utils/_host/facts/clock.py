@@ -7,12 +7,9 @@ from __future__ import annotations
 import re
 from typing import (
     Any,
-    Dict,
-    List,
     Literal,
     Mapping,
     NamedTuple,
-    Optional,
     TypedDict,
 )
 
@@ -75,12 +72,12 @@ class Clock(TypedDict):
 class _SyncStatus(NamedTuple):
     """The fields of Clock that come from the time daemon."""
 
-    daemon: Optional[Daemon] = None
-    synced: Optional[bool] = None
-    source: Optional[str] = None
-    stratum: Optional[int] = None
-    offset_s: Optional[float] = None
-    sources: Optional[List[Source]] = None
+    daemon: Daemon | None = None
+    synced: bool | None = None
+    source: str | None = None
+    stratum: int | None = None
+    offset_s: float | None = None
+    sources: list[Source] | None = None
 
 
 _DATE = "underlay.clock"
@@ -96,8 +93,8 @@ _OWN_CLOCK = re.compile(r"127\.127\.1\.|LOCAL\(")
 _OPENNTPD_STATUS = re.compile(r"\bclock (?:synced, stratum ([0-9]{1,3})|unsynced)")
 _TIMESYNCD = "systemd-timesyn"  # the kernel shortens the names of processes
 _SELECTED_TALLIES = "*o"
-_STATE_OF_TALLY: Dict[str, SourceState] = {"*": "selected", "o": "selected", "+": "candidate", "#": "candidate", "x": "falseticker"}
-_STATE_OF_CHRONY_SOURCE: Dict[str, SourceState] = {
+_STATE_OF_TALLY: dict[str, SourceState] = {"*": "selected", "o": "selected", "+": "candidate", "#": "candidate", "x": "falseticker"}
+_STATE_OF_CHRONY_SOURCE: dict[str, SourceState] = {
     "selected": "selected",
     "combined": "candidate",
     "not_combined": "rejected",
@@ -143,7 +140,7 @@ def is_own_clock(source: str) -> bool:
     return _OWN_CLOCK.match(source) is not None
 
 
-def _skew_s(evidence: Evidence, measured_s: Optional[float], host_time_s: Optional[int]) -> Optional[float]:
+def _skew_s(evidence: Evidence, measured_s: float | None, host_time_s: int | None) -> float | None:
     """The measured difference to the controller, plus the jump of a clock that was set after the measurement.
 
     The collector counts from the time at which it started, and `date` ran at some point during its command.
@@ -203,7 +200,7 @@ def _is_refusal(parsed: Parsed[Any]) -> bool:
     return parsed.state == TOOL_ERROR and ("Cannot talk to daemon" in error or "Connection refused" in error)
 
 
-def _chrony_status(evidence: Evidence, tracking: chronyc.Tracking, source_list: Optional[Section]) -> _SyncStatus:
+def _chrony_status(evidence: Evidence, tracking: chronyc.Tracking, source_list: Section | None) -> _SyncStatus:
     synced = tracking["synced"]
     sources = evidence.parse_section_if_any(_TIME_DAEMON, source_list, chronyc_sources.parse)
     return _SyncStatus(
@@ -216,7 +213,7 @@ def _chrony_status(evidence: Evidence, tracking: chronyc.Tracking, source_list: 
     )
 
 
-def _ntpd_status(peers: List[ntpq.Peer]) -> _SyncStatus:
+def _ntpd_status(peers: list[ntpq.Peer]) -> _SyncStatus:
     sources = [_ntpd_source(peer) for peer in peers]
     for peer in peers:
         if peer["tally"] in _SELECTED_TALLIES and not is_own_clock(peer["remote"]):
@@ -225,7 +222,7 @@ def _ntpd_status(peers: List[ntpq.Peer]) -> _SyncStatus:
     return _SyncStatus("ntpd", synced=False, sources=sources)
 
 
-def _openntpd_status(answer: Optional[Section]) -> Optional[_SyncStatus]:
+def _openntpd_status(answer: Section | None) -> _SyncStatus | None:
     status = _OPENNTPD_STATUS.search(answer.text) if answer else None
     if status is None:
         return None
@@ -235,7 +232,7 @@ def _openntpd_status(answer: Optional[Section]) -> Optional[_SyncStatus]:
     return _SyncStatus("openntpd", synced=True, stratum=int(stratum))
 
 
-def _systemd_status(evidence: Evidence, answers: Mapping[str, Section], other_daemon_is_down: bool) -> Optional[_SyncStatus]:
+def _systemd_status(evidence: Evidence, answers: Mapping[str, Section], other_daemon_is_down: bool) -> _SyncStatus | None:
     """What timedatectl reports, whichever daemon sets the clock. Raises Missing if it cannot be trusted."""
     systemd = evidence.parse_section_if_any(_TIME_DAEMON, answers.get("timedatectl"), timedatectl.parse)
     if systemd is None or systemd["synchronized"] is None:
@@ -261,7 +258,7 @@ def _ntpd_source(peer: ntpq.Peer) -> Source:
     return _source(peer["remote"], _STATE_OF_TALLY.get(peer["tally"], "rejected"), peer["stratum"], peer["reach"], peer["offset_s"])
 
 
-def _source(name: str, state: SourceState, stratum: Optional[int], reach: Optional[int], offset_s: Optional[float]) -> Source:
+def _source(name: str, state: SourceState, stratum: int | None, reach: int | None, offset_s: float | None) -> Source:
     last_eight_polls = None if reach is None else reach & 0xFF
     return Source(
         name=name,
@@ -273,14 +270,14 @@ def _source(name: str, state: SourceState, stratum: Optional[int], reach: Option
     )
 
 
-def _disagreeing_sources(status: _SyncStatus) -> List[Source]:
+def _disagreeing_sources(status: _SyncStatus) -> list[Source]:
     """The conflicting sources, if the conflict stops the daemon from selecting one."""
     if status.sources is None or status.synced is not False:
         return []
     return [source for source in status.sources if source["state"] == "falseticker"]
 
 
-def _spread_s(sources: List[Source]) -> Optional[float]:
+def _spread_s(sources: list[Source]) -> float | None:
     offsets = [source["offset_s"] for source in sources if source["offset_s"] is not None]
     if len(offsets) < 2:
         return None

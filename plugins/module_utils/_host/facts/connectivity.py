@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import re
-from typing import Dict, List, Optional, Set, TypedDict, cast
+from typing import TypedDict, cast
 
 from ..annotated import Annotated
 from ..parsers import connectivity
@@ -109,17 +109,17 @@ def is_answered(test: Connectivity) -> bool:
     return all(endpoint["arp_ms"] is not None for endpoint in test["endpoints"][:2])
 
 
-def _read_whole(evidence: Evidence, command_id: str) -> List[Line]:
+def _read_whole(evidence: Evidence, command_id: str) -> list[Line]:
     """Nothing unless all of it was understood, because a missing line would look like lost packets."""
     lines = evidence.read_optional(command_id, connectivity.parse, empty_is_known=False) or []
     return [] if command_id in evidence.truncated or evidence.failed(command_id) else lines
 
 
-def _of_kind(lines: List[Line], kind: str) -> List[Line]:
+def _of_kind(lines: list[Line], kind: str) -> list[Line]:
     return [line for line in lines if line.kind == kind]
 
 
-def _endpoints(started: List[Line], errors: Dict[str, str]) -> Dict[str, Endpoint]:
+def _endpoints(started: list[Line], errors: dict[str, str]) -> dict[str, Endpoint]:
     lines = {line.name: line for line in _of_kind(started, "endpoint") if line.words}
     for side in "ab":
         if side not in lines:
@@ -143,8 +143,8 @@ def _probe(line: Line) -> Probe:
     return Probe(address=line.name, flows=int(line.number("flows") or 0), times=times, established_ms=line.number("established_ms"))
 
 
-def _batches(line: Line) -> List[Batch]:
-    datagrams_by_batch: Dict[int, Set[tuple[int, int]]] = {}
+def _batches(line: Line) -> list[Batch]:
+    datagrams_by_batch: dict[int, set[tuple[int, int]]] = {}
     for match in filter(None, map(_FLOW_TAG.fullmatch, line.words)):
         flows, flow, number = map(int, match.groups())
         if flow < flows:
@@ -161,7 +161,7 @@ def _batches(line: Line) -> List[Batch]:
     ]
 
 
-def _outside(sent: List[Line], error: Optional[str]) -> Outside:
+def _outside(sent: list[Line], error: str | None) -> Outside:
     for line in _of_kind(sent, "outside"):
         return Outside(target=line.name, answer_ms=line.number("answer_ms"), error=None)
     return Outside(target=None, answer_ms=None, error=error)

@@ -7,12 +7,9 @@ from __future__ import annotations
 import re
 from functools import partial
 from typing import (
-    List,
     Mapping,
     NamedTuple,
-    Optional,
     Pattern,
-    Tuple,
     TypedDict,
 )
 
@@ -114,8 +111,8 @@ class Datapath(TypedDict):
 
 
 class _OtherSwitches(NamedTuple):
-    open_vswitch: Optional[OpenVswitch] = None
-    linux_bridges: Optional[List[LinuxBridge]] = None
+    open_vswitch: OpenVswitch | None = None
+    linux_bridges: list[LinuxBridge] | None = None
 
 
 _DATAPATH = "overlay.datapath"
@@ -139,7 +136,7 @@ _PORT_COUNTERS = {
     "rx_dropped": "rxDropped",
     "tx_dropped": "txDropped",
 }
-_NO_COUNTERS: Mapping[str, Optional[int]] = dict.fromkeys(_PORT_COUNTERS)
+_NO_COUNTERS: Mapping[str, int | None] = dict.fromkeys(_PORT_COUNTERS)
 
 
 def build(evidence: Evidence) -> Datapath:
@@ -168,7 +165,7 @@ def _parse(text: str, tap_counters: bool) -> Parsed[mm_dpctl.Datapath]:
     return mm_dpctl.parse_show(text.partition("### tunnels\n")[0], tap_counters)
 
 
-def _second_sample(evidence: Evidence, parse: Parser[mm_dpctl.Datapath]) -> Optional[mm_dpctl.Datapath]:
+def _second_sample(evidence: Evidence, parse: Parser[mm_dpctl.Datapath]) -> mm_dpctl.Datapath | None:
     if _is_absent(evidence, round_number=2):
         return None
     return evidence.read_second_sample(_DATAPATH, parse)
@@ -193,7 +190,7 @@ def _is_empty(sample: mm_dpctl.Datapath) -> bool:
     return sample["name"] is None and sample["index"] is None and not sample["ports"]
 
 
-def _samples(evidence: Evidence) -> List[Sample]:
+def _samples(evidence: Evidence) -> list[Sample]:
     outputs = (evidence.output(_DATAPATH, round_number) for round_number in (1, 2))
     samples = []
     for output in filter(None, outputs):
@@ -221,7 +218,7 @@ def _absent_datapath(evidence: Evidence) -> Datapath:
     )
 
 
-def _datapath(evidence: Evidence, first: mm_dpctl.Datapath, second: Optional[mm_dpctl.Datapath]) -> Datapath:
+def _datapath(evidence: Evidence, first: mm_dpctl.Datapath, second: mm_dpctl.Datapath | None) -> Datapath:
     seconds = evidence.seconds_between(_DATAPATH)
     stats = first["stats"]
     later_ports = second["ports"] if second else []
@@ -242,7 +239,7 @@ def _datapath(evidence: Evidence, first: mm_dpctl.Datapath, second: Optional[mm_
     )
 
 
-def _growth(evidence: Evidence, first: mm_dpctl.Datapath, second: Optional[mm_dpctl.Datapath]) -> Optional[Growth]:
+def _growth(evidence: Evidence, first: mm_dpctl.Datapath, second: mm_dpctl.Datapath | None) -> Growth | None:
     seconds = evidence.seconds_between(_DATAPATH)
     if second is None or seconds is None:
         return None
@@ -266,7 +263,7 @@ def _growth(evidence: Evidence, first: mm_dpctl.Datapath, second: Optional[mm_dp
     )
 
 
-def _sent_packets(evidence: Evidence) -> Optional[int]:
+def _sent_packets(evidence: Evidence) -> int | None:
     outputs = (evidence.output(_DATAPATH, round_number) for round_number in (1, 2))
     before, after = (mm_dpctl.sent_packets(output.stdout or "") if output else [] for output in outputs)
     growths = [later - earlier for earlier, later in zip(before, after)]
@@ -275,7 +272,7 @@ def _sent_packets(evidence: Evidence) -> Optional[int]:
     return sum(growths)
 
 
-def _ports(first: List[mm_dpctl.Port], second: List[mm_dpctl.Port], seconds: Optional[float]) -> List[Port]:
+def _ports(first: list[mm_dpctl.Port], second: list[mm_dpctl.Port], seconds: float | None) -> list[Port]:
     later_counters = {_port_identity(port): _counters(port) for port in second if port["stats"]}
     ports = []
     for port in first:
@@ -287,11 +284,11 @@ def _ports(first: List[mm_dpctl.Port], second: List[mm_dpctl.Port], seconds: Opt
     return ports
 
 
-def _port_identity(port: mm_dpctl.Port) -> Tuple[int, str, str]:
+def _port_identity(port: mm_dpctl.Port) -> tuple[int, str, str]:
     return port["no"], port["name"], port["type"]
 
 
-def _counters(port: mm_dpctl.Port) -> Mapping[str, Optional[int]]:
+def _counters(port: mm_dpctl.Port) -> Mapping[str, int | None]:
     """The port's counters under our names; None where the tool printed none, or one above 2^63, which Java prints negative."""
     stats = port["stats"]
     if not stats:
@@ -303,7 +300,7 @@ def _counters(port: mm_dpctl.Port) -> Mapping[str, Optional[int]]:
     return counters
 
 
-def _port(port: mm_dpctl.Port, counters: Mapping[str, Optional[int]], delta: Optional[links.Growth]) -> Port:
+def _port(port: mm_dpctl.Port, counters: Mapping[str, int | None], delta: links.Growth | None) -> Port:
     return Port(
         number=port["no"],
         name=port["name"],
@@ -333,7 +330,7 @@ def _linux_bridge(bridge: brctl.Bridge) -> LinuxBridge:
     return LinuxBridge(name=bridge["name"], ports=bridge["ports"])
 
 
-def _open_vswitch(evidence: Evidence, listing: Optional[Section]) -> Optional[OpenVswitch]:
+def _open_vswitch(evidence: Evidence, listing: Section | None) -> OpenVswitch | None:
     if listing is None:
         return None
     switch = evidence.parse_section_if_any(_OPEN_VSWITCH, listing, ovs_vsctl.parse)

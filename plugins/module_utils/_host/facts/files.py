@@ -7,13 +7,8 @@ from __future__ import annotations
 import re
 from functools import lru_cache
 from typing import (
-    Dict,
-    List,
     Literal,
     NamedTuple,
-    Optional,
-    Set,
-    Tuple,
     TypedDict,
 )
 
@@ -60,8 +55,8 @@ class _Requirement(NamedTuple):
     """A file that a service needs to start correctly. Any one of its names is enough."""
 
     service: str
-    names: Tuple[str, ...]
-    groups: Tuple[str, ...]
+    names: tuple[str, ...]
+    groups: tuple[str, ...]
 
 
 _COMMAND = "agent.files"
@@ -79,7 +74,7 @@ _LOCATIONS = {
 }
 # /var/run/midonet-undo.RUN.TOOL, or a file in it; debug has no RUN.
 _TOOL_PATH = re.compile(r"(?P<directory>/var/run/midonet-undo(?:\.\w+)?\.(?P<tool>\w+))(?P<file>/timer|/undo)?")
-_UNDONE_BY: Dict[str, UndoneBy] = {"/timer": "timer", "/undo": "script", "": "nothing"}
+_UNDONE_BY: dict[str, UndoneBy] = {"/timer": "timer", "/undo": "script", "": "nothing"}
 _REQUIREMENTS = (
     _Requirement("agent", ("midolman.conf",), groups=("compute", "gateway")),
     _Requirement("agent", ("midolman-env.sh",), groups=("compute", "gateway")),
@@ -104,7 +99,7 @@ def build(evidence: Evidence) -> Files:
     return Files(found=files, needed=_needed_files(files, set(evidence.groups), list_is_complete), tools=_tools(listed))
 
 
-def _tools(files: List[File]) -> List[OptInTool]:
+def _tools(files: list[File]) -> list[OptInTool]:
     tools = []
     for file in files:
         match = _TOOL_PATH.fullmatch(file["path"])
@@ -114,7 +109,7 @@ def _tools(files: List[File]) -> List[OptInTool]:
     return tools
 
 
-def _file(status: file_status.File, now: Optional[int]) -> File:
+def _file(status: file_status.File, now: int | None) -> File:
     return File(
         path=status["path"],
         service=_service(status["path"]),
@@ -127,7 +122,7 @@ def _file(status: file_status.File, now: Optional[int]) -> File:
 
 
 @lru_cache(maxsize=256)
-def _service(path: str) -> Optional[str]:
+def _service(path: str) -> str | None:
     return next((service for service, locations in _LOCATIONS.items() if re.search(locations, path)), None)
 
 
@@ -141,7 +136,7 @@ def _kind(path: str) -> Kind:
     return "config"
 
 
-def _needed_files(files: List[File], groups: Set[str], list_is_complete: bool) -> List[NeededFile]:
+def _needed_files(files: list[File], groups: set[str], list_is_complete: bool) -> list[NeededFile]:
     """The files that these groups require, and whether each exists."""
     config_files = {(file["service"], file["path"].rsplit("/", 1)[-1]) for file in files if file["kind"] == "config"}
     needed = []

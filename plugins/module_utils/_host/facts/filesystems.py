@@ -5,8 +5,6 @@
 from __future__ import annotations
 
 from typing import (
-    List,
-    Optional,
     TypedDict,
 )
 
@@ -33,21 +31,21 @@ GROUPS = ()
 _KIBIBYTE = 1024  # the requested unit, used if the heading has none
 
 
-def build(evidence: Evidence) -> List[Filesystem]:
+def build(evidence: Evidence) -> list[Filesystem]:
     """Join df's table of space with its table of inodes, by mount point."""
     tables = sections_by_name(evidence.text(_COMMAND))
     space_table = tables.get("")
     if space_table is None:
         raise Missing(f"{_COMMAND} printed no disk usage table")
     space_rows = evidence.take(_COMMAND, placed(df.parse(space_table.text), space_table), empty_is_known=False)
-    inode_rows: List[df.FileSystem] = []
+    inode_rows: list[df.FileSystem] = []
     if "inodes" in tables:
         inode_rows = evidence.parse_section(_COMMAND, tables["inodes"], df.parse, empty_is_known=False) or []
     inodes_by_mount = {inodes["mount"]: inodes for inodes in inode_rows}
     return [_filesystem(space, inodes_by_mount.get(space["mount"])) for space in space_rows]
 
 
-def _filesystem(space: df.FileSystem, inodes: Optional[df.FileSystem]) -> Filesystem:
+def _filesystem(space: df.FileSystem, inodes: df.FileSystem | None) -> Filesystem:
     block_bytes = space["block_bytes"] or _KIBIBYTE
     return Filesystem(
         device=space["device"],
@@ -59,5 +57,5 @@ def _filesystem(space: df.FileSystem, inodes: Optional[df.FileSystem]) -> Filesy
     )
 
 
-def _in_bytes(blocks: Optional[int], block_bytes: int) -> Optional[int]:
+def _in_bytes(blocks: int | None, block_bytes: int) -> int | None:
     return None if blocks is None else blocks * block_bytes

@@ -6,8 +6,6 @@ from __future__ import annotations
 
 import re
 from typing import (
-    List,
-    Optional,
     TypedDict,
 )
 
@@ -84,7 +82,7 @@ def _read_rules(evidence: Evidence, round_number: int) -> Firewall:
     )
 
 
-def _new_drops(evidence: Evidence, first_sample: Firewall) -> Optional[List[NewDrops]]:
+def _new_drops(evidence: Evidence, first_sample: Firewall) -> list[NewDrops] | None:
     """Compare the counters of the rules that stop packets. None if there is no second sample, or if it has other rules."""
     if evidence.output(_RULES, round_number=2) is None:
         return None
@@ -102,7 +100,7 @@ def _new_drops(evidence: Evidence, first_sample: Firewall) -> Optional[List[NewD
     return [NewDrops(rule=text, packets=packets) for text, packets in growths if packets > 0]
 
 
-def _stopping_rules(firewall: Firewall) -> List[Rule]:
+def _stopping_rules(firewall: Firewall) -> list[Rule]:
     nftables_rules = firewall["nftables"]["rules"] if firewall["nftables"] else []
     return [rule for rule in (*firewall["rules"], *nftables_rules) if rule["target"] in _STOPPING_TARGETS]
 
@@ -119,7 +117,7 @@ def _iptables(evidence: Evidence, listing: Section) -> iptables_save.PacketFilte
     return iptables
 
 
-def _nftables(evidence: Evidence, listing: Optional[Section], iptables_uses_nft: bool) -> Optional[Nftables]:
+def _nftables(evidence: Evidence, listing: Section | None, iptables_uses_nft: bool) -> Nftables | None:
     """The IPv4 nftables rules, without those that iptables has listed in a more readable form. None if they could not be listed."""
     if listing is not None and _NFT_NOT_LOADED in listing.text:
         return Nftables(chains=[], rules=[])
@@ -138,7 +136,7 @@ def _nftables(evidence: Evidence, listing: Optional[Section], iptables_uses_nft:
     )
 
 
-def _firewalld(evidence: Evidence) -> Optional[firewall_cmd.Firewalld]:
+def _firewalld(evidence: Evidence) -> firewall_cmd.Firewalld | None:
     """firewalld's configuration. None, without a gap, if it was not collected or is not installed."""
     if not evidence.was_collected(_FIREWALLD):
         return None

@@ -4,8 +4,6 @@
 
 from __future__ import annotations
 
-from typing import List
-
 from ..parsers import ip_xfrm
 from ..parsers.ip_xfrm import Policy
 from ._context import Evidence
@@ -18,7 +16,7 @@ GROUPS = ("compute", "gateway")
 __all__ = ["Policy", "build"]
 
 
-def build(evidence: Evidence) -> List[Policy]:
+def build(evidence: Evidence) -> list[Policy]:
     """The policies for traffic, without those by which a key exchange daemon exempts its own sockets."""
     evidence.require_command(_COMMAND)
     return [policy for policy in evidence.read(_COMMAND, ip_xfrm.parse) if policy["direction"]]

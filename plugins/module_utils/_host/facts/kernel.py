@@ -6,8 +6,6 @@ from __future__ import annotations
 
 import re
 from typing import (
-    Optional,
-    Set,
     TypedDict,
 )
 
@@ -79,7 +77,7 @@ def _holds_nftables_rules(module: proc_modules.Module) -> bool:
     return module["references"] is None or module["references"] > len(module["used_by"])
 
 
-def _is_built_in(evidence: Evidence, search_result: Optional[Section], ovs_file: Optional[modinfo.ModuleFile]) -> Optional[bool]:
+def _is_built_in(evidence: Evidence, search_result: Section | None, ovs_file: modinfo.ModuleFile | None) -> bool | None:
     """Whether Open vSwitch is built into the kernel, according to modinfo or to the search of modules.builtin."""
     if ovs_file is not None and ovs_file["built_in"]:
         return True
@@ -96,7 +94,7 @@ def _file_is_missing(evidence: Evidence) -> bool:
     return _MODULE_NOT_FOUND.search(evidence.stderr(_COMMAND)) is not None
 
 
-def _matches_running_kernel(evidence: Evidence, ovs_file: Optional[modinfo.ModuleFile]) -> Optional[bool]:
+def _matches_running_kernel(evidence: Evidence, ovs_file: modinfo.ModuleFile | None) -> bool | None:
     """Whether the module that would be loaded was built for the running kernel; a missing file does not match."""
     if ovs_file is None:
         return False if _file_is_missing(evidence) else None
@@ -109,7 +107,7 @@ def _matches_running_kernel(evidence: Evidence, ovs_file: Optional[modinfo.Modul
     return releases == {running_release}
 
 
-def _releases_of(module_file: modinfo.ModuleFile) -> Set[str]:
+def _releases_of(module_file: modinfo.ModuleFile) -> set[str]:
     """The kernel releases that a module's version magic and its directory name."""
     releases = set()
     if module_file["vermagic"]:

@@ -5,11 +5,6 @@
 from __future__ import annotations
 
 from typing import (
-    Dict,
-    List,
-    Optional,
-    Set,
-    Tuple,
     TypedDict,
 )
 
@@ -68,7 +63,7 @@ def build(evidence: Evidence) -> KernelLog:
     )
 
 
-def _mark_other_datapaths(evidence: Evidence, events: List[kernel_log.Event]) -> List[kernel_log.Event]:
+def _mark_other_datapaths(evidence: Evidence, events: list[kernel_log.Event]) -> list[kernel_log.Event]:
     """Give a signature of their own to the messages about other datapaths and their ports, which share MidoNet's kernel module."""
     if not events:
         return []
@@ -77,7 +72,7 @@ def _mark_other_datapaths(evidence: Evidence, events: List[kernel_log.Event]) ->
     return [{**event, "signature": _OTHER_DATAPATH} if _is_foreign(event, foreign_names) else event for event in events]
 
 
-def _is_foreign(event: kernel_log.Event, foreign_names: Set[str]) -> bool:
+def _is_foreign(event: kernel_log.Event, foreign_names: set[str]) -> bool:
     names_a_datapath = event["signature"] == "datapath_loop"
     if names_a_datapath:
         return event["subject"] not in (None, _OUR_DATAPATH)
@@ -85,15 +80,15 @@ def _is_foreign(event: kernel_log.Event, foreign_names: Set[str]) -> bool:
     return event["subject"] in foreign_names and not is_about_a_card
 
 
-def _occurrence(event: kernel_log.Event, now: Optional[float]) -> _messages.Occurrence:
+def _occurrence(event: kernel_log.Event, now: float | None) -> _messages.Occurrence:
     age = age_s(event["epoch_s"], now)
     signature = None if event["signature"] in (_ANY_DATAPATH_MESSAGE, kernel_log.UNLISTED) else event["signature"]
     return _messages.Occurrence(age and max(0.0, age), None, signature, event["message"])
 
 
-def _group(messages: List[kernel_log.Event]) -> List[List[kernel_log.Event]]:
+def _group(messages: list[kernel_log.Event]) -> list[list[kernel_log.Event]]:
     """Group messages by signature and subject, ordered by last occurrence."""
-    groups: Dict[Tuple[str, Optional[str]], List[kernel_log.Event]] = {}
+    groups: dict[tuple[str, str | None], list[kernel_log.Event]] = {}
     for message in messages:
         key = (message["signature"], message["subject"])
         groups[key] = groups.pop(key, [])  # moves it to the end
@@ -101,7 +96,7 @@ def _group(messages: List[kernel_log.Event]) -> List[List[kernel_log.Event]]:
     return list(groups.values())
 
 
-def _event(messages: List[kernel_log.Event], now: Optional[float]) -> Event:
+def _event(messages: list[kernel_log.Event], now: float | None) -> Event:
     last = messages[-1]
     age = age_s(last["epoch_s"], now)
     return Event(

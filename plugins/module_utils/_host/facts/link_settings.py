@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 from typing import (
-    List,
     TypedDict,
 )
 
@@ -50,7 +49,7 @@ _OFFLOADS = (
 )
 
 
-def build(evidence: Evidence) -> List[LinkSettings]:
+def build(evidence: Evidence) -> list[LinkSettings]:
     """What ethtool reports for each physical interface. An empty list where there is none (containers, some clouds)."""
     devices = evidence.read(_COMMAND, _shared.parse_ethtool, accept=(0, 1, 75, 80, 81, 82))
     return [_settings(device["name"], device) for device in devices if device["name"] is not None]

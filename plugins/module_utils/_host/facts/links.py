@@ -8,9 +8,7 @@ import re
 from functools import partial
 from typing import (
     Any,
-    List,
     Mapping,
-    Optional,
     TypedDict,
 )
 
@@ -49,7 +47,7 @@ _COUNTERS = ("rx_packets", "rx_errors", "rx_dropped", "tx_packets", "tx_errors",
 _DROPPED = re.compile(r"X: .{0,200}\n +[0-9]{1,20} +[0-9]{1,20} +[0-9]{1,20} +([1-9][0-9]{0,19})")
 
 
-def build(evidence: Evidence) -> List[Link]:
+def build(evidence: Evidence) -> list[Link]:
     """The interfaces of the first sample, each with its growth until the second."""
     with_taps = evidence.wants_tap_counters or _has_new_drops(evidence)
     parse = partial(ip_link.parse, tap_counters=with_taps)
@@ -75,7 +73,7 @@ def _has_new_drops(evidence: Evidence) -> bool:
     return bool(later_drops) and later_drops != _DROPPED.findall(evidence.stdout(_COMMAND))
 
 
-def growth(before: Mapping[str, Any], after: Optional[Mapping[str, Any]], seconds: Optional[float]) -> Optional[Growth]:
+def growth(before: Mapping[str, Any], after: Mapping[str, Any] | None, seconds: float | None) -> Growth | None:
     """The growth of an interface's or a datapath port's counters; None without a second sample or after a reset."""
     if after is None or seconds is None:
         return None
@@ -105,13 +103,13 @@ def growth(before: Mapping[str, Any], after: Optional[Mapping[str, Any]], second
     )
 
 
-def _add(first: Optional[int], second: Optional[int]) -> Optional[int]:
+def _add(first: int | None, second: int | None) -> int | None:
     if first is None or second is None:
         return None
     return first + second
 
 
-def _bad_share(bad: Optional[int], good: Optional[int]) -> Optional[float]:
+def _bad_share(bad: int | None, good: int | None) -> float | None:
     """The fraction of all packets that is bad (0 to 1); 0 without any packets, and None if a number is unknown."""
     if bad is None or good is None:
         return None

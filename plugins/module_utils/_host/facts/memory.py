@@ -5,8 +5,6 @@
 from __future__ import annotations
 
 from typing import (
-    List,
-    Optional,
     TypedDict,
 )
 
@@ -65,7 +63,7 @@ def build(evidence: Evidence) -> Memory:
     )
 
 
-def _available_bytes(memory: meminfo.Memory) -> Optional[int]:
+def _available_bytes(memory: meminfo.Memory) -> int | None:
     """MemAvailable, or an estimate of it before Linux 3.14."""
     if memory["available_bytes"] is not None:
         return memory["available_bytes"]
@@ -74,11 +72,11 @@ def _available_bytes(memory: meminfo.Memory) -> Optional[int]:
     return memory["free_bytes"] + memory["cached_bytes"] + (memory["buffers_bytes"] or 0)
 
 
-def _bytes_of_services(swapped: List[Swapped]) -> int:
+def _bytes_of_services(swapped: list[Swapped]) -> int:
     return sum(process["bytes"] for process in swapped if process["program"] in _SERVICES)
 
 
-def _swapped_processes(evidence: Evidence) -> Optional[List[Swapped]]:
+def _swapped_processes(evidence: Evidence) -> list[Swapped] | None:
     """Processes with swapped memory, the largest first; an empty list when there is none."""
     section = evidence.sections(RESOURCES).get("swapped")
     if section is None:

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from typing import Optional, TypedDict
+from typing import TypedDict
 
 from ..annotated import Annotated
 from ..parsers import connect
@@ -39,7 +39,7 @@ def build(evidence: Evidence) -> Metadata:
     )
 
 
-def _nova_result(evidence: Evidence) -> Optional[str]:
+def _nova_result(evidence: Evidence) -> str | None:
     if not evidence.was_collected(_CONNECT, round_number=2):
         return None
     attempts = evidence.read_optional(_CONNECT, connect.parse, round_number=2, accept=None)

@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 from typing import (
-    List,
     TypedDict,
 )
 
@@ -32,7 +31,7 @@ COMMANDS = (_COMMAND,)
 GROUPS = ()
 
 
-def build(evidence: Evidence) -> List[Name]:
+def build(evidence: Evidence) -> list[Name]:
     """One lookup per section; the first is that of the host's own name."""
     # The exit code reflects the last name. 2 means that it does not resolve, which is a valid result.
     lookups = list(evidence.sections(_COMMAND).values())

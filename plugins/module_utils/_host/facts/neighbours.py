@@ -4,8 +4,6 @@
 
 from __future__ import annotations
 
-from typing import List
-
 from ..parsers import ip_neigh
 from ._context import Evidence
 
@@ -20,6 +18,6 @@ COMMANDS = (_COMMAND,)
 GROUPS = ()
 
 
-def build(evidence: Evidence) -> List[Neighbour]:
+def build(evidence: Evidence) -> list[Neighbour]:
     """The entries as `ip neigh` lists them. An empty table is a valid result."""
     return [Neighbour(**neighbour) for neighbour in evidence.read(_COMMAND, ip_neigh.parse)]

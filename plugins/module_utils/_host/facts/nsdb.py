@@ -5,12 +5,8 @@
 from __future__ import annotations
 
 from typing import (
-    Dict,
-    List,
     Literal,
     Mapping,
-    Optional,
-    Set,
     TypedDict,
 )
 
@@ -66,7 +62,7 @@ GROUPS = ("compute", "gateway", "api")
 
 _ZOOKEEPER_PORT = 2181
 # By the first word of the message.
-_EVENTS: Dict[str, SessionEvent] = {"CONNECT": "connected", "DISCONNECT": "disconnected", "CONN_EXPIRE": "expired"}
+_EVENTS: dict[str, SessionEvent] = {"CONNECT": "connected", "DISCONNECT": "disconnected", "CONN_EXPIRE": "expired"}
 
 
 def build(evidence: Evidence) -> Nsdb:
@@ -87,7 +83,7 @@ def build(evidence: Evidence) -> Nsdb:
     return nsdb
 
 
-def _sessions(evidence: Evidence) -> Optional[List[Session]]:
+def _sessions(evidence: Evidence) -> list[Session] | None:
     connections = evidence.read_optional(_SESSIONS, sockets.parse)
     if not connections and evidence.error_line(_SESSIONS):
         # The command always exits with 0, because having no connections is valid. Any error is about the tool.
@@ -111,9 +107,9 @@ def _session(connection: sockets.Connection) -> Session:
     return Session(server=server, process=owner["name"], pid=owner["pid"])
 
 
-def _zookeeper_ports(config_files: str) -> Set[int]:
+def _zookeeper_ports(config_files: str) -> set[int]:
     """The ports of the configured servers, or the default port if the configuration is unknown."""
-    ports: Set[int] = set()
+    ports: set[int] = set()
     for file in sections(config_files, is_name=is_path):
         servers = _shared.parse_midolman_conf(file.text).data.get("zookeeper.zookeeper_hosts")
         if not servers:
@@ -125,7 +121,7 @@ def _zookeeper_ports(config_files: str) -> Set[int]:
     return ports or {_ZOOKEEPER_PORT}
 
 
-def _read_logs(evidence: Evidence) -> Dict[str, logs.Log]:
+def _read_logs(evidence: Evidence) -> dict[str, logs.Log]:
     """The logs of the agent and the API that could be read, by command ID."""
     logs_by_command = {}
     for command_id in _LOGS:
@@ -135,7 +131,7 @@ def _read_logs(evidence: Evidence) -> Dict[str, logs.Log]:
     return logs_by_command
 
 
-def _keeps_event_log(evidence: Evidence, logs_by_command: Mapping[str, logs.Log]) -> Optional[bool]:
+def _keeps_event_log(evidence: Evidence, logs_by_command: Mapping[str, logs.Log]) -> bool | None:
     if not logs_by_command:
         return None
     if any(map(_log.has_event_log, logs_by_command.values())):
@@ -144,7 +140,7 @@ def _keeps_event_log(evidence: Evidence, logs_by_command: Mapping[str, logs.Log]
     return False if saw_every_file else None
 
 
-def _events(evidence: Evidence, logs_by_command: Mapping[str, logs.Log]) -> Optional[Events]:
+def _events(evidence: Evidence, logs_by_command: Mapping[str, logs.Log]) -> Events | None:
     """Session events from the agent's and the API's event logs; None without an event log."""
     event_logs = {command_id: log for command_id, log in logs_by_command.items() if _log.has_event_log(log)}
     if not event_logs:
@@ -152,7 +148,7 @@ def _events(evidence: Evidence, logs_by_command: Mapping[str, logs.Log]) -> Opti
     if any(_log.lacks_end(evidence, command_id) for command_id in event_logs):
         return Events(disconnects_last_hour=None, expirations_last_hour=None, last=None, last_age_s=None)
     now = None
-    records: List[logs.Record] = []
+    records: list[logs.Record] = []
     for log in event_logs.values():
         if now is None:
             now = log["now_s"]
@@ -170,11 +166,11 @@ def _is_about_nsdb(record: logs.Record) -> bool:
     return (record["logger"] or "").endswith(".Nsdb")
 
 
-def _event(record: logs.Record) -> Optional[SessionEvent]:
+def _event(record: logs.Record) -> SessionEvent | None:
     return _EVENTS.get(record["message"].split(" ", 1)[0])
 
 
-def _count_last_hour(records: List[logs.Record], event: SessionEvent, now: Optional[int]) -> Optional[int]:
+def _count_last_hour(records: list[logs.Record], event: SessionEvent, now: int | None) -> int | None:
     if now is None:
         return None
     return sum(_log.is_in_last_hour(record["time_s"], now) for record in records if _event(record) == event)

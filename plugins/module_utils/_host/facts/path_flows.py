@@ -10,10 +10,7 @@ from typing import (
     Any,
     Dict,
     Iterable,
-    List,
     NamedTuple,
-    Optional,
-    Tuple,
     TypedDict,
     cast,
 )
@@ -105,7 +102,7 @@ class _Dump(NamedTuple):
     """One sample of the flows: its time, and its totals by the values of their traffic."""
 
     at_ms: int
-    totals: Dict[Tuple[str, ...], _FlowTotals]
+    totals: dict[tuple[str, ...], _FlowTotals]
 
 
 # A flow as full_reader returns it, and one of its keys, such as {"key": "IPv4", "src": …, "dst": …}.
@@ -158,7 +155,7 @@ def build(evidence: Evidence) -> PathFlows:
 # Counters and totals
 
 
-def _counters_only(readings: List[Section]) -> PathFlows:
+def _counters_only(readings: list[Section]) -> PathFlows:
     headers = [_COUNTERS_HEADER.match(reading.name) for reading in readings]
     window = [float(header[1]) for header in headers if header]
     return PathFlows(
@@ -172,7 +169,7 @@ def _counters_only(readings: List[Section]) -> PathFlows:
     )
 
 
-def _counter_growth(first: Section, second: Section) -> List[Counters]:
+def _counter_growth(first: Section, second: Section) -> list[Counters]:
     """Leaves out interfaces that appeared, vanished or were reset between the readings."""
     before = _counters_by_link(first.text)
     after = _counters_by_link(second.text)
@@ -184,17 +181,17 @@ def _counter_growth(first: Section, second: Section) -> List[Counters]:
     return counters
 
 
-def _counters_by_link(reading: str) -> Dict[str, Dict[str, int]]:
+def _counters_by_link(reading: str) -> dict[str, dict[str, int]]:
     """Lines with the same interface and counter are added up."""
-    links: Dict[str, Dict[str, int]] = {}
+    links: dict[str, dict[str, int]] = {}
     for link, name, count in _COUNTER_LINE.findall(reading):
         counters = links.setdefault(link, dict.fromkeys(_COUNTER_NAMES, 0))
         counters[name] += int(count)
     return links
 
 
-def _port_totals(text: str) -> List[PortTotals]:
-    ports: Dict[int, PortTotals] = {}
+def _port_totals(text: str) -> list[PortTotals]:
+    ports: dict[int, PortTotals] = {}
     for number, direction, packets in _PORT_TOTAL_LINE.findall(text):
         port = ports.setdefault(int(number), PortTotals(number=int(number), received=0, sent=0))
         if direction == "received":
@@ -204,14 +201,14 @@ def _port_totals(text: str) -> List[PortTotals]:
     return [ports[number] for number in sorted(ports)]
 
 
-def _key_totals(text: str) -> List[KeyTotals]:
+def _key_totals(text: str) -> list[KeyTotals]:
     return [KeyTotals(key=int(key), sent=int(packets)) for key, packets in sorted(_KEY_TOTAL_LINE.findall(text))]
 
 
 # The two dumps
 
 
-def _read_dumps(dumps: List[Section]) -> List[_Dump]:
+def _read_dumps(dumps: list[Section]) -> list[_Dump]:
     """Both dumps. Raises Missing unless there are two and every flow is understood."""
     # A failed dump does not even have a flow count.
     if len(dumps) != 2 or not all(dump.text.strip() for dump in dumps):
@@ -229,7 +226,7 @@ def _is_flow_list(dump: Section) -> bool:
 def _read_dump(dump: Section) -> _Dump:
     """Add up the flows that carry the same traffic."""
     _count_line, _newline, flow_lines = dump.text.partition("\n")
-    totals_by_traffic: Dict[Tuple[str, ...], _FlowTotals] = {}
+    totals_by_traffic: dict[tuple[str, ...], _FlowTotals] = {}
     for flow in full_reader.flows(flow_lines):  # type: ignore[no-untyped-call]
         if flow["unknown"] or flow["actions"] is None:
             raise Missing(f"{_COMMAND}: a flow was not understood")
@@ -243,11 +240,11 @@ def _read_dump(dump: Section) -> _Dump:
     return _Dump(at_ms=10 * centiseconds, totals=totals_by_traffic)
 
 
-def _flows(first: _Dump, second: _Dump) -> List[PathFlow]:
+def _flows(first: _Dump, second: _Dump) -> list[PathFlow]:
     return [_path_flow(first.totals.get(key), second.totals[key], first.at_ms) for key in sorted(second.totals, key=str)]
 
 
-def _path_flow(before: Optional[_FlowTotals], after: _FlowTotals, first_dump_ms: int) -> PathFlow:
+def _path_flow(before: _FlowTotals | None, after: _FlowTotals, first_dump_ms: int) -> PathFlow:
     """Add the growth since the first sample. A recreated flow restarts at zero, and the packet that creates a flow is not counted."""
     new_packets = after.packets
     new_bytes = after.bytes
@@ -319,9 +316,9 @@ def _without_packet_fields(traffic: Traffic) -> Traffic:
     }
 
 
-def _keys_by_name(keys: Iterable[_FlowKey]) -> Dict[str, _FlowKey]:
+def _keys_by_name(keys: Iterable[_FlowKey]) -> dict[str, _FlowKey]:
     """Includes the keys inside a VLAN tag."""
-    by_name: Dict[str, _FlowKey] = {}
+    by_name: dict[str, _FlowKey] = {}
     for key in keys:
         if key["key"] == "Encap":
             by_name.update(_keys_by_name(key["keys"]))
@@ -330,14 +327,14 @@ def _keys_by_name(keys: Iterable[_FlowKey]) -> Dict[str, _FlowKey]:
     return by_name
 
 
-def _masks_by_name(flow: _Flow) -> Dict[str, _FlowKey]:
+def _masks_by_name(flow: _Flow) -> dict[str, _FlowKey]:
     """A flow has its masks either in a list of their own or beside each key."""
     if flow["mask"]:
         return _keys_by_name(flow["mask"])
     return _keys_by_name(mask for mask in flow["masks_per_key"] or [] if mask)
 
 
-def _addresses(address: Optional[str], field: str, mask: _FlowKey, rewrites: List[_FlowKey]) -> List[str]:
+def _addresses(address: str | None, field: str, mask: _FlowKey, rewrites: list[_FlowKey]) -> list[str]:
     """The address before and after rewriting; empty if it is wildcarded."""
     if address is None or mask.get(field) == _WILDCARD_MASK:
         return []
@@ -345,7 +342,7 @@ def _addresses(address: Optional[str], field: str, mask: _FlowKey, rewrites: Lis
     return sorted({address, *translations})
 
 
-def _transport_port(matched: Optional[int], field: str, keys: Dict[str, _FlowKey], masks: Dict[str, _FlowKey]) -> Optional[int]:
+def _transport_port(matched: int | None, field: str, keys: dict[str, _FlowKey], masks: dict[str, _FlowKey]) -> int | None:
     """A TCP, UDP or SCTP port, unless it is wildcarded."""
     protocol = next((name for name in ("TCP", "UDP", "SCTP") if name in keys or name in masks), None)
     if protocol is None:
@@ -357,5 +354,5 @@ def _transport_port(matched: Optional[int], field: str, keys: Dict[str, _FlowKey
     return keys.get(protocol, {}).get(field)
 
 
-def _output_ports(flow: _Flow) -> List[int]:
+def _output_ports(flow: _Flow) -> list[int]:
     return sorted({action["port"] for action in flow["actions"] if action["action"] == "Output"})

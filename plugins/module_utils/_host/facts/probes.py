@@ -6,9 +6,7 @@ from __future__ import annotations
 
 import re
 from typing import (
-    List,
     Literal,
-    Tuple,
     TypedDict,
     TypeVar,
     cast,
@@ -142,7 +140,7 @@ def _full_size_ping(probe: ping.Ping) -> FullSizePing:
     )
 
 
-def _follow_ups(evidence: Evidence, command_id: str, program: str, parse: Parser[T]) -> List[Tuple[str, T]]:
+def _follow_ups(evidence: Evidence, command_id: str, program: str, parse: Parser[T]) -> list[tuple[str, T]]:
     """(peer, data) for each section "PEER PROGRAM" of a ping command."""
     text = evidence.stdout(command_id, round_number=2)
     if program not in text:
@@ -159,11 +157,11 @@ def _follow_ups(evidence: Evidence, command_id: str, program: str, parse: Parser
     return results
 
 
-def _arpings(evidence: Evidence) -> List[Arping]:
+def _arpings(evidence: Evidence) -> list[Arping]:
     return [_arping(peer, probes) for peer, probes in _follow_ups(evidence, _SMALL, "arping", arping.parse)]
 
 
-def _arping(peer: str, probes: List[arping.Probe]) -> Arping:
+def _arping(peer: str, probes: list[arping.Probe]) -> Arping:
     return Arping(
         peer=peer,
         link=next((probe["link"] for probe in probes if probe["link"]), None),
@@ -173,7 +171,7 @@ def _arping(peer: str, probes: List[arping.Probe]) -> Arping:
     )
 
 
-def _paths(evidence: Evidence) -> List[Path]:
+def _paths(evidence: Evidence) -> list[Path]:
     return [_path(peer, trace) for peer, trace in _follow_ups(evidence, _FULL_SIZE, "tracepath", tracepath.parse)]
 
 

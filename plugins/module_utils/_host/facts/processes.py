@@ -6,10 +6,7 @@ from __future__ import annotations
 
 import re
 from typing import (
-    Dict,
-    List,
     Literal,
-    Optional,
     TypedDict,
 )
 
@@ -40,10 +37,10 @@ COMMANDS = (_daemons.PROCESSES, RESOURCES)
 GROUPS = ()
 
 _STATE_LINE = re.compile(r"^/proc/([0-9]{1,10})/status:State:\s([TD]) ", re.MULTILINE)
-_STATES: Dict[str, State] = {"T": "stopped", "D": "blocked"}
+_STATES: dict[str, State] = {"T": "stopped", "D": "blocked"}
 
 
-def build(evidence: Evidence) -> List[Process]:
+def build(evidence: Evidence) -> list[Process]:
     """The processes of the programs that we know."""
     listing = _daemons.read_processes(evidence)
     if listing is None:
@@ -59,7 +56,7 @@ def build(evidence: Evidence) -> List[Process]:
     return processes
 
 
-def _halted(evidence: Evidence) -> Optional[Dict[int, State]]:
+def _halted(evidence: Evidence) -> dict[int, State] | None:
     """The state of each process that cannot run, by PID; None if they were not listed."""
     section = sections_by_name(evidence.stdout(RESOURCES)).get("halted")
     if section is None:

@@ -6,9 +6,7 @@ from __future__ import annotations
 
 from typing import (
     Any,
-    Dict,
     Mapping,
-    Optional,
     TypedDict,
 )
 
@@ -66,14 +64,14 @@ def build(evidence: Evidence) -> Processors:
     )
 
 
-def _read_stat(evidence: Evidence, files: Dict[str, str]) -> Optional[proc_stat.Stat]:
+def _read_stat(evidence: Evidence, files: dict[str, str]) -> proc_stat.Stat | None:
     text = files.get("/proc/stat")
     if text is None:
         return None
     return evidence.take(ACTIVITY, proc_stat.parse(text), empty_is_known=False)
 
 
-def _growth(first: proc_stat.Stat, second: Optional[proc_stat.Stat], seconds: Optional[float]) -> Optional[Growth]:
+def _growth(first: proc_stat.Stat, second: proc_stat.Stat | None, seconds: float | None) -> Growth | None:
     """CPU time shares. None without a second sample, or if the counters stood still or went backwards."""
     if second is None or seconds is None:
         return None
@@ -94,7 +92,7 @@ def _growth(first: proc_stat.Stat, second: Optional[proc_stat.Stat], seconds: Op
     )
 
 
-def _ticks_between(before: Mapping[str, Any], after: Mapping[str, Any]) -> Dict[str, int]:
+def _ticks_between(before: Mapping[str, Any], after: Mapping[str, Any]) -> dict[str, int]:
     """The ticks spent in each mode that both samples have."""
     ticks = {}
     for mode in _CPU_MODES:
@@ -104,7 +102,7 @@ def _ticks_between(before: Mapping[str, Any], after: Mapping[str, Any]) -> Dict[
     return ticks
 
 
-def _busiest_softirq_ratio(first: proc_stat.Stat, second: proc_stat.Stat, total_ticks: int) -> Optional[float]:
+def _busiest_softirq_ratio(first: proc_stat.Stat, second: proc_stat.Stat, total_ticks: int) -> float | None:
     """The largest share that a single processor spent in soft interrupts; None if the number of processors changed."""
     ticks_by_processor = [new - old for old, new in zip(first["softirq_ticks"], second["softirq_ticks"])]
     if not ticks_by_processor or first["processors"] != second["processors"]:

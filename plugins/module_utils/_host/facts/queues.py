@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from typing import List, TypedDict
+from typing import TypedDict
 
 from ..annotated import Annotated
 from ..parsers import tc_qdisc
@@ -24,7 +24,7 @@ COMMANDS = (_COMMAND,)
 GROUPS = ("compute", "gateway")
 
 
-def build(evidence: Evidence) -> List[DroppingQueue]:
+def build(evidence: Evidence) -> list[DroppingQueue]:
     """Empty without a second sample, or without tc."""
     evidence.require_command(_COMMAND)
     first_sample = {(qdisc["link"], qdisc["kind"]): qdisc for qdisc in evidence.read(_COMMAND, tc_qdisc.parse) if qdisc["is_top"]}

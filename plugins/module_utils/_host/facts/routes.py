@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import re
 from typing import (
-    List,
     TypedDict,
 )
 
@@ -36,7 +35,7 @@ _RULES_HEADER = re.compile(r"^### rules$", re.MULTILINE)
 _NETSTAT_HEADING = re.compile(r"^(?:Kernel IP routing table|Destination +Gateway)", re.MULTILINE)
 
 
-def build(evidence: Evidence) -> List[Route]:
+def build(evidence: Evidence) -> list[Route]:
     """One route per next hop, from either ip or netstat. An empty table is a valid result."""
     # Once the rules are requested, the exit code is theirs, and old kernels may not support rules.
     accept = None if _RULES_HEADER.search(evidence.stdout(_COMMAND)) else (0,)
@@ -47,7 +46,7 @@ def build(evidence: Evidence) -> List[Route]:
     return usable_routes([route for route in routes if route["table"] in (None, "main")])
 
 
-def usable_routes(routes: List[ip_route.Route]) -> List[Route]:
+def usable_routes(routes: list[ip_route.Route]) -> list[Route]:
     """Drop dead next hops from routes that have alternatives."""
     alive = {(route["destination"], route["metric"]) for route in routes if not route["dead"]}
 

@@ -4,8 +4,6 @@
 
 from __future__ import annotations
 
-from typing import List, Optional
-
 from ..annotated import Annotated
 from ..parsers import ip_route, ip_rule
 from ..parsers._sections import Section
@@ -28,7 +26,7 @@ _DEFAULT_RULES = ((0, "local"), (32766, "main"), (32767, "default"))
 _SELECTORS = ("inverted", "source", "destination", "in_link", "out_link", "mark", "other")
 
 
-def build(evidence: Evidence) -> List[RoutingRule]:
+def build(evidence: Evidence) -> list[RoutingRule]:
     """The rules, each with the routes of the table that it looks up."""
     listings = evidence.sections(_COMMAND)
     rules = evidence.parse_section_if_any(_COMMAND, listings.get("rules"), ip_rule.parse)
@@ -41,7 +39,7 @@ def build(evidence: Evidence) -> List[RoutingRule]:
     return routing_rules
 
 
-def _routes(evidence: Evidence, table: Optional[Section]) -> Optional[List[Route]]:
+def _routes(evidence: Evidence, table: Section | None) -> list[Route] | None:
     """The routes of a table; None if it was not listed or not understood."""
     if table is None:
         return None

@@ -7,11 +7,7 @@ from __future__ import annotations
 from operator import itemgetter
 from typing import (
     Any,
-    Dict,
-    List,
     Literal,
-    Optional,
-    Tuple,
     TypedDict,
     cast,
 )
@@ -88,7 +84,7 @@ def build(evidence: Evidence) -> Security:
     )
 
 
-def _host_time_s(preamble: Optional[Section]) -> Optional[int]:
+def _host_time_s(preamble: Section | None) -> int | None:
     """The host's time, which the command prints in its first line."""
     if preamble is None:
         return None
@@ -104,7 +100,7 @@ def _apparmor(status: apparmor.Status) -> Apparmor:
     )
 
 
-def _denials_in_kernel_log(evidence: Evidence) -> List[access_denials.Denial]:
+def _denials_in_kernel_log(evidence: Evidence) -> list[access_denials.Denial]:
     """Denials go to the kernel log if auditd is not running."""
     text = evidence.text_optional(_KERNEL_LOG, accept=None)
     if text is None:
@@ -113,16 +109,16 @@ def _denials_in_kernel_log(evidence: Evidence) -> List[access_denials.Denial]:
     return access_denials.parse("".join(lines)).data
 
 
-def _group(occurrences: List[access_denials.Denial], now: Optional[float]) -> List[Denial]:
+def _group(occurrences: list[access_denials.Denial], now: float | None) -> list[Denial]:
     """Group identical denials, most frequent first."""
-    groups: Dict[Tuple[Any, ...], List[access_denials.Denial]] = {}
+    groups: dict[tuple[Any, ...], list[access_denials.Denial]] = {}
     for occurrence in occurrences:
         groups.setdefault(_identity(occurrence), []).append(occurrence)
     denials = [_denial(group, now) for group in groups.values()]
     return sorted(denials, key=lambda denial: (-denial["count"], str(denial)))
 
 
-def _denial(occurrences: List[access_denials.Denial], now: Optional[float]) -> Denial:
+def _denial(occurrences: list[access_denials.Denial], now: float | None) -> Denial:
     first = occurrences[0]
     times = [occurrence["epoch_s"] for occurrence in occurrences if occurrence["epoch_s"] is not None]
     last_time = max(times, default=None)

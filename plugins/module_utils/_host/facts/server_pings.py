@@ -5,8 +5,6 @@
 from __future__ import annotations
 
 from typing import (
-    List,
-    Optional,
     TypedDict,
 )
 
@@ -34,7 +32,7 @@ COMMANDS = (_COMMAND,)
 GROUPS = ()
 
 
-def build(evidence: Evidence) -> List[ServerPing]:
+def build(evidence: Evidence) -> list[ServerPing]:
     """The full-size pings to each server, and the small ones that follow if those all fail."""
     if evidence.output(_COMMAND, round_number=2) is None:
         raise NotApplicable("this host did not ping any servers")
@@ -47,7 +45,7 @@ def build(evidence: Evidence) -> List[ServerPing]:
     return [_server_ping(full_size, small_pings.get(str(peer))) for peer, full_size in full_size_pings.items()]
 
 
-def _server_ping(full_size: ping.Ping, small: Optional[ping.Ping]) -> ServerPing:
+def _server_ping(full_size: ping.Ping, small: ping.Ping | None) -> ServerPing:
     payload = full_size["payload_bytes"]
     last_attempt = small or full_size
     return ServerPing(

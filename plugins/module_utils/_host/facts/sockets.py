@@ -4,8 +4,6 @@
 
 from __future__ import annotations
 
-from typing import List
-
 from ..annotated import Annotated
 from ..parsers import listening
 from ._context import Evidence, Missing
@@ -21,11 +19,11 @@ COMMANDS = (_COMMAND,)
 GROUPS = ()
 
 
-def build(evidence: Evidence) -> List[Socket]:
+def build(evidence: Evidence) -> list[Socket]:
     """The sockets of all namespaces. Each has a section, and that of the host's own has no name."""
     listings = evidence.sections(_COMMAND)
     evidence.note_error_line(_COMMAND)
-    sockets: List[Socket] = []
+    sockets: list[Socket] = []
     any_answered = False
     for namespace, listing in listings.items():
         if not listing.text.strip():

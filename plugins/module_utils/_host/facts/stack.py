@@ -7,9 +7,6 @@ from __future__ import annotations
 import re
 from typing import (
     Callable,
-    Dict,
-    List,
-    Optional,
     TypedDict,
     cast,
 )
@@ -146,7 +143,7 @@ def build(evidence: Evidence) -> Stack:
     )
 
 
-def _files_or_gap(evidence: Evidence, read_files: Callable[[Evidence], Dict[str, str]]) -> Dict[str, str]:
+def _files_or_gap(evidence: Evidence, read_files: Callable[[Evidence], dict[str, str]]) -> dict[str, str]:
     try:
         return read_files(evidence)
     except Missing as missing:
@@ -154,7 +151,7 @@ def _files_or_gap(evidence: Evidence, read_files: Callable[[Evidence], Dict[str,
         return {}
 
 
-def _forwards_packets(files: Dict[str, str]) -> Optional[bool]:
+def _forwards_packets(files: dict[str, str]) -> bool | None:
     ip_forward = maybe_integer(files.get("/proc/sys/net/ipv4/ip_forward", "").strip())
     return None if ip_forward is None else ip_forward > 0
 
@@ -169,29 +166,29 @@ def _sysctl(path: str, text: str) -> Sysctl:
     return Sysctl(name=name, value=" ".join(text.split()))
 
 
-def _rp_filter_link(path: str) -> Optional[str]:
+def _rp_filter_link(path: str) -> str | None:
     match = _RP_FILTER_FILE.fullmatch(path)
     return match[1] if match else None
 
 
-def _proxy_arp_link(path: str) -> Optional[str]:
+def _proxy_arp_link(path: str) -> str | None:
     match = _PROXY_ARP_FILE.fullmatch(path)
     return match[1] if match else None
 
 
 @memoised
-def _carrier_changes_link(path: str) -> Optional[str]:
+def _carrier_changes_link(path: str) -> str | None:
     match = _CARRIER_CHANGES_FILE.fullmatch(path)
     return match[1] if match else None
 
 
 @memoised
-def _member_failures_link(path: str) -> Optional[str]:
+def _member_failures_link(path: str) -> str | None:
     match = _MEMBER_FAILURES_FILE.fullmatch(path)
     return match[1] if match else None
 
 
-def _numbers_by_link(files: Dict[str, str], link_of: Callable[[str], Optional[str]]) -> Dict[str, Optional[int]]:
+def _numbers_by_link(files: dict[str, str], link_of: Callable[[str], str | None]) -> dict[str, int | None]:
     """The number in each file whose path names an interface, by that interface."""
     numbers = {}
     for path, text in files.items():
@@ -201,7 +198,7 @@ def _numbers_by_link(files: Dict[str, str], link_of: Callable[[str], Optional[st
     return numbers
 
 
-def _reverse_path_filters(files: Dict[str, str]) -> Optional[List[ReversePathFilter]]:
+def _reverse_path_filters(files: dict[str, str]) -> list[ReversePathFilter] | None:
     """The effective rp_filter of each interface: the higher of its own setting and the global one."""
     settings = _numbers_by_link(files, _rp_filter_link)
     if not settings:
@@ -215,7 +212,7 @@ def _reverse_path_filters(files: Dict[str, str]) -> Optional[List[ReversePathFil
     return filters
 
 
-def _proxy_arp(evidence: Evidence, files: Dict[str, str]) -> Optional[ProxyArp]:
+def _proxy_arp(evidence: Evidence, files: dict[str, str]) -> ProxyArp | None:
     settings = _numbers_by_link(files, _proxy_arp_link)
     if settings.get("all") is None or evidence.ended_early(RESOURCES):
         return None
@@ -224,7 +221,7 @@ def _proxy_arp(evidence: Evidence, files: Dict[str, str]) -> Optional[ProxyArp]:
     return ProxyArp(links=sorted(link for link, setting in settings.items() if setting), entries=_proxy_entries(evidence))
 
 
-def _proxy_entries(evidence: Evidence) -> Optional[List[ProxyEntry]]:
+def _proxy_entries(evidence: Evidence) -> list[ProxyEntry] | None:
     """The collector leaves the section out if there are none."""
     section = evidence.sections(RESOURCES).get("proxied")
     if section is None:
@@ -235,20 +232,20 @@ def _proxy_entries(evidence: Evidence) -> Optional[List[ProxyEntry]]:
     return [ProxyEntry(address=entry["address"], link=entry["link"]) for entry in parsed.data]
 
 
-def _kernel_counters(evidence: Evidence, files: Dict[str, str]) -> Optional[Dict[str, int]]:
+def _kernel_counters(evidence: Evidence, files: dict[str, str]) -> dict[str, int] | None:
     text = files.get("/proc/net/snmp", "") + files.get("/proc/net/netstat", "") + files.get("/proc/net/xfrm_stat", "")
     if not text:
         return None
     return evidence.take_optional(ACTIVITY, nstat.parse(text))
 
 
-def _counters(values: Optional[Dict[str, int]]) -> Optional[Counters]:
+def _counters(values: dict[str, int] | None) -> Counters | None:
     if values is None:
         return None
     return cast(Counters, {field: values.get(kernel_name) for field, kernel_name in _KERNEL_COUNTERS.items()})
 
 
-def _growth(before: Optional[Counters], after: Optional[Counters], seconds: Optional[float]) -> Optional[Growth]:
+def _growth(before: Counters | None, after: Counters | None, seconds: float | None) -> Growth | None:
     if before is None or after is None or seconds is None:
         return None
     deltas = counter_deltas(before, after, _KERNEL_COUNTERS)
@@ -257,7 +254,7 @@ def _growth(before: Optional[Counters], after: Optional[Counters], seconds: Opti
     return Growth(seconds=seconds, **cast(Counters, deltas))
 
 
-def _discards(before: Dict[str, int], after: Dict[str, int]) -> List[Discard]:
+def _discards(before: dict[str, int], after: dict[str, int]) -> list[Discard]:
     growth = {name: count - before[name] for name, count in after.items() if count > before.get(name, count)}
     if "UdpInErrors" in growth:
         growth["UdpInErrors"] -= sum(growth.get(name, 0) for name in _UDP_ERROR_KINDS)
@@ -268,7 +265,7 @@ def _discards(before: Dict[str, int], after: Dict[str, int]) -> List[Discard]:
     ]
 
 
-def _passed(counter: str, growth: Dict[str, int]) -> int:
+def _passed(counter: str, growth: dict[str, int]) -> int:
     """The traffic to compare a counter with."""
     is_outgoing = _OUTGOING.search(counter) is not None
     if counter.startswith("Udp"):
@@ -280,8 +277,8 @@ def _passed(counter: str, growth: Dict[str, int]) -> int:
 
 
 def _changes_by_link(
-    first_sample: Dict[str, str], second_sample: Dict[str, str], link_of: Callable[[str], Optional[str]]
-) -> Optional[List[CarrierChanges]]:
+    first_sample: dict[str, str], second_sample: dict[str, str], link_of: Callable[[str], str | None]
+) -> list[CarrierChanges] | None:
     """One counter per interface, in total and between the samples."""
     before = _numbers_by_link(first_sample, link_of)
     if not before:
@@ -290,7 +287,7 @@ def _changes_by_link(
     return [CarrierChanges(link=link, changes=count, delta=_increase(count, after.get(link))) for link, count in sorted(before.items())]
 
 
-def _increase(before: Optional[int], after: Optional[int]) -> Optional[int]:
+def _increase(before: int | None, after: int | None) -> int | None:
     if before is None or after is None or after < before:
         return None
     return after - before

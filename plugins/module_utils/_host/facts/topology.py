@@ -7,16 +7,11 @@ from __future__ import annotations
 from typing import (
     Any,
     Callable,
-    Dict,
     Iterable,
-    List,
     Literal,
     Mapping,
     NamedTuple,
-    Optional,
     Sequence,
-    Set,
-    Tuple,
     TypedDict,
     TypeVar,
     cast,
@@ -282,16 +277,16 @@ class Topology(TypedDict):
 class _NeutronOutput(NamedTuple):
     """The sections of a command that lists Neutron's objects, and why lists are missing."""
 
-    sections: Dict[str, str]
+    sections: dict[str, str]
     error: str
 
 
 class _FromNsdb(NamedTuple):
     """The facts from a reading of NSDB, and what Evidence noted about them."""
 
-    topology: Optional[Topology]
-    gaps: List[str]
-    truncated: Set[str]
+    topology: Topology | None
+    gaps: list[str]
+    truncated: set[str]
     unread: int
 
 
@@ -341,7 +336,7 @@ def build(evidence: Evidence) -> Topology:
     return topology
 
 
-def _build_anew(_output: Optional[Output], build_facts: Callable[[], T]) -> T:
+def _build_anew(_output: Output | None, build_facts: Callable[[], T]) -> T:
     return build_facts()
 
 
@@ -393,13 +388,13 @@ def _why_not_from_nsdb(evidence: Evidence) -> str:
     return aside.describe_gaps()
 
 
-def _pack(evidence: Evidence, entries: Iterable[T]) -> List[T]:
+def _pack(evidence: Evidence, entries: Iterable[T]) -> list[T]:
     """Make a list that grows with the fleet. The caller may want it compressed, and then it can only be iterated."""
-    packed: List[T] = evidence.host.get("pack", list)(entries)
+    packed: list[T] = evidence.host.get("pack", list)(entries)
     return packed
 
 
-def _long_list(evidence: Evidence, convert: Callable[[T], U], objects: Optional[Sequence[T]]) -> Optional[List[U]]:
+def _long_list(evidence: Evidence, convert: Callable[[T], U], objects: Sequence[T] | None) -> list[U] | None:
     """Like convert_each(), for a list that grows with the fleet. Each entry is packed as soon as it is converted."""
     if objects is None:
         return None
@@ -454,7 +449,7 @@ def _read_lists(evidence: Evidence, responses: Responses) -> Topology:
     )
 
 
-def _read_balancers(responses: Responses) -> Optional[Balancers]:
+def _read_balancers(responses: Responses) -> Balancers | None:
     paths = ("/load_balancers", "/pools", "/vips", "/pool_members")
     balancers, pools, vips, members = (responses.read_list(path, rest_balancers.parse) or [] for path in paths)
     if not set(paths).issubset(responses.complete_paths):
@@ -462,18 +457,18 @@ def _read_balancers(responses: Responses) -> Optional[Balancers]:
     return Balancers(balancers=balancers, pools=pools, vips=vips, members=members)
 
 
-def _read_host_bindings(evidence: Evidence, responses: Responses) -> Optional[List[Binding]]:
+def _read_host_bindings(evidence: Evidence, responses: Responses) -> list[Binding] | None:
     """The bindings according to the hosts."""
     return _long_list(evidence, _binding, responses.read_list(_HOST_BINDINGS_PATH, rest_hosts.parse_bindings))
 
 
-def _port_bindings(evidence: Evidence, ports: Iterable[Port]) -> List[Binding]:
+def _port_bindings(evidence: Evidence, ports: Iterable[Port]) -> list[Binding]:
     """The bindings according to the ports."""
     bindings = [Binding(host_id=port["host_id"], interface=port["interface"], port=port["id"]) for port in ports if port["host_id"]]
     return _pack(evidence, bindings) if bindings else []
 
 
-def _router_ports(ports: Iterable[Port]) -> List[RouterPort]:
+def _router_ports(ports: Iterable[Port]) -> list[RouterPort]:
     return [_router_port(port, plugged=port["active"]) for port in ports if port["kind"] == "router"]
 
 
@@ -501,7 +496,7 @@ def _port(port: rest_ports.Port) -> Port:
     )
 
 
-def _bgp_sessions(bgp_status: Optional[str]) -> Optional[List[BgpSession]]:
+def _bgp_sessions(bgp_status: str | None) -> list[BgpSession] | None:
     """The sessions in a port's BGP status (5.x), which is the daemon's own text."""
     if not bgp_status:
         return None
@@ -547,11 +542,11 @@ def _router(router: _Listed) -> Router:
     )
 
 
-def _chain_ids(router: _Listed, *fields: str) -> List[str]:
+def _chain_ids(router: _Listed, *fields: str) -> list[str]:
     return [router[field] for field in fields if router.get(field)]
 
 
-def _router_port(port: _Listed, plugged: Optional[bool]) -> RouterPort:
+def _router_port(port: _Listed, plugged: bool | None) -> RouterPort:
     return RouterPort(
         id=port["id"],
         device=port["device"],
@@ -586,15 +581,15 @@ def _add_cli_listings(evidence: Evidence, topology: Topology) -> None:
         topology["ports"] = _better_list(evidence, _CLI_ROUTERS, router_ports, topology["ports"])
 
 
-def _better_list(evidence: Evidence, command_id: str, from_cli: Optional[List[T]], from_api: Optional[List[T]]) -> Optional[List[T]]:
+def _better_list(evidence: Evidence, command_id: str, from_cli: list[T] | None, from_api: list[T] | None) -> list[T] | None:
     """Older records have both lists. There, the API's response takes precedence over an incomplete listing."""
     cli_is_complete = from_cli is not None and command_id not in evidence.truncated and not evidence.failed(command_id)
     return from_cli if cli_is_complete or from_api is None else from_api
 
 
 def _read_two_listings(
-    evidence: Evidence, command_id: str, parse_first: Parser[List[T]], second_header: str, parse_second: Parser[List[U]]
-) -> Tuple[Optional[List[T]], Optional[List[U]]]:
+    evidence: Evidence, command_id: str, parse_first: Parser[list[T]], second_header: str, parse_second: Parser[list[U]]
+) -> tuple[list[T] | None, list[U] | None]:
     """The listing that a command begins with, and the one in its second section.
 
     The tool prints nothing for an empty list, so empty output only counts if it succeeded.
@@ -634,7 +629,7 @@ def _add_neutron(evidence: Evidence, topology: Topology) -> None:
         topology["neutron_copy"] = cast(NeutronCopy, {**(topology["neutron_copy"] or blank(NeutronCopy)), **newer})
 
 
-def _neutron_copy_failed(evidence: Evidence, copy: Optional[NeutronCopy]) -> bool:
+def _neutron_copy_failed(evidence: Evidence, copy: NeutronCopy | None) -> bool:
     """Whether a list is missing although it was requested. An API that has no such list has not failed."""
     missing = [f"/neutron/{name}" for name, listed in (copy or blank(NeutronCopy)).items() if listed is None]
     if not missing or not evidence.was_collected(_NEUTRON_COPY):
@@ -683,7 +678,7 @@ def _neutron(output: _NeutronOutput) -> Neutron:
     )
 
 
-def _neutron_bodies(texts: Mapping[str, str]) -> Dict[str, str]:
+def _neutron_bodies(texts: Mapping[str, str]) -> dict[str, str]:
     """The bodies of the successful responses under /neutron/, by the last part of their path."""
     responses = {path.rpartition("/")[2]: http_response.split(text) for path, text in texts.items() if path.startswith("/neutron/")}
     return {name: body for name, (status, body, _line) in responses.items() if status == _rest.OK}
@@ -710,13 +705,13 @@ def _neutron_copy(bodies: Mapping[str, str]) -> NeutronCopy:
     return copy
 
 
-def _whole_list(parse: Parser[List[T]], text: Optional[str]) -> Optional[List[T]]:
+def _whole_list(parse: Parser[list[T]], text: str | None) -> list[T] | None:
     """One list; None unless it was read in full, because a missing entry would count as a difference."""
     parsed = parse(text or "")
     return parsed.data if parsed.state == OK else None
 
 
-def _neutron_list(convert: Callable[[neutron_list.Entry], T], text: Optional[str]) -> Optional[List[T]]:
+def _neutron_list(convert: Callable[[neutron_list.Entry], T], text: str | None) -> list[T] | None:
     return convert_each(convert, _whole_list(neutron_list.parse, text))
 
 

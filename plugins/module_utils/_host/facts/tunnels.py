@@ -5,12 +5,8 @@
 from __future__ import annotations
 
 from typing import (
-    Dict,
-    List,
     Literal,
     NamedTuple,
-    Optional,
-    Tuple,
     TypedDict,
     cast,
 )
@@ -76,8 +72,8 @@ class _Sample(NamedTuple):
 
     flows: int
     at_ms: int
-    peers: Dict[Tuple[str, str], tunnel_flows.Peer]
-    losses: List[tunnel_flows.Loss]
+    peers: dict[tuple[str, str], tunnel_flows.Peer]
+    losses: list[tunnel_flows.Loss]
 
 
 _COMMAND = "overlay.datapath"
@@ -142,11 +138,11 @@ def _read_sample(evidence: Evidence, round_number: int) -> _Sample:
     return _Sample(flows=seen, at_ms=totals["at_ms"], peers=peers, losses=totals["losses"])
 
 
-def _peers_without_growth(sample: _Sample) -> List[Peer]:
+def _peers_without_growth(sample: _Sample) -> list[Peer]:
     return [_peer(sample.peers[key], sample.at_ms, delta=None) for key in sorted(sample.peers)]
 
 
-def _peers_with_growth(first: _Sample, second: _Sample) -> List[Peer]:
+def _peers_with_growth(first: _Sample, second: _Sample) -> list[Peer]:
     """The peers of either sample, each with its newest totals."""
     peers = []
     for key in sorted(first.peers.keys() | second.peers.keys()):
@@ -156,7 +152,7 @@ def _peers_with_growth(first: _Sample, second: _Sample) -> List[Peer]:
     return peers
 
 
-def _peer(totals: tunnel_flows.Peer, sampled_ms: int, delta: Optional[Growth]) -> Peer:
+def _peer(totals: tunnel_flows.Peer, sampled_ms: int, delta: Growth | None) -> Peer:
     return Peer(
         address=totals["address"],
         direction=cast(Direction, totals["direction"]),
@@ -171,7 +167,7 @@ def _peer(totals: tunnel_flows.Peer, sampled_ms: int, delta: Optional[Growth]) -
     )
 
 
-def _idle_s(totals: tunnel_flows.Peer, sampled_ms: int) -> Optional[float]:
+def _idle_s(totals: tunnel_flows.Peer, sampled_ms: int) -> float | None:
     if not totals["last_used_ms"]:
         return None
     return (sampled_ms - totals["last_used_ms"]) / 1000
@@ -223,11 +219,11 @@ def _losses(evidence: Evidence, first: _Sample, second: _Sample, kind: str) -> L
     return Losses(ports=[names.get(port, f"port {port}") for port in worst_ports], packets=sum(lost.values()))
 
 
-def _lost_packets_by_port(sample: _Sample, kind: str) -> Dict[int, int]:
+def _lost_packets_by_port(sample: _Sample, kind: str) -> dict[int, int]:
     return {loss["port"]: loss["packets"] for loss in sample.losses if loss["kind"] == kind}
 
 
-def _port_names(evidence: Evidence) -> Dict[int, str]:
+def _port_names(evidence: Evidence) -> dict[int, str]:
     """The datapath's ports by number, which the command lists before its first section."""
     listing = evidence.text(_COMMAND).partition("### ")[0]
     return {port["no"]: port["name"] for port in mm_dpctl.parse_show(listing).data["ports"]}

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from typing import Dict, FrozenSet, Iterator, List, NamedTuple, Optional, Sequence, Tuple, TypedDict
+from typing import Iterator, List, NamedTuple, Sequence, Tuple, TypedDict
 
 from ..annotated import Annotated
 from ..parsers import watch
@@ -51,12 +51,12 @@ COMMANDS = (COMMAND, TUNNEL_COMMAND)
 GROUPS = ()
 
 
-def build(evidence: Evidence) -> List[Series]:
+def build(evidence: Evidence) -> list[Series]:
     """The series of all calls of the watch. Each call is a round of its own."""
     calls = [(command_id, round_number) for command_id in COMMANDS for round_number in evidence.rounds_of(command_id)]
     if not calls:
         raise NotApplicable("this host was not watched")
-    runs: Dict[Tuple[str, str], List[Run]] = {}
+    runs: dict[tuple[str, str], list[Run]] = {}
     for command_id, round_number in calls:
         for run in evidence.read_optional(command_id, watch.parse, round_number, empty_is_known=False) or ():
             runs.setdefault((run.kind, run.name), []).append(run)
@@ -64,7 +64,7 @@ def build(evidence: Evidence) -> List[Series]:
         raise Missing(evidence.describe_gaps() or f"{COMMAND} took no samples")
 
     skew_s = (evidence.host.get("clock") or {}).get("skew_s") or 0
-    all_series: List[Series] = []
+    all_series: list[Series] = []
     for (kind, name), its_runs in sorted(runs.items()):
         all_series += [_series(*judged, skew_s) for judged in _JUDGES[kind](name, its_runs)]
     return all_series
@@ -89,8 +89,8 @@ def _judge_zookeeper(_name: str, runs: Sequence[Run]) -> _Judged:
 
 
 def _judge_links(_name: str, runs: Sequence[Run]) -> _Judged:
-    readings: Dict[str, List[_Reading]] = {}
-    last_value: Dict[str, str] = {}
+    readings: dict[str, list[_Reading]] = {}
+    last_value: dict[str, str] = {}
     for run in runs:
         for link, value in _pairs(run):
             has_carrier = value.startswith("1/")
@@ -109,7 +109,7 @@ def _judge_sessions(_name: str, runs: Sequence[Run]) -> _Judged:
 
 def _judge_bgp(_name: str, runs: Sequence[Run]) -> _Judged:
     """A peer counts if a connection to it was seen twice. Attempts that the peer turns down are shorter."""
-    sightings: Dict[Tuple[str, str], int] = {}
+    sightings: dict[tuple[str, str], int] = {}
     for run in runs:
         for connection in _pairs(run):
             sightings[connection] = sightings.get(connection, 0) + run.samples
@@ -117,10 +117,10 @@ def _judge_bgp(_name: str, runs: Sequence[Run]) -> _Judged:
         yield "bgp", peer, _connection_readings(runs, peer)
 
 
-def _connection_readings(runs: Sequence[Run], peer: Optional[str]) -> List[_Reading]:
+def _connection_readings(runs: Sequence[Run], peer: str | None) -> list[_Reading]:
     """When there was no connection, or none of the earlier ones was left. peer: the remote address, or None for any."""
-    readings: List[_Reading] = []
-    earlier: FrozenSet[Tuple[str, str]] = frozenset()
+    readings: list[_Reading] = []
+    earlier: frozenset[tuple[str, str]] = frozenset()
     for run in runs:
         connections = frozenset(pair for pair in _pairs(run) if peer in (None, pair[0]))
         was_replaced = bool(earlier) and earlier.isdisjoint(connections)
@@ -129,7 +129,7 @@ def _connection_readings(runs: Sequence[Run], peer: Optional[str]) -> List[_Read
     return readings
 
 
-def _readings(run: Run, is_up: bool, was_interrupted: bool) -> List[_Reading]:
+def _readings(run: Run, is_up: bool, was_interrupted: bool) -> list[_Reading]:
     """A run as readings. An interruption that began and ended since the last sample counts as one bad sample without a duration."""
     if not is_up:
         return [_reading(run, "down")]
@@ -138,7 +138,7 @@ def _readings(run: Run, is_up: bool, was_interrupted: bool) -> List[_Reading]:
     return [_reading(run, "up")]
 
 
-def _pairs(run: Run) -> Iterator[Tuple[str, str]]:
+def _pairs(run: Run) -> Iterator[tuple[str, str]]:
     for word in run.value.split():
         name, _equals, value = word.rpartition("=")
         yield name, value
@@ -158,7 +158,7 @@ _JUDGES = {
 
 def _series(kind: str, name: str, readings: Sequence[_Reading], skew_s: float) -> Series:
     known = [reading for reading in readings if reading.state != "unknown"]
-    episodes: List[Episode] = []
+    episodes: list[Episode] = []
     was_bad = False
     for reading in known:
         is_bad = reading.state != "up"

@@ -6,12 +6,9 @@ from __future__ import annotations
 
 from typing import (
     Any,
-    Dict,
-    List,
     Literal,
     Mapping,
     NamedTuple,
-    Optional,
     TypedDict,
 )
 
@@ -205,7 +202,7 @@ def build(evidence: Evidence) -> Zookeeper:
     return server
 
 
-def _config(evidence: Evidence) -> Optional[Config]:
+def _config(evidence: Evidence) -> Config | None:
     """The settings in zoo.cfg, and the number in the myid file."""
     text = evidence.text_optional(_CONFIG, accept=(0, 1))
     if text is None:
@@ -241,7 +238,7 @@ def _config(evidence: Evidence) -> Optional[Config]:
     return config
 
 
-def _is_tls_only(config: Optional[Config], running: Optional[bool], replies: _Replies) -> Optional[bool]:
+def _is_tls_only(config: Config | None, running: bool | None, replies: _Replies) -> bool | None:
     if config is None:
         return None
     secure_port = config["secure_client_port"]
@@ -250,7 +247,7 @@ def _is_tls_only(config: Optional[Config], running: Optional[bool], replies: _Re
     return bool(secure_port) and not has_plain_port and running is not False and not any(replies)
 
 
-def _requires_authentication(evidence: Evidence, config: Optional[Config], log: Optional[_log.Log]) -> Optional[bool]:
+def _requires_authentication(evidence: Evidence, config: Config | None, log: _log.Log | None) -> bool | None:
     """No four-letter word shows this, and a session of our own would spoil the average latency of a quiet server."""
     processes = [process for process in _daemons.read_processes(evidence) or () if identify_program(process["command"]) == "zookeeper"]
     arguments = {argument for process in processes for argument in process["command"].split()}
@@ -268,9 +265,9 @@ def _has_refused_a_client(log: _log.Log, within_s: int) -> bool:
     return any(age_s is not None and age_s < within_s for age_s in ages_s)
 
 
-def _unanswered_commands(evidence: Evidence, running: Optional[bool], config: Optional[Config]) -> Dict[str, _daemons.NoAnswer]:
+def _unanswered_commands(evidence: Evidence, running: bool | None, config: Config | None) -> dict[str, _daemons.NoAnswer]:
     """Why status commands got no answer. Leaves out refusals if the server may be listening on another address."""
-    unanswered: Dict[str, _daemons.NoAnswer] = {}
+    unanswered: dict[str, _daemons.NoAnswer] = {}
     for command_id in _STATUS_COMMANDS:
         reason = _daemons.why_unanswered(evidence, command_id)
         if reason is not None:
@@ -294,7 +291,7 @@ def _first_known(preferred: Any, fallback: Any) -> Any:
     return fallback if preferred is None else preferred
 
 
-def _is_serving(mode: Optional[str], replies: _Replies, unanswered: Mapping[str, _daemons.NoAnswer]) -> Optional[bool]:
+def _is_serving(mode: str | None, replies: _Replies, unanswered: Mapping[str, _daemons.NoAnswer]) -> bool | None:
     """Whether the server accepts reads and writes, in a quorum or standalone."""
     statuses = (replies.srvr, replies.mntr, replies.isro)
     # The commands are sent in sequence. If any reply says "not serving", the server is unreliable.
@@ -309,24 +306,24 @@ def _is_serving(mode: Optional[str], replies: _Replies, unanswered: Mapping[str,
     return False if never_replies else None
 
 
-def _outstanding_in_second_sample(evidence: Evidence) -> Optional[int]:
+def _outstanding_in_second_sample(evidence: Evidence) -> int | None:
     status = evidence.read_second_sample(_SRVR, zookeeper.parse_srvr, accept=(0, 1))
     return status["outstanding"] if status else None
 
 
-def _clients(evidence: Evidence) -> Optional[List[Client]]:
+def _clients(evidence: Evidence) -> list[Client] | None:
     """Connections by client address, excluding four-letter-word queries such as ours."""
     reply = evidence.read_if_answered(_CONS, zookeeper_cons.parse)
     if reply is None or not reply["serving"]:
         return None
-    by_address: Dict[str, List[zookeeper_cons.Connection]] = {}
+    by_address: dict[str, list[zookeeper_cons.Connection]] = {}
     for connection in reply["connections"]:
         if connection["session"] is not None:
             by_address.setdefault(connection["address"], []).append(connection)
     return [_client(address, by_address[address]) for address in sorted(by_address)]
 
 
-def _client(address: str, connections: List[zookeeper_cons.Connection]) -> Client:
+def _client(address: str, connections: list[zookeeper_cons.Connection]) -> Client:
     latencies = [connection["latency_max_ms"] for connection in connections if connection["latency_max_ms"] is not None]
     return Client(
         address=address,
@@ -336,7 +333,7 @@ def _client(address: str, connections: List[zookeeper_cons.Connection]) -> Clien
     )
 
 
-def _limits(evidence: Evidence) -> Optional[Limits]:
+def _limits(evidence: Evidence) -> Limits | None:
     reply = evidence.read_if_answered(_CONF, zookeeper.parse_conf)
     if reply is None or not reply["serving"]:
         return None
@@ -347,7 +344,7 @@ def _limits(evidence: Evidence) -> Optional[Limits]:
     )
 
 
-def _tree(evidence: Evidence) -> Optional[List[Node]]:
+def _tree(evidence: Evidence) -> list[Node] | None:
     """The nodes under which MidoNet may store its data. None, without a gap, if not collected."""
     if not evidence.was_collected(_TREE):
         return None

@@ -8,7 +8,7 @@ Every part carries its position in the text, so that a caller can point at what 
 from __future__ import annotations
 
 import re
-from typing import List, NamedTuple, Optional, Tuple, Union
+from typing import NamedTuple
 
 _DELIMITER = re.compile(r"[{}\[\],=]")
 _CLOSER = {"{": "}", "[": "]"}
@@ -27,8 +27,8 @@ class BraceError(ValueError):
 class Field(NamedTuple):
     """One part between commas: ``key=value``, or a value alone (key None). A value is text or a node."""
 
-    key: Optional[str]
-    value: Union[str, Node]
+    key: str | None
+    value: str | Node
     position: int
 
 
@@ -36,7 +36,7 @@ class Node(NamedTuple):
     """``name{fields}`` or ``name[fields]``; a bare list has the empty name."""
 
     name: str
-    fields: List[Field]
+    fields: list[Field]
     position: int
 
 
@@ -49,10 +49,10 @@ class _OpenNode:
         self.name = name
         self.position = position
         self.closer = closer
-        self.fields: List[Field] = []
+        self.fields: list[Field] = []
         self.start = start  # where the text of the current field's value (or key) begins
-        self.key: Optional[str] = None
-        self.node: Optional[Node] = None  # the current field's value, when it is a node
+        self.key: str | None = None
+        self.node: Node | None = None  # the current field's value, when it is a node
 
     def finish_field(self, text: str, end: int, last: bool) -> None:
         chunk = text[self.start : end]
@@ -79,8 +79,8 @@ def read(text: str, start: int = 0) -> Node:
     return node
 
 
-def _read_node(text: str, start: int) -> Tuple[Node, int]:
-    stack: List[_OpenNode] = []
+def _read_node(text: str, start: int) -> tuple[Node, int]:
+    stack: list[_OpenNode] = []
     for match in _DELIMITER.finditer(text, start):
         offset = match.start()
         delimiter = match.group()

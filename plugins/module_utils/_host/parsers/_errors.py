@@ -8,7 +8,7 @@ Only used when a parser has found no normal output.
 from __future__ import annotations
 
 import re
-from typing import Optional, Sequence
+from typing import Sequence
 
 # Linux strerror() messages, and the shells' "command not found". We run commands with LC_ALL=C, but a handmade record may be in any
 # language.
@@ -86,7 +86,7 @@ _MAX_LINES = 40
 TRACEBACK = "Traceback (most recent call last):"
 
 
-def error_message(text: str, prefixes: Sequence[str] = ()) -> Optional[str]:
+def error_message(text: str, prefixes: Sequence[str] = ()) -> str | None:
     """The error message if the text starts with one, otherwise None.
 
     Returns the last line of a Python traceback or the first of a Java stack trace, limited to 300 characters.

@@ -9,7 +9,6 @@
 from __future__ import annotations
 
 import re
-from typing import Dict, List
 
 from ._memo import memoised
 from ._sections import without_codes
@@ -18,11 +17,11 @@ _FILE = re.compile(r"\n(/[^:\n]{1,300}):(.*(?:\n\1:.*)*)(?=\n)")  # consecutive 
 
 
 @memoised
-def files(text: str) -> Dict[str, str]:
+def files(text: str) -> dict[str, str]:
     """Map each path to its lines. An unterminated last line may be truncated, so it is dropped."""
     if "\r" in text:
         text = "\n".join(line.rstrip("\r") for line in text.split("\n"))
-    runs_by_path: Dict[str, List[str]] = {}
+    runs_by_path: dict[str, list[str]] = {}
     for path, lines in _FILE.findall("\n" + without_codes(text)):
         runs_by_path.setdefault(path, []).append(lines.replace(f"\n{path}:", "\n"))
     return {path: "\n".join(runs) + "\n" for path, runs in runs_by_path.items()}

@@ -10,7 +10,7 @@
 from __future__ import annotations
 
 import re
-from typing import List, Optional, TypedDict
+from typing import TypedDict
 
 from ..annotated import Annotated
 from ._memo import memoised
@@ -22,41 +22,41 @@ class Link(TypedDict):
     """One interface. Missing fields are None."""
 
     name: Annotated[str, "The interface's name."]
-    index: Annotated[Optional[int], "The interface index."]
-    flags: Annotated[List[str], "The interface's flags as iproute2 prints them: UP, LOWER_UP, NO-CARRIER, …"]
+    index: Annotated[int | None, "The interface index."]
+    flags: Annotated[list[str], "The interface's flags as iproute2 prints them: UP, LOWER_UP, NO-CARRIER, …"]
     admin_up: Annotated[bool, "It is administratively up."]
-    carrier: Annotated[Optional[bool], "It has a carrier; null while it is administratively down."]
+    carrier: Annotated[bool | None, "It has a carrier; null while it is administratively down."]
     oper_state: Annotated[
-        Optional[str],
+        str | None,
         "The kernel's operational state in upper case: UP, DOWN, UNKNOWN (loopback, tunnels), LOWERLAYERDOWN, DORMANT, …",
     ]
-    mtu: Annotated[Optional[int], "The MTU, in bytes."]
-    mac: Annotated[Optional[str], "The MAC address in lower case."]
-    kind: Annotated[Optional[str], "The interface type: ether, loopback, veth, tun, bridge, bond, vxlan, vlan, openvswitch, …"]
-    qdisc: Annotated[Optional[str], "Its root queueing discipline."]
-    master: Annotated[Optional[str], "The bridge, bond or datapath that it belongs to, if any."]
+    mtu: Annotated[int | None, "The MTU, in bytes."]
+    mac: Annotated[str | None, "The MAC address in lower case."]
+    kind: Annotated[str | None, "The interface type: ether, loopback, veth, tun, bridge, bond, vxlan, vlan, openvswitch, …"]
+    qdisc: Annotated[str | None, "Its root queueing discipline."]
+    master: Annotated[str | None, "The bridge, bond or datapath that it belongs to, if any."]
     parent: Annotated[
-        Optional[str],
+        str | None,
         "The lower device, or the peer of a veth pair; null if that is in another namespace.",
     ]
     udp_port: Annotated[
-        Optional[int],
+        int | None,
         "The UDP port of a vxlan or geneve device; null for other devices or if ip does not show it.",
     ]
-    rx_packets: Annotated[Optional[int], "Packets received since the interface was created (count)."]
-    rx_bytes: Annotated[Optional[int], "Bytes received since the interface was created (bytes)."]
-    rx_errors: Annotated[Optional[int], "Receive errors since the interface was created (count)."]
+    rx_packets: Annotated[int | None, "Packets received since the interface was created (count)."]
+    rx_bytes: Annotated[int | None, "Bytes received since the interface was created (bytes)."]
+    rx_errors: Annotated[int | None, "Receive errors since the interface was created (count)."]
     rx_dropped: Annotated[
-        Optional[int],
+        int | None,
         "Receive drops since the interface was created (count), including unknown protocols.",
     ]
-    rx_missed: Annotated[Optional[int], "Packets missed for lack of NIC buffers since the interface was created (count)."]
-    rx_crc_errors: Annotated[Optional[int], "CRC errors since the interface was created (count)."]
-    tx_packets: Annotated[Optional[int], "Packets sent since the interface was created (count)."]
-    tx_bytes: Annotated[Optional[int], "Bytes sent since the interface was created (bytes)."]
-    tx_errors: Annotated[Optional[int], "Transmit errors since the interface was created (count)."]
-    tx_dropped: Annotated[Optional[int], "Transmit drops since the interface was created (count)."]
-    tx_carrier_errors: Annotated[Optional[int], "Carrier errors since the interface was created (count)."]
+    rx_missed: Annotated[int | None, "Packets missed for lack of NIC buffers since the interface was created (count)."]
+    rx_crc_errors: Annotated[int | None, "CRC errors since the interface was created (count)."]
+    tx_packets: Annotated[int | None, "Packets sent since the interface was created (count)."]
+    tx_bytes: Annotated[int | None, "Bytes sent since the interface was created (bytes)."]
+    tx_errors: Annotated[int | None, "Transmit errors since the interface was created (count)."]
+    tx_dropped: Annotated[int | None, "Transmit drops since the interface was created (count)."]
+    tx_carrier_errors: Annotated[int | None, "Carrier errors since the interface was created (count)."]
 
 
 # Our name for each counter, by its table and column.
@@ -101,19 +101,19 @@ _WITH_MAC = ("ether", "loopback", "infiniband")
 _BLANK = blank(Link)
 
 
-def new_link(name: str, index: Optional[int], flags: List[str]) -> Link:
+def new_link(name: str, index: int | None, flags: list[str]) -> Link:
     """An interface of which only the flags are known."""
     return {**_BLANK, "name": name, "index": index, "flags": flags, "admin_up": "UP" in flags, "carrier": _has_carrier(flags)}
 
 
-def _has_carrier(flags: List[str]) -> Optional[bool]:
+def _has_carrier(flags: list[str]) -> bool | None:
     """None while the interface is down, when the kernel does not look."""
     if "LOWER_UP" in flags:
         return True
     return False if "UP" in flags else None
 
 
-def from_header(line: str) -> Optional[Link]:
+def from_header(line: str) -> Link | None:
     """Read "2: eth0@if348: <UP> mtu 1500 …"; None for any other line."""
     identity, _bracket, rest = line.partition(": <")
     printed_index, _colon, full_name = identity.partition(": ")
@@ -129,7 +129,7 @@ def from_header(line: str) -> Optional[Link]:
 
 
 @memoised
-def _from_settings(text: str) -> Optional[Link]:
+def _from_settings(text: str) -> Link | None:
     """An interface without a name, from "UP> mtu 1500 …", which many interfaces have in common."""
     flags, bracket, rest = text.partition(">")
     if not bracket:
@@ -188,13 +188,13 @@ def _read_link_layer(link: Link, line: str) -> None:
         link["kind"] = link_type
 
 
-def _destination_port(words: List[str]) -> Optional[int]:
+def _destination_port(words: list[str]) -> int | None:
     word_after = dict(zip(words, words[1:]))
     return maybe_integer(word_after.get("dstport", ""))
 
 
 @memoised
-def counter_columns(line: str) -> Optional[List[str]]:
+def counter_columns(line: str) -> list[str] | None:
     """Our names for the columns of "    RX: bytes  packets …", with "" for those we don't keep; None for any other line."""
     table, _colon, rest = line.strip().partition(":")
     columns = rest.split()

@@ -17,7 +17,7 @@ from __future__ import annotations
 import json
 import math
 import re
-from typing import Any, Dict, Iterator, List, NamedTuple, Optional, Tuple, Union
+from typing import Any, Iterator, NamedTuple
 
 from ._parsed import Unread
 from ._sections import without_codes
@@ -49,7 +49,7 @@ _AFTER_A_NUMBER = frozenset(" \t\r\n,]}")
 class Member(NamedTuple):
     """One member of an object or element of a list (name None), and where its value begins in the text without colours."""
 
-    name: Optional[str]
+    name: str | None
     value: Any
     offset: int
 
@@ -58,7 +58,7 @@ class Part(NamedTuple):
     """An incomplete list or object. A member that is itself a Part was truncated or malformed."""
 
     is_list: bool
-    members: List[Member]
+    members: list[Member]
 
 
 class Document(NamedTuple):
@@ -68,7 +68,7 @@ class Document(NamedTuple):
     begin: int
     end: int
     closed: bool
-    damages: List[int]  # offsets of errors that parsing recovered from
+    damages: list[int]  # offsets of errors that parsing recovered from
 
     @property
     def whole(self) -> bool:
@@ -80,8 +80,8 @@ class Text(NamedTuple):
     """A text without ANSI codes, its JSON documents, and the positions of everything else: truncation, warnings, garbage."""
 
     text: str
-    documents: List[Document]
-    unread: List[Unread]
+    documents: list[Document]
+    unread: list[Unread]
 
     @property
     def whole(self) -> bool:
@@ -93,20 +93,20 @@ class _ObjectWithDuplicates(dict):  # type: ignore[type-arg]
     """An object in which a name comes more than once; all its members are kept."""
 
     __slots__ = ("pairs",)
-    pairs: List[Tuple[str, Any]]
+    pairs: list[tuple[str, Any]]
 
 
-def _integer(digits: str) -> Optional[int]:
+def _integer(digits: str) -> int | None:
     """Parse an integer of limited length, because Python needs quadratic time for long ones."""
     return int(digits) if len(digits) <= _MAX_NUMBER_LENGTH else None
 
 
-def _fraction(digits: str) -> Optional[float]:
+def _fraction(digits: str) -> float | None:
     value = float(digits[:400])
     return value if math.isfinite(value) else None
 
 
-def _object(pairs: List[Tuple[str, Any]]) -> Dict[str, Any]:
+def _object(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
     """Build an object. A name with two conflicting scalar values gets None."""
     members = dict(pairs)
     if len(members) == len(pairs):
@@ -135,8 +135,8 @@ def is_json(text: str) -> bool:
 def read(text: str) -> Text:
     """All documents of a text. Linear time; never raises."""
     text = without_codes(text)
-    documents: List[Document] = []
-    not_read: List[Unread] = []
+    documents: list[Document] = []
+    not_read: list[Unread] = []
     positions = Positions(text)
     offset = 0
     while True:
@@ -159,7 +159,7 @@ def read(text: str) -> Text:
     return Text(text, documents, not_read)
 
 
-def each_object(text: str) -> Iterator[Dict[str, Any]]:
+def each_object(text: str) -> Iterator[dict[str, Any]]:
     """The objects of a flawless list, one at a time, so that a long one is never held in memory. Raises ValueError on any other text."""
     offset = 0
     separator = "["
@@ -179,14 +179,14 @@ def each_object(text: str) -> Iterator[Dict[str, Any]]:
         raise ValueError("not a complete list")
 
 
-def records(text: str) -> Tuple[List[Dict[str, Any]], List[Unread]]:
+def records(text: str) -> tuple[list[dict[str, Any]], list[Unread]]:
     """Return every complete object in the text's lists, in order, and the positions that could not be parsed.
 
     Empty objects are dropped.
     """
     content = read(text)
-    objects: List[Dict[str, Any]] = []
-    unexpected: List[Unread] = []
+    objects: list[dict[str, Any]] = []
+    unexpected: list[Unread] = []
     positions = Positions(content.text)
     for document in content.documents:
         if not document.part.is_list:
@@ -200,12 +200,12 @@ def records(text: str) -> Tuple[List[Dict[str, Any]], List[Unread]]:
     return objects, in_text_order(unexpected + content.unread)
 
 
-def in_text_order(not_read: List[Unread]) -> List[Unread]:
+def in_text_order(not_read: list[Unread]) -> list[Unread]:
     """Sort positions by line and column."""
     return sorted(not_read, key=lambda position: (position.line, position.column))
 
 
-def items(value: Any) -> Iterator[Tuple[str, Any]]:
+def items(value: Any) -> Iterator[tuple[str, Any]]:
     """The members of a complete or partial object, in order and including duplicate names. Empty for other values."""
     if isinstance(value, _ObjectWithDuplicates):
         return iter(value.pairs)
@@ -216,47 +216,47 @@ def items(value: Any) -> Iterator[Tuple[str, Any]]:
     return iter(())
 
 
-def get_int(record: Dict[str, Any], name: str) -> Optional[int]:
+def get_int(record: dict[str, Any], name: str) -> int | None:
     """An integer field, or None if it is missing or has another type."""
     value = record.get(name)
     return value if isinstance(value, int) and not isinstance(value, bool) else None
 
 
-def get_bool(record: Dict[str, Any], name: str) -> Optional[bool]:
+def get_bool(record: dict[str, Any], name: str) -> bool | None:
     """A boolean field, or None if it is missing or has another type."""
     value = record.get(name)
     return value if isinstance(value, bool) else None
 
 
-def get_str(record: Dict[str, Any], name: str) -> Optional[str]:
+def get_str(record: dict[str, Any], name: str) -> str | None:
     """A string field, or None if it is missing or has another type."""
     value = record.get(name)
     return value if isinstance(value, str) else None
 
 
-def get_lower(record: Dict[str, Any], name: str) -> Optional[str]:
+def get_lower(record: dict[str, Any], name: str) -> str | None:
     """A string field in lower case, or None if it is missing, empty or has another type."""
     value = get_str(record, name)
     return value.lower() if value else None
 
 
-def get_object(record: Dict[str, Any], name: str) -> Dict[str, Any]:
+def get_object(record: dict[str, Any], name: str) -> dict[str, Any]:
     """An object field; empty if it is missing or has another type."""
     value = record.get(name)
     return value if isinstance(value, dict) else {}
 
 
-def _get_list(record: Dict[str, Any], name: str) -> List[Any]:
+def _get_list(record: dict[str, Any], name: str) -> list[Any]:
     value = record.get(name)
     return value if isinstance(value, list) else []
 
 
-def get_objects(record: Dict[str, Any], name: str) -> List[Dict[str, Any]]:
+def get_objects(record: dict[str, Any], name: str) -> list[dict[str, Any]]:
     """The objects in a list field."""
     return [element for element in _get_list(record, name) if isinstance(element, dict)]
 
 
-def get_strings(record: Dict[str, Any], name: str) -> List[str]:
+def get_strings(record: dict[str, Any], name: str) -> list[str]:
     """The strings in a list field."""
     return [element for element in _get_list(record, name) if isinstance(element, str)]
 
@@ -301,7 +301,7 @@ class _Stop(NamedTuple):
 
     offset: int
     closed: bool = False  # the offset is just after the closing bracket
-    name: Optional[str] = None  # of the member whose value could not be read
+    name: str | None = None  # of the member whose value could not be read
 
 
 class _ResumePoint(NamedTuple):
@@ -315,7 +315,7 @@ def _read_document(text: str, begin: int) -> Document:
     """Read a document member by member, and descend into the members that do not decode as a whole."""
     root = Part(text[begin] == "[", [])
     open_parts = [root]
-    damages: List[int] = []
+    damages: list[int] = []
     offset = begin + 1
     while open_parts:
         current = open_parts[-1]
@@ -363,7 +363,7 @@ def _read_members(text: str, offset: int, container: Part) -> _Stop:
         container.members.append(Member(name, value, value_start))
 
 
-def _decode_name(text: str, offset: int) -> Optional[Tuple[str, int]]:
+def _decode_name(text: str, offset: int) -> tuple[str, int] | None:
     """The member name at this offset, and the offset after its colon."""
     decoded = _decode_value(text, offset) if text.startswith('"', offset) else None
     if decoded is None:
@@ -373,7 +373,7 @@ def _decode_name(text: str, offset: int) -> Optional[Tuple[str, int]]:
     return (name, colon.end()) if colon else None
 
 
-def _decode_value(text: str, offset: int) -> Optional[Tuple[Any, int]]:
+def _decode_value(text: str, offset: int) -> tuple[Any, int] | None:
     """The complete value at this offset, and the offset after it."""
     try:
         value, end = _DECODER.raw_decode(text, offset)
@@ -387,9 +387,9 @@ def _decode_value(text: str, offset: int) -> Optional[Tuple[Any, int]]:
     return value, end
 
 
-def _prune(value: Union[Dict[str, Any], List[Any]]) -> None:
+def _prune(value: dict[str, Any] | list[Any]) -> None:
     """Empty values that are nested too deeply, so that recursive callers don't overflow the stack."""
-    containers: List[Any] = [value]
+    containers: list[Any] = [value]
     for _depth in range(_MAX_DEPTH):
         containers = _containers_inside(containers)
         if not containers:
@@ -398,7 +398,7 @@ def _prune(value: Union[Dict[str, Any], List[Any]]) -> None:
         container.clear()
 
 
-def _containers_inside(containers: List[Any]) -> List[Any]:
+def _containers_inside(containers: list[Any]) -> list[Any]:
     nested = []
     for container in containers:
         children = container.values() if isinstance(container, dict) else container
@@ -422,7 +422,7 @@ def _reopen_last_object(container: Part) -> None:
         members[first_name - 1 :] = [Member(None, reopened, closed_early.offset)]
 
 
-def _find_resume_point(text: str, offset: int, open_parts: List[Part]) -> Optional[_ResumePoint]:
+def _find_resume_point(text: str, offset: int, open_parts: list[Part]) -> _ResumePoint | None:
     """Find where to resume after a syntax error.
 
     Brackets decide, unless a bracket is the error. In that case, resume at the next scalar member of the same object if no bracket
@@ -437,7 +437,7 @@ def _find_resume_point(text: str, offset: int, open_parts: List[Part]) -> Option
     )
 
 
-def _resume_by_brackets(text: str, offset: int, open_parts: List[Part]) -> Optional[_ResumePoint]:
+def _resume_by_brackets(text: str, offset: int, open_parts: list[Part]) -> _ResumePoint | None:
     """Find the next member or list entry by counting brackets; None if brackets or quotes are unbalanced."""
     level = lowest_level = len(open_parts) - 1
     offset = _skip(_MEMBER_NAME, text, offset)
@@ -456,7 +456,7 @@ def _resume_by_brackets(text: str, offset: int, open_parts: List[Part]) -> Optio
     return None
 
 
-def _resume_at_scalar_member(text: str, offset: int, open_parts: List[Part]) -> Optional[_ResumePoint]:
+def _resume_at_scalar_member(text: str, offset: int, open_parts: list[Part]) -> _ResumePoint | None:
     bracket = _BRACKET.search(text, offset)
     if open_parts[-1].is_list or bracket is None:
         return None
@@ -464,7 +464,7 @@ def _resume_at_scalar_member(text: str, offset: int, open_parts: List[Part]) -> 
     return _ResumePoint(member.start(), len(open_parts) - 1) if member else None
 
 
-def _resume_at_similar_record(text: str, offset: int, open_parts: List[Part]) -> Optional[_ResumePoint]:
+def _resume_at_similar_record(text: str, offset: int, open_parts: list[Part]) -> _ResumePoint | None:
     patterns = [_record_start_pattern(text, part) for part in open_parts]
     # A pattern that two levels share does not tell them apart.
     alternatives = [f"(?P<level_{level}>{pattern})" for level, pattern in enumerate(patterns) if pattern and patterns.count(pattern) == 1]
@@ -479,7 +479,7 @@ def _resume_at_similar_record(text: str, offset: int, open_parts: List[Part]) ->
 
 def _record_start_pattern(text: str, container: Part) -> str:
     """A regular expression for how the records in a list or object begin; empty if it holds something else, or nothing."""
-    patterns: List[str] = []
+    patterns: list[str] = []
     for member in (*container.members[:_MAX_SAMPLES], *container.members[-1:]):
         if not isinstance(member.value, (dict, list, Part)):
             return ""
@@ -489,7 +489,7 @@ def _record_start_pattern(text: str, container: Part) -> str:
     return "|".join(patterns)
 
 
-def _member_start_pattern(text: str, member: Member) -> Optional[str]:
+def _member_start_pattern(text: str, member: Member) -> str | None:
     """A regular expression for members that begin like this one: with the same brackets, first name and indentation."""
     is_list = text[member.offset] == "["
     object_offset = _skip(_BLANK, text, member.offset + 1) if is_list else member.offset
@@ -506,7 +506,7 @@ def _member_start_pattern(text: str, member: Member) -> Optional[str]:
     return pattern if indentation is None else rf"(?<=\n){indentation}{pattern}"
 
 
-def _indentation(text: str, member: Member) -> Optional[str]:
+def _indentation(text: str, member: Member) -> str | None:
     """The white space before a member that starts its line; None if it does not."""
     line_start = text.rfind("\n", max(0, member.offset - _MAX_PREAMBLE_LENGTH), member.offset) + 1
     if not line_start:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import re
 from itertools import count, islice, repeat
-from typing import Callable, Iterator, List, NamedTuple, Optional, Tuple, TypeVar
+from typing import Callable, Iterator, NamedTuple, TypeVar
 
 from ._errors import TRACEBACK, error_message
 from ._parsed import EMPTY, NOT_UNDERSTOOD, OK, PARTIAL, TOOL_ERROR, Parsed, Unread
@@ -37,7 +37,7 @@ def strip_ansi(text: str) -> str:
     return _ANSI.sub("", text) if "\x1b" in text else text
 
 
-def lines(text: str) -> List[Line]:
+def lines(text: str) -> list[Line]:
     """Split at line feeds only (a kernel's port name may hold a form feed), without carriage returns and ANSI codes."""
     pieces = strip_ansi(text).split("\n")
     if "\r" in text:
@@ -50,7 +50,7 @@ def lines(text: str) -> List[Line]:
     return result
 
 
-def nonblank(text: str) -> Iterator[Tuple[Line, str]]:
+def nonblank(text: str) -> Iterator[tuple[Line, str]]:
     """Each line that is not blank, together with its stripped text."""
     for line in lines(text):
         stripped = line.text.strip()
@@ -58,14 +58,14 @@ def nonblank(text: str) -> Iterator[Tuple[Line, str]]:
             yield line, stripped
 
 
-def unread(line: Line, column: Optional[int] = None) -> Unread:
+def unread(line: Line, column: int | None = None) -> Unread:
     """An unparsed line. The column defaults to its first non-blank character."""
     if column is None:
         column = len(line.text) - len(line.text.lstrip()) + 1
     return Unread(line.number, column, line.text[:_MAX_QUOTE_LENGTH])
 
 
-def first_unread(text: str, limit: int = 1) -> List[Unread]:
+def first_unread(text: str, limit: int = 1) -> list[Unread]:
     """The first non-blank lines, marked as unparsed."""
     return [unread(line) for line, _stripped in islice(nonblank(text), limit)]
 
@@ -75,11 +75,11 @@ class Scan:
 
     def __init__(self, text: str) -> None:
         self.text = text
-        self.unread: List[Unread] = []
-        self.error: Optional[str] = None
+        self.unread: list[Unread] = []
+        self.error: str | None = None
         self.truncated = False
 
-    def complete_lines(self, reject_truncated: bool = True) -> Iterator[Tuple[Line, str]]:
+    def complete_lines(self, reject_truncated: bool = True) -> Iterator[tuple[Line, str]]:
         """Each non-blank line that ends with a newline, together with its stripped text.
 
         An unterminated last line marks the text as truncated. It also counts as unread, unless reject_truncated is False.
@@ -95,7 +95,7 @@ class Scan:
             if reject_truncated:
                 self.reject(line)
 
-    def reject(self, line: Line, column: Optional[int] = None) -> None:
+    def reject(self, line: Line, column: int | None = None) -> None:
         """Count a line as unread."""
         self.unread.append(unread(line, column))
 
@@ -112,13 +112,13 @@ class Scan:
         """The parser's result. `incomplete` says that something is missing which the tool always prints."""
         return outcome(self.text, data, understood, self.unread, self.error, self.truncated or incomplete)
 
-    def table_result(self, rows: List[T], has_heading: bool) -> Parsed[List[T]]:
+    def table_result(self, rows: list[T], has_heading: bool) -> Parsed[list[T]]:
         """The result for a table. A heading with nothing below it is a valid empty table."""
         is_empty_table = has_heading and not self.unread
         return self.result(rows, understood=bool(rows) or is_empty_table)
 
 
-def each_line(text: str, read: Callable[[str], Optional[T]]) -> Parsed[List[T]]:
+def each_line(text: str, read: Callable[[str], T | None]) -> Parsed[list[T]]:
     """Parse one record per line. `read` gets the stripped line and returns None to reject it. An unterminated line is rejected too."""
     scan = Scan(text)
     records = []
@@ -131,14 +131,12 @@ def each_line(text: str, read: Callable[[str], Optional[T]]) -> Parsed[List[T]]:
     return scan.result(records, understood=bool(records))
 
 
-def list_outcome(text: str, records: List[T], not_read: List[Unread]) -> Parsed[List[T]]:
+def list_outcome(text: str, records: list[T], not_read: list[Unread]) -> Parsed[list[T]]:
     """The result for a JSON list. An empty list is valid if nothing was left unread."""
     return outcome(text, records, bool(records) or not not_read, not_read)
 
 
-def outcome(
-    text: str, data: T, understood: bool, not_read: List[Unread], error: Optional[str] = None, truncated: bool = False
-) -> Parsed[T]:
+def outcome(text: str, data: T, understood: bool, not_read: list[Unread], error: str | None = None, truncated: bool = False) -> Parsed[T]:
     """Build a parser's result and determine its state.
 
     understood  something other than an error message was understood
@@ -153,7 +151,7 @@ def outcome(
     return Parsed(PARTIAL if is_partial else OK, data, not_read, error)
 
 
-def _failure(text: str, data: T, not_read: List[Unread], error: Optional[str]) -> Parsed[T]:
+def _failure(text: str, data: T, not_read: list[Unread], error: str | None) -> Parsed[T]:
     """The result for a text of which nothing was understood. If it is a common error message, its lines do not count as unread."""
     if error in (None, TRACEBACK):
         error = error_message(strip_ansi(text)) or error

@@ -10,7 +10,7 @@ from __future__ import annotations
 import re
 from datetime import datetime, timedelta
 from functools import lru_cache
-from typing import List, NamedTuple, Optional, Tuple
+from typing import NamedTuple
 
 from ._lines import Line, lines
 from ._numbers import utc_offset_s
@@ -33,7 +33,7 @@ class Now(NamedTuple):
     utc_offset_s: int
 
 
-def now(line: str) -> Optional[Now]:
+def now(line: str) -> Now | None:
     """Read the line that `date '+%s %Y-%m-%d %H:%M:%S %z'` printed; None for any other line."""
     match = _NOW.fullmatch(line.strip())
     if match is None:
@@ -42,7 +42,7 @@ def now(line: str) -> Optional[Now]:
     return Now(int(epoch), utc_offset_s(sign, hours, minutes))
 
 
-def split_clock(text: str) -> Tuple[Optional[Now], List[Line]]:
+def split_clock(text: str) -> tuple[Now | None, list[Line]]:
     """The host's clock if the text starts with it, and the other lines."""
     all_lines = lines(text)
     clock = now(all_lines[0].text) if all_lines else None
@@ -57,7 +57,7 @@ def month_number(name: str) -> int:
 
 
 @lru_cache(maxsize=256)
-def local(text: str, clock: Optional[Now]) -> Optional[float]:
+def local(text: str, clock: Now | None) -> float | None:
     """Seconds since the epoch of a local time without a zone, at the start of a text; None without a clock or a time."""
     if clock is None:
         return None
@@ -68,7 +68,7 @@ def local(text: str, clock: Optional[Now]) -> Optional[float]:
     return (moment - _EPOCH).total_seconds() - clock.utc_offset_s + fraction
 
 
-def _leading_timestamp(text: str) -> Tuple[datetime, float]:
+def _leading_timestamp(text: str) -> tuple[datetime, float]:
     """The time at the start of a text, and its fraction of a second. Raises ValueError if there is none."""
     numeric = _NUMERIC.match(text)
     if numeric:
@@ -82,7 +82,7 @@ def _leading_timestamp(text: str) -> Tuple[datetime, float]:
     return datetime(year, month_number(month), day, hour, minute, second), 0.0
 
 
-def latest(text: str, clock: Optional[Now]) -> Optional[float]:
+def latest(text: str, clock: Now | None) -> float | None:
     """Epoch seconds for a leading timestamp without a year or day, taking its most recent occurrence."""
     match = _SHORT.match(text)
     if clock is None or match is None:

@@ -4,12 +4,12 @@
 
 from __future__ import annotations
 
-from typing import Any, Callable, Dict, List, TypeVar
+from typing import Any, Callable, Dict, TypeVar
 
 T = TypeVar("T")
 
 _MAX_CHARACTERS = 200_000  # of the texts that one function remembers
-_MEMOS: List[_Memo[Any]] = []
+_MEMOS: list[_Memo[Any]] = []
 
 
 class _Memo(Dict[str, T]):

@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import re
-from typing import Optional
 
 ERROR = re.compile(
     r"nodetool: |error: |Error: |.*Connection refused|.*command not found|.*ConnectException|-- StackTrace --"
@@ -26,7 +25,7 @@ def is_noise(text: str) -> bool:
     return _NOISE.fullmatch(text) is not None
 
 
-def size(text: str) -> Optional[int]:
+def size(text: str) -> int | None:
     """Bytes of "91.22 KiB", "866.58 KB", "0 bytes"; None for anything else."""
     match = _SIZE.fullmatch(text.strip())
     if match is None:
@@ -35,14 +34,14 @@ def size(text: str) -> Optional[int]:
     return round(float(amount.replace(",", ".")) * _UNITS[unit.replace("iB", "B")])
 
 
-def decimal(text: str) -> Optional[float]:
+def decimal(text: str) -> float | None:
     """A decimal number with a point or a comma; None for anything else (NaN, too)."""
     if not _DECIMAL.fullmatch(text.strip()):
         return None
     return float(text.replace(",", "."))
 
 
-def ratio(percent: str) -> Optional[float]:
+def ratio(percent: str) -> float | None:
     """A percentage without its sign, as a ratio from 0 to 1; None for anything else."""
     value = decimal(percent)
     return None if value is None else round(value / 100, 6)

@@ -9,7 +9,6 @@ because a counter above 2^63 is indistinguishable from a corrupt one. Each funct
 from __future__ import annotations
 
 import re
-from typing import List, Optional
 
 _INTEGER = re.compile(r"-?[0-9]{1,20}")
 _INTEGERS = re.compile(r"(?:\s*-?[0-9]{1,20}(?!\S))*\s*")
@@ -23,14 +22,14 @@ def integer(text: str) -> int:
     return int(text)
 
 
-def maybe_integer(text: str) -> Optional[int]:
+def maybe_integer(text: str) -> int | None:
     """A decimal number, or None for anything else."""
     # Most numbers are plain digits, which are recognised faster without the regular expression.
     is_unsigned = text.isdigit() and text.isascii() and len(text) <= 20
     return int(text) if is_unsigned or _INTEGER.fullmatch(text) else None
 
 
-def optional_int(digits: Optional[str]) -> Optional[int]:
+def optional_int(digits: str | None) -> int | None:
     """The number in an optional group of a regular expression; None if the group did not match."""
     return int(digits) if digits else None
 
@@ -41,7 +40,7 @@ def utc_offset_s(sign: str, hours: str, minutes: str) -> int:
     return -seconds if sign == "-" else seconds
 
 
-def maybe_integers(text: str) -> Optional[List[int]]:
+def maybe_integers(text: str) -> list[int] | None:
     """Decimal numbers with white space between them, or None when there is anything else."""
     return list(map(int, text.split())) if _INTEGERS.fullmatch(text) else None
 

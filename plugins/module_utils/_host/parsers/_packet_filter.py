@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from typing import List, Optional, TypedDict
+from typing import TypedDict
 
 from ..annotated import Annotated
 
@@ -55,7 +55,7 @@ class Chain(TypedDict):
     links: Annotated[list[str], "The interfaces it applies to; empty for all."]
 
 
-def match(field: Optional[str], values: List[str], negated: bool = False) -> Match:
+def match(field: str | None, values: list[str], negated: bool = False) -> Match:
     """A condition, with protocols by name. A redacted value may or may not match, so its field is None."""
     if not values or "***" in " ".join(values):
         field = None

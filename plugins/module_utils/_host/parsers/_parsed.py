@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, field
-from typing import Generic, List, Optional, Type, TypeVar, cast
+from typing import Generic, TypeVar, cast
 
 T = TypeVar("T")
 
@@ -16,7 +16,7 @@ TOOL_ERROR = "tool_error"
 NOT_UNDERSTOOD = "not_understood"
 
 
-def blank(record: Type[T]) -> T:
+def blank(record: type[T]) -> T:
     """A record with None in every field."""
     return cast(T, dict.fromkeys(record.__annotations__))
 
@@ -44,5 +44,5 @@ class Parsed(Generic[T]):
 
     state: str
     data: T
-    unread: List[Unread] = field(default_factory=list)
-    error: Optional[str] = None
+    unread: list[Unread] = field(default_factory=list)
+    error: str | None = None

@@ -10,7 +10,7 @@ an answer is of ("application/vnd.org.midonet.Port-v3+json"); the fields that ar
 from __future__ import annotations
 
 import contextlib
-from typing import Any, Callable, Dict, List, NamedTuple, Optional, TypeVar
+from typing import Any, Callable, Dict, NamedTuple, TypeVar
 
 from . import _json
 from ._json import get_int, get_str, get_strings
@@ -28,12 +28,12 @@ class _Element(NamedTuple):
     position: Unread
 
 
-def read(text: str, convert: Callable[[Record], Optional[T]]) -> Parsed[List[T]]:
+def read(text: str, convert: Callable[[Record], T | None]) -> Parsed[list[T]]:
     """Convert each object in a body, in order; `convert` returns None to reject one. A truncated list gives its complete objects."""
     if text.strip() == "[]":
         return Parsed(OK, [])
     with contextlib.suppress(ValueError):
-        streamed: List[Any] = list(map(convert, _json.each_object(text)))
+        streamed: list[Any] = list(map(convert, _json.each_object(text)))
         may_be_error = len(streamed) == 1 and '"message"' in text
         if None not in streamed and not may_be_error:
             return Parsed(OK, streamed)
@@ -42,8 +42,8 @@ def read(text: str, convert: Callable[[Record], Optional[T]]) -> Parsed[List[T]]
     error = _api_error(elements)
     if error is not None:
         return outcome(text, [], False, [], error)
-    converted: List[T] = []
-    rejected: List[Unread] = []
+    converted: list[T] = []
+    rejected: list[Unread] = []
     for element in elements:
         result = convert(element.value) if isinstance(element.value, dict) else None
         if result is None:
@@ -53,7 +53,7 @@ def read(text: str, convert: Callable[[Record], Optional[T]]) -> Parsed[List[T]]
     return list_outcome(text, converted, _json.in_text_order(rejected + content.unread))
 
 
-def read_one(text: str, convert: Callable[[Record], Optional[T]], default: T) -> Parsed[T]:
+def read_one(text: str, convert: Callable[[Record], T | None], default: T) -> Parsed[T]:
     """Convert a body that holds a single object."""
     parsed = read(text, convert)
     if parsed.state not in (OK, PARTIAL):
@@ -63,9 +63,9 @@ def read_one(text: str, convert: Callable[[Record], Optional[T]], default: T) ->
     return Parsed(parsed.state, parsed.data[0], parsed.unread, parsed.error)
 
 
-def _elements(content: _json.Text) -> List[_Element]:
+def _elements(content: _json.Text) -> list[_Element]:
     """The body's single object, or the complete elements of its list."""
-    elements: List[_Element] = []
+    elements: list[_Element] = []
     positions = _json.Positions(content.text)
     for document in content.documents:
         if document.part.is_list:
@@ -76,7 +76,7 @@ def _elements(content: _json.Text) -> List[_Element]:
     return elements
 
 
-def _api_error(elements: List[_Element]) -> Optional[str]:
+def _api_error(elements: list[_Element]) -> str | None:
     """The API's error message, if the body is one."""
     if len(elements) != 1 or not isinstance(elements[0].value, dict):
         return None
@@ -88,18 +88,18 @@ def _api_error(elements: List[_Element]) -> Optional[str]:
     return f"{code}: {message[:200]}"
 
 
-def positive(record: Record, name: str) -> Optional[int]:
+def positive(record: Record, name: str) -> int | None:
     """A numeric field; None for 0 and -1, which the API uses for "not set"."""
     value = get_int(record, name)
     return None if value is None or value < 1 else value
 
 
-def addresses(record: Record, name: str) -> List[str]:
+def addresses(record: Record, name: str) -> list[str]:
     """A list of addresses. Up to 2015.06, host addresses have a leading slash."""
     return [address.lstrip("/") for address in get_strings(record, name)]
 
 
-def prefix(record: Record, address_field: str, length_field: str) -> Optional[str]:
+def prefix(record: Record, address_field: str, length_field: str) -> str | None:
     """Combine separate address and prefix length fields into a network."""
     address = get_str(record, address_field)
     length = get_int(record, length_field)

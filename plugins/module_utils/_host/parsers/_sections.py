@@ -10,7 +10,7 @@ what the second said
 from __future__ import annotations
 
 import re
-from typing import Callable, Iterable, Iterator, List, NamedTuple, Optional, Tuple, TypeVar
+from typing import Callable, Iterable, Iterator, NamedTuple, TypeVar
 
 from ._lines import lines
 from ._parsed import Parsed, Unread
@@ -28,7 +28,7 @@ class Section(NamedTuple):
     text: str
 
 
-def sections(text: str, is_name: Optional[Callable[[str], bool]] = None) -> List[Section]:
+def sections(text: str, is_name: Callable[[str], bool] | None = None) -> list[Section]:
     """Split a text at its "### NAME" lines. The part before the first header is left out when it is empty.
 
     is_name  tells headers from comments of the same look in a file that was printed; without it every "### " is a header
@@ -37,7 +37,7 @@ def sections(text: str, is_name: Optional[Callable[[str], bool]] = None) -> List
     return [tuple.__new__(Section, (name, line, text[start:end])) for name, line, start, end in spans(text, is_name)]
 
 
-def spans(text: str, is_name: Optional[Callable[[str], bool]] = None) -> Iterator[Tuple[str, int, int, int]]:
+def spans(text: str, is_name: Callable[[str], bool] | None = None) -> Iterator[tuple[str, int, int, int]]:
     """Like sections(), without copying: (name, first line, start, end) of each part of a text that has no colour codes."""
     name = ""
     start = 0

@@ -4,12 +4,12 @@
 
 from __future__ import annotations
 
-from typing import Dict, Optional, Tuple
+from typing import Optional, Tuple
 
 # A message's ID (None: it is harmless), the phrases that it must contain, and a pattern for the start of its innermost exception.
 Signature = Tuple[Optional[str], Tuple[str, ...], str]
 
-SIGNATURES: Dict[str, Tuple[Signature, ...]] = {
+SIGNATURES: dict[str, tuple[Signature, ...]] = {
     "agent": (
         (None, ('Unexpected reply to flow deletion; probably the late',), '$'),
         (None, ('Could not open VTY connection',), 'ConnectException|$'),

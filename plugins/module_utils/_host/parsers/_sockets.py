@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import re
-from typing import NamedTuple, Optional
+from typing import NamedTuple
 
 from ._numbers import maybe_integer
 
@@ -22,11 +22,11 @@ class Endpoint(NamedTuple):
     """One end of a socket."""
 
     address: str
-    link: Optional[str]
-    port: Optional[int]  # None: any
+    link: str | None
+    port: int | None  # None: any
 
 
-def endpoint(text: str) -> Optional[Endpoint]:
+def endpoint(text: str) -> Endpoint | None:
     """Read ``0.0.0.0:2181``, ``*:*``, ``:::6688``, ``[::ffff:10.0.0.1]:22`` or ``127.0.0.53%lo:53``; None for anything else."""
     host, colon, printed_port = text.rpartition(":")
     port = maybe_integer(printed_port)

@@ -4,8 +4,6 @@
 
 from __future__ import annotations
 
-from typing import List
-
 
 def unquote(value: str, quotes: str = "\"'") -> str:
     """Remove one pair of matching quotes around a value."""
@@ -13,6 +11,6 @@ def unquote(value: str, quotes: str = "\"'") -> str:
     return value[1:-1] if is_quoted else value
 
 
-def split_commas(text: str) -> List[str]:
+def split_commas(text: str) -> list[str]:
     """The non-empty elements of a comma-separated list, without the white space around them."""
     return list(filter(None, map(str.strip, text.split(","))))

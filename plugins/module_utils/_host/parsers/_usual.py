@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import re
 from functools import lru_cache
-from typing import Any, Dict, List, NamedTuple, Optional, Tuple
+from typing import Any, NamedTuple
 
 from . import _interface
 from ._interface import Link
@@ -48,12 +48,12 @@ class _Layout(NamedTuple):
 
     word_count: int
     first_row_end: int
-    counters: List[Tuple[int, str]]  # the index and name of each counter that we keep
+    counters: list[tuple[int, str]]  # the index and name of each counter that we keep
 
 
-def links(text: str, tap_counters: bool = True) -> Optional[Parsed[List[Link]]]:
+def links(text: str, tap_counters: bool = True) -> Parsed[list[Link]] | None:
     """Read `ip -s link`, as ip_link.parse() does."""
-    interfaces: List[Any] = []
+    interfaces: list[Any] = []
     offset = 0
     while offset < len(text):
         block = _LINK.match(text, offset)
@@ -73,7 +73,7 @@ def links(text: str, tap_counters: bool = True) -> Optional[Parsed[List[Link]]]:
 
 
 @memoised
-def _described_link(description: str) -> Optional[Link]:
+def _described_link(description: str) -> Link | None:
     """An interface from the lines above its counters, which are the same in both rounds."""
     if "\x1b" in description:
         return None
@@ -85,7 +85,7 @@ def _described_link(description: str) -> Optional[Link]:
 
 
 @lru_cache(maxsize=32)  # idle interfaces all have the same
-def _link_counters(tables: str) -> Optional[Dict[str, int]]:
+def _link_counters(tables: str) -> dict[str, int] | None:
     rows = tables.split("\n")
     layout = _layout("\n".join(rows[::2]))
     words = " | ".join(rows[1::2]).split()
@@ -104,8 +104,8 @@ def _link_counters(tables: str) -> Optional[Dict[str, int]]:
 
 
 @memoised
-def _layout(headings: str) -> Optional[_Layout]:
-    names: List[str] = []
+def _layout(headings: str) -> _Layout | None:
+    names: list[str] = []
     for heading in headings[:-1].split("\n"):
         columns = _interface.counter_columns(heading)
         if columns is None:
@@ -115,7 +115,7 @@ def _layout(headings: str) -> Optional[_Layout]:
     return _Layout(word_count=len(names) - 1, first_row_end=names.index(_ROW_END), counters=counters)
 
 
-def datapath(text: str, tap_counters: bool = True) -> Optional[Parsed[Dict[str, Any]]]:
+def datapath(text: str, tap_counters: bool = True) -> Parsed[dict[str, Any]] | None:
     """Read one datapath of mm-dpctl, as mm_dpctl.parse_show() does."""
     head = _DATAPATH.match(text)
     if head is None or not text.endswith("\n"):
@@ -135,7 +135,7 @@ def datapath(text: str, tap_counters: bool = True) -> Optional[Parsed[Dict[str, 
 
 
 @lru_cache(maxsize=128)  # idle ports are the same everywhere
-def _port(line: str, tap_counters: bool) -> Optional[Dict[str, Any]]:
+def _port(line: str, tap_counters: bool) -> dict[str, Any] | None:
     match = _PORT.fullmatch(line)
     if match is None:
         return None
@@ -145,7 +145,7 @@ def _port(line: str, tap_counters: bool) -> Optional[Dict[str, Any]]:
     return {"no": int(number), "name": name, "type": port_type, "stats": stats}
 
 
-def pings(text: str) -> Optional[Parsed[List[Any]]]:
+def pings(text: str) -> Parsed[list[Any]] | None:
     """Read runs of ping without any loss, as ping.parse() does."""
     runs = []
     for peer, payload_bytes, count, rtt_avg_ms, unusual_rest in _PING.findall(text):

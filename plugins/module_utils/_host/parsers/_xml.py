@@ -9,7 +9,7 @@ entity expansion and external entities.
 from __future__ import annotations
 
 import re
-from typing import Dict, Iterator, List, NamedTuple
+from typing import Iterator, NamedTuple
 
 from ._sections import without_codes
 
@@ -24,7 +24,7 @@ class Tag(NamedTuple):
     name: str
     closes: bool
     self_closing: bool
-    attributes: Dict[str, str]
+    attributes: dict[str, str]
     text: str
     line: int
 
@@ -51,13 +51,13 @@ def tags(text: str) -> Iterator[Tag]:
         )
 
 
-def _attributes(text: str) -> Dict[str, str]:
+def _attributes(text: str) -> dict[str, str]:
     return {name: _unescape(double_quoted or single_quoted) for name, double_quoted, single_quoted in _ATTRIBUTE.findall(text)}
 
 
 def _without_comments(text: str) -> str:
     """Blank out comments, keeping line numbers. An unterminated comment runs to the end of the text."""
-    parts: List[str] = []
+    parts: list[str] = []
     offset = 0
     while True:
         start = text.find("<!--", offset)

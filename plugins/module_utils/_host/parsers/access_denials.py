@@ -9,7 +9,7 @@ audit: type=1400 audit(1437613933.123:456): apparmor="DENIED" operation="open" p
 from __future__ import annotations
 
 import re
-from typing import Dict, List, Optional, TypedDict
+from typing import TypedDict
 
 from ._lines import Scan
 from ._numbers import maybe_integer
@@ -20,14 +20,14 @@ class Denial(TypedDict):
     """One event. Missing fields are None."""
 
     system: str  # selinux or apparmor
-    enforced: Optional[bool]  # False in permissive or complain mode; None on old kernels
-    epoch_s: Optional[float]
-    pid: Optional[int]
-    command: Optional[str]  # the process's name, cut to 15 characters by the kernel
+    enforced: bool | None  # False in permissive or complain mode; None on old kernels
+    epoch_s: float | None
+    pid: int | None
+    command: str | None  # the process's name, cut to 15 characters by the kernel
     action: str  # permissions, or AppArmor's operation
-    subject: Optional[str]  # SELinux context of the process, or the AppArmor profile
-    object: Optional[str]  # the target: a name, path or capability
-    object_class: Optional[str]  # SELinux: file, tcp_socket, …
+    subject: str | None  # SELinux context of the process, or the AppArmor profile
+    object: str | None  # the target: a name, path or capability
+    object_class: str | None  # SELinux: file, tcp_socket, …
 
 
 _EVENT = re.compile(r"audit\(([0-9]{1,12}(?:\.[0-9]{1,6})?):[0-9]{1,12}\)")
@@ -40,10 +40,10 @@ _OTHER = re.compile(r"type=[A-Z0-9_]+(?:\[[0-9]+\])? msg=.*|node=\S+ type=.*|---
 _MAX_LENGTH = 8192
 
 
-def parse(text: str) -> Parsed[List[Denial]]:
+def parse(text: str) -> Parsed[list[Denial]]:
     """The denials in log order. Other lines are skipped."""
     scan = Scan(text)
-    denials: List[Denial] = []
+    denials: list[Denial] = []
     has_other_records = False
     for line, stripped in scan.complete_lines():
         denial = _denial(stripped)
@@ -62,13 +62,13 @@ def _is_other_record(record: str) -> bool:
     return _EVENT.search(record) is not None and "avc:" not in record
 
 
-def _denial(record: str) -> Optional[Denial]:
+def _denial(record: str) -> Denial | None:
     if len(record) > _MAX_LENGTH:
         return None
     return _selinux_denial(record) or _apparmor_denial(record)
 
 
-def _selinux_denial(record: str) -> Optional[Denial]:
+def _selinux_denial(record: str) -> Denial | None:
     avc = _AVC.search(record)
     if avc is None:
         return None
@@ -87,7 +87,7 @@ def _selinux_denial(record: str) -> Optional[Denial]:
     )
 
 
-def _apparmor_denial(record: str) -> Optional[Denial]:
+def _apparmor_denial(record: str) -> Denial | None:
     verdict = _APPARMOR.search(record)
     if verdict is None or verdict.group(1) not in ("DENIED", "ALLOWED", "KILLED"):
         return None
@@ -105,14 +105,14 @@ def _apparmor_denial(record: str) -> Optional[Denial]:
     )
 
 
-def _epoch_s(record: str) -> Optional[float]:
+def _epoch_s(record: str) -> float | None:
     event = _EVENT.search(record)
     return float(event.group(1)) if event else None
 
 
-def _fields(text: str) -> Dict[str, str]:
+def _fields(text: str) -> dict[str, str]:
     """name=value and name="value"; the kernel writes a value with blanks or quotes in it as hexadecimal digits."""
-    fields: Dict[str, str] = {}
+    fields: dict[str, str] = {}
     for name, value in _FIELD.findall(text):
         if value.startswith('"'):
             fields.setdefault(name, value[1:-1])

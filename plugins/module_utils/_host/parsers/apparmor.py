@@ -9,7 +9,7 @@ Y
 from __future__ import annotations
 
 import re
-from typing import List, Optional, TypedDict
+from typing import TypedDict
 
 from ._lines import Scan
 from ._parsed import Parsed
@@ -25,8 +25,8 @@ class Profile(TypedDict):
 class Status(TypedDict):
     """`enabled` is None if unknown."""
 
-    enabled: Optional[bool]
-    profiles: List[Profile]
+    enabled: bool | None
+    profiles: list[Profile]
 
 
 _PROFILE = re.compile(r"(\S.{0,400}) \((enforce|complain|kill|unconfined|prompt|mixed)\)")

@@ -11,7 +11,7 @@ Received 3 response(s)
 from __future__ import annotations
 
 import re
-from typing import List, Optional, TypedDict
+from typing import TypedDict
 
 from ._errors import error_message
 from ._lines import Scan, outcome
@@ -23,18 +23,18 @@ class Reply(TypedDict):
 
     address: str
     mac: str
-    rtt_s: Optional[float]
+    rtt_s: float | None
 
 
 class Probe(TypedDict):
     """One run of arping. Replies from two MAC addresses mean that two hosts have the address."""
 
-    address: Optional[str]
-    source: Optional[str]  # 0.0.0.0: it asked whether the address is free (-D)
-    link: Optional[str]
-    replies: List[Reply]
-    sent: Optional[int]
-    received: Optional[int]
+    address: str | None
+    source: str | None  # 0.0.0.0: it asked whether the address is free (-D)
+    link: str | None
+    replies: list[Reply]
+    sent: int | None
+    received: int | None
 
 
 _START = re.compile(r"ARPING (?:to )?(\S{1,64})(?: from (\S{1,64})(?: via)? (\S{1,16}))?")
@@ -50,10 +50,10 @@ _NOTES = re.compile(r"Timeout|---.*---|rtt min/avg/max.*|")
 _UNITS = {"msec": 1e-3, "usec": 1e-6, "sec": 1.0}
 
 
-def parse(text: str) -> Parsed[List[Probe]]:
+def parse(text: str) -> Parsed[list[Probe]]:
     """The runs in the order of the text."""
     scan = Scan(text)
-    probes: List[Probe] = []
+    probes: list[Probe] = []
     for line, stripped in scan.complete_lines():
         start = _START.fullmatch(stripped)
         if start:
@@ -87,7 +87,7 @@ def _update_probe(probe: Probe, line: str) -> bool:
     return True
 
 
-def _seconds(text: str, unit: float) -> Optional[float]:
+def _seconds(text: str, unit: float) -> float | None:
     try:
         return round(float(text) * unit, 9)
     except ValueError:

@@ -14,7 +14,7 @@ Aggregator ID: 2
 from __future__ import annotations
 
 import re
-from typing import List, Optional, TypedDict
+from typing import TypedDict
 
 from ..annotated import Annotated
 from ._lines import Scan, nonblank
@@ -26,26 +26,26 @@ class Member(TypedDict):
     """One interface of a bond. Missing fields are None."""
 
     name: Annotated[str, "The interface."]
-    up: Annotated[Optional[bool], "Link monitoring reports it as up."]
-    speed_mbps: Annotated[Optional[int], "Its speed, in megabits per second."]
-    duplex: Annotated[Optional[str], "Full or Half."]
-    failures: Annotated[Optional[int], "Link failures since it joined the bond (count)."]
-    mac: Annotated[Optional[str], "Its permanent MAC address."]
-    aggregator: Annotated[Optional[int], "802.3ad: its aggregator; it carries no traffic if this differs from the bond's (id)."]
-    partner_mac: Annotated[Optional[str], "802.3ad: the partner's address; zeros if there is no partner."]
-    distributing: Annotated[Optional[bool], "802.3ad: LACP lets it send traffic."]
+    up: Annotated[bool | None, "Link monitoring reports it as up."]
+    speed_mbps: Annotated[int | None, "Its speed, in megabits per second."]
+    duplex: Annotated[str | None, "Full or Half."]
+    failures: Annotated[int | None, "Link failures since it joined the bond (count)."]
+    mac: Annotated[str | None, "Its permanent MAC address."]
+    aggregator: Annotated[int | None, "802.3ad: its aggregator; it carries no traffic if this differs from the bond's (id)."]
+    partner_mac: Annotated[str | None, "802.3ad: the partner's address; zeros if there is no partner."]
+    distributing: Annotated[bool | None, "802.3ad: LACP lets it send traffic."]
 
 
 class Bond(TypedDict):
     """One bond."""
 
-    mode: Annotated[Optional[str], "The bonding mode, as the kernel prints it."]
-    up: Annotated[Optional[bool], "Link monitoring reports at least one member as up."]
-    active: Annotated[Optional[str], "The active member, in modes that have one."]
-    aggregator: Annotated[Optional[int], "802.3ad: the aggregator in use (id)."]
-    partner_mac: Annotated[Optional[str], "802.3ad: the switch's MAC address; zeros if there is no partner."]
-    min_links: Annotated[Optional[int], "802.3ad: the bond is down while fewer members than this have a link (count)."]
-    members: Annotated[List[Member], "Its members."]
+    mode: Annotated[str | None, "The bonding mode, as the kernel prints it."]
+    up: Annotated[bool | None, "Link monitoring reports at least one member as up."]
+    active: Annotated[str | None, "The active member, in modes that have one."]
+    aggregator: Annotated[int | None, "802.3ad: the aggregator in use (id)."]
+    partner_mac: Annotated[str | None, "802.3ad: the switch's MAC address; zeros if there is no partner."]
+    min_links: Annotated[int | None, "802.3ad: the bond is down while fewer members than this have a link (count)."]
+    members: Annotated[list[Member], "Its members."]
 
 
 _TITLE = re.compile(r"Ethernet Channel Bonding Driver: .*")
@@ -61,10 +61,10 @@ _NONE = ("None", "")
 _DISTRIBUTING = 0x20  # a bit of the port state (IEEE 802.1AX)
 
 
-def parse(text: str) -> Parsed[List[Bond]]:
+def parse(text: str) -> Parsed[list[Bond]]:
     """The bonds in order. Their names are not in the files."""
     scan = Scan(text)
-    bonds: List[Bond] = []
+    bonds: list[Bond] = []
     heading = ""
     for line, stripped in nonblank(text):
         field = _FIELD.fullmatch(stripped)
@@ -122,11 +122,11 @@ def _update_member(member: Member, name: str, value: str, heading: str) -> None:
         member["distributing"] = _is_distributing(value)
 
 
-def _speed_mbps(text: str) -> Optional[int]:
+def _speed_mbps(text: str) -> int | None:
     speed = _SPEED.fullmatch(text)
     return int(speed.group(1)) if speed else None
 
 
-def _is_distributing(port_state: str) -> Optional[bool]:
+def _is_distributing(port_state: str) -> bool | None:
     bits = maybe_integer(port_state)
     return None if bits is None else bool(bits & _DISTRIBUTING)

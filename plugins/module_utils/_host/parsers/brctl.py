@@ -11,7 +11,7 @@ docker0         8000.0242d4cf2112       no
 from __future__ import annotations
 
 import re
-from typing import List, TypedDict
+from typing import TypedDict
 
 from ._lines import Line, Scan
 from ._parsed import Parsed
@@ -22,17 +22,17 @@ class Bridge(TypedDict):
 
     name: str
     stp: bool
-    ports: List[str]
+    ports: list[str]
 
 
 _HEADING = re.compile(r"bridge name\s+bridge id\s+STP enabled\s+interfaces")
 _BRIDGE = re.compile(r"(\S{1,64})\s+[0-9a-f]{4}\.[0-9a-f]{12}\s+(yes|no)(?:\s+(\S{1,64}))?")
 
 
-def parse(text: str) -> Parsed[List[Bridge]]:
+def parse(text: str) -> Parsed[list[Bridge]]:
     """The bridges in order. An unterminated last line is rejected."""
     scan = Scan(text)
-    bridges: List[Bridge] = []
+    bridges: list[Bridge] = []
     has_heading = False
     for line, stripped in scan.complete_lines():
         row = _BRIDGE.fullmatch(stripped)

@@ -13,7 +13,7 @@ UN  127.0.0.1  103.36 KB  256     100.0%            12345678-1234-1234-1234-1234
 from __future__ import annotations
 
 import re
-from typing import Any, Dict, List, Optional, Tuple
+from typing import Any, Dict
 
 from . import _nodetool
 from ._lines import Scan
@@ -39,15 +39,15 @@ _UP = {"U": True, "D": False, "?": None}
 _STATE = {"N": "normal", "L": "leaving", "J": "joining", "M": "moving", "S": "stopped", "?": None}
 
 
-def parse_status(text: str) -> Parsed[List[Node]]:
+def parse_status(text: str) -> Parsed[list[Node]]:
     """The ring as one node sees it.
 
     Data: [{address, datacenter, rack, up (True, False, None: "?"), state (normal, leaving, joining, moving, stopped or None),
     load_bytes (None when the node does not tell), owns_ratio (0 to 1, None when meaningless), host_id}].
     """
     scan = Scan(text)
-    nodes: List[Node] = []
-    datacenter: Optional[str] = None
+    nodes: list[Node] = []
+    datacenter: str | None = None
     for line, stripped in scan.complete_lines(reject_truncated=False):
         in_stack_trace = scan.error and _STACK.match(stripped)
         if heading := _DATACENTER.fullmatch(stripped):
@@ -63,7 +63,7 @@ def parse_status(text: str) -> Parsed[List[Node]]:
     return scan.result(nodes, understood=datacenter is not None and scan.error is None, incomplete=True)
 
 
-def _node(row: re.Match[str], datacenter: Optional[str]) -> Node:
+def _node(row: re.Match[str], datacenter: str | None) -> Node:
     up, state, address, rest = row.groups()
     load = _LOAD.match(rest)
     owns = _OWNS.search(rest)
@@ -80,7 +80,7 @@ def _node(row: re.Match[str], datacenter: Optional[str]) -> Node:
     }
 
 
-def _host_id_and_rack(columns: str) -> Tuple[Optional[str], Optional[str]]:
+def _host_id_and_rack(columns: str) -> tuple[str | None, str | None]:
     match = _HOST_ID.search(columns)
     if match is None:
         return None, None

@@ -9,7 +9,7 @@ a line. The seeds are somewhere under seed_provider, as ``- seeds: "10.0.0.1,10.
 from __future__ import annotations
 
 import re
-from typing import Any, Dict, Optional
+from typing import Any, Dict
 
 from ._lines import Scan, nonblank
 from ._numbers import maybe_integer
@@ -45,9 +45,9 @@ def parse_config(text: str) -> Parsed[Config]:
     the defaults differ between versions.
     """
     scan = Scan(text)
-    settings: Dict[str, str] = {}
-    seeds: Optional[str] = None
-    current_key: Optional[str] = None
+    settings: dict[str, str] = {}
+    seeds: str | None = None
+    current_key: str | None = None
     for line, stripped in nonblank(text):
         if stripped.startswith("#") or _DOCUMENT.fullmatch(line.text):
             continue
@@ -69,7 +69,7 @@ def parse_config(text: str) -> Parsed[Config]:
     return scan.result(_config(settings, seeds), understood=True)
 
 
-def _may_hold_wanted_value(setting: Optional[re.Match[str]], current_key: Optional[str]) -> bool:
+def _may_hold_wanted_value(setting: re.Match[str] | None, current_key: str | None) -> bool:
     return current_key == "seed_provider" or setting is None or setting.group(1) in _WANTED
 
 
@@ -79,8 +79,8 @@ def _is_nested(line: str) -> bool:
     return is_indented and _INDENTED.fullmatch(line) is not None
 
 
-def _config(settings: Dict[str, str], seeds: Optional[str]) -> Config:
-    def string(name: str) -> Optional[str]:
+def _config(settings: dict[str, str], seeds: str | None) -> Config:
+    def string(name: str) -> str | None:
         value = settings.get(name, "")
         return None if value in _NULLS else value
 

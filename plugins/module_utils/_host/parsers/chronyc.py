@@ -11,7 +11,7 @@ Leap status     : Normal
 from __future__ import annotations
 
 import re
-from typing import Dict, Optional, Tuple, TypedDict
+from typing import TypedDict
 
 from ._lines import Scan, nonblank
 from ._numbers import maybe_integer
@@ -21,12 +21,12 @@ from ._parsed import Parsed
 class Tracking(TypedDict):
     """chronyd's current source and offset. Missing fields are None."""
 
-    reference_id: Optional[str]  # eight hexadecimal digits
-    source: Optional[str]  # address or name of the selected source
-    stratum: Optional[int]
-    offset_s: Optional[float]  # host's clock minus the source's, seconds; above 0: the host is ahead
-    leap_status: Optional[str]  # Normal, Insert second, Delete second, Not synchronised
-    synced: Optional[bool]  # a source other than the host's own clock is selected
+    reference_id: str | None  # eight hexadecimal digits
+    source: str | None  # address or name of the selected source
+    stratum: int | None
+    offset_s: float | None  # host's clock minus the source's, seconds; above 0: the host is ahead
+    leap_status: str | None  # Normal, Insert second, Delete second, Not synchronised
+    synced: bool | None  # a source other than the host's own clock is selected
 
 
 _FIELDS = (
@@ -55,7 +55,7 @@ _CSV_FIELDS = 14
 def parse_tracking(text: str) -> Parsed[Tracking]:
     """Parse `tracking` output, in human-readable or CSV (-c) form."""
     scan = Scan(text)
-    fields: Dict[str, str] = {}
+    fields: dict[str, str] = {}
     for line, stripped in nonblank(text):
         name, colon, value = stripped.partition(":")
         if line.terminated and colon and name.strip() in _FIELDS:
@@ -77,7 +77,7 @@ def parse_tracking(text: str) -> Parsed[Tracking]:
     return scan.result(tracking, understood=bool(fields))
 
 
-def _from_csv(line: str) -> Dict[str, str]:
+def _from_csv(line: str) -> dict[str, str]:
     """Convert CSV output to the human-readable fields. Its offset has the opposite sign: positive means slow."""
     reference_id, source, stratum, _reference_time, offset, *_statistics, leap_status = line.split(",")
     fields = {"Reference ID": f"{reference_id} ({source})", "Stratum": stratum, "Leap status": leap_status}
@@ -87,7 +87,7 @@ def _from_csv(line: str) -> Dict[str, str]:
     return fields
 
 
-def _reference(text: str) -> Tuple[Optional[str], Optional[str]]:
+def _reference(text: str) -> tuple[str | None, str | None]:
     """The reference ID and the source's name."""
     match = _REFERENCE.fullmatch(text)
     if match is None:
@@ -98,7 +98,7 @@ def _reference(text: str) -> Tuple[Optional[str], Optional[str]]:
     return reference_id, match.group(2) or None
 
 
-def _offset_s(system_time: str) -> Optional[float]:
+def _offset_s(system_time: str) -> float | None:
     match = _SYSTEM_TIME.fullmatch(system_time)
     if match is None:
         return None
@@ -107,7 +107,7 @@ def _offset_s(system_time: str) -> Optional[float]:
     return -seconds if is_behind else seconds
 
 
-def _is_synced(reference_id: Optional[str], leap_status: Optional[str]) -> Optional[bool]:
+def _is_synced(reference_id: str | None, leap_status: str | None) -> bool | None:
     if reference_id in _NO_SOURCE:
         return False
     if leap_status is None:

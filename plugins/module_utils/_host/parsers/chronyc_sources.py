@@ -10,7 +10,7 @@ MS Name/IP address         Stratum Poll Reach LastRx Last sample
 from __future__ import annotations
 
 import re
-from typing import List, NamedTuple, Optional, TypedDict
+from typing import NamedTuple, TypedDict
 
 from ._lines import Scan, nonblank
 from ._numbers import maybe_integer
@@ -23,12 +23,12 @@ class Source(TypedDict):
     kind: str  # server, peer, refclock
     state: str  # selected, combined, not_combined, falseticker, variable, unreachable
     name: str
-    stratum: Optional[int]
-    poll_s: Optional[float]
-    reach: Optional[int]  # the last eight polls as bits, the newest lowest (printed in octal)
-    last_rx_s: Optional[int]  # age of the last good sample; None: there never was one
-    offset_s: Optional[float]  # host's clock minus the source's, as measured last; above 0: the host is ahead
-    error_s: Optional[float]
+    stratum: int | None
+    poll_s: float | None
+    reach: int | None  # the last eight polls as bits, the newest lowest (printed in octal)
+    last_rx_s: int | None  # age of the last good sample; None: there never was one
+    offset_s: float | None  # host's clock minus the source's, as measured last; above 0: the host is ahead
+    error_s: float | None
 
 
 _KINDS = {"^": "server", "=": "peer", "#": "refclock"}
@@ -62,10 +62,10 @@ class _Row(NamedTuple):
     reach: str  # octal
 
 
-def parse(text: str) -> Parsed[List[Source]]:
+def parse(text: str) -> Parsed[list[Source]]:
     """The sources in the tool's order."""
     scan = Scan(text)
-    sources: List[Source] = []
+    sources: list[Source] = []
     has_heading = False
     for line, stripped in nonblank(text):
         source = _from_table(stripped) or _from_csv(stripped)
@@ -78,7 +78,7 @@ def parse(text: str) -> Parsed[List[Source]]:
     return scan.table_result(sources, has_heading)
 
 
-def _from_table(line: str) -> Optional[Source]:
+def _from_table(line: str) -> Source | None:
     match = _LINE.fullmatch(line)
     if match is None:
         return None
@@ -87,7 +87,7 @@ def _from_table(line: str) -> Optional[Source]:
     return _source(_Row(*columns), _age_s(age), _seconds(measured), _seconds(error))
 
 
-def _from_csv(line: str) -> Optional[Source]:
+def _from_csv(line: str) -> Source | None:
     fields = line.split(",")
     if len(fields) != _CSV_FIELDS:
         return None
@@ -108,7 +108,7 @@ def _is_valid(row: _Row) -> bool:
     return row.kind in _KINDS and row.state in _STATES and re.fullmatch("[0-7]{1,3}", row.reach) is not None
 
 
-def _source(row: _Row, age_s: Optional[int], offset_s: float, error_s: float) -> Source:
+def _source(row: _Row, age_s: int | None, offset_s: float, error_s: float) -> Source:
     reach = int(row.reach, 8)
     has_answered = reach > 0 or age_s is not None
     return Source(
@@ -124,7 +124,7 @@ def _source(row: _Row, age_s: Optional[int], offset_s: float, error_s: float) ->
     )
 
 
-def _age_s(text: str) -> Optional[int]:
+def _age_s(text: str) -> int | None:
     if text == "-":
         return None
     unit_s = _AGES.get(text[-1])

@@ -9,7 +9,7 @@ connect 10.20.0.13 2181 refused Connection refused
 from __future__ import annotations
 
 import re
-from typing import Any, Dict, List, Optional
+from typing import Any
 
 from ._lines import Scan, nonblank
 from ._parsed import Parsed
@@ -18,10 +18,10 @@ RESULTS = ("open", "refused", "timeout", "unreachable", "unresolved", "no_tool")
 _LINE = re.compile(r"connect (\S+) ([0-9]{1,5}) ([a-z_]+)(?: (.*))?")
 
 
-def parse(text: str) -> Parsed[List[Dict[str, Any]]]:
+def parse(text: str) -> Parsed[list[dict[str, Any]]]:
     """Data: [{host, port, result (one of RESULTS), detail}], in the order in which they were tried."""
     scan = Scan(text)
-    attempts: List[Dict[str, Any]] = []
+    attempts: list[dict[str, Any]] = []
     for line, stripped in nonblank(text):
         attempt = _attempt(stripped)
         if attempt:
@@ -33,7 +33,7 @@ def parse(text: str) -> Parsed[List[Dict[str, Any]]]:
     return scan.result(attempts, understood=bool(attempts))
 
 
-def _attempt(line: str) -> Optional[Dict[str, Any]]:
+def _attempt(line: str) -> dict[str, Any] | None:
     match = _LINE.fullmatch(line)
     if match is None:
         return None

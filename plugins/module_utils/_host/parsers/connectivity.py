@@ -13,7 +13,7 @@ listened
 from __future__ import annotations
 
 import re
-from typing import List, NamedTuple, Optional
+from typing import NamedTuple
 
 from ._lines import Scan, nonblank
 from ._parsed import Parsed
@@ -27,21 +27,21 @@ class Line(NamedTuple):
 
     kind: str
     name: str
-    words: List[str]
+    words: list[str]
 
-    def value(self, key: str) -> Optional[str]:
+    def value(self, key: str) -> str | None:
         """What follows "KEY="."""
         return next((word.partition("=")[2] for word in self.words if word.startswith(f"{key}=")), None)
 
-    def number(self, key: str) -> Optional[float]:
+    def number(self, key: str) -> float | None:
         text = self.value(key) or ""
         return float(text) if _NUMBER.fullmatch(text) else None
 
 
-def parse(text: str) -> Parsed[List[Line]]:
+def parse(text: str) -> Parsed[list[Line]]:
     """Data: the complete lines. One that was cut off is left out, because a missing value means a lost packet."""
     scan = Scan(text)
-    lines: List[Line] = []
+    lines: list[Line] = []
     for line, stripped in nonblank(text):
         match = _LINE.fullmatch(stripped)
         if not line.terminated:

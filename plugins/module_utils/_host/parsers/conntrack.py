@@ -12,7 +12,7 @@ cpu=0   found=12 invalid=3 insert=0 insert_failed=0 drop=0 early_drop=0 error=0 
 from __future__ import annotations
 
 import re
-from typing import List, Optional, TypedDict
+from typing import TypedDict
 
 from ._lines import Scan
 from ._parsed import Parsed, blank
@@ -21,8 +21,8 @@ from ._parsed import Parsed, blank
 class Table(TypedDict):
     """Missing fields are None."""
 
-    count: Optional[int]
-    limit: Optional[int]
+    count: int | None
+    limit: int | None
 
 
 _SETTING = re.compile(r"\S{0,80}[./](?:nf|ip)_conntrack_([a-z0-9_]{1,40})(?: ?= ?|:)\s*([0-9]{1,18})")
@@ -37,7 +37,7 @@ def parse(text: str) -> Parsed[Table]:
     scan = Scan(text)
     table = blank(Table)
     understood = False
-    heading: List[str] = []
+    heading: list[str] = []
     for line, stripped in scan.complete_lines():
         words = stripped.split()
         if setting := _SETTING.fullmatch(stripped):

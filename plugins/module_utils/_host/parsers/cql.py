@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import re
 import struct
-from typing import Any, Dict, List, NamedTuple, Optional, Tuple
+from typing import Any, Dict, NamedTuple
 
 from ._lines import MAX_ERROR_LENGTH, outcome
 from ._parsed import EMPTY, OK, PARTIAL, Parsed, Unread
@@ -75,7 +75,7 @@ def _to_bytes(text: str) -> bytes:
         return text.encode("utf-8", "replace")
 
 
-def _header(raw: bytes) -> Optional[_Header]:
+def _header(raw: bytes) -> _Header | None:
     """The frame's header; None if this is not a CQL response."""
     version = raw[0] & ~_RESPONSE
     if not raw[0] & _RESPONSE or not 1 <= version <= _NEWEST_VERSION:
@@ -90,12 +90,12 @@ def _header(raw: bytes) -> Optional[_Header]:
     return _Header(version, _OPCODES[opcode], length, body_length)
 
 
-def _read_short(body: bytes, offset: int) -> Tuple[int, int]:
+def _read_short(body: bytes, offset: int) -> tuple[int, int]:
     """A 16-bit number, and the offset after it."""
     return struct.unpack_from(">H", body, offset)[0], offset + 2
 
 
-def _read_string(body: bytes, offset: int) -> Tuple[str, int]:
+def _read_string(body: bytes, offset: int) -> tuple[str, int]:
     """A string that is preceded by its length, and the offset after it."""
     length, start = _read_short(body, offset)
     end = start + length
@@ -104,7 +104,7 @@ def _read_string(body: bytes, offset: int) -> Tuple[str, int]:
     return body[start:end].decode("utf-8", "replace"), end
 
 
-def _read_string_list(body: bytes, offset: int) -> Tuple[List[str], int]:
+def _read_string_list(body: bytes, offset: int) -> tuple[list[str], int]:
     """Strings that are preceded by their count, and the offset after them."""
     count, offset = _read_short(body, offset)
     values = []

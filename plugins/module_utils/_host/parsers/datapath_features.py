@@ -10,7 +10,7 @@ no module
 from __future__ import annotations
 
 import re
-from typing import List, Optional, TypedDict
+from typing import TypedDict
 
 from ._lines import each_line
 from ._parsed import Parsed
@@ -19,22 +19,22 @@ from ._parsed import Parsed
 class Entry(TypedDict):
     """A datapath, or only `missing` ("module" or "datapath") if the kernel has none."""
 
-    missing: Optional[str]
-    name: Optional[str]
-    features: Optional[int]
-    has_masks_cache: Optional[bool]
+    missing: str | None
+    name: str | None
+    features: int | None
+    has_masks_cache: bool | None
 
 
 _DATAPATH = re.compile(r"datapath (\S{1,64}) features ([0-9]{1,10}) masks_cache (yes|no)")
 _MISSING = re.compile(r"no (module|datapath)")
 
 
-def parse(text: str) -> Parsed[List[Entry]]:
+def parse(text: str) -> Parsed[list[Entry]]:
     """The entries in the kernel's order."""
     return each_line(text, _entry)
 
 
-def _entry(line: str) -> Optional[Entry]:
+def _entry(line: str) -> Entry | None:
     missing = _MISSING.fullmatch(line)
     if missing:
         return Entry(missing=missing[1], name=None, features=None, has_masks_cache=None)

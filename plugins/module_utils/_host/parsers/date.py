@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import re
 from datetime import datetime
-from typing import Optional, TypedDict
+from typing import TypedDict
 
 from ._lines import Scan, nonblank
 from ._numbers import utc_offset_s
@@ -20,9 +20,9 @@ from ._parsed import Parsed, blank
 class Clock(TypedDict):
     """The host's clock when the command ran."""
 
-    epoch_s: Optional[int]  # seconds since 1970-01-01 UTC
-    utc_offset_s: Optional[int]  # local time minus UTC, seconds
-    timezone: Optional[str]  # the abbreviation; +09 where the zone has none
+    epoch_s: int | None  # seconds since 1970-01-01 UTC
+    utc_offset_s: int | None  # local time minus UTC, seconds
+    timezone: str | None  # the abbreviation; +09 where the zone has none
 
 
 _CLOCK = re.compile(r"([0-9]{1,12})\s+([+-])([0-9]{2}):?([0-9]{2})(?:\s+(\S{1,40}))?")
@@ -44,7 +44,7 @@ _UTC = ("UTC", "GMT")
 def parse(text: str) -> Parsed[Clock]:
     """The first line that reads like a clock."""
     scan = Scan(text)
-    clock: Optional[Clock] = None
+    clock: Clock | None = None
     for line, stripped in nonblank(text):
         if clock is None:
             clock = _clock(stripped, line.terminated)
@@ -54,7 +54,7 @@ def parse(text: str) -> Parsed[Clock]:
     return scan.result(clock or blank(Clock), understood=clock is not None)
 
 
-def _clock(line: str, terminated: bool) -> Optional[Clock]:
+def _clock(line: str, terminated: bool) -> Clock | None:
     match = _CLOCK.fullmatch(line)
     if match is None:
         return _from_date(line) if terminated else None
@@ -65,7 +65,7 @@ def _clock(line: str, terminated: bool) -> Optional[Clock]:
     return Clock(epoch_s=int(epoch), utc_offset_s=utc_offset_s(sign, hours, minutes), timezone=zone)
 
 
-def _from_date(line: str) -> Optional[Clock]:
+def _from_date(line: str) -> Clock | None:
     if month_first := _MONTH_FIRST.fullmatch(line):
         month, day, time, am_or_pm, zone, year = month_first.groups()
     elif day_first := _DAY_FIRST.fullmatch(line):
@@ -80,7 +80,7 @@ def _from_date(line: str) -> Optional[Clock]:
     return _from_local_time(f"{year} {month} {day} {time}", "%Y %b %d %H:%M:%S", zone)
 
 
-def _from_localised_date(line: str) -> Optional[Clock]:
+def _from_localised_date(line: str) -> Clock | None:
     match = _ANY_LANGUAGE.fullmatch(line)
     if match is None:
         return None
@@ -88,7 +88,7 @@ def _from_localised_date(line: str) -> Optional[Clock]:
     return Clock(epoch_s=None, utc_offset_s=0 if zone in _UTC else None, timezone=zone)
 
 
-def _from_local_time(local_time: str, time_format: str, zone: str) -> Optional[Clock]:
+def _from_local_time(local_time: str, time_format: str, zone: str) -> Clock | None:
     """Interpret a date's fields. The epoch time is only known if the zone is numeric or clearly UTC."""
     try:
         local_s = int(datetime.strptime(f"{local_time} +0000", f"{time_format} %z").timestamp())

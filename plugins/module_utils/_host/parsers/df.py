@@ -12,7 +12,7 @@ The heading may be in any language. Without -P, a long device name gets its own 
 from __future__ import annotations
 
 import re
-from typing import List, NamedTuple, Optional, TypedDict
+from typing import NamedTuple, TypedDict
 
 from ._errors import error_message
 from ._lines import Line, Scan, unread
@@ -26,11 +26,11 @@ class FileSystem(TypedDict):
 
     device: str
     mount: str
-    total: Optional[int]
-    used: Optional[int]
-    available: Optional[int]
-    used_ratio: Optional[float]  # of what ordinary users may use, as df's percentage; None for a file system without a size
-    block_bytes: Optional[int]  # bytes of one unit by the heading; None for inodes or another heading
+    total: int | None
+    used: int | None
+    available: int | None
+    used_ratio: float | None  # of what ordinary users may use, as df's percentage; None for a file system without a size
+    block_bytes: int | None  # bytes of one unit by the heading; None for inodes or another heading
 
 
 # From the end of the device to the start of the mount point: three sizes and a percentage.
@@ -46,16 +46,16 @@ _BLOCKS = re.compile(r"(?:^|\s)([0-9]{1,7})(K)?-")
 class _Layout(NamedTuple):
     """What the heading says about the rows below it."""
 
-    block_bytes: Optional[int] = None
+    block_bytes: int | None = None
     has_type: bool = False
     counts_inodes: bool = False
 
 
-def parse(text: str) -> Parsed[List[FileSystem]]:
+def parse(text: str) -> Parsed[list[FileSystem]]:
     """The file systems in the tool's order."""
     scan = Scan(text)
-    filesystems: List[FileSystem] = []
-    heading: Optional[Line] = None
+    filesystems: list[FileSystem] = []
+    heading: Line | None = None
     layout = _Layout()
     wrapped_device = ""  # a name that stood on a line of its own
     for line, stripped in scan.complete_lines():
@@ -93,7 +93,7 @@ def _layout(heading: str) -> _Layout:
     return _Layout(block_bytes=_block_bytes(heading), has_type=_TYPE.match(heading) is not None, counts_inodes="node" in heading.lower())
 
 
-def _block_bytes(heading: str) -> Optional[int]:
+def _block_bytes(heading: str) -> int | None:
     match = _BLOCKS.search(heading)
     if match is None:
         return None
@@ -101,7 +101,7 @@ def _block_bytes(heading: str) -> Optional[int]:
     return int(size) * 1024 if in_kibibytes else int(size)
 
 
-def _filesystem(line: str, layout: _Layout) -> Optional[FileSystem]:
+def _filesystem(line: str, layout: _Layout) -> FileSystem | None:
     """Read a line from its percentage outwards, because both names may hold blanks."""
     pattern = _TYPED_ROW if layout.has_type else _ROW
     row = pattern.search(line)
@@ -122,7 +122,7 @@ def _filesystem(line: str, layout: _Layout) -> Optional[FileSystem]:
     }
 
 
-def _size(text: str) -> Optional[int]:
+def _size(text: str) -> int | None:
     """A number as printed, or the bytes of a human-readable size; None for "-"."""
     if text.isdigit():
         return int(text)
@@ -134,7 +134,7 @@ def _size(text: str) -> Optional[int]:
     return round(float(amount.replace(",", ".")) * unit_bytes)
 
 
-def _used_ratio(used: Optional[int], available: Optional[int], percentage: str) -> Optional[float]:
+def _used_ratio(used: int | None, available: int | None, percentage: str) -> float | None:
     """Calculate usage from the sizes, because df rounds its percentage up. If the two conflict, use the higher one."""
     if used is None or available is None or used < 0:
         return None

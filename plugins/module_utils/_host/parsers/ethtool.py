@@ -17,7 +17,7 @@ Releases before 3.3 call the last heading "Offload parameters for eth1:". What f
 from __future__ import annotations
 
 import re
-from typing import Callable, Dict, List, Optional, Tuple, TypedDict
+from typing import Callable, TypedDict
 
 from ._lines import Line, Scan, nonblank
 from ._memo import memoised
@@ -29,24 +29,24 @@ class Feature(TypedDict):
 
     on: bool
     fixed: bool  # the driver does not let it be changed
-    requested: Optional[bool]  # the requested state, if it differs
+    requested: bool | None  # the requested state, if it differs
 
 
 class Device(TypedDict):
     """One interface. Missing and unknown values are None."""
 
-    name: Optional[str]  # None with only -i or -S, which don't print it
-    speed_mbps: Optional[int]  # megabits per second; a constant of the driver on virtual interfaces
-    duplex: Optional[str]  # Full, Half
-    auto_negotiation: Optional[bool]
-    port: Optional[str]  # Twisted Pair, FIBRE, …
-    link_detected: Optional[bool]
-    driver: Optional[str]
-    driver_version: Optional[str]
-    firmware: Optional[str]
-    bus: Optional[str]  # PCI address
-    statistics: Dict[str, int]  # the driver's own counters, by the driver's own names
-    features: Dict[str, Feature]
+    name: str | None  # None with only -i or -S, which don't print it
+    speed_mbps: int | None  # megabits per second; a constant of the driver on virtual interfaces
+    duplex: str | None  # Full, Half
+    auto_negotiation: bool | None
+    port: str | None  # Twisted Pair, FIBRE, …
+    link_detected: bool | None
+    driver: str | None
+    driver_version: str | None
+    firmware: str | None
+    bus: str | None  # PCI address
+    statistics: dict[str, int]  # the driver's own counters, by the driver's own names
+    features: dict[str, Feature]
 
 
 _HEADING = re.compile(r"(Settings|Features|Offload parameters) for ([^\s:][^:]{0,63}):")
@@ -73,7 +73,7 @@ _match_heading = memoised(_HEADING.fullmatch)
 _match_note = memoised(_NOTES.fullmatch)
 
 
-def parse(text: str) -> Parsed[List[Device]]:
+def parse(text: str) -> Parsed[list[Device]]:
     """The interfaces in the order of the text."""
     scan = Scan(text)
     reader = _Reader()
@@ -89,9 +89,9 @@ class _Reader:
     """Reads the sections of each interface line by line."""
 
     def __init__(self) -> None:
-        self.devices: List[Device] = []
-        self.notes: List[str] = []
-        self._read_in_section: Optional[Callable[[Device, str], bool]] = None
+        self.devices: list[Device] = []
+        self.notes: list[str] = []
+        self._read_in_section: Callable[[Device, str], bool] | None = None
 
     def read(self, line: Line, stripped: str) -> bool:
         """Read a non-blank line. Returns False if it is not recognised."""
@@ -153,7 +153,7 @@ def _read_feature(device: Device, line: str) -> bool:
 
 
 @memoised
-def _feature(stripped: str) -> Optional[Tuple[str, Feature]]:
+def _feature(stripped: str) -> tuple[str, Feature] | None:
     match = _FEATURE.fullmatch(stripped)
     if match is None:
         return None
@@ -182,7 +182,7 @@ def _read_setting(device: Device, line: str) -> bool:
     return True
 
 
-def _speed_mbps(text: str) -> Optional[int]:
+def _speed_mbps(text: str) -> int | None:
     speed = _SPEED.fullmatch(text)
     # Old drivers report 65535 for "unknown".
     if speed is None or speed.group(1) == "65535":

@@ -10,7 +10,7 @@
 from __future__ import annotations
 
 import re
-from typing import List, Optional, TypedDict
+from typing import TypedDict
 
 from . import _logtime
 from ._lines import Scan
@@ -30,8 +30,8 @@ class File(TypedDict):
 class Files(TypedDict):
     """now_s: the host's clock when it looked."""
 
-    now_s: Optional[int]
-    files: List[File]
+    now_s: int | None
+    files: list[File]
 
 
 _FILE = re.compile(r"(-?[0-9]{1,19}) ([0-9]{1,19}) ([0-7]{1,5}) (\S{1,256}) (/.{1,1000})")
@@ -41,7 +41,7 @@ def parse(text: str) -> Parsed[Files]:
     """The files in the order of the text. A truncated last line is left out."""
     scan = Scan(text)
     clock, body = _logtime.split_clock(text)
-    files: List[File] = []
+    files: list[File] = []
     for line in body:
         if not line.text.strip():
             continue

@@ -18,7 +18,7 @@ Verdicts come from the rules that firewalld generates, which underlay.firewall c
 from __future__ import annotations
 
 import re
-from typing import List, Optional, TypedDict
+from typing import TypedDict
 
 from ..annotated import Annotated
 from ._lines import Scan, nonblank, outcome
@@ -30,20 +30,20 @@ class Zone(TypedDict):
 
     name: Annotated[str, "Name."]
     active: Annotated[bool, "The zone is active."]
-    target: Annotated[Optional[str], "The action for unlisted traffic: default, ACCEPT, DROP, %%REJECT%%."]
-    interfaces: Annotated[List[str], "Interfaces bound to the zone."]
-    sources: Annotated[List[str], "Source networks bound to the zone."]
-    services: Annotated[List[str], "Allowed services, by name."]
-    ports: Annotated[List[str], "Allowed ports (6677/udp)."]
-    protocols: Annotated[List[str], "Allowed IP protocols."]
-    rich_rules: Annotated[List[str], "Rich rules, as printed."]
+    target: Annotated[str | None, "The action for unlisted traffic: default, ACCEPT, DROP, %%REJECT%%."]
+    interfaces: Annotated[list[str], "Interfaces bound to the zone."]
+    sources: Annotated[list[str], "Source networks bound to the zone."]
+    services: Annotated[list[str], "Allowed services, by name."]
+    ports: Annotated[list[str], "Allowed ports (6677/udp)."]
+    protocols: Annotated[list[str], "Allowed IP protocols."]
+    rich_rules: Annotated[list[str], "Rich rules, as printed."]
 
 
 class Firewalld(TypedDict):
     """`running` is None if unknown."""
 
-    running: Annotated[Optional[bool], "The daemon is running."]
-    zones: Annotated[List[Zone], "Active zones."]
+    running: Annotated[bool | None, "The daemon is running."]
+    zones: Annotated[list[Zone], "Active zones."]
 
 
 _ZONE = re.compile(r"([\w.-]{1,64})(?: \(((?:active|default|permanent)(?:, (?:active|default|permanent))*)\))?")
@@ -76,8 +76,8 @@ class _Reader:
     """Reads zones line by line."""
 
     def __init__(self) -> None:
-        self.running: Optional[bool] = None
-        self.zones: List[Zone] = []
+        self.running: bool | None = None
+        self.zones: list[Zone] = []
         self._field = ""  # the one that indented rules belong to
 
     def read(self, line: str) -> bool:

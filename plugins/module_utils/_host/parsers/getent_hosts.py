@@ -9,7 +9,7 @@
 from __future__ import annotations
 
 import re
-from typing import List, TypedDict
+from typing import TypedDict
 
 from ._lines import Scan
 from ._parsed import Parsed
@@ -19,7 +19,7 @@ class Entry(TypedDict):
     """One address with its names, the canonical one first."""
 
     address: str
-    names: List[str]
+    names: list[str]
 
 
 _ADDRESS = re.compile(r"[0-9]{1,3}(?:\.[0-9]{1,3}){3}|[0-9a-fA-F]{0,4}:[0-9a-fA-F:.]{1,41}(?:%\S{1,16})?")
@@ -27,10 +27,10 @@ _NAME = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.-]{0,252}")
 _SOCKET_TYPES = ("STREAM", "DGRAM", "RAW")
 
 
-def parse(text: str) -> Parsed[List[Entry]]:
+def parse(text: str) -> Parsed[list[Entry]]:
     """The entries in the tool's order. A name that does not resolve prints nothing (and gives exit code 2)."""
     scan = Scan(text)
-    entries: List[Entry] = []
+    entries: list[Entry] = []
     for line, stripped in scan.complete_lines():
         address, *names = stripped.split()
         if not names or not _ADDRESS.fullmatch(address) or not all(map(_NAME.fullmatch, names)):

@@ -9,7 +9,6 @@ host_uuid=8f1d5e0a-9c1b-4b3a-8d57-2f9a3d1c0b11
 from __future__ import annotations
 
 import re
-from typing import Optional
 
 from ._lines import Scan, nonblank
 from ._parsed import Parsed
@@ -17,10 +16,10 @@ from ._parsed import Parsed
 _UUID = re.compile(r"host_uuid\s*[=:]\s*([0-9a-fA-F]{8}(?:-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12})")
 
 
-def parse(text: str) -> Parsed[Optional[str]]:
+def parse(text: str) -> Parsed[str | None]:
     """The UUID in lower case; the last one counts, as in any properties file."""
     scan = Scan(text)
-    host_id: Optional[str] = None
+    host_id: str | None = None
     for line, stripped in nonblank(text):
         match = _UUID.fullmatch(stripped)
         if match is not None:

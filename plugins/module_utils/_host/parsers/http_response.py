@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import re
 from itertools import dropwhile, takewhile
-from typing import Any, Dict, List, Optional, Tuple
+from typing import Any, Dict
 
 from . import _json
 from ._lines import Line, Scan, lines
@@ -40,7 +40,7 @@ def parse(text: str) -> Parsed[Response]:
     return scan.result(response, understood=True)
 
 
-def split(text: str) -> Tuple[Optional[int], str, int]:
+def split(text: str) -> tuple[int | None, str, int]:
     """Split a response into (status, raw body, the body's first line number). Returns (None, text, 1) if it is not HTTP."""
     status = _STATUS.match(text[:300])
     if status is None:
@@ -59,7 +59,7 @@ def split(text: str) -> Tuple[Optional[int], str, int]:
     return int(status.group(1)), text[offset:], line_number
 
 
-def _skip_blank_lines(message: List[Line]) -> List[Line]:
+def _skip_blank_lines(message: list[Line]) -> list[Line]:
     return list(dropwhile(lambda line: not line.text.strip(), message))
 
 
@@ -67,9 +67,9 @@ def _is_in_header(line: Line) -> bool:
     return bool(line.text) and line.terminated
 
 
-def _read_headers(header_lines: List[Line], scan: Scan) -> Dict[str, str]:
+def _read_headers(header_lines: list[Line], scan: Scan) -> dict[str, str]:
     """The first value of each header, by its name in lower case. Indented lines continue a value and are skipped."""
-    headers: Dict[str, str] = {}
+    headers: dict[str, str] = {}
     for line in header_lines:
         header = _HEADER.fullmatch(line.text)
         if header:
@@ -80,7 +80,7 @@ def _read_headers(header_lines: List[Line], scan: Scan) -> Dict[str, str]:
     return headers
 
 
-def _body_text(body_lines: List[Line], headers: Dict[str, str]) -> str:
+def _body_text(body_lines: list[Line], headers: dict[str, str]) -> str:
     """The body without the size of its first chunk."""
     is_chunked = headers.get("transfer-encoding", "").lower() == "chunked"
     if is_chunked and body_lines and _CHUNK.fullmatch(body_lines[0].text.strip()):
@@ -88,7 +88,7 @@ def _body_text(body_lines: List[Line], headers: Dict[str, str]) -> str:
     return "\n".join(line.text for line in body_lines).strip()
 
 
-def _read_body(body_lines: List[Line], headers: Dict[str, str], scan: Scan) -> str:
+def _read_body(body_lines: list[Line], headers: dict[str, str], scan: Scan) -> str:
     """Return the body's type. The parts of a JSON body that do not parse are counted as unread."""
     body = _body_text(body_lines, headers)
     if not body:

@@ -12,7 +12,7 @@
 from __future__ import annotations
 
 import re
-from typing import List, Optional, TypedDict
+from typing import TypedDict
 
 from ..annotated import Annotated
 from . import _interface
@@ -26,8 +26,8 @@ class Address(TypedDict):
     link: Annotated[str, "The interface's name."]
     family: Annotated[str, "inet is IPv4, inet6 is IPv6."]
     address: Annotated[str, "The address without its prefix length."]
-    prefix_length: Annotated[Optional[int], "The prefix length."]
-    scope: Annotated[Optional[str], "The address scope: global, link, host or a number."]
+    prefix_length: Annotated[int | None, "The prefix length."]
+    scope: Annotated[str | None, "The address scope: global, link, host or a number."]
 
 
 # Lines that describe the interface rather than its addresses, including the counters of -s.
@@ -37,7 +37,7 @@ _ADDRESS_BITS = {"inet": 32, "inet6": 128}
 _PREFIX_LENGTH = re.compile(r"[0-9]{1,3}")
 
 
-def parse(text: str) -> Parsed[List[Address]]:
+def parse(text: str) -> Parsed[list[Address]]:
     """The addresses in the tool's order."""
     scan = Scan(text)
     reader = _Reader()
@@ -51,8 +51,8 @@ class _Reader:
     """Reads addresses line by line."""
 
     def __init__(self) -> None:
-        self.addresses: List[Address] = []
-        self.link: Optional[str] = None  # the interface that indented lines belong to
+        self.addresses: list[Address] = []
+        self.link: str | None = None  # the interface that indented lines belong to
 
     def read(self, line: str) -> bool:
         """Read a non-blank line. Returns False if it is not recognised."""
@@ -72,14 +72,14 @@ class _Reader:
         self.link = header["name"] if header else None
         return header is not None
 
-    def _add_address(self, link: str, words: List[str]) -> bool:
+    def _add_address(self, link: str, words: list[str]) -> bool:
         address = _address(link, words)
         if address is not None:
             self.addresses.append(address)
         return address is not None
 
 
-def _address(link: str, words: List[str]) -> Optional[Address]:
+def _address(link: str, words: list[str]) -> Address | None:
     """Read "inet 10.0.0.4/24 …" or "inet 10.0.0.4 peer 10.0.0.5/32 …", where the prefix is the peer's."""
     if len(words) < 2:
         return None

@@ -15,8 +15,6 @@
 
 from __future__ import annotations
 
-from typing import List, Optional
-
 from . import _interface, _usual
 from ._interface import Link
 from ._lines import Scan
@@ -26,7 +24,7 @@ from ._parsed import Parsed
 __all__ = ["Link", "parse"]
 
 
-def parse(text: str, tap_counters: bool = True) -> Parsed[List[Link]]:
+def parse(text: str, tap_counters: bool = True) -> Parsed[list[Link]]:
     """The interfaces in the tool's order. With tap_counters=False, those of taps may be left null, which is faster."""
     usual = _usual.links(text, tap_counters)
     if usual is not None:
@@ -44,9 +42,9 @@ class _Reader:
     """Reads interfaces line by line."""
 
     def __init__(self) -> None:
-        self.links: List[Link] = []
-        self._link: Optional[Link] = None  # the one that indented lines belong to
-        self._columns: Optional[List[str]] = None  # the names of the counters on the next line
+        self.links: list[Link] = []
+        self._link: Link | None = None  # the one that indented lines belong to
+        self._columns: list[str] | None = None  # the names of the counters on the next line
         self._in_virtual_functions = False
 
     def read(self, line: str) -> bool:
@@ -77,7 +75,7 @@ class _Reader:
         self.links.append(self._link)
         return True
 
-    def _read_counters(self, link: Link, columns: List[str], line: str) -> bool:
+    def _read_counters(self, link: Link, columns: list[str], line: str) -> bool:
         values = maybe_integers(line)
         if values is None or len(values) != len(columns):
             return False

@@ -10,7 +10,7 @@
 from __future__ import annotations
 
 import re
-from typing import List, Optional, TypedDict
+from typing import TypedDict
 
 from ..annotated import Annotated
 from ._lines import each_line
@@ -21,21 +21,21 @@ class Neighbour(TypedDict):
     """One entry of the neighbour table."""
 
     address: Annotated[str, "The neighbour's IPv4 address."]
-    link: Annotated[Optional[str], "The interface it is reached through."]
-    mac: Annotated[Optional[str], "Its MAC address in lower case; null while it is not resolved."]
-    state: Annotated[Optional[str], "REACHABLE, STALE, DELAY, PROBE (all three normal ageing), PERMANENT, NOARP, INCOMPLETE, FAILED."]
+    link: Annotated[str | None, "The interface it is reached through."]
+    mac: Annotated[str | None, "Its MAC address in lower case; null while it is not resolved."]
+    state: Annotated[str | None, "REACHABLE, STALE, DELAY, PROBE (all three normal ageing), PERMANENT, NOARP, INCOMPLETE, FAILED."]
 
 
 _STATES = frozenset("INCOMPLETE REACHABLE STALE DELAY PROBE FAILED NOARP PERMANENT NONE".split())
 _ADDRESS = re.compile(r"[0-9]{1,3}(?:\.[0-9]{1,3}){3}|[0-9a-fA-F]{0,4}:[0-9a-fA-F:.]{1,41}")
 
 
-def parse(text: str) -> Parsed[List[Neighbour]]:
+def parse(text: str) -> Parsed[list[Neighbour]]:
     """The entries in the tool's order."""
     return each_line(text, _neighbour)
 
 
-def _neighbour(line: str) -> Optional[Neighbour]:
+def _neighbour(line: str) -> Neighbour | None:
     address, *words = line.split()
     if not _ADDRESS.fullmatch(address):
         return None
@@ -50,5 +50,5 @@ def _neighbour(line: str) -> Optional[Neighbour]:
     return Neighbour(address=address, link=word_after.get("dev"), mac=word_after.get("lladdr", "").lower() or None, state=_last(states))
 
 
-def _last(states: List[str]) -> Optional[str]:
+def _last(states: list[str]) -> str | None:
     return states[-1] if states else None

@@ -9,7 +9,7 @@ bgp-0a1b2c3 (id: 0)
 from __future__ import annotations
 
 import re
-from typing import List, Optional, TypedDict
+from typing import TypedDict
 
 from ._errors import error_message
 from ._lines import each_line, outcome
@@ -21,21 +21,21 @@ class Namespace(TypedDict):
     """One named namespace."""
 
     name: str
-    id: Optional[int]  # None: no interface of the asking namespace has its other end there, or the release does not tell
+    id: int | None  # None: no interface of the asking namespace has its other end there, or the release does not tell
 
 
 # Names are file names. The shell's error for a missing `ip` contains a colon and spaces.
 _LINE = re.compile(r"([^\s:/]{1,255})(?: \(id: ([0-9]{1,10})\))?")
 
 
-def parse(text: str) -> Parsed[List[Namespace]]:
+def parse(text: str) -> Parsed[list[Namespace]]:
     """The namespaces in the tool's order."""
     if error_message(text):
         return outcome(text, [], False, [])
     return each_line(text, _namespace)
 
 
-def _namespace(line: str) -> Optional[Namespace]:
+def _namespace(line: str) -> Namespace | None:
     match = _LINE.fullmatch(line)
     if match is None:
         return None

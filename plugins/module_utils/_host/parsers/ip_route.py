@@ -13,7 +13,7 @@ blackhole 10.9.0.0/16
 from __future__ import annotations
 
 import re
-from typing import Dict, List, NamedTuple, Optional, TypedDict
+from typing import NamedTuple, TypedDict
 
 from ._lines import Scan
 from ._numbers import maybe_integer
@@ -25,11 +25,11 @@ class Route(TypedDict):
 
     destination: str  # "default" or prefix/length, with the length also for a single host
     type: str  # unicast, blackhole, unreachable, prohibit, throw, local, broadcast, …
-    gateway: Optional[str]
-    link: Optional[str]
-    source: Optional[str]
-    metric: Optional[int]  # None: none printed, which for IPv4 means 0
-    table: Optional[str]  # None: not printed, which is the table that was asked for
+    gateway: str | None
+    link: str | None
+    source: str | None
+    metric: int | None  # None: none printed, which for IPv4 means 0
+    table: str | None  # None: not printed, which is the table that was asked for
     linkdown: bool
     dead: bool
     multipath: bool  # one of the next hops of a route
@@ -48,7 +48,7 @@ _KEYWORDS = frozenset(
 _DETAILS = ("nh_info", "cache")
 
 
-def parse(text: str) -> Parsed[List[Route]]:
+def parse(text: str) -> Parsed[list[Route]]:
     """The routes in the tool's order."""
     scan = Scan(text)
     table = _Table()
@@ -67,19 +67,19 @@ def parse(text: str) -> Parsed[List[Route]]:
 class _Reading(NamedTuple):
     """The route on a line, or None if the line is invalid, and the first word that is not known."""
 
-    route: Optional[Route]
-    unknown_word: Optional[str] = None
+    route: Route | None
+    unknown_word: str | None = None
 
 
 class _Table:
     """Collects routes, and expands those whose next hops follow on lines of their own."""
 
     def __init__(self) -> None:
-        self.routes: List[Route] = []
-        self._parent: Optional[Route] = None  # the route that "nexthop" lines belong to
+        self.routes: list[Route] = []
+        self._parent: Route | None = None  # the route that "nexthop" lines belong to
         self._has_next_hops = False
 
-    def add(self, words: List[str]) -> _Reading:
+    def add(self, words: list[str]) -> _Reading:
         """Add the route or next hop on one line."""
         if words[0] == "nexthop":
             return self._add_next_hop(words[1:])
@@ -90,7 +90,7 @@ class _Table:
             self.routes.append(reading.route)
         return reading
 
-    def _add_next_hop(self, words: List[str]) -> _Reading:
+    def _add_next_hop(self, words: list[str]) -> _Reading:
         if self._parent is None:
             return _Reading(None)
         reading = _read_attributes({**self._parent, "multipath": True}, words)
@@ -103,7 +103,7 @@ class _Table:
         return reading
 
 
-def _read_route(words: List[str]) -> _Reading:
+def _read_route(words: list[str]) -> _Reading:
     route_type = "unicast"
     if words[0] in _TYPES:
         route_type, *words = words
@@ -117,7 +117,7 @@ def _new_route(destination: str, route_type: str) -> Route:
     return {**blank(Route), "destination": destination, "type": route_type, "linkdown": False, "dead": False, "multipath": False}
 
 
-def _destination(word: str) -> Optional[str]:
+def _destination(word: str) -> str | None:
     """default, or prefix/length: a bare address is a single host."""
     if word in ("default", "all", "0.0.0.0/0", "::/0"):
         return "default"
@@ -130,10 +130,10 @@ def _destination(word: str) -> Optional[str]:
     return f"{word}/{host_length}"
 
 
-def _read_attributes(route: Route, words: List[str]) -> _Reading:
+def _read_attributes(route: Route, words: list[str]) -> _Reading:
     """Fill in a route from words like "via 10.0.0.1 dev eth0 metric 100"."""
-    values: Dict[str, str] = {}
-    unknown_word: Optional[str] = None
+    values: dict[str, str] = {}
+    unknown_word: str | None = None
     index = 0
     while index < len(words):
         word = words[index]
@@ -161,14 +161,14 @@ def _read_attributes(route: Route, words: List[str]) -> _Reading:
     return _Reading(route, unknown_word)
 
 
-def _skip_encapsulation(words: List[str], index: int) -> int:
+def _skip_encapsulation(words: list[str], index: int) -> int:
     """The index of the next word that describes the route again. The encapsulation has its own source and destination."""
     while index < len(words) and words[index] not in ("via", "dev", "nhid"):
         index += 1
     return index
 
 
-def _skip_qualifier(keyword: str, words: List[str], index: int) -> int:
+def _skip_qualifier(keyword: str, words: list[str], index: int) -> int:
     """The index of a keyword's value.
 
     A gateway of the other family reads "via inet6 fe80::1", and a metric that the kernel may not change "mtu lock 1300".

@@ -10,7 +10,7 @@
 from __future__ import annotations
 
 import re
-from typing import List, Optional, TypedDict
+from typing import TypedDict
 
 from ..annotated import Annotated
 from ._lines import each_line
@@ -22,14 +22,14 @@ class Rule(TypedDict):
 
     priority: Annotated[int, "Its priority; the lowest is evaluated first."]
     inverted: Annotated[bool, "The match is inverted."]
-    source: Annotated[Optional[str], "Source network; null: any."]
-    destination: Annotated[Optional[str], "Destination network; null: any."]
-    in_link: Annotated[Optional[str], "Incoming interface; null: any."]
-    out_link: Annotated[Optional[str], "Interface that the packet's socket is bound to; null: any."]
-    mark: Annotated[Optional[str], "Packet mark and mask; null: any."]
+    source: Annotated[str | None, "Source network; null: any."]
+    destination: Annotated[str | None, "Destination network; null: any."]
+    in_link: Annotated[str | None, "Incoming interface; null: any."]
+    out_link: Annotated[str | None, "Interface that the packet's socket is bound to; null: any."]
+    mark: Annotated[str | None, "Packet mark and mask; null: any."]
     action: Annotated[str, "lookup, blackhole, unreachable, prohibit, goto or nop."]
-    table: Annotated[Optional[str], "Name or number of the table, for lookup."]
-    other: Annotated[List[str], "Any other matches."]
+    table: Annotated[str | None, "Name or number of the table, for lookup."]
+    other: Annotated[list[str], "Any other matches."]
 
 
 _PRIORITY = re.compile(r"([0-9]{1,10}):")
@@ -42,12 +42,12 @@ _OTHERS = frozenset(
 _FLAGS = ("l3mdev", "[detached]", "masquerade")
 
 
-def parse(text: str) -> Parsed[List[Rule]]:
+def parse(text: str) -> Parsed[list[Rule]]:
     """The rules in the tool's order, which is that of their priority."""
     return each_line(text, _rule)
 
 
-def _rule(line: str) -> Optional[Rule]:
+def _rule(line: str) -> Rule | None:
     words = iter(line.split())
     priority = _PRIORITY.fullmatch(next(words))
     if priority is None:
@@ -68,7 +68,7 @@ def _rule(line: str) -> Optional[Rule]:
     return rule if rule["action"] else None
 
 
-def _set_option(rule: Rule, keyword: str, value: Optional[str]) -> bool:
+def _set_option(rule: Rule, keyword: str, value: str | None) -> bool:
     """Apply a keyword that takes a value. Returns False if the keyword is not known or the value is missing."""
     if value is None:
         return False

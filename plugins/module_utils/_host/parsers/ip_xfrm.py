@@ -11,7 +11,7 @@ src 172.16.0.11/32 dst 172.16.0.0/24 proto udp dport 6677
 from __future__ import annotations
 
 import re
-from typing import List, Optional, TypedDict
+from typing import TypedDict
 
 from ..annotated import Annotated
 from ._lines import Scan
@@ -23,10 +23,10 @@ class Policy(TypedDict):
 
     source: Annotated[str, "Source network, with prefix length."]
     destination: Annotated[str, "Destination network, with prefix length."]
-    protocol: Annotated[Optional[str], "The protocol that it selects, such as udp or gre; null for all."]
-    port: Annotated[Optional[int], "The destination port that it selects; null for all."]
+    protocol: Annotated[str | None, "The protocol that it selects, such as udp or gre; null for all."]
+    port: Annotated[int | None, "The destination port that it selects; null for all."]
     narrowed: Annotated[bool, "It also selects by something else, such as a source port, a mark or an interface."]
-    direction: Annotated[Optional[str], "in, out or fwd; null for the policy of one socket."]
+    direction: Annotated[str | None, "in, out or fwd; null for the policy of one socket."]
     priority: Annotated[int, "Of the policies that select a packet, the one with the lowest number applies."]
     action: Annotated[str, "protect (by IPsec), block or bypass."]
 
@@ -38,10 +38,10 @@ _DIRECTION = re.compile(
 _DETAIL = re.compile(r"(?:proto|level|enc-mask|security|crypto|lifetime|limit:|expire|add) .*")
 
 
-def parse(text: str) -> Parsed[List[Policy]]:
+def parse(text: str) -> Parsed[list[Policy]]:
     """The policies in the tool's order."""
     scan = Scan(text)
-    policies: List[Policy] = []
+    policies: list[Policy] = []
     for line, stripped in scan.complete_lines():
         selector = _SELECTOR.fullmatch(stripped)
         if selector:

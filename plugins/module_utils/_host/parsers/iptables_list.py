@@ -13,7 +13,7 @@ policy counters.
 from __future__ import annotations
 
 import re
-from typing import Dict, List, NamedTuple, Optional
+from typing import NamedTuple
 
 from ._lines import Scan, nonblank
 from ._packet_filter import Match, match, new_rule
@@ -44,7 +44,7 @@ _EXTENSIONS = re.compile(
 class _Row(NamedTuple):
     """A rule, split into its columns."""
 
-    columns: Dict[str, str]  # those before the source, by heading
+    columns: dict[str, str]  # those before the source, by heading
     source: str
     destination: str
     extensions: str  # the rest of the line, without comments
@@ -55,7 +55,7 @@ def parse(text: str) -> Parsed[PacketFilter]:
     """Chains and rules of the one table that was listed, which is called filter here."""
     scan = Scan(text)
     data = PacketFilter(loaded=True, hidden=None, chains=[], rules=[])
-    heading: List[str] = []
+    heading: list[str] = []
     for line, stripped in nonblank(text):
         chain = _CHAIN.fullmatch(stripped)
         words = stripped.split()
@@ -73,11 +73,11 @@ def parse(text: str) -> Parsed[PacketFilter]:
     return scan.result(data, understood=bool(data["chains"]))
 
 
-def _is_heading(words: List[str]) -> bool:
+def _is_heading(words: list[str]) -> bool:
     return "target" in words[:4] and "prot" in words and "source" in words
 
 
-def _count(text: str) -> Optional[int]:
+def _count(text: str) -> int | None:
     counter = _COUNTER.fullmatch(text)
     if counter is None:
         return None
@@ -85,7 +85,7 @@ def _count(text: str) -> Optional[int]:
     return int(digits) * _UNITS[unit]
 
 
-def _add_rule(data: PacketFilter, heading: List[str], line: str) -> bool:
+def _add_rule(data: PacketFilter, heading: list[str], line: str) -> bool:
     """Add a rule to the latest chain. Returns False if the line is not a rule."""
     if not data["chains"] or not heading or len(line) > _MAX_LENGTH:
         return False
@@ -102,7 +102,7 @@ def _add_rule(data: PacketFilter, heading: List[str], line: str) -> bool:
     return True
 
 
-def _split_row(heading: List[str], line: str) -> Optional[_Row]:
+def _split_row(heading: list[str], line: str) -> _Row | None:
     """Split a rule by the columns of the heading; None if it does not fit them."""
     names = heading[: heading.index("source")]
     words = list(map(_numeric_network, line.split()))
@@ -119,7 +119,7 @@ def _split_row(heading: List[str], line: str) -> Optional[_Row]:
     return _Row(columns, source, destination, _COMMENT.sub("", extensions), " ".join(words))
 
 
-def _find_source(words: List[str], column: int) -> Optional[int]:
+def _find_source(words: list[str], column: int) -> int | None:
     """The index of the source address. It comes one word early in a rule that only counts, whose target is empty."""
     for index in range(max(column - 1, 0), min(column + 1, len(words))):
         if _is_address(words[index]):
@@ -127,7 +127,7 @@ def _find_source(words: List[str], column: int) -> Optional[int]:
     return None
 
 
-def _matches(row: _Row) -> List[Match]:
+def _matches(row: _Row) -> list[Match]:
     values = {
         "protocol": row.columns.get("prot"),
         "source": row.source,

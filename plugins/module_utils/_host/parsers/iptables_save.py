@@ -13,7 +13,7 @@ Chains outside the filter table are prefixed with their table ("nat PREROUTING")
 from __future__ import annotations
 
 import re
-from typing import Dict, List, NamedTuple, Optional, Sequence, Set, Tuple, TypedDict
+from typing import NamedTuple, Sequence, TypedDict
 
 from ._lines import Scan
 from ._numbers import maybe_integer
@@ -25,9 +25,9 @@ class PacketFilter(TypedDict):
     """`loaded` is False if the table is not loaded. `hidden` quotes the tool's warning about rules that it cannot show."""
 
     loaded: bool
-    hidden: Optional[str]
-    chains: List[Chain]
-    rules: List[Rule]
+    hidden: str | None
+    chains: list[Chain]
+    rules: list[Rule]
 
 
 NOT_LOADED = "is not loaded"
@@ -39,10 +39,10 @@ _MAX_LENGTH = 8192
 
 _PRIORITIES = {"raw": -300, "mangle": -150, "nat": -100, "filter": 0, "security": 50}
 _HOOKS = frozenset(["PREROUTING", "INPUT", "FORWARD", "OUTPUT", "POSTROUTING"])
-_HOOKS_OF_TABLE: Dict[str, Set[str]] = {"filter": {"INPUT", "FORWARD", "OUTPUT"}, "raw": {"PREROUTING", "OUTPUT"}}
+_HOOKS_OF_TABLE: dict[str, set[str]] = {"filter": {"INPUT", "FORWARD", "OUTPUT"}, "raw": {"PREROUTING", "OUTPUT"}}
 
 # Options with one value, and the field that they compare.
-_FIELDS: Dict[str, str] = {
+_FIELDS: dict[str, str] = {
     "-p": "protocol",
     "-s": "source",
     "-d": "destination",
@@ -68,7 +68,7 @@ _FIELDS: Dict[str, str] = {
     "--icmp-type": "icmp_type",
 }
 # Options without a value.
-_FLAGS: Dict[str, Tuple[str, List[str]]] = {
+_FLAGS: dict[str, tuple[str, list[str]]] = {
     "--syn": ("flags", ["SYN/FIN,SYN,RST,ACK"]),
     "-f": ("fragment", ["yes"]),
     "--physdev-is-bridged": ("bridge_port", ["+"]),
@@ -80,8 +80,8 @@ _TARGET_OPTIONS = ("--to-destination", "--to-ports", "--set-xmark", "--set-mark"
 
 
 class _Counters(NamedTuple):
-    packets: Optional[int] = None
-    bytes: Optional[int] = None
+    packets: int | None = None
+    bytes: int | None = None
 
 
 def parse(text: str) -> Parsed[PacketFilter]:
@@ -150,7 +150,7 @@ def _add_chain_or_rule(data: PacketFilter, table: str, line: str) -> bool:
     return True
 
 
-def new_chain(table: str, name: str, policy: str, packets: Optional[int], size: Optional[int]) -> Chain:
+def new_chain(table: str, name: str, policy: str, packets: int | None, size: int | None) -> Chain:
     """A chain of a table; the kernel's own have a hook."""
     builtin = name in _HOOKS_OF_TABLE.get(table, _HOOKS)
     return Chain(
@@ -169,7 +169,7 @@ def _qualified_name(table: str, name: str) -> str:
     return name if table == "filter" else f"{table} {name}"
 
 
-def _split_counters(words: List[str]) -> Tuple[_Counters, List[str]]:
+def _split_counters(words: list[str]) -> tuple[_Counters, list[str]]:
     """Split a rule into its counters ("[8:576]" from iptables-save -c, "-c 8 576" from iptables -vS) and the other words."""
     bracketed = _COUNTERS.fullmatch(words[0]) if words else None
     if bracketed:
@@ -182,7 +182,7 @@ def _split_counters(words: List[str]) -> Tuple[_Counters, List[str]]:
     return _Counters(), words
 
 
-def _read_options(rule: Rule, words: List[str]) -> None:
+def _read_options(rule: Rule, words: list[str]) -> None:
     """Fill in a rule's matches and target."""
     index = 0
     while index < len(words):
@@ -216,7 +216,7 @@ def _word_at(words: Sequence[str], index: int) -> str:
     return words[index] if index < len(words) else ""
 
 
-def _target_option(words: Sequence[str]) -> Optional[str]:
+def _target_option(words: Sequence[str]) -> str | None:
     """The redirect target or the mark, from the words after -j."""
     for index, word in enumerate(words):
         if word in _TARGET_OPTIONS:
@@ -249,7 +249,7 @@ def _value_count(option: str, next_word: str) -> int:
     return 0 if next_word.startswith("-") else 1
 
 
-def _condition(option: str, value: str, second_value: str) -> Optional[Match]:
+def _condition(option: str, value: str, second_value: str) -> Match | None:
     """The condition that an option states; None if it does not restrict the rule."""
     if option in ("-m", "--comment") or option.startswith("--limit-iface"):
         return None
@@ -268,6 +268,6 @@ def _condition(option: str, value: str, second_value: str) -> Optional[Match]:
     return match(field, values)
 
 
-def _port_match(field: str, ports: List[str]) -> Match:
+def _port_match(field: str, ports: list[str]) -> Match:
     are_numeric = all(map(_PORTS.fullmatch, ports))
     return match(field if are_numeric else None, [port.replace(":", "-") for port in ports])

@@ -14,7 +14,7 @@ from __future__ import annotations
 
 import re
 from datetime import datetime, timedelta
-from typing import List, NamedTuple, Optional, Tuple, TypedDict
+from typing import NamedTuple, TypedDict
 
 from . import _logtime
 from ._lines import Line, Scan, nonblank
@@ -27,24 +27,24 @@ class Event(TypedDict):
     """One message."""
 
     signature: str  # see SIGNATURES, or UNLISTED
-    subject: Optional[str]  # the process, interface, device, … that it is about
-    uptime_s: Optional[float]  # when, in seconds since the host was started
-    epoch_s: Optional[float]  # when, in seconds since the epoch; None without the host's clock or uptime
+    subject: str | None  # the process, interface, device, … that it is about
+    uptime_s: float | None  # when, in seconds since the host was started
+    epoch_s: float | None  # when, in seconds since the epoch; None without the host's clock or uptime
     message: str
 
 
 class Log(TypedDict):
     """The parsed log. `now_s` is the host's clock, if it was printed."""
 
-    now_s: Optional[float]
+    now_s: float | None
     lines: int  # messages in the text, of whatever meaning
-    events: List[Event]
-    unlisted: List[Event]  # of the last hour: messages without a signature that are not known to be harmless
+    events: list[Event]
+    unlisted: list[Event]  # of the last hour: messages without a signature that are not known to be harmless
 
 
 UNLISTED = "other"
 # The first match gives the message's signature, and its group is the subject.
-SIGNATURES: Tuple[Tuple[str, str], ...] = (
+SIGNATURES: tuple[tuple[str, str], ...] = (
     # VMs and systemd units that reached their own limit. Other cgroups are containers.
     ("oom_kill", r"Memory cgroup out of memory: Kill(?:ed)? process [0-9]+ \((qemu[^()]{1,64}|kvm)\)"),
     ("oom_kill", r"CONSTRAINT_MEMCG.{0,400}?task_memcg=/system\.slice/[^,/]{1,128}\.service.{0,128}?,task=([^,]{1,64})"),
@@ -130,8 +130,8 @@ class _Message(NamedTuple):
     """A kernel message with the timestamps that were printed before it."""
 
     text: str
-    uptime_s: Optional[float]
-    epoch_s: Optional[float]
+    uptime_s: float | None
+    epoch_s: float | None
 
 
 def parse(text: str) -> Parsed[Log]:
@@ -150,12 +150,12 @@ class _Reader:
     """Reads the host's clock and uptime, and then the messages."""
 
     def __init__(self) -> None:
-        self.now: Optional[_logtime.Now] = None
-        self.events: List[Event] = []
-        self.unlisted: List[Event] = []
+        self.now: _logtime.Now | None = None
+        self.events: list[Event] = []
+        self.unlisted: list[Event] = []
         self.message_count = 0
         self.has_journal_frame = False
-        self._uptime_s: Optional[float] = None
+        self._uptime_s: float | None = None
 
     def read(self, line: Line, stripped: str) -> bool:
         """Read a non-blank line. Returns False if it is truncated or not recognised."""
@@ -189,7 +189,7 @@ class _Reader:
         elif self._is_recent(message) and not _HARMLESS.search(message.text):
             self.unlisted.append(self._event(message, UNLISTED, None))
 
-    def _event(self, message: _Message, name: str, subject: Optional[str]) -> Event:
+    def _event(self, message: _Message, name: str, subject: str | None) -> Event:
         text = message.text.strip()[:300]
         return Event(signature=name, subject=subject, uptime_s=message.uptime_s, epoch_s=self._epoch_s(message), message=text)
 
@@ -197,7 +197,7 @@ class _Reader:
         epoch_s = self._epoch_s(message)
         return epoch_s is not None and self.now is not None and self.now.epoch_s - epoch_s <= _HOUR_S
 
-    def _epoch_s(self, message: _Message) -> Optional[float]:
+    def _epoch_s(self, message: _Message) -> float | None:
         if message.epoch_s is not None:
             return message.epoch_s
         if message.uptime_s is None or self.now is None or self._uptime_s is None:
@@ -206,10 +206,10 @@ class _Reader:
         return round(boot_s + message.uptime_s, 3)
 
 
-def _split_timestamps(line: str, now: Optional[_logtime.Now]) -> Optional[_Message]:
+def _split_timestamps(line: str, now: _logtime.Now | None) -> _Message | None:
     """Split a line into its timestamps and its text. None if it starts with neither a timestamp nor a log level."""
-    epoch_s: Optional[float] = None
-    uptime_s: Optional[float] = None
+    epoch_s: float | None = None
+    uptime_s: float | None = None
     offset = _skip(_PREFIX, line, 0)
     uptime = _UPTIME.match(line, offset)
     if uptime is None and (date := _read_date(line, offset, now)):
@@ -231,7 +231,7 @@ def _skip(pattern: re.Pattern[str], line: str, offset: int) -> int:
     return match.end() if match else offset
 
 
-def _read_date(line: str, offset: int, now: Optional[_logtime.Now]) -> Optional[Tuple[Optional[float], int]]:
+def _read_date(line: str, offset: int, now: _logtime.Now | None) -> tuple[float | None, int] | None:
     """The date at this offset in seconds since the epoch, if they can be known, and the offset after it."""
     if spelled := _DATE.match(line, offset):
         return _logtime.local(spelled.group(1), now), spelled.end()
@@ -250,7 +250,7 @@ def _clock_in_zone(zone: str) -> _logtime.Now:
     return _logtime.Now(epoch_s=0, utc_offset_s=offset_s)
 
 
-def _within_last_year(date: str, now: Optional[_logtime.Now]) -> Optional[float]:
+def _within_last_year(date: str, now: _logtime.Now | None) -> float | None:
     """Place a date without a year ("Nov 22 15:12:14") within the last twelve months."""
     if now is None:
         return None
@@ -266,7 +266,7 @@ def _within_last_year(date: str, now: Optional[_logtime.Now]) -> Optional[float]
 
 
 @memoised
-def signature(message: str) -> Optional[Tuple[str, Optional[str]]]:
+def signature(message: str) -> tuple[str, str | None] | None:
     """Return a message's signature and subject."""
     if not any(map(message.lower().__contains__, _HINTS)):
         return None

@@ -9,7 +9,7 @@ tcp        0      0 0.0.0.0:2181            0.0.0.0:*               LISTEN      
 from __future__ import annotations
 
 import re
-from typing import List, NamedTuple, Optional, Sequence, TypedDict
+from typing import NamedTuple, Sequence, TypedDict
 
 from ..annotated import Annotated
 from . import _sockets
@@ -20,7 +20,7 @@ from ._parsed import Parsed
 class Owner(TypedDict):
     """A process that holds the socket."""
 
-    name: Annotated[Optional[str], "The process's name."]
+    name: Annotated[str | None, "The process's name."]
     pid: Annotated[int, "PID."]
 
 
@@ -28,11 +28,11 @@ class Socket(TypedDict):
     """One socket. `owners` is empty for kernel sockets (VXLAN), and when the tool was not run as root."""
 
     protocol: Annotated[str, "tcp or udp."]
-    family: Annotated[Optional[str], "inet or inet6; null for both."]
+    family: Annotated[str | None, "inet or inet6; null for both."]
     address: Annotated[str, "The address that it is bound to; * for all."]
     port: Annotated[int, "The port."]
-    link: Annotated[Optional[str], "The interface that it is bound to; null for any."]
-    owners: Annotated[List[Owner], "Owning processes; empty for kernel sockets (VXLAN) or without root."]
+    link: Annotated[str | None, "The interface that it is bound to; null for any."]
+    owners: Annotated[list[Owner], "Owning processes; empty for kernel sockets (VXLAN) or without root."]
 
 
 _HEADING = re.compile(
@@ -59,14 +59,14 @@ class _Row(NamedTuple):
     local: str
     is_listening: bool
     protocol: str = ""
-    family: Optional[str] = None
+    family: str | None = None
     owners: Sequence[Owner] = ()
 
 
-def parse(text: str) -> Parsed[List[Socket]]:
+def parse(text: str) -> Parsed[list[Socket]]:
     """The sockets in the tool's order. Connections that are listed too are left out."""
     scan = Scan(text)
-    sockets: List[Socket] = []
+    sockets: list[Socket] = []
     has_heading = False
     for line, stripped in nonblank(text):
         if not stripped.startswith(("tcp ", "udp ")) and _HEADING.fullmatch(stripped):
@@ -76,7 +76,7 @@ def parse(text: str) -> Parsed[List[Socket]]:
     return scan.table_result(sockets, has_heading)
 
 
-def _read_line(sockets: List[Socket], line: Line) -> bool:
+def _read_line(sockets: list[Socket], line: Line) -> bool:
     """Add the socket on a line if it is listening. Returns False if the line is not recognised."""
     stripped = line.text.strip()
     row = _ss_row(stripped) or _netstat_row(stripped)
@@ -86,7 +86,7 @@ def _read_line(sockets: List[Socket], line: Line) -> bool:
     return bool(is_detail or _UNIX.fullmatch(stripped))
 
 
-def _ss_row(line: str) -> Optional[_Row]:
+def _ss_row(line: str) -> _Row | None:
     match = _SS.fullmatch(line)
     if match is None:
         connection = _CONNECTED.fullmatch(line)
@@ -99,7 +99,7 @@ def _ss_row(line: str) -> Optional[_Row]:
     return _Row(local, is_listening=True, protocol=protocol, owners=owners)
 
 
-def _netstat_row(line: str) -> Optional[_Row]:
+def _netstat_row(line: str) -> _Row | None:
     match = _NETSTAT.fullmatch(line)
     if match is None:
         return None
@@ -116,7 +116,7 @@ def _netstat_row(line: str) -> Optional[_Row]:
     return _Row(local, is_listening=True, protocol=protocol, family="inet6" if ipv6_suffix else "inet", owners=owners)
 
 
-def _add_socket(sockets: List[Socket], row: _Row) -> bool:
+def _add_socket(sockets: list[Socket], row: _Row) -> bool:
     """Add a row's socket if it is listening. Returns False if it lacks an address or a port."""
     local = _sockets.endpoint(row.local)
     if local is None or local.port is None or not row.local.rpartition(":")[0]:
@@ -129,7 +129,7 @@ def _add_socket(sockets: List[Socket], row: _Row) -> bool:
     return True
 
 
-def _family(address: str) -> Optional[str]:
+def _family(address: str) -> str | None:
     if address == "*":
         return None
     return "inet6" if ":" in address else "inet"

@@ -15,7 +15,7 @@ Since 2015.03, the agent's levels come from mn-conf, and this file only sets the
 
 from __future__ import annotations
 
-from typing import Dict, List, Optional, TypedDict
+from typing import TypedDict
 
 from ._lines import outcome
 from ._parsed import Parsed
@@ -25,9 +25,9 @@ from ._xml import Tag, tags
 class Logback(TypedDict):
     """Levels in capitals."""
 
-    root_level: Optional[str]  # None: the file has no root (its level is then DEBUG, as logback's default)
-    loggers: Dict[str, str]  # those with a level of their own
-    files: List[str]  # of the appenders, with variables unexpanded
+    root_level: str | None  # None: the file has no root (its level is then DEBUG, as logback's default)
+    loggers: dict[str, str]  # those with a level of their own
+    files: list[str]  # of the appenders, with variables unexpanded
 
 
 _MAX_DEPTH = 200
@@ -38,7 +38,7 @@ def parse(text: str) -> Parsed[Logback]:
     config = Logback(root_level=None, loggers={}, files=[])
     understood = False
     complete = False
-    open_elements: List[str] = []
+    open_elements: list[str] = []
     for tag in tags(text):
         if tag.name == "configuration":
             understood = True
@@ -52,7 +52,7 @@ def parse(text: str) -> Parsed[Logback]:
     return outcome(text, config, understood, [], truncated=not complete)
 
 
-def _close_element(open_elements: List[str], name: str) -> None:
+def _close_element(open_elements: list[str], name: str) -> None:
     """Close the innermost element of this name, and any that were left open inside it."""
     if name in open_elements:
         while open_elements.pop() != name:

@@ -17,7 +17,7 @@ from __future__ import annotations
 
 import re
 from functools import lru_cache
-from typing import Dict, List, Optional, Tuple, TypedDict
+from typing import TypedDict
 
 from . import _logtime, _signatures
 from ._exceptions import innermost_exception
@@ -29,15 +29,15 @@ from ._parsed import Parsed
 class Record(TypedDict):
     """One record; level is trace, debug, info, warn, error or fatal (None: the log has none, as bgpd's)."""
 
-    file: Optional[str]
-    time_s: Optional[float]  # seconds since the epoch; None when the host's clock is not known
-    level: Optional[str]
-    thread: Optional[str]
-    logger: Optional[str]
+    file: str | None
+    time_s: float | None  # seconds since the epoch; None when the host's clock is not known
+    level: str | None
+    thread: str | None
+    logger: str | None
     message: str
-    signature: Optional[str]
+    signature: str | None
     benign: bool
-    stack: List[str]  # the first lines of it, and its last "Caused by" if that comes later
+    stack: list[str]  # the first lines of it, and its last "Caused by" if that comes later
     stack_lines: int
 
 
@@ -47,10 +47,10 @@ class Log(TypedDict):
     since_s: for partly read files, the time from which the records are complete (None if not reported).
     """
 
-    now_s: Optional[int]
-    files: List[str]
-    since_s: Dict[str, Optional[float]]
-    records: List[Record]
+    now_s: int | None
+    files: list[str]
+    since_s: dict[str, float | None]
+    records: list[Record]
 
 
 _DATE = r"[0-9]{4}[-./][0-9]{2}[-./][0-9]{2}[ T][0-9]{2}:[0-9]{2}:[0-9]{2}(?:[.,][0-9]{1,6})?"
@@ -108,7 +108,7 @@ _MAX_STACK_LINE_LENGTH = 300
 _STACK_KEPT = 5
 
 
-def _of_roles(*roles: str) -> Tuple[_signatures.Signature, ...]:
+def _of_roles(*roles: str) -> tuple[_signatures.Signature, ...]:
     """Errors of the operating system and the JVM come first: they say more than the sentence that a service puts before them."""
     return sum((_signatures.SIGNATURES[role] for role in ("underlay", *roles)), ())
 
@@ -145,11 +145,11 @@ def parse(text: str) -> Parsed[Log]:
 class _Reader:
     """Reads file headers, records and their continuation lines."""
 
-    def __init__(self, clock: Optional[_logtime.Now]) -> None:
+    def __init__(self, clock: _logtime.Now | None) -> None:
         self.log = Log(now_s=clock.epoch_s if clock else None, files=[], since_s={}, records=[])
         self._clock = clock
-        self._file: Optional[str] = None
-        self._record: Optional[Record] = None  # the one that the next line may belong to
+        self._file: str | None = None
+        self._record: Record | None = None  # the one that the next line may belong to
 
     def read(self, line: Line) -> bool:
         """Read a line. Returns False if it neither starts nor continues anything."""
@@ -180,7 +180,7 @@ class _Reader:
         return True
 
 
-def _record(line: str, file: Optional[str], clock: Optional[_logtime.Now]) -> Optional[Record]:
+def _record(line: str, file: str | None, clock: _logtime.Now | None) -> Record | None:
     """The record that a line starts, if any."""
     timestamp = _USUAL.match(line)
     if timestamp:
@@ -191,12 +191,12 @@ def _record(line: str, file: Optional[str], clock: Optional[_logtime.Now]) -> Op
 
 
 @memoised
-def _undated(rest: str) -> Optional[Record]:
+def _undated(rest: str) -> Record | None:
     """The record of a line without its timestamp. A service in trouble repeats itself."""
     return _any_record("2000-01-01 00:00:00.000 " + rest, None, None)
 
 
-def _any_record(line: str, file: Optional[str], clock: Optional[_logtime.Now]) -> Optional[Record]:
+def _any_record(line: str, file: str | None, clock: _logtime.Now | None) -> Record | None:
     if line.startswith((" INFO [", " WARN [")):  # Cassandra 2.0 right-aligns levels
         line = line[1:]
     if not line[:1].isalnum() and not line.startswith("["):
@@ -218,7 +218,7 @@ def _any_record(line: str, file: Optional[str], clock: Optional[_logtime.Now]) -
     )
 
 
-def _known_layout_fields(line: str) -> Optional[Dict[str, str]]:
+def _known_layout_fields(line: str) -> dict[str, str] | None:
     for layout in (*_LAYOUTS, _LOG4J_OWN, _OLD_TOMCAT):
         match = layout.fullmatch(line)
         if match:
@@ -226,7 +226,7 @@ def _known_layout_fields(line: str) -> Optional[Dict[str, str]]:
     return None
 
 
-def _unknown_layout_fields(line: str) -> Optional[Dict[str, str]]:
+def _unknown_layout_fields(line: str) -> dict[str, str] | None:
     """Level, time and message of a record in any layout; None if the line does not start one."""
     level = _HAS_LEVEL.search(line, 0, _HEAD) if _BEGINS.match(line) else None
     if level is None:
@@ -243,7 +243,7 @@ def _unknown_layout_fields(line: str) -> Optional[Dict[str, str]]:
     return fields
 
 
-def _epoch_s(fields: Dict[str, str], clock: Optional[_logtime.Now]) -> Optional[float]:
+def _epoch_s(fields: dict[str, str], clock: _logtime.Now | None) -> float | None:
     if fields.get("short"):
         return _logtime.latest(fields["short"], clock)
     if fields.get("month") in _logtime.MONTHS:
@@ -253,7 +253,7 @@ def _epoch_s(fields: Dict[str, str], clock: Optional[_logtime.Now]) -> Optional[
     return _logtime.local(_from_old_tomcat_time(time) or time, clock)
 
 
-def _from_old_tomcat_time(time: str) -> Optional[str]:
+def _from_old_tomcat_time(time: str) -> str | None:
     """Convert "Jul 23, 2015 1:12:13 PM" to "2015-07-23 13:12:13"; None for any other text."""
     match = _OLD_TOMCAT_TIME.fullmatch(time)
     if match is None:
@@ -267,7 +267,7 @@ def _from_old_tomcat_time(time: str) -> Optional[str]:
     return f"{year}-{_logtime.month_number(month):02d}-{int(day):02d} {hour:02d}:{minute_and_second}"
 
 
-def _level(word: Optional[str]) -> Optional[str]:
+def _level(word: str | None) -> str | None:
     return None if word is None else _LEVELS.get(word, word.lower())
 
 
@@ -289,7 +289,7 @@ def _continue_record(record: Record, line: str) -> None:
 
 
 @lru_cache(maxsize=512)  # a service in trouble repeats itself
-def _meaning(file: str, message: str, *stack: str) -> Tuple[Optional[str], bool]:
+def _meaning(file: str, message: str, *stack: str) -> tuple[str | None, bool]:
     """A record's signature, and whether it is benign. The first row whose phrases and innermost exception both fit decides."""
     text = "\n".join([message, *stack])
     exception = innermost_exception(stack, message)
@@ -299,7 +299,7 @@ def _meaning(file: str, message: str, *stack: str) -> Tuple[Optional[str], bool]
     return None, False
 
 
-def _catalogue(file: str) -> Tuple[_signatures.Signature, ...]:
+def _catalogue(file: str) -> tuple[_signatures.Signature, ...]:
     for program, catalogue in _CATALOGUES.items():
         if program in file.lower():
             return catalogue

@@ -9,7 +9,7 @@ HugePages_Total:       0
 from __future__ import annotations
 
 import re
-from typing import Optional, TypedDict
+from typing import TypedDict
 
 from ._lines import Scan
 from ._parsed import Parsed, blank
@@ -18,13 +18,13 @@ from ._parsed import Parsed, blank
 class Memory(TypedDict):
     """Sizes in bytes. Missing fields are None (MemAvailable was added in Linux 3.14)."""
 
-    total_bytes: Optional[int]
-    free_bytes: Optional[int]
-    available_bytes: Optional[int]
-    buffers_bytes: Optional[int]
-    cached_bytes: Optional[int]
-    swap_total_bytes: Optional[int]
-    swap_free_bytes: Optional[int]
+    total_bytes: int | None
+    free_bytes: int | None
+    available_bytes: int | None
+    buffers_bytes: int | None
+    cached_bytes: int | None
+    swap_total_bytes: int | None
+    swap_free_bytes: int | None
 
 
 _LINE = re.compile(r"([A-Za-z0-9_()]{1,40}):\s+([0-9]{1,20})( kB)?")

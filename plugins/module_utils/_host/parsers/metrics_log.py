@@ -12,7 +12,7 @@ The agent writes metrics periodically if configured to. Otherwise the file is em
 from __future__ import annotations
 
 import re
-from typing import Dict, List, Optional, TypedDict
+from typing import TypedDict
 
 from . import _logtime
 from ._lines import Scan
@@ -22,17 +22,17 @@ from ._parsed import Parsed
 class Measure(TypedDict):
     """One measurement."""
 
-    time_s: Optional[float]  # seconds since the epoch
+    time_s: float | None  # seconds since the epoch
     kind: str  # counter, gauge, meter, histogram or timer
     name: str
-    values: Dict[str, Optional[float]]  # by the word of the library: count, mean_rate, m1 (per second, over a minute), value, …
+    values: dict[str, float | None]  # by the word of the library: count, mean_rate, m1 (per second, over a minute), value, …
 
 
 class Metrics(TypedDict):
     """now_s: the host's clock when the log was read."""
 
-    now_s: Optional[int]
-    measures: List[Measure]
+    now_s: int | None
+    measures: list[Measure]
 
 
 _LINE = re.compile(
@@ -46,7 +46,7 @@ def parse(text: str) -> Parsed[Metrics]:
     """The measurements in their order. A truncated last line is left out."""
     scan = Scan(text)
     clock, body = _logtime.split_clock(text)
-    measures: List[Measure] = []
+    measures: list[Measure] = []
     for line in body:
         if not line.text.strip():
             continue
@@ -62,7 +62,7 @@ def parse(text: str) -> Parsed[Metrics]:
     return scan.result(data, understood=bool(clock or measures or scan.truncated))
 
 
-def _values(text: str) -> Dict[str, Optional[float]]:
+def _values(text: str) -> dict[str, float | None]:
     """Read ", count=12, m1=0.2, rate_unit=events/second", without the units."""
     values = {}
     for pair in text.split(", ")[1:]:
@@ -72,5 +72,5 @@ def _values(text: str) -> Dict[str, Optional[float]]:
     return values
 
 
-def _number(text: str) -> Optional[float]:
+def _number(text: str) -> float | None:
     return float(text) if _NUMBER.fullmatch(text) else None

@@ -11,7 +11,6 @@ root_key = /midonet/v1                       }
 from __future__ import annotations
 
 import re
-from typing import Dict, List
 
 from ._errors import error_message
 from ._lines import Scan, lines, outcome, strip_ansi
@@ -29,7 +28,7 @@ _MAX_LENGTH = 4096
 _MAX_DEPTH = 32
 
 
-def parse(text: str) -> Parsed[Dict[str, str]]:
+def parse(text: str) -> Parsed[dict[str, str]]:
     """Values by dotted name ("zookeeper.root_key"); the last one wins. The last line does not need a newline."""
     scan = Scan(text)
     reader = _Reader()
@@ -57,9 +56,9 @@ class _Reader:
     """Keeps track of the current section and blocks, and collects the values in them."""
 
     def __init__(self) -> None:
-        self.values: Dict[str, str] = {}
+        self.values: dict[str, str] = {}
         self._section = ""
-        self._blocks: List[str] = []
+        self._blocks: list[str] = []
 
     def is_at_top_level(self) -> bool:
         """Whether the next line is outside any section and block."""
@@ -100,7 +99,7 @@ def _value(text: str) -> str:
     return unquote(value)
 
 
-def servers(value: str, port: int) -> List[str]:
+def servers(value: str, port: int) -> list[str]:
     """ "10.0.0.1, zk2:2182/midonet" as ["10.0.0.1:2181", "zk2:2182"]; the port is added where there is none."""
     endpoints = []
     for entry in value.split(","):

@@ -18,7 +18,7 @@ from __future__ import annotations
 import ipaddress
 import re
 from contextlib import suppress
-from typing import Any, Callable, Dict, List, NamedTuple, Optional, Tuple
+from typing import Any, Callable, Dict, NamedTuple
 
 from . import _numbers
 from ._lines import Scan, lines
@@ -50,14 +50,14 @@ class _Listing(NamedTuple):
 
     type_word: str
     id_key: str
-    fields: Tuple[_Field, ...]
+    fields: tuple[_Field, ...]
 
 
 class _Reading(NamedTuple):
     """The row on a line, or None if the line is invalid, and the column of the first thing that was not understood."""
 
-    row: Optional[Row]
-    problem_column: Optional[int] = None
+    row: Row | None
+    problem_column: int | None = None
 
 
 def _boolean(text: str) -> bool:
@@ -74,16 +74,16 @@ def _word(text: str) -> str:
     return text
 
 
-def _words(text: str) -> List[str]:
+def _words(text: str) -> list[str]:
     return [_word(part.strip()) for part in text.split(",")]
 
 
-def _addresses(text: str) -> List[str]:
+def _addresses(text: str) -> list[str]:
     """Up to 2015.06 each has a slash before it."""
     return [word.lstrip("/") for word in _words(text)]
 
 
-def _network(address: str) -> Optional[str]:
+def _network(address: str) -> str | None:
     """The network of an address with the length of its prefix."""
     try:
         return str(ipaddress.ip_interface(address).network)
@@ -91,13 +91,13 @@ def _network(address: str) -> Optional[str]:
         return None
 
 
-def _as_number(text: str) -> Optional[int]:
+def _as_number(text: str) -> int | None:
     """0 and -1 mean that there is none."""
     number = _numbers.integer(text)
     return number if number > 0 else None
 
 
-def _limit(text: str) -> Optional[int]:
+def _limit(text: str) -> int | None:
     return None if text == "no-limit" else _numbers.integer(text)
 
 
@@ -156,27 +156,27 @@ _PORT = _Listing(
 _BINDING = _Listing("host", "host", (_Field("interface", "interface", str), _Field("port", "port", _word)))
 
 
-def parse_hosts(text: str) -> Parsed[List[Row]]:
+def parse_hosts(text: str) -> Parsed[list[Row]]:
     """``list host``: id, name, alive, addresses (None when the line names none), and the weights and limits of 5.x."""
     return _parse(text, _HOST)
 
 
-def parse_tunnel_zones(text: str) -> Parsed[List[Row]]:
+def parse_tunnel_zones(text: str) -> Parsed[list[Row]]:
     """``list tunnel-zone``: id, name, type (gre, vxlan, vtep)."""
     return _parse(text, _ZONE)
 
 
-def parse_members(text: str) -> Parsed[List[Row]]:
+def parse_members(text: str) -> Parsed[list[Row]]:
     """``tunnel-zone ID list member``: zone, host, address. Several zones may follow one another; none prints nothing."""
     return _parse(text, _MEMBER)
 
 
-def parse_routers(text: str) -> Parsed[List[Row]]:
+def parse_routers(text: str) -> Parsed[list[Row]]:
     """``list router``: id, name, admin_up, asn (5.x)."""
     return _parse(text, _ROUTER)
 
 
-def parse_ports(text: str) -> Parsed[List[Row]]:
+def parse_ports(text: str) -> Parsed[list[Row]]:
     """``router ID list port``: id, device, admin_up, plugged, mac, address, network, peer, vni, vxlan_off_ramp."""
     parsed = _parse(text, _PORT)
     for row in parsed.data:
@@ -187,14 +187,14 @@ def parse_ports(text: str) -> Parsed[List[Row]]:
     return parsed
 
 
-def parse_bindings(text: str) -> Parsed[List[Row]]:
+def parse_bindings(text: str) -> Parsed[list[Row]]:
     """``host ID list binding``: host, interface, port."""
     return _parse(text, _BINDING)
 
 
-def _parse(text: str, listing: _Listing) -> Parsed[List[Row]]:
+def _parse(text: str, listing: _Listing) -> Parsed[list[Row]]:
     scan = Scan(text)
-    rows: List[Row] = []
+    rows: list[Row] = []
     for line in lines(text):
         prompt = _PROMPT.match(line.text)
         start = prompt.end() if prompt else 0
@@ -230,7 +230,7 @@ def _read_row(text: str, start: int, listing: _Listing) -> _Reading:
     return _Reading({listing.id_key: identity, **reading.row}, reading.problem_column)
 
 
-def _one_word_values(words: List[str], fields: Tuple[_Field, ...]) -> Optional[Row]:
+def _one_word_values(words: list[str], fields: tuple[_Field, ...]) -> Row | None:
     """Quickly read a line that has every field in order, with one word for each value. None for any other line."""
     if len(words) != 2 * len(fields) or not all(words) or words[::2] != [field.label for field in fields]:
         return None
@@ -241,11 +241,11 @@ def _one_word_values(words: List[str], fields: Tuple[_Field, ...]) -> Optional[R
     return None if None in values.values() else values
 
 
-def _read_fields(text: str, offset: int, fields: Tuple[_Field, ...]) -> _Reading:
+def _read_fields(text: str, offset: int, fields: tuple[_Field, ...]) -> _Reading:
     """Read the fields from the space at `offset` on. An unknown field is skipped. An invalid value rejects the row."""
     values: Row = {field.key: None for field in fields}
     remaining = {field.label: field for field in fields}
-    unknown_column: Optional[int] = None
+    unknown_column: int | None = None
     while offset < len(text):
         label_start = offset + 1
         label_end = _word_end(text, label_start)
@@ -266,7 +266,7 @@ def _read_fields(text: str, offset: int, fields: Tuple[_Field, ...]) -> _Reading
     return _Reading(values, unknown_column)
 
 
-def _next_label(text: str, offset: int, remaining: Dict[str, _Field]) -> int:
+def _next_label(text: str, offset: int, remaining: dict[str, _Field]) -> int:
     """The offset of the next known field, or the end of the line."""
     starts = (text.find(f" {label} ", offset) for label in remaining)
     return min((start for start in starts if start >= 0), default=len(text))
@@ -277,7 +277,7 @@ def _word_end(text: str, offset: int) -> int:
     return len(text) if end < 0 else end
 
 
-def _free_text_end(text: str, offset: int, remaining: Dict[str, _Field]) -> int:
+def _free_text_end(text: str, offset: int, remaining: dict[str, _Field]) -> int:
     """Find the end of a name.
 
     A router may be called "state of the art", so a name extends to the last position where a later field appears with a valid value.

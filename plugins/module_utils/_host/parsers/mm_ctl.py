@@ -16,7 +16,7 @@
 from __future__ import annotations
 
 import re
-from typing import List, Optional, TypedDict
+from typing import TypedDict
 
 from ..annotated import Annotated
 from ._lines import Scan
@@ -35,10 +35,10 @@ class Host(TypedDict):
 
     id: Annotated[str, "UUID."]
     local: Annotated[bool, "It is this host."]
-    name: Annotated[Optional[str], "Host name."]
-    alive: Annotated[Optional[bool], "Its agent has a session."]
-    addresses: Annotated[List[str], "Its addresses."]
-    bindings: Annotated[List[Binding], "Virtual ports bound to its interfaces."]
+    name: Annotated[str | None, "Host name."]
+    alive: Annotated[bool | None, "Its agent has a session."]
+    addresses: Annotated[list[str], "Its addresses."]
+    bindings: Annotated[list[Binding], "Virtual ports bound to its interfaces."]
 
 
 _HOST = re.compile(r"Host: id=(\S{1,64})(?: (\(\*\)))?")
@@ -53,10 +53,10 @@ _ERROR = re.compile(
 _STACK = re.compile(r"(?:at |\.\.\. [0-9]+ more|Caused by: )\S.*")
 
 
-def parse(text: str) -> Parsed[List[Host]]:
+def parse(text: str) -> Parsed[list[Host]]:
     """Every host in the order of the tool."""
     scan = Scan(text)
-    hosts: List[Host] = []
+    hosts: list[Host] = []
     succeeded = False
     for line, stripped in scan.complete_lines(reject_truncated=False):
         in_stack_trace = scan.error and _STACK.fullmatch(stripped)

@@ -17,7 +17,7 @@ from __future__ import annotations
 
 import re
 from collections import deque
-from typing import Any, Deque, Dict, NamedTuple, Optional
+from typing import Any, Dict, NamedTuple
 
 from . import _numbers, _usual
 from ._braces import BraceError, Node, read
@@ -58,8 +58,8 @@ Datapath = Dict[str, Any]
 class _PortReading(NamedTuple):
     """A port, or None and the column of what is not understood, if that is known."""
 
-    port: Optional[Port]
-    problem_column: Optional[int] = None
+    port: Port | None
+    problem_column: int | None = None
 
 
 def sent_packets(text: str) -> list[int]:
@@ -134,7 +134,7 @@ def _read_header(datapath: Datapath, line: Line) -> bool:
     return True
 
 
-def _add_port(datapath: Datapath, first: Line, pending: Deque[Line], scan: Scan) -> None:
+def _add_port(datapath: Datapath, first: Line, pending: deque[Line], scan: Scan) -> None:
     """Add the port that starts on this line, and consume the pieces of it that a printed page put on the next lines."""
     text = first.text
     pieces = [first]
@@ -176,10 +176,10 @@ def _read_port(text: str) -> _PortReading:
     return _PortReading({"no": int(number), "name": name, "type": _TYPES.get(port_type.lower(), port_type), "stats": stats})
 
 
-def _counters(node: Node) -> Dict[str, int]:
+def _counters(node: Node) -> dict[str, int]:
     if node.name.lower() != "stats":
         raise BraceError("not counters", node.position)
-    stats: Dict[str, int] = {}
+    stats: dict[str, int] = {}
     for field in node.fields:
         if field.key not in COUNTERS or not isinstance(field.value, str):
             raise BraceError("not a counter", field.position)

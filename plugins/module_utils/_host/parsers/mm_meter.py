@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import ipaddress
 import re
-from typing import List, Optional, TypedDict
+from typing import TypedDict
 
 from ..annotated import Annotated
 from . import _numbers
@@ -24,9 +24,9 @@ class Meter(TypedDict):
 
     key: Annotated[str, "Its name in the agent."]
     kind: Annotated[str, "device, port_tx, port_rx, tunnel or user."]
-    id: Annotated[Optional[str], "The device or port, or the user's name."]
-    source: Annotated[Optional[str], "Tunnel source address; null for other meters."]
-    destination: Annotated[Optional[str], "Tunnel destination address; null for other meters."]
+    id: Annotated[str | None, "The device or port, or the user's name."]
+    source: Annotated[str | None, "Tunnel source address; null for other meters."]
+    destination: Annotated[str | None, "Tunnel destination address; null for other meters."]
 
 
 _DEVICE_KEY = re.compile(r"meters:(device|port:tx|port:rx):([0-9a-fA-F-]{36})")
@@ -35,10 +35,10 @@ _USER_KEY = re.compile(r"meters:user:(\S{1,200})")
 _ERROR = re.compile(r"\[mm-meter\] .*|ERROR: .*|.*command not found.*|.*No such file.*|.*Permission denied.*|.*: not found")
 
 
-def parse(text: str) -> Parsed[List[Meter]]:
+def parse(text: str) -> Parsed[list[Meter]]:
     """``mm-meter list``."""
     scan = Scan(text)
-    meters: List[Meter] = []
+    meters: list[Meter] = []
     for line, stripped in scan.complete_lines(reject_truncated=False):
         meter = _meter(stripped)
         if meter is not None:
@@ -50,7 +50,7 @@ def parse(text: str) -> Parsed[List[Meter]]:
     return scan.result(meters, understood=bool(meters) or scan.truncated)
 
 
-def _meter(key: str) -> Optional[Meter]:
+def _meter(key: str) -> Meter | None:
     if device := _DEVICE_KEY.fullmatch(key):
         kind, device_id = device.groups()
         return Meter(key=key, kind=kind.replace(":", "_"), id=device_id.lower(), source=None, destination=None)
@@ -63,7 +63,7 @@ def _meter(key: str) -> Optional[Meter]:
     return None
 
 
-def _address(number: str) -> Optional[str]:
+def _address(number: str) -> str | None:
     """Java prints an IPv4 address as a signed number."""
     try:
         return str(ipaddress.IPv4Address(_numbers.signed32(number) & 0xFFFFFFFF))

@@ -10,7 +10,7 @@ One line per tracer, each of them the options of the command that made it; nothi
 from __future__ import annotations
 
 import re
-from typing import Any, Callable, Dict, List, Optional, Tuple, TypedDict
+from typing import Any, Callable, TypedDict
 
 from ..annotated import Annotated
 from . import _numbers
@@ -22,18 +22,18 @@ class Tracer(TypedDict):
     """Unset criteria are None. Numbers that Java prints signed are converted to unsigned."""
 
     level: Annotated[str, "debug or trace."]
-    limit: Annotated[Optional[int], "Maximum packets to trace (count)."]
-    ethertype: Annotated[Optional[int], "EtherType."]
-    mac_src: Annotated[Optional[str], "Source MAC address."]
-    mac_dst: Annotated[Optional[str], "Destination MAC address."]
-    ip_protocol: Annotated[Optional[int], "IP protocol number."]
-    ip_src: Annotated[Optional[str], "Source address."]
-    ip_dst: Annotated[Optional[str], "Destination address."]
-    src_port: Annotated[Optional[int], "Source port."]
-    dst_port: Annotated[Optional[int], "Destination port."]
+    limit: Annotated[int | None, "Maximum packets to trace (count)."]
+    ethertype: Annotated[int | None, "EtherType."]
+    mac_src: Annotated[str | None, "Source MAC address."]
+    mac_dst: Annotated[str | None, "Destination MAC address."]
+    ip_protocol: Annotated[int | None, "IP protocol number."]
+    ip_src: Annotated[str | None, "Source address."]
+    ip_dst: Annotated[str | None, "Destination address."]
+    src_port: Annotated[int | None, "Source port."]
+    dst_port: Annotated[int | None, "Destination port."]
 
 
-_OPTIONS: Dict[str, Tuple[str, Callable[[str], Any]]] = {
+_OPTIONS: dict[str, tuple[str, Callable[[str], Any]]] = {
     "--limit": ("limit", _numbers.integer),
     "--ethertype": ("ethertype", _numbers.unsigned16),
     "--mac-src": ("mac_src", _numbers.mac),
@@ -50,10 +50,10 @@ _REMOVED = re.compile(r"Removed [0-9]{1,9} tracer\(s\)")
 _ERROR = re.compile(r"\[mm-trace\] .*|ERROR: .*|.*command not found.*|.*No such file.*|.*Permission denied.*|.*: not found")
 
 
-def parse(text: str) -> Parsed[List[Tracer]]:
+def parse(text: str) -> Parsed[list[Tracer]]:
     """Every tracer in the order of the tool."""
     scan = Scan(text)
-    tracers: List[Tracer] = []
+    tracers: list[Tracer] = []
     reports_removal = False
     for line, stripped in scan.complete_lines(reject_truncated=False):
         if _REMOVED.fullmatch(stripped):
@@ -67,7 +67,7 @@ def parse(text: str) -> Parsed[List[Tracer]]:
     return scan.result(tracers, understood=bool(tracers) or reports_removal or scan.truncated)
 
 
-def _tracer(words: List[str]) -> Optional[Tracer]:
+def _tracer(words: list[str]) -> Tracer | None:
     """Read the program, the level, and then pairs of option and value."""
     if len(words) % 2 or len(words) > _MAX_WORDS:
         return None

@@ -21,7 +21,7 @@ from __future__ import annotations
 
 import math
 import re
-from typing import Any, Dict, List, NamedTuple, Tuple
+from typing import Any, NamedTuple
 
 from ._errors import error_message
 from ._lines import outcome, strip_ansi
@@ -71,7 +71,7 @@ class _SyntaxError(ValueError):
         self.offset = offset
 
 
-def parse(text: str) -> Parsed[Dict[str, Any]]:
+def parse(text: str) -> Parsed[dict[str, Any]]:
     """Values by dotted name ("agent.loggers.root"). Lists stay lists, an empty object is {}, and truncated input gives its complete
     values.
     """
@@ -80,7 +80,7 @@ def parse(text: str) -> Parsed[Dict[str, Any]]:
     if error:
         return outcome(text, {}, False, [], error)
     reader = _Reader(text)
-    not_read: List[Unread] = []
+    not_read: list[Unread] = []
     try:
         reader.read()
     except _SyntaxError as problem:
@@ -93,13 +93,13 @@ class _Reader:
     """Reads tokens into values by dotted name."""
 
     def __init__(self, text: str) -> None:
-        self.values: Dict[str, Any] = {}
+        self.values: dict[str, Any] = {}
         self.has_object = False  # a complete one, which may be empty
         self.ends_with_brace = False
         self._text = text
         self._offset = 0
-        self._path: List[str] = []
-        self._outer_depths: List[int] = []  # for each open brace, the length of the path outside it
+        self._path: list[str] = []
+        self._outer_depths: list[int] = []  # for each open brace, the length of the path outside it
 
     def read(self) -> None:
         """Read assignments until the end, with or without braces around them."""
@@ -138,7 +138,7 @@ class _Reader:
         """The error for a token. For the end of the text, it points at the last character."""
         return _SyntaxError(min(token.offset, len(self._text) - 1))
 
-    def _open_object(self, names: List[str]) -> None:
+    def _open_object(self, names: list[str]) -> None:
         self._outer_depths.append(len(self._path))
         self._path += names
 
@@ -161,9 +161,9 @@ class _Reader:
             self._read_value(".".join([*self._path, *names]))
         self.ends_with_brace = False
 
-    def _read_name(self, token: _Token) -> List[str]:
+    def _read_name(self, token: _Token) -> list[str]:
         """Split a name into its parts, which are quoted if they contain dots."""
-        names: List[str] = []
+        names: list[str] = []
         while token.is_name:
             if token.is_quoted:
                 names.append(_unquote(token.text))
@@ -194,8 +194,8 @@ class _Reader:
         elif end.kind != "end":
             raise self._unexpected(end)
 
-    def _read_list(self) -> List[Any]:
-        elements: List[Any] = []
+    def _read_list(self) -> list[Any]:
+        elements: list[Any] = []
         while True:
             words, end = self._read_words()
             if not end.is_separator and end.text != "]":
@@ -206,7 +206,7 @@ class _Reader:
             if end.text == "]":
                 return elements
 
-    def _read_words(self) -> Tuple[List[_Token], _Token]:
+    def _read_words(self) -> tuple[list[_Token], _Token]:
         """The tokens of one scalar value, and the token after them."""
         words = []
         token = self._next()
@@ -216,7 +216,7 @@ class _Reader:
         return words, token
 
 
-def _scalar(words: List[_Token]) -> Any:
+def _scalar(words: list[_Token]) -> Any:
     if not words:
         return None
     if len(words) == 1 and not words[0].is_quoted:

@@ -11,7 +11,7 @@ vermagic:       3.13.0-24-generic SMP mod_unload modversions
 from __future__ import annotations
 
 import re
-from typing import Dict, Optional, TypedDict
+from typing import TypedDict
 
 from ._errors import error_message
 from ._lines import Scan, nonblank
@@ -21,9 +21,9 @@ from ._parsed import Parsed, blank
 class ModuleFile(TypedDict):
     """A kernel module's file. Missing fields are None."""
 
-    filename: Optional[str]
-    built_in: Optional[bool]  # the kernel has it without a file
-    vermagic: Optional[str]
+    filename: str | None
+    built_in: bool | None  # the kernel has it without a file
+    vermagic: str | None
 
 
 _KNOWN = frozenset(("filename", "name", "license", "description", "author", "version", "srcversion", "depends", "vermagic"))
@@ -33,7 +33,7 @@ _FIELD = re.compile(r"([A-Za-z0-9_ -]{1,40}):(?:[ \t]+(.*)|$)")
 def parse(text: str) -> Parsed[ModuleFile]:
     """The first value of each field; "parm" and signatures are skipped."""
     scan = Scan(text)
-    fields: Dict[str, str] = {}
+    fields: dict[str, str] = {}
     for line, _stripped in nonblank(text):
         is_indented = line.text[0].isspace()
         if is_indented and fields:

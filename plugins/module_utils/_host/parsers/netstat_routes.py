@@ -12,7 +12,6 @@ from __future__ import annotations
 
 import ipaddress
 import re
-from typing import List, Optional, Union
 
 from ._lines import Scan, nonblank
 from ._numbers import maybe_integer
@@ -27,11 +26,11 @@ _COLUMNS_4 = 8
 _COLUMNS_6 = 7
 
 
-def parse(text: str) -> Parsed[List[Route]]:
+def parse(text: str) -> Parsed[list[Route]]:
     """The routes in the tool's order, in the shape of ip_route."""
     scan = Scan(text)
-    routes: List[Route] = []
-    heading: List[str] = []
+    routes: list[Route] = []
+    heading: list[str] = []
     for line, stripped in nonblank(text):
         if _TITLE.fullmatch(stripped):
             continue
@@ -45,7 +44,7 @@ def parse(text: str) -> Parsed[List[Route]]:
     return scan.table_result(routes, has_heading=bool(heading))
 
 
-def _column_names(words: List[str]) -> Optional[List[str]]:
+def _column_names(words: list[str]) -> list[str] | None:
     """The English names of the columns if the line is a heading."""
     if words[0] == "Destination" and ("Iface" in words or words[-1] == "If"):
         return ["Iface" if word == "If" else word for word in words]
@@ -55,13 +54,13 @@ def _column_names(words: List[str]) -> Optional[List[str]]:
     return None
 
 
-def _read_row(words: List[str], heading: List[str]) -> Optional[Route]:
+def _read_row(words: list[str], heading: list[str]) -> Route | None:
     if not heading:
         return None
     return _ipv4_route(words, heading) if "Genmask" in heading else _ipv6_route(words)
 
 
-def _ipv4_route(words: List[str], heading: List[str]) -> Optional[Route]:
+def _ipv4_route(words: list[str], heading: list[str]) -> Route | None:
     if len(words) != len(heading) or len(words) < _COLUMNS_4:
         return None
     address, gateway, netmask, flags = words[:4]
@@ -78,7 +77,7 @@ def _ipv4_route(words: List[str], heading: List[str]) -> Optional[Route]:
     return _route(network, gateway, flags, metric, words[heading.index("Iface")])
 
 
-def _ipv6_route(words: List[str]) -> Optional[Route]:
+def _ipv6_route(words: list[str]) -> Route | None:
     if len(words) != _COLUMNS_6:
         return None
     destination, gateway, flags, printed_metric, _references, _uses, link = words
@@ -95,9 +94,7 @@ def _ipv6_route(words: List[str]) -> Optional[Route]:
     return _route(network, gateway, flags, metric, link)
 
 
-def _route(
-    network: Union[ipaddress.IPv4Network, ipaddress.IPv6Network], gateway: str, flags: str, metric: Optional[int], link: str
-) -> Route:
+def _route(network: ipaddress.IPv4Network | ipaddress.IPv6Network, gateway: str, flags: str, metric: int | None, link: str) -> Route:
     # These tools don't distinguish between blackhole, unreachable and prohibit routes.
     rejects = "!" in flags or link in ("*", "-")
     has_gateway = "G" in flags and gateway not in ("*", "-", "0.0.0.0", "::")

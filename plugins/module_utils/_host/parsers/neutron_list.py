@@ -24,7 +24,7 @@ from __future__ import annotations
 import ipaddress
 import json
 import re
-from typing import Any, Callable, Dict, List, Optional, Tuple, TypedDict, TypeVar
+from typing import Any, Callable, TypedDict, TypeVar
 
 from ..annotated import Annotated
 from . import _json
@@ -37,61 +37,61 @@ class Entry(TypedDict):
     """One Neutron object. Fields that its listing lacks are None."""
 
     id: str
-    name: Optional[str]
-    status: Optional[str]  # active, down, build, error
-    admin_up: Optional[bool]
-    mac: Optional[str]
-    addresses: Optional[List[str]]
-    security_groups: Optional[List[str]]
-    agent_type: Optional[str]
-    host: Optional[str]  # of an agent, or the one that a port is bound to
-    network: Optional[str]
-    kind: Optional[str]  # a port's device_owner, a network's type
-    alive: Optional[bool]
-    device: Optional[str]  # the VM or router that a port belongs to
-    port_security: Optional[bool]
-    mtu: Optional[int]  # of a network
-    address_pairs: Optional[List[str]]  # other addresses or networks that a port may use
-    routes: Optional[List[HostRoute]]  # the extra routes of a router
-    gateway_port: Optional[str]  # of a router
-    snat: Optional[bool]  # of a router with a gateway
+    name: str | None
+    status: str | None  # active, down, build, error
+    admin_up: bool | None
+    mac: str | None
+    addresses: list[str] | None
+    security_groups: list[str] | None
+    agent_type: str | None
+    host: str | None  # of an agent, or the one that a port is bound to
+    network: str | None
+    kind: str | None  # a port's device_owner, a network's type
+    alive: bool | None
+    device: str | None  # the VM or router that a port belongs to
+    port_security: bool | None
+    mtu: int | None  # of a network
+    address_pairs: list[str] | None  # other addresses or networks that a port may use
+    routes: list[HostRoute] | None  # the extra routes of a router
+    gateway_port: str | None  # of a router
+    snat: bool | None  # of a router with a gateway
 
 
 class Subnet(TypedDict):
     """A subnet, in the API's form."""
 
     id: Annotated[str, "UUID."]
-    name: Annotated[Optional[str], "Name."]
-    network: Annotated[Optional[str], "UUID of its network."]
-    prefix: Annotated[Optional[str], "Its addresses in CIDR notation."]
-    gateway: Annotated[Optional[str], "Default gateway."]
-    dhcp: Annotated[Optional[bool], "DHCP is enabled."]
-    routes: Annotated[List[HostRoute], "Its host routes."]
-    dns_servers: Annotated[List[str], "The name servers that DHCP gives."]
+    name: Annotated[str | None, "Name."]
+    network: Annotated[str | None, "UUID of its network."]
+    prefix: Annotated[str | None, "Its addresses in CIDR notation."]
+    gateway: Annotated[str | None, "Default gateway."]
+    dhcp: Annotated[bool | None, "DHCP is enabled."]
+    routes: Annotated[list[HostRoute], "Its host routes."]
+    dns_servers: Annotated[list[str], "The name servers that DHCP gives."]
 
 
 class Rule(TypedDict):
     """One security group rule. None means "any" for protocol, ports and remote, and "not shown by this client" for direction."""
 
     id: Annotated[str, "UUID."]
-    group: Annotated[Optional[str], "UUID of its group, or the name if the client prints names."]
-    direction: Annotated[Optional[str], "ingress (to the port) or egress; null if not reported."]
-    ether_type: Annotated[Optional[str], "ipv4 or ipv6."]
-    protocol: Annotated[Optional[str], "IP protocol; null: any."]
-    ports: Annotated[Optional[str], "First and last port as printed (22:22); null: any."]
-    remote: Annotated[Optional[str], "The remote network; null: any."]
-    remote_group: Annotated[Optional[str], "The remote security group."]
+    group: Annotated[str | None, "UUID of its group, or the name if the client prints names."]
+    direction: Annotated[str | None, "ingress (to the port) or egress; null if not reported."]
+    ether_type: Annotated[str | None, "ipv4 or ipv6."]
+    protocol: Annotated[str | None, "IP protocol; null: any."]
+    ports: Annotated[str | None, "First and last port as printed (22:22); null: any."]
+    remote: Annotated[str | None, "The remote network; null: any."]
+    remote_group: Annotated[str | None, "The remote security group."]
 
 
 class FloatingAddress(TypedDict):
     """A floating address and its target, which is None if it is unassigned."""
 
     id: Annotated[str, "UUID."]
-    address: Annotated[Optional[str], "The external address."]
-    fixed_address: Annotated[Optional[str], "The associated fixed address, if any."]
-    port: Annotated[Optional[str], "UUID of the port that has that address."]
-    router: Annotated[Optional[str], "UUID of the router that translates it; null if not reported."]
-    status: Annotated[Optional[str], "active, down or error; null in MidoNet's copy."]
+    address: Annotated[str | None, "The external address."]
+    fixed_address: Annotated[str | None, "The associated fixed address, if any."]
+    port: Annotated[str | None, "UUID of the port that has that address."]
+    router: Annotated[str | None, "UUID of the router that translates it; null if not reported."]
+    status: Annotated[str | None, "active, down or error; null in MidoNet's copy."]
 
 
 T = TypeVar("T")
@@ -104,32 +104,32 @@ _ERROR = re.compile(
 _OLD_ADDRESS = re.compile(r"ip_address='([0-9a-fA-F.:]{2,45})'")
 
 
-def parse(text: str) -> Parsed[List[Entry]]:
+def parse(text: str) -> Parsed[list[Entry]]:
     """Parse a list in order. A truncated list gives its complete entries."""
     return _parse_list(text, _entry)
 
 
-def parse_rules(text: str) -> Parsed[List[Rule]]:
+def parse_rules(text: str) -> Parsed[list[Rule]]:
     """The rules of all security groups."""
     return _parse_list(text, _rule)
 
 
-def parse_rules_of_groups(text: str) -> Parsed[List[List[Rule]]]:
+def parse_rules_of_groups(text: str) -> Parsed[list[list[Rule]]]:
     """The rules inside a list of security groups, one list per group."""
     return _parse_list(text, _rules_of_group)
 
 
-def parse_floating(text: str) -> Parsed[List[FloatingAddress]]:
+def parse_floating(text: str) -> Parsed[list[FloatingAddress]]:
     """The floating addresses."""
     return _parse_list(text, _floating)
 
 
-def parse_subnets(text: str) -> Parsed[List[Subnet]]:
+def parse_subnets(text: str) -> Parsed[list[Subnet]]:
     """The subnets, from Neutron's API or MidoNet's copy."""
     return _parse_list(text, _subnet)
 
 
-def _parse_list(text: str, convert: Callable[[Dict[str, Any], str], Optional[T]]) -> Parsed[List[T]]:
+def _parse_list(text: str, convert: Callable[[dict[str, Any], str], T | None]) -> Parsed[list[T]]:
     """Convert each object that has an ID. `convert` gets its columns and the ID, and returns None to reject it."""
     if not text.strip():
         return outcome(text, [], False, [])
@@ -146,22 +146,22 @@ def _parse_list(text: str, convert: Callable[[Dict[str, Any], str], Optional[T]]
     return outcome(text, entries, False, not_read, _client_error(text))
 
 
-def _with_api_names(record: Dict[str, Any]) -> Dict[str, Any]:
+def _with_api_names(record: dict[str, Any]) -> dict[str, Any]:
     """Spell the columns as the API does: "MAC Address" becomes "mac_address"."""
     return {name.lower().replace(" ", "_"): value for name, value in record.items()}
 
 
-def _client_error(text: str) -> Optional[str]:
+def _client_error(text: str) -> str | None:
     first_line = text.lstrip().partition("\n")[0].rstrip()
     return first_line[:MAX_ERROR_LENGTH] if _ERROR.fullmatch(first_line) else None
 
 
-def _rules_of_group(columns: Dict[str, Any], _identity: str) -> List[Rule]:
+def _rules_of_group(columns: dict[str, Any], _identity: str) -> list[Rule]:
     rules = _json.get_objects(columns, "security_group_rules")
     return [_rule(rule, rule["id"]) for rule in rules if _json.get_str(rule, "id")]
 
 
-def _rule(columns: Dict[str, Any], identity: str) -> Rule:
+def _rule(columns: dict[str, Any], identity: str) -> Rule:
     ports, protocol = _ports_and_protocol(columns)
     remote_network, remote_group = _remote_network_and_group(columns)
     ether_type = _first_value(columns, "ethertype")
@@ -177,7 +177,7 @@ def _rule(columns: Dict[str, Any], identity: str) -> Rule:
     )
 
 
-def _ports_and_protocol(columns: Dict[str, Any]) -> Tuple[Optional[str], Optional[str]]:
+def _ports_and_protocol(columns: dict[str, Any]) -> tuple[str | None, str | None]:
     combined = _first_value(columns, "port/protocol")  # "22/tcp", "icmp", "any"
     if combined is None:
         return None, _first_value(columns, "ip_protocol", "protocol")
@@ -185,12 +185,12 @@ def _ports_and_protocol(columns: Dict[str, Any]) -> Tuple[Optional[str], Optiona
     return ports, protocol
 
 
-def _port_limits(columns: Dict[str, Any]) -> Optional[str]:
+def _port_limits(columns: dict[str, Any]) -> str | None:
     bounds = (columns.get("port_range_min"), columns.get("port_range_max"))
     return ":".join(str(bound) for bound in bounds if bound is not None) or None
 
 
-def _remote_network_and_group(columns: Dict[str, Any]) -> Tuple[Optional[str], Optional[str]]:
+def _remote_network_and_group(columns: dict[str, Any]) -> tuple[str | None, str | None]:
     network = _first_value(columns, "ip_range", "remote_ip_prefix")
     combined = _first_value(columns, "remote") or ""  # "10.0.0.0/8 (CIDR)", "web (group)", "any"
     remote, _bracket, kind = combined.partition(" (")
@@ -200,7 +200,7 @@ def _remote_network_and_group(columns: Dict[str, Any]) -> Tuple[Optional[str], O
     return network or remote or None, group
 
 
-def _floating(columns: Dict[str, Any], identity: str) -> Optional[FloatingAddress]:
+def _floating(columns: dict[str, Any], identity: str) -> FloatingAddress | None:
     address = _first_value(columns, "floating_ip_address")
     if address is None:
         return None
@@ -214,7 +214,7 @@ def _floating(columns: Dict[str, Any], identity: str) -> Optional[FloatingAddres
     )
 
 
-def _subnet(columns: Dict[str, Any], identity: str) -> Optional[Subnet]:
+def _subnet(columns: dict[str, Any], identity: str) -> Subnet | None:
     if "cidr" not in columns:
         return None
     return Subnet(
@@ -229,12 +229,12 @@ def _subnet(columns: Dict[str, Any], identity: str) -> Optional[Subnet]:
     )
 
 
-def _routes(columns: Dict[str, Any], name: str) -> List[HostRoute]:
+def _routes(columns: dict[str, Any], name: str) -> list[HostRoute]:
     routes = _json.get_objects(columns, name)
     return [HostRoute(destination=_json.get_str(route, "destination"), gateway=_json.get_str(route, "nexthop")) for route in routes]
 
 
-def _first_value(columns: Dict[str, Any], *names: str) -> Optional[str]:
+def _first_value(columns: dict[str, Any], *names: str) -> str | None:
     """The first non-empty column. The older client prints missing values as "", the newer one as None."""
     for name in names:
         value = _json.get_str(columns, name)
@@ -243,7 +243,7 @@ def _first_value(columns: Dict[str, Any], *names: str) -> Optional[str]:
     return None
 
 
-def _entry(columns: Dict[str, Any], identity: str) -> Optional[Entry]:
+def _entry(columns: dict[str, Any], identity: str) -> Entry | None:
     return Entry(
         id=identity,
         name=_json.get_str(columns, "name"),
@@ -267,28 +267,28 @@ def _entry(columns: Dict[str, Any], identity: str) -> Optional[Entry]:
     )
 
 
-def _has_list(columns: Dict[str, Any], name: str) -> bool:
+def _has_list(columns: dict[str, Any], name: str) -> bool:
     """Clients leave the column out, or print it as a text."""
     return name in columns and not isinstance(columns[name], str)
 
 
-def _address_pairs(columns: Dict[str, Any]) -> List[str]:
+def _address_pairs(columns: dict[str, Any]) -> list[str]:
     addresses = (_json.get_str(pair, "ip_address") for pair in _json.get_objects(columns, "allowed_address_pairs"))
     return list(filter(None, addresses))
 
 
-def _groups(value: Any) -> Optional[List[str]]:
+def _groups(value: Any) -> list[str] | None:
     """UUIDs, in a list or in a text."""
     return None if value is None else _UUID.findall(_as_text(value))
 
 
-def _boolean(value: Any) -> Optional[bool]:
+def _boolean(value: Any) -> bool | None:
     if isinstance(value, str):
         return _BOOLEANS.get(value.lower())
     return value if isinstance(value, bool) else None
 
 
-def _addresses(value: Any) -> Optional[List[str]]:
+def _addresses(value: Any) -> list[str] | None:
     """The addresses of a port: objects, or a text that holds them as JSON or as words."""
     if value is None:
         return None

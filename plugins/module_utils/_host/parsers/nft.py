@@ -16,7 +16,7 @@ Chains are named "family table chain". Named sets are inlined, and verdict maps 
 from __future__ import annotations
 
 import re
-from typing import Dict, List, NamedTuple, Optional, TypedDict
+from typing import NamedTuple, TypedDict
 
 from ._lines import Scan, lines
 from ._numbers import maybe_integer
@@ -27,16 +27,16 @@ from ._parsed import Parsed
 class Ruleset(TypedDict):
     """Tables as "family name", chains and rules in the tool's order."""
 
-    tables: List[str]
-    chains: List[Chain]
-    rules: List[Rule]
+    tables: list[str]
+    chains: list[Chain]
+    rules: list[Rule]
 
 
 class _Element(NamedTuple):
     """An element of a set or map."""
 
     key: str
-    value: List[str]  # the words of a map's value, such as a verdict
+    value: list[str]  # the words of a map's value, such as a verdict
 
 
 _MAX_LENGTH = 65536
@@ -110,9 +110,9 @@ class _RulesetReader:
     def __init__(self) -> None:
         self.ruleset = Ruleset(tables=[], chains=[], rules=[])
         self._table = ""
-        self._chain: Optional[Chain] = None
-        self._sets: Dict[str, List[_Element]] = {}
-        self._object_lines: List[str] = []  # of a set, map or other object that has not ended
+        self._chain: Chain | None = None
+        self._sets: dict[str, list[_Element]] = {}
+        self._object_lines: list[str] = []  # of a set, map or other object that has not ended
 
     def read(self, line: str) -> bool:
         """Read a stripped line. Returns False if it is not understood."""
@@ -206,7 +206,7 @@ def _read_chain_setting(chain: Chain, line: str) -> bool:
     return True
 
 
-def _priority(text: str) -> Optional[int]:
+def _priority(text: str) -> int | None:
     """Read "filter - 1" or "-300"."""
     name, adjustment = [*text.replace("+ ", "").replace("- ", "-").split(), ""][:2]
     base = _PRIORITIES.get(name, maybe_integer(name))
@@ -215,11 +215,11 @@ def _priority(text: str) -> Optional[int]:
     return base + (maybe_integer(adjustment) or 0)
 
 
-def _elements(tokens: List[str]) -> List[_Element]:
+def _elements(tokens: list[str]) -> list[_Element]:
     """The elements between braces: "10.0.0.1 . 22 timeout 1h : accept"."""
-    elements: List[_Element] = []
-    key: List[str] = []
-    value: Optional[List[str]] = None
+    elements: list[_Element] = []
+    key: list[str] = []
+    value: list[str] | None = None
     in_options = False
     for token in [*tokens, ","]:
         if token == ",":
@@ -252,20 +252,20 @@ def _port_range(operator: str, bound: int) -> str:
 class _RuleReader:
     """Reads the words of one rule from left to right."""
 
-    def __init__(self, line: str, chain: str, sets: Dict[str, List[_Element]]) -> None:
+    def __init__(self, line: str, chain: str, sets: dict[str, list[_Element]]) -> None:
         self._line = line
         self._chain = chain
         self._sets = sets
         # A rule may end with a comment and then a handle.
         without_comments = _COMMENT.sub("", _COMMENT.sub("", line).rstrip())
-        self._tokens: List[str] = _TOKEN.findall(_UNKNOWN_TO_NFT.sub(r'xt "\1"', without_comments))
+        self._tokens: list[str] = _TOKEN.findall(_UNKNOWN_TO_NFT.sub(r'xt "\1"', without_comments))
         self._index = 0
-        self._matches: List[Match] = []
-        self._packets: Optional[int] = None
-        self._bytes: Optional[int] = None
-        self._rewrites: List[Rule] = []  # statements that change the packet and go on
+        self._matches: list[Match] = []
+        self._packets: int | None = None
+        self._bytes: int | None = None
+        self._rewrites: list[Rule] = []  # statements that change the packet and go on
 
-    def rules(self) -> List[Rule]:
+    def rules(self) -> list[Rule]:
         """The rule, preceded by its packet rewrites, with one rule for each entry of a verdict map."""
         while self._peek():
             verdicts = self._read_statement()
@@ -288,7 +288,7 @@ class _RuleReader:
         self._index += 1
         return True
 
-    def _rule(self, target: Optional[str], goto: bool = False, option: Optional[str] = None, also: Optional[Match] = None) -> Rule:
+    def _rule(self, target: str | None, goto: bool = False, option: str | None = None, also: Match | None = None) -> Rule:
         """A rule with the matches and counters that have been read so far."""
         rule = new_rule(self._chain, self._line)
         rule["target"] = target
@@ -299,11 +299,11 @@ class _RuleReader:
         rule["bytes"] = self._bytes
         return rule
 
-    def _jump(self, keyword: str, chain: str, also: Optional[Match] = None) -> Rule:
+    def _jump(self, keyword: str, chain: str, also: Match | None = None) -> Rule:
         table = self._chain.rsplit(" ", 1)[0]
         return self._rule(f"{table} {chain}", goto=keyword == "goto", also=also)
 
-    def _read_statement(self) -> Optional[List[Rule]]:
+    def _read_statement(self) -> list[Rule] | None:
         """Read one match or statement. Returns the resulting rules if it ends the rule, otherwise None."""
         token = self._peek()
         if token not in _STATEMENTS:
@@ -326,7 +326,7 @@ class _RuleReader:
             self._skip_statement(token)
         return None
 
-    def _read_field_statement(self) -> Optional[List[Rule]]:
+    def _read_field_statement(self) -> list[Rule] | None:
         """Read a field, and the verdict map, assignment or comparison that follows it."""
         field = self._read_concatenation()
         if self._accept("vmap"):
@@ -337,7 +337,7 @@ class _RuleReader:
             self._rewrites.append(self._read_mark())
         return None
 
-    def _read_extension(self) -> Optional[List[Rule]]:
+    def _read_extension(self) -> list[Rule] | None:
         """Read an iptables target or match that nft cannot translate. Such a match is undecidable."""
         self._accept("match", "target")
         name = self._next().strip('"')
@@ -363,7 +363,7 @@ class _RuleReader:
         if keyword in _UNDECIDABLE or "limit" in arguments or "over" in arguments:
             self._matches.append(match(None, [keyword]))
 
-    def _skip_arguments(self) -> List[str]:
+    def _skip_arguments(self) -> list[str]:
         """Skip to the next verdict or counter, ignoring anything in braces. Returns the skipped tokens."""
         skipped = []
         depth = 0
@@ -375,14 +375,14 @@ class _RuleReader:
             skipped.append(token)
         return skipped
 
-    def _read_concatenation(self) -> Optional[str]:
+    def _read_concatenation(self) -> str | None:
         """The field to match, or several joined by dots; None if any is unknown."""
         fields = [self._read_field()]
         while self._accept("."):
             fields.append(self._read_field())
         return None if None in fields else " . ".join(filter(None, fields))
 
-    def _read_field(self) -> Optional[str]:
+    def _read_field(self) -> str | None:
         """The field's name; None if unknown. A field that implies a protocol adds a match for it."""
         prefix = self._next()
         if prefix == "fib":
@@ -404,7 +404,7 @@ class _RuleReader:
             self._matches.append(match("family", ["ipv6"]))
         return _FIELDS.get(f"{prefix} {name}")
 
-    def _read_route_lookup(self) -> Optional[str]:
+    def _read_route_lookup(self) -> str | None:
         """Read the rest of "fib saddr . iif oif" or "fib daddr type"."""
         words = ["fib"]
         while self._peek() and words[-1] not in ("type", "oif", "oifname", "check"):
@@ -413,7 +413,7 @@ class _RuleReader:
             return "reverse_path"
         return _FIELDS.get(" ".join(words))
 
-    def _read_comparison(self, field: Optional[str]) -> None:
+    def _read_comparison(self, field: str | None) -> None:
         """Read the operator and values after a field."""
         mask = self._read_bits() if self._accept("&", "and") else ""
         operator = self._next() if self._peek() in ("==", "!=", "!", *_INEQUALITIES) else "=="
@@ -436,7 +436,7 @@ class _RuleReader:
             words.append(self._next())
         return ",".join(word for word in words if word not in "(),|")
 
-    def _read_values(self) -> List[str]:
+    def _read_values(self) -> list[str]:
         """Read a value, a list of values, an anonymous set or a named one."""
         if self._peek() == "{":
             return [element.key for element in self._read_anonymous_set()]
@@ -447,7 +447,7 @@ class _RuleReader:
             values.append(self._read_value())
         return values
 
-    def _named_set_values(self, name: str) -> List[str]:
+    def _named_set_values(self, name: str) -> list[str]:
         """No values, which makes a match undecidable, for a set that is unknown or too large."""
         elements = self._sets.get(name)
         if elements is None or len(elements) > _MAX_ELEMENTS:
@@ -460,7 +460,7 @@ class _RuleReader:
             parts.append(self._next().strip('"'))
         return " . ".join(parts)
 
-    def _read_anonymous_set(self) -> List[_Element]:
+    def _read_anonymous_set(self) -> list[_Element]:
         start = self._index + 1
         depth = 0
         while self._peek():
@@ -477,7 +477,7 @@ class _RuleReader:
         is_number = is_single_word and words[0][0].isdigit()
         return self._rule("MARK", option=words[0] if is_number else None)
 
-    def _read_verdict_map(self, field: Optional[str]) -> List[Rule]:
+    def _read_verdict_map(self, field: str | None) -> list[Rule]:
         """One rule per entry of a verdict map, or one per possible verdict if the entries are unknown."""
         entries = self._read_anonymous_set() if self._peek() == "{" else self._sets.get(self._peek()[1:])
         if entries is None or len(entries) > _MAX_ELEMENTS or any(map(_is_redacted, entries)):

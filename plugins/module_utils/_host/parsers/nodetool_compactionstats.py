@@ -14,7 +14,7 @@
 from __future__ import annotations
 
 import re
-from typing import List, Optional, TypedDict
+from typing import TypedDict
 
 from ..annotated import Annotated
 from ._lines import Scan
@@ -28,14 +28,14 @@ class Compaction(TypedDict):
     type: Annotated[str, "The operation: Compaction, Cleanup, Validation, …"]
     keyspace: Annotated[str, "Keyspace."]
     table: Annotated[str, "Table."]
-    progress_ratio: Annotated[Optional[float], "Progress, from 0 to 1."]
+    progress_ratio: Annotated[float | None, "Progress, from 0 to 1."]
 
 
 class Compactions(TypedDict):
     """pending: tasks that wait."""
 
-    pending: Annotated[Optional[int], "Pending compactions (count)."]
-    running: Annotated[List[Compaction], "Running compactions."]
+    pending: Annotated[int | None, "Pending compactions (count)."]
+    running: Annotated[list[Compaction], "Running compactions."]
 
 
 _PENDING = re.compile(r"pending tasks(?:: *| +)([0-9]{1,12})")

@@ -17,7 +17,7 @@
 from __future__ import annotations
 
 import re
-from typing import List, Optional, TypedDict
+from typing import TypedDict
 
 from ..annotated import Annotated
 from ._lines import Scan
@@ -29,14 +29,14 @@ from ._strings import split_commas
 class SchemaVersion(TypedDict):
     """The nodes that share a schema version. The version is None for unreachable nodes."""
 
-    version: Annotated[Optional[str], "Its UUID; null for nodes that did not answer."]
-    nodes: Annotated[List[str], "Addresses of the nodes that have it."]
+    version: Annotated[str | None, "Its UUID; null for nodes that did not answer."]
+    nodes: Annotated[list[str], "Addresses of the nodes that have it."]
 
 
 class Cluster(TypedDict):
     """The nodes, grouped by schema version."""
 
-    schema_versions: List[SchemaVersion]
+    schema_versions: list[SchemaVersion]
 
 
 _HEADING = re.compile(r"(Cluster Information|Schema versions|Stats for all nodes|Data Centers|Database versions|Keyspaces) ?:")
@@ -50,7 +50,7 @@ _OTHER = re.compile(r"(?:Live|Joining|Moving|Leaving|Unreachable): [0-9]+|\S+ #N
 def parse(text: str) -> Parsed[Cluster]:
     """Without a version of the schema the answer is partial."""
     scan = Scan(text)
-    versions: List[SchemaVersion] = []
+    versions: list[SchemaVersion] = []
     section = ""
     for line, stripped in scan.complete_lines(reject_truncated=False):
         if heading := _HEADING.fullmatch(stripped):

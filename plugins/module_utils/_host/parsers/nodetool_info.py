@@ -13,7 +13,7 @@ Heap Memory (MB)       : 116.59 / 247.50
 from __future__ import annotations
 
 import re
-from typing import Dict, Optional, Tuple, TypedDict
+from typing import TypedDict
 
 from ._lines import Scan, nonblank
 from ._nodetool import ERROR, decimal, is_noise, size
@@ -24,17 +24,17 @@ from ._parsed import Parsed
 class Info(TypedDict):
     """Fields that this version does not print are None."""
 
-    id: Optional[str]
-    gossip: Optional[bool]
-    native_transport: Optional[bool]
-    thrift: Optional[bool]  # up to 3.x
-    load_bytes: Optional[int]
-    uptime_s: Optional[int]
-    heap_used_bytes: Optional[int]
-    heap_max_bytes: Optional[int]
-    datacenter: Optional[str]
-    rack: Optional[str]
-    exceptions: Optional[int]
+    id: str | None
+    gossip: bool | None
+    native_transport: bool | None
+    thrift: bool | None  # up to 3.x
+    load_bytes: int | None
+    uptime_s: int | None
+    heap_used_bytes: int | None
+    heap_max_bytes: int | None
+    datacenter: str | None
+    rack: str | None
+    exceptions: int | None
 
 
 _LINE = re.compile(r"([A-Z][A-Za-z0-9 ()]{0,40}?) *: ?(.*)")
@@ -45,7 +45,7 @@ _MEGABYTE = 1024**2
 def parse(text: str) -> Parsed[Info]:
     """An unterminated last line may be truncated, so it is dropped."""
     scan = Scan(text)
-    fields: Dict[str, str] = {}
+    fields: dict[str, str] = {}
     for line, stripped in nonblank(text):
         if is_noise(stripped):
             continue
@@ -64,7 +64,7 @@ def parse(text: str) -> Parsed[Info]:
     return scan.result(_info(fields), understood, incomplete="Exceptions" not in fields)
 
 
-def _info(fields: Dict[str, str]) -> Info:
+def _info(fields: dict[str, str]) -> Info:
     heap_used_bytes, heap_max_bytes = _heap_bytes(fields.get("Heap Memory (MB)", ""))
     return Info(
         id=fields.get("ID"),
@@ -81,7 +81,7 @@ def _info(fields: Dict[str, str]) -> Info:
     )
 
 
-def _heap_bytes(text: str) -> Tuple[Optional[int], Optional[int]]:
+def _heap_bytes(text: str) -> tuple[int | None, int | None]:
     """The used and the maximum size, from "116.59 / 247.50"."""
     if text.count("/") != 1:
         return None, None
@@ -89,6 +89,6 @@ def _heap_bytes(text: str) -> Tuple[Optional[int], Optional[int]]:
     return _from_megabytes(used), _from_megabytes(maximum)
 
 
-def _from_megabytes(text: str) -> Optional[int]:
+def _from_megabytes(text: str) -> int | None:
     megabytes = decimal(text)
     return None if megabytes is None else round(megabytes * _MEGABYTE)

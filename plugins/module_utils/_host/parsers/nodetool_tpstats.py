@@ -14,7 +14,7 @@
 from __future__ import annotations
 
 import re
-from typing import Any, Dict, List, Optional, TypedDict, cast
+from typing import Any, TypedDict, cast
 
 from ..annotated import Annotated
 from ._lines import Scan
@@ -43,8 +43,8 @@ class Dropped(TypedDict):
 class Pools(TypedDict):
     """Both in the order of the tool."""
 
-    pools: List[Pool]
-    dropped: List[Dropped]
+    pools: list[Pool]
+    dropped: list[Dropped]
 
 
 _POOL_HEADING = re.compile(r"Pool Name +(.*Active.*Pending.*)")
@@ -59,7 +59,7 @@ def parse(text: str) -> Parsed[Pools]:
     scan = Scan(text)
     data = Pools(pools=[], dropped=[])
     table = ""
-    columns: List[str] = []
+    columns: list[str] = []
     for line, stripped in scan.complete_lines(reject_truncated=False):
         if heading := _POOL_HEADING.fullmatch(stripped):
             table = "pools"
@@ -78,13 +78,13 @@ def parse(text: str) -> Parsed[Pools]:
     return scan.result(data, understood=bool(table), incomplete=not data["dropped"])
 
 
-def _pool(line: str, columns: List[str]) -> Optional[Pool]:
+def _pool(line: str, columns: list[str]) -> Pool | None:
     """Read a row by the columns of its heading; None if it does not fit them."""
     values = line.split()[1:]
     if len(values) != len(columns):
         return None
     row = dict(zip(columns, values))
-    pool: Dict[str, Any] = {"name": line[: line.find(" ")]}
+    pool: dict[str, Any] = {"name": line[: line.find(" ")]}
     for field, column in _COLUMNS.items():
         count = row.get(column, "")
         if not re.fullmatch("[0-9]{1,18}", count):

@@ -15,7 +15,7 @@
 from __future__ import annotations
 
 import json
-from typing import Any, Dict, List, NamedTuple, Optional
+from typing import Any, Dict, NamedTuple
 
 from ._json import get_int, get_object, get_str, get_strings
 from ._lines import outcome
@@ -28,13 +28,13 @@ Node = Dict[str, Any]
 class Tree(NamedTuple):
     """What was read of ZooKeeper's tree."""
 
-    server: Optional[str]
-    mode: Optional[str]  # of the server, such as follower
-    generation: Optional[str]  # legacy or v5
-    time_s: Optional[int]  # when the reading ended, by the reader's clock
-    listed: Dict[str, int]  # how many nodes of each kind there are
-    changing: List[str]  # IDs of the objects that changed each time that they were read
-    nodes: Dict[str, List[Node]]  # by kind; "changes" has the newest objects
+    server: str | None
+    mode: str | None  # of the server, such as follower
+    generation: str | None  # legacy or v5
+    time_s: int | None  # when the reading ended, by the reader's clock
+    listed: dict[str, int]  # how many nodes of each kind there are
+    changing: list[str]  # IDs of the objects that changed each time that they were read
+    nodes: dict[str, list[Node]]  # by kind; "changes" has the newest objects
 
 
 _NOTHING = Tree(None, None, None, None, {}, [], {})
@@ -46,7 +46,7 @@ def parse(text: str) -> Parsed[Tree]:
     about = _decode(parts.pop("reading").text) if "reading" in parts else None
     if not isinstance(about, dict):
         return outcome(text, _NOTHING, False, [])
-    unread: List[Unread] = []
+    unread: list[Unread] = []
     counts = get_object(about, "listed")
     tree = Tree(
         server=get_str(about, "host"),
@@ -60,8 +60,8 @@ def parse(text: str) -> Parsed[Tree]:
     return outcome(text, tree, True, unread)
 
 
-def _nodes(section: Section, unread: List[Unread]) -> List[Node]:
-    nodes: List[Node] = []
+def _nodes(section: Section, unread: list[Unread]) -> list[Node]:
+    nodes: list[Node] = []
     for number, line in enumerate(section.text.split("\n"), section.first_line):
         listed = _decode(line)
         if isinstance(listed, list) and all(map(_is_node, listed)):

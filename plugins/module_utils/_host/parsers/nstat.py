@@ -10,7 +10,7 @@ XfrmInNoPols                0
 from __future__ import annotations
 
 import re
-from typing import Dict, List, NamedTuple
+from typing import NamedTuple
 
 from ._lines import Line, Scan, nonblank
 from ._numbers import maybe_integers
@@ -24,14 +24,14 @@ class _Heading(NamedTuple):
     """A line of /proc with the names of a group's counters. Their values follow on the next."""
 
     line: Line
-    names: List[str]
+    names: list[str]
 
 
-def parse(text: str) -> Parsed[Dict[str, int]]:
+def parse(text: str) -> Parsed[dict[str, int]]:
     """Counters by name, named as nstat names them: TcpExtIPReversePathFilter, IpInReceives, …"""
     scan = Scan(text)
-    counters: Dict[str, int] = {}
-    headings: Dict[str, _Heading] = {}  # by group, until their values have come
+    counters: dict[str, int] = {}
+    headings: dict[str, _Heading] = {}  # by group, until their values have come
     for line, stripped in nonblank(text):
         if not line.terminated:
             scan.reject(line)
@@ -54,7 +54,7 @@ def parse(text: str) -> Parsed[Dict[str, int]]:
     return scan.result(counters, understood=bool(counters))
 
 
-def _add_values(counters: Dict[str, int], group: str, names: List[str], words: str) -> bool:
+def _add_values(counters: dict[str, int], group: str, names: list[str], words: str) -> bool:
     """Add a line of values. Returns False if it does not have a number for each name."""
     # Some are signed: TcpMaxConn is -1.
     values = maybe_integers(words)

@@ -10,7 +10,7 @@
 from __future__ import annotations
 
 import re
-from typing import List, Optional, TypedDict
+from typing import TypedDict
 
 from ._lines import Scan, nonblank
 from ._numbers import maybe_integer
@@ -23,12 +23,12 @@ class Peer(TypedDict):
     tally: str  # the first column: * selected, o selected by pulse per second, + candidate, x falseticker, blank not used, …
     remote: str
     refid: str
-    stratum: Optional[int]  # 16: not synchronised
-    reach: Optional[int]  # the last eight polls as bits, the newest lowest (printed in octal)
-    poll_s: Optional[int]
-    delay_s: Optional[float]
-    offset_s: Optional[float]  # host's clock minus the source's, seconds (ntpq prints the source's minus the host's, in ms)
-    jitter_s: Optional[float]
+    stratum: int | None  # 16: not synchronised
+    reach: int | None  # the last eight polls as bits, the newest lowest (printed in octal)
+    poll_s: int | None
+    delay_s: float | None
+    offset_s: float | None  # host's clock minus the source's, seconds (ntpq prints the source's minus the host's, in ms)
+    jitter_s: float | None
 
 
 _TALLY = " x.-#+*o"
@@ -39,10 +39,10 @@ _KIND = re.compile(r"[a-zA-Z0-9-]")
 _COLUMNS = 9  # after the source's name
 
 
-def parse(text: str) -> Parsed[List[Peer]]:
+def parse(text: str) -> Parsed[list[Peer]]:
     """The sources in the tool's order."""
     scan = Scan(text)
-    peers: List[Peer] = []
+    peers: list[Peer] = []
     has_heading = False
     wrapped_name = ""  # a long address that stood on a line of its own
     for line, stripped in nonblank(text):
@@ -63,7 +63,7 @@ def parse(text: str) -> Parsed[List[Peer]]:
     return scan.table_result(peers, has_heading)
 
 
-def _peer(line: str) -> Optional[Peer]:
+def _peer(line: str) -> Peer | None:
     # A name may begin with a letter that is also a tally code; names of -n never do.
     if line[0] not in _TALLY:
         line = " " + line
@@ -87,7 +87,7 @@ def _peer(line: str) -> Optional[Peer]:
     )
 
 
-def _seconds(milliseconds: str, negate: bool = False) -> Optional[float]:
+def _seconds(milliseconds: str, negate: bool = False) -> float | None:
     if not _FLOAT.fullmatch(milliseconds):
         return None
     seconds = float(milliseconds) / 1000

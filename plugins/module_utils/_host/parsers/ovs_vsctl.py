@@ -20,7 +20,7 @@
 from __future__ import annotations
 
 import re
-from typing import Any, Dict, List, NamedTuple, Optional, TypedDict
+from typing import Any, NamedTuple, TypedDict
 
 from ._lines import Scan, nonblank
 from ._parsed import Parsed
@@ -31,37 +31,37 @@ class Interface(TypedDict):
     """One interface of a port; a bond has several."""
 
     name: str
-    type: Optional[str]  # None: a device of the system
-    options: Dict[str, str]
-    error: Optional[str]
+    type: str | None  # None: a device of the system
+    options: dict[str, str]
+    error: str | None
 
 
 class Port(TypedDict):
     """One port of a bridge."""
 
     name: str
-    tag: Optional[str]
-    trunks: Optional[str]
-    interfaces: List[Interface]
+    tag: str | None
+    trunks: str | None
+    interfaces: list[Interface]
 
 
 class Bridge(TypedDict):
     """A bridge. controllers_connected is the number of connected controllers."""
 
     name: str
-    datapath_type: Optional[str]
-    fail_mode: Optional[str]
-    controllers: List[str]
+    datapath_type: str | None
+    fail_mode: str | None
+    controllers: list[str]
     controllers_connected: int
-    ports: List[Port]
+    ports: list[Port]
 
 
 class Show(TypedDict):
     """The complete output."""
 
-    version: Optional[str]
-    managers: List[str]
-    bridges: List[Bridge]
+    version: str | None
+    managers: list[str]
+    bridges: list[Bridge]
 
 
 _UUID = re.compile(r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}")
@@ -106,7 +106,7 @@ class _Reader:
 
     def __init__(self) -> None:
         self.show = Show(version=None, managers=[], bridges=[])
-        self._open_blocks: Dict[int, _Block] = {}  # by the indentation of their headings
+        self._open_blocks: dict[int, _Block] = {}  # by the indentation of their headings
 
     def read(self, line: str) -> bool:
         """Read a line. Returns False if it is not recognised."""

@@ -10,7 +10,7 @@ midonet-tools  un                  # only known by name
 from __future__ import annotations
 
 import re
-from typing import List, Optional, TypedDict
+from typing import TypedDict
 
 from ._lines import each_line
 from ._parsed import Parsed
@@ -20,19 +20,19 @@ class Package(TypedDict):
     """One package."""
 
     name: str
-    version: Optional[str]
+    version: str | None
     installed: bool
 
 
 _PACKAGE = re.compile(r"([a-zA-Z0-9][a-zA-Z0-9+._-]{0,100})(?::[a-z0-9]{2,10})? (\S{0,100}) ?(installed|[uihrp][ncHUFWti]?R?)")
 
 
-def parse(text: str) -> Parsed[List[Package]]:
+def parse(text: str) -> Parsed[list[Package]]:
     """The packages in the tool's order."""
     return each_line(text, _package)
 
 
-def _package(line: str) -> Optional[Package]:
+def _package(line: str) -> Package | None:
     match = _PACKAGE.fullmatch(line)
     if match is None:
         return None

@@ -14,7 +14,7 @@ rc=1
 from __future__ import annotations
 
 import re
-from typing import List, Optional, TypedDict
+from typing import TypedDict
 
 from . import _usual
 from ._lines import Scan
@@ -25,16 +25,16 @@ from ._sections import Section, placed, sections
 class Ping(TypedDict):
     """One run of ping. Missing fields are None."""
 
-    peer: Optional[str]
-    payload_bytes: Optional[int]  # of the ICMP message, without its and IP's header
-    sent: Optional[int]
-    received: Optional[int]
-    duplicates: Optional[int]  # further replies to the same requests
-    loss_ratio: Optional[float]
-    rtt_avg_ms: Optional[float]
-    error: Optional[str]  # frag_needed (a router says so), message_too_long (the host itself), unreachable, failed
-    path_mtu: Optional[int]  # from the error message, in bytes
-    exit_code: Optional[int]
+    peer: str | None
+    payload_bytes: int | None  # of the ICMP message, without its and IP's header
+    sent: int | None
+    received: int | None
+    duplicates: int | None  # further replies to the same requests
+    loss_ratio: float | None
+    rtt_avg_ms: float | None
+    error: str | None  # frag_needed (a router says so), message_too_long (the host itself), unreachable, failed
+    path_mtu: int | None  # from the error message, in bytes
+    exit_code: int | None
 
 
 _HEAD = re.compile(
@@ -66,7 +66,7 @@ _OTHER = re.compile(
 _MAX_LENGTH = 400
 
 
-def parse(text: str) -> Parsed[List[Ping]]:
+def parse(text: str) -> Parsed[list[Ping]]:
     """Every section of a command's output, by peer; a section whose "rc=" line is missing was cut and has no exit code.
 
     Sections with a two-word name hold another program's output for that peer, and are skipped.
@@ -74,11 +74,11 @@ def parse(text: str) -> Parsed[List[Ping]]:
     return _usual.pings(text) or _parse_sections(text)
 
 
-def _parse_sections(text: str) -> Parsed[List[Ping]]:
+def _parse_sections(text: str) -> Parsed[list[Ping]]:
     if not text.strip():
         return Parsed(EMPTY, [])
-    pings: List[Ping] = []
-    not_read: List[Unread] = []
+    pings: list[Ping] = []
+    not_read: list[Unread] = []
     has_stray_text = False
     for section in sections(text):
         if " " in section.name:
@@ -95,7 +95,7 @@ def _parse_sections(text: str) -> Parsed[List[Ping]]:
     return Parsed(PARTIAL if not_read or has_stray_text else OK, pings, not_read)
 
 
-def _parse_section(section: Section) -> Parsed[List[Ping]]:
+def _parse_section(section: Section) -> Parsed[list[Ping]]:
     usual = _usual.pings(f"### {section.name}\n{section.text}")
     if usual is not None:
         return usual
@@ -103,7 +103,7 @@ def _parse_section(section: Section) -> Parsed[List[Ping]]:
     return Parsed(parsed.state, [{**parsed.data, "peer": section.name}], parsed.unread)
 
 
-def _parse_without_sections(text: str) -> Parsed[List[Ping]]:
+def _parse_without_sections(text: str) -> Parsed[list[Ping]]:
     parsed = parse_one(text)
     pings = [parsed.data] if parsed.state in (OK, PARTIAL) else []
     return Parsed(parsed.state, pings, parsed.unread, parsed.error)

@@ -8,7 +8,7 @@ openvswitch 70989 3 vport_vxlan,vport_gre, Live 0xffffffffa0326000 (OE)
 from __future__ import annotations
 
 import re
-from typing import List, Optional, TypedDict
+from typing import TypedDict
 
 from ._lines import Scan, nonblank
 from ._numbers import maybe_integer
@@ -20,19 +20,19 @@ class Module(TypedDict):
 
     name: str
     size_bytes: int
-    references: Optional[int]  # None: the kernel does not count them
-    used_by: List[str]
-    state: Optional[str]  # Live, Loading or Unloading; None from lsmod
+    references: int | None  # None: the kernel does not count them
+    used_by: list[str]
+    state: str | None  # Live, Loading or Unloading; None from lsmod
 
 
 _NAME = re.compile(r"[A-Za-z0-9_-]{1,64}")
 _STATES = ("Live", "Loading", "Unloading")
 
 
-def parse(text: str) -> Parsed[List[Module]]:
+def parse(text: str) -> Parsed[list[Module]]:
     """The modules in the kernel's order."""
     scan = Scan(text)
-    modules: List[Module] = []
+    modules: list[Module] = []
     has_heading = False
     for line, stripped in nonblank(text):
         words = stripped.split()
@@ -45,7 +45,7 @@ def parse(text: str) -> Parsed[List[Module]]:
     return scan.table_result(modules, has_heading)
 
 
-def _module(words: List[str]) -> Optional[Module]:
+def _module(words: list[str]) -> Module | None:
     if len(words) < 3:
         return None
     # lsmod has no state, and leaves out the users if there are none.

@@ -9,7 +9,7 @@ btime 1795358555
 from __future__ import annotations
 
 import re
-from typing import List, Optional, TypedDict
+from typing import TypedDict
 
 from ._lines import Scan
 from ._numbers import maybe_integer
@@ -19,27 +19,27 @@ from ._parsed import Parsed, blank
 class Ticks(TypedDict):
     """Ticks of all CPUs together; None if an old kernel lacks the counter. Guest time is also included in user and nice."""
 
-    user: Optional[int]
-    nice: Optional[int]
-    system: Optional[int]
-    idle: Optional[int]
-    iowait: Optional[int]
-    irq: Optional[int]
-    softirq: Optional[int]
-    steal: Optional[int]
-    guest: Optional[int]
-    guest_nice: Optional[int]
+    user: int | None
+    nice: int | None
+    system: int | None
+    idle: int | None
+    iowait: int | None
+    irq: int | None
+    softirq: int | None
+    steal: int | None
+    guest: int | None
+    guest_nice: int | None
 
 
 class Stat(TypedDict):
     """Missing fields are None."""
 
     ticks: Ticks
-    processors: Optional[int]
-    softirq_ticks: List[int]  # of each processor
-    boot_epoch_s: Optional[int]
-    running: Optional[int]  # runnable processes
-    blocked: Optional[int]  # processes blocked on I/O
+    processors: int | None
+    softirq_ticks: list[int]  # of each processor
+    boot_epoch_s: int | None
+    running: int | None  # runnable processes
+    blocked: int | None  # processes blocked on I/O
 
 
 _NAMES = ("user", "nice", "system", "idle", "iowait", "irq", "softirq", "steal", "guest", "guest_nice")
@@ -71,7 +71,7 @@ def parse(text: str) -> Parsed[Stat]:
     return scan.result(stat, understood)
 
 
-def _add_processor(stat: Stat, ticks: List[str]) -> None:
+def _add_processor(stat: Stat, ticks: list[str]) -> None:
     stat["processors"] = (stat["processors"] or 0) + 1
     if len(ticks) > _SOFTIRQ:
         stat["softirq_ticks"].append(int(ticks[_SOFTIRQ]))

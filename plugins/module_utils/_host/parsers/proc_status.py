@@ -11,7 +11,7 @@ VmSwap:     2048 kB
 from __future__ import annotations
 
 import re
-from typing import List, Optional, TypedDict
+from typing import TypedDict
 
 from ._lines import Scan
 from ._numbers import maybe_integer, optional_int
@@ -21,13 +21,13 @@ from ._parsed import Parsed, blank
 class Process(TypedDict):
     """One process. Missing fields are None, such as the memory of kernel threads."""
 
-    pid: Optional[int]
-    name: Optional[str]  # cut to 15 characters by the kernel
-    parent_pid: Optional[int]
-    threads: Optional[int]
-    resident_bytes: Optional[int]
-    swapped_bytes: Optional[int]
-    locked_bytes: Optional[int]
+    pid: int | None
+    name: str | None  # cut to 15 characters by the kernel
+    parent_pid: int | None
+    threads: int | None
+    resident_bytes: int | None
+    swapped_bytes: int | None
+    locked_bytes: int | None
 
 
 _LINE = re.compile(r"(?:/proc/([0-9]{1,10})/status:)?([A-Za-z][A-Za-z0-9_]{0,40}):(?:\t(.*))?")
@@ -37,10 +37,10 @@ _NUMBERS = {"Pid": "pid", "PPid": "parent_pid", "Threads": "threads"}
 _KIBIBYTE = 1024
 
 
-def parse(text: str) -> Parsed[List[Process]]:
+def parse(text: str) -> Parsed[list[Process]]:
     """The processes in the order of the text; a "Name" or another file's name begins the next."""
     scan = Scan(text)
-    processes: List[Process] = []
+    processes: list[Process] = []
     previous_pid = ""
     for line, stripped in scan.complete_lines():
         match = _LINE.fullmatch(stripped)

@@ -10,7 +10,7 @@ Also other columns below a heading that names them, the command line last: `ps -
 from __future__ import annotations
 
 import re
-from typing import List, Optional, TypedDict
+from typing import TypedDict
 
 from ._lines import Line, Scan, nonblank
 from ._numbers import maybe_integer
@@ -21,8 +21,8 @@ class Process(TypedDict):
     """One process."""
 
     pid: int
-    parent_pid: Optional[int]  # None without that column
-    age_s: Optional[int]  # seconds since it was started
+    parent_pid: int | None  # None without that column
+    age_s: int | None  # seconds since it was started
     command: str  # the command line, with what was scrubbed left out
 
 
@@ -31,11 +31,11 @@ _COMMANDS = ("COMMAND", "CMD", "ARGS")
 _AGE = re.compile(r"(?:(?:([0-9]{1,6})-)?([0-9]{1,2}):)?([0-9]{1,2}):([0-9]{2})")
 
 
-def parse(text: str) -> Parsed[List[Process]]:
+def parse(text: str) -> Parsed[list[Process]]:
     """The processes in the tool's order. A truncated last line counts if its first three columns are complete."""
     scan = Scan(text)
-    processes: List[Process] = []
-    heading: List[str] = []
+    processes: list[Process] = []
+    heading: list[str] = []
     for line, stripped in nonblank(text):
         if "PID" in stripped:
             words = stripped.split()
@@ -52,11 +52,11 @@ def parse(text: str) -> Parsed[List[Process]]:
     return scan.result(processes, understood=bool(processes))
 
 
-def _is_heading(words: List[str]) -> bool:
+def _is_heading(words: list[str]) -> bool:
     return "PID" in words and words[-1] in _COMMANDS
 
 
-def _from_our_format(line: str) -> Optional[Process]:
+def _from_our_format(line: str) -> Process | None:
     match = _PROCESS.fullmatch(line)
     if match is None:
         return None
@@ -64,7 +64,7 @@ def _from_our_format(line: str) -> Optional[Process]:
     return Process(pid=int(pid), parent_pid=int(parent_pid), age_s=_age_s(elapsed), command=command.rstrip())
 
 
-def _from_columns(heading: List[str], line: Line) -> Optional[Process]:
+def _from_columns(heading: list[str], line: Line) -> Process | None:
     """Read a line below a heading. Only the last column may have blanks in it."""
     words = line.text.split(None, len(heading) - 1)
     if len(words) < len(heading) or not line.terminated:
@@ -79,7 +79,7 @@ def _from_columns(heading: List[str], line: Line) -> Optional[Process]:
     return Process(pid=pid, parent_pid=parent_pid, age_s=_age_s(columns.get("ELAPSED", "")), command=words[-1].rstrip())
 
 
-def _age_s(text: str) -> Optional[int]:
+def _age_s(text: str) -> int | None:
     """Seconds of [[days-]hours:]minutes:seconds; None for anything else."""
     match = _AGE.fullmatch(text)
     if match is None:

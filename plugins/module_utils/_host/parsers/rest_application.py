@@ -8,7 +8,7 @@
 
 from __future__ import annotations
 
-from typing import List, Optional, TypedDict
+from typing import TypedDict
 
 from ..annotated import Annotated
 from . import _rest
@@ -19,10 +19,10 @@ from ._parsed import Parsed
 class Application(TypedDict):
     """The API's root document."""
 
-    version: Annotated[Optional[str], "Version."]
-    uri: Annotated[Optional[str], "The base URL of the API."]
-    resources: Annotated[List[str], "The collections it offers."]
-    templates: Annotated[List[str], "The objects it has URL templates for."]
+    version: Annotated[str | None, "Version."]
+    uri: Annotated[str | None, "The base URL of the API."]
+    resources: Annotated[list[str], "The collections it offers."]
+    templates: Annotated[list[str], "The objects it has URL templates for."]
 
 
 def parse(text: str) -> Parsed[Application]:
@@ -30,7 +30,7 @@ def parse(text: str) -> Parsed[Application]:
     return _rest.read_one(text, _application, Application(version=None, uri=None, resources=[], templates=[]))
 
 
-def _application(record: _rest.Record) -> Optional[Application]:
+def _application(record: _rest.Record) -> Application | None:
     links = sorted(name for name, value in record.items() if isinstance(value, str) and name not in ("uri", "version"))
     if not links and "uri" not in record:
         return None

@@ -10,7 +10,7 @@
 
 from __future__ import annotations
 
-from typing import List, Optional, TypedDict
+from typing import TypedDict
 
 from ..annotated import Annotated
 from . import _rest
@@ -22,21 +22,21 @@ class Part(TypedDict):
     """A load balancer, pool, VIP or pool member. Fields that its kind lacks are None."""
 
     id: Annotated[str, "UUID."]
-    admin_up: Annotated[Optional[bool], "It is enabled."]
-    balancer: Annotated[Optional[str], "UUID of the load balancer of a pool or VIP."]
-    pool: Annotated[Optional[str], "UUID of the pool of a VIP or member."]
-    address: Annotated[Optional[str], "Address of a VIP or member."]
-    port: Annotated[Optional[int], "Its TCP port."]
-    weight: Annotated[Optional[int], "A member's share of the connections."]
-    status: Annotated[Optional[str], "A member's status in lower case: inactive if its health monitor fails."]
+    admin_up: Annotated[bool | None, "It is enabled."]
+    balancer: Annotated[str | None, "UUID of the load balancer of a pool or VIP."]
+    pool: Annotated[str | None, "UUID of the pool of a VIP or member."]
+    address: Annotated[str | None, "Address of a VIP or member."]
+    port: Annotated[int | None, "Its TCP port."]
+    weight: Annotated[int | None, "A member's share of the connections."]
+    status: Annotated[str | None, "A member's status in lower case: inactive if its health monitor fails."]
 
 
-def parse(text: str) -> Parsed[List[Part]]:
+def parse(text: str) -> Parsed[list[Part]]:
     """Any of the four lists."""
     return _rest.read(text, _part)
 
 
-def _part(record: _rest.Record) -> Optional[Part]:
+def _part(record: _rest.Record) -> Part | None:
     identity = get_str(record, "id")
     if identity is None or "adminStateUp" not in record:
         return None

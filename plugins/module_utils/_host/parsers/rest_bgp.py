@@ -14,7 +14,7 @@ Passwords are not read, only whether there is one.
 
 from __future__ import annotations
 
-from typing import List, Optional, TypedDict
+from typing import TypedDict
 
 from ..annotated import Annotated
 from . import _rest
@@ -25,39 +25,39 @@ from ._parsed import Parsed
 class Peer(TypedDict):
     """A BGP peer. 5.x provides `router`; 2015.06 provides `port`, `local_as` and `status`."""
 
-    id: Annotated[Optional[str], "UUID."]
-    router: Annotated[Optional[str], "UUID of the router (5.x)."]
-    port: Annotated[Optional[str], "UUID of the port (2015.06)."]
-    local_as: Annotated[Optional[int], "Local AS number (2015.06; in 5.x it is set on the router)."]
-    remote_as: Annotated[Optional[int], "The peer's AS number."]
-    address: Annotated[Optional[str], "The peer's address."]
-    keepalive_s: Annotated[Optional[int], "Keepalive interval, in seconds; null: the agent's default."]
-    hold_time_s: Annotated[Optional[int], "Hold time, in seconds; null: the agent's default."]
-    connect_retry_s: Annotated[Optional[int], "Connect retry interval, in seconds; null: the agent's default."]
-    password: Annotated[Optional[bool], "The session has a password; null if the release does not support one."]
-    status: Annotated[Optional[str], "The status reported by the daemon (2015.06)."]
+    id: Annotated[str | None, "UUID."]
+    router: Annotated[str | None, "UUID of the router (5.x)."]
+    port: Annotated[str | None, "UUID of the port (2015.06)."]
+    local_as: Annotated[int | None, "Local AS number (2015.06; in 5.x it is set on the router)."]
+    remote_as: Annotated[int | None, "The peer's AS number."]
+    address: Annotated[str | None, "The peer's address."]
+    keepalive_s: Annotated[int | None, "Keepalive interval, in seconds; null: the agent's default."]
+    hold_time_s: Annotated[int | None, "Hold time, in seconds; null: the agent's default."]
+    connect_retry_s: Annotated[int | None, "Connect retry interval, in seconds; null: the agent's default."]
+    password: Annotated[bool | None, "The session has a password; null if the release does not support one."]
+    status: Annotated[str | None, "The status reported by the daemon (2015.06)."]
 
 
 class Network(TypedDict):
     """A network to be announced, by a router (5.x) or a peer of it (2015.06)."""
 
-    id: Annotated[Optional[str], "UUID."]
-    router: Annotated[Optional[str], "UUID of the router (5.x)."]
-    peer: Annotated[Optional[str], "UUID of the BGP peer (2015.06)."]
-    network: Annotated[Optional[str], "The network in CIDR notation."]
+    id: Annotated[str | None, "UUID."]
+    router: Annotated[str | None, "UUID of the router (5.x)."]
+    peer: Annotated[str | None, "UUID of the BGP peer (2015.06)."]
+    network: Annotated[str | None, "The network in CIDR notation."]
 
 
-def parse(text: str) -> Parsed[List[Peer]]:
+def parse(text: str) -> Parsed[list[Peer]]:
     """Peers of either generation."""
     return _rest.read(text, _peer)
 
 
-def parse_networks(text: str) -> Parsed[List[Network]]:
+def parse_networks(text: str) -> Parsed[list[Network]]:
     """Networks of either generation."""
     return _rest.read(text, _network)
 
 
-def _peer(record: _rest.Record) -> Optional[Peer]:
+def _peer(record: _rest.Record) -> Peer | None:
     is_legacy = "peerAddr" in record
     if not is_legacy and not ("address" in record and "asNumber" in record):
         return None
@@ -76,7 +76,7 @@ def _peer(record: _rest.Record) -> Optional[Peer]:
     )
 
 
-def _network(record: _rest.Record) -> Optional[Network]:
+def _network(record: _rest.Record) -> Network | None:
     is_legacy = "nwPrefix" in record
     if not is_legacy and "subnetAddress" not in record:
         return None

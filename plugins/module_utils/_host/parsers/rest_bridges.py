@@ -16,7 +16,7 @@
 
 from __future__ import annotations
 
-from typing import List, Optional, TypedDict
+from typing import TypedDict
 
 from ..annotated import Annotated
 from . import _rest
@@ -28,80 +28,80 @@ class Bridge(TypedDict):
     """A virtual switch (a Neutron network)."""
 
     id: Annotated[str, "UUID."]
-    name: Annotated[Optional[str], "Name."]
-    tenant: Annotated[Optional[str], "Tenant."]
-    admin_up: Annotated[Optional[bool], "It is enabled."]
-    in_filter: Annotated[Optional[str], "UUID of the inbound chain."]
-    out_filter: Annotated[Optional[str], "UUID of the outbound chain."]
+    name: Annotated[str | None, "Name."]
+    tenant: Annotated[str | None, "Tenant."]
+    admin_up: Annotated[bool | None, "It is enabled."]
+    in_filter: Annotated[str | None, "UUID of the inbound chain."]
+    out_filter: Annotated[str | None, "UUID of the outbound chain."]
 
 
 class HostRoute(TypedDict):
     """A route that is given to VMs, or that Neutron asks for."""
 
-    destination: Annotated[Optional[str], "Destination, with prefix length."]
-    gateway: Annotated[Optional[str], "Next hop."]
+    destination: Annotated[str | None, "Destination, with prefix length."]
+    gateway: Annotated[str | None, "Next hop."]
 
 
 class DhcpOption(TypedDict):
     """A DHCP option that replaces the subnet's for one VM."""
 
-    name: Annotated[Optional[str], "Its name or code."]
-    value: Annotated[Optional[str], "Its value; *** unless it is a small number or made of addresses."]
+    name: Annotated[str | None, "Its name or code."]
+    value: Annotated[str | None, "Its value; *** unless it is a small number or made of addresses."]
 
 
 class Subnet(TypedDict):
     """A bridge's DHCP subnet."""
 
-    bridge: Annotated[Optional[str], "UUID of the bridge."]
-    network: Annotated[Optional[str], "The network in CIDR notation."]
-    gateway: Annotated[Optional[str], "Default gateway."]
-    server: Annotated[Optional[str], "Address of the DHCP server."]
-    dns_servers: Annotated[List[str], "Addresses of name servers."]
-    mtu: Annotated[Optional[int], "Announced MTU, in bytes; null if the agent chooses it."]
-    enabled: Annotated[Optional[bool], "It is enabled."]
-    routes: Annotated[List[HostRoute], "Routes in option 121."]
+    bridge: Annotated[str | None, "UUID of the bridge."]
+    network: Annotated[str | None, "The network in CIDR notation."]
+    gateway: Annotated[str | None, "Default gateway."]
+    server: Annotated[str | None, "Address of the DHCP server."]
+    dns_servers: Annotated[list[str], "Addresses of name servers."]
+    mtu: Annotated[int | None, "Announced MTU, in bytes; null if the agent chooses it."]
+    enabled: Annotated[bool | None, "It is enabled."]
+    routes: Annotated[list[HostRoute], "Routes in option 121."]
 
 
 class Lease(TypedDict):
     """A VM's DHCP assignment."""
 
     mac: Annotated[str, "The VM's MAC address."]
-    address: Annotated[Optional[str], "Its address."]
-    name: Annotated[Optional[str], "Its name."]
-    options: Annotated[List[DhcpOption], "Its extra options."]
+    address: Annotated[str | None, "Its address."]
+    name: Annotated[str | None, "Its name."]
+    options: Annotated[list[DhcpOption], "Its extra options."]
 
 
 class Entry(TypedDict):
     """An entry in a bridge's MAC table (port) or ARP table (address)."""
 
-    bridge: Annotated[Optional[str], "UUID of the bridge."]
-    mac: Annotated[Optional[str], "MAC address."]
-    port: Annotated[Optional[str], "UUID of the port that it is behind."]
-    vlan: Annotated[Optional[int], "VLAN."]
-    address: Annotated[Optional[str], "The IP address of an ARP entry."]
+    bridge: Annotated[str | None, "UUID of the bridge."]
+    mac: Annotated[str | None, "MAC address."]
+    port: Annotated[str | None, "UUID of the port that it is behind."]
+    vlan: Annotated[int | None, "VLAN."]
+    address: Annotated[str | None, "The IP address of an ARP entry."]
 
 
-def parse(text: str) -> Parsed[List[Bridge]]:
+def parse(text: str) -> Parsed[list[Bridge]]:
     """/bridges, or one of them."""
     return _rest.read(text, _bridge)
 
 
-def parse_subnets(text: str) -> Parsed[List[Subnet]]:
+def parse_subnets(text: str) -> Parsed[list[Subnet]]:
     """/bridges/ID/dhcp."""
     return _rest.read(text, _subnet)
 
 
-def parse_leases(text: str) -> Parsed[List[Lease]]:
+def parse_leases(text: str) -> Parsed[list[Lease]]:
     """/bridges/ID/dhcp/SUBNET/hosts."""
     return _rest.read(text, _lease)
 
 
-def parse_tables(text: str) -> Parsed[List[Entry]]:
+def parse_tables(text: str) -> Parsed[list[Entry]]:
     """/bridges/ID/mac_table and /bridges/ID/arp_table."""
     return _rest.read(text, _entry)
 
 
-def _bridge(record: _rest.Record) -> Optional[Bridge]:
+def _bridge(record: _rest.Record) -> Bridge | None:
     identity = get_str(record, "id")
     if identity is None or "adminStateUp" not in record:
         return None
@@ -115,7 +115,7 @@ def _bridge(record: _rest.Record) -> Optional[Bridge]:
     )
 
 
-def _subnet(record: _rest.Record) -> Optional[Subnet]:
+def _subnet(record: _rest.Record) -> Subnet | None:
     if "subnetPrefix" not in record:
         return None
     return Subnet(
@@ -134,7 +134,7 @@ def _host_route(record: _rest.Record) -> HostRoute:
     return HostRoute(destination=_rest.prefix(record, "destinationPrefix", "destinationLength"), gateway=get_str(record, "gatewayAddr"))
 
 
-def _lease(record: _rest.Record) -> Optional[Lease]:
+def _lease(record: _rest.Record) -> Lease | None:
     mac = get_str(record, "macAddr")
     if mac is None:
         return None
@@ -143,7 +143,7 @@ def _lease(record: _rest.Record) -> Optional[Lease]:
     return Lease(mac=mac.lower(), address=get_str(record, "ipAddr"), name=get_str(record, "name"), options=options)
 
 
-def _entry(record: _rest.Record) -> Optional[Entry]:
+def _entry(record: _rest.Record) -> Entry | None:
     mac = get_str(record, "macAddr") or get_str(record, "mac")
     if mac is None:
         return None

@@ -13,7 +13,7 @@
 
 from __future__ import annotations
 
-from typing import Any, Callable, Dict, List, Optional, Tuple, TypedDict, cast
+from typing import Any, Callable, TypedDict, cast
 
 from ..annotated import Annotated
 from . import _rest
@@ -25,48 +25,48 @@ class Chain(TypedDict):
     """A list of rules by name."""
 
     id: Annotated[str, "UUID."]
-    name: Annotated[Optional[str], "Name."]
-    tenant: Annotated[Optional[str], "Tenant."]
+    name: Annotated[str | None, "Name."]
+    tenant: Annotated[str | None, "Tenant."]
 
 
 class Rule(TypedDict):
     """A rule. A match that is None or empty matches everything, and `inverted` lists the negated matches."""
 
-    id: Annotated[Optional[str], "UUID."]
-    chain: Annotated[Optional[str], "UUID of the chain."]
-    position: Annotated[Optional[int], "Position in the chain, starting at 1."]
+    id: Annotated[str | None, "UUID."]
+    chain: Annotated[str | None, "UUID of the chain."]
+    position: Annotated[int | None, "Position in the chain, starting at 1."]
     type: Annotated[str, "accept, drop, reject, return, jump, dnat, snat, rev_dnat, rev_snat, …"]
-    ether_type: Annotated[Optional[int], "EtherType; null: any."]
-    source_mac: Annotated[Optional[str], "Source MAC address, with /mask if it has one; null: any."]
-    destination_mac: Annotated[Optional[str], "Destination MAC address, with /mask if it has one; null: any."]
-    vlan: Annotated[Optional[int], "Outer VLAN tag; null: any."]
+    ether_type: Annotated[int | None, "EtherType; null: any."]
+    source_mac: Annotated[str | None, "Source MAC address, with /mask if it has one; null: any."]
+    destination_mac: Annotated[str | None, "Destination MAC address, with /mask if it has one; null: any."]
+    vlan: Annotated[int | None, "Outer VLAN tag; null: any."]
     untagged: Annotated[bool, "It matches only frames without a VLAN tag."]
-    protocol: Annotated[Optional[int], "IP protocol number; null: any."]
-    tos: Annotated[Optional[int], "Type of service; null: any."]
-    fragments: Annotated[Optional[str], "any, header, nonheader or unfragmented; null if not reported."]
-    source: Annotated[Optional[str], "Source network; null: any."]
-    destination: Annotated[Optional[str], "Destination network; null: any."]
-    source_ports: Annotated[Optional[List[Optional[int]]], "First and last source port, or ICMP type; null: any."]
-    destination_ports: Annotated[Optional[List[Optional[int]]], "First and last destination port, or ICMP code; null: any."]
-    source_group: Annotated[Optional[str], "UUID of a group of source addresses."]
-    destination_group: Annotated[Optional[str], "UUID of a group of destination addresses."]
-    quoted_source: Annotated[Optional[str], "Source network of the packet that an ICMP error quotes."]
-    quoted_destination: Annotated[Optional[str], "Destination network of the packet that an ICMP error quotes."]
-    in_ports: Annotated[List[str], "UUIDs of the ports by which the packet may have entered the device."]
-    out_ports: Annotated[List[str], "UUIDs of the ports by which it may leave the device."]
-    port_group: Annotated[Optional[str], "UUID of a group with the port at which it entered the cloud."]
-    in_port_group: Annotated[Optional[str], "UUID of a group with the port by which it entered the device."]
-    out_port_group: Annotated[Optional[str], "UUID of a group with the port by which it leaves the device."]
-    traversed_device: Annotated[Optional[str], "UUID of a device that it has passed."]
+    protocol: Annotated[int | None, "IP protocol number; null: any."]
+    tos: Annotated[int | None, "Type of service; null: any."]
+    fragments: Annotated[str | None, "any, header, nonheader or unfragmented; null if not reported."]
+    source: Annotated[str | None, "Source network; null: any."]
+    destination: Annotated[str | None, "Destination network; null: any."]
+    source_ports: Annotated[list[int | None] | None, "First and last source port, or ICMP type; null: any."]
+    destination_ports: Annotated[list[int | None] | None, "First and last destination port, or ICMP code; null: any."]
+    source_group: Annotated[str | None, "UUID of a group of source addresses."]
+    destination_group: Annotated[str | None, "UUID of a group of destination addresses."]
+    quoted_source: Annotated[str | None, "Source network of the packet that an ICMP error quotes."]
+    quoted_destination: Annotated[str | None, "Destination network of the packet that an ICMP error quotes."]
+    in_ports: Annotated[list[str], "UUIDs of the ports by which the packet may have entered the device."]
+    out_ports: Annotated[list[str], "UUIDs of the ports by which it may leave the device."]
+    port_group: Annotated[str | None, "UUID of a group with the port at which it entered the cloud."]
+    in_port_group: Annotated[str | None, "UUID of a group with the port by which it entered the device."]
+    out_port_group: Annotated[str | None, "UUID of a group with the port by which it leaves the device."]
+    traversed_device: Annotated[str | None, "UUID of a device that it has passed."]
     destination_rewritten: Annotated[bool, "It matches only if this device has changed the destination."]
     forward_flow: Annotated[bool, "It matches only the forward direction of a connection."]
     return_flow: Annotated[bool, "It matches only the return direction of a connection."]
-    inverted: Annotated[List[str], "Names of the inverted matches; all: the whole rule."]
-    jump_chain: Annotated[Optional[str], "UUID of the chain that it jumps to."]
-    targets: Annotated[List[str], "NAT target addresses: one, or first and last."]
-    target_ports: Annotated[List[List[int]], "First and last port of each target; 0 and 0 for static NAT."]
-    action: Annotated[Optional[str], "What follows the NAT: accept, continue or return."]
-    other: Annotated[List[str], "Fields that are set and that this collection does not know."]
+    inverted: Annotated[list[str], "Names of the inverted matches; all: the whole rule."]
+    jump_chain: Annotated[str | None, "UUID of the chain that it jumps to."]
+    targets: Annotated[list[str], "NAT target addresses: one, or first and last."]
+    target_ports: Annotated[list[list[int]], "First and last port of each target; 0 and 0 for static NAT."]
+    action: Annotated[str | None, "What follows the NAT: accept, continue or return."]
+    other: Annotated[list[str], "Fields that are set and that this collection does not know."]
 
 
 _INVERSIONS = {
@@ -93,17 +93,17 @@ _INVERSIONS = {
 }
 
 
-def parse(text: str) -> Parsed[List[Chain]]:
+def parse(text: str) -> Parsed[list[Chain]]:
     """/chains, or one of them."""
     return _rest.read(text, _chain)
 
 
-def parse_rules(text: str) -> Parsed[List[Rule]]:
+def parse_rules(text: str) -> Parsed[list[Rule]]:
     """/chains/ID/rules."""
     return _rest.read(text, _rule)
 
 
-def _chain(record: _rest.Record) -> Optional[Chain]:
+def _chain(record: _rest.Record) -> Chain | None:
     identity = get_str(record, "id")
     is_device = "adminStateUp" in record  # bridges and routers also have an ID and a name
     if identity is None or is_device or not ("name" in record or "rules" in record):
@@ -111,7 +111,7 @@ def _chain(record: _rest.Record) -> Optional[Chain]:
     return Chain(id=identity, name=get_str(record, "name"), tenant=get_str(record, "tenantId"))
 
 
-def _rule(record: _rest.Record) -> Optional[Rule]:
+def _rule(record: _rest.Record) -> Rule | None:
     kind = get_str(record, "type")
     if kind is None or not ("chainId" in record or "position" in record):
         return None
@@ -135,47 +135,47 @@ def _flag(record: _rest.Record, name: str) -> bool:
     return record[name] is True
 
 
-def _ether_type(record: _rest.Record, name: str) -> Optional[int]:
+def _ether_type(record: _rest.Record, name: str) -> int | None:
     return _unsigned(get_int(record, name), 16)
 
 
-def _byte(record: _rest.Record, name: str) -> Optional[int]:
+def _byte(record: _rest.Record, name: str) -> int | None:
     return _unsigned(get_int(record, name), 8)
 
 
-def _network(record: _rest.Record, name: str) -> Optional[str]:
+def _network(record: _rest.Record, name: str) -> str | None:
     return _rest.prefix(record, name, name.replace("Address", "Length"))
 
 
-def _unsigned(number: Optional[int], bits: int) -> Optional[int]:
+def _unsigned(number: int | None, bits: int) -> int | None:
     """MidoNet keeps header fields in Java's signed types."""
     return None if number is None else number % (1 << bits)
 
 
-def _masked_mac(record: _rest.Record, name: str) -> Optional[str]:
+def _masked_mac(record: _rest.Record, name: str) -> str | None:
     mac = get_lower(record, name)
     mask = get_lower(record, name + "Mask")
     return f"{mac}/{mask}" if mac and mask else mac
 
 
-def _port_range(record: _rest.Record, name: str) -> Optional[List[Optional[int]]]:
+def _port_range(record: _rest.Record, name: str) -> list[int | None] | None:
     ports = get_object(record, name)
     first, last = get_int(ports, "start"), get_int(ports, "end")
     return None if first is None and last is None else [first, last]
 
 
-def _target_addresses(target: Dict[str, Any]) -> str:
+def _target_addresses(target: dict[str, Any]) -> str:
     first = get_str(target, "addressFrom") or "?"
     last = get_str(target, "addressTo")
     return first if last in (None, first) else f"{first}-{last}"
 
 
-def _target_ports(target: Dict[str, Any]) -> List[int]:
+def _target_ports(target: dict[str, Any]) -> list[int]:
     return [get_int(target, "portFrom") or 0, get_int(target, "portTo") or 0]
 
 
 # By the API's name: our field, and how to read it.
-_READERS: Dict[str, Tuple[str, Callable[[_rest.Record, str], Any]]] = {
+_READERS: dict[str, tuple[str, Callable[[_rest.Record, str], Any]]] = {
     "id": ("id", get_str),
     "chainId": ("chain", get_str),
     "position": ("position", get_int),
@@ -214,4 +214,4 @@ _KNOWN_FIELDS = frozenset(_READERS).union(
     """.split(),
 )
 _FLAGS = ("untagged", "destination_rewritten", "forward_flow", "return_flow")
-_UNSET: Dict[str, Any] = {**blank(Rule), **dict.fromkeys(_FLAGS, False), "in_ports": [], "out_ports": []}
+_UNSET: dict[str, Any] = {**blank(Rule), **dict.fromkeys(_FLAGS, False), "in_ports": [], "out_ports": []}

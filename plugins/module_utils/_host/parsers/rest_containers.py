@@ -7,7 +7,7 @@
 
 from __future__ import annotations
 
-from typing import List, Optional, TypedDict
+from typing import TypedDict
 
 from ..annotated import Annotated
 from . import _rest
@@ -20,19 +20,19 @@ _LONGEST_MESSAGE = 500
 
 class Container(TypedDict):
     id: Annotated[str, "UUID."]
-    kind: Annotated[Optional[str], "Its service type in lower case: haproxy, ipsec or quagga."]
-    port: Annotated[Optional[str], "UUID of its router port."]
-    host_id: Annotated[Optional[str], "UUID of the host that it is scheduled on; null if there is none."]
-    status: Annotated[Optional[str], "running, starting, stopping, error, or stopped (also if no host reports on it); null without a port."]
-    message: Annotated[Optional[str], "The start of its status message; null if it is empty."]
+    kind: Annotated[str | None, "Its service type in lower case: haproxy, ipsec or quagga."]
+    port: Annotated[str | None, "UUID of its router port."]
+    host_id: Annotated[str | None, "UUID of the host that it is scheduled on; null if there is none."]
+    status: Annotated[str | None, "running, starting, stopping, error, or stopped (also if no host reports on it); null without a port."]
+    message: Annotated[str | None, "The start of its status message; null if it is empty."]
 
 
-def parse(text: str) -> Parsed[List[Container]]:
+def parse(text: str) -> Parsed[list[Container]]:
     """The list of all containers."""
     return _rest.read(text, _container)
 
 
-def _container(record: _rest.Record) -> Optional[Container]:
+def _container(record: _rest.Record) -> Container | None:
     identity = get_str(record, "id")
     if identity is None or "serviceType" not in record:
         return None

@@ -10,7 +10,7 @@
 
 from __future__ import annotations
 
-from typing import List, Optional, TypedDict
+from typing import TypedDict
 
 from ..annotated import Annotated
 from . import _rest
@@ -21,16 +21,16 @@ from ._parsed import Parsed
 class Member(TypedDict):
     """A member of a group."""
 
-    group: Annotated[Optional[str], "UUID of the address group or port group."]
+    group: Annotated[str | None, "UUID of the address group or port group."]
     member: Annotated[str, "An IP address, or the UUID of a port."]
 
 
-def parse(text: str) -> Parsed[List[Member]]:
+def parse(text: str) -> Parsed[list[Member]]:
     """The members of one group of either kind."""
     return _rest.read(text, _member)
 
 
-def _member(record: _rest.Record) -> Optional[Member]:
+def _member(record: _rest.Record) -> Member | None:
     member = get_str(record, "addr") or get_str(record, "portId")
     if member is None:
         return None

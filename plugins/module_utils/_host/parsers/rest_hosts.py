@@ -12,7 +12,7 @@
 
 from __future__ import annotations
 
-from typing import List, Optional, TypedDict
+from typing import TypedDict
 
 from ..annotated import Annotated
 from . import _rest
@@ -24,56 +24,56 @@ class Host(TypedDict):
     """A host in NSDB. Only 5.x has the weights and the limit; a limit of -1 becomes None."""
 
     id: str
-    name: Optional[str]
-    alive: Optional[bool]
-    addresses: List[str]
-    flooding_proxy_weight: Optional[int]
-    container_weight: Optional[int]
-    container_limit: Optional[int]
+    name: str | None
+    alive: bool | None
+    addresses: list[str]
+    flooding_proxy_weight: int | None
+    container_weight: int | None
+    container_limit: int | None
 
 
 class Interface(TypedDict):
     """An interface as last reported by its host's agent."""
 
-    host: Annotated[Optional[str], "UUID of the host."]
+    host: Annotated[str | None, "UUID of the host."]
     name: Annotated[str, "Name."]
-    mac: Annotated[Optional[str], "MAC address."]
-    mtu: Annotated[Optional[int], "MTU, in bytes."]
-    up: Annotated[Optional[bool], "It is up."]
-    link: Annotated[Optional[bool], "It has a carrier."]
-    type: Annotated[Optional[str], "Physical, Virtual, Tunnel or Unknown."]
-    endpoint: Annotated[Optional[str], "DATAPATH, PHYSICAL, VM, GRE, CAPWAP, LOCALHOST, TUNTAP or UNKNOWN."]
-    addresses: Annotated[List[str], "Its addresses."]
+    mac: Annotated[str | None, "MAC address."]
+    mtu: Annotated[int | None, "MTU, in bytes."]
+    up: Annotated[bool | None, "It is up."]
+    link: Annotated[bool | None, "It has a carrier."]
+    type: Annotated[str | None, "Physical, Virtual, Tunnel or Unknown."]
+    endpoint: Annotated[str | None, "DATAPATH, PHYSICAL, VM, GRE, CAPWAP, LOCALHOST, TUNTAP or UNKNOWN."]
+    addresses: Annotated[list[str], "Its addresses."]
 
 
 class Binding(TypedDict):
     """A virtual port bound to an interface."""
 
-    host: Optional[str]
+    host: str | None
     port: str
-    interface: Optional[str]
+    interface: str | None
 
 
 _STATUS_UP = 0x1
 _STATUS_CARRIER = 0x2
 
 
-def parse(text: str) -> Parsed[List[Host]]:
+def parse(text: str) -> Parsed[list[Host]]:
     """/hosts, or one of them."""
     return _rest.read(text, _host)
 
 
-def parse_interfaces(text: str) -> Parsed[List[Interface]]:
+def parse_interfaces(text: str) -> Parsed[list[Interface]]:
     """/hosts/ID/interfaces."""
     return _rest.read(text, _interface)
 
 
-def parse_bindings(text: str) -> Parsed[List[Binding]]:
+def parse_bindings(text: str) -> Parsed[list[Binding]]:
     """/hosts/ID/ports."""
     return _rest.read(text, _binding)
 
 
-def _host(record: _rest.Record) -> Optional[Host]:
+def _host(record: _rest.Record) -> Host | None:
     identity = get_str(record, "id")
     if identity is None or "alive" not in record:
         return None
@@ -89,7 +89,7 @@ def _host(record: _rest.Record) -> Optional[Host]:
     )
 
 
-def _interface(record: _rest.Record) -> Optional[Interface]:
+def _interface(record: _rest.Record) -> Interface | None:
     name = get_str(record, "name")
     if name is None or "status" not in record:
         return None
@@ -107,7 +107,7 @@ def _interface(record: _rest.Record) -> Optional[Interface]:
     )
 
 
-def _binding(record: _rest.Record) -> Optional[Binding]:
+def _binding(record: _rest.Record) -> Binding | None:
     port = get_str(record, "portId")
     if port is None:
         return None

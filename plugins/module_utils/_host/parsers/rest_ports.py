@@ -10,7 +10,7 @@
 
 from __future__ import annotations
 
-from typing import List, Optional, TypedDict
+from typing import TypedDict
 
 from . import _rest
 from ._json import get_bool, get_lower, get_str
@@ -21,23 +21,23 @@ class Port(TypedDict):
     """A port of a router or bridge. kind: router, bridge, vxlan or the API's own word in lower case."""
 
     id: str
-    kind: Optional[str]
-    device: Optional[str]
-    host: Optional[str]  # where it is bound
-    interface: Optional[str]
-    peer: Optional[str]  # the virtual port at the other end
-    vif: Optional[str]  # Neutron's port
-    admin_up: Optional[bool]
-    active: Optional[bool]  # plugged in by its agent; None if not reported
-    mac: Optional[str]
-    address: Optional[str]
-    network: Optional[str]  # with the length of its prefix
-    vlan: Optional[int]
-    in_filter: Optional[str]  # the chain that packets from the port go through
-    out_filter: Optional[str]
-    tunnel_key: Optional[int]
-    bgp_status: Optional[str]  # what the BGP daemon said, 5.x
-    container: Optional[str]  # the service container behind it, 5.x
+    kind: str | None
+    device: str | None
+    host: str | None  # where it is bound
+    interface: str | None
+    peer: str | None  # the virtual port at the other end
+    vif: str | None  # Neutron's port
+    admin_up: bool | None
+    active: bool | None  # plugged in by its agent; None if not reported
+    mac: str | None
+    address: str | None
+    network: str | None  # with the length of its prefix
+    vlan: int | None
+    in_filter: str | None  # the chain that packets from the port go through
+    out_filter: str | None
+    tunnel_key: int | None
+    bgp_status: str | None  # what the BGP daemon said, 5.x
+    container: str | None  # the service container behind it, 5.x
     redirects: bool  # it has a service insertion, or puts frames into VXLAN for a peered router
 
 
@@ -53,12 +53,12 @@ _KINDS = {
 }
 
 
-def parse(text: str) -> Parsed[List[Port]]:
+def parse(text: str) -> Parsed[list[Port]]:
     """A list of ports, or one of them."""
     return _rest.read(text, _port)
 
 
-def _port(record: _rest.Record) -> Optional[Port]:
+def _port(record: _rest.Record) -> Port | None:
     identity = get_str(record, "id")
     if identity is None or "adminStateUp" not in record or not ("deviceId" in record or "type" in record):
         return None

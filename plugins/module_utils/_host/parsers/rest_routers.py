@@ -11,7 +11,7 @@
 
 from __future__ import annotations
 
-from typing import List, Optional, TypedDict
+from typing import TypedDict
 
 from ..annotated import Annotated
 from . import _rest
@@ -23,46 +23,46 @@ class Router(TypedDict):
     """asn: None when it has none (0 or -1 in the API), and before 5.0."""
 
     id: str
-    name: Optional[str]
-    tenant: Optional[str]
-    admin_up: Optional[bool]
-    asn: Optional[int]
-    in_filter: Optional[str]
-    out_filter: Optional[str]
-    redirect_filter: Optional[str]  # runs before in_filter, 5.x
-    forward_filter: Optional[str]  # runs before out_filter, 5.x
-    load_balancer: Optional[str]
+    name: str | None
+    tenant: str | None
+    admin_up: bool | None
+    asn: int | None
+    in_filter: str | None
+    out_filter: str | None
+    redirect_filter: str | None  # runs before in_filter, 5.x
+    forward_filter: str | None  # runs before out_filter, 5.x
+    load_balancer: str | None
 
 
 class Route(TypedDict):
     """type: normal, blackhole, reject, local, fip64."""
 
-    id: Annotated[Optional[str], "UUID."]
-    router: Annotated[Optional[str], "UUID of the router."]
-    type: Annotated[Optional[str], "normal, blackhole, reject, local or fip64."]
-    destination: Annotated[Optional[str], "Destination, with prefix length."]
-    source: Annotated[Optional[str], "Source network, with prefix length."]
-    gateway: Annotated[Optional[str], "Next hop; null: on the port's own network."]
-    port: Annotated[Optional[str], "UUID of the outgoing port."]
-    weight: Annotated[Optional[int], "Weight; the lowest wins."]
-    learned: Annotated[Optional[bool], "It came from BGP; null if not reported."]
+    id: Annotated[str | None, "UUID."]
+    router: Annotated[str | None, "UUID of the router."]
+    type: Annotated[str | None, "normal, blackhole, reject, local or fip64."]
+    destination: Annotated[str | None, "Destination, with prefix length."]
+    source: Annotated[str | None, "Source network, with prefix length."]
+    gateway: Annotated[str | None, "Next hop; null: on the port's own network."]
+    port: Annotated[str | None, "UUID of the outgoing port."]
+    weight: Annotated[int | None, "Weight; the lowest wins."]
+    learned: Annotated[bool | None, "It came from BGP; null if not reported."]
 
 
 # Agents take both for "no gateway" (Router.getNextHopMac). 2015.06 stores the first for Neutron's subnets, and else the second.
 _NO_GATEWAY = ("0.0.0.0", "255.255.255.255")
 
 
-def parse(text: str) -> Parsed[List[Router]]:
+def parse(text: str) -> Parsed[list[Router]]:
     """/routers, or one of them."""
     return _rest.read(text, _router)
 
 
-def parse_routes(text: str) -> Parsed[List[Route]]:
+def parse_routes(text: str) -> Parsed[list[Route]]:
     """/routers/ID/routes."""
     return _rest.read(text, _route)
 
 
-def _router(record: _rest.Record) -> Optional[Router]:
+def _router(record: _rest.Record) -> Router | None:
     identity = get_str(record, "id")
     if identity is None or "adminStateUp" not in record:
         return None
@@ -80,7 +80,7 @@ def _router(record: _rest.Record) -> Optional[Router]:
     )
 
 
-def _route(record: _rest.Record) -> Optional[Route]:
+def _route(record: _rest.Record) -> Route | None:
     if "dstNetworkAddr" not in record:
         return None
     gateway = get_str(record, "nextHopGateway")

@@ -8,7 +8,7 @@
 
 from __future__ import annotations
 
-from typing import Optional, TypedDict
+from typing import TypedDict
 
 from ..annotated import Annotated
 from . import _rest
@@ -19,9 +19,9 @@ from ._parsed import Parsed
 class SystemState(TypedDict):
     """active: no upgrade is under way; writable: the API takes changes."""
 
-    active: Annotated[Optional[bool], "No upgrade is under way."]
-    writable: Annotated[Optional[bool], "The API accepts changes."]
-    version: Annotated[Optional[str], "The write version."]
+    active: Annotated[bool | None, "No upgrade is under way."]
+    writable: Annotated[bool | None, "The API accepts changes."]
+    version: Annotated[str | None, "The write version."]
 
 
 _STATES = {"ACTIVE": True, "UPGRADE": False}
@@ -33,7 +33,7 @@ def parse(text: str) -> Parsed[SystemState]:
     return _rest.read_one(text, _state, SystemState(active=None, writable=None, version=None))
 
 
-def _state(record: _rest.Record) -> Optional[SystemState]:
+def _state(record: _rest.Record) -> SystemState | None:
     if "state" not in record and "availability" not in record:
         return None
     return SystemState(

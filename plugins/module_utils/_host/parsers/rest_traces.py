@@ -9,7 +9,7 @@
 
 from __future__ import annotations
 
-from typing import List, Optional, TypedDict
+from typing import TypedDict
 
 from ..annotated import Annotated
 from . import _rest
@@ -21,23 +21,23 @@ class Trace(TypedDict):
     """One request."""
 
     id: Annotated[str, "UUID."]
-    name: Annotated[Optional[str], "Name."]
-    device_kind: Annotated[Optional[str], "port, bridge or router."]
-    device: Annotated[Optional[str], "UUID of the device."]
-    created_s: Annotated[Optional[float], "When it was created, in seconds since 1970-01-01 UTC."]
-    limit: Annotated[Optional[int], "Maximum packets to trace (count); null: no limit."]
-    enabled: Annotated[Optional[bool], "It is enabled."]
+    name: Annotated[str | None, "Name."]
+    device_kind: Annotated[str | None, "port, bridge or router."]
+    device: Annotated[str | None, "UUID of the device."]
+    created_s: Annotated[float | None, "When it was created, in seconds since 1970-01-01 UTC."]
+    limit: Annotated[int | None, "Maximum packets to trace (count); null: no limit."]
+    enabled: Annotated[bool | None, "It is enabled."]
 
 
 _NO_LIMIT = 2**63 - 1
 
 
-def parse(text: str) -> Parsed[List[Trace]]:
+def parse(text: str) -> Parsed[list[Trace]]:
     """/traces, or one of them."""
     return _rest.read(text, _trace)
 
 
-def _trace(record: _rest.Record) -> Optional[Trace]:
+def _trace(record: _rest.Record) -> Trace | None:
     identity = get_str(record, "id")
     if identity is None or "enabled" not in record:
         return None

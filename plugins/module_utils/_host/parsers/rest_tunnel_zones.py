@@ -10,7 +10,7 @@
 
 from __future__ import annotations
 
-from typing import List, Optional, TypedDict
+from typing import TypedDict
 
 from ..annotated import Annotated
 from . import _rest
@@ -22,36 +22,36 @@ class Zone(TypedDict):
     """type: gre, vxlan or vtep."""
 
     id: Annotated[str, "UUID."]
-    name: Annotated[Optional[str], "Name."]
-    type: Annotated[Optional[str], "gre, vxlan or vtep."]
+    name: Annotated[str | None, "Name."]
+    type: Annotated[str | None, "gre, vxlan or vtep."]
 
 
 class Member(TypedDict):
     """A zone member and its tunnel address."""
 
-    zone: Optional[str]
+    zone: str | None
     host: str
-    address: Optional[str]
+    address: str | None
 
 
-def parse(text: str) -> Parsed[List[Zone]]:
+def parse(text: str) -> Parsed[list[Zone]]:
     """/tunnel_zones, or one of them."""
     return _rest.read(text, _zone)
 
 
-def parse_members(text: str) -> Parsed[List[Member]]:
+def parse_members(text: str) -> Parsed[list[Member]]:
     """/tunnel_zones/ID/hosts."""
     return _rest.read(text, _member)
 
 
-def _zone(record: _rest.Record) -> Optional[Zone]:
+def _zone(record: _rest.Record) -> Zone | None:
     identity = get_str(record, "id")
     if identity is None or "hostId" in record:
         return None
     return Zone(id=identity, name=get_str(record, "name"), type=get_lower(record, "type"))
 
 
-def _member(record: _rest.Record) -> Optional[Member]:
+def _member(record: _rest.Record) -> Member | None:
     host = get_str(record, "hostId")
     if host is None:
         return None

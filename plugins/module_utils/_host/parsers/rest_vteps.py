@@ -8,7 +8,7 @@
 
 from __future__ import annotations
 
-from typing import List, Optional, TypedDict
+from typing import TypedDict
 
 from ..annotated import Annotated
 from . import _rest
@@ -20,16 +20,16 @@ class Vtep(TypedDict):
     """One switch."""
 
     address: Annotated[str, "Its management address."]
-    port: Annotated[Optional[int], "The TCP port of its OVSDB server."]
-    state: Annotated[Optional[str], "MidoNet's connection to it, in lower case: connected, disconnected or error."]
+    port: Annotated[int | None, "The TCP port of its OVSDB server."]
+    state: Annotated[str | None, "MidoNet's connection to it, in lower case: connected, disconnected or error."]
 
 
-def parse(text: str) -> Parsed[List[Vtep]]:
+def parse(text: str) -> Parsed[list[Vtep]]:
     """/vteps, or one of them."""
     return _rest.read(text, _vtep)
 
 
-def _vtep(record: _rest.Record) -> Optional[Vtep]:
+def _vtep(record: _rest.Record) -> Vtep | None:
     address = get_str(record, "managementIp")
     if address is None:
         return None

@@ -9,7 +9,7 @@ Current mode:                   enforcing
 from __future__ import annotations
 
 import re
-from typing import Optional, TypedDict
+from typing import TypedDict
 
 from ._lines import Scan, nonblank
 from ._parsed import Parsed, blank
@@ -18,7 +18,7 @@ from ._parsed import Parsed, blank
 class Status(TypedDict):
     """Missing fields are None."""
 
-    mode: Optional[str]  # enforcing, permissive, disabled
+    mode: str | None  # enforcing, permissive, disabled
 
 
 _MODES = ("enforcing", "permissive", "disabled")

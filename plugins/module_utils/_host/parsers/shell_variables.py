@@ -16,7 +16,6 @@ The file is not executed. Conditions are ignored, the last assignment wins, and 
 from __future__ import annotations
 
 import re
-from typing import Dict, Optional
 
 from ._lines import Scan, nonblank
 from ._parsed import Parsed
@@ -27,10 +26,10 @@ _MAX_LENGTH = 4096
 _UNITS = {"": 1, "k": 1024, "m": 1024**2, "g": 1024**3, "t": 1024**4}
 
 
-def parse(text: str) -> Parsed[Dict[str, str]]:
+def parse(text: str) -> Parsed[dict[str, str]]:
     """Values by name, skipping other lines. Only the first line of a multi-line value is kept."""
     scan = Scan(text)
-    variables: Dict[str, str] = {}
+    variables: dict[str, str] = {}
     understood = False
     for line, stripped in nonblank(text):
         if stripped.startswith("#"):
@@ -50,7 +49,7 @@ def _may_be_truncated(raw: str) -> bool:
     return raw.startswith(("'", '"')) and _closing_double_quote(raw) is None
 
 
-def _value(raw: str, variables: Dict[str, str]) -> str:
+def _value(raw: str, variables: dict[str, str]) -> str:
     """The first word, unquoted and with known variables expanded."""
     if raw.startswith("'"):
         return raw[1:].partition("'")[0]
@@ -59,7 +58,7 @@ def _value(raw: str, variables: Dict[str, str]) -> str:
     return _expand(re.split(r"[\s;&|#]", raw, maxsplit=1)[0], variables)
 
 
-def _expand(word: str, variables: Dict[str, str]) -> str:
+def _expand(word: str, variables: dict[str, str]) -> str:
     """Replace $NAME, ${NAME} and ${NAME:-default}. A variable that is not known stays as it is."""
 
     def replacement(reference: re.Match[str]) -> str:
@@ -72,7 +71,7 @@ def _expand(word: str, variables: Dict[str, str]) -> str:
     return _VARIABLE.sub(replacement, word)[:_MAX_LENGTH]
 
 
-def _closing_double_quote(raw: str) -> Optional[int]:
+def _closing_double_quote(raw: str) -> int | None:
     """The offset of the first unescaped double quote after the opening one."""
     offset = raw.find('"', 1)
     while offset > 0 and raw[offset - 1] == "\\":

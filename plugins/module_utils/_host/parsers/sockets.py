@@ -10,7 +10,7 @@ tcp    0      0 10.20.0.15:45212   10.20.0.12:2181   ESTABLISHED 1234/java      
 from __future__ import annotations
 
 import re
-from typing import Any, Dict, List, Optional
+from typing import Any, Dict
 
 from . import _sockets
 from ._lines import Scan, nonblank
@@ -31,12 +31,12 @@ _PROGRAM = re.compile(r"([0-9]{1,10})/(.*)")
 _STATES = {"ESTAB": "established", "LISTEN": "listen", "SYN-SENT": "syn_sent", "SYN-RECV": "syn_recv"}
 
 
-def parse(text: str) -> Parsed[List[Connection]]:
+def parse(text: str) -> Parsed[list[Connection]]:
     """Data: [{local_address, local_port, peer_address, peer_port (None: any), state (established, listen, …), owners
     [{name, pid}]}]. Owners are empty unless the tool was run as root.
     """
     scan = Scan(text)
-    connections: List[Connection] = []
+    connections: list[Connection] = []
     has_heading = False
     for line, stripped in nonblank(text):
         if _HEADER.fullmatch(stripped):
@@ -55,7 +55,7 @@ def parse(text: str) -> Parsed[List[Connection]]:
     return scan.result(connections, understood=bool(connections) or has_heading)
 
 
-def _connection(line: str) -> Optional[Connection]:
+def _connection(line: str) -> Connection | None:
     if netstat := _NETSTAT.fullmatch(line):
         local_column, peer_column, state, program = netstat.groups("")
         owners = _netstat_owners(program)
@@ -78,7 +78,7 @@ def _connection(line: str) -> Optional[Connection]:
     }
 
 
-def _netstat_owners(column: str) -> List[Dict[str, Any]]:
+def _netstat_owners(column: str) -> list[dict[str, Any]]:
     program = _PROGRAM.fullmatch(column.strip())
     if program is None:
         return []

@@ -14,7 +14,7 @@ Each part is recognised by its format, because any of the commands may fail.
 from __future__ import annotations
 
 import re
-from typing import Dict, Optional, TypedDict
+from typing import TypedDict
 
 from ._errors import error_message
 from ._lines import Scan, nonblank
@@ -25,12 +25,12 @@ from ._strings import unquote
 class System(TypedDict):
     """Missing fields are None."""
 
-    hostname: Optional[str]
-    kernel: Optional[str]  # the release: uname -r
-    uptime_s: Optional[float]
-    os_id: Optional[str]  # ubuntu, centos, rhel, debian, …
-    os_version: Optional[str]
-    uid: Optional[int]  # of the user that ran the collector
+    hostname: str | None
+    kernel: str | None  # the release: uname -r
+    uptime_s: float | None
+    os_id: str | None  # ubuntu, centos, rhel, debian, …
+    os_version: str | None
+    uid: int | None  # of the user that ran the collector
 
 
 _UNAME = re.compile(r"Linux (\S+) (\S+) .*")
@@ -66,11 +66,11 @@ class _Reader:
     """Recognises each command's output by its format."""
 
     def __init__(self) -> None:
-        self._hostname: Optional[str] = None
-        self._node_name: Optional[str] = None  # from uname
-        self._kernel: Optional[str] = None
-        self._uptime_s: Optional[float] = None
-        self._variables: Dict[str, str] = {}  # os-release, and the collector's uid=
+        self._hostname: str | None = None
+        self._node_name: str | None = None  # from uname
+        self._kernel: str | None = None
+        self._uptime_s: float | None = None
+        self._variables: dict[str, str] = {}  # os-release, and the collector's uid=
 
     def read(self, line: str, terminated: bool) -> bool:
         """Read a stripped line. Returns False if it is not recognised, or if its value may be truncated."""

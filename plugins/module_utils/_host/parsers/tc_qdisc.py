@@ -9,7 +9,7 @@ qdisc fq_codel 0: dev eth1 root refcnt 2 limit 10240p flows 1024
 from __future__ import annotations
 
 import re
-from typing import List, Optional, TypedDict
+from typing import TypedDict
 
 from ._lines import Scan
 from ._parsed import Parsed
@@ -21,8 +21,8 @@ class Qdisc(TypedDict):
     kind: str
     link: str
     is_top: bool  # the root or the ingress discipline, whose counters include those of the ones below
-    sent: Optional[int]  # packets
-    dropped: Optional[int]
+    sent: int | None  # packets
+    dropped: int | None
 
 
 _HEAD = re.compile(r"qdisc (\S{1,32}) [0-9a-f]{0,4}: dev (\S{1,64}) (root|parent \S{1,12})(?: .*)?")
@@ -30,10 +30,10 @@ _COUNTERS = re.compile(r"Sent [0-9]{1,20} bytes ([0-9]{1,20}) pkts? \(dropped ([
 _TOP = ("root", "parent ffff:fff1")
 
 
-def parse(text: str) -> Parsed[List[Qdisc]]:
+def parse(text: str) -> Parsed[list[Qdisc]]:
     """The disciplines in the tool's order."""
     scan = Scan(text)
-    qdiscs: List[Qdisc] = []
+    qdiscs: list[Qdisc] = []
     for line, stripped in scan.complete_lines():
         if head := _HEAD.fullmatch(stripped):
             kind, link, place = head.groups()

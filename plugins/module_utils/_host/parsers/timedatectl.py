@@ -10,7 +10,7 @@ System clock synchronized: yes                       older: NTP synchronized: ye
 from __future__ import annotations
 
 import re
-from typing import Dict, Optional, Tuple, TypedDict
+from typing import TypedDict
 
 from ._lines import Line, Scan
 from ._parsed import Parsed
@@ -19,10 +19,10 @@ from ._parsed import Parsed
 class TimeStatus(TypedDict):
     """systemd's view of the clock. Missing fields are None."""
 
-    timezone: Optional[str]  # Asia/Tokyo
-    synchronized: Optional[bool]  # the kernel says that some daemon disciplines the clock
-    ntp_enabled: Optional[bool]  # systemd is to run a time daemon
-    timesyncd_active: Optional[bool]
+    timezone: str | None  # Asia/Tokyo
+    synchronized: bool | None  # the kernel says that some daemon disciplines the clock
+    ntp_enabled: bool | None  # systemd is to run a time daemon
+    timesyncd_active: bool | None
 
 
 _SYNCHRONIZED = ("System clock synchronized", "NTP synchronized")
@@ -39,7 +39,7 @@ _YES = {"yes": True, "active": True, "no": False, "inactive": False}
 def parse(text: str) -> Parsed[TimeStatus]:
     """The fields that matter; the rest is skipped."""
     scan = Scan(text)
-    fields: Dict[str, str] = {}
+    fields: dict[str, str] = {}
     current_field = ""
     for line, stripped in scan.complete_lines():
         field = _FIELD.fullmatch(stripped)
@@ -67,5 +67,5 @@ def _continues(field: str, line: Line) -> bool:
     return field == "Warning"
 
 
-def _first_value(fields: Dict[str, str], names: Tuple[str, ...]) -> str:
+def _first_value(fields: dict[str, str], names: tuple[str, ...]) -> str:
     return next((fields[name] for name in names if name in fields), "")

@@ -11,7 +11,7 @@
 from __future__ import annotations
 
 import re
-from typing import Iterator, List, Optional, TypedDict
+from typing import Iterator, TypedDict
 
 from ._lines import Scan
 from ._numbers import optional_int
@@ -22,20 +22,20 @@ class Hop(TypedDict):
     """One answer, or none, to one probe; a hop may have several."""
 
     hop: int
-    address: Optional[str]  # None: no reply; a name when -n was not given
-    rtt_s: Optional[float]
-    path_mtu: Optional[int]  # bytes: from here on, when this hop said so
+    address: str | None  # None: no reply; a name when -n was not given
+    rtt_s: float | None
+    path_mtu: int | None  # bytes: from here on, when this hop said so
     reached: bool
-    error: Optional[str]  # host_unreachable, network_unreachable, prohibited, protocol_unreachable, send_failed
+    error: str | None  # host_unreachable, network_unreachable, prohibited, protocol_unreachable, send_failed
 
 
 class Path(TypedDict):
     """The path to an address."""
 
-    hops: List[Hop]
-    path_mtu: Optional[int]  # bytes: of the whole path, as far as it is known
-    hop_count: Optional[int]
-    back_count: Optional[int]  # hops of the return path, guessed from the answer's time to live
+    hops: list[Hop]
+    path_mtu: int | None  # bytes: of the whole path, as far as it is known
+    hop_count: int | None
+    back_count: int | None  # hops of the return path, guessed from the answer's time to live
     reached: bool
     too_many_hops: bool
 
@@ -68,7 +68,7 @@ def parse(text: str) -> Parsed[Path]:
     return scan.result(path, understood=bool(path["hops"]) or path["path_mtu"] is not None)
 
 
-def _hop(line: str) -> Optional[Hop]:
+def _hop(line: str) -> Hop | None:
     match = _HOP.fullmatch(line)
     if match is None:
         return None

@@ -11,7 +11,7 @@ port 7 drops 310
 from __future__ import annotations
 
 import re
-from typing import List, Optional, Sequence, TypedDict
+from typing import Sequence, TypedDict
 
 from ._lines import Scan
 from ._numbers import maybe_integer
@@ -43,11 +43,11 @@ class Loss(TypedDict):
 class TunnelFlows(TypedDict):
     """seen is less than announced when the dump was cut, and 0 when there were too many flows."""
 
-    seen: Optional[int]
-    announced: Optional[int]
+    seen: int | None
+    announced: int | None
     at_ms: int  # since boot
-    peers: List[Peer]
-    losses: List[Loss]
+    peers: list[Peer]
+    losses: list[Loss]
 
 
 _HEAD = re.compile(r"([0-9]{1,12}) of ([0-9]{1,12}|\?) flows at ([0-9]{1,15})")

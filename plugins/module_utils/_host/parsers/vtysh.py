@@ -16,7 +16,7 @@ from __future__ import annotations
 
 import re
 from collections import deque
-from typing import Any, Deque, Dict, List, Optional
+from typing import Any, Dict
 
 from . import _numbers
 from ._lines import Line, Scan, lines, strip_ansi
@@ -97,7 +97,7 @@ def as_number(text: str) -> int:
     return (_numbers.unsigned16(high) << 16) + _numbers.unsigned16(low)
 
 
-def maybe_as_number(text: str) -> Optional[int]:
+def maybe_as_number(text: str) -> int | None:
     """An AS number in either notation; None for anything else."""
     try:
         return as_number(text)
@@ -105,7 +105,7 @@ def maybe_as_number(text: str) -> Optional[int]:
         return None
 
 
-def uptime(text: str) -> Optional[int]:
+def uptime(text: str) -> int | None:
     """Seconds of ``00:00:33``, ``1d02h03m``, ``05w6d07h``, ``01y02w3d``; None for ``never``; ValueError otherwise."""
     if text == "never":
         return None
@@ -126,8 +126,8 @@ class _TableReader:
         self.understood = False
         self.wrapped_address = ""  # too long for its column: the rest of its row is on the next line
         self._scan = scan
-        self._family: Optional[str] = None
-        self._columns: List[str] = []  # of the table that the next line belongs to
+        self._family: str | None = None
+        self._columns: list[str] = []  # of the table that the next line belongs to
 
     def read(self, line: Line) -> None:
         """Read one complete line."""
@@ -193,7 +193,7 @@ def _is_row(text: str) -> bool:
     return version in ("4", "5") and remote_as[0].isdigit()
 
 
-def _peer(words: List[str], columns: List[str], family: Optional[str]) -> Peer:
+def _peer(words: list[str], columns: list[str], family: str | None) -> Peer:
     """Read a row by the names of the table's columns. Raises ValueError if it does not fit them."""
     remaining = deque(words)
     peer: Peer = {
@@ -222,7 +222,7 @@ def _peer(words: List[str], columns: List[str], family: Optional[str]) -> Peer:
     return peer
 
 
-def _read_column(peer: Peer, column: str, remaining: Deque[str]) -> None:
+def _read_column(peer: Peer, column: str, remaining: deque[str]) -> None:
     """Consume one column's words. Raises ValueError if they do not fit it."""
     word = remaining.popleft()
     if column == "AS":

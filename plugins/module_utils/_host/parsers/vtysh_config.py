@@ -13,7 +13,7 @@ router bgp 64513
 from __future__ import annotations
 
 import re
-from typing import Any, Dict, FrozenSet, List, Optional, Set
+from typing import Any, Dict
 
 from ._lines import Scan, nonblank
 from ._parsed import Parsed
@@ -96,10 +96,10 @@ class _ConfigReader:
     """Reads commands, and passes those inside a "router bgp" section on to it."""
 
     def __init__(self) -> None:
-        self.software: Optional[str] = None  # None until the text is recognisable as a configuration
-        self.version: Optional[str] = None
-        self.sections: List[_RouterSection] = []
-        self._section: Optional[_RouterSection] = None  # the one that indented commands belong to
+        self.software: str | None = None  # None until the text is recognisable as a configuration
+        self.version: str | None = None
+        self.sections: list[_RouterSection] = []
+        self._section: _RouterSection | None = None  # the one that indented commands belong to
 
     def read(self, command: str, indented: bool) -> None:
         """Read one command. Raises ValueError if it is not understood."""
@@ -132,7 +132,7 @@ class _ConfigReader:
         self.software = self.software or "quagga"
 
 
-def _require_keyword(words: List[str], keywords: FrozenSet[str]) -> None:
+def _require_keyword(words: list[str], keywords: frozenset[str]) -> None:
     is_negation = words[0] == "no" and len(words) > 1
     keyword = words[1] if is_negation else words[0]
     if keyword not in keywords:
@@ -142,18 +142,18 @@ def _require_keyword(words: List[str], keywords: FrozenSet[str]) -> None:
 class _RouterSection:
     """The commands below one "router bgp"."""
 
-    def __init__(self, local_as: int, vrf: Optional[str]) -> None:
+    def __init__(self, local_as: int, vrf: str | None) -> None:
         self._local_as = local_as
         self._vrf = vrf
-        self._router_id: Optional[str] = None
-        self._networks: List[str] = []
-        self._ebgp_requires_policy: Optional[bool] = None
+        self._router_id: str | None = None
+        self._networks: list[str] = []
+        self._ebgp_requires_policy: bool | None = None
         self._ipv4_by_default = True
         self._in_ipv4_unicast = True
-        self._peers: Dict[str, Neighbour] = {}  # neighbours and peer groups, by name
-        self._group_names: Set[str] = set()
+        self._peers: dict[str, Neighbour] = {}  # neighbours and peer groups, by name
+        self._group_names: set[str] = set()
 
-    def read(self, words: List[str]) -> None:
+    def read(self, words: list[str]) -> None:
         """Read one command. Raises ValueError for an invalid AS number."""
         enabled = words[0] != "no"
         if not enabled:
@@ -173,7 +173,7 @@ class _RouterSection:
         elif keyword == "neighbor" and len(arguments) >= 2:
             self._read_neighbour(arguments[0], arguments[1:], enabled)
 
-    def _read_bgp_option(self, words: List[str], enabled: bool) -> None:
+    def _read_bgp_option(self, words: list[str], enabled: bool) -> None:
         if enabled and len(words) == 2 and words[0] == "router-id":
             self._router_id = words[1]
         elif words[:2] == ["default", "ipv4-unicast"]:
@@ -181,7 +181,7 @@ class _RouterSection:
         elif words[:1] == ["ebgp-requires-policy"]:
             self._ebgp_requires_policy = enabled
 
-    def _read_neighbour(self, name: str, words: List[str], enabled: bool) -> None:
+    def _read_neighbour(self, name: str, words: list[str], enabled: bool) -> None:
         if words == ["activate"]:
             if self._in_ipv4_unicast:
                 self._peer(name)["ipv4"] = enabled
@@ -191,7 +191,7 @@ class _RouterSection:
             if words:
                 self._read_peer_option(peer, words[0], words[1:])
 
-    def _read_peer_option(self, peer: Neighbour, option: str, values: List[str]) -> None:
+    def _read_peer_option(self, peer: Neighbour, option: str, values: list[str]) -> None:
         if option == "remote-as" and len(values) == 1:
             peer["remote_as"] = None if values[0] in ("external", "internal", "auto") else as_number(values[0])
         elif option == "shutdown":
@@ -222,7 +222,7 @@ class _RouterSection:
             "ebgp_requires_policy": self._ebgp_requires_policy,
         }
 
-    def _neighbours(self) -> List[Neighbour]:
+    def _neighbours(self) -> list[Neighbour]:
         """The neighbours, with the settings of their peer groups applied. The groups themselves are not neighbours."""
         group_names = set(self._group_names)
         for peer in self._peers.values():

@@ -21,7 +21,7 @@ from __future__ import annotations
 
 import json
 import re
-from typing import Any, Callable, Dict, List, Optional, Tuple, TypedDict
+from typing import Any, Callable, TypedDict
 
 from ._lines import Scan, lines, strip_ansi
 from ._numbers import maybe_integer
@@ -33,36 +33,36 @@ class Neighbour(TypedDict):
     """One session in detail. Times are in seconds."""
 
     address: str
-    remote_as: Optional[int]
-    local_as: Optional[int]
-    external: Optional[bool]
-    state: Optional[str]  # as in the summary: idle, idle_admin, connect, active, open_sent, open_confirm, established, …; or restarting
+    remote_as: int | None
+    local_as: int | None
+    external: bool | None
+    state: str | None  # as in the summary: idle, idle_admin, connect, active, open_sent, open_confirm, established, …; or restarting
     admin_down: bool
-    remote_router_id: Optional[str]  # None while no session was up
-    local_router_id: Optional[str]
-    hostname: Optional[str]
-    description: Optional[str]
-    up_s: Optional[int]  # of the session that is up
-    hold_time_s: Optional[int]  # in force; negotiated while a session is up
-    keepalive_s: Optional[int]
-    configured_hold_time_s: Optional[int]
-    configured_keepalive_s: Optional[int]
-    connect_retry_s: Optional[int]
-    accepted_prefixes: Optional[int]  # of all families together
-    policy_blocked: Optional[bool]  # FRR discards everything of a peer without a policy
-    opens_received: Optional[int]
-    notifications_sent: Optional[int]
-    notifications_received: Optional[int]
-    in_queue: Optional[int]
-    out_queue: Optional[int]
-    connections_established: Optional[int]
-    connections_dropped: Optional[int]
-    last_reset_s: Optional[int]  # seconds ago; None: never
-    last_reset_reason: Optional[str]  # with the message of the peer's operator in quotation marks
-    password: Optional[bool]  # whether one is set; None if not reported
-    local_address: Optional[str]
-    local_port: Optional[int]
-    foreign_port: Optional[int]
+    remote_router_id: str | None  # None while no session was up
+    local_router_id: str | None
+    hostname: str | None
+    description: str | None
+    up_s: int | None  # of the session that is up
+    hold_time_s: int | None  # in force; negotiated while a session is up
+    keepalive_s: int | None
+    configured_hold_time_s: int | None
+    configured_keepalive_s: int | None
+    connect_retry_s: int | None
+    accepted_prefixes: int | None  # of all families together
+    policy_blocked: bool | None  # FRR discards everything of a peer without a policy
+    opens_received: int | None
+    notifications_sent: int | None
+    notifications_received: int | None
+    in_queue: int | None
+    out_queue: int | None
+    connections_established: int | None
+    connections_dropped: int | None
+    last_reset_s: int | None  # seconds ago; None: never
+    last_reset_reason: str | None  # with the message of the peer's operator in quotation marks
+    password: bool | None  # whether one is set; None if not reported
+    local_address: str | None
+    local_port: int | None
+    foreign_port: int | None
 
 
 _START = re.compile(
@@ -103,13 +103,13 @@ def _flag_setter(field: str) -> _Handler:
     return store
 
 
-def _read_state(peer: Neighbour, state: str, up_for: Optional[str], nsf_passive: Optional[str]) -> None:
+def _read_state(peer: Neighbour, state: str, up_for: str | None, nsf_passive: str | None) -> None:
     # Graceful restart: the peer's routes stay in use until it is back, or its time is over.
     peer["state"] = "restarting" if nsf_passive else _STATES.get(state.lower())
     peer["up_s"] = uptime(up_for) if up_for else None
 
 
-def _read_router_ids(peer: Neighbour, remote: str, local: Optional[str]) -> None:
+def _read_router_ids(peer: Neighbour, remote: str, local: str | None) -> None:
     peer["remote_router_id"] = None if remote == "0.0.0.0" else remote
     peer["local_router_id"] = local
 
@@ -118,7 +118,7 @@ def _read_accepted(peer: Neighbour, prefixes: str) -> None:
     peer["accepted_prefixes"] = (peer["accepted_prefixes"] or 0) + int(prefixes)
 
 
-def _read_last_reset(peer: Neighbour, age: str, reason: Optional[str]) -> None:
+def _read_last_reset(peer: Neighbour, age: str, reason: str | None) -> None:
     peer["last_reset_s"] = uptime(age)
     reason = (reason or "").strip()
     if reason.startswith("due to "):
@@ -127,7 +127,7 @@ def _read_last_reset(peer: Neighbour, age: str, reason: Optional[str]) -> None:
 
 
 # Handlers for each line, matched without its indentation.
-_LINES: Tuple[Tuple[re.Pattern[str], _Handler], ...] = tuple(
+_LINES: tuple[tuple[re.Pattern[str], _Handler], ...] = tuple(
     (re.compile(pattern), handler)
     for pattern, handler in (
         (r"BGP version [0-9]+, remote router ID ([0-9.]{7,15})(?:, local router ID ([0-9.]{7,15}))?", _read_router_ids),
@@ -211,11 +211,11 @@ _OTHER = re.compile(
 _MESSAGE = re.compile(r'^ +"([^"\n]{1,64})": ?\{\n +"lastShutdownDescription": ?(".*"),?$', re.MULTILINE)
 
 
-def parse(text: str) -> Parsed[List[Neighbour]]:
+def parse(text: str) -> Parsed[list[Neighbour]]:
     """Every neighbour in its order."""
     text = strip_ansi(text)
     scan = Scan(text)
-    peers: List[Neighbour] = []
+    peers: list[Neighbour] = []
     for line, stripped in scan.complete_lines(reject_truncated=False):
         if heading := _START.fullmatch(stripped):
             peers.append(_from_heading(heading))
@@ -278,7 +278,7 @@ def _interpret_absent_lines(peer: Neighbour) -> None:
     peer["policy_blocked"] = bool(peer["policy_blocked"]) if shows_prefixes else None
 
 
-def _shutdown_messages(text: str) -> Dict[str, str]:
+def _shutdown_messages(text: str) -> dict[str, str]:
     """The JSON strings that the collector appended, by neighbour."""
     if "lastShutdownDescription" not in text:
         return {}
@@ -292,7 +292,7 @@ def _unquote(text: str) -> Any:
         return text.strip('"')
 
 
-def _with_message(reason: Optional[str], message: Optional[str]) -> Optional[str]:
+def _with_message(reason: str | None, message: str | None) -> str | None:
     """The reset reason with the peer's shutdown message, worded as in the daemon's log."""
     if reason is None:
         return None

@@ -19,7 +19,7 @@ A network is only printed in the row of its first path, and a long one wraps the
 from __future__ import annotations
 
 import re
-from typing import List, NamedTuple, Optional, TypedDict
+from typing import NamedTuple, TypedDict
 
 from . import _numbers
 from ._lines import MAX_ERROR_LENGTH, Line, lines, outcome, strip_ansi, unread
@@ -36,24 +36,24 @@ class Route(TypedDict):
     best: bool
     multipath: bool
     internal: bool  # learned from a peer of the same AS
-    status: List[str]  # suppressed, damped, history, unsorted, rib_failure, stale, removed
-    next_hop: Optional[str]
-    metric: Optional[int]
-    local_preference: Optional[int]
-    weight: Optional[int]
+    status: list[str]  # suppressed, damped, history, unsorted, rib_failure, stale, removed
+    next_hop: str | None
+    metric: int | None
+    local_preference: int | None
+    weight: int | None
     as_path: str  # as printed, without the origin
-    origin: Optional[str]  # igp, egp or incomplete
+    origin: str | None  # igp, egp or incomplete
 
 
 class Table(TypedDict):
     """displayed_networks and displayed_paths are the daemon's own count below the table."""
 
-    software: Optional[str]  # quagga or frr
-    router_id: Optional[str]
-    local_as: Optional[int]
-    routes: List[Route]
-    displayed_networks: Optional[int]
-    displayed_paths: Optional[int]
+    software: str | None  # quagga or frr
+    router_id: str | None
+    local_as: int | None
+    routes: list[Route]
+    displayed_networks: int | None
+    displayed_paths: int | None
 
 
 # A locally originated network: weight 32768 and no next hop.
@@ -97,7 +97,7 @@ def _empty_table() -> Table:
     return Table(software=None, router_id=None, local_as=None, routes=[], displayed_networks=None, displayed_paths=None)
 
 
-def _network(text: str) -> Optional[str]:
+def _network(text: str) -> str | None:
     """A network in CIDR notation, with the classful length if Quagga omits it. None if invalid."""
     if not _NETWORK.fullmatch(text):
         return None
@@ -117,7 +117,7 @@ class _WrappedRow(NamedTuple):
     """The start of a row that continues on the next line."""
 
     status: str
-    next_hop: Optional[str] = None
+    next_hop: str | None = None
 
 
 class _RowReader:
@@ -129,14 +129,14 @@ class _RowReader:
         self._preference_end = heading.index("LocPrf") + len("LocPrf")
         self._weight_end = heading.index("Weight") + len("Weight")
         self._network = ""
-        self._wrapped: Optional[_WrappedRow] = None
+        self._wrapped: _WrappedRow | None = None
 
     @property
     def is_inside_row(self) -> bool:
         """Whether the latest row continues on the next line."""
         return self._wrapped is not None
 
-    def read(self, line: str) -> Optional[Route]:
+    def read(self, line: str) -> Route | None:
         """Return a route, or None if the row continues on the next line. Raises ValueError if it is not a row."""
         status = line[: self._network_start]
         if self._wrapped is not None:
@@ -164,7 +164,7 @@ class _RowReader:
             return None
         return self._read_from_next_hop(status, line, self._network_start + len(printed_network))
 
-    def _read_from_next_hop(self, status: str, line: str, offset: int) -> Optional[Route]:
+    def _read_from_next_hop(self, status: str, line: str, offset: int) -> Route | None:
         next_hop, *attributes = line[offset:].split(None, 1)
         if not _NEXT_HOP.fullmatch(next_hop):
             raise ValueError("not a next hop")
@@ -208,7 +208,7 @@ def _end_of_number(line: str, offset: int) -> int:
     return offset
 
 
-def _number(column: str) -> Optional[int]:
+def _number(column: str) -> int | None:
     """None for an empty column. Raises ValueError if it holds anything but a number."""
     column = column.strip()
     return _numbers.integer(column) if column else None
@@ -219,11 +219,11 @@ class Reader:
 
     def __init__(self) -> None:
         self.table = _empty_table()
-        self.unread: List[Unread] = []
-        self.error: Optional[str] = None
+        self.unread: list[Unread] = []
+        self.error: str | None = None
         self.understood = False
         self.has_footer = False
-        self.rows: Optional[_RowReader] = None
+        self.rows: _RowReader | None = None
 
     def read(self, line: Line) -> None:
         """Read one complete line."""
@@ -268,7 +268,7 @@ class Reader:
         self.understood = True
         return True
 
-    def _set_totals(self, networks: Optional[int], paths: Optional[int]) -> None:
+    def _set_totals(self, networks: int | None, paths: int | None) -> None:
         self.has_footer = True
         self.table["displayed_networks"] = networks
         self.table["displayed_paths"] = paths
@@ -281,7 +281,7 @@ class Reader:
             self.error = stripped[:MAX_ERROR_LENGTH]
 
 
-def _as_number(text: str) -> Optional[int]:
+def _as_number(text: str) -> int | None:
     high_digits, _dot, low_digits = text.partition(".")
     high = maybe_integer(high_digits)
     low = maybe_integer(low_digits)
@@ -312,6 +312,6 @@ def _lacks_rows(table: Table) -> bool:
     return table["displayed_networks"] != count_networks(table["routes"])
 
 
-def count_networks(routes: List[Route]) -> int:
+def count_networks(routes: list[Route]) -> int:
     """The number of different networks."""
     return len({route["network"] for route in routes})

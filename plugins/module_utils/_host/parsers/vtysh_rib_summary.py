@@ -10,7 +10,7 @@ pieces of a stream, in bounded memory.
 from __future__ import annotations
 
 import re
-from typing import Iterable, List, Optional, TypedDict
+from typing import Iterable, TypedDict
 
 from . import vtysh_rib
 from ._lines import Line, strip_ansi
@@ -21,14 +21,14 @@ from .vtysh_rib import OWN_WEIGHT, Reader, Route, Table
 class Summary(TypedDict):
     """`networks` and `paths` are the daemon's own totals if it prints them, otherwise our counts."""
 
-    software: Optional[str]
-    router_id: Optional[str]
-    local_as: Optional[int]
-    networks: Optional[int]
-    paths: Optional[int]
+    software: str | None
+    router_id: str | None
+    local_as: int | None
+    networks: int | None
+    paths: int | None
     best: int  # paths in use that were seen
-    default: List[Route]  # paths to 0.0.0.0/0 or ::/0, or to the first half of it
-    own: List[Route]  # networks that this router itself originates
+    default: list[Route]  # paths to 0.0.0.0/0 or ::/0, or to the first half of it
+    own: list[Route]  # networks that this router itself originates
     complete: bool  # the table came to its end, and no row is missing
 
 
@@ -60,7 +60,7 @@ def parse(text: str) -> Parsed[Summary]:
     return Parsed(parsed.state, summary, parsed.unread, parsed.error)
 
 
-def _summary(table: Table, leading_routes: List[Route], path_count: int, has_end: bool) -> Summary:
+def _summary(table: Table, leading_routes: list[Route], path_count: int, has_end: bool) -> Summary:
     """Summarise a table of `path_count` rows, of which at least the leading ones and the locally originated ones were parsed."""
     displayed_paths = table["displayed_paths"]
     return Summary(
@@ -82,7 +82,7 @@ class _Counter:
     def __init__(self) -> None:
         self.rows = 0
         self.best = 0
-        self.own_lines: List[str] = []
+        self.own_lines: list[str] = []
         self._last_network_row = ""  # of the previous blocks
 
     def count(self, block: str) -> None:

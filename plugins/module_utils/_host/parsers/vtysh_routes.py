@@ -14,7 +14,7 @@ S>* 198.51.100.0/24 [1/0] unreachable (blackhole), weight 1, 00:00:33
 from __future__ import annotations
 
 import re
-from typing import List, Optional, Tuple, TypedDict
+from typing import TypedDict
 
 from ._lines import Scan, lines, strip_ansi
 from ._numbers import optional_int
@@ -26,25 +26,25 @@ from .vtysh import ERROR, uptime
 class NextHop(TypedDict):
     """A next hop of a route."""
 
-    address: Optional[str]  # None: directly connected, or thrown away
-    link: Optional[str]
+    address: str | None  # None: directly connected, or thrown away
+    link: str | None
     installed: bool  # in the kernel's table
     active: bool
     recursive: bool  # looked up in other routes; the next hops that were found follow
-    discards: Optional[str]  # blackhole, icmp unreachable, icmp admin-prohibited: what becomes of the packets
+    discards: str | None  # blackhole, icmp unreachable, icmp admin-prohibited: what becomes of the packets
 
 
 class Route(TypedDict):
     """One protocol's route to a network. If there are several, the selected one is used."""
 
     network: str
-    vrf: Optional[str]  # None: not printed
-    protocol: Optional[str]  # kernel, connected, static, bgp, ospf, …; None: a letter of a later release
+    vrf: str | None  # None: not printed
+    protocol: str | None  # kernel, connected, static, bgp, ospf, …; None: a letter of a later release
     selected: bool
-    distance: Optional[int]
-    metric: Optional[int]
-    up_s: Optional[int]
-    next_hops: List[NextHop]
+    distance: int | None
+    metric: int | None
+    up_s: int | None
+    next_hops: list[NextHop]
 
 
 _PROTOCOLS = {
@@ -90,12 +90,12 @@ _ATTRIBUTE = re.compile(
 )
 
 
-def parse(text: str) -> Parsed[List[Route]]:
+def parse(text: str) -> Parsed[list[Route]]:
     """The routes in order. Each VRF's routes are contiguous."""
     text = strip_ansi(text)
     scan = Scan(text)
-    routes: List[Route] = []
-    vrf: Optional[str] = None
+    routes: list[Route] = []
+    vrf: str | None = None
     has_heading = False
     for line in lines(text):
         stripped = line.text.strip()
@@ -118,7 +118,7 @@ def parse(text: str) -> Parsed[List[Route]]:
     return scan.result(routes, understood=bool(routes) or has_heading)
 
 
-def _route(line: str, vrf: Optional[str]) -> Optional[Route]:
+def _route(line: str, vrf: str | None) -> Route | None:
     match = _ROUTE.fullmatch(line)
     if match is None:
         return None
@@ -138,16 +138,16 @@ def _route(line: str, vrf: Optional[str]) -> Optional[Route]:
     )
 
 
-def _age_s(text: str) -> Optional[int]:
+def _age_s(text: str) -> int | None:
     return uptime(text) if _AGE.fullmatch(text) else None
 
 
-def _further_next_hop(line: str) -> Optional[NextHop]:
+def _further_next_hop(line: str) -> NextHop | None:
     match = _FURTHER_NEXT_HOP.fullmatch(line)
     return _next_hop(*match.groups()) if match else None
 
 
-def _next_hop(status: str, text: str) -> Optional[NextHop]:
+def _next_hop(status: str, text: str) -> NextHop | None:
     """One next hop; None if a word of it is not known."""
     head = _NEXT_HOP.match(text)
     if head is None:
@@ -168,7 +168,7 @@ def _next_hop(status: str, text: str) -> Optional[NextHop]:
     )
 
 
-def _link_and_attributes(text: str) -> Tuple[Optional[str], List[str]]:
+def _link_and_attributes(text: str) -> tuple[str | None, list[str]]:
     """Split ", eth0, weight 1, 00:00:34" into the interface and the attributes, without the age."""
     parts = [part for part in split_commas(text) if not _AGE.fullmatch(part)]
     if not parts or _ATTRIBUTE.fullmatch(parts[0].partition(" (vrf")[0]):
@@ -178,7 +178,7 @@ def _link_and_attributes(text: str) -> Tuple[Optional[str], List[str]]:
     return link, attached + parts[1:]
 
 
-def _discards(head: re.Match[str], link: Optional[str], attributes: List[str]) -> Optional[str]:
+def _discards(head: re.Match[str], link: str | None, attributes: list[str]) -> str | None:
     """What becomes of the packets, if the next hop discards them."""
     if head["discards"]:
         return head["discards"].lower()

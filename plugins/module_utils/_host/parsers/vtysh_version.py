@@ -11,7 +11,7 @@ configured with:
 from __future__ import annotations
 
 import re
-from typing import Optional, TypedDict
+from typing import TypedDict
 
 from ._lines import Scan, nonblank
 from ._parsed import Parsed, blank
@@ -20,9 +20,9 @@ from ._parsed import Parsed, blank
 class Version(TypedDict):
     """The routing suite that runs."""
 
-    software: Optional[str]  # quagga or frr
-    version: Optional[str]
-    hostname: Optional[str]  # FRR prints it
+    software: str | None  # quagga or frr
+    version: str | None
+    hostname: str | None  # FRR prints it
 
 
 _HEAD = re.compile(r"(Quagga|FRRouting|FRR) ([0-9]\S{0,60})(?: \(([^()\s]{0,255})\))?(?: on .{1,200})?\.?")

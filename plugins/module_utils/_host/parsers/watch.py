@@ -14,7 +14,7 @@ and the value.
 from __future__ import annotations
 
 import re
-from typing import List, NamedTuple, Optional
+from typing import NamedTuple
 
 from ._lines import Scan, nonblank
 from ._parsed import Parsed
@@ -35,11 +35,11 @@ class Run(NamedTuple):
     value: str
 
 
-def parse(text: str) -> Parsed[List[Run]]:
+def parse(text: str) -> Parsed[list[Run]]:
     """Data: the runs, in the order in which they ended."""
     scan = Scan(text)
-    runs: List[Run] = []
-    started: Optional[float] = None
+    runs: list[Run] = []
+    started: float | None = None
     for line, stripped in nonblank(text):
         header = _START.fullmatch(stripped)
         run = _RUN.fullmatch(stripped)

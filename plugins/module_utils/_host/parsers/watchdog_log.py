@@ -12,7 +12,7 @@ The rest of the log is the output of the start script and the JVM. It is the onl
 from __future__ import annotations
 
 import re
-from typing import List, NamedTuple, Optional, TypedDict
+from typing import NamedTuple, TypedDict
 
 from . import _logtime
 from ._lines import Scan
@@ -24,25 +24,25 @@ class Event(TypedDict):
     """What happened to the child."""
 
     event: str  # died or unresponsive
-    time_s: Optional[float]  # seconds since the epoch; None when the time could not be read
-    status: Optional[int]  # for died: the exit code, or 128 plus the signal number
+    time_s: float | None  # seconds since the epoch; None when the time could not be read
+    status: int | None  # for died: the exit code, or 128 plus the signal number
 
 
 class Ending(TypedDict):
     """How the latest child ended."""
 
     cause: str  # exit, signal, watchdog (ended because it hung) or request (the service was stopped)
-    time_s: Optional[float]  # seconds since the epoch; None when the time could not be read
+    time_s: float | None  # seconds since the epoch; None when the time could not be read
 
 
 class WatchdogLog(TypedDict):
     """now_s: the host's clock when the log was read."""
 
-    now_s: Optional[int]
-    events: List[Event]
-    jvm_error: Optional[str]  # why Java last gave up, unless the agent has ended in another way since
-    last_output: List[str]  # the last different lines of the script or Java, unless the agent ran for a while after them
-    ending: Optional[Ending]  # None if the latest child has not ended
+    now_s: int | None
+    events: list[Event]
+    jvm_error: str | None  # why Java last gave up, unless the agent has ended in another way since
+    last_output: list[str]  # the last different lines of the script or Java, unless the agent ran for a while after them
+    ending: Ending | None  # None if the latest child has not ended
 
 
 _DIED = re.compile(r"[Cc]hild .{0,40}?(?:died|exited) with (?:exit )?(?:status|code):? ?(-?[0-9]{1,6})")
@@ -70,7 +70,7 @@ _MAX_LENGTH = 400
 
 class _Meaning(NamedTuple):
     event: str  # died or unresponsive
-    status: Optional[int] = None
+    status: int | None = None
 
 
 def parse(text: str) -> Parsed[WatchdogLog]:
@@ -104,12 +104,12 @@ def parse(text: str) -> Parsed[WatchdogLog]:
 class _History:
     """Follows what happened to the watchdog's children."""
 
-    def __init__(self, clock: Optional[_logtime.Now]) -> None:
-        self.events: List[Event] = []
-        self.jvm_error: Optional[str] = None
-        self.messages_since_start: List[str] = []  # the watchdog's messages about its latest child
-        self.output: List[str] = []
-        self._started_s: Optional[float] = None
+    def __init__(self, clock: _logtime.Now | None) -> None:
+        self.events: list[Event] = []
+        self.jvm_error: str | None = None
+        self.messages_since_start: list[str] = []  # the watchdog's messages about its latest child
+        self.output: list[str] = []
+        self._started_s: float | None = None
         self._clock = clock
         self._deaths_since_error = 0
 
@@ -143,7 +143,7 @@ class _History:
         if self._deaths_since_error > 1 or "SIGTERM" in message:
             self.jvm_error = None
 
-    def _forget_old_output(self, died_s: Optional[float]) -> None:
+    def _forget_old_output(self, died_s: float | None) -> None:
         if died_s is not None and self._started_s is not None and died_s - self._started_s > _FAILED_START_S:
             self.output = []
 
@@ -157,11 +157,11 @@ def _without_time(message: str) -> str:
     return message.lstrip("0123456789-:, ")
 
 
-def _time_s(message: str, clock: Optional[_logtime.Now]) -> Optional[float]:
+def _time_s(message: str, clock: _logtime.Now | None) -> float | None:
     return _logtime.local(message.lstrip("[("), clock)
 
 
-def _ending(messages: List[str], clock: Optional[_logtime.Now]) -> Optional[Ending]:
+def _ending(messages: list[str], clock: _logtime.Now | None) -> Ending | None:
     """How a child ended, from the watchdog's messages since its start."""
     ends = [index for index, message in enumerate(messages) if _is_end(message)]
     if not ends:
@@ -194,7 +194,7 @@ def _cause_of_end(text: str) -> str:
 
 
 @memoised
-def _meaning(message: str) -> Optional[_Meaning]:
+def _meaning(message: str) -> _Meaning | None:
     """The event that a message reports, if any."""
     if died := _DIED.search(message):
         return _Meaning("died", status=int(died[1]))

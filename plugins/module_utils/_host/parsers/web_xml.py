@@ -11,20 +11,18 @@
 
 from __future__ import annotations
 
-from typing import Dict, Optional
-
 from ._lines import outcome
 from ._parsed import Parsed
 from ._xml import tags
 
 
-def parse(text: str) -> Parsed[Dict[str, str]]:
+def parse(text: str) -> Parsed[dict[str, str]]:
     """Context parameters by name ("zookeeper-zookeeper_hosts"), stripped. Parameters of servlets and filters are skipped.
 
     The file is truncated if </web-app> is missing.
     """
-    values: Dict[str, str] = {}
-    name: Optional[str] = None
+    values: dict[str, str] = {}
+    name: str | None = None
     understood = False
     complete = False
     in_context_param = False

@@ -10,7 +10,7 @@ data["allowed"].
 from __future__ import annotations
 
 import re
-from typing import Any, Dict, List, NamedTuple, Optional
+from typing import Any, Dict, NamedTuple
 
 from ._lines import MAX_ERROR_LENGTH, Line, Scan, lines, nonblank, outcome, strip_ansi, unread
 from ._numbers import maybe_integer, optional_int
@@ -37,8 +37,8 @@ _MODES = ("leader", "follower", "observer", "standalone", "read-only")
 class Refusal(NamedTuple):
     """What a refusal says about the server. Both are None if the text is not a refusal."""
 
-    serving: Optional[bool]
-    allowed: Optional[bool]
+    serving: bool | None
+    allowed: bool | None
 
 
 def refusal(text: str) -> Refusal:
@@ -54,7 +54,7 @@ def refusal(text: str) -> Refusal:
 def parse_ruok(text: str) -> Parsed[Answer]:
     """The answer to ruok. Data: answer, one of imok, not_allowed, silent (the connection was closed without a word), None."""
     reply = strip_ansi(text).strip()
-    answer: Optional[str] = None
+    answer: str | None = None
     if reply == "imok":
         answer = "imok"
     elif not reply:
@@ -173,14 +173,14 @@ def _read_mode(mode: str, data: Answer) -> bool:
     return mode in _MODES
 
 
-def clean_version(text: str) -> Optional[str]:
+def clean_version(text: str) -> str | None:
     """``3.4.5-1392090`` or ``3.4.5--1`` to ``3.4.5``, also when the build left a variable in it; None when there is no number."""
     text = _UNEXPANDED.sub("", text)
     number = re.match(r"\s*([0-9]{1,4}(?:\.[0-9]{1,4}){1,3})", text)
     return number.group(1) if number else None
 
 
-def _number(text: str) -> Optional[float]:
+def _number(text: str) -> float | None:
     """A number of milliseconds: an int where the server printed one (before 3.6 all are)."""
     integer = maybe_integer(text)
     if integer is not None:
@@ -262,7 +262,7 @@ def parse_config(text: str) -> Parsed[Answer]:
     return scan.result(_config(settings), understood=bool(settings))
 
 
-def parse_my_id(text: str) -> Parsed[Optional[int]]:
+def parse_my_id(text: str) -> Parsed[int | None]:
     """The file myid: this server's own number."""
     number = maybe_integer(strip_ansi(text).strip())
     if number is None:
@@ -270,10 +270,10 @@ def parse_my_id(text: str) -> Parsed[Optional[int]]:
     return outcome(text, number, True, [])
 
 
-def _read_settings(config_lines: List[Line], scan: Scan) -> Dict[str, str]:
+def _read_settings(config_lines: list[Line], scan: Scan) -> dict[str, str]:
     """Settings by name. Continuation lines (a backslash at the end) are joined, comments left out."""
-    settings: Dict[str, str] = {}
-    continued: List[str] = []
+    settings: dict[str, str] = {}
+    continued: list[str] = []
     for line in config_lines:
         stripped = line.text.strip()
         is_blank_or_comment = not stripped or stripped[0] in "#!"
@@ -293,7 +293,7 @@ def _read_settings(config_lines: List[Line], scan: Scan) -> Dict[str, str]:
     return settings
 
 
-def _add_setting(settings: Dict[str, str], line: str) -> bool:
+def _add_setting(settings: dict[str, str], line: str) -> bool:
     """Returns False if the line is not a setting, or names a server with an invalid address."""
     setting = _SETTING.fullmatch(line)
     if setting is None:
@@ -305,7 +305,7 @@ def _add_setting(settings: Dict[str, str], line: str) -> bool:
     return True
 
 
-def _config(settings: Dict[str, str]) -> Answer:
+def _config(settings: dict[str, str]) -> Answer:
     whitelist = settings.get("4lw.commands.whitelist")
     return {
         "servers": _servers(settings),
@@ -329,7 +329,7 @@ def _config(settings: Dict[str, str]) -> Answer:
     }
 
 
-def _servers(settings: Dict[str, str]) -> Optional[List[Answer]]:
+def _servers(settings: dict[str, str]) -> list[Answer] | None:
     """The servers in order of their IDs; None if they are in a dynamic configuration file."""
     servers = []
     for name, value in settings.items():
@@ -342,7 +342,7 @@ def _servers(settings: Dict[str, str]) -> Optional[List[Answer]]:
     return sorted(servers, key=lambda server: server["id"])
 
 
-def _server(number: int, value: str) -> Optional[Answer]:
+def _server(number: int, value: str) -> Answer | None:
     """``zk1:2888:3888[:observer][;[address:]2181]``, also with an IPv6 address in brackets; only the first of several addresses (3.6)."""
     value = value.split(";", 1)[0].split("|", 1)[0].strip()
     match = re.fullmatch(r"(\[[0-9a-fA-F:.%]+\]|[^\s:\[\]]+)(?::([0-9]{1,5}))?(?::([0-9]{1,5}))?(?::(participant|observer))?", value)
@@ -358,7 +358,7 @@ def _server(number: int, value: str) -> Optional[Answer]:
     }
 
 
-def _dynamic_client_port(settings: Dict[str, str]) -> Optional[int]:
+def _dynamic_client_port(settings: dict[str, str]) -> int | None:
     """The client port from a server line of a dynamic configuration, when all agree."""
     ports = set()
     for name, value in settings.items():

@@ -9,7 +9,7 @@
 from __future__ import annotations
 
 import re
-from typing import Dict, List, Optional, TypedDict
+from typing import TypedDict
 
 from ._lines import Scan
 from ._numbers import maybe_integer
@@ -22,23 +22,23 @@ class Connection(TypedDict):
 
     address: str
     port: int
-    queued: Optional[int]
-    received: Optional[int]  # packets
-    sent: Optional[int]
-    session: Optional[str]  # hexadecimal; None: no session
-    session_timeout_ms: Optional[int]
-    established_ms: Optional[int]  # since the epoch
-    last_operation: Optional[str]
-    latency_avg_ms: Optional[int]
-    latency_max_ms: Optional[int]
+    queued: int | None
+    received: int | None  # packets
+    sent: int | None
+    session: str | None  # hexadecimal; None: no session
+    session_timeout_ms: int | None
+    established_ms: int | None  # since the epoch
+    last_operation: str | None
+    latency_avg_ms: int | None
+    latency_max_ms: int | None
 
 
 class Clients(TypedDict):
     """`serving` and `allowed` have the same meaning as in zookeeper.py."""
 
-    serving: Optional[bool]
-    allowed: Optional[bool]
-    connections: List[Connection]
+    serving: bool | None
+    allowed: bool | None
+    connections: list[Connection]
 
 
 _CLIENT = re.compile(r"\s?/?(\S{0,80}?):([0-9]{1,5})\[[0-9a-f]{1,9}\]\(([^()]{0,600})\)")
@@ -64,13 +64,13 @@ def parse(text: str) -> Parsed[Clients]:
 
 
 def _connection(address: str, port: int, statistics: str) -> Connection:
-    fields: Dict[str, str] = {}
+    fields: dict[str, str] = {}
     for pair in statistics.split(","):
         name, equals, value = pair.partition("=")
         if equals:
             fields[name] = value
 
-    def number(name: str) -> Optional[int]:
+    def number(name: str) -> int | None:
         return maybe_integer(fields.get(name, ""))
 
     return Connection(

@@ -12,7 +12,7 @@ Each message has its length before it (zookeeper.jute of ZooKeeper: ConnectRespo
 from __future__ import annotations
 
 import re
-from typing import List, Optional, Tuple, TypedDict
+from typing import TypedDict
 
 from ._lines import Scan, nonblank
 from ._parsed import Parsed
@@ -22,9 +22,9 @@ class Node(TypedDict):
     """If the server returned an error, `exists` and `children` are None and `error` holds the code."""
 
     path: str
-    exists: Optional[bool]
-    children: Optional[List[str]]
-    error: Optional[int]
+    exists: bool | None
+    children: list[str] | None
+    error: int | None
 
 
 _ASKED = re.compile(r"asked((?: /[A-Za-z0-9_/.-]{0,200}){1,20})")
@@ -38,7 +38,7 @@ _ERROR_OFFSET = 12
 _HEADER_BYTES = 16
 
 
-def parse(text: str) -> Parsed[List[Node]]:
+def parse(text: str) -> Parsed[list[Node]]:
     """The requested nodes that got a reply. There are none if the session was refused."""
     scan = Scan(text)
     paths, stream = _read_dump(scan)
@@ -51,10 +51,10 @@ def parse(text: str) -> Parsed[List[Node]]:
     return scan.result(nodes, understood=bool(nodes), incomplete=bool(rest) or len(nodes) < len(paths))
 
 
-def _read_dump(scan: Scan) -> Tuple[List[str], bytes]:
+def _read_dump(scan: Scan) -> tuple[list[str], bytes]:
     """The paths that were asked for, and the bytes that the server sent."""
-    paths: List[str] = []
-    hex_bytes: List[str] = []
+    paths: list[str] = []
+    hex_bytes: list[str] = []
     for line, stripped in nonblank(scan.text):
         if not paths and (request := _ASKED.fullmatch(stripped)):
             paths = request.group(1).split()
@@ -67,9 +67,9 @@ def _read_dump(scan: Scan) -> Tuple[List[str], bytes]:
     return paths, bytes.fromhex("".join(hex_bytes))
 
 
-def _split_messages(stream: bytes) -> Tuple[List[bytes], bytes]:
+def _split_messages(stream: bytes) -> tuple[list[bytes], bytes]:
     """Split bytes into complete messages, each preceded by its length, and the rest."""
-    messages: List[bytes] = []
+    messages: list[bytes] = []
     offset = 0
     while offset + _INT_BYTES <= len(stream):
         start = offset + _INT_BYTES
@@ -90,7 +90,7 @@ def _node(path: str, reply: bytes) -> Node:
     return Node(path=path, exists=None, children=None, error=error)
 
 
-def _children(vector: bytes) -> Optional[List[str]]:
+def _children(vector: bytes) -> list[str] | None:
     """The sorted names in a vector of strings; None if it is truncated."""
     if len(vector) < _INT_BYTES:
         return None

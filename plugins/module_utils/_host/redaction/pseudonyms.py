@@ -13,7 +13,7 @@ import hashlib
 import hmac
 import json
 import re
-from typing import Dict, Iterator, List, NamedTuple, Optional, Tuple
+from typing import Iterator, NamedTuple
 
 MARK = "***REDACTED"
 
@@ -191,7 +191,7 @@ class _Replacement(NamedTuple):
 
     start: int
     end: int
-    text: Optional[str]
+    text: str | None
 
 
 def _looks_random(word: str) -> bool:
@@ -200,13 +200,13 @@ def _looks_random(word: str) -> bool:
     return switches >= 0.6 * len(word)
 
 
-def _regions(text: str) -> List[Tuple[int, int]]:
+def _regions(text: str) -> list[tuple[int, int]]:
     """The sorted, non-overlapping spans of the lines that contain a trigger."""
     if len(text) < 3:
         return []
     # U+0130 is the only character that lower() lengthens, which would shift the offsets.
     lowered = text.replace("\u0130", "i").lower()
-    merged: List[Tuple[int, int]] = []
+    merged: list[tuple[int, int]] = []
     for start, end in sorted(_triggered_lines(lowered)):
         reach = _reach(lowered, start, end)
         if merged:
@@ -218,7 +218,7 @@ def _regions(text: str) -> List[Tuple[int, int]]:
     return merged
 
 
-def _triggered_lines(lowered: str) -> Iterator[Tuple[int, int]]:
+def _triggered_lines(lowered: str) -> Iterator[tuple[int, int]]:
     """The spans of the lines that contain a trigger, or a URL with credentials."""
     for trigger in _TRIGGERS:
         place = lowered.find(trigger)
@@ -246,7 +246,7 @@ def _reach(lowered: str, start: int, end: int) -> int:
     return reach
 
 
-def _line_around(text: str, place: int) -> Tuple[int, int]:
+def _line_around(text: str, place: int) -> tuple[int, int]:
     """The span of the line at this offset, or of a window around the offset if the line is very long."""
     start = text.rfind("\n", max(0, place - _LONG), place) + 1
     if not start and place > _LONG:
@@ -304,7 +304,7 @@ def _is_json(line: str) -> bool:
     return _JSON_REST.fullmatch(_JSON_TOKEN.sub("", line)) is not None and not line.endswith(":")
 
 
-def _split_quotes(value: str) -> Tuple[str, str, str]:
+def _split_quotes(value: str) -> tuple[str, str, str]:
     """A value's opening quote with any prefix (u', b"), its content and its closing quote. The quotes may be empty."""
     for quote in ('\\"', '"', "'"):
         if value.endswith(quote) and len(value) >= 2 * len(quote):
@@ -360,7 +360,7 @@ class Pseudonymiser:
 
     def _scrub_by_structure(self, text: str) -> str:
         """Scrub structured lines value by value, and the text between them as it is."""
-        parts: List[str] = []
+        parts: list[str] = []
         place = 0
         for line in _STRUCTURED.finditer(text):
             clean = self._scrub_structured(line)
@@ -370,7 +370,7 @@ class Pseudonymiser:
         parts.append(self._scrub_plain(text[place:]))
         return "".join(parts)
 
-    def _scrub_structured(self, line: re.Match[str]) -> Optional[str]:
+    def _scrub_structured(self, line: re.Match[str]) -> str | None:
         """Scrub a firewall rule, a row of midonet-cli or a line of JSON. None if the line only looked like JSON."""
         if line["rule"]:
             return _RULE_WORD.sub(self._scrub_token, line[0])
@@ -387,7 +387,7 @@ class Pseudonymiser:
     def _scrub_json(self, line: str) -> str:
         """Scrub a line of JSON. Values of secret keys are replaced, and other values are searched."""
         keys = ["", ""]  # the current key of each open object
-        searched: Dict[Tuple[str, str], str] = {}
+        searched: dict[tuple[str, str], str] = {}
 
         def scrub_value(token: re.Match[str]) -> str:
             outer_key, key = keys[-2:]
@@ -429,7 +429,7 @@ class Pseudonymiser:
 
     def _scrub_plain(self, text: str, pattern: re.Pattern[str] = _PATTERN) -> str:
         """Replace every secret that the pattern finds."""
-        parts: List[str] = []
+        parts: list[str] = []
         place = 0
         for start, end in _regions(text):
             match = pattern.search(text, start, end)
@@ -465,7 +465,7 @@ class Pseudonymiser:
         start, end = match.span(kind)
         return _Replacement(start, end, self._replace_value(kind, match[kind]))
 
-    def _replace_value(self, kind: str, value: str) -> Optional[str]:
+    def _replace_value(self, kind: str, value: str) -> str | None:
         if kind == "pem":
             return self._replace_lines(value)
         if _is_false_match(kind, value):

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from typing import Iterator, Tuple
+from typing import Iterator
 
 from ...parsers.nsdb_nodes import Node
 from .nodes import Lists, Nodes, Record, View, condition, lists_by_parent, plain_list, renamed, split_network, table_lists
@@ -58,7 +58,7 @@ _RULE_FIELDS = frozenset(("at", "type", "action", "chainId", "condition", "jumpT
 _NAT_PREFIXES = {"ForwardNat": "", "ReverseNat": "rev_"}
 
 
-def _children(nodes: Nodes, kind: str, id_field: str) -> Iterator[Tuple[str, Record]]:
+def _children(nodes: Nodes, kind: str, id_field: str) -> Iterator[tuple[str, Record]]:
     """The parent of each node, and its fields with its own name among them."""
     return ((node["at"][0], {**node, id_field: node["at"][-1]}) for node in nodes.of(kind))
 

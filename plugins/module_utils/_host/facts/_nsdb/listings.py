@@ -8,7 +8,7 @@ MidoNet's API is a view of ZooKeeper's nodes. `v5` and `legacy` compute the same
 from __future__ import annotations
 
 import json
-from typing import Dict, List, NamedTuple, Optional, Set, TypedDict
+from typing import NamedTuple, TypedDict
 
 from ...annotated import Annotated
 from ...parsers import nsdb_nodes
@@ -53,13 +53,13 @@ class Change(TypedDict):
 class Listings(NamedTuple):
     """The API's lists, as computed from ZooKeeper's nodes."""
 
-    bodies: Dict[str, str]  # JSON, by path
-    incomplete: Set[str]  # the paths of those that lack a malformed object
+    bodies: dict[str, str]  # JSON, by path
+    incomplete: set[str]  # the paths of those that lack a malformed object
     reading: Reading
-    changes: List[Change]  # newest first
+    changes: list[Change]  # newest first
 
 
-def read(evidence: Evidence) -> Optional[Listings]:
+def read(evidence: Evidence) -> Listings | None:
     """None if ZooKeeper was not read. What is missing is noted as a gap."""
     tree = evidence.read_optional(COMMAND, nsdb_nodes.parse, empty_is_known=False)
     if tree is None:
@@ -68,8 +68,8 @@ def read(evidence: Evidence) -> Optional[Listings]:
         evidence.note_gap(f"{COMMAND} names no layout of MidoNet")
         return None
     nodes = Nodes(tree)
-    bodies: Dict[str, str] = {}
-    incomplete: Set[str] = set()
+    bodies: dict[str, str] = {}
+    incomplete: set[str] = set()
     for view in _VIEWS[tree.generation]:
         if not all(map(nodes.are_all_read, view.kinds)):
             continue
@@ -99,7 +99,7 @@ def read(evidence: Evidence) -> Optional[Listings]:
     return Listings(bodies, incomplete, reading, _changes(tree))
 
 
-def _changes(tree: nsdb_nodes.Tree) -> List[Change]:
+def _changes(tree: nsdb_nodes.Tree) -> list[Change]:
     changes = []
     for node in tree.nodes.get("changes", ()):
         written_s = get_int(node, "mtime")

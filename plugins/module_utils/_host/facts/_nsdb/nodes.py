@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from typing import Any, Callable, Dict, Iterable, Iterator, List, Mapping, NamedTuple, Optional, Sequence, Tuple, TypedDict
+from typing import Any, Callable, Dict, Iterable, Iterator, List, Mapping, NamedTuple, Sequence, Tuple, TypedDict
 
 from ...annotated import Annotated
 from ...parsers.nsdb_nodes import Node, Tree
@@ -28,7 +28,7 @@ class Nodes:
     def __init__(self, tree: Tree) -> None:
         self._tree = tree
         self._by_kind = {kind: [node for node in nodes if not _is_malformed(kind, node)] for kind, nodes in tree.nodes.items()}
-        self._by_id: Dict[str, Dict[str, Node]] = {}
+        self._by_id: dict[str, dict[str, Node]] = {}
         self.broken = [
             BrokenNode(kind=kind, id=node["at"][0], missing=None)
             for kind, nodes in tree.nodes.items()
@@ -46,15 +46,15 @@ class Nodes:
     def has_malformed(self, kind: str) -> bool:
         return len(self.of(kind)) < len(self._tree.nodes.get(kind, ()))
 
-    def of(self, kind: str) -> List[Node]:
+    def of(self, kind: str) -> list[Node]:
         return self._by_kind.get(kind, [])
 
-    def by_id(self, kind: str) -> Dict[str, Node]:
+    def by_id(self, kind: str) -> dict[str, Node]:
         if kind not in self._by_id:
             self._by_id[kind] = {node["at"][0]: node for node in self.of(kind)}
         return self._by_id[kind]
 
-    def listed_by(self, owner_kind: str, owner: str, kind: str, ids: Sequence[str]) -> Optional[List[Node]]:
+    def listed_by(self, owner_kind: str, owner: str, kind: str, ids: Sequence[str]) -> list[Node] | None:
         """The nodes that an object lists, in its order; None if one of them is not at hand."""
         known = self.by_id(kind)
         absent = [identity for identity in ids if identity not in known]
@@ -75,7 +75,7 @@ class View(NamedTuple):
     """Some of the API's lists, and the kinds of node that must all have been read for them."""
 
     lists: Callable[[Nodes], Lists]
-    kinds: Tuple[str, ...]
+    kinds: tuple[str, ...]
 
 
 def plain_list(path: str, kind: str, convert: Callable[[Node], Record]) -> View:
@@ -87,9 +87,9 @@ def plain_list(path: str, kind: str, convert: Callable[[Node], Record]) -> View:
     return View(lists, (kind,))
 
 
-def lists_by_parent(path: str, parents: Iterable[str], children: Iterable[Tuple[str, Record]]) -> Lists:
+def lists_by_parent(path: str, parents: Iterable[str], children: Iterable[tuple[str, Record]]) -> Lists:
     """One list for each parent, even an empty one. `path` has {} for the parent."""
-    lists: Dict[str, List[Record]] = {parent: [] for parent in parents}
+    lists: dict[str, list[Record]] = {parent: [] for parent in parents}
     for parent, record in children:
         if parent in lists:
             lists[parent].append(record)
@@ -102,7 +102,7 @@ def renamed(node: Node, names: Mapping[str, str]) -> Record:
     return {names[name]: value for name, value in node.items() if name in names}
 
 
-def split_network(network: Optional[str], address_field: str, length_field: str) -> Record:
+def split_network(network: str | None, address_field: str, length_field: str) -> Record:
     if network is None:
         return {}
     address, _slash, length = network.partition("/")
@@ -132,7 +132,7 @@ def table_lists(nodes: Nodes, mac_entries: Iterable[Node]) -> Lists:
     yield from lists_by_parent("/bridges/{}/arp_table", nodes.by_id("Network"), addresses)
 
 
-def _current(entries: Iterable[Node]) -> Dict[Tuple[str, int, str], str]:
+def _current(entries: Iterable[Node]) -> dict[tuple[str, int, str], str]:
     """The values by bridge, VLAN and key. A key can have several entries: the last that was learned wins, over a persistent one too."""
     values = {}
     for entry in sorted(entries, key=lambda entry: (entry["version"] != _PERSISTENT, entry["version"])):

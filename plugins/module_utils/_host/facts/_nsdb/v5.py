@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import contextlib
 import ipaddress
-from typing import Dict, Iterator, List, Optional, Tuple
+from typing import Iterator
 
 from ...parsers.nsdb_nodes import Node
 from .nodes import Lists, Nodes, Record, View, condition, lists_by_parent, plain_list, renamed, split_network, table_lists
@@ -129,7 +129,7 @@ _STATUS_UP = 0x1
 _STATUS_CARRIER = 0x2
 
 
-def _states(nodes: Nodes, kind: str) -> Dict[Tuple[Optional[str], str], Node]:
+def _states(nodes: Nodes, kind: str) -> dict[tuple[str | None, str], Node]:
     """By the host that wrote the state and the object that it is about."""
     return {(node["at"][0], node["at"][1]): node for node in nodes.of(kind)}
 
@@ -205,7 +205,7 @@ def _routes(nodes: Nodes) -> Lists:
             yield f"/routers/{router}/routes", [{**_route(route), "id": route["at"][0]} for route in routes] + learned[router]
 
 
-def _learned_routes(nodes: Nodes) -> Iterator[Tuple[str, Record]]:
+def _learned_routes(nodes: Nodes) -> Iterator[tuple[str, Record]]:
     ports = nodes.by_id("Port")
     for node in nodes.of("LearnedRoute"):
         _host, port = node["at"]
@@ -274,7 +274,7 @@ def _group_members(nodes: Nodes) -> Lists:
 
 
 def _balancers(nodes: Nodes) -> Lists:
-    def parts(kind: str) -> List[Record]:
+    def parts(kind: str) -> list[Record]:
         return [{"id": part, "adminStateUp": False, **renamed(node, _BALANCING)} for part, node in nodes.by_id(kind).items()]
 
     pools = nodes.by_id("Pool")
@@ -285,7 +285,7 @@ def _balancers(nodes: Nodes) -> Lists:
     yield "/pool_members", [{**member, "status": _member_status(member, monitored)} for member in parts("PoolMember")]
 
 
-def _member_status(member: Record, monitored: Dict[str, str]) -> str:
+def _member_status(member: Record, monitored: dict[str, str]) -> str:
     """Agents use a member that no health monitor reports on (PoolMapper.monitoredStatus)."""
     status: str = member.get("status", "ACTIVE")
     if status != "MONITORED":
