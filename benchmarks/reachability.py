@@ -30,6 +30,7 @@ sys.path.append(str(whole.ROOT / "tests/recorded"))
 
 import recorded_nsdb
 from simulator import generate, topology
+from simulator.printers import nsdb
 
 HOSTS_OF_CLOUD = 300
 LONGEST_READING_S = 1800
@@ -69,7 +70,7 @@ class Cost(NamedTuple):
 def read_cloud(ports: int, file: Path) -> Path:
     """Save what the reader prints of a cloud, after the redaction."""
     world, _expected = generate.fleet(HOSTS_OF_CLOUD, "v5", seed=1, laid=(), ports=ports)
-    with recorded_nsdb.served(recorded_nsdb.generated(topology.api(world).things)) as server:
+    with recorded_nsdb.served(nsdb.tree(topology.api(world).things)) as server:
         output = recorded_nsdb.read(server, seconds=LONGEST_READING_S)
     file.write_bytes(pickle.dumps(recorded_nsdb.redacted(output)))
     return file

@@ -26,7 +26,6 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collecto
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.sources import read_program
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.index import VirtualTopology
-from formats import nsdb
 
 READER = recorded_cloud.ROLES / "topology/files/read_nsdb.py"
 MODELS = "/midonet/zoom/0/models"
@@ -37,12 +36,6 @@ NO_NODE = -101
 def recording(name: str) -> dict[str, Any]:
     """A fresh copy of one of the files."""
     return json.loads(lzma.decompress((recorded_cloud.RECORDED.parent / "nsdb-and-api" / f"{name}.json.xz").read_bytes()))
-
-
-def generated(things: dict[str, Any]) -> dict[str, dict[str, Any]]:
-    """The tree of a generated fleet, in the form of a recording."""
-    data = {path: base64.b64encode(node.data).decode() for path, node in nsdb.nodes(things).items()}
-    return {path: {"base64": encoded, "ctime": 1, "mtime": 1, "version": 0} for path, encoded in data.items()}
 
 
 def in_protobuf(identity: str) -> str:

@@ -25,6 +25,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import Question, Undecided
 from recorded_cloud import Listings, rules, uuid
 from simulator import generate, topology
+from simulator.printers import nsdb
 
 SERVICES = [Service(1), Service(6, 22), Service(6, 80), Service(6, 5432), Service(6, 8080), Service(17, 53), Service(47)]
 HOSTS_OUTSIDE = ["198.18.7.7", "192.0.2.9"]
@@ -242,7 +243,7 @@ def test_the_matrix_has_the_connections_that_the_real_agent_made():
 
 
 def tenants(ports: int) -> VirtualTopology:
-    return recorded_nsdb.topology_of(recorded_nsdb.generated(topology.api(generate.fleet(6, "v5", 1, laid=(), ports=ports)[0]).things))
+    return recorded_nsdb.topology_of(nsdb.tree(topology.api(generate.fleet(6, "v5", 1, laid=(), ports=ports)[0]).things))
 
 
 def test_twice_the_tenants_take_twice_the_walks():

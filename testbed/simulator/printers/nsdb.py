@@ -1,0 +1,95 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""topology.nsdb: what the real reader prints of a tree of nodes. It runs in this process, and needs no server."""
+
+from __future__ import annotations
+
+import base64
+import contextlib
+import io
+import struct
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping
+from functools import cache
+from pathlib import Path
+from types import CodeType, SimpleNamespace
+from typing import Any
+
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.sources import read_program
+from formats import nsdb, nsdb_legacy
+
+from simulator.model import STARTED
+
+Said = tuple[str, str, int]
+# By path: ctime and mtime (ms), version, and the data as `text` or `base64`. Recordings of real trees have the same form.
+Tree = dict[str, dict[str, Any]]
+
+READER = Path(__file__).resolve().parents[3] / "roles/topology/files/read_nsdb.py"
+_GET_CHILDREN = 8
+_WRITTEN_MS = int(STARTED - 30 * 86400) * 1000  # too long ago to explain a fault
+
+
+def tree(things: Mapping[str, Any], generation: str = "v5") -> Tree:
+    """The nodes that hold the things of a formats.rest.Api."""
+    nodes = (nsdb_legacy if generation == "legacy" else nsdb).nodes(things)
+    written = {"ctime": _WRITTEN_MS, "mtime": _WRITTEN_MS, "version": 0}
+    return {path: {"base64": base64.b64encode(node.data).decode(), **written} for path, node in nodes.items()}
+
+
+def reading(nodes: Tree, server: str = "127.0.0.1:2181", mode: str = "follower", now_s: float = STARTED) -> Said:
+    """Standard output, standard error and exit code of the reader, before any redaction."""
+    with contextlib.redirect_stdout(io.StringIO()) as text, contextlib.redirect_stderr(io.StringIO()) as complaint:
+        code = _run_reader(_Session(nodes), server, mode, now_s)
+    return text.getvalue(), complaint.getvalue(), code
+
+
+def _run_reader(session: _Session, server: str, mode: str, now_s: float) -> int:
+    """Run the reader with stand-ins for its network, its host's settings and its clock. Nothing else here knows its names."""
+    reader: dict[str, Any] = {"__name__": "read_nsdb"}
+    exec(_program(), reader)
+    reader.update(
+        ZooKeeper=lambda *_arguments: session,
+        status_of=lambda address: reader["Server"](address, mode, 0),
+        setting=lambda _name: None,
+        time=SimpleNamespace(time=lambda: now_s),
+    )
+    return int(reader["main"]("60", server))
+
+
+@cache
+def _program() -> CodeType:
+    return compile(read_program(READER), READER.name, "exec")
+
+
+class _Session:
+    """Answers as zookeeper_client.ZooKeeper does, from a tree that does not change."""
+
+    deadline = float("inf")
+
+    def __init__(self, nodes: Tree) -> None:
+        self._nodes = nodes
+        self.zxid = max(node["mtime"] for node in nodes.values())  # times serve as transaction IDs, which have the same order
+        self._children: dict[str, list[str]] = defaultdict(list)
+        for path in nodes:
+            parent, _slash, name = path.rpartition("/")
+            self._children[parent].append(name)
+
+    def each(self, operation: int, paths: Iterable[str]) -> Iterator[tuple[str, bytes | None]]:
+        return ((path, self.one(operation, path)) for path in paths)
+
+    def one(self, operation: int, path: str) -> bytes | None:
+        node = self._nodes.get(path)
+        if node is None:
+            return None
+        if operation == _GET_CHILDREN:
+            names = self._children[path]
+            return struct.pack(">i", len(names)) + b"".join(_sized(name.encode()) for name in names)
+        data = node.get("text", "").encode() or base64.b64decode(node.get("base64", ""))
+        return _sized(data) + struct.pack(">qqqqi32x", 1, node["mtime"], node["ctime"], node["mtime"], node["version"])
+
+    def close(self) -> None:
+        pass
+
+
+def _sized(data: bytes) -> bytes:
+    return struct.pack(">i", len(data)) + data
