@@ -242,7 +242,7 @@ V5 = [
     kind_of("MacEntry", "tables/Network/*/mac_table/*/*", decode=table_entry),
     kind_of("ArpEntry", "tables/Network/*/ip4_mac_table/*", decode=table_entry),
     model("IPAddrGroup", "name ip_addr_ports ip_address"),
-    model("PortGroup", "name port_ids"),
+    model("PortGroup", "name tenant_id port_ids"),
     model("LoadBalancer", BALANCING),
     model("Pool", BALANCING),
     model("Vip", BALANCING),
@@ -253,7 +253,7 @@ V5 = [
     model("TraceRequest", "name enabled limit create_timestamp_ms port_id network_id router_id"),
     model("Chain", "name tenant_id rule_ids"),
 ]
-V5 += [model(name, fields) for name, _folder, fields in NEUTRON]
+V5 += [model(name, "tenant_id " + fields) for name, _folder, fields in NEUTRON]
 V5.append(
     model(
         "Rule",
@@ -302,7 +302,7 @@ LEGACY = [
     kind_of("ArpEntry", "bridges/*/ip4_mac_map/*", decode=table_entry),
     kind_of("IPAddrGroup", "ip_addr_groups/*", "name"),
     kind_of("GroupAddress", "ip_addr_groups/*/addrs/*", decode=presence),
-    kind_of("PortGroup", "port_groups/*", "name"),
+    kind_of("PortGroup", "port_groups/*", "name properties tenant_id"),
     kind_of("GroupPort", "port_groups/*/ports/*", decode=presence),
     kind_of("LoadBalancer", "load_balancers/*", OLD_BALANCING),
     kind_of("Pool", "pools/*", OLD_BALANCING),
@@ -311,9 +311,9 @@ LEGACY = [
     kind_of("TraceRequest", "traces/*", "name deviceType deviceId creationTimestampMs limit enabledRule"),
     kind_of("Chain", "chains/*", "name properties tenant_id"),
     kind_of("RuleList", "chains/*/rules", "ruleList"),
-    kind_of("SecurityGroupRule", "neutron/security_group_rules/*", GROUP_RULE),
+    kind_of("SecurityGroupRule", "neutron/security_group_rules/*", "tenant_id " + GROUP_RULE),
 ]
-LEGACY += [kind_of(name, "neutron/%s/*" % folder, fields) for name, folder, fields in NEUTRON]
+LEGACY += [kind_of(name, "neutron/%s/*" % folder, "tenant_id " + fields) for name, folder, fields in NEUTRON]
 LEGACY.append(
     kind_of(
         "Rule",

@@ -60,6 +60,13 @@ def test_python_2_prints_the_same(name):
     assert {**old, "changes": len(old["changes"])} == {**new, "changes": len(new["changes"])}
 
 
+@pytest.mark.parametrize("name", ["5.6.0-agents", "2015.06-agents"])
+def test_the_record_keeps_projects_and_servers(name):
+    (output,) = recorded_nsdb.redacted(recorded_nsdb.output_of(recording(name)["tree"]))
+    ports = json.loads(output.stdout.partition("### NeutronPort\n")[2].partition("\n")[0])
+    assert any(port.get("tenant_id", "").strip("*") and port.get("device_id", "").strip("*") for port in ports)
+
+
 def test_a_follower_is_preferred(tree):
     with served(tree, "leader") as leader, served(tree) as follower:
         assert all(read(leader, follower).exit_code == 0 for _attempt in range(4))
