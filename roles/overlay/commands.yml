@@ -27,15 +27,14 @@ commands:
 
   - id: overlay.path
     label: the sample of the VMs' flows
-    describes: The flows between two VMs and the counters of all interfaces, sampled twice, five seconds apart. Only used by trace.
+    describes: >-
+      The flows between two VMs and the counters of all interfaces, sampled twice, five seconds apart. Only used by trace.
+      Python asks the kernel directly; only if that fails is mm-dpctl started.
     groups: [compute, gateway]
     rounds: [2]
     needs: [path_from, path_to, path_peers, path_dump]
-    command:
-      legacy: path_flows --dump-dp
-      v5: path_flows 'datapath --dump'
+    command: path_flows "$(include read_datapath.py)"
     lane: slow
-    java: true
     timeout: 27
     cap: 1048576
     # Not java_tool: the command keeps only flows.

@@ -190,6 +190,29 @@ def test_the_kernel_is_read_without_java(guest: Guest) -> None:
     assert f"RX packets:{datapath['ports'][1]['rx_packets']} " in shown
 
 
+def test_a_trace_reads_flows_without_java(guest: Guest) -> None:
+    start_agent(guest)
+    udp = "in_port(1),eth(),eth_type(0x0800),ipv4(src=10.0.0.11,dst={},proto=17,frag=no),udp(dst=53)"
+    flows = {
+        udp.format("10.0.0.12"): "set(tunnel(tun_id=0x5,src=192.0.2.11,dst=192.0.2.12,ttl=64,flags(key))),0",
+        udp.format("10.0.0.13"): "0",
+        "in_port(1),eth(),eth_type(0x8100),vlan(vid=5),encap(eth_type(0x0806),arp(sip=10.0.0.11,tip=10.0.0.12))": "",
+        "tunnel(tun_id=0x7,src=192.0.2.12,dst=192.0.2.11,ttl=64,flags(key)),in_port(0),eth(),eth_type(0x86dd),ipv6(frag=no)": "1",
+    }
+    for match, actions in flows.items():
+        guest.run(f"ovs-dpctl add-flow midonet '{match}' '{actions}'")
+    guest.run("rm /usr/bin/mm-dpctl")
+    output = collect(guest, [command for command in READS if command.id == "overlay.path"])["overlay.path"]
+
+    found = facts.build({("overlay.path", 2): output}, {"name": HOST, "groups": ["compute"], "state": "complete"})["path_flows"]
+    fields = ("in_port", "arp", "destinations", "to_port", "tunnel_from", "tunnel_to", "tunnel_keys", "out_ports")
+    assert sorted([flow[field] for field in fields] for flow in found["flows"] or ()) == [
+        [0, False, [], None, "192.0.2.12", [], [], [1]],
+        [1, False, ["10.0.0.12"], 53, None, ["192.0.2.12"], [5], [0]],
+        [1, True, ["10.0.0.12"], None, None, [], [], []],
+    ], output
+
+
 def test_the_firewall_fallbacks_load_nothing(guest: Guest) -> None:
     """Only the legacy nat table is loaded, and the tool that saves legacy tables is missing."""
     firewall = [command for command in READS if command.id == "underlay.firewall"]

@@ -4,6 +4,7 @@
 
 features  the user features of every datapath
 show      the datapath "midonet" in the layout of `mm-dpctl datapath --show`, and its flows summed as tunnel_flows.awk sums them
+flows     the flows of that datapath in the layout of `mm-dpctl --dump-dp`, with the actions that rewrite or output a packet
 
 It only sends generic netlink dumps, which change nothing and need no privileges. The numbers are those of linux/openvswitch.h.
 """
@@ -46,13 +47,33 @@ FLOW_ACTIONS = 2
 FLOW_STATS = 3
 FLOW_USED = 5
 FLOW_MASK = 7
+KEY_ENCAPSULATED = 1
 KEY_IN_PORT = 3
 KEY_ETHERNET = 4
 KEY_TUNNEL = 16
+TUNNEL_ID = 0
 TUNNEL_SOURCE = 1
 TUNNEL_DESTINATION = 2
+TUNNEL_TOS = 3
+TUNNEL_TTL = 4
 ACTION_OUTPUT = 1
 ACTION_SET = 3
+# By the number of a key: its layout in the kernel, and its text in mm-dpctl.
+KEY_FORMS = {
+    KEY_IN_PORT: ("=i", "InPort{%d}"),
+    KEY_ETHERNET: ("6s6s", "Ethernet{src=%s, dst=%s}"),
+    5: (">H", "VLAN{%d}"),
+    6: (">H", "EtherType{0x%x}"),
+    7: ("4s4s4B", "KeyIPv4{src=%s, dst=%s, proto=%d, tos=%d, ttl=%d, frag=%d}"),
+    8: (">16s16si4B", "IPv6{src=%s, dst=%s, label=%d, proto=%d, tclass=%d, hlimit=%d, frag=%d}"),
+    9: (">2H", "TCP{src=%d, dst=%d}"),
+    10: (">2H", "UDP{src=%d, dst=%d}"),
+    11: ("2B", "ICMP{type=0x%x, code=%d}"),
+    12: ("2B", "ICMPv6{type=%d, code=%d}"),
+    13: (">4s4sH6s6s", "KeyARP{sip=%s, tip=%s, op=%d, sha=%s, tha=%s}"),
+    14: ("16s6s6s", "ND{target=%s, sll=%s, tll=%s}"),
+    17: (">2H", "SCTP{src=%d, dst=%d}"),
+}
 
 MOST_FLOWS = 100000
 LARGE_PACKET_BYTES = 1200
@@ -132,11 +153,16 @@ def features(channel):
     return [describe(datapath) for _index, datapath in dump(channel, family, EVERY_DATAPATH)] or ["no datapath"]
 
 
+def find_datapath(channel, families):
+    """The index and attributes of MidoNet's datapath. Raises KeyError without the module or the datapath."""
+    datapaths = dump(channel, families["ovs_datapath"], EVERY_DATAPATH)
+    return {printable(listed[DATAPATH_NAME]): (header, listed) for header, listed in datapaths}["midonet"]
+
+
 def show(channel):
     """The lines to print. Raises KeyError without the module or the datapath."""
     families = family_ids(channel)
-    datapaths = dump(channel, families["ovs_datapath"], EVERY_DATAPATH)
-    index, datapath = {printable(listed[DATAPATH_NAME]): (header, listed) for header, listed in datapaths}["midonet"]
+    index, datapath = find_datapath(channel, families)
     hits, misses, lost, flow_count = struct.unpack_from("=4Q", datapath[DATAPATH_STATS])
     ports = sorted(read_port(port) for _index, port in dump(channel, families["ovs_vport"], index))
     lines = [
@@ -155,7 +181,8 @@ def show(channel):
         return lines + ["0 of %d flows at 0" % flow_count]
     # Read the clock first, so that any later use counts as current.
     now = uptime_centiseconds()
-    flows = read_flows(dump(channel, families["ovs_flow"], index), ports)
+    other_tunnels = {port.number for port in ports if port.name in OTHER_TUNNEL_PORTS}
+    flows = (read_flow(flow, other_tunnels) for flow in distinct_flows(channel, families, index))
     return lines + totals(flows, ports, now)
 
 
@@ -176,19 +203,24 @@ def uptime_centiseconds():
         return int(uptime.read().split()[0].replace(".", ""))
 
 
-def read_flows(dumped, ports):
+def distinct_flows(channel, families, index):
     """Yield each flow once. A table that grows during a dump repeats some."""
-    other_tunnels = {port.number for port in ports if port.name in OTHER_TUNNEL_PORTS}
     seen = set()
-    for _index, flow in dumped:
+    for _index, flow in dump(channel, families["ovs_flow"], index):
         identity = hash((flow[FLOW_KEY], flow.get(FLOW_MASK)))
         if identity not in seen:
             seen.add(identity)
-            yield read_flow(flow, other_tunnels)
+            yield flow
+
+
+def usage(flow):
+    """Its packets, its bytes, and its last use in milliseconds since boot. A flow that was never hit has none of them."""
+    packets, size = struct.unpack("=2Q", flow[FLOW_STATS]) if FLOW_STATS in flow else (0, 0)
+    used_ms = struct.unpack("=Q", flow[FLOW_USED])[0] if FLOW_USED in flow else 0
+    return packets, size, used_ms
 
 
 def read_flow(flow, other_tunnels):
-    """A flow that was never hit has neither counters nor a time."""
     key = attributes(flow[FLOW_KEY])
     peers = set()
     out_ports = set()
@@ -201,8 +233,7 @@ def read_flow(flow, other_tunnels):
             if target and number(action) not in other_tunnels:
                 peers.add(target)
             target = None
-    packets, size = struct.unpack("=2Q", flow[FLOW_STATS]) if FLOW_STATS in flow else (0, 0)
-    used_ms = struct.unpack("=Q", flow[FLOW_USED])[0] if FLOW_USED in flow else 0
+    packets, size, used_ms = usage(flow)
     in_port = number(key[KEY_IN_PORT]) if KEY_IN_PORT in key else None
     is_test = key.get(KEY_ETHERNET, b"").startswith(TEST_MAC_PREFIX)
     return Flow(in_port, tunnel_address(key, TUNNEL_SOURCE), peers, out_ports, not flow[FLOW_ACTIONS], packets, size, used_ms, is_test)
@@ -250,6 +281,66 @@ def add(total, flow):
         total["dropped"] += flow.packets
 
 
+def list_flows(channel):
+    """The texts to print. Raises KeyError without the module or the datapath."""
+    families = family_ids(channel)
+    index, _datapath = find_datapath(channel, families)
+    flows = [describe_flow(flow) for flow in distinct_flows(channel, families, index)]
+    return ["%d flows" % len(flows)] + flows
+
+
+def describe_flow(flow):
+    """Kernels before 3.12 have no masks."""
+    masks = describe_keys(flow.get(FLOW_MASK, b""))
+    lines = ["  Flow:", "    match keys:"]
+    for kind, key in sorted(describe_keys(flow[FLOW_KEY]).items()):
+        lines.append("      " + key)
+        if kind in masks:
+            lines.append("        mask: " + masks[kind])
+    lines.append("    actions:")
+    for kind, action in records(flow[FLOW_ACTIONS], ATTRIBUTE_HEADER):
+        if kind == ACTION_SET:
+            lines += ["      SetKey{%s}" % key for key in describe_keys(action).values()]
+        elif kind == ACTION_OUTPUT:
+            lines.append("      Output{port=%d}" % number(action))
+    lines.append("    stats: FlowStats{packets=%d, bytes=%d}\n    lastUsedTime: %d" % usage(flow))
+    return "\n".join(lines)
+
+
+def describe_keys(data):
+    """The texts of the keys that MidoNet matches on, by their numbers. Those inside a VLAN tag replace the outer ones."""
+    keys = attributes(data)
+    keys.update(attributes(keys.get(KEY_ENCAPSULATED, b"")))
+    texts = {kind: describe_key(kind, key) for kind, key in keys.items() if kind in KEY_FORMS}
+    if KEY_TUNNEL in keys:
+        texts[KEY_TUNNEL] = describe_tunnel(attributes(keys[KEY_TUNNEL]))
+    return texts
+
+
+def describe_key(kind, key):
+    layout, text = KEY_FORMS[kind]
+    return text % tuple(describe_address(field) if isinstance(field, bytes) else field for field in struct.unpack_from(layout, key))
+
+
+def describe_address(packed):
+    if len(packed) == 4:
+        return socket.inet_ntoa(packed)
+    if len(packed) == 6:
+        return "%02x:%02x:%02x:%02x:%02x:%02x" % struct.unpack("6B", packed)
+    return "%x:%x:%x:%x:%x:%x:%x:%x" % struct.unpack(">8H", packed)
+
+
+def describe_tunnel(tunnel):
+    """The kernel leaves out the fields that are zero."""
+    return "Tunnel{tun_id=%d, ipv4_src=%s, ipv4_dst=%s, tun_flag=0, ipv4_tos=%d, ipv4_ttl=%d}" % (
+        struct.unpack(">q", tunnel.get(TUNNEL_ID, b"\0" * 8))[0],
+        socket.inet_ntoa(tunnel.get(TUNNEL_SOURCE, b"\0" * 4)),
+        socket.inet_ntoa(tunnel.get(TUNNEL_DESTINATION, b"\0" * 4)),
+        ord(tunnel.get(TUNNEL_TOS, b"\0")),
+        ord(tunnel.get(TUNNEL_TTL, b"\0")),
+    )
+
+
 def main(report):
     """Print all of a report, or else one line on standard error. Returns the exit code."""
     try:
@@ -257,9 +348,9 @@ def main(report):
     except (EnvironmentError, KeyError, ValueError, struct.error) as error:
         sys.stderr.write("cannot read the datapaths: %s\n" % error)
         return 1
-    sys.stdout.write("\n".join(lines) + "\n")
+    sys.stdout.writelines(line + "\n" for line in lines)
     return 0
 
 
 if __name__ == "__main__":
-    raise SystemExit(main(show if sys.argv[1:] == ["show"] else features))
+    raise SystemExit(main({"features": features, "show": show, "flows": list_flows}[sys.argv[1]]))

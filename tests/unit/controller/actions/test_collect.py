@@ -24,7 +24,7 @@ def test_a_trace_samples_flows_before_anything_that_may_hang() -> None:
     wanted = select(common.commands(), ["compute"], 2, params=params)
     asked = collect.adapt_to_playbook(wanted, "trace")
     number = [one.id for one in asked].index("overlay.path")
-    assert f"c_slow() {{\nc_room {number} " in compile_script(asked, "f" * 16, 30, params)
+    assert f"c_slow() {{\nc_run {number} " in compile_script(asked, "f" * 16, 30, params)
     assert collect.adapt_to_playbook(wanted, "troubleshoot") == wanted
 
 

@@ -11,6 +11,7 @@ import pytest
 import read_datapath
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows import full_reader
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.commands import load_commands
 from support import Run, available_shells
@@ -105,3 +106,13 @@ def test_only_the_flows_of_vms_are_summed(mac: str, lines: int) -> None:
     key = attribute(4, bytes.fromhex(mac) + bytes(6)) + attribute(16, attribute(1, bytes([192, 0, 2, 11])))
     flow = read_datapath.read_flow({1: key, 2: b""}, set())
     assert len(read_datapath.totals([flow], [], 0)) == lines
+
+
+@pytest.mark.parametrize("kind", read_datapath.KEY_FORMS)
+def test_every_key_is_printed_as_the_reader_of_dumps_expects(kind: int) -> None:
+    key, mask = attribute(kind, bytes(range(40))), attribute(kind, b"\xff" * 40)
+    printed = read_datapath.describe_flow({1: key, 7: mask, 2: attribute(3, key), 3: struct.pack("=2Q", 3, 180)})
+    (flow,) = full_reader.flows(printed)
+    assert (flow["unknown"], flow["packets"], flow["bytes"]) == ([], 3, 180)
+    assert flow["actions"] == [{"action": "SetKey", "key": flow["keys"][0]}]
+    assert flow["masks_per_key"][0]["key"] == flow["keys"][0]["key"]

@@ -48,9 +48,17 @@ tunnel_flows() {
   nice -n 19 awk -v now="$1" -v ports="$2" -v others="$3" "$(include programs/tunnel_flows.awk)"
 }
 
+#:: dump_flows
+# dump_flows READER: print all flows with that Python program, or else with mm-dpctl. Either holds them all in memory.
+dump_flows() {
+  require_room_for 'a dump of the flows' || return
+  run_python "$1" flows 2>/dev/null ||
+    c_either 'nice -n 19 mm-dpctl --timeout 8 --dump-dp midonet' 'nice -n 19 mm-dpctl --timeout 8 datapath --dump midonet'
+}
+
 #:: path_flows
-# path_flows DUMP: twice, some seconds apart, the flows of the datapath that hold one of $path_from and one of $path_to (addresses, hardware
-# addresses), as `mm-dpctl DUMP` prints them, below "### flows NOW" with the time in hundredths of a second since boot. Also the flows from
+# path_flows READER: twice, some seconds apart, the flows of the datapath that hold one of $path_from and one of $path_to (addresses, hardware
+# addresses), as dump_flows prints them, below "### flows NOW" with the time in hundredths of a second since boot. Also the flows from
 # the tunnels of $path_peers that match any address: one of them carries everything that a host sends to a port. Below "### ports", lines
 # "PORT received|sent PACKETS" and "KEY tunnel PACKETS" sum up the growth of all flows, if there are at most 20,000 and none was cut off.
 # With $path_dump=no only counters are read.
@@ -68,7 +76,7 @@ path_flows() {
     [ "$path_dump" != no ] || continue
     c_now
     section "flows $t"
-    c_guarded 10 nice -n 19 mm-dpctl --timeout 8 $1 midonet
+    c_guarded 10 dump_flows "$1"
     echo
   done | nice -n 19 awk -v from="$path_from" -v to="$path_to" -v peers="$path_peers" "$(include programs/path_flows.awk)" || return
   c_counters
