@@ -1,8 +1,10 @@
 ---
 # Mark the record as complete.
+#
+# midonet_run_offline  true if the importer's condition skips all tasks: it would skip end_play too, and so visit every host
 
 - name: Close the record
-  hosts: localhost:all
+  hosts: "{{ '!all' if midonet_run_offline | default(false) else 'localhost:all' }}"
   gather_facts: false
   serial: 1
   become: false

@@ -1,9 +1,11 @@
 ---
 # Run the commands that depend on other hosts, and read the counters again. A connectivity test and a watch come first, so
 # that the counters cover them, and neither round sees the objects of the test.
+#
+# midonet_run_offline  true if the importer's condition skips all tasks: it would skip end_play too, and so visit every host
 
 - name: Plan round 2
-  hosts: localhost:all
+  hosts: "{{ '!all' if midonet_run_offline | default(false) else 'localhost:all' }}"
   gather_facts: false
   serial: 1
   become: false

@@ -17,6 +17,7 @@
 - name: Read the topology
   ansible.builtin.import_playbook: _topology.yml
   when: midonet_record is not defined
+  vars: {midonet_run_offline: "{{ midonet_record is defined }}"}
 
 - name: Find the machines
   hosts: localhost:all
@@ -41,7 +42,7 @@
 - name: Ask their hosts
   ansible.builtin.import_playbook: _collect_round_1.yml
   when: midonet_record is not defined
-  vars: {midonet_run_hosts: "{{ hostvars['localhost']['ansible_facts']['midonet_run']['hosts'] | default([]) }}"}
+  vars: {midonet_run_hosts: "{{ hostvars['localhost']['ansible_facts']['midonet_run']['hosts'] | default([]) or '!all' }}"}
 
 - name: Start the opt-in tools
   ansible.builtin.import_playbook: _tools.yml

@@ -4,6 +4,7 @@
 - name: Close the record
   ansible.builtin.import_playbook: _close.yml
   when: midonet_record is not defined
+  vars: {midonet_run_offline: "{{ midonet_record is defined }}"}
 
 - name: Show what was found
   hosts: localhost:all

@@ -2,9 +2,11 @@
 # Read the virtual topology once: from NSDB on the first of a few hosts that can, or else from the API.
 #
 # In a fleet run this follows round 1, so that ZooKeeper's first statistics do not include our own requests.
+#
+# midonet_run_offline  true if the importer's condition skips all tasks: it would skip end_play too, and so visit every host
 
 - name: Choose the hosts that may read the topology
-  hosts: localhost:all
+  hosts: "{{ '!all' if midonet_run_offline | default(false) else 'localhost:all' }}"
   gather_facts: false
   serial: 1
   become: false

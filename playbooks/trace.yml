@@ -15,7 +15,8 @@
   ansible.builtin.import_playbook: _collect_round_2.yml
   when: midonet_record is not defined
   vars:
-    midonet_run_hosts: "{{ hostvars['localhost']['ansible_facts']['midonet_run']['hosts'] | default([]) }}"
+    midonet_run_hosts: "{{ hostvars['localhost']['ansible_facts']['midonet_run']['hosts'] | default([]) or '!all' }}"
+    midonet_run_offline: "{{ midonet_record is defined }}"
 
 - name: Undo the opt-in tools
   ansible.builtin.import_playbook: _tools.yml

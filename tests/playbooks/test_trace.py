@@ -14,6 +14,7 @@ from typing import Any
 import pytest
 import recorded_api
 import recorded_cloud
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from recorded_cloud import uuid
 
@@ -60,6 +61,14 @@ def test_the_deciding_object_is_named_from_a_record(variant: str, words: str, de
     answer = screen(ended).partition("stop")[2].partition("this traffic:")[2]
     assert (ended.code, decider in answer, " fix " in answer) == (2, True, True), ended.output
     assert decider in (in_process.path / "record" / "trace.html").read_text()
+
+
+def test_a_trace_neither_checks_nor_hides_the_promises_of_a_record(in_process: InProcess) -> None:
+    record = record_of("no-default-route", in_process.path)
+    diagnosis = in_process.path / "record" / "diagnosis.json"
+    in_process.read_record("trace", record | question("web1 external"))
+    assert not diagnosis.exists()
+    assert "topology.translation" in json.dumps(pipeline.diagnose(Record.open(diagnosis.parent))["causes"])
 
 
 @pytest.mark.newest_only

@@ -30,7 +30,7 @@ from .analysis.connections import connection_changes
 from .analysis.facts import LoadedFacts
 from .analysis.material import gather_material
 from .analysis.reports import write_reports
-from .analysis.results import certain_causes, results_by_role
+from .analysis.results import certain_causes, results_by_role, results_for_trace
 from .analysis.rules import Rules, collection_checks, collection_edges, limits_of, parts_of, roles, roles_of, with_own_checks
 from .checks import Check
 from .connectivity import plan as connectivity
@@ -54,6 +54,7 @@ __all__ = [
     "collection_edges",
     "compare",
     "diagnose",
+    "diagnose_for_trace",
     "evaluate",
     "every_finding",
     "has_working_endpoints",
@@ -176,7 +177,22 @@ def diagnose(record: Record) -> dict[str, Any]:
 
 @without_garbage_collection()
 def _build_diagnosis(record: Record) -> dict[str, Any]:
-    return dict(diagnosis(gather_material(record)))
+    rules = Rules.of(record)
+    return dict(diagnosis(gather_material(record, rules, results_by_role(record, roles_of(record), rules))))
+
+
+@without_garbage_collection()
+def diagnose_for_trace(record: Record) -> tuple[dict[str, Any], CheckResults]:
+    """The diagnosis and the underlay's results, without simulating the whole cloud. Another playbook's record keeps its own diagnosis."""
+    rules = Rules.of(record)
+    own_roles = roles_of(record)
+    needed_roles = list(dict.fromkeys([*own_roles, "underlay"]))
+    if record.manifest.get("kind") == "trace":
+        results = results_by_role(record, needed_roles, rules)
+        return diagnose(record), results["underlay"]
+    results = results_for_trace(record, needed_roles, rules)
+    material = gather_material(record, rules, {role: results[role] for role in own_roles})
+    return dict(diagnosis(material)), results["underlay"]
 
 
 @without_garbage_collection()

@@ -127,7 +127,7 @@ class ActionModule(FleetAction):
     ) -> dict[str, Any]:
         """Show each hop, where packets end, and the causes on the hosts where they do."""
         facts = {host: facts_of(record, host, skip=["topology"]) for host in record.hosts() if _has_told_of_itself(record, host)}
-        diagnosis = common.as_user_error(lambda: pipeline.diagnose(record))
+        diagnosis, underlay = common.as_user_error(lambda: pipeline.diagnose_for_trace(record))
         start, goal = endpoints_with_hosts
         endpoints = [endpoint for endpoint, _host in endpoints_with_hosts]
         source, destination = endpoints
@@ -142,7 +142,7 @@ class ActionModule(FleetAction):
         firewall_is_a_cause = any(finding["check"] == _FIREWALL_CHECK for finding in _findings_of(causes))
         if not firewall_is_a_cause:
             attachments = [trace.find_attachments(topology, facts, endpoint, host) for endpoint, host in endpoints_with_hosts]
-            firewall_findings = pipeline.evaluate(record, "underlay").not_quiet(_FIREWALL_CHECK)
+            firewall_findings = underlay.not_quiet(_FIREWALL_CHECK)
             verdict = trace.add_firewall_rule(verdict, attachments, firewall_findings, host_rule)
         path = trace.render_result(verdict)
         notes = _notes(tool_results, diagnosis)

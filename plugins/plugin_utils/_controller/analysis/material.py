@@ -24,8 +24,8 @@ from ..report.types import Threshold, Times
 from ..report.verdict import scope
 from .differences import with_differences
 from .facts import HostOverview
-from .results import checks_needing_quiet_subjects, results_by_role
-from .rules import Rules, roles_of
+from .results import checks_needing_quiet_subjects
+from .rules import Rules
 
 # In the error log, each entry begins with this, the time and a one-line summary.
 _ERROR_HEADER = "==== "
@@ -73,9 +73,8 @@ class _AllResults:
         return {(layer_of[check], check): counts for check, counts in self.counts.items() if check in layer_of}
 
 
-def gather_material(record: Record) -> Material:
-    rules = Rules.of(record)
-    results = _AllResults(results_by_role(record, roles_of(record), rules).values(), rules)
+def gather_material(record: Record, rules: Rules, by_role: Mapping[str, CheckResults]) -> Material:
+    results = _AllResults(by_role.values(), rules)
     overview = HostOverview.of(record, rules)
     hosts = [_host_summary(name, host) for name, host in overview.known.items()]
     answered = {host.name: tuple(host.groups) for host in hosts if host.state in ANSWERED}

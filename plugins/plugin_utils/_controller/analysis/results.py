@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import contextlib
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
 from pathlib import Path
 
 from .. import causes, fleet
@@ -18,7 +19,7 @@ from ..report.pictures import checks_drawn
 from ..speed.counting import Wanted, evaluate_counting
 from ..speed.garbage import without_garbage_collection
 from .facts import LoadedFacts
-from .rules import Rules, roles_of
+from .rules import Rules, checks_of_trace, roles_of
 
 _UNDECIDED = frozenset({"unknown", "error"})
 
@@ -35,7 +36,16 @@ def results_by_role(
         return stored
     all_roles = list(dict.fromkeys([*roles, *roles_of(record)]))
     results = _evaluate_roles(record, all_roles, rules, every, prepared)
+    with contextlib.suppress(RecordError):
+        for role_results in results.values():
+            findings_file.write(record, role_results, rules.stamp)
     return {role: results[role] for role in roles}
+
+
+def results_for_trace(record: Record, roles: Sequence[str], rules: Rules) -> dict[str, CheckResults]:
+    """By role, the stored results, or else those of a trace's checks alone. These are not kept, because another playbook needs all."""
+    stored = _stored_results(record, roles, rules, every=False)
+    return stored or _evaluate_roles(record, roles, replace(rules, checks=checks_of_trace(rules.checks)), every=False, prepared=None)
 
 
 def checks_needing_quiet_subjects(statuses_by_check: Mapping[str, Collection[str]], rules: Rules) -> set[str]:
@@ -90,10 +100,6 @@ def _evaluate_roles(record: Record, roles: Sequence[str], rules: Rules, every: b
         outcomes = _evaluate_one_by_one(checks, facts, rules)
         results = _file_by_role(outcomes, checks_by_role, rules, host_roles, facts.errors, every=True)
     facts.hosts.clear()
-
-    with contextlib.suppress(RecordError):
-        for role_results in results.values():
-            findings_file.write(record, role_results, rules.stamp)
     return results
 
 

@@ -159,8 +159,11 @@ def _checks_for(record: Record) -> tuple[Sequence[Check], causes.Edges]:
 
 
 def _for_its_kind(checks: Sequence[Check], record: Record) -> Sequence[Check]:
-    if record.manifest.get("kind") != "trace":
-        return checks
+    return checks_of_trace(checks) if record.manifest.get("kind") == "trace" else checks
+
+
+def checks_of_trace(checks: Sequence[Check]) -> Sequence[Check]:
+    """The checks without those that simulate the whole cloud."""
     return [check for check in checks if not check.definition.get("not_in_trace")]
 
 
