@@ -8,7 +8,7 @@ commands:
       Needs Python, but no credentials.
     groups: [compute, gateway, zookeeper, api]
     cost: heavy
-    # A quarter of the time is left for printing.
+    # A quarter of the time is left for the last reply. A large cloud gets more time and a higher cap: see actions/nsdb_call.py.
     command: |
       c_now
       left=$((soft - t < c_timeout ? soft - t : c_timeout))

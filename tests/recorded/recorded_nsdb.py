@@ -22,6 +22,7 @@ from contextlib import contextmanager, suppress
 from typing import Any
 
 import recorded_cloud
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector import nsdb_journal
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.sources import read_program
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
@@ -91,7 +92,8 @@ class Server(socketserver.ThreadingTCPServer):
             return 0, struct.pack(">i", len(names)) + b"".join(_sized(name.encode()) for name in names)
         node = self.tree[path]
         data = node.get("text", "").encode() or base64.b64decode(node.get("base64", ""))
-        return 0, _sized(data) + struct.pack(">qqqqi32x", 1, node["zxid"], node["ctime"], node["mtime"], node["version"])
+        children = len(self._children.get(path, ()))
+        return 0, _sized(data) + struct.pack(">qqqqi20xi8x", 1, node["zxid"], node["ctime"], node["mtime"], node["version"], children)
 
 
 class _Session(socketserver.StreamRequestHandler):
@@ -141,7 +143,7 @@ def read(*servers: Server, seconds: float = 60, python: str = sys.executable) ->
     command = [python, "-E", "-S", "-", str(seconds)]
     ended = subprocess.run(command, input=read_program(READER), env=environment, capture_output=True, text=True, check=False)
     state = "failed" if ended.returncode else "ok"
-    return Output("topology.nsdb", state=state, exit_code=ended.returncode, stdout=ended.stdout, stderr=ended.stderr)
+    return nsdb_journal.unpack(Output("topology.nsdb", state=state, exit_code=ended.returncode, stdout=ended.stdout, stderr=ended.stderr))
 
 
 def redacted(output: Output) -> list[Output]:

@@ -16,7 +16,7 @@ import struct
 import sys
 import time
 
-from zookeeper_client import GET_CHILDREN, GET_DATA, OLD_ROOT, ZooKeeper, children_in, setting, take_bytes
+from zookeeper_client import GET_CHILDREN, GET_DATA, OLD_ROOT, ZooKeeper, each_child, setting, take_bytes
 
 ROOT = "/midonet"
 MARK_OF_V5 = ("/usr/share/midolman/midolman.jar", "/usr/share/midonet-cluster")
@@ -62,7 +62,7 @@ def parse(text):
 def read_settings(zookeeper, host_id):
     """The values by path. Raises KeyError if no cluster has deployed the schemas, of which mn-conf has copies."""
     config = root_key() + "/config/"
-    schemas = ["schemas/" + name for name in children_in(zookeeper.one(GET_CHILDREN, config + "schemas"))]
+    schemas = ["schemas/" + name for name in sorted(each_child(zookeeper.one(GET_CHILDREN, config + "schemas")))]
     if "schemas/agent" not in schemas:
         raise KeyError("no schema under " + config)
     template = parse(text_of(zookeeper, config + "template-mappings")).get((host_id,), "default")

@@ -2,561 +2,77 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Print the virtual topology from ZooKeeper. The collector sends this program to a host, which may only have Python 2.7.
 
-It only reads, and sets no watch. The tree holds keys and passwords, so only the nodes and fields named below are printed.
-The argument is "SECONDS [SERVER [GENERATION]]": the time allowed, the server to ask if the host's configuration names none, and legacy,
-v5 or - (unknown). Exit code 0 means that everything was read. docs/nsdb.md describes the output.
+It only reads, and sets no watch. The argument is "SECONDS [SERVER [GENERATION]]": the time allowed, the server to ask if the host's
+configuration names none, and legacy, v5 or - (unknown). Exit code 0 means that everything was read. docs/nsdb.md describes the output.
+
+The collector puts the modules that this one imports into one text with it, so their names must not clash.
 """
 
 from __future__ import absolute_import, division, print_function
 
-import base64
-import binascii
-import codecs
-import collections
+import contextlib
 import gc
-import heapq
-import json
-import random
-import re
-import socket
 import struct
 import sys
 import time
 
-from zookeeper_client import GET_CHILDREN, GET_DATA, OLD_ROOT, ZooKeeper, children_in, connect, setting, take_bytes
+from nsdb_output import Journal
+from nsdb_servers import by_preference, why_unfit
+from nsdb_tree import Tree
+from nsdb_whole import NeedsMoreTime, WholeReading
+from zookeeper_client import ZooKeeper, setting
 
-# The default limits of zookeeper.latency. Our many quick requests would lower a server's average, and hide it from the next run.
-SLOW_MS = 100
-OVERLOADED_MS = 500
-MOST_PASSES = 4
-# This many of the newest objects are printed with their time and writer. Each writer costs a request.
-MOST_DATED = 10000
-PER_LINE = 100
 INCOMPLETE = 75
-
-UUID = re.compile(r"[0-9a-f]{8}-[0-9a-f-]{27}")
-# One field of protobuf's text format. UUIDs and addresses are messages, but are taken in one piece.
-FIELD = re.compile(
-    r'(\w+)(?: \{\s+msb: (\d+)\s+lsb: (\d+)\s+\}| \{\s+version: \w+\s+address: "([^"\\]*)"(?:\s+prefix_length: (\d+))?\s+\}|: (.+)| \{)\n'
-    r"\s*|(\}\n\s*|.+\s*)"
-)
-IDLE_IN_RULE = re.compile(br"(?m)^(?:(?:chain_)?id \{\n  msb: \d+\n  lsb: \d+\n\}| *\w+: false)\n")
-REPEATED = frozenset(
-    """addresses allowed_address_pairs dns_nameservers dns_server_address extra_dhcp_opts fixed_ips host_routes hosts in_port_ids
-    insertion_ids interfaces ip_addr_ports nat_targets opt121_routes out_port_ids port_ids port_subnet route_ids routes rule_ids
-    security_group_rules security_groups""".split()
-)
-# Of these only the existence is printed. The same goes for unknown fields of a rule, because they may decide what it matches.
-SECRETS = ("password",)
-UNUSED_IN_RULES = frozenset(
-    """id fip_port_id metadata jump_chain_name trace_rule_data properties targetsArray floatingIp floatingIpAddr meterName
-    jumpToChainName""".split()
-)
-
-Kind = collections.namedtuple("Kind", "name pattern open_steps decode fields")
-Server = collections.namedtuple("Server", "address mode latency_ms")
-Node = collections.namedtuple("Node", "zxid mtime_ms version text")
+NEEDS_MORE_TIME = 76
 
 
-as_json = json.JSONEncoder(separators=(",", ":"), check_circular=False).encode
-decoded_rules = {}
+class Reader(object):
+    """One reading, from as many servers as it takes."""
 
-
-def is_noted(kind, name):
-    return name in SECRETS or (kind.name == "Rule" and name not in UNUSED_IN_RULES)
-
-
-def rule(data, kind):
-    """Most objects are rules, and half of them differ only in their own ID and that of their chain, which lists them anyway."""
-    if not data:
-        raise ValueError("cut")
-    essence = IDLE_IN_RULE.sub(b"", data)
-    if essence not in decoded_rules:
-        decoded_rules[essence] = protobuf(essence, kind) if essence else {}
-    return decoded_rules[essence]
-
-
-def protobuf(data, kind):
-    """The wanted fields of a message in text format. Raises ValueError or IndexError if it is cut or malformed."""
-    text = data.decode("utf-8")
-    message = {}
-    parents = []
-    for name, high, low, address, length, value, other in FIELD.findall(text):
-        if other.strip() == "}":
-            message = parents.pop()
-            continue
-        if other:
-            raise ValueError(other)
-        if high and name not in kind.fields and kind.name != "Rule":
-            continue
-        field = protobuf_value(high, low, address, length, value)
-        if name in REPEATED and name in kind.fields:
-            message.setdefault(name, []).append(field)
-        elif name in kind.fields:
-            message[name] = field
-        elif field != "" and is_noted(kind, name):
-            message[name] = True
-        if field == {}:
-            parents.append(message)
-            message = field
-    if parents or not text:
-        raise ValueError("cut")
-    return message
-
-
-def protobuf_value(high, low, address, length, value):
-    if high:
-        digits = "%016x%016x" % (int(high), int(low))
-        return "%s-%s-%s-%s-%s" % (digits[:8], digits[8:12], digits[12:16], digits[16:20], digits[20:])
-    if address:
-        return address + "/" + length if length else address
-    if value.startswith('"'):
-        return codecs.escape_decode(value[1:-1].encode("utf-8"))[0].decode("utf-8", "replace")
-    if value.lstrip("-").isdigit():
-        return int(value)
-    return {"": {}, "true": True, "false": False}.get(value, value)
-
-
-def versioned_json(data, kind):
-    """The wanted fields of {"data": ..., "version": ...}."""
-    return dict(reduced(json.loads(data.decode("utf-8"))["data"], kind))
-
-
-def reduced(value, kind):
-    if isinstance(value, list):
-        return [reduced(element, kind) for element in value]
-    if not isinstance(value, dict):
-        return value
-    if "prefixLen" in value:
-        return "%s/%d" % (value["address"], value["prefixLen"])
-    fields = {}
-    for name, field in value.items():
-        is_unset = field is None or (field is False and kind.name == "Rule")
-        if name in kind.fields and not is_unset:
-            fields[name] = reduced(field, kind)
-        elif field and is_noted(kind, name):
-            fields[name] = True
-    return fields
-
-
-def interface(data, kind):
-    fields = versioned_json(data, kind)
-    if "mac" in fields:
-        fields["mac"] = ":".join("%02x" % byte for byte in bytearray(base64.b64decode(fields["mac"])))
-    return fields
-
-
-def bgp_status(data, _kind):
-    return {"bgpStatus": data.decode("utf-8", "replace")}
-
-
-def member_status(data, _kind):
-    return {"status": data.decode("utf-8")[:16]}
-
-
-def table_entry(name, _kind):
-    key, value, version = name.decode("utf-8").split(",")
-    return {"entry": [key, value], "version": int(version)}
-
-
-def learned_route(name, _kind):
-    """A route that BGP has learned (RouteUtil and Route.serialize in 5.x)."""
-    destination, length, source, source_length, gateway, weight = struct.unpack_from(">4sB4sB4si", binascii.unhexlify(name))
-    return {
-        "dst_subnet": "%s/%d" % (socket.inet_ntoa(destination), length),
-        "src_subnet": "%s/%d" % (socket.inet_ntoa(source), source_length),
-        "next_hop_gateway": socket.inet_ntoa(gateway),
-        "weight": weight,
-    }
-
-
-def presence(_name, _kind):
-    return {}
-
-
-def named_route(name, kind):
-    return versioned_json(name, kind)
-
-
-# These decode a node's name, so its data is not requested.
-OF_NAMES = (table_entry, learned_route, presence, named_route)
-
-
-def kind_of(name, pattern, fields="", decode=versioned_json):
-    """In a pattern, * is any child, and ?NAME a child that most parents lack."""
-    steps = pattern.split("/")
-    open_steps = [number - len(steps) for number, step in enumerate(steps) if step == "*"]
-    return Kind(name, pattern, open_steps, decode, frozenset(fields.split()))
-
-
-def is_object(kind):
-    """Whether somebody configured it. Everything else is the agents' state."""
-    return kind.decode in (protobuf, rule, versioned_json) and kind.name not in ("HostState", "ContainerStatus")
-
-
-def model(name, fields, decode=protobuf):
-    return kind_of(name, "models/%s/*" % name, fields, decode)
-
-
-DEVICE = "name tenant_id admin_state_up inbound_filter_id outbound_filter_id "
-BALANCING = "admin_state_up load_balancer_id pool_id address protocol_port weight status"
-GROUP_RULE = "security_group_id direction ethertype protocol port_range_min port_range_max remote_group_id remote_ip_prefix"
-NEUTRON = (
-    # The name in 5.x, the folder up to 2015.06, and the fields.
-    ("NeutronNetwork", "networks", "name status admin_state_up network_type provider:network_type"),
-    ("NeutronSubnet", "subnets", "name network_id cidr gateway_ip enable_dhcp dns_nameservers host_routes destination nexthop"),
-    ("NeutronRouter", "routers", "name status admin_state_up gw_port_id external_gateway_info enable_snat routes destination nexthop"),
-    (
-        "NeutronPort",
-        "ports",
-        """name status network_id mac_address admin_state_up fixed_ips ip_address device_owner device_id security_groups host_id
-        binding:host_id port_security_enabled allowed_address_pairs""",
-    ),
-    ("FloatingIp", "floating_ips", "router_id port_id floating_ip_address fixed_ip_address"),
-    ("SecurityGroup", "security_groups", "name security_group_rules id " + GROUP_RULE),
-)
-# In the order of reading: if time runs out, the rules are missing first.
-V5 = [
-    model("Host", "name"),
-    kind_of("HostAlive", "state/*/Host/*/?alive", decode=presence),
-    kind_of("HostState", "state/*/Host/*/?host", "interfaces name type mac addresses up has_link mtu endpoint", protobuf),
-    model("TunnelZone", "name type hosts host_id ip"),
-    model(
-        "Port",
-        """network_id router_id vtep_id inbound_filter_id outbound_filter_id tunnel_key peer_id vif_id host_id interface_name admin_state_up
-        vlan_id port_subnet port_address port_mac route_ids service_container_id insertion_ids vni""",
-    ),
-    kind_of("PortActive", "state/*/Port/*/?active", decode=presence),
-    kind_of("BgpStatus", "state/*/Port/*/?bgp", decode=bgp_status),
-    kind_of("LearnedRoute", "state/*/Port/*/?routes/*", decode=learned_route),
-    model("Network", DEVICE),
-    model("Router", DEVICE + "load_balancer_id route_ids as_number local_redirect_chain_id forward_chain_id"),
-    model("Route", "src_subnet dst_subnet next_hop next_hop_port_id weight next_hop_gateway"),
-    model("BgpPeer", "as_number address keep_alive hold_time connect_retry router_id"),
-    model("BgpNetwork", "subnet router_id"),
-    model(
-        "Dhcp",
-        """network_id subnet_address server_address dns_server_address default_gateway interface_mtu opt121_routes dst_subnet gateway hosts
-        mac ip_address name extra_dhcp_opts value enabled""",
-    ),
-    kind_of("MacEntry", "tables/Network/*/mac_table/*/*", decode=table_entry),
-    kind_of("ArpEntry", "tables/Network/*/ip4_mac_table/*", decode=table_entry),
-    model("IPAddrGroup", "name ip_addr_ports ip_address"),
-    model("PortGroup", "name tenant_id port_ids"),
-    model("LoadBalancer", BALANCING),
-    model("Pool", BALANCING),
-    model("Vip", BALANCING),
-    model("PoolMember", BALANCING),
-    kind_of("MemberStatus", "state/*/PoolMember/*/?status", decode=member_status),
-    model("ServiceContainer", "service_type port_id"),
-    kind_of("ContainerStatus", "state/*/ServiceContainer/*/?status", "status_code status_message", protobuf),
-    model("TraceRequest", "name enabled limit create_timestamp_ms port_id network_id router_id"),
-    model("Chain", "name tenant_id rule_ids"),
-]
-V5 += [model(name, "tenant_id " + fields) for name, _folder, fields in NEUTRON]
-V5.append(
-    model(
-        "Rule",
-        """type action condition jump_rule_data jump_chain_id nat_rule_data nat_targets nw_start nw_end tp_start tp_end dnat
-        reverse conjunction_inv match_forward_flow match_return_flow in_port_ids in_port_inv out_port_ids out_port_inv port_group_id
-        inv_port_group ip_addr_group_id_src inv_ip_addr_group_id_src ip_addr_group_id_dst inv_ip_addr_group_id_dst dl_type inv_dl_type
-        dl_src dl_src_mask inv_dl_src dl_dst dl_dst_mask inv_dl_dst nw_tos nw_tos_inv nw_proto nw_proto_inv nw_src_ip nw_dst_ip tp_src
-        tp_dst start end nw_src_inv nw_dst_inv tp_src_inv tp_dst_inv traversed_device traversed_device_inv fragment_policy no_vlan vlan
-        icmp_data_src_ip icmp_data_src_ip_inv icmp_data_dst_ip icmp_data_dst_ip_inv in_port_group_id inv_in_port_group out_port_group_id
-        inv_out_port_group match_nw_dst_rewritten transform_rule_data pop_vlan push_vlan target_port_id ingress fail_open""",
-        rule,
-    )
-)
-
-OLD_DEVICE = "name properties tenant_id adminStateUp inboundFilter outboundFilter "
-OLD_BALANCING = "adminStateUp loadBalancerId poolId address protocolPort weight status"
-OLD_ROUTE = "dstNetworkAddr dstNetworkLength srcNetworkAddr srcNetworkLength nextHop nextHopGateway nextHopPort routerId weight learned"
-LEGACY = [
-    kind_of("Host", "hosts/*", "name addresses"),
-    kind_of("HostAlive", "hosts/*/?alive", decode=presence),
-    kind_of("Interface", "hosts/*/?interfaces/*", "name type endpoint mac status mtu addresses", interface),
-    kind_of("Binding", "hosts/*/vrnMappings/ports/*", "localDeviceName"),
-    kind_of("TunnelZone", "tunnel_zones/*", "name @type"),
-    kind_of("ZoneMember", "tunnel_zones/*/memberships/*", "ip"),
-    kind_of(
-        "Port",
-        "ports/*",
-        OLD_DEVICE + "type vif_id device_id hostId interfaceName peerId nwAddr nwLength portAddr hwAddr vlanId",
-    ),
-    kind_of("PortActive", "ports/*/active/*", decode=presence),
-    kind_of("Network", "bridges/*", OLD_DEVICE),
-    kind_of("Router", "routers/*", OLD_DEVICE + "loadBalancer"),
-    kind_of("Route", "routes/*", OLD_ROUTE),
-    kind_of("LearnedRoute", "routers/*/routing_table/*", OLD_ROUTE, named_route),
-    kind_of("BgpPeer", "bgps/*", "localAS peerAddr peerAS portId"),
-    kind_of("BgpStatus", "device_status/bgp/*", decode=bgp_status),
-    kind_of("BgpNetwork", "ad_routes/*", "nwPrefix prefixLength bgpId"),
-    kind_of(
-        "Dhcp",
-        "bridges/*/dhcp/*",
-        "subnetAddr serverAddr dnsServerAddrs defaultGateway interfaceMTU opt121Routes rtDstSubnet gateway enabled",
-    ),
-    kind_of("Lease", "bridges/*/dhcp/*/hosts/*", "mac ip name extraDhcpOpts optName optValue"),
-    kind_of("MacEntry", "bridges/*/mac_ports/*", decode=table_entry),
-    kind_of("VlanMacEntry", "bridges/*/vlans/*/mac_ports/*", decode=table_entry),
-    kind_of("ArpEntry", "bridges/*/ip4_mac_map/*", decode=table_entry),
-    kind_of("IPAddrGroup", "ip_addr_groups/*", "name"),
-    kind_of("GroupAddress", "ip_addr_groups/*/addrs/*", decode=presence),
-    kind_of("PortGroup", "port_groups/*", "name properties tenant_id"),
-    kind_of("GroupPort", "port_groups/*/ports/*", decode=presence),
-    kind_of("LoadBalancer", "load_balancers/*", OLD_BALANCING),
-    kind_of("Pool", "pools/*", OLD_BALANCING),
-    kind_of("Vip", "vips/*", OLD_BALANCING),
-    kind_of("PoolMember", "pool_members/*", OLD_BALANCING),
-    kind_of("TraceRequest", "traces/*", "name deviceType deviceId creationTimestampMs limit enabledRule"),
-    kind_of("Chain", "chains/*", "name properties tenant_id"),
-    kind_of("RuleList", "chains/*/rules", "ruleList"),
-    kind_of("SecurityGroupRule", "neutron/security_group_rules/*", "tenant_id " + GROUP_RULE),
-]
-LEGACY += [kind_of(name, "neutron/%s/*" % folder, "tenant_id " + fields) for name, folder, fields in NEUTRON]
-LEGACY.append(
-    kind_of(
-        "Rule",
-        "rules/*",
-        """type action chainId condition jumpToChainID dnat natTargets nwStart nwEnd tpStart tpEnd conjunctionInv matchForwardFlow
-        matchReturnFlow inPortIds inPortInv outPortIds outPortInv portGroup invPortGroup ipAddrGroupIdSrc invIpAddrGroupIdSrc
-        ipAddrGroupIdDst invIpAddrGroupIdDst etherType invDlType ethSrc ethSrcMask invDlSrc ethDst dlDstMask invDlDst nwTos nwTosInv nwProto
-        nwProtoInv nwSrcIp nwDstIp tpSrc tpDst start end nwSrcInv nwDstInv tpSrcInv tpDstInv traversedDevice traversedDeviceInv
-        fragmentPolicy""",
-    )
-)
-
-
-def expand(zookeeper, root, pattern, listings):
-    """The paths that match a pattern. `listings` keeps the children of each folder for other patterns."""
-    paths = [root]
-    for step in pattern.split("/"):
-        if step[0] not in "*?":
-            paths = [path + "/" + step for path in paths]
-            continue
-        for path, body in zookeeper.each(GET_CHILDREN, [path for path in paths if path not in listings]):
-            listings[path] = children_in(body)
-        paths = [path + "/" + child for path in paths for child in listings[path] if step in ("*", "?" + child)]
-    return paths
-
-
-def describe(kind, path, data):
-    """A node as JSON. "at" has the parts of its path that the pattern leaves open."""
-    names = path.split("/")
-    place = [int(names[step]) if names[step].isdigit() else names[step].replace("_", "/") for step in kind.open_steps]
-    if kind.decode in OF_NAMES:
-        data = names[-1].encode("utf-8")
-    # These names hold a whole entry, or are repeated in the data.
-    if kind.decode in (table_entry, learned_route, named_route, interface):
-        place.pop()
-    try:
-        fields = kind.decode(data, kind)
-    except (ValueError, LookupError, TypeError, RuntimeError, struct.error):
-        fields = {"malformed": True}
-    return as_json(dict(fields, at=place))
-
-
-def varints(data):
-    """Yield the number and value of each field of a binary protobuf message that has only integers and strings."""
-    stream = iter(bytearray(data))
-
-    def number(byte):
-        return byte if byte < 128 else byte - 128 + (number(next(stream, 0)) << 7)
-
-    for byte in stream:
-        tag = number(byte)
-        value = number(next(stream, 0))
-        yield tag >> 3, bytearray(next(stream, 0) for _index in range(min(value, len(data)))) if tag & 7 == 2 else value
-
-
-def last_writer(data):
-    """The owner (field 3) and kinds of change (4) of the last entry of an object's provenance."""
-    try:
-        last = dict(varints([entry for number, entry in varints(data) if number == 1][-1]))
-        return {"owner": int(last[3]), "change": int(last[4])}
-    except (LookupError, TypeError, ValueError, RuntimeError):
-        return {}
-
-
-class Reading(object):
-    """What was read so far. It outlasts a connection, so another server can finish it."""
-
-    def __init__(self, generation):
+    def __init__(self, deadline, generation):
+        self.deadline = deadline
         self.generation = generation
-        self.root = None
-        self.kinds = []
-        self.paths = {}  # by the name of their kind
-        self.nodes = {}
-        self.changing = set()
-        self.changes = []
+        self.journal = Journal()
+        self.reading = None
 
-    def find_root(self, zookeeper):
-        root = setting("root_key") or OLD_ROOT
-        layouts = [("v5", ("/midonet" if root == OLD_ROOT else root) + "/zoom/0", V5, "/models/Port"), ("legacy", root, LEGACY, "/ports")]
-        for generation, top, kinds, landmark in layouts:
-            if self.generation in ("-", generation) and zookeeper.one(GET_DATA, top + landmark):
-                self.generation, self.root, self.kinds = generation, top, kinds
-                return
-        raise ValueError("ZooKeeper has no MidoNet topology under " + root)
-
-    def read(self, zookeeper):
-        """A walk is no snapshot, so whatever changed meanwhile is read again, with the objects that are related to it."""
-        self.find_root(zookeeper)
-        half_time = (time.time() + zookeeper.deadline) / 2
-        stale = set(self.nodes)
-        for number in range(MOST_PASSES):
-            start_zxid = zookeeper.zxid
-            before = self.versions()
-            touched = self.walk(zookeeper, stale)
-            after = self.versions()
-            touched.update(path for path, zxid in after.items() if zxid > start_zxid)
-            if number:
-                touched.update(path for path, _zxid in set(before.items()).symmetric_difference(after.items()))
-            # The first pass cannot tell what was created after it had listed.
-            if zookeeper.zxid == start_zxid or (number and not touched):
-                self.changing = set()
-                break
-            stale = self.note_changing(touched)
-            if time.time() > half_time:
-                break
-        self.read_changes(zookeeper)
-
-    def versions(self):
-        """The last transaction of each object. Tables and states are left out: they come and go, and nothing refers to them."""
-        paths = (path for kind in filter(is_object, self.kinds) for path in self.paths.get(kind.name, ()))
-        return {path: self.nodes[path].zxid for path in paths if path in self.nodes}
-
-    def walk(self, zookeeper, stale):
-        """List all nodes, then read those that are new or stale. Returns the paths that were gone in between."""
-        listings = {}
-        listed = {kind.name: expand(zookeeper, self.root, kind.pattern, listings) for kind in self.kinds}
-        self.paths = self.paths or listed
-        gone = set()
-        for kind in self.kinds:
-            wanted = [path for path in listed[kind.name] if path in stale or path not in self.nodes]
-            if kind.decode in OF_NAMES:
-                self.nodes.update((path, Node(0, 0, 0, describe(kind, path, b""))) for path in wanted)
-                continue
-            for path, body in zookeeper.each(GET_DATA, wanted):
-                if body is None:
-                    gone.add(path)
-                    continue
-                data, offset = take_bytes(body, 0)
-                zxid, mtime_ms, version = struct.unpack_from(">8xq8xqi", body, offset)
-                self.nodes[path] = Node(zxid, mtime_ms, version, describe(kind, path, data))
-        self.paths = {name: [path for path in paths if path not in gone] for name, paths in listed.items()}
-        self.nodes = {path: self.nodes[path] for paths in self.paths.values() for path in paths}
-        return gone
-
-    def note_changing(self, touched):
-        """Returns the paths of the nodes that name one of these, or that one of these names."""
-        self.changing = {uuid for path in touched for uuid in UUID.findall(path)[-1:]}
-        if not touched:
-            return set()
-        named = {uuid for path in touched if path in self.nodes for uuid in UUID.findall(self.nodes[path].text)}
-        targets = {path for path in self.nodes if named.intersection(UUID.findall(path))}
-        sources = {path for path, node in self.nodes.items() if self.changing.intersection(UUID.findall(node.text))}
-        # What they name may be newer than the listing.
-        self.changing.update(named.difference(uuid for path in targets for uuid in UUID.findall(path)))
-        return targets | sources
-
-    def read_changes(self, zookeeper):
-        """The newest objects with their age, and in 5.x with their writer."""
-        kinds = [kind.name for kind in self.kinds if is_object(kind)]
-        newest = heapq.nlargest(MOST_DATED, ((self.nodes[path].zxid, path, name) for name in kinds for path in self.paths[name]))
-        provenance = [path.replace("/models/", "/objects/") for _zxid, path, _name in newest]
-        bodies = dict(zookeeper.each(GET_DATA, provenance)) if self.generation == "v5" else {}
-        self.changes = []
-        for (_zxid, path, name), source in zip(newest, provenance):
-            node = self.nodes[path]
-            change = last_writer(take_bytes(bodies[source], 0)[0]) if bodies.get(source) else {}
-            change.update(type=name, at=json.loads(node.text)["at"], mtime=node.mtime_ms // 1000, created=node.version == 0)
-            self.changes.append(as_json(change))
-
-    def write(self, server):
-        listed = {name: len(paths) for name, paths in self.paths.items()}
-        about = {"host": server.address, "state": server.mode, "type": self.generation, "time": int(time.time()), "listed": listed}
-        print("### reading\n" + json.dumps(dict(about, changing=sorted(self.changing))))
-        for kind in self.kinds:
-            write_section(kind.name, [self.nodes[path].text for path in self.paths[kind.name] if path in self.nodes])
-        write_section("changes", self.changes)
+    def read_from(self, server):
+        """Raises EnvironmentError or struct.error if the server fails, and ValueError if another would not help."""
+        with contextlib.closing(ZooKeeper(server.address, self.deadline)) as zookeeper:
+            tree = Tree(zookeeper, self.generation)
+            self.reading = self.reading or WholeReading(self.journal, tree)
+            # If the output is cut, this first header shows how much is missing.
+            self.journal.add_header(server, tree, self.reading.summary())
+            try:
+                self.reading.read(tree)
+                self.journal.add_changes(tree)
+            finally:
+                self.journal.add_header(server, tree, self.reading.summary())
 
 
-def write_section(name, objects):
-    print("### " + name)
-    for start in range(0, len(objects), PER_LINE):
-        print("[" + ",".join(objects[start : start + PER_LINE]) + "]")
-
-
-def status_of(address):
-    """The mode is leader, follower, observer, standalone or read-only; "unknown" if it does not tell, "silent" if it does not answer."""
-    try:
-        connection = connect(address, 1)
-        connection.sendall(b"srvr")
-        text = connection.makefile("rb").read(4096).decode("latin-1")
-    except (EnvironmentError, OverflowError, ValueError):
-        return Server(address, "silent", 0)
-    mode = re.search(r"Mode: ([\w-]+)", text)
-    latency = re.search(r"Latency min/avg/max: \d+/(\d+)", text)
-    return Server(address, mode.group(1) if mode else "unknown", int(latency.group(1)) if latency else 0)
-
-
-def by_preference(addresses):
-    """Yield quick followers as soon as they are found. The leader, which does all writing, comes after them, and slow servers last."""
-    others = []
-    for address in sorted(addresses, key=lambda _address: random.random()):
-        server = status_of(address)
-        if server.mode in ("follower", "observer") and server.latency_ms < SLOW_MS:
-            yield server
-        else:
-            others.append(server)
-    others.sort(key=lambda server: (server.latency_ms >= SLOW_MS, server.mode not in ("leader", "standalone")))
-    while others:
-        yield others.pop(0)
-
-
-def why_unfit(server):
-    """Empty if the server may be asked."""
-    if server.latency_ms >= OVERLOADED_MS:
-        return "was spared, because its requests take %d ms on average" % server.latency_ms
-    return {"silent": "is unreachable", "read-only": "is read-only, so it has no quorum"}.get(server.mode, "")
-
-
-def read_from(server, reading, deadline):
-    zookeeper = ZooKeeper(server.address, deadline)
-    try:
-        reading.read(zookeeper)
-    finally:
-        zookeeper.close()
+def give_up(reason, exit_code):
+    sys.stderr.write("%s\n" % reason)
+    return exit_code
 
 
 def main(seconds, own_server="", generation="-"):
     """Print what was read, and if that is not all, one line on standard error. Returns the exit code."""
-    deadline = time.time() + float(seconds)
+    reader = Reader(time.time() + float(seconds), generation)
     servers = (setting("zookeeper_hosts") or own_server).replace(",", " ").split()
-    reading = Reading(generation)
     problems = []
-    source = None
     for server in by_preference(servers):
         if why_unfit(server):
             problems.append("%s %s" % (server.address, why_unfit(server)))
             continue
         try:
-            source = server
-            read_from(server, reading, deadline)
-            problems = None
-            break
+            reader.read_from(server)
+            return 0
         except (EnvironmentError, struct.error) as error:
             problems.append("%s: %s" % (server.address, error))
+        except NeedsMoreTime as error:
+            return give_up(error, NEEDS_MORE_TIME)
         except ValueError as error:
-            problems = [str(error)]
-            break
-    if reading.paths:
-        reading.write(source)
-    if problems is None:
-        return 0
-    sys.stderr.write(("; ".join(problems) or "this host knows no ZooKeeper server") + "\n")
-    return INCOMPLETE
+            return give_up(error, INCOMPLETE)
+    return give_up("; ".join(problems) or "this host knows no ZooKeeper server", INCOMPLETE)
 
 
 if __name__ == "__main__":

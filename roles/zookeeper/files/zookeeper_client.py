@@ -6,6 +6,7 @@ The collector puts this text in the place of the line with which a program impor
 """
 
 import collections
+import itertools
 import os
 import re
 import socket
@@ -28,6 +29,14 @@ SLOW_S = 0.1
 TIMEOUT_S = 2
 # A reply may take this share of the time left, because Java pauses for seconds to collect garbage. The rest is for another server.
 PATIENCE = 0.25
+LONGEST_WAIT_S = 15
+# After each burst the server is left alone for longer than the burst took, so most requests of other clients find it idle.
+BURST = 200
+REST_PER_BURST = 1.25
+# A burst that would need more has mostly waited for the network.
+LONGEST_REST_S = 0.1
+# This many take a fraction of a second.
+UNPACED_REQUESTS = 5000
 
 
 class ZooKeeper(object):
@@ -39,6 +48,8 @@ class ZooKeeper(object):
     def __init__(self, server, deadline):
         self.deadline = deadline
         self.zxid = 0
+        self.requests = 0
+        self.rest_until = 0
         self.connection = connect(server, TIMEOUT_S)
         self.connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         self.replies = self.connection.makefile("rb")
@@ -59,7 +70,28 @@ class ZooKeeper(object):
         return data
 
     def each(self, operation, paths):
-        """Yield each path with the body of its reply; None if there is no such node."""
+        """Yield each path with the body of its reply; None if there is no such node. The paths may come from another call."""
+        paths = iter(paths)
+        while True:
+            burst = list(itertools.islice(paths, BURST))
+            if not burst:
+                return
+            for reply in self.paced(operation, burst):
+                yield reply
+
+    def paced(self, operation, paths):
+        """The replies to one burst, which waits until the server has had its rest."""
+        self.requests += len(paths)
+        if self.requests > UNPACED_REQUESTS:
+            time.sleep(max(0, min(LONGEST_REST_S, self.rest_until - time.time())))
+        began = time.time()
+        replies = list(self.pipelined(operation, paths))
+        ended = time.time()
+        self.rest_until = ended + REST_PER_BURST * (ended - began)
+        return replies
+
+    def pipelined(self, operation, paths):
+        """Yield the replies, with at most WINDOW requests under way."""
         waiting = collections.deque(paths)
         sent = collections.deque()
         while waiting or sent:
@@ -68,7 +100,7 @@ class ZooKeeper(object):
                 raise ValueError("the time was up")
             if waiting and len(sent) <= WINDOW // 2:
                 batch = [waiting.popleft() for _index in range(min(len(waiting), WINDOW - len(sent)))]
-                self.connection.settimeout(max(TIMEOUT_S, PATIENCE * (self.deadline - asked_at)))
+                self.connection.settimeout(max(TIMEOUT_S, min(LONGEST_WAIT_S, PATIENCE * (self.deadline - asked_at))))
                 self.connection.sendall(b"".join(request(operation, path) for path in batch))
                 sent.extend(batch)
             reply = self.receive()
@@ -120,13 +152,12 @@ def take_bytes(body, offset):
     return body[offset + 4 : end], end
 
 
-def children_in(body):
-    names = []
+def each_child(body):
+    """Yield the names in a reply to GET_CHILDREN; none if there is no such node."""
     offset = 4
     for _index in range(struct.unpack_from(">i", body)[0] if body else 0):
         name, offset = take_bytes(body, offset)
-        names.append(name.decode("utf-8", "replace"))
-    return sorted(names)
+        yield name.decode("utf-8", "replace")
 
 
 def setting(name, files=CONFIG_FILES):

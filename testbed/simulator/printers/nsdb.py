@@ -15,6 +15,8 @@ from pathlib import Path
 from types import CodeType, SimpleNamespace
 from typing import Any
 
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector import nsdb_journal
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.sources import read_program
 from formats import nsdb, nsdb_legacy
 
@@ -40,7 +42,7 @@ def reading(nodes: Tree, server: str = "127.0.0.1:2181", mode: str = "follower",
     """Standard output, standard error and exit code of the reader, before any redaction."""
     with contextlib.redirect_stdout(io.StringIO()) as text, contextlib.redirect_stderr(io.StringIO()) as complaint:
         code = _run_reader(_Session(nodes), server, mode, now_s)
-    return text.getvalue(), complaint.getvalue(), code
+    return nsdb_journal.unpack(Output("topology.nsdb", stdout=text.getvalue())).stdout, complaint.getvalue(), code
 
 
 def _run_reader(session: _Session, server: str, mode: str, now_s: float) -> int:

@@ -125,17 +125,17 @@ def compile_argument(
 def split(commands: Sequence[Command], params: Params | None = None, limit: int = ARGUMENT_LIMIT) -> list[list[int]]:
     """Split the command indexes into groups that each fit in one argument.
 
-    Dependent commands (`after`, `instead_of`) go in the last group, because calls share no state. Raises ScriptError if they, or a single
-    command, are too long.
+    Dependent commands (`after`, `instead_of`) go in the last group, because calls share no state. They, or a single command, may take
+    twice the limit, because they cannot be split. Raises ScriptError beyond that.
     """
     groups: list[list[int]] = []
     for unit in _inseparable(commands):
         if groups and _fits([commands[index] for index in groups[-1] + unit], params, limit):
             groups[-1] += unit
-        elif _fits([commands[index] for index in unit], params, limit):
+        elif _fits([commands[index] for index in unit], params, 2 * limit):
             groups.append(unit)
         else:
-            raise TooLong(f"{commands[unit[0]].id}: its command does not fit into an argument of {limit} bytes")
+            raise TooLong(f"{commands[unit[0]].id}: its command does not fit into an argument of {2 * limit} bytes")
     return groups
 
 

@@ -18,7 +18,7 @@ _REDACTION = Path(__file__).parent.parent / "redaction"
 
 _SECTION = re.compile(r"^#:: (\w+)\n", re.MULTILINE)
 _INCLUDE = re.compile(r'"\$\(include ([\w/.]+)\)"')
-_CLIENT_IMPORT = re.compile(r"^from zookeeper_client import .*\n", re.MULTILINE)
+_IMPORT = re.compile(r"^from (\w+) import .*\n", re.MULTILINE)
 _DOCSTRING = re.compile(r'^ *"""(?:(?!""").)*"""\n', re.MULTILINE | re.DOTALL)
 
 
@@ -40,11 +40,22 @@ def sections() -> Mapping[str, str]:
 
 def read_program(path: Path) -> str:
     """The text of a shell, awk or Python program as it is sent to hosts."""
-    text = path.read_text(encoding="utf-8")
     if path.suffix == ".py":
-        text = _CLIENT_IMPORT.sub(lambda _line: read_program(path.parents[2] / "zookeeper/files/zookeeper_client.py"), text)
-        return _strip_comments(_DOCSTRING.sub("", text))
-    return expand_includes(_strip_shell(text), path.parent)
+        return _strip_comments(_DOCSTRING.sub("", _with_own_modules(path, set())))
+    return expand_includes(_strip_shell(path.read_text(encoding="utf-8")), path.parent)
+
+
+def _with_own_modules(path: Path, included: set[Path]) -> str:
+    """A role's Python file, with each module of the roles in the place of the first line that imports from it."""
+
+    def include(line: re.Match[str]) -> str:
+        module = next(path.parents[2].glob(f"*/files/{line[1]}.py"), None)
+        if module is None:
+            return line[0]
+        return "" if module in included else _with_own_modules(module, included)
+
+    included.add(path)
+    return _IMPORT.sub(include, path.read_text(encoding="utf-8"))
 
 
 def expand_includes(shell: str, directory: Path) -> str:

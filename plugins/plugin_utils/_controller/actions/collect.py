@@ -12,12 +12,13 @@ import fnmatch
 import math
 import secrets
 import time
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
 from ....module_utils._host.collector import script, sources
 from ....module_utils._host.collector.command import Command, Output
+from ....module_utils._host.collector.stream import Answer
 from ....module_utils._host.facts._rest import RETIRED, RULES
 from ....module_utils._host.facts.watch import COMMAND as WATCH_COMMAND
 from ....module_utils._host.facts.watch import TUNNEL_COMMAND
@@ -31,7 +32,7 @@ from ..speed.garbage import freeze_before_forking
 from ..speed.packed import LARGE_FLEET
 from ..speed.prepared import prepare
 from ..texts import t
-from . import common, display, layers, readers, watch
+from . import common, display, layers, nsdb_call, readers, watch
 from . import options as public
 from .base import BaseAction, HostAction
 from .current_run import current_run
@@ -299,7 +300,8 @@ def redact(answer: HostAnswer, commands: list[Command], options: Mapping[str, An
     """The answer without secrets. It becomes partial if there was too much output to redact."""
     pseudonymiser = Pseudonymiser(key_of(options["pseudonym_key"]))
     reason = pseudonymiser.scrub_text(answer.reason)
-    outputs = tuple(pseudonymiser.scrub_all(answer.outputs, commands, options["host_deadline"]))
+    allowed_s = nsdb_call.time_to_redact_s(answer.outputs, options["host_deadline"])
+    outputs = tuple(pseudonymiser.scrub_all(answer.outputs, commands, allowed_s))
     if any(output.reason == TOO_MUCH for output in outputs):
         return replace(answer, state="partial", reason=unanswered(outputs), outputs=outputs)
     return replace(answer, reason=reason, outputs=outputs)
@@ -367,8 +369,12 @@ def ask(
     optional_params = {name: options[name] for name in script.OPTIONAL if options[name] is not None}
     token_key = Pseudonymiser(key_of(options["pseudonym_key"])).host_key
     transport = Transport(action, task_vars)
+
+    def call(chosen: Sequence[Command], deadline_s: float) -> Answer:
+        return transport.run(chosen, {**params, **optional_params}, deadline_s, round_number, token_key)
+
     try:
-        answer = transport.run(commands, {**params, **optional_params}, options["host_deadline"], round_number, token_key)
+        answer = nsdb_call.run(call, commands, options["host_deadline"], action.say)
     except NotReached as error:
         return HostAnswer("not_reached", one_line(error))
     except HostSlow as error:

@@ -385,7 +385,7 @@ class QueryRun:
         reads_nsdb = any(command.id == readers.NSDB_COMMAND for command in commands)
         options = readers.with_time_to_read(self._options) if reads_nsdb else self._options
         answer = collect.ask(self._action, self._task_vars, self._host, commands, round_number, params, options)
-        for output in self._pseudonymiser.scrub_all(answer.outputs, commands, options["host_deadline"]):
+        for output in collect.redact(answer, commands, options).outputs:
             self._outputs[output.item, output.round] = output
         return answer
 

@@ -3,7 +3,7 @@
 """Run the collector over the connection of a task: one remote call, the script on standard input.
 
 Standard input is used whenever the connection and become plugins support it, regardless of the pipelining setting. Otherwise (su, paramiko,
-sudo with requiretty), commands are sent as arguments in calls of under 40,000 bytes, and the output is encoded to survive a terminal.
+sudo with requiretty), commands are sent as arguments in calls of under 80,000 bytes, and the output is encoded to survive a terminal.
 """
 
 from __future__ import annotations

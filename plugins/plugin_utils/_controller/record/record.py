@@ -34,7 +34,7 @@ from .untrusted import as_dict, as_list, as_text
 FORMAT = 1
 
 # The maximum number of bytes to read from one file.
-EVIDENCE_CAP = 256 * 1024 * 1024
+EVIDENCE_CAP = 1024 * 1024 * 1024  # NSDB takes about 5 kB for each port
 JSON_CAP = 512 * 1024 * 1024
 MOST_PROBLEMS = 200
 

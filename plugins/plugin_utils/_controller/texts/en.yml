@@ -109,6 +109,8 @@ progress:
   inventory: reading the variables of {n:host}
   analysing: analysing {n:host}
   looking_up: looking up {names}
+  nsdb: reading {n} objects from NSDB
+  nsdb_so_far: ["reading NSDB: {arrived} of about {expected} MB after {seconds} s", "reading NSDB: {seconds} s so far"]
   asking: asking
   deadline: at most {seconds} s per host in each round
   round: collect {n}

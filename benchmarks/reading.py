@@ -1,0 +1,125 @@
+#!/usr/bin/env python3
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What it costs the host, ZooKeeper and the controller to read a large topology whole, with default options.
+
+    benchmarks/reading.py [--ports 50000] [--hosts 300] [--classpath ARCHIVES]
+
+A real ZooKeeper holds a generated cloud, and another client times its answers. Ansible runs the plays that read the topology, over a local
+connection. It ends with 1 unless the record has every node. It needs Java, and Debian's zookeeper or --classpath.
+"""
+
+from __future__ import annotations
+
+import argparse
+import gc
+import json
+import os
+import re
+import socket
+import statistics
+import subprocess
+import sys
+import tempfile
+import time
+from collections import Counter
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[1]
+sys.path[:0] = [str(ROOT / ".build"), str(ROOT / "testbed")]
+
+import zookeeper_server  # noqa: E402
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record  # noqa: E402
+from formats import nsdb  # noqa: E402
+from simulator import generate, topology  # noqa: E402
+
+IDLE_S = 5
+PLAYBOOK = [
+    {"import_playbook": str(ROOT / "playbooks/_open.yml"), "vars": {"midonet_run_kind": "gather"}},
+    {"import_playbook": str(ROOT / "playbooks/_topology.yml")},
+]
+# Takes the place of the host's Python, and notes what the last program used.
+MEASURED_PYTHON = f"""#!{sys.executable} -S
+import json, resource, subprocess, sys, time
+began = time.time()
+code = subprocess.call([sys.executable, *sys.argv[1:]])
+used = resource.getrusage(resource.RUSAGE_CHILDREN)
+with open(sys.argv[0] + ".json", "w") as log:
+    json.dump(dict(began=began, ended=time.time(), processor_s=used.ru_utime + used.ru_stime, peak_mb=used.ru_maxrss / 1000), log)
+sys.exit(code)
+"""
+
+
+def cloud(hosts: int, ports: int) -> dict[str, nsdb.Node]:
+    world, _expected = generate.fleet(hosts, "v5", seed=1, laid=(), ports=ports)
+    return nsdb.nodes(topology.api(world).things)
+
+
+def requests_so_far(port: int) -> int:
+    with socket.create_connection(("127.0.0.1", port)) as connection:
+        connection.sendall(b"srvr")
+        return int(re.findall(r"Received: (\d+)", connection.makefile().read())[0])
+
+
+def read_topology(directory: Path, port: int) -> None:
+    """Leaves the record under records/, and the reader's figures in python3.json."""
+    (directory / "python3").write_text(MEASURED_PYTHON)
+    (directory / "python3").chmod(0o755)
+    (directory / "hosts.ini").write_text("[zookeeper]\nzk1 ansible_connection=local\n")
+    (directory / "read.json").write_text(json.dumps(PLAYBOOK))
+    environment = {
+        **os.environ,
+        "PATH": f"{directory}:{os.environ['PATH']}",
+        "MIDO_ZOOKEEPER_HOSTS": f"127.0.0.1:{port}",
+        "ANSIBLE_COLLECTIONS_PATH": str(ROOT / ".build"),
+        "ANSIBLE_STDOUT_CALLBACK": "midonet.diagnostics.quiet",
+    }
+    command = [Path(sys.executable).with_name("ansible-playbook"), "-i", "hosts.ini", "read.json"]
+    subprocess.run(command, cwd=directory, env=environment, stdin=subprocess.DEVNULL, check=True)
+
+
+def count_missing(text: str, stored: Counter[str]) -> int:
+    """The nodes that a reading lacks. stored: how many objects of each class were put into ZooKeeper."""
+    sections = dict(section.split("\n", 1) for section in re.split(r"(?m)^### ", text)[1:])
+    listed = json.loads(sections["reading"])["listed"]
+    return sum(max(count, stored[kind]) - sections[kind].count('"at":') for kind, count in listed.items())
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--ports", type=int, default=50_000)
+    parser.add_argument("--hosts", type=int, default=300)
+    parser.add_argument("--classpath", default=zookeeper_server.DEBIAN_CLASSPATH, help="ZooKeeper's Java archives")
+    given = parser.parse_args()
+    gc.disable()  # its pauses would count as round trips
+    nodes = cloud(given.hosts, given.ports)
+    stored = Counter(path.split("/")[-2] for path in nodes if path.startswith(f"{nsdb.ROOT}/models/"))
+    with tempfile.TemporaryDirectory(prefix="reading-") as name:
+        directory = Path(name)
+        with zookeeper_server.filled(nodes, directory / "zookeeper", given.classpath) as session:
+            requests_before = requests_so_far(session.port)
+            began = time.monotonic()
+            with session.round_trips() as meanwhile:
+                read_topology(directory, session.port)
+            wall_s = time.monotonic() - began
+            requests = requests_so_far(session.port) - requests_before - len(meanwhile)
+            # Afterwards, because a server that has not warmed up is slower, which would flatter the ratio.
+            with session.round_trips() as idle:
+                time.sleep(IDLE_S)
+        reader = json.loads((directory / "python3.json").read_text())
+        output = Record.open(next(directory.glob("records/2*"))).outputs("zk1")["topology.nsdb", 1]
+    if output.state != "ok" or output.truncated:
+        raise SystemExit(f"the reading is incomplete: {output.reason or 'it was cut'}")
+
+    idle_ms = statistics.median(ms for _at, ms in idle)
+    busy_ms = statistics.median(ms for at, ms in meanwhile if reader["began"] < at < reader["ended"])
+    missing = count_missing(output.stdout, stored)
+    print(f"cloud       {stored['NeutronPort']:,} ports, read with {requests:,} requests")
+    print(f"reader      {reader['ended'] - reader['began']:.0f} s, {reader['processor_s']:.0f} s of processor, {reader['peak_mb']:.0f} MB")
+    print(f"round trip  {idle_ms:.3f} ms idle, {busy_ms:.3f} ms meanwhile: {busy_ms / idle_ms:.2f} times (target: at most 2)")
+    print(f"record      {len(output.stdout) / 1e6:.0f} MB after {wall_s:.0f} s, {missing:,} nodes missing")
+    return 1 if missing else 0
+
+
+if __name__ == "__main__":
+    raise SystemExit(main())

@@ -1,0 +1,171 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Read the whole topology.
+
+A walk is no snapshot, so whatever changes meanwhile is read again, with the objects that it names or that name it. For that, each node's
+key and references are kept, tightly packed. Its data are not.
+"""
+
+import array
+import collections
+import time
+
+from nsdb_kinds import UUID, describe, is_object
+
+MOST_PASSES = 4
+BUCKETS = 4096
+# Objects a second. A reading that would have to be quicker is not begun; the controller then allows more time.
+SLOWEST_RATE = 500
+
+
+class NeedsMoreTime(ValueError):
+    pass
+
+
+class KeySet(object):
+    """A set of keys that takes little more memory than their text. Python's own takes four to seven times as much."""
+
+    def __init__(self, keys=()):
+        self.buckets = collections.defaultdict(lambda: bytearray(b"\n"))
+        for key in keys:
+            self.bucket_of(key).extend(key.encode("utf-8") + b"\n")
+
+    def bucket_of(self, key):
+        return self.buckets[hash(key) % BUCKETS]
+
+    def __contains__(self, key):
+        return b"\n" + key.encode("utf-8") + b"\n" in self.bucket_of(key)
+
+    def __iter__(self):
+        return (key for bucket in list(self.buckets.values()) for key in bucket.decode("utf-8").split("\n")[1:-1])
+
+    def __len__(self):
+        return sum(bucket.count(b"\n") - 1 for bucket in self.buckets.values())
+
+    def discard(self, key):
+        bucket = self.bucket_of(key)
+        bucket[:] = bucket.replace(b"\n" + key.encode("utf-8") + b"\n", b"\n")
+
+
+class References(object):
+    """Which node names which ID, as fingerprints. If two collide, a node is needlessly read again."""
+
+    def __init__(self):
+        self.keys = array.array("I")
+        self.ids = array.array("I")
+
+    def add(self, key, ids):
+        for identity in ids:
+            self.keys.append(fingerprint(key))
+            self.ids.append(fingerprint(identity))
+
+    def keys_naming(self, ids):
+        """The fingerprints of the keys of the nodes that name one of these IDs."""
+        wanted = set(map(fingerprint, ids))
+        return {self.keys[position] for position, identity in enumerate(self.ids) if identity in wanted}
+
+
+def fingerprint(text):
+    return hash(text) & 0xFFFFFFFF
+
+
+class WholeReading(object):
+    """It outlasts a connection, so another server can finish it."""
+
+    def __init__(self, journal, tree):
+        self.journal = journal
+        self.first_zxid = tree.zookeeper.zxid
+        self.counted = tree.count()
+        self.listed = collections.OrderedDict()  # a KeySet by kind
+        self.stale = {}  # for each kind that was read once, the keys to read in the next pass
+        self.references = References()
+        self.late_writes = {}  # by kind and key, the last transaction of the objects that were written during the reading
+        self.changing = set()  # IDs of the objects that this pass found written or deleted
+        self.named_by_changing = set()
+
+    def summary(self):
+        """Its part of the header."""
+        listed = collections.OrderedDict((name, len(keys)) for name, keys in self.listed.items())
+        for name, count in self.counted.items():
+            listed.setdefault(name, count)
+        return {"listed": listed, "changing": sorted(self.changing)}
+
+    def read(self, tree):
+        """Print all nodes. Raises NeedsMoreTime, and the errors of the session."""
+        left_s = tree.zookeeper.deadline - time.time()
+        objects = sum(self.counted.values())
+        if not self.listed and objects > left_s * SLOWEST_RATE:
+            raise NeedsMoreTime("%d objects need more time" % objects)
+        half_time = time.time() + left_s / 2
+        start_zxid = self.first_zxid
+        for number in range(MOST_PASSES):
+            self.list_nodes(tree)
+            self.read_nodes(tree)
+            # The first pass cannot tell what was created after it had listed.
+            if tree.zookeeper.zxid == start_zxid or (number and not self.changing):
+                self.changing = set()
+                return
+            self.mark_related()
+            if time.time() > half_time or number == MOST_PASSES - 1:
+                return
+            start_zxid = tree.zookeeper.zxid
+            self.changing, self.named_by_changing = set(), set()
+
+    def list_nodes(self, tree):
+        """All kinds are listed before any is read. Otherwise a rule could vanish unnoticed after its chain was read."""
+        listings = {}
+        for kind in tree.kinds:
+            keys = KeySet(tree.keys(kind, listings=listings))
+            earlier = self.listed.get(kind.name, ())
+            self.listed[kind.name] = keys
+            for key in earlier:
+                if key not in keys:
+                    self.note_deleted(kind, key)
+            if kind.name in self.stale:
+                self.stale[kind.name].update(key for key in keys if key not in earlier)
+
+    def read_nodes(self, tree):
+        """Print the nodes that are new or stale."""
+        for kind in tree.kinds:
+            for key, node in tree.nodes(kind, self.stale.get(kind.name, self.listed[kind.name])):
+                if node is None:
+                    self.note_deleted(kind, key)
+                else:
+                    self.print_node(kind, key, node)
+            self.stale[kind.name] = set()
+
+    def print_node(self, kind, key, node):
+        text = self.journal.add(kind, key, node, describe(kind, key, node.data))
+        # Tables and states come and go, and nothing refers to them.
+        if not is_object(kind):
+            return
+        named = set(UUID.findall(text))
+        self.references.add(key, named - {key})
+        if node.zxid > self.late_writes.get((kind.name, key), self.first_zxid):
+            self.late_writes[kind.name, key] = node.zxid
+            self.changing.update(UUID.findall(key)[-1:])
+            self.named_by_changing.update(named)
+
+    def note_deleted(self, kind, key):
+        self.journal.withdraw(kind, key)
+        self.listed[kind.name].discard(key)
+        if kind.name in self.stale and key in self.stale[kind.name]:
+            self.stale[kind.name] = self.stale[kind.name] - {key}  # a copy, because the set may be being read
+        if is_object(kind):
+            self.changing.update(UUID.findall(key)[-1:])
+
+    def mark_related(self):
+        """Mark the nodes as stale that name a changing object, or that one names."""
+        if not self.changing:
+            return
+        naming = self.references.keys_naming(self.changing)
+        related = self.changing | self.named_by_changing
+        unlisted = set(related)
+        for name, keys in self.listed.items():
+            for key in keys:
+                steps = key.split("/")
+                if fingerprint(key) in naming or not related.isdisjoint(steps):
+                    self.stale[name].add(key)
+                    unlisted.difference_update(steps)
+        # What they name may be newer than the listing.
+        self.changing.update(unlisted)
