@@ -9,10 +9,11 @@ commands:
     groups: [compute, gateway, zookeeper, api]
     cost: heavy
     # A quarter of the time is left for the last reply. A large cloud gets more time and a higher cap: see actions/nsdb_call.py.
+    # actions/nsdb_part.py sets nsdb_question.
     command: |
       c_now
       left=$((soft - t < c_timeout ? soft - t : c_timeout))
-      run_python "$(include read_nsdb.py)" "$((left * 3 / 400)) 127.0.0.1:$(zookeeper_port) $generation"
+      run_python "$(include read_nsdb.py)" "$((left * 3 / 400)) 127.0.0.1:$(zookeeper_port) $generation $nsdb_question"
     timeout: 56
     cap: 67108864
     redact: api

@@ -73,7 +73,7 @@ fragment_policy:enum match_nw_dst_rewritten:flag
     "Gateway": "network_id:id enable_snat",
     "NeutronPort": """
 id:id network_id:id tenant_id name mac_address admin_state_up fixed_ips:FixedIp device_owner:enum device_id status security_groups:id
-host_id port_security_enabled
+host_id port_security_enabled floating_ip_ids:id
 """,
     "FixedIp": "ip_address:ip subnet_id:id",
     "FloatingIp": "id:id tenant_id router_id:id port_id:id floating_ip_address:ip fixed_ip_address:ip floating_network_id:id",
@@ -308,7 +308,9 @@ class _Cloud(Things):
             yield "NeutronNetwork", network | {"subnets": _ids(subnets), "external": network.get("router:external", False)}
         yield from (("NeutronSubnet", subnet) for subnet in self.all("neutron.subnets"))
         yield from (("NeutronRouter", router) for router in self.all("neutron.routers"))
-        yield from (("NeutronPort", _neutron_port(port)) for port in self.all("neutron.ports"))
+        for port in self.all("neutron.ports"):
+            floating = self.having("neutron.floating_ips", "port_id", port["id"])
+            yield "NeutronPort", _neutron_port(port) | {"floating_ip_ids": _ids(floating)}
         yield from (("FloatingIp", floating) for floating in self.all("neutron.floating_ips"))
         for group in self.all("neutron.security_groups"):
             yield "SecurityGroup", group

@@ -183,21 +183,21 @@ BALANCING = "admin_state_up load_balancer_id pool_id address protocol_port weigh
 GROUP_RULE = "security_group_id direction ethertype protocol port_range_min port_range_max remote_group_id remote_ip_prefix"
 NEUTRON = (
     # The name in 5.x, the folder up to 2015.06, and the fields.
-    ("NeutronNetwork", "networks", "name status admin_state_up network_type provider:network_type"),
+    ("NeutronNetwork", "networks", "name status admin_state_up network_type provider:network_type subnets"),
     ("NeutronSubnet", "subnets", "name network_id cidr gateway_ip enable_dhcp dns_nameservers host_routes destination nexthop"),
     ("NeutronRouter", "routers", "name status admin_state_up gw_port_id external_gateway_info enable_snat routes destination nexthop"),
     (
         "NeutronPort",
         "ports",
         """name status network_id mac_address admin_state_up fixed_ips ip_address device_owner device_id security_groups host_id
-        binding:host_id port_security_enabled allowed_address_pairs""",
+        binding:host_id port_security_enabled allowed_address_pairs floating_ip_ids""",
     ),
     ("FloatingIp", "floating_ips", "router_id port_id floating_ip_address fixed_ip_address"),
     ("SecurityGroup", "security_groups", "name security_group_rules id " + GROUP_RULE),
 )
 # In the order of reading: if time runs out, the rules are missing first.
 V5 = [
-    model("Host", "name"),
+    model("Host", "name port_ids"),
     kind_of("HostAlive", "state/*/Host/*/?alive", decode=presence),
     kind_of("HostState", "state/*/Host/*/?host", "interfaces name type mac addresses up has_link mtu endpoint", protobuf),
     model("TunnelZone", "name type hosts host_id ip"),
@@ -209,8 +209,11 @@ V5 = [
     kind_of("PortActive", "state/*/Port/*/?active", decode=presence),
     kind_of("BgpStatus", "state/*/Port/*/?bgp", decode=bgp_status),
     kind_of("LearnedRoute", "state/*/Port/*/?routes/*", decode=learned_route),
-    model("Network", DEVICE),
-    model("Router", DEVICE + "load_balancer_id route_ids as_number local_redirect_chain_id forward_chain_id"),
+    model("Network", DEVICE + "port_ids dhcp_ids"),
+    model(
+        "Router",
+        DEVICE + "load_balancer_id route_ids as_number local_redirect_chain_id forward_chain_id port_ids bgp_peer_ids bgp_network_ids",
+    ),
     model("Route", "src_subnet dst_subnet next_hop next_hop_port_id weight next_hop_gateway"),
     model("BgpPeer", "as_number address keep_alive hold_time connect_retry router_id"),
     model("BgpNetwork", "subnet router_id"),
@@ -223,8 +226,8 @@ V5 = [
     kind_of("ArpEntry", "tables/Network/*/ip4_mac_table/*", decode=table_entry),
     model("IPAddrGroup", "name ip_addr_ports ip_address"),
     model("PortGroup", "name tenant_id port_ids"),
-    model("LoadBalancer", BALANCING),
-    model("Pool", BALANCING),
+    model("LoadBalancer", BALANCING + " pool_ids"),
+    model("Pool", BALANCING + " pool_member_ids vip_ids"),
     model("Vip", BALANCING),
     model("PoolMember", BALANCING),
     kind_of("MemberStatus", "state/*/PoolMember/*/?status", decode=member_status),
@@ -247,6 +250,7 @@ V5.append(
         rule,
     )
 )
+V5_BY_NAME = {kind.name: kind for kind in V5}
 
 OLD_DEVICE = "name properties tenant_id adminStateUp inboundFilter outboundFilter "
 OLD_BALANCING = "adminStateUp loadBalancerId poolId address protocolPort weight status"
@@ -323,6 +327,23 @@ def describe(kind, key, data):
     except (ValueError, LookupError, TypeError, RuntimeError, struct.error):
         fields = {"malformed": True}
     return dict(fields, at=place_of(kind, key))
+
+
+def texts_in(value, *names):
+    """The texts of the fields with these names, at any depth of a decoded node or of a list of them."""
+    if isinstance(value, list):
+        return [text for element in value for text in texts_in(element, *names)]
+    texts = []
+    for name, field in value.items() if isinstance(value, dict) else ():
+        elements = field if isinstance(field, list) else [field]
+        if name in names:
+            texts += [element for element in elements if hasattr(element, "lower")]  # Python 2 has two types of text
+        texts += texts_in(elements, *names)
+    return texts
+
+
+def is_uuid(text):
+    return UUID.findall(text) == [text]
 
 
 def varints(data):

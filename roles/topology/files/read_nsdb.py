@@ -2,14 +2,19 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Print the virtual topology from ZooKeeper. The collector sends this program to a host, which may only have Python 2.7.
 
-It only reads, and sets no watch. The argument is "SECONDS [SERVER [GENERATION]]": the time allowed, the server to ask if the host's
-configuration names none, and legacy, v5 or - (unknown). Exit code 0 means that everything was read. docs/nsdb.md describes the output.
+It only reads, and sets no watch. Exit code 0 means that it has finished. docs/nsdb.md describes the output. Its argument has these words:
+
+SECONDS     the time allowed
+SERVER      the server to ask if the host's configuration names none
+GENERATION  legacy, v5 or - (unknown)
+NAME...     the ends of a question, as UTF-8 in hexadecimal. With them, only their part of a topology of 5.x is read
 
 The collector puts the modules that this one imports into one text with it, so their names must not clash.
 """
 
 from __future__ import absolute_import, division, print_function
 
+import binascii
 import contextlib
 import gc
 import struct
@@ -17,6 +22,7 @@ import sys
 import time
 
 from nsdb_output import Journal
+from nsdb_part import PartReading
 from nsdb_servers import by_preference, why_unfit
 from nsdb_tree import Tree
 from nsdb_whole import NeedsMoreTime, WholeReading
@@ -29,9 +35,10 @@ NEEDS_MORE_TIME = 76
 class Reader(object):
     """One reading, from as many servers as it takes."""
 
-    def __init__(self, deadline, generation):
+    def __init__(self, deadline, generation, names):
         self.deadline = deadline
         self.generation = generation
+        self.names = names
         self.journal = Journal()
         self.reading = None
 
@@ -39,7 +46,8 @@ class Reader(object):
         """Raises EnvironmentError or struct.error if the server fails, and ValueError if another would not help."""
         with contextlib.closing(ZooKeeper(server.address, self.deadline)) as zookeeper:
             tree = Tree(zookeeper, self.generation)
-            self.reading = self.reading or WholeReading(self.journal, tree)
+            self.generation = tree.generation
+            self.reading = self.reading_for(tree)
             # If the output is cut, this first header shows how much is missing.
             self.journal.add_header(server, tree, self.reading.summary())
             try:
@@ -48,15 +56,24 @@ class Reader(object):
             finally:
                 self.journal.add_header(server, tree, self.reading.summary())
 
+    def reading_for(self, tree):
+        """The reading that this server begins or goes on with."""
+        if not self.names or tree.generation != "v5":
+            return self.reading or WholeReading(self.journal, tree)
+        if self.reading:
+            self.reading.withdraw()
+        return PartReading(self.journal, tree, self.names)
+
 
 def give_up(reason, exit_code):
     sys.stderr.write("%s\n" % reason)
     return exit_code
 
 
-def main(seconds, own_server="", generation="-"):
+def main(seconds, own_server="", generation="-", *encoded_names):
     """Print what was read, and if that is not all, one line on standard error. Returns the exit code."""
-    reader = Reader(time.time() + float(seconds), generation)
+    names = [binascii.unhexlify(name).decode("utf-8", "replace") for name in encoded_names]
+    reader = Reader(time.time() + float(seconds), generation, names)
     servers = (setting("zookeeper_hosts") or own_server).replace(",", " ").split()
     problems = []
     for server in by_preference(servers):

@@ -38,14 +38,14 @@ def tree(things: Mapping[str, Any], generation: str = "v5") -> Tree:
     return {path: {"base64": base64.b64encode(node.data).decode(), **written} for path, node in nodes.items()}
 
 
-def reading(nodes: Tree, server: str = "127.0.0.1:2181", mode: str = "follower", now_s: float = STARTED) -> Said:
-    """Standard output, standard error and exit code of the reader, before any redaction."""
+def reading(nodes: Tree, server: str = "127.0.0.1:2181", mode: str = "follower", now_s: float = STARTED, names: Iterable[str] = ()) -> Said:
+    """Standard output, standard error and exit code of the reader, before any redaction. With names, it reads only their part."""
     with contextlib.redirect_stdout(io.StringIO()) as text, contextlib.redirect_stderr(io.StringIO()) as complaint:
-        code = _run_reader(_Session(nodes), server, mode, now_s)
+        code = _run_reader(_Session(nodes), server, mode, now_s, names)
     return nsdb_journal.unpack(Output("topology.nsdb", stdout=text.getvalue())).stdout, complaint.getvalue(), code
 
 
-def _run_reader(session: _Session, server: str, mode: str, now_s: float) -> int:
+def _run_reader(session: _Session, server: str, mode: str, now_s: float, names: Iterable[str]) -> int:
     """Run the reader with stand-ins for its network, its host's settings and its clock. Nothing else here knows its names."""
     reader: dict[str, Any] = {"__name__": "read_nsdb"}
     exec(_program(), reader)
@@ -55,7 +55,7 @@ def _run_reader(session: _Session, server: str, mode: str, now_s: float) -> int:
         setting=lambda _name: None,
         time=SimpleNamespace(time=lambda: now_s),
     )
-    return int(reader["main"]("60", server))
+    return int(reader["main"]("60", server, "-", *(name.encode().hex() for name in names)))
 
 
 @cache

@@ -23,7 +23,7 @@ FIELD = re.compile(r"^(\w+)(?::.*| \{\n(?:  .*\n)*\})$", re.MULTILINE)
 LEFT_OUT = {
     "Chain": {"jump_rule_ids"},
     "Dhcp": {"gateway_route_ids", "opt121_routes", "router_if_port_id"},
-    "NeutronPort": {"floating_ip_ids", "gw_router_id"},
+    "NeutronPort": {"gw_router_id"},
     "NeutronSubnet": {"dns_nameservers", "host_routes"},
     "Port": {"dhcp_id", "fip_nat_rule_ids", "port_group_ids"},
     "Route": {"gateway_dhcp_id"},

@@ -1,0 +1,169 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Read the part of a topology of 5.x that packets between the ends of a question can meet.
+
+It follows routes and tables for the ends' addresses, and ignores filters, so it reads more than a packet needs. Where it reads too little,
+the controller's simulation notices, and the whole is read.
+"""
+
+from nsdb_kinds import V5_BY_NAME, texts_in
+from nsdb_objects import Objects
+from nsdb_search import IPV4, Search, covers, names_in
+
+WHOLE_KINDS = ("Host", "HostAlive", "HostState", "TunnelZone", "TraceRequest")
+# Of a bridge with more ports, only the next hops are read.
+MOST_OPENED_PORTS = 100
+# A name that fits more ports is ambiguous, and their paths are of no use.
+MOST_PORTS_PER_NAME = 4
+FILTERS = ("inbound_filter_id", "outbound_filter_id", "local_redirect_chain_id", "forward_chain_id")
+METADATA_ADDRESS = "169.254.169.254"
+
+
+class PartReading(object):
+    """It has the methods of WholeReading, but another server must begin again."""
+
+    def __init__(self, journal, tree, names):
+        self.objects = Objects(journal, tree)
+        self.names = {name.strip().lower() for name in names}
+        self.addresses = set(filter(IPV4.match, self.names)) | {METADATA_ADDRESS}  # where packets may be going
+        self.bridges = {}  # that packets may enter, by UUID
+        self.routers = {}
+        self.opened = set()
+        self.is_finished = False
+
+    def summary(self):
+        """Its part of the header. An unfinished part lists nothing, because its objects may lack what comes with them."""
+        part = {"whole": [], "absent": [], "opened": [], "question": [{"name": name} for name in sorted(self.names)]}
+        if not self.is_finished:
+            return {"listed": {}, "changing": [], "part": part}
+        part.update(whole=WHOLE_KINDS, absent=sorted(self.objects.absent()), opened=sorted(self.opened))
+        listed = {name: len(nodes) for name, nodes in self.objects.printed.items()}
+        return {"listed": listed, "changing": sorted(self.objects.changing), "part": part}
+
+    def withdraw(self):
+        """Take back all that was printed."""
+        for kind_name, keys in self.objects.requested.items():
+            for key in keys:
+                self.objects.journal.withdraw(V5_BY_NAME[kind_name], key)
+
+    def read(self, tree):
+        """Print the part. Raises the errors of the session."""
+        objects = self.objects
+        search = Search(tree)
+        search.run(self.names)
+        listings = {}
+        for kind_name in WHOLE_KINDS:
+            objects.print_listed(kind_name, listings=listings)
+        ends = self.print_candidates(search.found)
+        if len(ends) <= MOST_PORTS_PER_NAME * len(self.names):
+            bound_ports = set(texts_in(list(objects.printed["Host"].values()), "port_ids"))
+            uplinks = objects.get("Port", search.uplinks(bound_ports))
+            self.follow_paths(ends, uplinks)
+            # The checks of these hosts compare their taps with their bindings.
+            hosts = objects.get("Host", texts_in(ends + uplinks, "host_id"))
+            objects.get("Port", texts_in(hosts, "port_ids"))
+        objects.print_states(objects.printed["Port"].values())
+        for kind_name, state in (("PoolMember", "MemberStatus"), ("ServiceContainer", "ContainerStatus")):
+            if objects.printed[kind_name]:
+                objects.print_listed(state)
+        self.is_finished = True
+
+    def print_candidates(self, found):
+        """Print what the search has found. Returns the ports that the names may mean."""
+        fitting = {kind_name: self.objects.get(kind_name, uuids, is_needed=False) for kind_name, uuids in found.items()}
+        uuids = found["Port"].union(found["NeutronPort"], texts_in(fitting.get("FloatingIp"), "port_id"))
+        for subnet in fitting.get("Dhcp", ()):
+            leases = [lease for lease in subnet.get("hosts", ()) if self.names & names_in("Dhcp", lease)]
+            for bridge in self.objects.get("Network", texts_in(subnet, "network_id")):
+                uuids.update(self.ports_with_leases(bridge, leases))
+        return self.objects.get("Port", uuids, is_needed=False)
+
+    def ports_with_leases(self, bridge, leases):
+        """Their UUIDs. A MAC table forgets a silent VM, which may then be on any port that the table lacks."""
+        uuid = bridge["at"][0]
+        listed = [self.objects.look_up(uuid, [mac]) for mac in texts_in(leases, "mac")]
+        ports = set().union(*listed)
+        return ports if all(listed) else ports | self.ports_without_lease(bridge)
+
+    def ports_without_lease(self, bridge):
+        """The UUIDs of a bridge's ports, without those that DHCP and the MAC table show to be a VM's."""
+        subnets = self.objects.get("Dhcp", texts_in(bridge, "dhcp_ids"))
+        return set(texts_in(bridge, "port_ids")).difference(self.objects.look_up(bridge["at"][0], texts_in(subnets, "mac")))
+
+    def follow_paths(self, ends, uplinks):
+        """Enter the devices of the ends, then each next hop, until neither a device nor an address is new."""
+        self.pass_through(ends + uplinks)
+        self.add_addresses_of(ends)
+        for bridge in self.objects.get("Network", texts_in(ends, "network_id")):
+            maybe_links = self.ports_without_lease(bridge)
+            if len(maybe_links) <= MOST_OPENED_PORTS:
+                self.pass_through(self.objects.get("Port", maybe_links))
+        extent = None
+        while extent != (len(self.addresses), len(self.bridges), len(self.routers)):
+            extent = (len(self.addresses), len(self.bridges), len(self.routers))
+            for router in list(self.routers.values()):
+                self.follow_routes(router)
+            for bridge in list(self.bridges.values()):
+                self.follow_tables(bridge)
+            self.follow_translations()
+
+    def add_addresses_of(self, ends):
+        copies = self.objects.get("NeutronPort", texts_in(ends, "at", "vif_id"), is_needed=False)
+        floating = self.objects.get("FloatingIp", texts_in(copies, "floating_ip_ids"), is_needed=False)
+        self.addresses.update(texts_in(copies + floating, "ip_address", "floating_ip_address"))
+
+    def pass_through(self, ports):
+        """Print what a packet needs to pass these ports and their peers, and enter their devices."""
+        ports = ports + self.objects.get("Port", texts_in(ports, "peer_id"))
+        self.print_filters(ports)
+        for bridge in self.objects.get("Network", set(texts_in(ports, "network_id")).difference(self.bridges)):
+            self.bridges[bridge["at"][0]] = bridge
+            self.print_filters([bridge])
+            if len(texts_in(bridge, "port_ids")) <= MOST_OPENED_PORTS:
+                self.open_device(bridge)
+        for router in self.objects.get("Router", set(texts_in(ports, "router_id")).difference(self.routers)):
+            self.routers[router["at"][0]] = router
+            self.print_filters([router])
+            self.open_device(router)
+
+    def open_device(self, device):
+        """Print all its ports. An agent cannot load a device if a chain of any of them is missing."""
+        self.print_filters(self.objects.get("Port", texts_in(device, "port_ids")))
+        if "malformed" not in device:
+            self.opened.add(device["at"][0])
+
+    def print_filters(self, owners):
+        """The chains of these ports or devices, and the security groups that they should enforce."""
+        self.objects.get("Chain", texts_in(owners, *FILTERS))
+        copies = [self.objects.printed["NeutronPort"].get(uuid) for uuid in texts_in(owners, "at")]
+        self.objects.get("SecurityGroup", texts_in(copies, "security_groups"), is_needed=False)
+
+    def follow_routes(self, router):
+        ports = self.objects.get("Port", texts_in(router, "port_ids"))
+        routes = self.objects.get("Route", texts_in([router] + ports, "route_ids"))
+        taken = [route for route in routes if self.may_match(texts_in(route, "dst_subnet"))]
+        self.addresses.update(texts_in(taken, "next_hop_gateway"))
+        self.pass_through(self.objects.get("Port", texts_in(taken, "next_hop_port_id")))
+
+    def follow_tables(self, bridge):
+        """Pass through the ports that have one of the addresses, or a gateway's."""
+        uuid = bridge["at"][0]
+        subnets = self.objects.get("Dhcp", texts_in(bridge, "dhcp_ids"))
+        next_hops = self.addresses.union(texts_in(subnets, "default_gateway", "gateway"))
+        macs = self.objects.look_up(uuid, next_hops)
+        self.pass_through(self.objects.get("Port", self.objects.look_up(uuid, macs)))
+        # A bridge knows its routers without a table.
+        own_ports = set(texts_in(bridge, "port_ids"))
+        links = [port for port in self.objects.printed["Port"].values() if own_ports.intersection(texts_in(port, "peer_id"))]
+        self.pass_through([port for port in links if next_hops.intersection(texts_in(port, "port_address"))])
+
+    def follow_translations(self):
+        """Add the addresses to which DNAT or a load balancer may send packets, and from which SNAT may send them."""
+        self.addresses.update(texts_in(list(self.objects.printed["PoolMember"].values()), "address"))
+        for fields in self.objects.printed["Rule"].values():
+            if "nat_rule_data" in fields and self.may_match(texts_in(fields, "nw_dst_ip", "nw_src_ip")):
+                self.addresses.update(texts_in(fields, "nw_start"))
+
+    def may_match(self, prefixes):
+        """Whether one of them holds one of the addresses. No prefix stands for any."""
+        return not prefixes or any(covers(prefix, address) for prefix in prefixes for address in self.addresses)
