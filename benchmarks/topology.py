@@ -48,11 +48,11 @@ IDLE_S = 3
 LONGEST_S = 600  # that a command may be given
 RAISED_BUDGET = {"midonet_api_requests": 1_000_000, "midonet_api_seconds": 3 * LONGEST_S, "midonet_host_deadline": LONGEST_S}
 
-# Appended to a build's actions/collect.py. There is no Neutron and no midonet-cli here, and a host of 5.x does not ask for bindings.
+# Appended to a build's actions/collect.py. There is no Neutron here, and a host of 5.x does not ask for bindings.
 REAL_READING = """
 import dataclasses, json, os, time
 _ask_as_usual = ask
-_NOT_HERE = ("topology.neutron", "topology.routers", "topology.host_bindings")
+_NOT_HERE = ("topology.neutron", "topology.host_bindings")
 def ask(action, task_vars, host, commands, round_number, params, options):
     if "READINGS" in os.environ and "readers" in globals() and any(one.id == "api.http" for one in commands):
         commands = readers.without_api_details(commands)  # as in any run that is no replay

@@ -18,8 +18,8 @@ description:
   - Returns the current state without checking it. For checks, use C(midonet.diagnostics.troubleshoot).
   - The result has the same structure for all tool versions. Values that are not available are null.
 notes:
-  - Runs the commands C(agent.host_id), C(api.http), C(overlay.bindings), C(overlay.datapath), C(topology.machines), C(topology.nsdb),
-    C(topology.rest), C(topology.way), C(underlay.ip_link).
+  - Runs the commands C(agent.host_id), C(api.http), C(overlay.datapath), C(topology.machines), C(topology.nsdb), C(topology.rest),
+    C(topology.way), C(underlay.ip_link).
 seealso:
   - module: midonet.diagnostics.datapath_info
   - module: midonet.diagnostics.topology_info
@@ -67,8 +67,8 @@ bindings:
     in_datapath: {description: 'Whether the datapath has a port with this name; null if unknown, and for other hosts.',
       type: bool}
   sample:
-    - {host_id: 1538307e-4248-58fe-9e8e-ced3147dfde0, interface: eth2, port: b1f04378-f985-57e9-8084-c8089e46fa42, link_exists: null,
-      link_up: null, in_datapath: null}
+    - {host_id: ce4cf993-fd6d-5378-b9f7-560b8225e504, interface: tap0151559b-dd, port: 0151559b-dd29-5dba-9146-7b2ee7d316de,
+      link_exists: null, link_up: null, in_datapath: null}
 ports: {description: Datapath port names. Null if unavailable; RV(about) says why., returned: when the host answered,
   type: list, elements: str, sample: null}
 about:

@@ -18,9 +18,8 @@ description:
   - Returns the current state without checking it. For checks, use C(midonet.diagnostics.troubleshoot).
   - The result has the same structure for all tool versions. Values that are not available are null.
 notes:
-  - Runs the commands C(api.http), C(overlay.bindings), C(overlay.hosts), C(overlay.tunnel_zones), C(topology.host_bindings),
-    C(topology.machines), C(topology.neutron), C(topology.neutron_copy), C(topology.nsdb), C(topology.rest), C(topology.rest_details),
-    C(topology.routers), C(topology.rules), C(topology.subnets), C(topology.way).
+  - Runs the commands C(api.http), C(topology.host_bindings), C(topology.machines), C(topology.neutron), C(topology.neutron_copy),
+    C(topology.nsdb), C(topology.rest), C(topology.rest_details), C(topology.rules), C(topology.subnets), C(topology.way).
 seealso:
   - module: midonet.diagnostics.tunnel_zone_info
   - module: midonet.diagnostics.host_bindings_info
@@ -129,8 +128,8 @@ topology:
         name: {description: Name., type: str}
         admin_up: {description: Whether it is enabled., type: bool}
         asn: {description: 'AS number; null when it has none, and in MidoNet before 5.0.', type: int}
-        in_filters: {description: 'UUIDs of the chains before routing, in order; not from midonet-cli.', type: list, elements: str}
-        out_filters: {description: 'UUIDs of the chains after routing, in order; not from midonet-cli.', type: list, elements: str}
+        in_filters: {description: 'UUIDs of the chains before routing, in order.', type: list, elements: str}
+        out_filters: {description: 'UUIDs of the chains after routing, in order.', type: list, elements: str}
         load_balancer: {description: UUID of its load balancer., type: str}
     ports:
       description: Ports of the virtual routers.
@@ -570,20 +569,27 @@ topology:
     neutron_copy_failed: {description: Whether a request to the API for Neutron's copy failed or was cut off; null if
         none did., type: bool}
   sample:
-    source: api
-    reading: null
-    changes: null
+    source: nsdb
+    reading:
+      server: 172.16.1.11:2181
+      mode: follower
+      nodes: 147
+      unread: 0
+      broken: []
+      changing: []
+    changes:
+      - {id: 80162ae9-8198-5698-99d7-22e44bcac9c4, kind: TunnelZone, age_s: 5590733, created: true, writer: api, written: settings}
     hosts:
-      - id: 1538307e-4248-58fe-9e8e-ced3147dfde0
-        name: gw1
-        alive: true
-        addresses: [127.0.0.1, '0:0:0:0:0:0:0:1', 10.99.0.31, 'fe80:0:0:0:6d:ff:fe00:1f']
+      - id: 065b9148-17dc-583f-8bba-2580b03b08f5
+        name: compute2
+        alive: false
+        addresses: []
     zones:
       - {id: 80162ae9-8198-5698-99d7-22e44bcac9c4, name: overlay, type: vxlan}
     members:
       - {zone: 80162ae9-8198-5698-99d7-22e44bcac9c4, host_id: 1538307e-4248-58fe-9e8e-ced3147dfde0, address: 172.16.1.31}
     bindings:
-      - {host_id: 1538307e-4248-58fe-9e8e-ced3147dfde0, interface: eth2, port: b1f04378-f985-57e9-8084-c8089e46fa42}
+      - {host_id: ce4cf993-fd6d-5378-b9f7-560b8225e504, interface: tap0151559b-dd, port: 0151559b-dd29-5dba-9146-7b2ee7d316de}
     host_bindings: null
     listed_hosts: null
     routers:
@@ -598,7 +604,7 @@ topology:
       - {id: 70e86b81-ee9d-5828-9102-1fde6a9be34a, device: 42504551-11f4-570b-9003-f8f154599ead, admin_up: true, plugged: false,
         mac: 'fa:16:3e:00:00:1f', address: 10.0.0.1, network: 10.0.0.0/16, peer: e0395251-7d2a-5aa1-aac1-9e3c3e9262fe}
     all_ports:
-      - id: b1f04378-f985-57e9-8084-c8089e46fa42
+      - id: 59b26e76-6443-5c77-931b-addfbeb8e794
         kind: router
         device: 2eeccce9-c77e-56ef-bb96-3414788c985f
         interface: eth2
@@ -606,22 +612,22 @@ topology:
         vif: null
         admin_up: true
         active: true
-        mac: 02:bb:bb:00:00:1f
-        address: 203.0.113.31
+        mac: 02:bb:bb:00:00:20
+        address: 203.0.113.32
         network: 203.0.113.0/24
         vlan: null
         in_filter: null
         out_filter: null
         tunnel_key: null
-        host_id: 1538307e-4248-58fe-9e8e-ced3147dfde0
+        host_id: 2662e15b-0a5b-508c-ab7d-d7a321389888
         bgp_sessions:
           - {address: 203.0.113.2, state: established}
         container: null
         redirects: false
     bridges:
-      - {id: 48d37ab0-a58c-569b-a7da-d0221514af87, name: network, tenant: null, admin_up: true, in_filter: null, out_filter: null}
+      - {id: 3ff00d59-1405-58cb-915d-f3cf157e95f7, name: external, tenant: null, admin_up: true, in_filter: null, out_filter: null}
     chains:
-      - {id: b4e9de24-996b-5bf6-8685-c7d58e96b589, name: OS_PRE_ROUTING_42504551-11f4-570b-9003-f8f154599ead, tenant: null}
+      - {id: 36e78f3f-d857-56ba-820c-21801f418d9e, name: OS_POST_ROUTING_42504551-11f4-570b-9003-f8f154599ead, tenant: null}
     traces: []
     vteps: null
     bgp_peers:
@@ -631,9 +637,9 @@ topology:
     bgp_networks:
       - {id: 1187cf33-b450-5c59-9efd-350b32a3f174, router: 2eeccce9-c77e-56ef-bb96-3414788c985f, peer: null, network: 198.51.100.0/24}
     routes:
-      - {id: b1f04378-0001-57e9-8084-c8089e46fa42, router: 2eeccce9-c77e-56ef-bb96-3414788c985f, type: normal, destination: 0.0.0.0/0,
-        source: 0.0.0.0/0, gateway: 203.0.113.2, port: b1f04378-f985-57e9-8084-c8089e46fa42, weight: 100, learned: true}
-    interfaces: null
+      - {id: 0575076e-f047-55c1-b8fd-9636a1b96e79, router: 42504551-11f4-570b-9003-f8f154599ead, type: normal, destination: 0.0.0.0/0,
+        source: 0.0.0.0/0, gateway: 198.51.100.1, port: e97a4fc6-46ae-522a-9476-2bc6f84e614d, weight: 100, learned: false}
+    interfaces: []
     subnets:
       - bridge: 48d37ab0-a58c-569b-a7da-d0221514af87
         network: 10.0.0.0/16
@@ -651,7 +657,7 @@ topology:
         bridge: 48d37ab0-a58c-569b-a7da-d0221514af87
         subnet: 10.0.0.0_16
     table_entries:
-      - {bridge: 48d37ab0-a58c-569b-a7da-d0221514af87, mac: 'fa:16:3e:00:00:29', port: null, vlan: null, address: 10.0.0.41}
+      - {bridge: 3ff00d59-1405-58cb-915d-f3cf157e95f7, mac: 'fa:16:3e:ff:ff:fe', port: null, vlan: null, address: 198.51.100.41}
     rules:
       - id: 26c585c1-bb38-5254-ba13-ab8a5bdaeaf0
         chain: 36e78f3f-d857-56ba-820c-21801f418d9e
@@ -664,7 +670,7 @@ topology:
         untagged: false
         protocol: null
         tos: null
-        fragments: null
+        fragments: any
         source: 198.51.100.254/32
         destination: null
         source_ports: null
@@ -691,33 +697,16 @@ topology:
         other: []
     group_members: null
     missing_groups: null
-    load_balancers: null
-    containers: null
+    load_balancers:
+      balancers: []
+      pools: []
+      vips: []
+      members: []
+    containers: []
     complete_lists: [/ports]
     test_chains: null
     neutron: null
     neutron_copy:
-      networks:
-        - {id: 48d37ab0-a58c-569b-a7da-d0221514af87, name: network, kind: null, admin_up: true, status: null, mtu: null}
-      ports:
-        - id: e0395251-7d2a-5aa1-aac1-9e3c3e9262fe
-          name: null
-          status: null
-          mac: fa:16:3e:00:00:1f
-          addresses: [10.0.0.1]
-          security_groups: []
-          network: 48d37ab0-a58c-569b-a7da-d0221514af87
-          kind: network:router_interface
-          host: null
-          admin_up: true
-          device: 42504551-11f4-570b-9003-f8f154599ead
-          port_security: false
-          address_pairs: []
-      security_group_rules: []
-      floating_ips:
-        - {id: ae766e8a-2ec5-5d77-9e08-0edaf36cef7a, address: 198.51.100.41, fixed_address: 10.0.0.41, port: 0151559b-dd29-5dba-9146-7b2ee7d316de,
-          router: 42504551-11f4-570b-9003-f8f154599ead, status: null}
-      security_groups: []
       routers:
         - id: 42504551-11f4-570b-9003-f8f154599ead
           name: router
@@ -727,14 +716,35 @@ topology:
           snat: true
           routes: []
       subnets:
-        - id: c73961f6-3ed0-55e6-bd52-241b23dd3e9f
+        - id: 17f89ebe-c8dd-556a-92ae-088bae04947d
           name: ''
-          network: 48d37ab0-a58c-569b-a7da-d0221514af87
-          prefix: 10.0.0.0/16
-          gateway: 10.0.0.1
-          dhcp: true
+          network: 3ff00d59-1405-58cb-915d-f3cf157e95f7
+          prefix: 198.51.100.0/24
+          gateway: 198.51.100.1
+          dhcp: false
           routes: []
           dns_servers: []
+      networks:
+        - {id: 3ff00d59-1405-58cb-915d-f3cf157e95f7, name: external, kind: null, admin_up: true, status: null, mtu: null}
+      ports:
+        - id: 5a00644c-3f1b-5b79-b348-fed1572501bd
+          name: null
+          status: null
+          mac: fa:16:3e:ff:ff:01
+          addresses: [198.51.100.1]
+          security_groups: []
+          network: 3ff00d59-1405-58cb-915d-f3cf157e95f7
+          kind: network:router_interface
+          host: null
+          admin_up: true
+          device: 2eeccce9-c77e-56ef-bb96-3414788c985f
+          port_security: false
+          address_pairs: []
+      security_group_rules: []
+      floating_ips:
+        - {id: 04e3822a-6e3f-561f-bdd5-b4b8b42f761e, address: 198.51.100.45, fixed_address: 10.0.0.45, port: 25637613-917a-5657-b31d-783a51c0e96f,
+          router: 42504551-11f4-570b-9003-f8f154599ead, status: null}
+      security_groups: []
     neutron_copy_failed: null
 about:
   description: How complete the data is, and where it came from.

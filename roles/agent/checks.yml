@@ -453,7 +453,8 @@ checks:
       run: &bindings midonet-cli -e list host | cut -d' ' -f1,2 | sed 's/$/ list binding/' | midonet-cli | grep -e {key} -e {name}
       look_for: more than one binding
       group: api
-      output: overlay.bindings
+      output: topology.nsdb
+      section: Port$
       line: '{key}'
     other_hosts: also_on
     group_by: key
@@ -490,7 +491,8 @@ checks:
       run: *bindings
       look_for: the hosts that list it
       group: api
-      output: overlay.bindings
+      output: topology.nsdb
+      section: Port$
     explains:
       # Seen on 2015.06 with a port that was bound elsewhere without being unbound.
       - checks: [agent.bindings.port_active]
@@ -518,7 +520,8 @@ checks:
       run: midonet-cli -e port {key} show
       look_for: plugged no
       group: api
-      output: overlay.bindings
+      output: topology.nsdb
+      section: Port$
 
   - id: agent.metadata.enabled
     label: metadata switched off

@@ -41,7 +41,8 @@ checks:
       run: midonet-cli -e port {key} show
       look_for: plugged no
       group: api
-      output: overlay.bindings
+      output: topology.nsdb
+      section: Port$
     explains:
       - checks: [bgp.namespace, bgp.neigh, bgp.session, bgp.prefixes]
         join: port

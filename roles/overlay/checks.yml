@@ -20,7 +20,8 @@ checks:
       run: midonet-cli -e list tunnel-zone
       look_for: no tunnel zone
       group: api
-      output: overlay.tunnel_zones
+      output: topology.nsdb
+      section: TunnelZone$
     explains:
       - checks: [overlay.zone.member, overlay.zone.shared, overlay.tunnel.traffic]
         join: all
@@ -47,7 +48,8 @@ checks:
       run: for zone in $(midonet-cli -e list tunnel-zone | cut -d' ' -f2); do midonet-cli -e tunnel-zone $zone list member; done
       look_for: no member {key}
       group: api
-      output: overlay.tunnel_zones
+      output: topology.nsdb
+      section: TunnelZone$
     explains:
       - checks: [overlay.tunnel.delivery]
         join: pair
@@ -80,7 +82,7 @@ checks:
         Add {host} to the zone of {apart}: `midonet-cli -e tunnel-zone {apart_zone} add member host {host_id} address {address}` on an API host.
         Then remove it from {zones} if it is the only member.
       - Add {host} to the zone of {apart}. Then remove it from {zones} if it is the only member.
-    proof: {module: tunnel_zone_info, output: overlay.tunnel_zones, group: api}
+    proof: {module: tunnel_zone_info, output: topology.nsdb, section: TunnelZone$, group: api}
     explains:
       - checks: [overlay.tunnel.traffic]
         join: pair
@@ -110,7 +112,8 @@ checks:
       run: midonet-cli -e tunnel-zone {key} list member
       look_for: the member with the address {name}
       group: api
-      output: overlay.tunnel_zones
+      output: topology.nsdb
+      section: TunnelZone$
       line: '{name}'
     other_hosts: owner
     group_by: name
@@ -197,7 +200,8 @@ checks:
       run: midonet-cli -e host {key} show
       look_for: alive false
       group: api
-      output: overlay.hosts
+      output: topology.nsdb
+      section: Host$
       line: '{key}'
     needs_network: true
     explains:

@@ -22,8 +22,9 @@ checks:
       run: midonet-cli -e router {key} show
       look_for: state down
       group: api
-      output: topology.routers
-      line: router {key} name
+      output: topology.nsdb
+      section: Router$
+      line: '{key}'
     volatile: [changed]
     other_hosts: hosts
     impact: gateway
@@ -105,8 +106,9 @@ checks:
       run: midonet-cli -e port {key} show
       look_for: state down
       group: api
-      output: topology.routers
-      line: port {key}
+      output: topology.nsdb
+      section: Port$
+      line: '{key}'
     volatile: [changed]
     impact: gateway
     explains:
@@ -154,7 +156,8 @@ checks:
       run: midonet-cli -e list host | cut -d' ' -f1,2 | sed 's/$/ list binding/' | midonet-cli | grep -e {key} -e {name}
       look_for: the host that it is bound to, if any
       group: api
-      output: overlay.bindings
+      output: topology.nsdb
+      section: Port$
       line: '{key}'
     volatile: [changed]
     explains:

@@ -18,24 +18,6 @@ commands:
     cap: 67108864
     redact: api
 
-  - id: topology.routers
-    label: midonet-cli's router list
-    describes: Virtual routers and their ports.
-    groups: [api]
-    command: |
-      routers=$(midonet-cli -e 'list router') || { printf '%s\n' "$routers"; exit 1; }
-      printf '%s\n' "$routers"
-      section ports
-      printf '%s\n' "$routers" | while read -r word id rest; do
-        [ "$word" = router ] && printf 'router %s list port\n' "$id"
-      done | midonet-cli
-    after: overlay.hosts
-    instead_of: topology.rest
-    lane: slow
-    timeout: 15
-    cap: 8388608
-    redact: midonet_cli
-
   - id: topology.rest
     label: the topology from the API
     describes: >-

@@ -571,7 +571,7 @@ checks:
         text: zone {zone_name} sends tunnel traffic for {host} to {address}, but the host does not have that address
       - zone {zone_name} sends tunnel traffic for {host} to {address}, which is on an interface that is down
     remedy: Add {address} to the tunnel interface of {host}, or correct the host's address in tunnel zone {zone_name}.
-    proof: {run: ip addr show, output: overlay.tunnel_zones, line: '{name}'}
+    proof: {run: ip addr show, output: topology.nsdb, section: TunnelZone$, line: '{name}'}
     explains:
       - checks: [overlay.tunnel.errors, overlay.tunnel.dropped]
         join: same

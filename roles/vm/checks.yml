@@ -32,7 +32,8 @@ checks:
     proof:
       run: ip link show {name} || ip -o link show | grep ' tap'
       look_for: no such device, and perhaps a tap with a similar name and no master
-      output: overlay.bindings
+      output: topology.nsdb
+      section: Port$
       line: '{key}'
     explains:
       - checks: [vm.tap.up, vm.tap.datapath, overlay.datapath.bound_ports, agent.bindings.port_active]

@@ -18,7 +18,7 @@ lab:
       healthy: ' 0% packet loss'
       broken: ' 100% packet loss'
     - on: api1
-      item: overlay.hosts
+      run: midonet-cli -e 'list host'
       healthy: ' name compute4 alive true '
       broken: ' name compute4 alive false '
   proof_shows: 'UNREACHABLE'

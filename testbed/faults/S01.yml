@@ -19,7 +19,7 @@ lab:
       healthy: '^\d+: eth1@\S+ <[^>]*\bLOWER_UP\b'
       broken: '^\d+: eth1@\S+ <[^>]*\bNO-CARRIER\b'
     - on: api1
-      item: overlay.hosts
+      run: midonet-cli -e 'list host'
       healthy: ' name compute2 alive true '
       broken: ' name compute2 alive false '
   proof_shows: 'NO-CARRIER'

@@ -16,7 +16,7 @@ lab:
       item: underlay.ip_addr
       healthy: 'inet 172\.16\.1\.42/24 .*eth1'
     - on: api1
-      item: overlay.hosts
+      run: midonet-cli -e 'list host'
       healthy: ' name compute2 alive true '
       broken: ' name compute2 alive false '
   proof_shows: '\A(?![\s\S]*172\.16\.1\.42/)[\s\S]*\beth1\b'

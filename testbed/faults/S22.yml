@@ -13,5 +13,5 @@ lab:
     - {on: compute2, run: /opt/lab/nsdb restore}
   evidence:
     - on: api1
-      item: overlay.tunnel_zones
+      run: midonet-cli -e 'list tunnel-zone' | awk '{print "tunnel-zone", $2, "list member"}' | midonet-cli
       healthy: ' address 172\.16\.1\.42$'

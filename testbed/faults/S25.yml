@@ -17,7 +17,7 @@ lab:
       item: agent.processes
       healthy: 'org\.midonet\.midolman\.Midolman'
     - on: api1
-      item: overlay.hosts
+      run: midonet-cli -e 'list host'
       healthy: ' name compute2 alive true '
       broken: ' name compute2 alive false '
   proof_shows: '^stopped$'

@@ -28,7 +28,7 @@ lab:
       item: agent.watchdog_log
       broken: '(status 114\n[\s\S]*){6}'
     - on: api1
-      item: overlay.hosts
+      run: midonet-cli -e 'list host'
       healthy: ' name compute2 alive true '
       broken: ' name compute2 alive false '
   within_seconds: 120

@@ -21,7 +21,7 @@ lab:
       item: agent.config
       broken: '^zookeeper_hosts = 172\.31\.9\.9:2181$'
     - on: api1
-      item: overlay.hosts
+      run: midonet-cli -e 'list host'
       healthy: ' name compute1 alive true '
       broken: ' name compute1 alive false '
   proof_shows: '172\.31\.9\.9'

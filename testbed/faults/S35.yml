@@ -30,7 +30,7 @@ lab:
       item: agent.watchdog_log
       broken: 'Child died'
     - on: api1
-      item: overlay.hosts
+      run: midonet-cli -e 'list host'
       healthy: ' alive true '
       broken: 'network DB is possibly down'
   proof_shows: '^stopped$'

@@ -14,7 +14,7 @@ lab:
     - {on: gw1, run: "/opt/lab/nsdb restore; sleep 5; read -r short rest </etc/lab-bgp; vtysh -N $short -c 'clear ip bgp *'"}
   evidence:
     - on: api1
-      item: topology.routers
+      run: midonet-cli -e 'list router' | awk '{print "router", $2, "list port"}' | midonet-cli
       healthy: ' plugged yes .* address 203\.0\.113\.31 '
       broken: ' plugged no .* address 203\.0\.113\.31 '
     - on: gw1

@@ -9,8 +9,8 @@ An object is a message in protobuf's text format. FORMS has the fields of each m
     …:flag              a flag that is written only if it is set
     …:Message           a message with a form of its own
 
-A list is a repeated field, and null is left out. Only what the generator of fleets makes is written: no balancers, containers, port
-groups, QoS, mirrors or traces, and not every condition of a rule. tests/unit/simulator/test_nsdb.py holds the result to a real tree.
+A list is a repeated field, and null is left out. Only what generated fleets and tests/cases need is written: no QoS, mirrors or traces,
+and not every condition of a rule. tests/unit/simulator/test_nsdb.py compares the result with real trees.
 """
 
 import ipaddress
@@ -36,15 +36,17 @@ FORMS = {
     "Network": f"id:id tenant_id name admin_state_up {_FILTERS} port_ids:id dhcp_ids:id",
     "Dhcp": """
 id:id network_id=bridgeId:id subnet_address:net server_address=serverAddr:ip dns_server_address=dnsServerAddrs:ip default_gateway:ip
-interface_mtu=interfaceMTU hosts:Lease enabled
+interface_mtu=interfaceMTU opt121_routes:DhcpRoute hosts:Lease enabled
 """,
+    "DhcpRoute": "dst_subnet:net gateway=gatewayAddr:ip",
     "Lease": "mac=macAddr ip_address=ipAddr:ip name",
     "Router": f"""
-id:id tenant_id name admin_state_up {_FILTERS} route_ids:id as_number bgp_network_ids:id bgp_peer_ids:id forward_chain_id:id port_ids:id
+id:id tenant_id name admin_state_up {_FILTERS} load_balancer_id:id route_ids:id as_number bgp_network_ids:id bgp_peer_ids:id
+local_redirect_chain_id:id forward_chain_id:id port_ids:id
 """,
     "Port": f"""
 id:id network_id:id router_id:id {_FILTERS} tunnel_key peer_id:id vif_id:id host_id:id interface_name admin_state_up
-port_subnet:net port_address:ip port_mac route_ids:id
+port_subnet:net port_address:ip port_mac route_ids:id vni=rtrPortVni:flag service_container_id:id
 """,
     "Route": "id:id src_subnet:net dst_subnet:net next_hop:enum next_hop_port_id=nextHopPort:id weight router_id:id next_hop_gateway:ip",
     "BgpPeer": "id:id as_number address:ip keep_alive hold_time connect_retry router_id:id",
@@ -58,7 +60,8 @@ port_inbound_ids:id port_outbound_ids:id
 conjunction_inv=condInvert:flag match_forward_flow:flag match_return_flow:flag in_port_ids=inPorts:id out_port_ids=outPorts:id
 ip_addr_group_id_src=ipAddrGroupSrc:id ip_addr_group_id_dst=ipAddrGroupDst:id dl_type inv_dl_type:flag dl_src nw_proto
 nw_proto_inv=invNwProto:flag nw_src_ip:net nw_dst_ip:net tp_src:Range tp_dst:Range nw_src_inv=invNwSrc:flag nw_dst_inv=invNwDst:flag
-fragment_policy:enum match_nw_dst_rewritten:flag
+fragment_policy:enum in_port_group_id=inPortGroup:id inv_in_port_group:flag out_port_group_id=outPortGroup:id inv_out_port_group:flag
+match_nw_dst_rewritten:flag
 """,
     "Range": "start end",
     "Jump": "jump_chain_id:id jump_chain_name",
@@ -66,15 +69,27 @@ fragment_policy:enum match_nw_dst_rewritten:flag
     "Target": "nw_start=addressFrom:ip nw_end=addressTo:ip tp_start=portFrom tp_end=portTo",
     "IPAddrGroup": "id:id name ip_addr_ports:AddressPorts inbound_chain_id:id outbound_chain_id:id",
     "AddressPorts": "ip_address:ip port_ids:id",
-    "NeutronNetwork": "id:id tenant_id name shared admin_state_up status subnets:id external",
-    "NeutronSubnet": "id:id network_id:id tenant_id name cidr:net ip_version gateway_ip:ip allocation_pools:Pool enable_dhcp shared",
-    "Pool": "start:ip end:ip",
-    "NeutronRouter": "id:id name status tenant_id gw_port_id:id external_gateway_info:Gateway admin_state_up",
+    "PortGroup": "id:id name tenant_id stateful port_ids:id",
+    "LoadBalancer": "id:id admin_state_up router_id:id",
+    "Pool": "id:id load_balancer_id:id admin_state_up status:enum",
+    "Vip": "id:id admin_state_up pool_id:id address:ip protocol_port",
+    "PoolMember": "id:id admin_state_up pool_id:id status:enum address:ip protocol_port weight",
+    "ServiceContainer": "id:id port_id:id service_type",
+    "ContainerStatus": "status_code:enum status_message",
+    "NeutronNetwork": "id:id tenant_id name shared admin_state_up status subnets:id external network_type:enum",
+    "NeutronSubnet": """
+id:id network_id:id tenant_id name cidr:net ip_version gateway_ip:ip allocation_pools:AddressRange dns_nameservers:ip
+host_routes:NeutronRoute enable_dhcp shared
+""",
+    "NeutronRoute": "destination:net nexthop:ip",
+    "AddressRange": "start:ip end:ip",
+    "NeutronRouter": "id:id name status tenant_id gw_port_id:id external_gateway_info:Gateway admin_state_up routes:NeutronRoute",
     "Gateway": "network_id:id enable_snat",
     "NeutronPort": """
 id:id network_id:id tenant_id name mac_address admin_state_up fixed_ips:FixedIp device_owner:enum device_id status security_groups:id
-host_id port_security_enabled floating_ip_ids:id
+host_id port_security_enabled allowed_address_pairs:AddressPair floating_ip_ids:id
 """,
+    "AddressPair": "ip_address:net mac_address",
     "FixedIp": "ip_address:ip subnet_id:id",
     "FloatingIp": "id:id tenant_id router_id:id port_id:id floating_ip_address:ip fixed_ip_address:ip floating_network_id:id",
     "SecurityGroup": "id:id tenant_id name description security_group_rules:SecurityGroupRule",
@@ -85,6 +100,13 @@ remote_group_id:id
 }
 NEXT_HOPS = {"Normal": "PORT", "Local": "LOCAL", "BlackHole": "BLACKHOLE", "Reject": "REJECT"}
 _RULE_TYPES = {"jump": "JUMP_RULE"} | dict.fromkeys(("snat", "dnat", "rev_snat", "rev_dnat"), "NAT_RULE")
+SERVICES = {
+    "load_balancers": "LoadBalancer",
+    "pools": "Pool",
+    "vips": "Vip",
+    "pool_members": "PoolMember",
+    "service_containers": "ServiceContainer",
+}
 _IS_UP, _HAS_LINK = 1, 2  # the bits of an interface's status
 
 
@@ -97,7 +119,7 @@ def nodes(things):
     """Every node by its path. A parent comes before its children."""
     cloud = _Cloud(things)
     tree = {}
-    for kind, row in (*cloud.hosts(), *cloud.devices(), *cloud.filters(), *cloud.neutron()):
+    for kind, row in (*cloud.hosts(), *cloud.devices(), *cloud.filters(), *cloud.services(), *cloud.neutron()):
         writer = BY_API if kind in ("Host", "TunnelZone") or "neutron" not in things else BY_NEUTRON
         add(tree, f"{ROOT}/models/{kind}/{row['id']}", Node(text(kind, row).encode()))
         add(tree, f"{ROOT}/objects/{kind}/{row['id']}", Node(provenance(writer)))
@@ -210,6 +232,10 @@ def _interface(row):
     return row | {"up": bool(row["status"] & _IS_UP), "has_link": bool(row["status"] & _HAS_LINK), "endpoint": f"{row['endpoint']}_EP"}
 
 
+def _neutron_network(row, subnets):
+    return row | {"subnets": _ids(subnets), "external": row.get("router:external", False), "network_type": row.get("provider:network_type")}
+
+
 def _neutron_port(row):
     service, _colon, purpose = row["device_owner"].partition(":")
     return row | {"device_owner": service if service == "compute" else purpose or None, "host_id": row.get("binding:host_id")}
@@ -266,7 +292,8 @@ class _Cloud(Things):
         of_neutron = [one["id"] for one in self.having("neutron.subnets", "network_id", bridge) if one["cidr"] == network]
         identity = of_neutron[0] if of_neutron else str(uuid.uuid5(uuid.UUID(bridge), network))
         leases = [one for one in self.having("dhcp_hosts", "bridgeId", bridge) if one["subnetPrefix"] == subnet["subnetPrefix"]]
-        return {"enabled": True, **subnet, "id": identity, "subnet_address": network, "hosts": leases}
+        routes = [one | {"dst_subnet": _network(one, "destinationPrefix", "destinationLength")} for one in subnet.get("opt121Routes") or ()]
+        return {"enabled": True, **subnet, "id": identity, "subnet_address": network, "hosts": leases, "opt121_routes": routes}
 
     def _router(self, router):
         identity = router["id"]
@@ -299,13 +326,21 @@ class _Cloud(Things):
             yield "Chain", chain | users | {"rule_ids": _ids(self.having("rules", "chainId", chain["id"]))}
         yield from (("Rule", _rule(rule)) for rule in self.all("rules"))
         for group in self.all("ip_addr_groups"):
-            members = [{"ipAddress": member["addr"]} for member in self.having("ip_addrs", "ipAddrGroupId", group["id"])]
-            yield "IPAddrGroup", {"ipAddrPorts": members, **group}
+            with_ports = {member["ipAddress"]: member for member in group.get("ipAddrPorts") or ()}
+            addresses = [member["addr"] for member in self.having("ip_addrs", "ipAddrGroupId", group["id"])]
+            yield "IPAddrGroup", group | {"ipAddrPorts": [with_ports.get(address, {"ipAddress": address}) for address in addresses]}
+        for group in self.all("port_groups"):
+            members = self.having("group_ports", "portGroupId", group["id"])
+            yield "PortGroup", group | {"port_ids": [member["portId"] for member in members]}
+
+    def services(self):
+        for kind, message in SERVICES.items():
+            yield from ((message, row) for row in self.all(kind))
 
     def neutron(self):
         for network in self.all("neutron.networks"):
             subnets = self.having("neutron.subnets", "network_id", network["id"])
-            yield "NeutronNetwork", network | {"subnets": _ids(subnets), "external": network.get("router:external", False)}
+            yield "NeutronNetwork", _neutron_network(network, subnets)
         yield from (("NeutronSubnet", subnet) for subnet in self.all("neutron.subnets"))
         yield from (("NeutronRouter", router) for router in self.all("neutron.routers"))
         for port in self.all("neutron.ports"):
@@ -344,6 +379,8 @@ class _Cloud(Things):
             yield f"{own}/Host/{host['id']}/host", _state(text("HostState", {"host_id": host["id"], "interfaces": interfaces}))
             for port in ports:
                 yield from ((f"{own}/Port/{port['id']}/{key}", node) for key, node in self._port_states(port))
+            for container in self.having("service_containers", "hostId", host["id"]):
+                yield f"{own}/ServiceContainer/{container['id']}/status", _state(text("ContainerStatus", container))
 
     def _port_states(self, port):
         if port.get("active"):

@@ -1,6 +1,6 @@
 """ZooKeeper's nodes as MidoNet up to 2015.06 writes them, made from the same things as the REST API's answers (see rest.py).
 
-An object is JSON, and a relation is a child. As in nsdb.py there are no balancers, port groups or traces. Neither are the indexes that only
+An object is JSON, and a relation is a child. There are no balancers, port groups or traces. Neither are the indexes that only
 MidoNet reads, such as a device's list of its ports, or the configured routes in a routing table.
 tests/unit/simulator/test_nsdb.py holds the result to a real tree.
 """

@@ -7,7 +7,7 @@
   item: cassandra.native_handshake
   healthy: 'CQL_VERSION'
 - each: api
-  item: overlay.hosts
+  run: midonet-cli -e 'list host'
   healthy: ' alive true '
   broken: ' alive false '
 - each: gateway

@@ -10,6 +10,7 @@ changes     hosts: "all", "agent", a group or the name of a host, and what chang
                 says                      instead
                 adds                      in addition
                 regex                     pairs of a pattern (^ and $ are ends of lines) and its replacement
+                nodes                     changes to the objects of topology.nsdb (nsdb_edits.py)
                 fails                     nothing but this complaint
                 round                     only in this round
 """
@@ -26,7 +27,7 @@ from typing import Any
 
 import yaml
 
-from simulator import inject
+from simulator import inject, nsdb_edits
 from simulator.model import Fleet, Generation, Host
 
 
@@ -69,5 +70,7 @@ def edited(item: str, said: tuple[str, str, int], edits: Iterable[Mapping[str, A
                 text, complaint, code = edit["says"], "", 0
             for pattern, new in edit.get("regex", ()):
                 text = re.sub(pattern, new, text, flags=re.MULTILINE)
+            if "nodes" in edit:
+                text = nsdb_edits.edited(text, edit["nodes"])
             text += edit.get("adds", "")
     return text, complaint, code

@@ -814,14 +814,10 @@ static-uplinks:
   title: No router speaks BGP, and the gateways have static routes (AS -1)
   generation: v5
   changes:
-    - {hosts: api, item: topology.routers, regex: [[' asn \d+', ' asn -1']]}
     - hosts: api
-      item: topology.rest
-      regex:
-        - ['"asNumber": ?\d+', '"asNumber": -1']
-        - ['"learned": ?true', '"learned": false']
-        - ['"bgpStatus": ?"[^"]*"', '"bgpStatus": null']
-        - ['(?s)^### /(?:routers|ports)/\S+/(?:bgp\w*|bgps|ad_routes)\n.*?(?=^### |\Z)', '']
+      item: topology.nsdb
+      regex: [['"as_number":\d+', '"as_number":-1']]
+      nodes: [{kind: BgpPeer, remove: true}, {kind: BgpNetwork, remove: true}, {kind: BgpStatus, remove: true}]
     - {hosts: gateway, item: bgp.namespaces, regex: [['^(?:m?bgp|### |\d+ ).*\n', '']]}
     - {hosts: gateway, item: 'bgp.[!n]*', regex: [['(?s)\A.*\Z', '']]}
     - {hosts: gateway, item: bgp.neighbours, says: ''}

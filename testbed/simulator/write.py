@@ -6,10 +6,12 @@ from __future__ import annotations
 
 import math
 import random
+from collections import defaultdict
 from collections.abc import Iterator
 from dataclasses import replace
 from datetime import datetime, timezone
 from functools import cache
+from itertools import zip_longest
 from pathlib import Path
 from typing import Any
 
@@ -32,6 +34,7 @@ from simulator.printers import (
     midonet,
     network,
     neutron,
+    nsdb,
     ping,
     rest,
     security,
@@ -49,18 +52,28 @@ Answers = list[tuple[str, Said]]  # item, what it said
 _SMALL_PACKETS = 20
 _LOST_ON_LOSSY = 0.05
 
+_NSDB_READERS = 4
+_API_IN_FULL = {
+    "topology.rest": rest.lists,
+    "topology.host_bindings": rest.host_bindings,
+    "topology.subnets": rest.subnets,
+    "topology.neutron_copy": rest.neutron_copy,
+    "topology.rules": rest.rules,
+}
+
 NOT_REACHED = "ssh: connect to host {address} port 22: Connection timed out"
 
 
-def write(world: World, path: Path, lose: float = 0.0, heavy: bool = False) -> Record:
+def write(world: World, path: Path, lose: float = 0.0, heavy: bool = False, tries_nsdb: bool = True) -> Record:
     """Write the record into an empty or new directory.
 
     lose    the share of items that their time-out ends, drawn by the seed
     heavy   also items that a run over a fleet leaves out, as if the modules that ask for them had been run
+    tries_nsdb   see answers()
     """
     fleet = world.fleet
     record = Record.create(path, manifest(fleet))
-    for name, (first, second) in answers(world, lose, heavy):
+    for name, (first, second) in answers(world, lose, heavy, tries_nsdb):
         host = fleet.hosts[name]
         if not host.powered:
             record.write_answer(name, host.groups, 1, "not_reached", NOT_REACHED.format(address=host.management), [])
@@ -99,10 +112,10 @@ def _instant(seconds: float, zone: str) -> str:
     return datetime.fromtimestamp(seconds, timezone.utc).strftime("%Y-%m-%dT%H:%M:%S") + zone
 
 
-def answers(world: World, lose: float = 0.0, heavy: bool = False) -> Iterator[tuple[str, tuple[list[Output], list[Output]]]]:
-    """By host: the outputs of both rounds."""
+def answers(world: World, lose: float = 0.0, heavy: bool = False, tries_nsdb: bool = True) -> Iterator[tuple[str, tuple[list[Output], list[Output]]]]:
+    """By host: the outputs of both rounds. Without `tries_nsdb`, those of a run with midonet_skip_evidence=topology.nsdb."""
     fleet = world.fleet
-    api = topology.api(world)
+    of_topology = _topology(world, lose, heavy, tries_nsdb)
     peers, pinged = probe_peers(world), _pinged_servers(fleet)
     clients: dict[str, list[Host]] = {}
     for client, server in world.sessions.items():
@@ -122,7 +135,8 @@ def answers(world: World, lose: float = 0.0, heavy: bool = False) -> Iterator[tu
             *_agent(world, host, pids),
             *_underlay(world, host, pids, 1),
             *_sessions(world, host, pids, visits.get(host.address, [])),
-            *_overlay(world, host, api, heavy),
+            *_overlay(host),
+            *of_topology.get(name, []),
             *_bgp(world, host),
         ]
         first += [*_zookeeper(world, host, clients.get(name, [])), *_cassandra(world, host), *_api(world, host)]
@@ -191,10 +205,14 @@ def _outputs(said: Answers, round: int, fleet: Fleet, name: str, lose: float) ->
             reason="" if not code else complaint.rstrip("\n").rpartition("\n")[2] or f"exit code {code}",
             started=_instant(moment, "Z"),
         )
-        if drawn("lost", *whose, item, round) < lose:
+        if _is_lost(fleet, name, item, round, lose):
             output = replace(output, state="timeout", exit_code=None, stdout="", stderr="", reason="still running after 5 s")
         outputs.append(output)
     return outputs
+
+
+def _is_lost(fleet: Fleet, name: str, item: str, round: int, share: float) -> bool:
+    return drawn("lost", fleet.seed, name, item, round) < share
 
 
 def _ok(text: str) -> Said:
@@ -280,14 +298,11 @@ def _sessions(world: World, host: Host, pids: dict[str, int], visits: list[str])
     return [*said, ("nsdb.sessions", _ok(servers.sessions(host.address, mine)))]
 
 
-def _overlay(world: World, host: Host, api: Api, heavy: bool) -> Answers:
+def _overlay(host: Host) -> Answers:
     found: Answers = []
     if host.datapath:
         found.append(("overlay.datapath", _datapath(host, host.datapath, 1)))
         found.append(("overlay.upcalls", _ok(_datapath_features(host, host.datapath))))
-    if host.api:
-        found += [*_topology(world, host, api), *_rest(world, host, api, heavy)]
-        found += [("topology.neutron", _ok(neutron.lists(world.fleet)))] if heavy else []
     return found
 
 
@@ -309,32 +324,58 @@ def _listens(world: World, host: Host) -> bool:
     return host.api is not None and host.api.running and (host.generation == "legacy" or world.api_works(host))
 
 
-def _rest(world: World, host: Host, api: Api, heavy: bool) -> Answers:
+def _api_failure(world: World, host: Host) -> Said | None:
+    """What topology.rest prints if the API does not work. No further request follows then."""
     assert host.api is not None
-    printers = {"topology.rest": rest.lists, "topology.host_bindings": rest.host_bindings, "topology.subnets": rest.subnets}
-    printers |= {"topology.neutron_copy": rest.neutron_copy, "topology.rules": rest.rules}
-    if heavy:
-        printers |= {"topology.rest_details": rest.details}
     if not _listens(world, host):
-        return [(item, rest.unreachable(servers.api_port(host.generation))) for item in printers]
+        return rest.unreachable(servers.api_port(host.generation))
     if not host.api.accepts_login:
-        return [(item, rest.refused(host.generation)) for item in printers]
-    if not world.api_works(host):
-        return [(item, rest.no_database()) for item in printers]
-    return [(item, _ok(printer(api))) for item, printer in printers.items()]
+        return rest.refused(host.generation)
+    return None if world.api_works(host) else rest.no_database()
 
 
-def _topology(world: World, host: Host, api: Api) -> Answers:
-    items = ("overlay.hosts", "overlay.tunnel_zones", "overlay.bindings", "topology.routers")
-    assert host.api is not None
-    if _listens(world, host) and not host.api.accepts_login:
-        return [(item, servers.CLI_CREDENTIAL) for item in items]
-    if not world.api_works(host):
-        return [(item, servers.CLI_FAILED) for item in items]
-    if "neutron" in api.things:  # as in a real run, where midonet-cli is asked only if the REST API fails
-        return []
-    told = midonet.CommandLine(api).answers()
-    return [(item, _ok(told[item])) for item in items]
+def _topology(world: World, lose: float, heavy: bool, tries_nsdb: bool) -> dict[str, Answers]:
+    """By host, in the order of actions/readers.py: a few hosts try NSDB, and only if all fail is an API host asked for everything."""
+    fleet = world.fleet
+    api = topology.api(world)
+    found: dict[str, Answers] = defaultdict(list)
+    is_read = False
+    for host in _nsdb_readers(fleet) if tries_nsdb else ():
+        text, complaint, code = _nsdb(world, host, api)
+        found[host.name].append(("topology.nsdb", (text, complaint, code)))
+        is_read = code == 0 and not _is_lost(fleet, host.name, "topology.nsdb", 1, lose)
+        if is_read:
+            break
+    for host in fleet.of("api"):
+        printers = {"topology.rest": rest.brief_lists} if is_read else _API_IN_FULL
+        if heavy:
+            printers = {**_API_IN_FULL, "topology.rest_details": rest.details}
+            found[host.name].append(("topology.neutron", _ok(neutron.lists(fleet))))
+        failure = _api_failure(world, host)
+        if failure:
+            found[host.name].append(("topology.rest", failure))
+        else:
+            found[host.name] += [(item, _ok(printer(api))) for item, printer in printers.items()]
+            is_read = True
+    return found
+
+
+def _nsdb_readers(fleet: Fleet) -> list[Host]:
+    """The first host of each group, then the second of each, and so on."""
+    groups = ([host.name for host in fleet.of(group) if host.powered] for group in ("api", "zookeeper", "gateway", "compute"))
+    in_turn = dict.fromkeys(name for turn in zip_longest(*groups) for name in turn if name)
+    return [fleet.hosts[name] for name in in_turn][:_NSDB_READERS]
+
+
+def _nsdb(world: World, host: Host, api: Api) -> Said:
+    fleet = world.fleet
+    known = client_servers(fleet, host) if host.agent or host.api else [f"{host.address}:2181"]
+    owners = {server: world.way(host, server.rpartition(":")[0]).to for server in known if world.serves(host, server)}
+    if not owners:
+        return nsdb.unreachable(known)
+    server = min(owners, key=lambda server: owners[server] == world.leader)
+    mode = _mode(world, fleet.hosts[owners[server]])
+    return nsdb.reading(nsdb.tree(api.things, fleet.generation), server, mode)
 
 
 def _bgp(world: World, host: Host) -> Answers:

@@ -11,8 +11,10 @@ from typing import Any
 
 import real_neutron
 import recorded_cloud
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from recorded_cloud import Listings
+from simulator.printers import nsdb
 
 Change = Mapping[str, Any]
 _NEUTRON_LISTS = ("networks", "subnets", "ports", "routers", "floating_ips", "security_groups", "security_group_rules")
@@ -21,7 +23,15 @@ _NEUTRON_LISTS = ("networks", "subnets", "ports", "routers", "floating_ips", "se
 def write_record(case: Mapping[str, Any], path: Path) -> Record:
     midonet = listings(case)
     neutron = _neutron(midonet, case["neutron"]) if "neutron" in case else {}
-    return real_neutron.write_record(real_neutron.Cloud(midonet, neutron), path)
+    return real_neutron.write_record(real_neutron.Cloud(midonet, neutron), path, reading(midonet))
+
+
+def reading(midonet: Listings) -> list[Output]:
+    """A reading of the NSDB that is behind these answers. An address group whose list is not found does not exist."""
+    gone = {path.split("/")[2] for path, body in midonet.items() if body == recorded_cloud.NOT_FOUND}
+    found = {path: body for path, body in midonet.items() if body != recorded_cloud.NOT_FOUND}
+    found["/ip_addr_groups"] = [group for group in found["/ip_addr_groups"] if group["id"] not in gone]
+    return recorded_cloud.reading_of(nsdb.tree(nsdb.things_of(found)))
 
 
 def listings(case: Mapping[str, Any]) -> Listings:

@@ -30,7 +30,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redactio
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import commands, pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import text
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from simulator import generate, inject, write
+from simulator import generate, inject, nsdb_edits, write
 
 HERE = Path(__file__).parent
 ROOT = HERE.parents[1]
@@ -160,6 +160,8 @@ def _edited(output: Output, edit: dict[str, Any], directory: Path) -> Output:
         said = said.replace(old, new)
     for pattern, new in edit.get("regex", ()):
         said = re.sub(pattern, new, said, flags=re.MULTILINE)
+    if "nodes" in edit:
+        said = nsdb_edits.edited(said, edit["nodes"])
     return dataclasses.replace(
         output,
         stdout=said,
@@ -199,7 +201,7 @@ def _wrong_words(expect: dict[str, Any], said: str) -> list[str]:
 def _traced(case: dict[str, Any]) -> list[str]:
     """What the virtual topology has to say in a trace."""
     asked = case["trace"]
-    topology = recorded_cloud.topology_of(cloud_cases.listings(case))
+    topology = recorded_cloud.from_outputs(cloud_cases.reading(cloud_cases.listings(case)))
     answer = real_neutron.ask(topology, asked["from"], asked["to"], asked["service"])
     said = f"{answer.summary}. {answer.round_trip.decision.fix if answer.round_trip.decision else ''}"
     wrong = _wrong_words(case["expect"], said)

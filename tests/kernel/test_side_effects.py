@@ -121,7 +121,7 @@ def test_nothing_loads_a_module_on_a_bare_host(guest: Guest, tmp_path: Path) -> 
         flows = run_tasks(guest, [{"midonet.diagnostics.flows_info": {}}], tmp_path)
 
     ended = {item for item, output in outputs.items() if output.state in ("ok", "failed")}
-    conditional = {command.id for command in READS if command.after or command.instead_of}
+    conditional = {command.id for command in READS if command.after}
     assert ended | conditional == {command.id for command in READS}
     assert f"### {SILENT_PEER} arping" in outputs["underlay.ping"].stdout
     assert f"### {SILENT_PEER} tracepath" in outputs["underlay.ping_full_size"].stdout

@@ -95,13 +95,16 @@ def neutron_lists(listings: Listings) -> str:
     return printed.getvalue()
 
 
-def write_record(listings: Cloud, path: Path) -> Record:
+def write_record(listings: Cloud, path: Path, reading: list[Output] | None = None, generation: str = "v5") -> Record:
+    """The topology is the API's, unless a reading of NSDB is given."""
     hosts = listings.midonet["/hosts"]
     groups = {host["name"]: ["gateway" if host["name"].startswith("gw") else "compute"] for host in hosts} | {"api1": ["api"]}
     record = Record.create(path, {"kind": "troubleshoot", "hosts": {name: {"groups": groups[name]} for name in groups}})
     for host in hosts:
-        record.write_answer(host["name"], groups[host["name"]], 1, "complete", "", _host_outputs(listings, host["id"]), generation="v5")
-    record.write_answer("api1", ["api"], 1, "complete", "", recorded_cloud.outputs_of(listings.midonet), generation="v5")
+        outputs = _host_outputs(listings, host["id"])
+        record.write_answer(host["name"], groups[host["name"]], 1, "complete", "", outputs, generation=generation)
+    topology = reading or recorded_cloud.outputs_of(listings.midonet)
+    record.write_answer("api1", ["api"], 1, "complete", "", topology, generation=generation)
     if not listings.neutron:
         return record
     lists = Output("topology.neutron", 2, exit_code=0, stdout=f"{neutron_lists(listings.neutron)}### changing\n")

@@ -16,6 +16,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collecto
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.commands import load_commands
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.index import VirtualTopology
+from simulator.printers import nsdb
 
 RECORDED = Path(__file__).resolve().parent / "neutron-topology-5.6.0"
 ORACLE = Path(os.environ.get("ORACLE_DIR") or RECORDED)
@@ -54,6 +55,14 @@ def outputs_of(bodies: Listings) -> list[Output]:
         Output("topology.neutron_copy", exit_code=0, stdout=as_output(copy)),
     ]
     return list(Pseudonymiser(b"key").scrub_all(outputs, COMMANDS, 30))
+
+
+def reading_of(tree: nsdb.Tree) -> list[Output]:
+    """The redacted output of a host that read these nodes, a day after the last of them was written."""
+    written_s = max(node["mtime"] for node in tree.values()) / 1000
+    text, complaint, code = nsdb.reading(tree, now_s=written_s + 86400)
+    assert code == 0, complaint
+    return list(Pseudonymiser(b"key").scrub_all([Output("topology.nsdb", exit_code=0, stdout=text)], COMMANDS, 30))
 
 
 def from_outputs(outputs: list[Output]) -> VirtualTopology:

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Write the records that `make same` analyses, and print their paths: inputs.py DIRECTORY KIND…
 
-records  every record that is kept in the repository
+records  every record that is kept in the repository, and one for each real tree of NSDB
 faults   the smallest generated fleet with each fault, and healthy ones, of both generations
 cases    the edited records of tests/cases
 
@@ -25,7 +25,9 @@ ROOT = Path(__file__).resolve().parents[2]
 sys.path[:0] = [str(ROOT / name) for name in (".build", "testbed", "tests/accuracy", "tests/cases", "tests/recorded")]
 
 import cloud_cases  # noqa: E402
+import real_neutron  # noqa: E402
 import recorded_cloud  # noqa: E402
+import recorded_nsdb  # noqa: E402
 import test_cases  # noqa: E402
 from accuracy_cases import GENERATIONS  # noqa: E402
 from accuracy_harness import faults_of, smallest  # noqa: E402
@@ -52,7 +54,8 @@ def digest_of(*sources: Path) -> str:
 
 
 def generator_digest() -> str:
-    return digest_of(*(ROOT / "testbed" / name for name in ("simulator", "faults", "formats")), *sorted(ROOT.glob("roles/*/commands.yml")))
+    testbed = [ROOT / "testbed" / name for name in ("simulator", "faults", "formats")]
+    return digest_of(*testbed, recorded_nsdb.READER.parent, *sorted(ROOT.glob("roles/*/commands.yml")))
 
 
 def kept_records() -> Iterator[Input]:
@@ -60,6 +63,18 @@ def kept_records() -> Iterator[Input]:
         yield Input(manifest.parent.name, digest_of(manifest.parent), partial(shutil.copytree, manifest.parent))
     for archive in sorted(ROOT.glob("tests/recorded/**/*.tar.xz")):
         yield Input(archive.name.removesuffix(".tar.xz"), digest_of(archive), partial(_unpack, archive))
+    for file in sorted(ROOT.glob("tests/recorded/nsdb-and-api/*.json.xz")):
+        name = file.name.removesuffix(".json.xz")
+        yield Input(f"nsdb-{name}", digest_of(file, recorded_nsdb.READER.parent), partial(_write_real_tree, name))
+
+
+def _write_real_tree(name: str, target: Path) -> None:
+    recording = recorded_nsdb.recording(name)
+    if "api" in recording:
+        tree, cloud = recording["tree"], real_neutron.Cloud(recording["api"], {})
+    else:
+        tree, cloud = recording, real_neutron.cloud()
+    real_neutron.write_record(cloud, target, recorded_cloud.reading_of(tree), "legacy" if name.startswith("2015") else "v5")
 
 
 def _unpack(archive: Path, target: Path) -> None:

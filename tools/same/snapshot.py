@@ -172,14 +172,14 @@ def snapshot_record(source: Path) -> dict[str, Any]:
         record = Record.open(path)
         facts = {host: facts_of(record, host) for host in record.hosts()}
         results = {name: {"hosts": facts, "fleet": fleet.build(facts.values()), "diagnosis": pipeline.diagnose(record)}}
-        if name in _REAL_RECORDS:
+        if name in _REAL_RECORDS or name.startswith("nsdb-"):
             results |= _traces_in(path, name, facts)
         return json.loads(json.dumps(results, default=plain).replace(directory, ""))  # type: ignore[no-any-return]
 
 
 def _traces_in(record: Path, name: str, facts: Mapping[str, Any]) -> dict[str, Any]:
     """The trace that a real record was made for, with variants; else some traces that the simulation alone must answer."""
-    options = _REAL_RECORDS[name].vars
+    options = _REAL_RECORDS[name].vars if name in _REAL_RECORDS else {}
     if "midonet_to" in options or "midonet_vm" in options:
         recorder = TraceRecorder(_VARIANTS_OF_RECORD, name)
         with recorder.installed():

@@ -146,7 +146,6 @@ def _command(role: str, entry: Mapping[str, Any], texts: Mapping[str, str]) -> C
         settings=tuple(entry["settings"]) if "settings" in entry else None,
         arguments=tuple(entry["arguments"]) if "arguments" in entry else None,
         after=entry.get("after", ""),
-        instead_of=entry.get("instead_of", ""),
         java=entry.get("java", False),
         priority=entry.get("priority", "low"),
         effect=entry.get("effect", "reads"),

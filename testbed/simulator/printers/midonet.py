@@ -1,15 +1,13 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""MidoNet's own tools and files of both generations: mm-dpctl, midonet-cli, packages, configuration, the agent's logs."""
+"""MidoNet's own tools and files of both generations: mm-dpctl, packages, configuration, the agent's logs."""
 
 from __future__ import annotations
 
-import json
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from datetime import timedelta
-from typing import Any
 
-from formats import midonet_cli, mm_dpctl, mm_tools, rest
+from formats import mm_dpctl, mm_tools
 
 from simulator.devices import datapath_ports
 from simulator.model import VERSION, Agent, Clock, Counters, Datapath, Fleet, Generation, Host
@@ -187,43 +185,3 @@ def api_config(generation: Generation, zookeeper: Sequence[str]) -> str:
     web = f'<?xml version="1.0" encoding="UTF-8"?>\n<web-app>\n  <display-name>MidoNet API</display-name>\n{rows}</web-app>\n'
     where = "/usr/share/midonet-api/WEB-INF"
     return f"### {where}/web.xml\n{web}\n### {where}/classes/logback.xml\n{logback('midonet-api', 'INFO')}\n{client}"
-
-
-# ---- midonet-cli
-
-
-class CommandLine:
-    """midonet-cli's output for a single command, or for several on standard input."""
-
-    def __init__(self, api: rest.Api) -> None:
-        self.api = api
-
-    def _fetch(self, path: str) -> Any:
-        many = "" if path.startswith("ports/") and path.count("/") == 1 else "collection."
-        for accept in ([f"application/vnd.org.midonet.{many}Port-v2+json"] if self.api.generation == "legacy" else []) + ["*/*"]:
-            status, _media, text = self.api.answer(path, accept)
-            if status == 200:
-                return json.loads(text)
-        return None
-
-    def _lines(self, command: str) -> Iterator[tuple[str, bool]]:
-        lines: Iterator[tuple[str, bool]] = midonet_cli.lines(command, self.api.generation, self._fetch)
-        return lines
-
-    def one(self, command: str) -> str:
-        return "".join(f"{line}\n" for line, _failed in self._lines(command))
-
-    def each(self, listing: str, command: str) -> str:
-        """Run the command for each row of a listing, substituting the row's ID for "ID"."""
-        rows = (line.split()[1] for line in listing.splitlines())
-        return "".join(midonet_cli.session(self._lines(command.replace("ID", identity)) for identity in rows))
-
-    def answers(self) -> dict[str, str]:
-        """By item of the collection."""
-        hosts, zones, routers = self.one("list host"), self.one("list tunnel-zone"), self.one("list router")
-        return {
-            "overlay.hosts": hosts,
-            "overlay.tunnel_zones": f"{zones}### members\n{self.each(zones, 'tunnel-zone ID list member')}",
-            "overlay.bindings": self.each(hosts, "host ID list binding"),
-            "topology.routers": f"{routers}### ports\n{self.each(routers, 'router ID list port')}",
-        }

@@ -18,7 +18,7 @@ from typing import Any
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector import nsdb_journal
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.sources import read_program
-from formats import nsdb, nsdb_legacy
+from formats import nsdb, nsdb_legacy, rest
 
 from simulator.model import STARTED
 
@@ -29,6 +29,25 @@ Tree = dict[str, dict[str, Any]]
 READER = Path(__file__).resolve().parents[3] / "roles/topology/files/read_nsdb.py"
 _GET_CHILDREN = 8
 _WRITTEN_MS = int(STARTED - 30 * 86400) * 1000  # too long ago to explain a fault
+
+
+def things_of(listings: dict[str, Any]) -> dict[str, Any]:
+    """The things behind the API's lists, which are given by path."""
+    things: dict[str, Any] = defaultdict(list, neutron={})
+    for path, rows in listings.items():
+        parts = path.split("/")[1:]
+        if len(parts) == 1 and parts[0] in (*rest.ROOTS, *nsdb.SERVICES, "port_groups"):
+            things[parts[0]] = rows
+        elif len(parts) == 2 and parts[0] == "neutron":
+            things["neutron"][parts[1]] = rows
+        elif len(parts) == 3 and (parts[0], parts[2]) in rest.BELOW and rest.BELOW[parts[0], parts[2]][0] != "ports":
+            kind, parent = rest.BELOW[parts[0], parts[2]]
+            things[kind] += [row | {parent: parts[1]} for row in rows]
+        elif parts[::2] == ["bridges", "dhcp", "hosts"]:
+            things["dhcp_hosts"] += [row | {"bridgeId": parts[1], "subnetPrefix": parts[3].partition("_")[0]} for row in rows]
+        elif parts[::2] == ["port_groups", "ports"]:
+            things["group_ports"] += [row | {"portGroupId": parts[1]} for row in rows]
+    return things
 
 
 def tree(things: Mapping[str, Any], generation: str = "v5") -> Tree:
@@ -43,6 +62,11 @@ def reading(nodes: Tree, server: str = "127.0.0.1:2181", mode: str = "follower",
     with contextlib.redirect_stdout(io.StringIO()) as text, contextlib.redirect_stderr(io.StringIO()) as complaint:
         code = _run_reader(_Session(nodes), server, mode, now_s, names)
     return nsdb_journal.unpack(Output("topology.nsdb", stdout=text.getvalue())).stdout, complaint.getvalue(), code
+
+
+def unreachable(servers: Iterable[str]) -> Said:
+    """No server answers."""
+    return "", "; ".join(f"{server} is unreachable" for server in servers) + "\n", 75
 
 
 def _run_reader(session: _Session, server: str, mode: str, now_s: float, names: Iterable[str]) -> int:

@@ -109,6 +109,18 @@ def lists(api: rest.Api) -> str:
     return client.text
 
 
+def brief_lists(api: rest.Api) -> str:
+    """topology.rest with brief=yes, which only shows whether the API works."""
+    client = Client(api)
+    client.get("/hosts", "collection.Host-v3", "collection.Host-v2", lean=True)
+    zones = client.get("/tunnel_zones", "collection.TunnelZone-v1")
+    client.each("/tunnel_zones/ID/hosts", _ids(zones)[:_ZONES], "collection.TunnelZoneHost-v1")
+    client.get("/system_state", "SystemState-v2")
+    if any(zone.get("type") == "vtep" for zone in zones):
+        client.get("/vteps", "collection.VTEP-v2", "collection.VTEP-v1")
+    return client.text
+
+
 def host_bindings(api: rest.Api) -> str:
     """topology.host_bindings: each host's own list of bindings, up to 2015.06."""
     if api.generation != "legacy":

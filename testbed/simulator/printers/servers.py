@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from formats import midonet_cli, rest
+from formats import rest
 
 from simulator.model import STARTED, Cassandra, Generation, Host, ZooKeeper, drawn_between
 
@@ -247,8 +247,6 @@ def api_http(listens: bool, generation: Generation) -> Said:
     return f"{head}\r\nConnection: close\r\n\r\n{text}", "", 0
 
 
-CLI_CREDENTIAL: Said = ("", f"{midonet_cli.CREDENTIAL}\n", 1)
-CLI_FAILED: Said = ("", f"{midonet_cli.FAILED}\n", 1)
 
 
 # ---- ps and ss

@@ -176,7 +176,7 @@ def test_no_command_uses_an_inventory_from_inside_the_record(record: Record) -> 
 
 def test_a_binding_list_that_was_not_read_lacks_nothing(tmp_path: Path) -> None:
     """Above a thousand hosts, most are not."""
-    record = write.write(generate.fleet(8, "legacy", 3)[0], tmp_path / "record")
+    record = write.write(generate.fleet(8, "legacy", 3)[0], tmp_path / "record", tries_nsdb=False)
     for path in record.path.glob("hosts/*/topology.evidence"):
         text, removed = re.subn(r"### /hosts/[^/]+/ports\n[^#]*interfaceName[^#]*", "", path.read_text(), count=1)
         assert removed

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import random
 import re
 from collections.abc import Iterator
@@ -15,7 +16,6 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers 
     ip_link,
     ip_neigh,
     logs,
-    midonet_cli,
     mm_dpctl,
     ping,
     rest_ports,
@@ -60,7 +60,8 @@ def test_both_read_the_same(monkeypatch: pytest.MonkeyPatch, module, pattern: st
 
 
 def test_streamed_json_lists_read_the_same(monkeypatch: pytest.MonkeyPatch) -> None:
-    lists = [line + "\n" for file in EVIDENCE for line in file.splitlines() if line.startswith("[{") and '"adminStateUp"' in line]
+    files = sorted(ROOT.glob("tests/golden/data/cli/rest/routers__*__ports.json"))
+    lists = [json.dumps(json.loads(file.read_text("utf-8"))) + "\n" for file in files]
     assert any(len(list(_json.each_object(one))) > 1 for one in lists)
     texts = list(with_damage(lists * 5))
     quickly = list(map(rest_ports.parse, texts))
@@ -72,7 +73,6 @@ def test_streamed_json_lists_read_the_same(monkeypatch: pytest.MonkeyPatch) -> N
     ("read", "fixture", "ignored"),
     [
         (ip_neigh.parse, "ip_neigh/iproute2-6.1.txt", " router"),
-        (midonet_cli.parse_members, "midonet_cli/tunnel-zone-list-member.txt", " new field"),
     ],
 )
 def test_usual_lines_read_like_those_with_an_ignored_field(read, fixture: str, ignored: str) -> None:

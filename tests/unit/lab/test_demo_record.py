@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The recorded healthy fleet, with its API's answers in the words of either real generation: it stays healthy."""
+"""The recorded healthy fleet, with its topology in the words of either real generation: it stays healthy."""
 
 from __future__ import annotations
 
@@ -15,8 +15,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from formats.rest import Api
 from lab.fleet import load
 from simulator.model import Generation
-from simulator.printers import rest, servers
-from simulator.printers.midonet import CommandLine
+from simulator.printers import nsdb, rest, servers
 from standin import things
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -40,7 +39,8 @@ class State:
     def interfaces(self, host_id: str) -> list[dict[str, Any]]:
         host = self.fleet.hosts[self.names[host_id]]
         addresses = {"eth0": host.address("management"), "eth1": host.underlay_address}
-        return [{"hostId": host_id, "name": name, "addresses": [address], "status": 3} for name, address in addresses.items()]
+        common = {"hostId": host_id, "status": 3, "mac": "02:00:00:00:00:01", "endpoint": "PHYSICAL"}
+        return [{**common, "name": name, "addresses": [address]} for name, address in addresses.items()]
 
     def mac_table(self, _bridge: str) -> list[str]:
         return []
@@ -53,23 +53,24 @@ class State:
         return [[prefix, self.fleet.hosts["rtr1"].address("uplink")] for prefix in self.fleet.upstream["advertise"]]
 
 
-def answers(generation: Generation, with_cli: bool) -> dict[str, str]:
-    """An API host's output for this generation, by command. with_cli: as in older records, which have midonet-cli's lists and no rules."""
+def answers(generation: Generation, from_nsdb: bool) -> dict[str, str]:
+    """An API host's output for this generation, by command."""
     api = Api(generation, things.of(load("demo", generation).topology(), State(generation)))
-    asked = {
+    asked = {"api.http": servers.api_http(True, generation)[0]}
+    if from_nsdb:
+        return asked | {"topology.rest": rest.brief_lists(api), "topology.nsdb": nsdb.reading(nsdb.tree(api.things, generation))[0]}
+    return asked | {
         "topology.rest": rest.lists(api),
         "topology.host_bindings": rest.host_bindings(api),
         "topology.subnets": rest.subnets(api),
-        "api.http": servers.api_http(True, generation)[0],
+        "topology.rules": rest.rules(api),
+        "topology.neutron_copy": rest.neutron_copy(api),
     }
-    if with_cli:
-        return asked | CommandLine(api).answers()
-    return asked | {"topology.rules": rest.rules(api), "topology.neutron_copy": rest.neutron_copy(api)}
 
 
-@pytest.mark.parametrize("with_cli", [False, True])
+@pytest.mark.parametrize("from_nsdb", [False, True])
 @pytest.mark.parametrize("generation", ["legacy", "v5"])
-def test_the_healthy_fleet_stays_healthy(generation: Generation, with_cli: bool, tmp_path: Path) -> None:
+def test_the_healthy_fleet_stays_healthy(generation: Generation, from_nsdb: bool, tmp_path: Path) -> None:
     path = tmp_path / "record"
     shutil.copytree(HEALTHY.path, path)
     # The release, as packages and the collector tell it.
@@ -78,8 +79,8 @@ def test_the_healthy_fleet_stays_healthy(generation: Generation, with_cli: bool,
             file.write_text(file.read_text().replace(old, new))
     record = Record.for_writing(path)
     host, outputs = record.host("api1"), record.outputs("api1")
-    del outputs["topology.rules", 1], outputs["topology.neutron_copy", 1]
-    for item, text in answers(generation, with_cli).items():
+    del outputs["topology.nsdb", 1]
+    for item, text in answers(generation, from_nsdb).items():
         outputs[item, 1] = replace(outputs.get((item, 1), outputs["topology.rest", 1]), item=item, stdout=text)
     for file in path.glob("hosts/api1/*.evidence"):
         file.unlink()

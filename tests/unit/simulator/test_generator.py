@@ -15,6 +15,7 @@ import yaml
 from accuracy_harness import faults_of, smallest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import readers
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.commands import load_commands, select
 from simulator import generate, inject, layout, traps, write
 from simulator.model import Generation, Host
@@ -95,8 +96,9 @@ def test_each_host_answers_what_it_is_asked(generation: Generation, hosts: int) 
     told = answers(generation, hosts=hosts)
     # Everything has a printer but what is asked for one network or for two machines. Without configured servers nobody connects, and only
     # some hosts ping the servers. No simulated agent serves metadata.
-    sometimes = {"agent.nova_connect", "nsdb.cassandra_connect", "underlay.ping_servers"}
-    printed = {item.id for item in items} - {"bgp.paths", "overlay.path", "topology.neutron"} - sometimes
+    sometimes = {"topology.nsdb", "agent.nova_connect", "nsdb.cassandra_connect", "underlay.ping_servers"}
+    printed = {item.id for item in items} - {"bgp.paths", "overlay.path", "topology.neutron", *readers.API_DETAILS} - sometimes
+    assert [one.item for first, _second in told.values() for one in first].count("topology.nsdb") == 1
     for name, rounds in told.items():
         for number, outputs in enumerate(rounds, start=1):
             wanted = {item.id for item in select(items, fleet.hosts[name].groups, number, params=needs)}
@@ -116,7 +118,6 @@ def test_every_item_of_the_collection_is_printed(generation: Generation) -> None
         "bgp.zebra",
         "overlay.open_vswitch",
         "overlay.path",
-        "topology.nsdb",  # the reader takes it from a server that holds formats.nsdb.nodes()
         "underlay.firewalld",
         "underlay.watch",
     }

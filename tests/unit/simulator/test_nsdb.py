@@ -14,17 +14,17 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-from formats import nsdb, nsdb_legacy, rest
+from formats import nsdb, nsdb_legacy
 from simulator import generate, topology
+from simulator.printers.nsdb import things_of
 
 RECORDED = Path(__file__).resolve().parents[2] / "recorded" / "nsdb-and-api"
 FIELD = re.compile(r"^(\w+)(?::.*| \{\n(?:  .*\n)*\})$", re.MULTILINE)
 # What the generator does not write: references that the API does not show, and settings that no generated cloud has.
 LEFT_OUT = {
     "Chain": {"jump_rule_ids"},
-    "Dhcp": {"gateway_route_ids", "opt121_routes", "router_if_port_id"},
+    "Dhcp": {"gateway_route_ids", "router_if_port_id"},
     "NeutronPort": {"gw_router_id"},
-    "NeutronSubnet": {"dns_nameservers", "host_routes"},
     "Port": {"dhcp_id", "fip_nat_rule_ids", "port_group_ids"},
     "Route": {"gateway_dhcp_id"},
     "Rule": {"fip_port_id"},
@@ -42,22 +42,6 @@ LEGACY_LEFT_OUT = {
     "ip_addr_groups": {"properties"},
     "neutron": {"security_group_rules"},  # it lists them in another order
 }
-
-
-def things_of(listings: dict[str, Any]) -> dict[str, Any]:
-    things: dict[str, Any] = defaultdict(list, neutron={})
-    for path, rows in listings.items():
-        parts = path.split("/")[1:]
-        if len(parts) == 1 and parts[0] in rest.ROOTS:
-            things[parts[0]] = rows
-        elif len(parts) == 2 and parts[0] == "neutron":
-            things["neutron"][parts[1]] = rows
-        elif len(parts) == 3 and (parts[0], parts[2]) in rest.BELOW and rest.BELOW[parts[0], parts[2]][0] != "ports":
-            kind, parent = rest.BELOW[parts[0], parts[2]]
-            things[kind] += [row | {parent: parts[1]} for row in rows]
-        elif parts[::2] == ["bridges", "dhcp", "hosts"]:
-            things["dhcp_hosts"] += [row | {"bridgeId": parts[1], "subnetPrefix": parts[3].partition("_")[0]} for row in rows]
-    return things
 
 
 @cache
@@ -83,10 +67,10 @@ def fields(node: nsdb.Node) -> dict[str, list[str]]:
     return {name: texts if name == "rule_ids" else sorted(texts) for name, texts in found.items()}
 
 
-def test_every_object_is_there_but_port_groups_and_the_translators_own_state() -> None:
+def test_every_object_is_there_but_the_translators_own_state() -> None:
     real, made = (below(tree, "(models|objects)/.+/.+").keys() for tree in trees())
     assert made <= real
-    assert {path.split("/")[-2] for path in real - made} == {"PortGroup", "C3POState"}
+    assert {path.split("/")[-2] for path in real - made} == {"C3POState"}
 
 
 def test_objects_have_the_real_fields_in_the_real_order() -> None:

@@ -154,12 +154,12 @@ TRAPS: dict[int, Callable[[Said], bool]] = {
     # a ring that cannot tell who owns what
     14: lambda one: one.any("cassandra.nodetool_status", r"^UN .* \? "),
     # hosts that are gone and still listed
-    15: lambda one: one.any("overlay.hosts", r"name retired1 alive false"),
+    15: lambda one: one.any("topology.nsdb", '"name":"retired1"'),
     # two virtual ports on one device, an id with a lost digit
     16: lambda one: any(
-        len(found := re.findall(r"^(?:midonet> )?host (\S+ interface \S+) port (\S+)$", text, re.MULTILINE)) > len(dict(found))
+        len(found := re.findall(r'("host_?[iI]d":"[^"]+","interface_?[nN]ame":"[^"]+")[^}]*"at":\["([^"]+)', text)) > len(dict(found))
         and any(len(port) != 36 for _device, port in found)
-        for text in one.texts("overlay.bindings")
+        for text in one.texts("topology.nsdb")
     ),
     # files of one generation alone
     17: lambda one: (

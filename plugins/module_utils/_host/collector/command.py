@@ -22,7 +22,6 @@ Redaction = Literal[
     "java_tool",
     "kernel_log",
     "log",
-    "midonet_cli",
     "mounts",
     "processes",
     "programs",
@@ -59,7 +58,6 @@ class Command:
     settings: tuple[str, ...] | None = None
     arguments: tuple[str, ...] | None = None
     after: str = ""
-    instead_of: str = ""
     java: bool = False
     priority: Literal["low", "normal"] = "low"
     effect: Literal["reads", "changes"] = "reads"

@@ -66,10 +66,6 @@ COMMANDS: list[dict[str, Any]] = [
     {'id': 'nsdb.sessions', 'timeout_s': 5, 'cap_bytes': 131072, 'redact': 'table', 'scrub': ()},
     {'id': 'overlay.datapath', 'timeout_s': 25, 'cap_bytes': 1048576, 'redact': 'java_tool', 'scrub': ()},
     {'id': 'overlay.upcalls', 'timeout_s': 10, 'cap_bytes': 16384, 'redact': 'table', 'scrub': ()},
-    {'id': 'overlay.hosts', 'timeout_s': 15, 'cap_bytes': 4194304, 'redact': 'midonet_cli', 'scrub': ()},
-    {'id': 'overlay.tunnel_zones', 'timeout_s': 15, 'cap_bytes': 4194304, 'redact': 'midonet_cli', 'scrub': ()},
-    {'id': 'overlay.bindings', 'timeout_s': 15, 'cap_bytes': 8388608, 'redact': 'midonet_cli', 'scrub': ()},
-    {'id': 'topology.routers', 'timeout_s': 15, 'cap_bytes': 8388608, 'redact': 'midonet_cli', 'scrub': ()},
     {'id': 'topology.rest', 'timeout_s': 20, 'cap_bytes': 67108864, 'redact': 'api', 'scrub': ()},
     {'id': 'topology.host_bindings', 'timeout_s': 10, 'cap_bytes': 8388608, 'redact': 'api', 'scrub': ()},
     {'id': 'topology.neutron_copy', 'timeout_s': 15, 'cap_bytes': 33554432, 'redact': 'api', 'scrub': ()},
@@ -114,7 +110,7 @@ COMMANDS: list[dict[str, Any]] = [
 
 # The script but for its beginning, which gives nonce, key, soft and token_key.
 SCRIPT: str = (
-    "\nbuffer=180587392\nopen='\x1e' close='\x1f'\n"
+    "\nbuffer=155341568\nopen='\x1e' close='\x1f'\n"
     'c_sed_config_secrets=\'x\n/./!b fresh\nG\n/\\n### /b ended\n/\\n[A-Za-z4][A-Za-z0-9_.-]* *= *[^=\\"\'\\\'\'[:space:]][^\\"\'\\\'\']*$/'
     'b ended\n/\\\\[[:cntrl:]]\\{0,1\\}\\n[[:blank:]]*[^[:cntrl:]]*[[:space:]]*$/b continued\n/\x12"[^"\\\\]*\\(\\\\.[^"\\\\]*\\)*\\n[[:bla'
     'nk:]]*[^[:cntrl:]]*[[:space:]]*$/b continued\n/\x12\'\\\'\'[^\'\\\'\']*\\n[[:blank:]]*[^[:cntrl:]]*[[:space:]]*$/b continued\n/\x12"""'
@@ -514,17 +510,7 @@ SCRIPT: str = (
     'nvironmentError, KeyError, ValueError, struct.error) as error:\n        sys.stderr.write("cannot read the datapaths: %s\\n" % error)\n'
     '        return 1\n    sys.stdout.writelines(line + "\\n" for line in lines)\n    return 0\nif __name__ == "__main__":\n    raise Syste'
     'mExit(main({"features": features, "show": show, "flows": list_flows}[sys.argv[1]]))\n\'\\\'\' features\'\n'
-    "c_29='midonet-cli -e '\\''list host'\\'''\n"
-    'c_30=\'zones=$(midonet-cli -e \'\\\'\'list tunnel-zone\'\\\'\') || { printf \'\\\'\'%s\\n\'\\\'\' "$zones"; exit 1; }\nprintf \'\\\'\''
-    '%s\\n\'\\\'\' "$zones"\nsection members\nprintf \'\\\'\'%s\\n\'\\\'\' "$zones" | while read -r word id rest; do\n  [ "$word" = tzone ]'
-    ' && printf \'\\\'\'tunnel-zone %s list member\\n\'\\\'\' "$id"\ndone | midonet-cli\'\n'
-    'c_31=\'hosts=$(midonet-cli -e \'\\\'\'list host\'\\\'\') || { printf \'\\\'\'%s\\n\'\\\'\' "$hosts"; exit 1; }\nprintf \'\\\'\'%s\\n\''
-    '\\\'\' "$hosts" | while read -r word id rest; do\n  [ "$word" = host ] && printf \'\\\'\'host %s list binding\\n\'\\\'\' "$id"\ndone |'
-    " midonet-cli'\n"
-    'c_32=\'routers=$(midonet-cli -e \'\\\'\'list router\'\\\'\') || { printf \'\\\'\'%s\\n\'\\\'\' "$routers"; exit 1; }\nprintf \'\\\'\'%'
-    's\\n\'\\\'\' "$routers"\nsection ports\nprintf \'\\\'\'%s\\n\'\\\'\' "$routers" | while read -r word id rest; do\n  [ "$word" = router'
-    ' ] && printf \'\\\'\'router %s list port\\n\'\\\'\' "$id"\ndone | midonet-cli\'\n'
-    'c_33=\'rest_login || exit\nhosts=$(rest_get /hosts collection.Host-v3 collection.Host-v2 | rest_lean)\nprintf \'\\\'\'%s\\n\'\\\'\' "$'
+    'c_29=\'rest_login || exit\nhosts=$(rest_get /hosts collection.Host-v3 collection.Host-v2 | rest_lean)\nprintf \'\\\'\'%s\\n\'\\\'\' "$'
     'hosts"\ncase $hosts in\n"### /hosts${nl}HTTP/"[0-9]" "[45]0[13]* | "### /hosts${nl}HTTP/"[0-9].[0-9]" "[45]0[13]*) exit 1 ;;\n*"${nl}H'
     'TTP/"*) ;;\n*) exit 1 ;;\nesac\ncase $hosts in *\'\\\'\'"/\'\\\'\'*) versions=\'\\\'\'v2 v3\'\\\'\' ;; *) versions=\'\\\'\'v3 v2\'\\\''
     "' ;; esac\n"
@@ -542,13 +528,13 @@ SCRIPT: str = (
     "uters/ID/routes collection.Route-v1'\\''\n;;\nesac\ntogether '\\''rest_get /bridges collection.Bridge-v4 collection.Bridge-v3 | rest_l"
     "ean'\\'' '\\''rest_get /chains collection.Chain-v1 | rest_lean'\\'' \\\n'\\''rest_get /traces collection.TraceRequest-v1'\\'' "
     '"$state"\nfi\ncase $lists in *\'\\\'\'"vtep"\'\\\'\'*) rest_get /vteps collection.VTEP-v2 collection.VTEP-v1 ;; esac\'\n'
-    'c_34=\'[ "$generation" != v5 ] || exit 0\nrest_login || exit\nrest_get /hosts collection.Host-v3 collection.Host-v2 | rest_ids | head '
+    'c_30=\'[ "$generation" != v5 ] || exit 0\nrest_login || exit\nrest_get /hosts collection.Host-v3 collection.Host-v2 | rest_ids | head '
     "-n 1000 |\n  rest_each /hosts/ID/ports collection.HostInterfacePort-v1'\n"
-    "c_35='rest_login && rest_neutron'\n"
-    "c_36='rest_login || exit\nsubnets=$(echo bridges | rest_in_time /ID collection.Bridge-v4 collection.Bridge-v3 | rest_ids |\n  rest_in_"
+    "c_31='rest_login && rest_neutron'\n"
+    "c_32='rest_login || exit\nsubnets=$(echo bridges | rest_in_time /ID collection.Bridge-v4 collection.Bridge-v3 | rest_ids |\n  rest_in_"
     'time /bridges/ID/dhcp collection.DhcpSubnet-v2)\n[ -n "$subnets" ] || exit 0\nprintf \'\\\'\'%s\\n\'\\\'\' "$subnets"\nprintf \'\\\'\''
     '%s\\n\'\\\'\' "$subnets" | rest_subnets | rest_in_time /bridges/ID/hosts collection.DhcpHost-v2\'\n'
-    'c_37=\'list() {\nname=$1\nshift\necho "$name" | rest_in_time /ID "$@"\n}\n'
+    'c_33=\'list() {\nname=$1\nshift\necho "$name" | rest_in_time /ID "$@"\n}\n'
     'rules_of() { rest_in_time /chains/ID/rules collection.Rule-v2 | rest_lean | sed \'\\\'\'s/"[A-Za-z]*":false,//g; s/"[A-Za-z]*":\\[\\],'
     "//g'\\''; }\n"
     'references() { printf \'\\\'\'%s\\n\'\\\'\' "$rules" | tr \'\\\'\',\'\\\'\' \'\\\'\'\\n\'\\\'\' | sed -n "s/.*\\"$1\\" *: *\\"\\([0-9a'
@@ -564,28 +550,28 @@ SCRIPT: str = (
     'es/ID/arp_table collection.IP4Mac-v1\nprintf \'\\\'\'%s\'\\\'\' "$bridges" | rest_in_time /bridges/ID/mac_table collection.MacPort-v2'
     "\nlist hosts collection.Host-v3 collection.Host-v2 | rest_ids | rest_in_time /hosts/ID/interfaces collection.Interface-v1 | rest_lean'"
     '\n'
-    'c_38=\'uname -a\nhostname\ncat /proc/uptime\necho "uid=$(id -u)"\ncat /etc/os-release /etc/redhat-release 2>/dev/null\'\n'
-    "c_39='ip -s -s -d link show || ip link show'\n"
-    "c_40='ip addr show'\n"
-    "c_41='if command -v ip >/dev/null 2>&1\nthen ip -4 route show\nelse netstat -rn\nfi || exit\nsection rules\ncommand -v ip >/dev/null 2"
+    'c_34=\'uname -a\nhostname\ncat /proc/uptime\necho "uid=$(id -u)"\ncat /etc/os-release /etc/redhat-release 2>/dev/null\'\n'
+    "c_35='ip -s -s -d link show || ip link show'\n"
+    "c_36='ip addr show'\n"
+    "c_37='if command -v ip >/dev/null 2>&1\nthen ip -4 route show\nelse netstat -rn\nfi || exit\nsection rules\ncommand -v ip >/dev/null 2"
     ">&1 || exit 0\nip -4 rule show\nfor table in $(ip -4 rule show 2>/dev/null | sed -n '\\''s/.* lookup \\([^ ]*\\).*/\\1/p'\\'' | sort -"
     'u); do\ncase $table in\nlocal | main | default | \\[*) ;;\n*)\nsection "table $table"\nip -4 route show table "$table" 2>/dev/null\n;;'
     "\nesac\ndone'\n"
-    "c_42='ip -4 neigh show'\n"
-    'c_43=\'places=-l\ntext=$(df -l -P -k)\nif [ -z "$text" ]; then\nplaces=$(while read -r device mount type rest; do\ncase $type in nfs* '
+    "c_38='ip -4 neigh show'\n"
+    'c_39=\'places=-l\ntext=$(df -l -P -k)\nif [ -z "$text" ]; then\nplaces=$(while read -r device mount type rest; do\ncase $type in nfs* '
     '| cifs | smb* | fuse* | ceph | gluster* | 9p | afs | autofs | gfs* | ocfs*) continue ;; esac\ncase $device:$type:$mount in\n*[][*?\\\\'
     ']*) ;;\n/*:*:* | *:tmpfs:* | *:overlay:*) printf \'\\\'\'%s\\n\'\\\'\' "$mount" ;;\nesac\ndone </proc/mounts)\ntext=$(df -P -k $places'
     ')\nfi\nprintf \'\\\'\'%s\\n\'\\\'\' "$text"\nsection inodes\ndf -P -i $places\'\n'
-    'c_44=\'cat /proc/modules\nsection modinfo\nmodinfo openvswitch\nsection builtin\ngrep -E \'\\\'\'/(openvswitch|vxlan)\\.ko\'\\\'\' "/l'
+    'c_40=\'cat /proc/modules\nsection modinfo\nmodinfo openvswitch\nsection builtin\ngrep -E \'\\\'\'/(openvswitch|vxlan)\\.ko\'\\\'\' "/l'
     'ib/modules/$(uname -r)/modules.builtin"\'\n'
-    "c_45='date '\\''+%s %z %Z'\\'''\n"
-    "c_46='answered=\nsection chronyc\ncommand -v chronyc >/dev/null 2>&1 && chronyc -n tracking && answered=yes\nsection chronyc_sources\n"
+    "c_41='date '\\''+%s %z %Z'\\'''\n"
+    "c_42='answered=\nsection chronyc\ncommand -v chronyc >/dev/null 2>&1 && chronyc -n tracking && answered=yes\nsection chronyc_sources\n"
     "command -v chronyc >/dev/null 2>&1 && chronyc -n sources\nsection ntpq\ncommand -v ntpq >/dev/null 2>&1 && ntpq -pn | grep '\\'''\\'' "
     "&& answered=yes\nsection ntpctl\ncommand -v ntpctl >/dev/null 2>&1 && ntpctl -s status\nsection running\n[ -r /proc/1/stat ] || echo '"
     "\\''processes of other users are hidden (hidepid)'\\'' >&2\ncat /proc/[0-9]*/comm 2>/dev/null | grep -x -E '\\''chronyd|ntpd|openntpd|"
     'phc2sys|systemd-timesyn\'\\\'\' | sort -u\nsection timedatectl\n[ "$answered" ] || { command -v timedatectl >/dev/null 2>&1 && timedat'
     "ectl status; }'\n"
-    "c_47='asked=\nif [ -e /proc/net/ip_tables_names ] && [ ! -r /proc/net/ip_tables_names ]; then\nasked=yes\necho '\\''only root can list"
+    "c_43='asked=\nif [ -e /proc/net/ip_tables_names ] && [ ! -r /proc/net/ip_tables_names ]; then\nasked=yes\necho '\\''only root can list"
     " the loaded iptables tables'\\'' >&2\nelif grep -q . /proc/net/ip_tables_names 2>/dev/null; then\nasked=yes\nif command -v iptables-le"
     'gacy-save >/dev/null 2>&1\nthen iptables-legacy-save -c\nelif ! is_loaded nf_tables && readlink -f "$(command -v iptables)" | grep -q '
     "nft\nthen echo '\\''legacy iptables tables are loaded, but iptables-legacy-save is not installed'\\'' >&2\nelif command -v iptables-sa"
@@ -594,11 +580,11 @@ SCRIPT: str = (
     'f \'\\\'\'%s\\n\'\\\'\' "${tables:-# table filter is not loaded}"\n;;\nesac\n[ "$asked" ] || echo \'\\\'\'# table filter is not loaded'
     "'\\''\nsection nft\nif ! is_loaded nf_tables\nthen echo '\\''# nf_tables is not loaded'\\''\nelif command -v nft >/dev/null 2>&1\nthen"
     " nft list ruleset && echo '\\''# these are all rules'\\''\nfi'\n"
-    "c_48='! is_loaded xfrm_user || ip xfrm policy list 2>/dev/null\ntrue'\n"
-    'c_49=\'keep_ss_passive\nif command -v ss >/dev/null 2>&1\nthen ss -tulpn\nelse netstat -tulpen\nfi\n[ "$(id -u)" = 0 ] || echo \'\\\''
+    "c_44='! is_loaded xfrm_user || ip xfrm policy list 2>/dev/null\ntrue'\n"
+    'c_45=\'keep_ss_passive\nif command -v ss >/dev/null 2>&1\nthen ss -tulpn\nelse netstat -tulpen\nfi\n[ "$(id -u)" = 0 ] || echo \'\\\''
     '\'only root can see which processes own sockets\'\\\'\' >&2\nfor namespace in $(bgp_namespaces); do\nsection "$namespace"\nif command '
     '-v ss >/dev/null 2>&1\nthen ip netns exec "$namespace" ss -tulpn\nelse ip netns exec "$namespace" netstat -tulpen\nfi\ndone\'\n'
-    "c_50='grep -s -H . /proc/meminfo /proc/sys/net/netfilter/nf_conntrack_count /proc/sys/net/netfilter/nf_conntrack_max \\\n/proc/sys/net"
+    "c_46='grep -s -H . /proc/meminfo /proc/sys/net/netfilter/nf_conntrack_count /proc/sys/net/netfilter/nf_conntrack_max \\\n/proc/sys/net"
     '/ipv4/ip_forward /proc/sys/net/ipv4/conf/*/rp_filter /proc/sys/net/ipv4/conf/*/proxy_arp \\\n/proc/sys/net/ipv4/conf/all/arp_ignore /p'
     'roc/sys/net/ipv4/conf/all/arp_filter /proc/sys/net/ipv4/neigh/default/gc_thresh3 \\\n/proc/sys/net/ipv4/icmp_echo_ignore_all /proc/sys'
     '/net/ipv4/ip_default_ttl /proc/sys/net/ipv4/ip_no_pmtu_disc \\\n/proc/sys/net/ipv4/ip_local_port_range /proc/sys/net/ipv4/ipfrag_high_'
@@ -608,38 +594,38 @@ SCRIPT: str = (
     "es of other users are hidden (hidepid)'\\'' >&2\ngrep -s -H '\\''^VmSwap:.*[1-9]'\\'' /proc/[0-9]*/status\nsection halted\ngrep -s -H "
     '\'\\\'\'^State:.[TD] \'\\\'\' /proc/[0-9]*/status\nfor bond in /proc/net/bonding/*; do\n[ -r "$bond" ] || continue\nsection "bond ${bo'
     'nd##*/}"\ncat "$bond"\ndone\'\n'
-    "c_51='command -v ethtool >/dev/null 2>&1 || { echo '\\''command not found: ethtool'\\'' >&2; exit 127; }\nfor link in /sys/class/net/*"
+    "c_47='command -v ethtool >/dev/null 2>&1 || { echo '\\''command not found: ethtool'\\'' >&2; exit 127; }\nfor link in /sys/class/net/*"
     '/device; do\n  [ -e "$link" ] || continue\n  link=${link%/device}\n  ethtool "${link##*/}"\n  ethtool -i "${link##*/}"\n  ethtool -k "'
     '${link##*/}"\ndone\'\n'
-    "c_52='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nsection selinux\nif [ -r /sys/fs/selinux/enforce ] || [ -r /selinux/enforce ]; then\nca"
+    "c_48='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nsection selinux\nif [ -r /sys/fs/selinux/enforce ] || [ -r /selinux/enforce ]; then\nca"
     't "$(first_file /sys/fs/selinux/enforce /selinux/enforce)"\necho\nelse echo Disabled\nfi\nsection apparmor\nif [ -r /sys/module/apparm'
     'or/parameters/enabled ]\nthen cat /sys/module/apparmor/parameters/enabled /sys/kernel/security/apparmor/profiles\nelse echo N\nfi\nsec'
     "tion audit\nif [ -d /var/log/audit ] && [ ! -x /var/log/audit ]; then echo '\\''/var/log/audit: Permission denied'\\'' >&2; fi\n[ ! -r"
     ' /var/log/audit/audit.log ] ||\ntail -c 2000000 /var/log/audit/audit.log | grep -E \'\\\'\'type=AVC|apparmor="(DENIED|ALLOWED)"\'\\\''
     "' | tail -n 200'\n"
-    "c_53='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\ncat /proc/uptime\n# Whatever is logged as an error or worse (levels 0 to 3), and lesser"
+    "c_49='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\ncat /proc/uptime\n# Whatever is logged as an error or worse (levels 0 to 3), and lesser"
     " messages by their words.\ndmesg -r | grep -i -E \\\n  -e '\\''^<[0-3]>'\\'' \\\n  -e '\\''out of memory|watchdog|blocked for|lockup|s"
     "tall|BUG:|kernel BUG|Oops|fault|panic|Hardware Error|Machine check|EDAC'\\'' \\\n  -e '\\''Unit Hang|tx.timeout|unsupported .*module|a"
     "llocation failure|file-max|error|failed|heat|throttl|reset adapter|duplicate|own address|csum'\\'' \\\n  -e '\\''table full|overflow|f"
     "looding|[ :]link |read-only|XFS.*corruption|unstable|openvswitch|apparmor=|avc:|MD5 Hash'\\'' |\n  tail -n 400 | sed '\\''s/^<[0-9]*>/"
     "/'\\'''\n"
-    'c_54=\'section "$(uname -n)"\ngetent hosts "$(uname -n)"\npattern=\'\\\'\'s/^[[:space:]]*(zookeeper_hosts|servers)[[:space:]]*[=:][[:s'
+    'c_50=\'section "$(uname -n)"\ngetent hosts "$(uname -n)"\npattern=\'\\\'\'s/^[[:space:]]*(zookeeper_hosts|servers)[[:space:]]*[=:][[:s'
     'pace:]]*"?([^"]*)"?.*/\\2/p\'\\\'\'\nfor name in $(sed -n -E "$pattern" /etc/midolman/midolman.conf /etc/midonet/midonet.conf 2>/dev/n'
     "ull | tr '\\'','\\'' '\\''\\n'\\'' |\n  sed '\\''s/:[0-9]*$//; s/[[:space:]]//g'\\'' | grep -E '\\''^[A-Za-z][A-Za-z0-9._-]*$'\\'' | s"
     'ort -u); do\n  section "$name"\n  getent hosts "$name"\ndone\'\n'
-    "c_55='grep -s -H -E '\\''^(cpu|btime|procs_|Ip:|Udp:|TcpExt:|Xfrm|[0-9])'\\'' /proc/stat /proc/net/snmp /proc/net/netstat /proc/net/xf"
+    "c_51='grep -s -H -E '\\''^(cpu|btime|procs_|Ip:|Udp:|TcpExt:|Xfrm|[0-9])'\\'' /proc/stat /proc/net/snmp /proc/net/netstat /proc/net/xf"
     "rm_stat \\\n  /sys/class/net/*/carrier_changes /sys/class/net/*/bonding_slave/link_failure_count'\n"
-    "c_56='! command -v tc >/dev/null || tc -s qdisc show | grep -E '\\''^qdisc|^ Sent'\\''\ntrue'\n"
-    "c_57='file=$(zookeeper_config)\ncase $file in /proc/*/root/*) root=${file%%/root/*}/root ;; *) root= ;; esac\n"
+    "c_52='! command -v tc >/dev/null || tc -s qdisc show | grep -E '\\''^qdisc|^ Sent'\\''\ntrue'\n"
+    "c_53='file=$(zookeeper_config)\ncase $file in /proc/*/root/*) root=${file%%/root/*}/root ;; *) root= ;; esac\n"
     'setting() { sed -n "s/^[[:space:]]*$1[[:space:]]*=[[:space:]]*//p" "$file" | tail -n 1; }\ncat "$file"\necho\nservers=$(setting dynami'
     'cConfigFile)\n[ -z "$servers" ] || cat "$root$servers"\necho\nsection myid\ncat "$root$(setting dataDir)/myid"\'\n'
-    "c_58='printf ruok | say $(zookeeper_at)'\n"
-    "c_59='printf srvr | say $(zookeeper_at)'\n"
-    "c_60='printf mntr | say $(zookeeper_at)'\n"
-    "c_61='printf isro | say $(zookeeper_at)'\n"
-    "c_62='printf cons | say $(zookeeper_at)'\n"
-    "c_63='printf conf | say $(zookeeper_at)'\n"
-    "c_64='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nlogs=$(service_root '\\''[Q]uorumPeerMain'\\'' /var/log/zookeeper)/var/log/zookeeper\nl"
+    "c_54='printf ruok | say $(zookeeper_at)'\n"
+    "c_55='printf srvr | say $(zookeeper_at)'\n"
+    "c_56='printf mntr | say $(zookeeper_at)'\n"
+    "c_57='printf isro | say $(zookeeper_at)'\n"
+    "c_58='printf cons | say $(zookeeper_at)'\n"
+    "c_59='printf conf | say $(zookeeper_at)'\n"
+    "c_60='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nlogs=$(service_root '\\''[Q]uorumPeerMain'\\'' /var/log/zookeeper)/var/log/zookeeper\nl"
     'og_records 40000 \'\\\'\'Refusing session\'\\\'\' "$logs"/zookeeper*.log "$logs"/zookeeper*.out\'\numask 077\nLC_ALL=C LANG=C LANGUAGE'
     '=C TERM=dumb PATH="${PATH:-/usr/bin:/bin}:/usr/local/sbin:/usr/sbin:/sbin"\nPYTHONIOENCODING=utf-8\nPYTHONDONTWRITEBYTECODE=1\nJAVA_AG'
     'ENT="$JAVA_AGENT -Duser.home=/dev/null -XX:TieredStopAtLevel=1"\nexport LC_ALL LANG LANGUAGE TERM PATH PYTHONIOENCODING PYTHONDONTWRIT'
@@ -952,22 +938,20 @@ SCRIPT: str = (
     'c_digest=${c_digest##*= }\n'
     'c_digest=${c_digest%"${c_digest#????????}"}\ncase $c_digest in\n????????) case $c_digest in *[!0-9a-f]*) ;; *) c_name="***REDACTED(len'
     '=${#c_value},sha8=$c_digest)***" ;; esac ;;\nesac\n}\n\n'
-    'c_serial() {\nc_run 45 500 1025\nc_low\nc_run 0 500 524289 \'c_scrub "$c_sed_process_arguments"\'\nc_run 1 500 16385\nc_run 2 500 6553'
+    'c_serial() {\nc_run 41 500 1025\nc_low\nc_run 0 500 524289 \'c_scrub "$c_sed_process_arguments"\'\nc_run 1 500 16385\nc_run 2 500 6553'
     '7 \'c_scrub "$c_sed_config_secrets$nl$c_sed_process_arguments$nl$c_sed_xml_secrets"\'\nc_run 4 500 32769\nc_run 5 500 4097\nc_run 6 50'
     '0 65537\nc_run 8 500 65537\nc_run 10 500 65537 \'c_scrub "$c_sed_config_secrets$nl$c_sed_xml_secrets"\'\nc_run 11 800 131073 \'c_scrub'
     ' "$c_sed_ini_secrets"\'\nc_run 12 500 65537\nc_run 13 500 262145\nc_run 14 500 262145\nc_run 15 500 65537\nc_run 21 500 262145 \'c_scr'
-    'ub "$c_sed_config_secrets$nl$c_sed_process_arguments"\'\nc_run 22 500 65537\nc_run 26 500 131073\nc_run 28 1000 16385\nc_run 38 500 16'
-    '385\nc_run 39 500 1048577\nc_run 40 500 524289\nc_run 41 500 262145\nc_run 42 500 262145\nc_run 44 500 131073\nc_run 47 500 1048577\nc'
-    '_run 48 500 262145\nc_run 49 500 524289\nc_run 50 500 524289\nc_run 55 500 524289\nc_run 56 500 524289\nc_run 57 500 65537 \'c_scrub "'
-    '$c_sed_config_secrets"\'\nc_run 58 500 4097\nc_run 59 500 65537\nc_run 60 500 131073\nc_run 61 500 4097\nc_run 62 500 1048577\nc_run 6'
-    '3 500 16385\n}\n'
-    'c_slow() {\nc_low\nc_run 9 1400 65537\nc_ended 9 0 33 && c_run 33 2000 67108865\nc_ended 33 0 34 && c_run 34 1000 8388609\nc_ended 33 '
-    '0 35 && c_run 35 1500 33554433\nc_ended 33 0 36 && c_run 36 1500 8388609\nc_ended 33 0 37 && c_run 37 2000 33554433\nc_run 3 1000 6553'
+    'ub "$c_sed_config_secrets$nl$c_sed_process_arguments"\'\nc_run 22 500 65537\nc_run 26 500 131073\nc_run 28 1000 16385\nc_run 34 500 16'
+    '385\nc_run 35 500 1048577\nc_run 36 500 524289\nc_run 37 500 262145\nc_run 38 500 262145\nc_run 40 500 131073\nc_run 43 500 1048577\nc'
+    '_run 44 500 262145\nc_run 45 500 524289\nc_run 46 500 524289\nc_run 51 500 524289\nc_run 52 500 524289\nc_run 53 500 65537 \'c_scrub "'
+    '$c_sed_config_secrets"\'\nc_run 54 500 4097\nc_run 55 500 65537\nc_run 56 500 131073\nc_run 57 500 4097\nc_run 58 500 1048577\nc_run 5'
+    '9 500 16385\n}\n'
+    'c_slow() {\nc_low\nc_run 9 1400 65537\nc_ended 9 0 29 && c_run 29 2000 67108865\nc_ended 29 0 30 && c_run 30 1000 8388609\nc_ended 29 '
+    '0 31 && c_run 31 1500 33554433\nc_ended 29 0 32 && c_run 32 1500 8388609\nc_ended 29 0 33 && c_run 33 2000 33554433\nc_run 3 1000 6553'
     '7 \'c_scrub "$c_sed_config_secrets"\'\nc_run 7 800 196609 \'c_scrub "$c_sed_ini_secrets"\'\nc_run 16 1000 262145\nc_run 17 1000 262145'
     ' \'c_scrub "$c_sed_quagga_secrets"\'\nc_run 18 1000 262145\nc_run 19 1500 262145\nc_run 20 800 98305 \'c_scrub "$c_sed_quagga_secrets"'
     '\'\nc_run 23 800 98305 \'c_scrub "$c_sed_ini_secrets"\'\nc_room 24 && c_run 24 1500 262145\nc_room 25 && c_run 25 2000 131073\nc_run 2'
-    '7 2500 1048577\nc_run 43 500 65537\nc_run 46 500 16385\nc_run 51 500 262145\nc_run 52 500 262145\nc_run 53 500 131073\nc_run 54 500 16'
-    '385\nc_run 64 800 98305 \'c_scrub "$c_sed_ini_secrets"\'\nc_ended 33 69 29 && c_run 29 1500 4194305\nc_ended 29 0 30 && c_run 30 1500 '
-    '4194305\nc_ended 29 0 31 && c_run 31 1500 8388609\nc_ended 29 0 32 && c_run 32 1500 8388609\n}\n{\nexec 3>&1 </dev/null 2>/dev/null\nc'
-    '_main\nexit 0\n}\n'
+    '7 2500 1048577\nc_run 39 500 65537\nc_run 42 500 16385\nc_run 47 500 262145\nc_run 48 500 262145\nc_run 49 500 131073\nc_run 50 500 16'
+    '385\nc_run 60 800 98305 \'c_scrub "$c_sed_ini_secrets"\'\n}\n{\nexec 3>&1 </dev/null 2>/dev/null\nc_main\nexit 0\n}\n'
 )

@@ -125,7 +125,7 @@ def compile_argument(
 def split(commands: Sequence[Command], params: Params | None = None, limit: int = ARGUMENT_LIMIT) -> list[list[int]]:
     """Split the command indexes into groups that each fit in one argument.
 
-    Dependent commands (`after`, `instead_of`) go in the last group, because calls share no state. They, or a single command, may take
+    Dependent commands (`after`) go in the last group, because calls share no state. They, or a single command, may take
     twice the limit, because they cannot be split. Raises ScriptError beyond that.
     """
     groups: list[list[int]] = []
@@ -141,11 +141,11 @@ def split(commands: Sequence[Command], params: Params | None = None, limit: int 
 
 def _inseparable(commands: Sequence[Command]) -> list[list[int]]:
     """The indexes of commands that must share a call: each independent command alone, then all dependent ones together."""
-    prerequisites = {command.after for command in commands} | {command.instead_of for command in commands}
+    prerequisites = {command.after for command in commands}
     units = []
     dependent = []
     for index, command in enumerate(commands):
-        if command.after or command.instead_of or command.id in prerequisites:
+        if command.after or command.id in prerequisites:
             dependent.append(index)
         else:
             units.append([index])
@@ -222,28 +222,21 @@ def _lane_function(lane: str, steps: Sequence[_Step]) -> str:
 
 
 def _in_running_order(steps: Sequence[_Step]) -> list[_Step]:
-    """Prerequisites and their dependants run first, then independent commands, then fallbacks, then the dependants of fallbacks."""
+    """Prerequisites and their dependants run first, then independent commands."""
     prerequisites = {step.command.after for step in steps}
 
-    def rank(step: _Step) -> int:
-        command = step.command
-        if command.instead_of:
-            return 3 if command.after else 2
-        if command.after or command.id in prerequisites:
-            return 0
-        return 1
+    def is_independent(step: _Step) -> bool:
+        return not step.command.after and step.command.id not in prerequisites
 
-    return sorted(steps, key=rank)
+    return sorted(steps, key=is_independent)
 
 
 def _precondition(step: _Step, numbers: Mapping[str, int]) -> str:
-    """The tests before a command; see `after`, `instead_of` and `java` in command.schema.json."""
+    """The tests before a command; see `after` and `java` in command.schema.json."""
     number, command = step
     tests = ""
     if command.after in numbers:
         tests = f"c_ended {numbers[command.after]} 0 {number} && "
-    elif command.instead_of in numbers:
-        tests = f"c_ended {numbers[command.instead_of]} 69 {number} && "
     if command.java:
         tests += f"c_room {number} && "
     return tests

@@ -20,7 +20,6 @@ from typing import (
 from ..annotated import Annotated
 from ..parsers import (
     http_response,
-    midonet_cli,
     neutron_list,
     rest_balancers,
     rest_bgp,
@@ -79,8 +78,8 @@ class Router(TypedDict):
     name: Annotated[str | None, "Name."]
     admin_up: Annotated[bool | None, "It is enabled."]
     asn: Annotated[int | None, "AS number; null when it has none, and in MidoNet before 5.0."]
-    in_filters: Annotated[list[str], "UUIDs of the chains before routing, in order; not from midonet-cli."]
-    out_filters: Annotated[list[str], "UUIDs of the chains after routing, in order; not from midonet-cli."]
+    in_filters: Annotated[list[str], "UUIDs of the chains before routing, in order."]
+    out_filters: Annotated[list[str], "UUIDs of the chains after routing, in order."]
     load_balancer: Annotated[str | None, "UUID of its load balancer."]
 
 
@@ -292,17 +291,12 @@ class _FromNsdb(NamedTuple):
 
 T = TypeVar("T")
 U = TypeVar("U")
-# An object as either the REST API or midonet-cli lists it. Their parsers use the same field names.
 _Listed = Mapping[str, Any]
 
-_CLI_HOSTS = "overlay.hosts"
-_CLI_ZONES = "overlay.tunnel_zones"
-_CLI_BINDINGS = "overlay.bindings"
-_CLI_ROUTERS = "topology.routers"
 _NEUTRON = "topology.neutron"
 _NEUTRON_COPY = "topology.neutron_copy"
 
-COMMANDS = (_nsdb.COMMAND, _CLI_HOSTS, _CLI_ZONES, _CLI_BINDINGS, _CLI_ROUTERS, *_rest.COMMANDS, _NEUTRON, _NEUTRON_COPY)
+COMMANDS = (_nsdb.COMMAND, *_rest.COMMANDS, _NEUTRON, _NEUTRON_COPY)
 GROUPS = ("api",)
 
 _HOST_BINDINGS_PATH = r"/hosts/(?P<host>[^/]+)/ports"
@@ -314,7 +308,7 @@ _BGP_NETWORKS_PATH = r"/(?:routers/(?P<router>[^/]+)/bgp_networks|bgps/(?P<peer>
 
 
 def build(evidence: Evidence) -> Topology:
-    """Build the topology from ZooKeeper, falling back to the REST API and then to midonet-cli's listings."""
+    """Build the topology from ZooKeeper, falling back to the REST API."""
     if not _prefers_nsdb(evidence):
         return _from_api(evidence)
     # The caller may have built the same facts before. For a large cloud that takes many seconds.
@@ -361,13 +355,12 @@ def _prefers_nsdb(evidence: Evidence) -> bool:
     if aside.stdout(_nsdb.COMMAND).strip():
         is_whole = not aside.failed(_nsdb.COMMAND) and not aside.ended_early(_nsdb.COMMAND)
         return is_whole or not aside.stdout("topology.rules").strip()
-    return not any(aside.stdout(command_id).strip() for command_id in (_CLI_HOSTS, _NEUTRON, *_rest.COMMANDS))
+    return not any(aside.stdout(command_id).strip() for command_id in (_NEUTRON, *_rest.COMMANDS))
 
 
 def _from_api(evidence: Evidence) -> Topology:
     topology = _read_lists(evidence, Responses(evidence))
     _add_neutron(evidence, topology)
-    _add_cli_listings(evidence, topology)
     neutron = topology["neutron"]
     has_neutron_ports = neutron is not None and neutron["ports"]
     if has_neutron_ports or has_any_value(topology, besides="neutron"):
@@ -510,11 +503,7 @@ def _chain(chain: rest_chains.Chain) -> rest_chains.Chain:
     return rest_chains.Chain(id=chain["id"], name=chain["name"], tenant=chain["tenant"])
 
 
-# Objects that both the REST API and midonet-cli list
-
-
 def _host(host: _Listed) -> Host:
-    # midonet-cli leaves the word "addresses" out when there are none.
     return Host(id=host["id"], name=host["name"], alive=host["alive"], addresses=host["addresses"] or [])
 
 
@@ -557,59 +546,6 @@ def _router_port(port: _Listed, plugged: bool | None) -> RouterPort:
         network=port["network"],
         peer=port["peer"],
     )
-
-
-# midonet-cli
-
-
-def _add_cli_listings(evidence: Evidence, topology: Topology) -> None:
-    """Add midonet-cli's listings, which are only collected when the REST API cannot be queried directly."""
-    if evidence.was_collected(_CLI_HOSTS):
-        hosts = evidence.read_optional(_CLI_HOSTS, midonet_cli.parse_hosts)
-        topology["hosts"] = _better_list(evidence, _CLI_HOSTS, _long_list(evidence, _host, hosts), topology["hosts"])
-    if evidence.was_collected(_CLI_ZONES):
-        zones, members = _read_two_listings(evidence, _CLI_ZONES, midonet_cli.parse_tunnel_zones, "members", midonet_cli.parse_members)
-        topology["zones"] = _better_list(evidence, _CLI_ZONES, convert_each(_zone, zones), topology["zones"])
-        topology["members"] = _better_list(evidence, _CLI_ZONES, _long_list(evidence, _zone_member, members), topology["members"])
-    if evidence.was_collected(_CLI_BINDINGS):
-        bindings = evidence.read_optional(_CLI_BINDINGS, midonet_cli.parse_bindings)
-        topology["bindings"] = _better_list(evidence, _CLI_BINDINGS, _long_list(evidence, _binding, bindings), topology["bindings"])
-    if evidence.was_collected(_CLI_ROUTERS):
-        routers, ports = _read_two_listings(evidence, _CLI_ROUTERS, midonet_cli.parse_routers, "ports", midonet_cli.parse_ports)
-        router_ports = convert_each(lambda port: _router_port(port, port["plugged"]), ports)
-        topology["routers"] = _better_list(evidence, _CLI_ROUTERS, convert_each(_router, routers), topology["routers"])
-        topology["ports"] = _better_list(evidence, _CLI_ROUTERS, router_ports, topology["ports"])
-
-
-def _better_list(evidence: Evidence, command_id: str, from_cli: list[T] | None, from_api: list[T] | None) -> list[T] | None:
-    """Older records have both lists. There, the API's response takes precedence over an incomplete listing."""
-    cli_is_complete = from_cli is not None and command_id not in evidence.truncated and not evidence.failed(command_id)
-    return from_cli if cli_is_complete or from_api is None else from_api
-
-
-def _read_two_listings(
-    evidence: Evidence, command_id: str, parse_first: Parser[list[T]], second_header: str, parse_second: Parser[list[U]]
-) -> tuple[list[T] | None, list[U] | None]:
-    """The listing that a command begins with, and the one in its second section.
-
-    The tool prints nothing for an empty list, so empty output only counts if it succeeded.
-    """
-    text = evidence.text_optional(command_id)
-    if text is None:
-        return None, None
-    succeeded = not evidence.failed(command_id)
-    parse_section = evidence.parse_section if succeeded else evidence.parse_section_if_any
-    first = None
-    second = None
-    for section in sections(text, is_name=lambda header: header == second_header):
-        if section.name:
-            second = parse_section(command_id, section, parse_second)
-        else:
-            first = parse_section(command_id, section, parse_first)
-    first_is_blank = not text.split("### ", 1)[0].strip()
-    if succeeded and first_is_blank and first is None and second is not None:
-        first = []
-    return first, second
 
 
 # Neutron

@@ -45,8 +45,6 @@ _HEADER = re.compile(r"^([A-Za-z][\w-]*: )[^\r]+")
 _LONG_LIST = re.compile(r'^(\[\{".{2000,})', re.MULTILINE)
 # People keep notes in names.
 _NOTE = re.compile(r"(?i)((?<![a-z])(?:pass(?:word|wd|phrase)?|pwd?|psk|pin|login)[ :=]|\b(?:root|admin)[/:])(.*)")
-_CLI_ROW = re.compile(rf"(?:midonet> |\x1b\[[?\d]+[a-z]|\r)*[a-z-]+ (?:{_UUID}|[a-z]+\d+)\b")
-_CLI_NAME = re.compile(r"(?<= name ).{1,255}(?= (?:state|alive|type) )")
 
 
 def responses(text: str, secrets: Pseudonymiser) -> str:
@@ -80,17 +78,6 @@ def responses(text: str, secrets: Pseudonymiser) -> str:
         searched = part if is_long_list else secrets.scrub_text(part)
         parts.append("\n".join(map(mask_line, searched.split("\n"))))
     return "".join(parts)
-
-
-def listing(text: str, context: free_text.Context) -> str:
-    """The output of midonet-cli. Lines that are not objects are treated like a log."""
-
-    def mask_line(line: str) -> str:
-        if _CLI_ROW.match(line):
-            return _CLI_NAME.sub(lambda name: _mask_notes(name[0]), line)
-        return free_text.log(line, context)
-
-    return "\n".join(map(mask_line, text.split("\n")))
 
 
 def _mask_notes(name: str) -> str:

@@ -33,7 +33,6 @@ _MESSAGE_FILTERS: Mapping[Redaction, Callable[[str, free_text.Context], str]] = 
     "java_tool": free_text.tool,
     "kernel_log": free_text.kernel,
     "log": free_text.log,
-    "midonet_cli": api_text.listing,
 }
 # These have free text only in known places.
 _TEXT_FILTERS: Mapping[Redaction, Callable[[str], str]] = {

@@ -216,7 +216,6 @@ def _full_size_payload(facts: HostFacts, source: IPv4Address) -> int | None:
 
 # Commands that neither the bindings nor the tunnel zones need.
 _TOPOLOGY_DETAILS = (
-    "topology.routers",
     "topology.host_bindings",
     "topology.subnets",
     "topology.rules",
@@ -244,8 +243,6 @@ QUERIES: dict[str, InfoQuery] = {
             "agent.meters",
             "agent.hosts",
             "overlay.open_vswitch",
-            "overlay.hosts",
-            "overlay.tunnel_zones",
             *_TOPOLOGY_DETAILS,
         ),
         view=_bindings_view,
@@ -264,7 +261,7 @@ QUERIES: dict[str, InfoQuery] = {
     "topology_info": InfoQuery(("topology",)),
     "tunnel_zone_info": InfoQuery(
         ("topology",),
-        leaves_out=("overlay.bindings", *_TOPOLOGY_DETAILS),
+        leaves_out=_TOPOLOGY_DETAILS,
         view=_zones_view,
     ),
     "zookeeper_info": InfoQuery(("zookeeper",)),

@@ -39,10 +39,7 @@ ARGUMENTS = {
 }
 
 _ALL = "all"
-_UNNEEDED = (
-    *("overlay.hosts", "overlay.tunnel_zones", "overlay.bindings"),
-    *("topology.routers", "topology.host_bindings", "topology.neutron", "topology.rest_details"),
-)
+_UNNEEDED = ("topology.host_bindings", "topology.neutron", "topology.rest_details")
 
 
 class _Asked(NamedTuple):

@@ -114,7 +114,7 @@ class Fleet:
         return host is None or host.is_complete("topology", *command_ids)
 
     def shared(self, command_id: str) -> list[Entry]:
-        """The evidence of the topology, which applies to the whole fleet. midonet-cli is only a fallback for the REST API."""
+        """The evidence of the topology, which applies to the whole fleet."""
         if not self.topology_host:
             return []
         evidence = _topology_evidence(self.by_name[self.topology_host])

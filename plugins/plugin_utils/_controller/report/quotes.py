@@ -15,6 +15,7 @@ from .plain import plain, shorten
 # (host, command) → (file in the record, output); both empty if there is no output
 Quote = Callable[[str, str], tuple[str, str]]
 
+_NSDB_COMMAND = "topology.nsdb"
 _PLACES = 3  # outputs searched per finding
 _MARKED = 6
 _KEY_LINES = 3
@@ -34,6 +35,8 @@ def quotes_of(finding: Mapping[str, Any], quote: Quote, details: CheckDetails) -
     unmarked = []
     for host, command_id in sources[:_PLACES]:
         file, output = quote(host, command_id)
+        if command_id == _NSDB_COMMAND:
+            output = _one_object_a_line(output)
         lines = _excerpt(_sections(output, section_pattern), line_pattern)
         if not lines:
             continue
@@ -42,6 +45,11 @@ def quotes_of(finding: Mapping[str, Any], quote: Quote, details: CheckDetails) -
             return [quotation]
         unmarked.append(quotation)
     return unmarked[:1]
+
+
+def _one_object_a_line(reading: str) -> str:
+    """The reader of NSDB prints a hundred objects on a line. Each ends with the list "at"."""
+    return reading.replace('"]},{', '"]},\n{')
 
 
 def _where_to_look(finding: Mapping[str, Any], details: CheckDetails) -> tuple[Proof, list[tuple[str, str]]]:

@@ -16,7 +16,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller im
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes import name
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause, Finding
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.pipeline import collection_edges
-from simulator import healthy
+from simulator import healthy, nsdb_edits
 
 ROOT = Path(__file__).resolve().parents[4]
 
@@ -88,7 +88,10 @@ class Broken:
             if other != host and host in healthy.AGENTS:
                 self.lose_pings(other, host)
         if host in healthy.AGENTS:
-            self.edit("a1", "overlay.hosts", f"name {host} alive true", f"name {host} alive false")
+            reading = self.evidence["a1"]["topology.nsdb", 1]
+            host_id = healthy.evidence(host)["agent.host_id", 1].stdout.partition("host_uuid=")[2].strip()
+            not_alive = nsdb_edits.edited(reading.stdout, [{"kind": "HostAlive", "id": host_id, "remove": True}])
+            self.evidence["a1"]["topology.nsdb", 1] = replace(reading, stdout=not_alive)
 
     def findings(self) -> list[Finding]:
         hosts = [self._facts(host) for host in self.evidence]

@@ -207,8 +207,8 @@ def test_a_wrong_address_in_the_zone_is_not_a_route_on_every_agent(cloud: Cloud)
     wrong = "198.18.7.7"
 
     def edit(host: Host, output: Output) -> str:
-        if output.item == "overlay.tunnel_zones":
-            return re.sub(rf"(?m)address {re.escape(victim.address)}$", f"address {wrong}", output.stdout)
+        if output.item == "topology.nsdb":
+            return output.stdout.replace(f'"ip":"{victim.address}"', f'"ip":"{wrong}"')
         if output.item == "underlay.ip_route":
             return f"unreachable 198.18.0.0/15\n{output.stdout}"
         if output.item in ("underlay.ping", "underlay.ping_full_size"):

@@ -4,12 +4,14 @@
 #   check, expect   the check, and the status of one of its findings on host (or on "at": another host, "" the fleet, "*" any)
 #   host, item      where the text changes; round: in which round only
 #   replace         [old, new] in the text; regex: the same with a pattern; append: more text; text: a whole new text;
+#                   nodes: changes to the objects of topology.nsdb (testbed/simulator/nsdb_edits.py);
 #                   with none of these, the command timed out
 #   and             further changes made before
 #   says            words of the message or the reason
 #   never           words that the message must not have
 #   fix             words of the remedy
 #   vague           the message may show a value that is unknown
+# The topology is read from NSDB. Only in a case that changes one of the API's listings does it come from the API.
 
 - {check: meta.host.answered, host: c1, host_state: not_reached, expect: fail, says: timed out}
 - {check: meta.host.answered, host: c1, host_state: partial, expect: warn, vague: true}
@@ -28,8 +30,7 @@
 - {check: meta.inventory.agent, host: [g1, g2], item: agent.files, at: g1, expect: info, text: "1795317247 2026-11-22 03:14:07 +0000\n",
    and: [{host: [g1, g2], item: agent.packages, text: ""}, {host: [g1, g2], item: agent.processes, text: ""}]}
 
-- {check: meta.inventory.matches, host: a1, item: overlay.hosts, at: "*", expect: unknown, says: c9,
-   replace: ["0e5e0c0b1a11 name c1 alive true addresses 127.0.0.1,10.0.0.11,172.16.0.11", "0e5e0c0b1aff name c9 alive true addresses 127.0.0.1,10.0.0.99"]}
+- {check: meta.inventory.matches, host: a1, item: topology.nsdb, at: "*", expect: unknown, says: c9, nodes: [{kind: Host, add: {at: [2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1aff], name: c9}}, {kind: HostAlive, add: {at: [2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1aff, 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1aff]}}]}
 
 - {check: underlay.link.carrier, host: c1, item: underlay.ip_link, name: eth1, expect: fail, says: tunnel,
    regex: ['eth1: <\S+>(.*)state UP', 'eth1: <NO-CARRIER,BROADCAST,MULTICAST,UP>\1state DOWN']}
@@ -55,7 +56,7 @@
 - {check: underlay.link.errors, host: c1, item: underlay.ip_link, expect: unknown}
 
 - {check: underlay.mtu.headroom, host: c1, item: underlay.ip_link, expect: fail, says: "1400", replace: ["LOWER_UP> mtu 1500", "LOWER_UP> mtu 1400"]}
-- {check: underlay.mtu.headroom, host: a1, item: [overlay.tunnel_zones, topology.rest], at: c1, expect: unknown, says: API}
+- {check: underlay.mtu.headroom, host: a1, item: topology.rest, at: c1, expect: unknown, says: API}
 
 - {check: underlay.mtu.consistent, host: c1, item: underlay.ip_link, expect: fail, says: "1500", replace: ["LOWER_UP> mtu 1500", "LOWER_UP> mtu 1400"]}
 - {check: underlay.mtu.consistent, host: c1, item: underlay.ip_link, expect: warn, says: "9000", fix: needs the larger MTU, replace: ["LOWER_UP> mtu 1500", "LOWER_UP> mtu 9000"]}
@@ -65,9 +66,9 @@
 - {check: underlay.mtu.uplink, host: g1, item: underlay.ip_link, name: eth2, expect: fail, says: "most of the 2", replace: ["eth2: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1500", "eth2: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1492"]}
 - {check: underlay.mtu.uplink, host: g1, item: underlay.ip_link, name: eth2, expect: pass, note: another takes more, replace: ["eth2: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1500", "eth2: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 9000"]}
 - {check: underlay.mtu.uplink, host: g1, item: underlay.ip_link, name: eth2, expect: fail, note: the API does not tell the bindings, replace: ["eth2: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1500", "eth2: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1300"],
-   and: [{host: a1, item: overlay.bindings}]}
+   and: [{host: a1, item: topology.rest}]}
 - {check: underlay.mtu.uplink, host: g1, item: underlay.ip_link, expect: unknown}
-- {check: underlay.mtu.uplink, host: g1, item: overlay.datapath, expect: unknown, note: nobody tells the uplink, says: the API returned, and: [{host: a1, item: [overlay.bindings, topology.rest]}]}
+- {check: underlay.mtu.uplink, host: g1, item: overlay.datapath, expect: unknown, note: nobody tells the uplink, says: the API returned, and: [{host: a1, item: topology.rest}]}
 
 - {check: underlay.link.lro_off, host: g1, item: underlay.link_settings, name: eth2, expect: warn, says: eth2, regex: ["(?s)(Features for eth2:.*?large-receive-offload): off", '\1: on']}
 - {check: underlay.link.lro_off, host: g1, item: underlay.link_settings, name: eth2, expect: pass, note: of another link, regex: ["(?s)(Features for eth1:.*?large-receive-offload): off", '\1: on']}
@@ -208,20 +209,19 @@
    says: "100% full", regex: ['\d\d% /$', "100% /"]}
 - {check: underlay.resource.disk, host: c1, item: underlay.filesystems, expect: unknown}
 
-- {check: overlay.zone.exists, host: a1, item: overlay.tunnel_zones, at: "", expect: fail, replace: ["type vxlan", "type vtep"]}
-- {check: overlay.zone.exists, host: a1, item: [overlay.tunnel_zones, topology.rest], at: "", expect: unknown, says: API}
+- {check: overlay.zone.exists, host: a1, item: topology.nsdb, at: "", expect: fail, nodes: [{kind: TunnelZone, set: {type: VTEP}}]}
+- {check: overlay.zone.exists, host: a1, item: topology.rest, at: "", expect: unknown, says: API}
 
-- {check: overlay.zone.member, host: a1, item: overlay.tunnel_zones, at: c1, expect: fail,
-   replace: ["zone a1c9c3f5-1f0c-4d4b-8b22-0a5e4c0d0001 host 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11 address 172.16.0.11\n", ""]}
-- {check: overlay.zone.member, host: a1, item: [overlay.tunnel_zones, topology.rest], at: c1, expect: unknown, says: API}
+- {check: overlay.zone.member, host: a1, item: topology.nsdb, at: c1, expect: fail, replace: ['{"host_id":"2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11","ip":"172.16.0.11"},', '']}
+- {check: overlay.zone.member, host: a1, item: topology.rest, at: c1, expect: unknown, says: API}
 
-- {check: overlay.zone.address, host: a1, item: overlay.tunnel_zones, at: c1, expect: fail, says: c2, replace: ["address 172.16.0.11", "address 172.16.0.12"]}
-- {check: overlay.zone.address, host: a1, item: overlay.tunnel_zones, at: c1, expect: warn, says: of its own, replace: ["address 172.16.0.11", "address 10.0.0.11"]}
-- {check: overlay.zone.address, host: a1, item: [overlay.tunnel_zones, topology.rest], at: c1, expect: unknown}
+- {check: overlay.zone.address, host: a1, item: topology.nsdb, at: c1, expect: fail, says: c2, replace: ['"ip":"172.16.0.11"', '"ip":"172.16.0.12"']}
+- {check: overlay.zone.address, host: a1, item: topology.nsdb, at: c1, expect: warn, says: of its own, replace: ['"ip":"172.16.0.11"', '"ip":"10.0.0.11"']}
+- {check: overlay.zone.address, host: a1, item: topology.rest, at: c1, expect: unknown}
 
-- {check: overlay.host.alive, host: a1, item: overlay.hosts, at: c1, expect: fail, replace: ["name c1 alive true", "name c1 alive false"]}
+- {check: overlay.host.alive, host: a1, item: topology.nsdb, at: c1, expect: fail, nodes: [{kind: HostAlive, id: 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11, remove: true}]}
 - {check: overlay.host.alive, host: c1, item: agent.host_id, expect: fail, note: not registered, says: "is not registered", replace: ["0e5e0c0b1a11", "0e5e0c0b1aff"]}
-- {check: overlay.host.alive, host: a1, item: [overlay.hosts, overlay.tunnel_zones, overlay.bindings, topology.routers, topology.rest], at: c1, expect: unknown, says: timed out}
+- {check: overlay.host.alive, host: a1, item: topology.rest, at: c1, expect: unknown, says: timed out}
 
 - {check: overlay.datapath.exists, host: c1, item: overlay.datapath, expect: fail, says: although its agent is running,
    text: "Could not find datapath: midonet\n", output: {state: failed, exit_code: 1}}
@@ -318,14 +318,13 @@
 - {check: agent.version.fleet, host: c1, item: agent.packages, text: "", expect: skipped, note: without a package}
 - {check: agent.version.fleet, host: c1, item: agent.packages, expect: unknown}
 
-- {check: agent.bindings.unique, host: a1, item: overlay.bindings, at: c2, expect: fail, says: "and also on c1", replace: ["0e5e0c0b1a11 interface tap11f2c21f-6b port 11f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000\n", "0e5e0c0b1a11 interface tap11f2c21f-6b port 11f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000\nhost 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a12 interface tap11f2c21f-6b port 11f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000\n"]}
-- {check: agent.bindings.unique, host: a1, item: overlay.bindings, at: c1, expect: warn, note: still to a host that is dead, says: old9, replace: ["0e5e0c0b1a11 interface tap11f2c21f-6b port 11f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000\n", "0e5e0c0b1a11 interface tap11f2c21f-6b port 11f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000\nhost 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a99 interface tap11f2c21f-6b port 11f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000\n"],
-   and: [{host: a1, item: overlay.hosts, replace: ["host 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11 name c1", "host 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a99 name old9 alive false addresses 127.0.0.1,10.0.0.99 flooding-proxy-weight 1 container-weight 1 container-limit no-limit enforce-container-limit false\nhost 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11 name c1"]}]}
-- {check: agent.bindings.unique, host: a1, item: overlay.bindings, at: g1, expect: fail, note: two ports on one interface, says: "and also to", replace: ["0e5e0c0b1a14 interface eth2 ", "0e5e0c0b1a14 interface eth2 port 77f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000\nhost 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a14 interface eth2 "]}
-- {check: agent.bindings.unique, host: a1, item: overlay.bindings, at: g1, expect: pass, note: an id that lost a digit, replace: ["0e5e0c0b1a14 interface eth2 ", "0e5e0c0b1a14 interface eth2 port 77f2c21f-6b3a-4f5-8a1b-1c2d3e4f5000\nhost 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a14 interface eth2 "]}
-- {check: agent.bindings.unique, host: a1, item: overlay.bindings, at: c1, expect: info, note: a device of the agent's own services, name: f58b0880_MN_dp,
-   replace: ["interface tap11f2c21f-6b port 11f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000", "interface f58b0880_MN_dp port 11f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000\nhost 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11 interface f58b0880_MN_dp port 77f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000"]}
-- {check: agent.bindings.unique, host: a1, item: [overlay.bindings, topology.rest], at: "", expect: unknown}
+- {check: agent.bindings.unique, host: a1, item: topology.host_bindings, at: c2, expect: fail, says: "and also on c1", text: "### /hosts/2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11/ports\nHTTP/1.1 200 OK\n\n[{\"interfaceName\":\"tap11f2c21f-6b\",\"portId\":\"11f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000\"}]\n### /hosts/2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a12/ports\nHTTP/1.1 200 OK\n\n[{\"interfaceName\":\"tap11f2c21f-6b\",\"portId\":\"11f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000\"}]\n", and: [&no_ports {host: a1, item: topology.rest, replace: ["### /ports", "### /not_read"]}]}
+- {check: agent.bindings.unique, host: a1, item: topology.host_bindings, at: c1, expect: warn, note: still to a host that is dead, says: old9, text: "### /hosts/2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11/ports\nHTTP/1.1 200 OK\n\n[{\"interfaceName\":\"tap11f2c21f-6b\",\"portId\":\"11f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000\"}]\n### /hosts/2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a99/ports\nHTTP/1.1 200 OK\n\n[{\"interfaceName\":\"tap11f2c21f-6b\",\"portId\":\"11f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000\"}]\n",
+   and: [*no_ports, {host: a1, item: topology.rest, regex: ['(\.Host-v3\+json\s+\[)', '\1{"id":"2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a99","name":"old9","alive":false},']}]}
+- {check: agent.bindings.unique, host: a1, item: topology.nsdb, at: g1, expect: fail, note: two ports on one interface, says: "and also to", nodes: [{kind: Port, add: {at: [77f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000], network_id: 6b1d2c3e-44d3-4e1f-91b3-28e2f0000001, host_id: 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a14, interface_name: eth2}}]}
+- {check: agent.bindings.unique, host: a1, item: topology.nsdb, at: g1, expect: pass, note: an id that lost a digit, nodes: [{kind: Port, add: {at: [77f2c21f-6b3a-4f5-8a1b-1c2d3e4f5000], network_id: 6b1d2c3e-44d3-4e1f-91b3-28e2f0000001, host_id: 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a14, interface_name: eth2}}]}
+- {check: agent.bindings.unique, host: a1, item: topology.nsdb, at: c1, expect: info, note: a device of the agent's own services, name: f58b0880_MN_dp, nodes: [{kind: Port, id: 11f2c21f, set: {interface_name: f58b0880_MN_dp}}, {kind: Port, add: {at: [77f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000], network_id: 6b1d2c3e-44d3-4e1f-91b3-28e2f0000001, host_id: 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11, interface_name: f58b0880_MN_dp}}]}
+- {check: agent.bindings.unique, host: a1, item: topology.rest, at: "", expect: unknown}
 
 - {check: agent.bindings.agree, host: a1, item: topology.rest, at: c1, expect: warn, says: c2, note: moved and not unbound at the old host,
    replace: ["### /bridges\n", "### /hosts/2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a12/ports\nHTTP/1.1 200 OK\n\n[{\"portId\": \"11f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000\", \"interfaceName\": \"tapold\"}]\n### /hosts/2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11/ports\nHTTP/1.1 200 OK\n\n[{\"portId\": \"11f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000\", \"interfaceName\": \"tap11f2c21f-6b\"}]\n### /bridges\n"]}
@@ -333,7 +332,7 @@
    replace: ["### /bridges\n", "### /hosts/2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11/ports\nHTTP/1.1 200 OK\n\n[]\n### /bridges\n"]}
 - {check: agent.bindings.agree, host: a1, item: topology.host_bindings, at: c1, expect: unknown, note: its list was not reached, says: every host, output: {state: timeout},
    text: "### login\nHTTP/1.1 200 OK\n### /hosts/2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a12/ports\nHTTP/1.1 200 OK\n\n[]\n"}
-- {check: agent.bindings.agree, host: a1, item: [overlay.bindings, topology.rest], at: "", expect: unknown}
+- {check: agent.bindings.agree, host: a1, item: topology.rest, at: "", expect: unknown}
 
 - {check: agent.bindings.port_active, host: a1, item: topology.rest, at: c1, expect: fail, says: tap11f2c21f-6b on c1 is up,
    regex: ['(tap11f2c21f-6b[^}]*"active"):true', '\1:false']}
@@ -341,8 +340,7 @@
    regex: ['(tap11f2c21f-6b[^}]*"active"):true', '\1:false'],
    and: [{host: c1, item: underlay.ip_link, replace: ["tap11f2c21f-6b: <BROADCAST,MULTICAST,UP,LOWER_UP>", "tap11f2c21f-6b: <NO-CARRIER,BROADCAST,MULTICAST,UP>"]}]}
 - {check: agent.bindings.port_active, host: a1, item: topology.rest, at: c1, expect: skipped, note: a release that does not tell, regex: [',"active":\w+', ""]}
-- {check: agent.bindings.port_active, host: a1, item: topology.rest, at: g1, expect: pass, note: midonet-cli tells of routers, replace: [',"active":true', ""]}
-- {check: agent.bindings.port_active, host: a1, item: topology.rest, at: c1, expect: unknown, says: topology.rest}
+- {check: agent.bindings.port_active, host: a1, item: topology.rest, at: "", expect: unknown, says: topology.rest}
 
 - {check: agent.log.level, host: c1, item: agent.settings, expect: warn, says: level DEBUG (mn-conf), replace: ["root=INFO", 'root="DEBUG"']}
 - {check: agent.log.level, host: c1, item: agent.config, expect: pass, note: mn-conf overrules the file, replace: ["### /etc/midolman/midolman.conf", "### /etc/midolman/logback.xml\n<configuration>\n<root level=\"DEBUG\">\n</root>\n</configuration>\n### /etc/midolman/midolman.conf"]}
@@ -622,11 +620,11 @@
    append: "2026.11.22 12:13:57.000 ERROR [qtp-12] o.m.c.r.PortResource Failed to generate tunnel key\n"}
 - {check: api.log.errors, host: a1, item: api.log, expect: unknown}
 
-- {check: topology.router.state, host: a1, item: topology.routers, at: "", expect: fail, replace: ["Router state up asn", "Router state down asn"]}
-- {check: topology.router.state, host: a1, item: [topology.routers, topology.rest], at: "", expect: unknown}
+- {check: topology.router.state, host: a1, item: topology.nsdb, at: "", expect: fail, nodes: [{kind: Router, id: 5a7d6f1e-33c2-4d0e-90a2-17d1e0000001, set: {admin_state_up: false}}]}
+- {check: topology.router.state, host: a1, item: topology.rest, at: "", expect: unknown}
 
-- {check: topology.port.admin, host: a1, item: topology.routers, at: g1, expect: fail, replace: ["state up plugged yes", "state down plugged yes"]}
-- {check: topology.port.admin, host: a1, item: [topology.routers, topology.rest], at: "", expect: unknown}
+- {check: topology.port.admin, host: a1, item: topology.nsdb, at: g1, expect: fail, nodes: [{kind: Port, id: 14f2c21f, set: {admin_state_up: false}}]}
+- {check: topology.port.admin, host: a1, item: topology.rest, at: "", expect: unknown}
 
 - {check: bgp.namespace, host: g1, item: bgp.namespaces, text: "", output: {exit_code: 0}, expect: fail}
 - {check: bgp.namespace, host: g1, item: bgp.namespaces, expect: unknown}
@@ -644,7 +642,7 @@
 - {check: bgp.neigh, host: g1, item: bgp.neighbours, expect: pass, note: stale, replace: ["REACHABLE", "STALE"]}
 - {check: bgp.neigh, host: g1, item: bgp.neighbours, expect: unknown}
 
-- {check: bgp.config, host: a1, item: topology.routers, at: g1, expect: fail, says: "64599", replace: ["asn 64513", "asn 64599"]}
+- {check: bgp.config, host: a1, item: topology.nsdb, at: g1, expect: fail, says: "64599", nodes: [{kind: Router, id: 5a7d6f1e-33c2-4d0e-90a2-17d1e0000001, set: {as_number: 64599}}]}
 - {check: bgp.config, host: g1, item: bgp.sessions, expect: fail, says: "203.0.113.1", replace: ["Established, up for 01:55:33", "Idle"], and: [{host: g1, item: bgp.sessions, replace: [reset never, "reset 01:55:40,  Notification sent (OPEN Message Error/Bad Peer AS)"]}]}
 - {check: bgp.config, host: g1, item: bgp.sessions, expect: pass, note: down for another reason, replace: ["Established, up for 01:55:33", "Idle"],
    and: [{host: g1, item: bgp.sessions, replace: ["Last reset never", "Last reset 01:55:40,  Notification sent (Hold Timer Expired)"]}]}
@@ -680,7 +678,7 @@
 - {check: bgp.redundancy, host: [g1, g2], item: bgp.summary, at: "", expect: unknown}
 
 - {check: vm.tap.name, host: c1, item: underlay.ip_link, expect: fail, fix: virsh list, replace: [" tap11f2c21f-6b:", " tap99f2c21f-6b:"]}
-- {check: vm.tap.name, host: a1, item: [overlay.bindings, topology.rest], at: c1, name: vnet7, expect: fail, note: the tap has the usual name,
+- {check: vm.tap.name, host: a1, item: topology.nsdb, at: c1, name: vnet7, expect: fail, note: the tap has the usual name,
    regex: [tap11f2c21f-6b, vnet7], fix: "tap11f2c21f-6b` on c1"}
 - {check: vm.tap.name, host: c1, item: underlay.ip_link, expect: fail, note: one slip, replace: [" tap11f2c21f-6b:", " tap11f2c21f_6b:"], fix: "tap11f2c21f_6b` on c1"}
 - {check: vm.tap.name, host: c1, item: underlay.ip_link, expect: unknown}
@@ -743,33 +741,25 @@
    text: "### login\nHTTP/1.1 200 OK\n### /hosts\nHTTP/1.1 401 Unauthorized\nContent-Type: application/vnd.org.midonet.Error-v1+json;charset=utf-8\n\n{\"code\":401}\n"}
 - {check: api.auth, host: a1, item: api.http, expect: unknown}
 
-- {check: bgp.uplink.plugged, host: a1, item: topology.routers, at: g1, expect: fail, says: "port 203.0.113.14 of router MidoNet Provider Router is bound to eth2 but inactive (namespace bgp-14f2c21)", replace: ["yes mac ac:ca:ba:00:03:00 address 203.0.113.14", "no mac ac:ca:ba:00:03:00 address 203.0.113.14"]}
-- {check: bgp.uplink.plugged, host: a1, item: topology.routers, at: g1, expect: fail, note: bound nowhere, says: "unbound uplink ports: 203.0.113.14 (namespace bgp-14f2c21)",
-   replace: ["yes mac ac:ca:ba:00:03:00 address 203.0.113.14", "no mac ac:ca:ba:00:03:00 address 203.0.113.14"],
-   and: [{host: a1, item: overlay.bindings, replace: ["host 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a14 interface eth2 port 14f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000\n", ""]}]}
-- {check: bgp.uplink.plugged, host: a1, item: topology.routers, at: g1, expect: info, note: a gateway for which there is no port, replace: ["port 14f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000", "port 14f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5999"],
-   and: [{host: a1, item: overlay.bindings, replace: ["host 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a14 interface eth2 port 14f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000\n", ""]}]}
-- {check: bgp.uplink.plugged, host: a1, item: topology.routers, at: g1, expect: pass, note: another port of the router leads nowhere, replace: ["### ports\n", "### ports\nport 99f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000 device 5a7d6f1e-33c2-4d0e-90a2-17d1e0000001 state up plugged no mac 02:bb:bb:00:00:09 address 203.0.113.99 net 203.0.113.0/24 vni 0 vxlan-off-ramp false\n"]}
-- {check: bgp.uplink.plugged, host: a1, item: overlay.hosts, at: g1, expect: skipped, says: not alive, replace: ["name g1 alive true", "name g1 alive false"],
-   and: [{host: a1, item: topology.routers, replace: ["yes mac ac:ca:ba:00:03:00 address 203.0.113.14", "no mac ac:ca:ba:00:03:00 address 203.0.113.14"]}]}
-- {check: bgp.uplink.plugged, host: a1, item: [topology.routers, topology.rest], at: g1, expect: unknown, says: API}
-- {check: bgp.uplink.plugged, host: a1, item: [overlay.hosts, topology.rest], at: g1, expect: unknown, and: [{host: a1, item: topology.routers, replace: ["yes mac ac:ca:ba:00:03:00 address 203.0.113.14", "no mac ac:ca:ba:00:03:00 address 203.0.113.14"]}]}
+- {check: bgp.uplink.plugged, host: a1, item: topology.nsdb, at: g1, expect: fail, says: "port 203.0.113.14 of router MidoNet Provider Router is bound to eth2 but inactive (namespace bgp-14f2c21)", nodes: [{kind: PortActive, id: 14f2c21f, remove: true}]}
+- {check: bgp.uplink.plugged, host: a1, item: topology.nsdb, at: g1, expect: fail, note: bound nowhere, says: "unbound uplink ports: 203.0.113.14 (namespace bgp-14f2c21)", nodes: [{kind: Port, id: 14f2c21f, set: {host_id: null, interface_name: null}}]}
+- {check: bgp.uplink.plugged, host: a1, item: topology.nsdb, at: g1, expect: info, note: a gateway for which there is no port, nodes: [{kind: Port, id: 14f2c21f, remove: true}]}
+- {check: bgp.uplink.plugged, host: a1, item: topology.nsdb, at: g1, expect: pass, note: another port of the router leads nowhere, nodes: [{kind: Port, add: {at: [99f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000], router_id: 5a7d6f1e-33c2-4d0e-90a2-17d1e0000001, port_mac: "02:bb:bb:00:00:09", port_address: 203.0.113.99, port_subnet: [203.0.113.99/24]}}]}
+- {check: bgp.uplink.plugged, host: a1, item: topology.nsdb, at: g1, expect: skipped, says: not alive, nodes: [{kind: PortActive, id: 14f2c21f, remove: true}, {kind: HostAlive, id: 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a14, remove: true}]}
+- {check: bgp.uplink.plugged, host: a1, item: topology.rest, at: g1, expect: unknown, says: API}
+- {check: bgp.uplink.plugged, host: a1, item: topology.rest, at: g1, expect: unknown, replace: ["### /hosts\n", "### /not_read\n"], and: [{host: a1, item: topology.rest, replace: ['"active":true', '"active":false']}]}
 
-- {check: overlay.zone.shared, host: a1, item: overlay.tunnel_zones, at: c1, expect: fail, says: "c1 (in tz2) shares virtual networks but no tunnel zone with c2, c3", replace: ["zone a1c9c3f5-1f0c-4d4b-8b22-0a5e4c0d0001 host 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11", "zone a1c9c3f5-1f0c-4d4b-8b22-0a5e4c0d0002 host 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11"],
-   and: [{host: a1, item: overlay.tunnel_zones, replace: ["### members", "tzone a1c9c3f5-1f0c-4d4b-8b22-0a5e4c0d0002 name tz2 type vxlan\n### members"]}]}
-- {check: overlay.zone.shared, host: a1, item: overlay.tunnel_zones, at: c2, expect: pass, note: the others are more, replace: ["zone a1c9c3f5-1f0c-4d4b-8b22-0a5e4c0d0001 host 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11", "zone a1c9c3f5-1f0c-4d4b-8b22-0a5e4c0d0002 host 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11"],
-   and: [{host: a1, item: overlay.tunnel_zones, replace: ["### members", "tzone a1c9c3f5-1f0c-4d4b-8b22-0a5e4c0d0002 name tz2 type vxlan\n### members"]}]}
-- {check: overlay.zone.shared, host: a1, item: overlay.tunnel_zones, at: g1, expect: fail, note: a gateway, says: "c1, c2, c3", replace: ["zone a1c9c3f5-1f0c-4d4b-8b22-0a5e4c0d0001 host 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a14", "zone a1c9c3f5-1f0c-4d4b-8b22-0a5e4c0d0002 host 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a14"],
-   and: [{host: a1, item: overlay.tunnel_zones, replace: ["### members", "tzone a1c9c3f5-1f0c-4d4b-8b22-0a5e4c0d0002 name tz2 type vxlan\n### members"]}]}
-- {check: overlay.zone.shared, host: a1, item: overlay.tunnel_zones, at: c1, expect: pass, note: in both zones, replace: ["### members\n", "tzone a1c9c3f5-1f0c-4d4b-8b22-0a5e4c0d0002 name tz2 type vxlan\n### members\nzone a1c9c3f5-1f0c-4d4b-8b22-0a5e4c0d0002 host 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11 address 172.16.0.11\n"]}
-- {check: overlay.zone.shared, host: a1, item: overlay.tunnel_zones, at: c1, expect: pass, note: their machines have nothing in common, replace: ["zone a1c9c3f5-1f0c-4d4b-8b22-0a5e4c0d0001 host 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11", "zone a1c9c3f5-1f0c-4d4b-8b22-0a5e4c0d0002 host 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11"],
-   and: [{host: a1, item: overlay.tunnel_zones, replace: ["### members", "tzone a1c9c3f5-1f0c-4d4b-8b22-0a5e4c0d0002 name tz2 type vxlan\n### members"]},
-         {host: a1, item: topology.rest, regex: ['(tap11f2c21f-6b[^}]*"deviceId":")6b1d', '\g<1>7b1d']}]}
-- {check: overlay.zone.shared, host: a1, item: topology.rest, at: c1, expect: unknown, note: nobody tells whose machines are where, says: topology.rest,
-   and: [{host: a1, item: overlay.tunnel_zones, replace: ["zone a1c9c3f5-1f0c-4d4b-8b22-0a5e4c0d0001 host 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11", "zone a1c9c3f5-1f0c-4d4b-8b22-0a5e4c0d0002 host 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11"]},
-         {host: a1, item: overlay.tunnel_zones, replace: ["### members", "tzone a1c9c3f5-1f0c-4d4b-8b22-0a5e4c0d0002 name tz2 type vxlan\n### members"]}]}
-- {check: overlay.zone.shared, host: a1, item: topology.rest, at: c1, expect: pass, note: there is only one zone}
-- {check: overlay.zone.shared, host: a1, item: [overlay.tunnel_zones, topology.rest], at: c1, expect: unknown, says: API}
+- {check: overlay.zone.shared, host: a1, item: topology.nsdb, at: c1, expect: fail, says: "c1 (in tz2) shares virtual networks but no tunnel zone with c2, c3", nodes: [&c1_in_tz2 {kind: TunnelZone, add: {at: [a1c9c3f5-1f0c-4d4b-8b22-0a5e4c0d0002], name: tz2, type: VXLAN, hosts: [{host_id: 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11, ip: 172.16.0.11}]}}],
+   and: [&c1_not_in_tz1 {host: a1, item: topology.nsdb, replace: ['{"host_id":"2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11","ip":"172.16.0.11"},', '']}]}
+- {check: overlay.zone.shared, host: a1, item: topology.nsdb, at: c2, expect: pass, note: the others are more, nodes: [*c1_in_tz2], and: [*c1_not_in_tz1]}
+- {check: overlay.zone.shared, host: a1, item: topology.nsdb, at: g1, expect: fail, note: a gateway, says: "c1, c2, c3", nodes: [{kind: TunnelZone, add: {at: [a1c9c3f5-1f0c-4d4b-8b22-0a5e4c0d0002], name: tz2, type: VXLAN, hosts: [{host_id: 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a14, ip: 172.16.0.14}]}}],
+   and: [{host: a1, item: topology.nsdb, replace: ['{"host_id":"2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a14","ip":"172.16.0.14"},', '']}]}
+- {check: overlay.zone.shared, host: a1, item: topology.nsdb, at: c1, expect: pass, note: in both zones, nodes: [*c1_in_tz2]}
+- {check: overlay.zone.shared, host: a1, item: topology.nsdb, at: c1, expect: pass, note: their machines have nothing in common, nodes: [*c1_in_tz2, {kind: Network, add: {at: [7b1d2c3e-44d3-4e1f-91b3-28e2f0000001]}}, {kind: Port, id: 11f2c21f, set: {network_id: 7b1d2c3e-44d3-4e1f-91b3-28e2f0000001}}], and: [*c1_not_in_tz1]}
+- {check: overlay.zone.shared, host: a1, item: topology.nsdb, at: c1, expect: unknown, note: nobody tells whose machines are where, regex: ['^### Port\n[\s\S]*', ''],
+   and: [*c1_not_in_tz1, {host: a1, item: topology.nsdb, nodes: [*c1_in_tz2]}]}
+- {check: overlay.zone.shared, host: a1, item: topology.rest, at: c1, expect: pass, note: there is only one zone, replace: ["### /ports", "### /not_read"]}
+- {check: overlay.zone.shared, host: a1, item: topology.rest, at: c1, expect: unknown, says: API}
 
 - {check: topology.port.vm_admin, host: a1, item: topology.rest, at: c1, expect: fail, says: "c1 is cut off",
    replace: ['"11f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000","adminStateUp":true', '"11f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000","adminStateUp":false']}
@@ -778,16 +768,15 @@
    and: [{host: c1, item: underlay.ip_link, replace: ["tap11f2c21f-6b: <BROADCAST,MULTICAST,UP,LOWER_UP>", "tap11f2c21f-6b: <NO-CARRIER,BROADCAST,MULTICAST,UP>"]}]}
 - {check: topology.port.vm_admin, host: a1, item: topology.rest, at: "", expect: unknown}
 
-- {check: topology.port.bound, host: a1, item: overlay.bindings, at: c1, expect: fail, says: "is bound to c2", replace: ["host 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11 interface tap11", "host 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a12 interface tap11"]}
-- {check: topology.port.bound, host: a1, item: overlay.bindings, at: c1, expect: fail, says: "is not bound", replace: ["host 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11 interface tap11f2c21f-6b port 11f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000\n", ""],
-   and: [{host: a1, item: topology.rest, replace: ['"hostId":"2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11","interfaceName":"tap11f2c21f-6b"', '"hostId":null,"interfaceName":null']}]}
-- {check: topology.port.bound, host: a1, item: overlay.bindings, at: c1, expect: skipped, note: nobody is attached here, replace: ["host 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11 interface tap11", "host 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a12 interface tap11"],
+- {check: topology.port.bound, host: a1, item: topology.nsdb, at: c1, expect: fail, says: "is bound to c2", nodes: [&bound_to_c2 {kind: Port, id: 11f2c21f, set: {host_id: 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a12}}]}
+- {check: topology.port.bound, host: a1, item: topology.nsdb, at: c1, expect: fail, says: "is not bound", nodes: [{kind: Port, id: 11f2c21f, set: {host_id: null, interface_name: null}}]}
+- {check: topology.port.bound, host: a1, item: topology.nsdb, at: c1, expect: skipped, note: nobody is attached here, nodes: [*bound_to_c2],
    and: [{host: c1, item: underlay.ip_link, replace: ["tap11f2c21f-6b: <BROADCAST,MULTICAST,UP,LOWER_UP>", "tap11f2c21f-6b: <NO-CARRIER,BROADCAST,MULTICAST,UP>"]}]}
-- {check: topology.port.bound, host: a1, item: overlay.bindings, at: c1, expect: skipped, note: the machine is on its way, replace: ["host 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11 interface tap11", "host 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a12 interface tap11"],
+- {check: topology.port.bound, host: a1, item: topology.nsdb, at: c1, expect: skipped, note: the machine is on its way, nodes: [*bound_to_c2],
    and: [{host: c2, item: underlay.ip_link, replace: ["tap12f2c21f-6b", "tap11f2c21f-6b"]}]}
-- {check: topology.port.bound, host: a1, item: overlay.bindings, at: c1, expect: unknown, note: nobody knows the other host, says: not in the inventory, replace: ["host 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11 interface tap11", "host 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a99 interface tap11"]}
+- {check: topology.port.bound, host: a1, item: topology.nsdb, at: c1, expect: unknown, note: nobody knows the other host, says: not in the inventory, nodes: [{kind: Port, id: 11f2c21f, set: {host_id: 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a99}}]}
 - {check: topology.port.bound, host: c1, item: underlay.ip_link, expect: unknown}
-- {check: topology.port.bound, host: a1, item: [overlay.bindings, topology.rest], at: "", expect: unknown, says: API}
+- {check: topology.port.bound, host: a1, item: topology.rest, at: "", expect: unknown, says: API}
 
 - {check: underlay.link.drops, host: c1, item: underlay.ip_link, round: 2, expect: fail, says: missed 999, regex: [" 18000 +0 +0 ", " 18000 0 999 "]}
 - {check: underlay.link.drops, host: c1, item: underlay.ip_link, round: 2, expect: warn, regex: [" 18000 +0 +0 ", " 18000 0 140 "]}
@@ -881,7 +870,7 @@
 - {check: overlay.tunnel.destination, host: c2, item: overlay.datapath, at: c1, name: 172.16.0.12, expect: unknown}
 
 - {check: overlay.tunnel.tested, host: c1, item: overlay.datapath, at: "", expect: info, says: the others had no active flow, replace: ["172.16.0.12 to", "172.16.0.12 from"], and: [{host: c2, item: overlay.datapath, replace: ["172.16.0.11 to", "172.16.0.11 from"]}]}
-- {check: overlay.tunnel.tested, host: a1, item: overlay.tunnel_zones, at: "", expect: unknown, and: [{host: a1, item: topology.rest}]}
+- {check: overlay.tunnel.tested, host: a1, item: topology.rest, at: "", expect: unknown}
 
 - {check: overlay.flow.output_port, host: c1, item: overlay.datapath, round: 2, expect: fail, says: to port 9, replace: ["at 86402000\n", "at 86402000\nport 9 gone 900\n"],
    and: [{host: c1, item: overlay.datapath, round: 1, replace: ["at 86401000\n", "at 86401000\nport 9 gone 100\n"]}]}
@@ -979,7 +968,7 @@
 - {check: topology.router.bgp, host: a1, item: topology.rest, at: "", expect: pass, note: it has a default route, regex: &no_peer ['(BgpPeer-v1\+json\s+)\[.*', '\1[]']}
 - {check: topology.router.bgp, host: a1, item: topology.rest, at: "", expect: fail, says: has no BGP peer, regex: *no_peer,
    and: [{host: a1, item: topology.rest, replace: ['"dstNetworkAddr":"0.0.0.0","dstNetworkLength":0', '"dstNetworkAddr":"198.18.0.0","dstNetworkLength":15']}]}
-- {check: topology.router.bgp, host: a1, host_state: not_reached, item: [topology.rest, topology.rules, topology.routers], at: "", expect: unknown}
+- {check: topology.router.bgp, host: a1, host_state: not_reached, item: [topology.rest, topology.rules], at: "", expect: unknown}
 
 - {check: topology.router.routes, host: a1, item: topology.rest, at: "", expect: fail, says: "g1, g2 learned a default route", replace: ['"dstNetworkAddr":"0.0.0.0","dstNetworkLength":0', '"dstNetworkAddr":"198.18.0.0","dstNetworkLength":15']}
 - {check: topology.router.routes, host: a1, item: topology.rest, at: "", expect: skipped, note: nobody learnt one, replace: ['"dstNetworkAddr":"0.0.0.0","dstNetworkLength":0', '"dstNetworkAddr":"198.18.0.0","dstNetworkLength":15'],
@@ -1085,7 +1074,7 @@
 # ---- bound interfaces that are not called tap
 - {check: vm.tap.name, host: g1, item: underlay.ip_link, name: eth2, expect: fail, says: the uplink eth2, replace: [" eth2:", " eth9:"]}
 - {check: vm.tap.up, host: c1, item: underlay.ip_link, name: vn_i-0a1b2c3d, expect: fail, note: Eucalyptus,
-   regex: [' tap11f2c21f-6b: <\S+>', ' vn_i-0a1b2c3d: <BROADCAST,MULTICAST>'], and: [{host: a1, item: overlay.bindings, replace: [tap11f2c21f-6b, vn_i-0a1b2c3d]}]}
+   regex: [' tap11f2c21f-6b: <\S+>', ' vn_i-0a1b2c3d: <BROADCAST,MULTICAST>'], and: [{host: a1, item: topology.nsdb, replace: [tap11f2c21f-6b, vn_i-0a1b2c3d]}]}
 - {check: vm.tap.up, host: c1, item: underlay.ip_link, name: tap11f2c21f-6b, expect: fail, says: the other end, note: a veth pair,
    regex: [' tap11f2c21f-6b: <\S+>(.*\n.*\n +)tun\b.*', ' tap11f2c21f-6b@if9: <NO-CARRIER,BROADCAST,MULTICAST,UP>\1veth']}
 
@@ -1193,7 +1182,7 @@
 - &vtep {check: overlay.vtep.connected, host: a1, item: topology.rest, at: "", expect: pass,
          append: "### /vteps\nHTTP/1.1 200 OK\r\n\r\n[{\"managementIp\":\"192.0.2.80\",\"managementPort\":6632,\"connectionState\":\"connected\"}]\n"}
 - {check: overlay.vtep.connected, host: a1, item: topology.rest, at: "", expect: fail, says: 192.0.2.80 is in state error, replace: ['"connected"', '"ERROR"'], and: [*vtep]}
-- {check: overlay.vtep.connected, host: a1, item: overlay.tunnel_zones, at: "", expect: unknown, says: did not list, replace: ["type vxlan", "type vtep"]}
+- {check: overlay.vtep.connected, host: a1, item: topology.nsdb, at: "", expect: unknown, says: did not list, nodes: [{kind: TunnelZone, set: {type: VTEP}}]}
 
 # ---- counters of discarded packets
 - &udp {check: underlay.packets.discarded, host: c1, item: underlay.activity, expect: pass, note: history only,
@@ -1245,9 +1234,9 @@
 - {check: bgp.session.stable, host: [g1, g2], item: bgp.summary, at: g1, expect: warn, note: the upstream router restarted, replace: ["01:55:33        2", "00:00:12        2"]}
 
 # ---- one datum with which all hosts disagree
-- {check: overlay.zone.address, host: a1, item: overlay.tunnel_zones, at: c1, expect: fail, says: does not have that address, replace: ["address 172.16.0.11", "address 172.61.0.11"]}
-- {check: api.same_cloud, host: a1, item: overlay.hosts, expect: fail, says: belongs to another cloud, regex: ['^host \w{4}', 'host ffff']}
-- {check: api.same_cloud, host: a1, item: [overlay.hosts, topology.rest], expect: unknown}
+- {check: overlay.zone.address, host: a1, item: topology.nsdb, at: c1, expect: fail, says: does not have that address, replace: ['"ip":"172.16.0.11"', '"ip":"172.61.0.11"']}
+- {check: api.same_cloud, host: a1, item: topology.rest, expect: fail, says: belongs to another cloud, replace: [2ff0dcf7, ffffdcf7]}
+- {check: api.same_cloud, host: a1, item: topology.rest, expect: unknown}
 - {check: bgp.peer.address, host: g1, item: bgp.summary, expect: fail, says: outside the networks, regex: ['^203.0.113.1 (.*)01:55:33        2', '203.0.131.1 \1never    Active']}
 - {check: bgp.peer.address, host: g1, item: bgp.summary, expect: pass, note: down for another reason, replace: ["01:55:33        2", "01:55:33        Active"]}
 - {check: bgp.peer.address, host: g1, item: bgp.summary, expect: unknown}

@@ -15,13 +15,14 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host import f
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks, fleet, pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import QUIET, Finding
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.speed import counting, packed
-from simulator import healthy
+from simulator import healthy, nsdb_edits
 
 HERE = Path(__file__).resolve().parent
 
 ROLES = HERE.parents[3] / "roles"
 CASES: list[dict[str, Any]] = yaml.safe_load((HERE / "cases.yml").read_text())
 CHECKS = {check.id: check for check in checks.load_checks(sorted(ROLES.glob("*/checks.yml")))}
+API_ITEMS = ("topology.rest", "topology.host_bindings", "topology.subnets", "topology.neutron_copy", "topology.rules")
 LIMITS = checks.load_limits(sorted(ROLES.glob("*/defaults/main.yml")))
 
 
@@ -52,11 +53,18 @@ def healthy_facts() -> dict[str, dict[str, Any]]:
 def changed(case: dict[str, Any], healthy_facts: dict[str, dict[str, Any]]) -> list[dict[str, Any]]:
     """The fleet's facts after the case's one change; only the facts of the hosts that it touches are made anew."""
     built = dict(healthy_facts)
-    for change in [*case.get("and", []), case]:
+    changes = [*case.get("and", []), case]
+    if any(item in API_ITEMS for change in changes for item in _items(change)):
+        _SO_FAR["a1"] = healthy.evidence("a1", tries_nsdb=False)
+    for change in changes:
         names = change["host"] if isinstance(change["host"], list) else [change["host"]]
         for name in names:
             built[name] = _changed_host(name, change)
     return list(built.values())
+
+
+def _items(change: dict[str, Any]) -> list[str]:
+    return [change["item"]] if isinstance(change.get("item"), str) else change.get("item", [])
 
 
 _SO_FAR: dict[str, healthy.Evidence] = {}
@@ -69,7 +77,7 @@ def _changed_host(name: str, change: dict[str, Any]) -> dict[str, Any]:
         evidence.clear()
     if "clock" in change:
         host["clock"] = change["clock"]
-    for item in [change["item"]] if isinstance(change.get("item"), str) else change.get("item", []):
+    for item in _items(change):
         if "text" in change and "round" in change:
             evidence.setdefault((item, change["round"]), replace(evidence["underlay.ip_link", change["round"]], item=item))
         for key in [key for key in evidence if key[0] == item and key[1] == change.get("round", key[1])]:
@@ -86,6 +94,8 @@ def _changed_output(output: Any, change: dict[str, Any], name: str) -> Any:
         text, count = re.subn(*change["regex"], output.stdout, flags=re.MULTILINE)
         assert count, f"{change['regex'][0]!r} does not match the text of {name}:\n{output.stdout}"
         return replace(output, stdout=text)
+    if "nodes" in change:
+        return replace(output, stdout=nsdb_edits.edited(output.stdout, change["nodes"]))
     if "append" in change:
         return replace(output, stdout=output.stdout + change["append"])
     if "text" in change:

@@ -98,10 +98,9 @@ def test_pairs_that_were_left_out_do_not_pass(tmp_path, monkeypatch):
 def test_the_vms_of_a_failed_host_have_lost_their_connections(tmp_path):
     host = next(port["hostId"] for port in recorded_cloud.listings()["/ports"] if port["id"] == uuid("port:web2"))
     dead = {"path": "/hosts", "where": {"id": host}, "set": {"alive": False}}
-    inactive = {"path": "/ports", "where": {"id": uuid("port:web2")}, "set": {"active": False}}
-    connections = compared(tmp_path, {}, {"changes": [dead, inactive]})["connections"]
+    connections = compared(tmp_path, {}, {"changes": [dead]})["connections"]
     assert connections["went"] == []
-    assert connections["changes"][0]["text"].startswith("all connections of web2 are lost: the agent on")
+    assert connections["changes"][0]["text"].startswith("all connections of app2, db1, tool1, web2 are lost: the agent on")
 
 
 def described(**names: str) -> access.Description:

@@ -12,10 +12,9 @@ from test_allowlists import COMMANDS
 
 
 @pytest.mark.parametrize("shell", available_shells())
-@pytest.mark.parametrize(("code", "asked"), [(0, ["first", "then"]), (1, ["first"]), (69, ["first", "instead"]), (130, ["first"])])
+@pytest.mark.parametrize(("code", "asked"), [(0, ["first", "then"]), (1, ["first"]), (130, ["first"])])
 def test_what_follows_from_an_exit_code(shell, code, asked):
     commands = [
-        item("instead", "echo instead", instead_of="test.first"),
         item("first", f"exit {code}"),
         item("then", "echo then", after="test.first"),
     ]
@@ -23,10 +22,7 @@ def test_what_follows_from_an_exit_code(shell, code, asked):
 
 
 def test_without_the_earlier_one_there_is_no_condition():
-    assert set(Run([item("then", "echo then", after="test.first"), item("instead", "", instead_of="test.first")]).outputs) == {
-        "then",
-        "instead",
-    }
+    assert set(Run([item("then", "echo then", after="test.first")]).outputs) == {"then"}
 
 
 def test_every_command_that_starts_java_checks_the_memory():

@@ -50,7 +50,6 @@ def test_a_word_is_removed_from_a_log_whatever_surrounds_it(secret: str) -> None
         ("bgp.config", "router bgp 64512\n neighbor SPINE route-map MARZIPAN in\n neighbor SPINE shutdown message §\nsmux peer §\nend"),
         ("bgp.summary", "Desc\n192.0.2.9  4  5  0  0  0  0  0  never Idle (Admin)  0 md5 §"),
         ("cassandra.nodetool_status", "+ set §\nDatacenter: marzipan"),
-        ("overlay.hosts", "bad login §\nhost host0 name marzipan alive true"),
         ("topology.rest", '{"other":["§"],"name":"marzipan root/§","bgpStatus":"link\\n Description: §\\nHostname: marzipan"}'),
     ],
 )

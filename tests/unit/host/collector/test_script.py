@@ -511,7 +511,7 @@ def test_all_items_of_the_roles_fit_into_arguments():
     # The commands of the connectivity test are sent one at a time anyway.
     assert len(script.split([item for item in items if item.role != "connectivity"], params)) <= 10
     call = {items[position].id: number for number, group in enumerate(groups) for position in group}
-    assert all(call[one.id] == call[other] for one in items for other in (one.after, one.instead_of) if other in call)
+    assert all(call[one.id] == call[one.after] for one in items if one.after in call)
 
 
 def test_all_items_of_the_roles_are_shell(shell):

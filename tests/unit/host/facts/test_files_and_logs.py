@@ -321,12 +321,6 @@ def test_the_topology_by_rest() -> None:
     assert "traces" not in found["about"]["topology"]["reason"]
 
 
-def test_a_whole_listing_of_midonet_cli_counts_and_one_that_broke_off_does_not() -> None:
-    listed = f"router {ROUTER} name by cli state up asn 1\n### ports\n"
-    for said, name in ((listed, "by cli"), (printed(listed, exit_code=1), "MidoNet Provider Router")):
-        assert [one["name"] for one in built("api", topology__rest=REST, topology__routers=said)["topology"]["routers"]] == [name]
-
-
 def test_details_by_rest() -> None:
     bridge = "b1f0c21f-6b3a-4f5e-8a1b-1c2d3e4f5000"
     said = LOGIN + answered("/hosts", "rest_hosts/v5.2.txt") + answered("/hosts/x/interfaces", "rest_hosts/interfaces_v5.2.txt")
@@ -357,8 +351,8 @@ def test_details_by_rest() -> None:
     ],
 )
 def test_an_api_that_does_not_answer_is_no_empty_topology(said: Any, reason: str) -> None:
-    found = built("api", topology__rest=said, overlay__bindings="")
-    assert found["topology"]["all_ports"] is None
+    found = built("api", topology__rest=said)
+    assert found["topology"] is None
     assert reason in found["about"]["topology"]["reason"]
 
 

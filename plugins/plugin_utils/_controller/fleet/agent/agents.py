@@ -67,7 +67,7 @@ def build_hosts(fleet: Fleet, missed_by_peers: Counter[str]) -> Built[Iterable[F
 @fleet_fact("agents")
 def build_agents(fleet: Fleet) -> Built[Iterable[FleetAgent]]:
     """Every host that should run an agent."""
-    shared = [*fleet.shared("overlay.hosts"), *fleet.shared("overlay.tunnel_zones")]
+    shared = fleet.shared("topology.rest")
     return _agents(fleet), about(evidence=["agent.host_id", "agent.config"], shared=shared)
 
 
@@ -133,7 +133,7 @@ def _registration(fleet: Fleet, host: Host, alive_by_id: Mapping[str, bool | Non
     if host_id in alive_by_id:
         registration["registered"] = True
         registration["alive"] = alive_by_id[host_id]
-    elif fleet.is_complete("overlay.hosts", "topology.rest"):
+    elif fleet.is_complete("topology.rest"):
         registration["registered"] = False
         registration["alive"] = False
     return registration
@@ -174,7 +174,7 @@ def _zone_membership(fleet: Fleet, host: Host, zones_by_host: dict[str, list[Ove
     if zones_by_host is None or host.name not in fleet.identities:
         return blank(ZoneMembership)
     zones = zones_by_host.get(host.name, [])
-    if not zones and not fleet.is_complete("overlay.tunnel_zones", "topology.rest", "topology.rest_details"):
+    if not zones and not fleet.is_complete("topology.rest", "topology.rest_details"):
         return blank(ZoneMembership)
     return {
         "zones": sorted(map(zone_label, zones)),

@@ -55,7 +55,7 @@ class BoundPort(HostEntry):
 _UUID = re.compile(r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}")
 # Devices that the agent's own services share.
 _SHARED_DEVICE = re.compile(r".*_MN_dp|veth.*")
-_BINDING_COMMAND_IDS = ("overlay.bindings", "topology.rest", "topology.rest_details")
+_BINDING_COMMAND_IDS = ("topology.rest", "topology.rest_details")
 _DATAPATH = "midonet"
 # The similarity of two names like Nova's that differ in one character. tap1 and tap2 stay below it.
 _ONE_SLIP = 0.9
@@ -65,7 +65,7 @@ _ONE_SLIP = 0.9
 def build_bindings(fleet: Fleet) -> Built[Iterable[Binding] | None]:
     """Virtual ports bound to interfaces of hosts of the inventory; null when the API returned nothing."""
     evidence = ("underlay.ip_link", "overlay.datapath")
-    shared = fleet.shared("overlay.bindings")
+    shared = fleet.shared("topology.rest")
     if fleet.topology["bindings"] is None:
         return None, about("unknown", fleet.topology_reason, evidence, shared)
     return _bindings(fleet), about("known", fleet.topology_reason, evidence, shared)
@@ -75,7 +75,7 @@ def build_bindings(fleet: Fleet) -> Built[Iterable[Binding] | None]:
 def build_bound_ports(fleet: Fleet) -> Built[Iterable[BoundPort] | None]:
     """The same bindings, compared with those of the whole cloud; null when the API returned nothing."""
     evidence = ("underlay.ip_link",)
-    shared = [*fleet.shared("overlay.bindings"), *fleet.shared("overlay.hosts"), *fleet.shared("topology.rest")]
+    shared = fleet.shared("topology.rest")
     if fleet.topology["bindings"] is None:
         return None, about("unknown", fleet.topology_reason, evidence, shared)
     return _bound_ports(fleet), about("known", fleet.topology_reason, evidence, shared)

@@ -48,6 +48,6 @@ def _listed_ids(host: Host) -> set[str] | None:
     if _has_read_nsdb(host):
         return None if host.api["host_ids"] is None else set(host.api["host_ids"])
     topology = host.facts["topology"]
-    if topology is None or topology["hosts"] is None or not host.is_complete("topology", "overlay.hosts", "topology.rest"):
+    if topology is None or topology["hosts"] is None or not host.is_complete("topology", "topology.rest"):
         return None
     return {registered["id"] for registered in topology["hosts"]}

@@ -48,7 +48,7 @@ class BgpSummary(TypedDict):
 @fleet_fact("gateways")
 def build_gateways(fleet: Fleet, router_bindings: list[Binding]) -> Built[list[Gateway]]:
     """Every gateway."""
-    source = about(evidence=["bgp.namespaces", "bgp.summary"], shared=fleet.shared("topology.routers"))
+    source = about(evidence=["bgp.namespaces", "bgp.summary"], shared=fleet.shared("topology.rest"))
     return _gateways(fleet, router_bindings), source
 
 
@@ -76,7 +76,7 @@ def _are_uplinks_known(fleet: Fleet) -> bool:
     if not nsdb_lists_as_numbers(fleet):
         return False
     # Uplinks may have been cut off with their routers, ports or bindings.
-    return fleet.is_complete("topology.routers", "overlay.bindings", "topology.rest", "topology.rest_details")
+    return fleet.is_complete("topology.rest", "topology.rest_details")
 
 
 def _count_bgp_uplinks(fleet: Fleet, bindings: list[Binding]) -> Counter[str]:

@@ -51,7 +51,7 @@ _TRIAL_SERVICES = (("icmp", None), ("tcp", 22), ("tcp", 80), ("tcp", 443))
 @fleet_fact("host_uplinks")
 def build_host_uplinks(fleet: Fleet, router_bindings: list[Binding]) -> Built[Iterable[HostUplink] | None]:
     """Uplinks whose next hop is their own host; null when the API returned nothing."""
-    shared = fleet.shared("topology.routers")
+    shared = fleet.shared("topology.rest")
     if fleet.topology["ports"] is None or fleet.topology["bindings"] is None:
         return None, about("unknown", fleet.topology_reason, _EVIDENCE, shared)
     return list(_host_uplinks(fleet, router_bindings)), about(evidence=_EVIDENCE, shared=shared)

@@ -86,7 +86,7 @@ _NO_ROUTER = blank(BgpRouter)
 @fleet_fact("bgp_routers")
 def build_bgp_routers(fleet: Fleet) -> Built[Iterable[BgpRouter]]:
     """Every BGP router of the gateways: each in a namespace, or in a VRF of the host's own daemon."""
-    return _routers(fleet), about(evidence=_EVIDENCE, shared=fleet.shared("topology.routers"))
+    return _routers(fleet), about(evidence=_EVIDENCE, shared=fleet.shared("topology.rest"))
 
 
 def _routers(fleet: Fleet) -> list[BgpRouter]:

@@ -33,7 +33,7 @@ class UplinkPort(HostEntry):
     ]
 
 
-_COMMAND_IDS = ("topology.routers", "overlay.bindings", "overlay.hosts", "topology.rest", "topology.rest_details")
+_COMMAND_IDS = ("topology.rest", "topology.rest_details")
 _NO_UPLINK = blank(UplinkPort)
 
 
@@ -42,7 +42,7 @@ def build_uplink_ports(fleet: Fleet, router_bindings: list[Binding]) -> Built[It
     """Ports of virtual routers that the interfaces of gateways are bound to, and gateways with none; one entry with null leaves for each
     gateway when the API returned nothing.
     """
-    shared = [*fleet.shared("topology.routers"), *fleet.shared("overlay.bindings"), *fleet.shared("overlay.hosts")]
+    shared = fleet.shared("topology.rest")
     return _uplink_ports(fleet, router_bindings), about(evidence=["bgp.addresses"], shared=shared)
 
 

@@ -198,7 +198,7 @@ def count_tunnel_packets(
         ratios.add(traffic)
         entries.extend(_limit_entries(traffic, probed_peers.get(host.name, [])))
         _add_tested_pairs(tested, traffic)
-    source = about(evidence=_EVIDENCE, shared=fleet.shared("overlay.tunnel_zones"))
+    source = about(evidence=_EVIDENCE, shared=fleet.shared("topology.rest"))
     return TunnelCounts(_with_best_ratios(fleet, entries, ratios), [_coverage(fleet, endpoints, tested)], source)
 
 
@@ -253,7 +253,7 @@ def _idle_before_s(growth: Growth) -> float:
 
 def _zone_addresses(fleet: Fleet) -> frozenset[str] | None:
     members = fleet.topology["members"]
-    if members is None or not fleet.is_complete("overlay.tunnel_zones", "topology.rest"):
+    if members is None or not fleet.is_complete("topology.rest"):
         return None
     return frozenset(str(member["address"]) for member in members)
 

@@ -147,12 +147,12 @@ def build_tunnel_endpoints(fleet: Fleet, endpoints: list[Endpoint]) -> Built[Ite
 @fleet_fact("tunnel_ports")
 def build_tunnel_ports(fleet: Fleet, endpoints: list[Endpoint]) -> Built[Iterable[TunnelPort]]:
     """The datapath ports that carry tunnels: the one of the zone's type for each agent host, both when the type is not known."""
-    return _tunnel_ports(fleet, endpoints), about(evidence=["overlay.datapath"], shared=fleet.shared("overlay.tunnel_zones"))
+    return _tunnel_ports(fleet, endpoints), about(evidence=["overlay.datapath"], shared=fleet.shared("topology.rest"))
 
 
 def _about_zones(fleet: Fleet, *evidence: str) -> Entry:
     state = "known" if fleet.topology["members"] is not None else "unknown"
-    return about(state, fleet.topology_reason, evidence, fleet.shared("overlay.tunnel_zones"))
+    return about(state, fleet.topology_reason, evidence, fleet.shared("topology.rest"))
 
 
 @intermediate("pinged_pairs")
@@ -193,7 +193,7 @@ def zone_label(zone: OverlayZone) -> str:
 def _overlay(fleet: Fleet) -> Overlay:
     zones = fleet.topology["zones"]
     names = sorted(map(zone_label, _listed_overlay_zones(fleet)))
-    may_be_truncated = not names and not fleet.is_complete("overlay.tunnel_zones", "topology.rest")
+    may_be_truncated = not names and not fleet.is_complete("topology.rest")
     if zones is None or may_be_truncated:
         return {**blank(Overlay), "reason": fleet.topology_reason}
     return {

@@ -33,7 +33,7 @@ class ZoneReachability(HostEntry):
 
 
 _Zones = frozenset[str]  # the IDs of one host's zones
-_COMMAND_IDS = ("overlay.tunnel_zones", "topology.rest", "topology.rest_details")
+_COMMAND_IDS = ("topology.rest", "topology.rest_details")
 _SHOWN_HOSTS = 3
 
 
@@ -42,7 +42,7 @@ def build_zone_company(fleet: Fleet) -> Built[Iterable[ZoneReachability]]:
     """Every agent host, with the hosts that it must reach and shares no tunnel zone with: those with ports of the same virtual bridge, for
     a gateway those with VMs. Of two separated groups, the one whose zones have fewer hosts is reported.
     """
-    shared = [*fleet.shared("overlay.tunnel_zones"), *fleet.shared("topology.rest")]
+    shared = fleet.shared("topology.rest")
     return _zone_reachability(fleet), about(shared=shared)
 
 

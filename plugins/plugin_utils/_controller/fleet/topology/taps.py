@@ -53,7 +53,7 @@ def build_taps(fleet: Fleet, virtual_topology: VirtualTopology | None) -> Built[
     interfaces; null when the API returned nothing.
     """
     evidence = ("underlay.ip_link",)
-    shared = [*fleet.shared("overlay.bindings"), *fleet.shared("topology.rest")]
+    shared = fleet.shared("topology.rest")
     if fleet.topology["bindings"] is None:
         return None, about("unknown", fleet.topology_reason, evidence, shared)
     return _taps(fleet, virtual_topology), about("known", fleet.topology_reason, evidence, shared)
@@ -103,7 +103,7 @@ def _bindings_by_tap(fleet: Fleet) -> dict[str, _TapBindings]:
 
 def _unbound_ports_by_tap(fleet: Fleet) -> dict[str, str]:
     """Bridge ports that are neither bound nor linked to another device, by the name that their tap would have."""
-    if not fleet.is_complete("overlay.bindings", "topology.rest", "topology.rest_details"):
+    if not fleet.is_complete("topology.rest", "topology.rest_details"):
         # A binding may be in the truncated part of the list.
         return {}
     ports = {}

@@ -55,7 +55,7 @@ def build_virtual_routers(
     fleet: Fleet, router_bindings: list[Binding], virtual_topology: VirtualTopology | None
 ) -> Built[Iterable[VirtualRouter] | None]:
     """Virtual routers; null when the API returned nothing."""
-    return _virtual_routers(fleet, _by_port(router_bindings), virtual_topology), _about_routers(fleet, "topology.routers", "topology.rest")
+    return _virtual_routers(fleet, _by_port(router_bindings), virtual_topology), _about_routers(fleet, "topology.rest")
 
 
 @fleet_fact("virtual_ports")
@@ -63,7 +63,7 @@ def build_virtual_ports(
     fleet: Fleet, router_bindings: list[Binding], virtual_topology: VirtualTopology | None
 ) -> Built[Iterable[VirtualPort] | None]:
     """Ports of virtual routers; null when the API returned nothing."""
-    return _virtual_ports(fleet, _by_port(router_bindings), virtual_topology), _about_routers(fleet, "topology.routers")
+    return _virtual_ports(fleet, _by_port(router_bindings), virtual_topology), _about_routers(fleet, "topology.rest")
 
 
 def _by_port(bindings: list[Binding]) -> dict[str, Binding]:

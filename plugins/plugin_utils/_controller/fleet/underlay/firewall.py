@@ -71,7 +71,7 @@ def build_firewall_ports(
     of its agent to ZooKeeper and Cassandra.
     """
     ports = _firewall_ports(fleet, endpoint_by_host, probed_peers, traffic)
-    return ports, about(evidence=["underlay.firewall"], shared=fleet.shared("overlay.tunnel_zones"))
+    return ports, about(evidence=["underlay.firewall"], shared=fleet.shared("topology.rest"))
 
 
 def _firewall_ports(

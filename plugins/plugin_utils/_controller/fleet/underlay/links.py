@@ -76,7 +76,7 @@ def build_neighbours(fleet: Fleet, route_lookups: RouteLookups) -> Built[Iterabl
 
 
 def _about_routes(fleet: Fleet, *evidence: str) -> Entry:
-    return about(evidence=evidence, shared=fleet.shared("overlay.tunnel_zones"))
+    return about(evidence=evidence, shared=fleet.shared("topology.rest"))
 
 
 @intermediate("route_lookups")

@@ -182,7 +182,7 @@ def build_tunnel_pairs(
     if pinged_pairs is None:
         return None, about("not_applicable", NO_SECOND_ROUND, evidence)
     pairs = _explain_unanswered(fleet, pinged_pairs, server_paths or (), traffic) if traffic.unanswered else iter(pinged_pairs)
-    return pairs, about(evidence=evidence, shared=fleet.shared("overlay.tunnel_zones"))
+    return pairs, about(evidence=evidence, shared=fleet.shared("topology.rest"))
 
 
 def _explain_unanswered(fleet: Fleet, pairs: Iterable[TunnelPair], paths: Iterable[ServerPath], traffic: Traffic) -> Iterator[TunnelPair]:

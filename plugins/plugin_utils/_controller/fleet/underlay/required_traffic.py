@@ -110,7 +110,7 @@ def _guessed_tunnels(fleet: Fleet, host: Host) -> list[RequiredTraffic]:
 
 
 def _why_zones_are_incomplete(fleet: Fleet) -> str:
-    if fleet.is_complete("overlay.tunnel_zones", "topology.rest", "topology.rest_details"):
+    if fleet.is_complete("topology.rest", "topology.rest_details"):
         return ""
     return fleet.topology_reason
 

@@ -62,7 +62,7 @@ def build_uplinks(fleet: Fleet, uplink_names: Mapping[str, list[str]]) -> Built[
         uplink["common_mtu"] = common_mtu
         uplink["uplinks"] = len(mtus)
     evidence = ["underlay.ip_link", "overlay.datapath", "underlay.link_settings"]
-    return uplinks, about(evidence=evidence, shared=fleet.shared("overlay.bindings"))
+    return uplinks, about(evidence=evidence, shared=fleet.shared("topology.rest"))
 
 
 def _uplinks_of(fleet: Fleet, gateway: Host, names: list[str]) -> Iterator[Uplink]:
