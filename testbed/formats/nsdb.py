@@ -36,7 +36,7 @@ FORMS = {
     "Network": f"id:id tenant_id name admin_state_up {_FILTERS} port_ids:id dhcp_ids:id",
     "Dhcp": """
 id:id network_id=bridgeId:id subnet_address:net server_address=serverAddr:ip dns_server_address=dnsServerAddrs:ip default_gateway:ip
-interface_mtu=interfaceMTU opt121_routes:DhcpRoute hosts:Lease enabled
+interface_mtu=interfaceMTU opt121_routes:DhcpRoute hosts:Lease enabled router_if_port_id:id gateway_route_ids:id
 """,
     "DhcpRoute": "dst_subnet:net gateway=gatewayAddr:ip",
     "Lease": "mac=macAddr ip_address=ipAddr:ip name",
@@ -46,16 +46,17 @@ local_redirect_chain_id:id forward_chain_id:id port_ids:id
 """,
     "Port": f"""
 id:id network_id:id router_id:id {_FILTERS} tunnel_key peer_id:id vif_id:id host_id:id interface_name admin_state_up
-port_subnet:net port_address:ip port_mac route_ids:id vni=rtrPortVni:flag service_container_id:id
+port_group_ids:id port_subnet:net port_address:ip port_mac route_ids:id dhcp_id:id fip_nat_rule_ids:id
+vni=rtrPortVni:flag service_container_id:id
 """,
-    "Route": "id:id src_subnet:net dst_subnet:net next_hop:enum next_hop_port_id=nextHopPort:id weight router_id:id next_hop_gateway:ip",
+    "Route": "id:id src_subnet:net dst_subnet:net next_hop:enum next_hop_port_id=nextHopPort:id weight router_id:id next_hop_gateway:ip gateway_dhcp_id:id",
     "BgpPeer": "id:id as_number address:ip keep_alive hold_time connect_retry router_id:id",
     "BgpNetwork": "id:id subnet:net router_id:id",
     "Chain": """
 id:id name tenant_id rule_ids:id network_inbound_ids:id network_outbound_ids:id router_inbound_ids:id router_outbound_ids:id
-port_inbound_ids:id port_outbound_ids:id
+port_inbound_ids:id port_outbound_ids:id jump_rule_ids:id
 """,
-    "Rule": "id:id type:enum chain_id:id action:enum condition:Condition jump_rule_data:Jump nat_rule_data:Nat",
+    "Rule": "id:id type:enum chain_id:id action:enum condition:Condition fip_port_id:id jump_rule_data:Jump nat_rule_data:Nat",
     "Condition": """
 conjunction_inv=condInvert:flag match_forward_flow:flag match_return_flow:flag in_port_ids=inPorts:id out_port_ids=outPorts:id
 ip_addr_group_id_src=ipAddrGroupSrc:id ip_addr_group_id_dst=ipAddrGroupDst:id dl_type inv_dl_type:flag dl_src nw_proto
@@ -87,11 +88,13 @@ host_routes:NeutronRoute enable_dhcp shared
     "Gateway": "network_id:id enable_snat",
     "NeutronPort": """
 id:id network_id:id tenant_id name mac_address admin_state_up fixed_ips:FixedIp device_owner:enum device_id status security_groups:id
-host_id port_security_enabled allowed_address_pairs:AddressPair floating_ip_ids:id
+host_id port_security_enabled allowed_address_pairs:AddressPair floating_ip_ids:id gw_router_id:id
 """,
     "AddressPair": "ip_address:net mac_address",
     "FixedIp": "ip_address:ip subnet_id:id",
     "FloatingIp": "id:id tenant_id router_id:id port_id:id floating_ip_address:ip fixed_ip_address:ip floating_network_id:id",
+    "NeutronFirewall": "id:id tenant_id name admin_state_up firewall_rule_list:FirewallRule add_router_ids:id",
+    "FirewallRule": "id:id protocol:enum destination_port action:enum enabled",
     "SecurityGroup": "id:id tenant_id name description security_group_rules:SecurityGroupRule",
     "SecurityGroupRule": """
 id:id tenant_id security_group_id:id direction:enum ethertype:enum protocol:enum port_range_min port_range_max remote_ip_prefix
@@ -293,7 +296,11 @@ class _Cloud(Things):
         identity = of_neutron[0] if of_neutron else str(uuid.uuid5(uuid.UUID(bridge), network))
         leases = [one for one in self.having("dhcp_hosts", "bridgeId", bridge) if one["subnetPrefix"] == subnet["subnetPrefix"]]
         routes = [one | {"dst_subnet": _network(one, "destinationPrefix", "destinationLength")} for one in subnet.get("opt121Routes") or ()]
-        return {"enabled": True, **subnet, "id": identity, "subnet_address": network, "hosts": leases, "opt121_routes": routes}
+        references = {
+            "router_if_port_id": _ids(self.having("ports", "dhcp_id", identity)),
+            "gateway_route_ids": _ids(self.having("routes", "gateway_dhcp_id", identity)),
+        }
+        return {"enabled": True, **subnet, **references, "id": identity, "subnet_address": network, "hosts": leases, "opt121_routes": routes}
 
     def _router(self, router):
         identity = router["id"]
@@ -311,10 +318,14 @@ class _Cloud(Things):
 
     def _port(self, port):
         device = "network_id" if port["type"] == "Bridge" else "router_id"
-        routes = self.having("static_routes", "nextHopPort", port["id"])
+        references = {
+            "route_ids": _ids(self.having("static_routes", "nextHopPort", port["id"])),
+            "port_group_ids": [member["portGroupId"] for member in self.having("group_ports", "portId", port["id"])],
+            "fip_nat_rule_ids": _ids(self.having("rules", "fip_port_id", port["id"])),
+        }
         tunnel_key = port.get("tunnelKey") or None  # the API shows 0 for none
         defaults = {"adminStateUp": True, "portSubnet": _network(port, "portAddress", "networkLength")}
-        return {**defaults, **port, device: port["deviceId"], "tunnel_key": tunnel_key, "route_ids": _ids(routes)}
+        return {**defaults, **port, device: port["deviceId"], "tunnel_key": tunnel_key, **references}
 
     def filters(self):
         for chain in self.all("chains"):
@@ -345,7 +356,9 @@ class _Cloud(Things):
         yield from (("NeutronRouter", router) for router in self.all("neutron.routers"))
         for port in self.all("neutron.ports"):
             floating = self.having("neutron.floating_ips", "port_id", port["id"])
-            yield "NeutronPort", _neutron_port(port) | {"floating_ip_ids": _ids(floating)}
+            routers = self.having("neutron.routers", "gw_port_id", port["id"])
+            yield "NeutronPort", _neutron_port(port) | {"floating_ip_ids": _ids(floating), "gw_router_id": _ids(routers)}
+        yield from (("NeutronFirewall", firewall) for firewall in self.all("neutron.firewalls"))
         yield from (("FloatingIp", floating) for floating in self.all("neutron.floating_ips"))
         for group in self.all("neutron.security_groups"):
             yield "SecurityGroup", group

@@ -56,7 +56,7 @@ def main(arguments: list[str] | None = None) -> int:
         default="v5",
         help="legacy: up to 2015.06; v5: 5.x (default)",
     )
-    parser.add_argument("--ports", type=int, default=0, help="so many of Neutron's ports, in tenants of 40, instead of one network (v5)")
+    parser.add_argument("--ports", type=int, default=0, help="so many of Neutron's ports, in a public cloud, instead of one network (v5)")
     parser.add_argument("--seed", type=int, default=1, help="the same seed makes the same fleet")
     parser.add_argument("--fault", action="append", default=[], metavar="ID", help="a fault of testbed/faults; may be repeated")
     parser.add_argument("--traps", default="all", help="all, none, or names with commas between them")

@@ -261,7 +261,7 @@ class Vm:
     bound_to: str = ""  # NSDB has the binding under this host's identity; empty: under that of the host where the machine is
     bound: bool = True
     port_admin_up: bool = True  # a port that is administratively down stays plugged in and active
-    tenant: int | None = None  # which of Neutron's tenants owns it (tenants.py); None: it is in the fleet's one network
+    is_of_tenant: bool = False  # its port is in Fleet.neutron, and not in the fleet's one network
 
     @property
     def is_plugged(self) -> bool:
@@ -496,6 +496,7 @@ class Fleet:
     bridge_id: str = ""
     tenant_id: str = ""
     group_id: str = ""  # the security group of all machines
+    neutron: dict[str, list[dict[str, Any]]] = field(default_factory=dict)  # the objects of a public cloud by kind (tenants.py)
     networks_elsewhere: list[tuple[str, str]] = field(default_factory=list)  # id and name of those that Neutron alone knows
     announced: tuple[str, ...] = ("198.51.100.0/24",)  # the networks that NSDB has for the edge router to announce
     group_admits: tuple[str, ...] = ("icmp", "tcp", "udp")

@@ -1,296 +1,299 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A large cloud of 5.x: tenants as Neutron's translator makes them, after tests/recorded/neutron-real.
+"""A public cloud of 5.x, drawn from a seed: Neutron's objects, as MidoNet's API lists its copies of them.
 
-Each tenant has 40 of Neutron's ports: 32 VMs in two security groups, 6 floating IPs, and a router's interface and gateway. The gateways
-share one public network behind the fleet's edge router.
+Most tenants are tiny and a few are large. They use much the same private addresses, and each has security groups of its own. All shares
+are assumed: none was counted in a real cloud. translator.py makes MidoNet's objects of the result.
 """
 
 from __future__ import annotations
 
-import ipaddress
+import itertools
 import random
-import uuid
-from collections import defaultdict
-from dataclasses import replace
-from typing import Any, NamedTuple
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, replace
+from ipaddress import IPv4Network
+from typing import Any, NamedTuple, TypeVar
 
 from simulator import layout
-from simulator.model import Fleet, Host, Vm
+from simulator.model import Fleet, Vm
 
 Row = dict[str, Any]
+Choice = TypeVar("Choice")
 
-VMS, FLOATING_IPS = 32, 6
-PORTS = VMS + FLOATING_IPS + 2
-PUBLIC = ipaddress.ip_network("198.18.0.0/15")
-_PRIVATE = ipaddress.ip_network("10.0.0.0/24")
-_FIRST_VM = 10
-_IPV4, _IPV6, _ARP = 0x0800, 0x86DD, 0x0806
-_ICMP, _TCP = 1, 6
-_ANY = {"fragmentPolicy": "any"}
-_ONLY_ARP = {"type": "drop", "dlType": _ARP, "invDlType": True, **_ANY}
-_REPLIES = {"type": "accept", "matchReturnFlow": True}
-# The TCP ports that each group admits, and the group that they are open to, if not to all.
-_GROUPS = {"web": ((22, 80), None), "db": ((22, 5432), "web")}
+
+class _Service(NamedTuple):
+    protocol: str | None = None
+    first_port: int | None = None
+    last_port: int | None = None
+
+
+PUBLIC = "198.18.0.0/15"
+SHARED = "172.20.0.0/16"
+VM_OWNER = "compute:nova"
+_ANYWHERE = "0.0.0.0/0"
+_OUTSIDE = IPv4Network("100.128.0.0/9")
+_KINDS = ("networks", "subnets", "routers", "ports", "floating_ips", "security_groups", "firewalls")
+
+_PARETO_SHAPE = 1.15
+_MOST_VMS = 80
+# Shares of the tenants.
+_ON_SHARED_NETWORK = 0.25
+_WITH_FIREWALL = 0.03
+_WITH_LIMITED_EGRESS = 0.08
+# Shares of the VMs.
+_IN_DEFAULT_GROUP = 0.7
+_WITH_FLOATING_IP = 1 / 3
+_WITH_ADDRESS_PAIR = 0.02
+# The share of the rules.
+_WITH_UNUSUAL_PORTS = 1 / 7
+
+# Each choice with its weight. A tenant has no more networks or further groups than VMs.
+_NETWORK_COUNTS = {1: 50, 2: 35, 3: 15}
+_GROUP_COUNTS = {1: 25, 2: 35, 3: 20, 4: 10, 5: 6, 6: 4}
+_PRIVATE_RANGES = {"10.0.{}.0/24": 60, "192.168.{}.0/24": 30, "172.16.{}.0/24": 10}
+_SOURCES = {"anywhere": 40, "outside": 32, "group": 19, "subnet": 8, "public": 1}
+_OUTSIDE_PREFIX_LENGTHS = {32: 50, 28: 10, 24: 30, 16: 10}
+_USUAL_SERVICES = {
+    _Service("tcp", 22, 22): 25,
+    _Service("tcp", 80, 80): 15,
+    _Service("tcp", 443, 443): 15,
+    _Service("icmp"): 15,
+    _Service("tcp", 3306, 3306): 5,
+    _Service("tcp", 3389, 3389): 5,
+    _Service("tcp", 5432, 5432): 5,
+    _Service("tcp", 8080, 8080): 5,
+    _Service("tcp", 1, 65535): 4,
+    _Service("udp", 53, 53): 3,
+    _Service("udp", 1194, 1194): 3,
+}
+_LIMITED_EGRESS = (_Service("udp", 53, 53), _Service("tcp", 80, 80), _Service("tcp", 443, 443))
+_DENIED_TCP_PORTS = (23, 25, 135, 445, 3389)
+_GROUP_NAMES = ("web", "app", "db", "admin", "cache", "backup")
 
 
 def populate(fleet: Fleet, ports: int) -> None:
-    """Replace the compute hosts' VMs by those of as many tenants as it takes to have so many ports."""
+    """Replace the compute hosts' VMs by those of as many tenants as it takes to have at least so many of Neutron's ports.
+
+    With the same fleet, a larger cloud begins with the tenants of a smaller one. Raises ValueError for a legacy fleet.
+    """
     if fleet.generation != "v5":
         raise ValueError("only a fleet of 5.x can have Neutron's tenants")
-    chance = random.Random(f"tenants {fleet.seed}")
-    hosts = fleet.of("compute")
-    examples = [host.vms[0] for host in hosts]
-    for host in hosts:
-        host.vms = []
-    count = -(-ports // PORTS) * VMS
-    # A VM's MAC address is made of the first six digits of its port.
-    for number, digits in enumerate(chance.sample(range(16**6), count)):
-        tenant, place = divmod(number, VMS)
-        port = f"{digits:06x}{layout.identity(chance)[6:]}"
-        example = examples[number % len(hosts)]
-        vm = Vm(port, f"tap{port[:11]}", str(_PRIVATE[_FIRST_VM + place]), rx=replace(example.rx), tx=replace(example.tx), tenant=tenant)
-        hosts[number % len(hosts)].vms.append(vm)
-    fleet.announced += (str(PUBLIC),)
+    cloud = _Cloud(fleet)
+    names = (f"t{number}" for number in itertools.count())
+    while len(cloud.neutron["ports"]) < ports:
+        cloud.add_tenant(next(names))
+    fleet.neutron = cloud.neutron
+    _place_vms(fleet)
+    fleet.announced += (PUBLIC,)
     for host in fleet.of("gateway"):
         for speaker in host.speakers:
-            speaker.networks.append(str(PUBLIC))
+            speaker.networks.append(PUBLIC)
 
 
-class Machine(NamedTuple):
-    host: Host
-    vm: Vm
-    port: Row  # what the fleet knows of the port: its binding and its state
+def vm_ports(fleet: Fleet) -> list[Row]:
+    """Neutron's ports of the tenants' VMs. Their names are like t7-web1."""
+    return [port for port in fleet.neutron["ports"] if port["device_owner"] == VM_OWNER]
 
 
-class _Network(NamedTuple):
+def address_of(port: Row) -> str:
+    """The first fixed address of one of Neutron's ports."""
+    return str(port["fixed_ips"][0]["ip_address"])
+
+
+def _place_vms(fleet: Fleet) -> None:
+    hosts = fleet.of("compute")
+    examples = {host.name: host.vms[0] for host in hosts}
+    for host in hosts:
+        host.vms = []
+    for port, host in zip(vm_ports(fleet), itertools.cycle(hosts)):
+        example = examples[host.name]
+        tap = f"tap{port['id'][:11]}"
+        host.vms.append(Vm(port["id"], tap, address_of(port), rx=replace(example.rx), tx=replace(example.tx), is_of_tenant=True))
+
+
+class _Tenant(NamedTuple):
+    name: str
+    project: str
+
+
+@dataclass
+class _Network:
     id: str
     subnet_id: str
-    cidr: ipaddress.IPv4Network | ipaddress.IPv6Network
-    tenant: str
+    cidr: str
+    free_addresses: Iterator[str]  # the first is the gateway's
+    router_id: str = ""
 
 
-def _derived(*words: object) -> str:
-    return str(uuid.uuid5(uuid.NAMESPACE_OID, " ".join(map(str, words))))
+class _Cloud:
+    """`neutron` has the objects by kind. At first they are the operator's: the public network behind the edge, and the shared one."""
 
+    def __init__(self, fleet: Fleet) -> None:
+        self.neutron: dict[str, list[Row]] = {kind: [] for kind in _KINDS}
+        self._chance = random.Random(f"tenants {fleet.seed}")
+        self._macs: set[str] = set()
+        self._public_addresses: list[str] = []
+        operator = _Tenant("shared", fleet.tenant_id)
+        self._public = self._add_network(operator, "public", PUBLIC)
+        self._shared = self._add_network(operator, "shared", SHARED)
+        self._add_router(operator, [self._public], id=fleet.router_id, name=fleet.router_name)
+        self._add_gateway(self._add_router(operator, [self._shared]))
 
-def _from(address: object, length: int = 32) -> Row:
-    return {"nwSrcAddress": str(address), "nwSrcLength": length}
+    def add_tenant(self, name: str) -> None:
+        tenant = _Tenant(name, layout.identity(self._chance).replace("-", ""))
+        size = min(int(self._chance.paretovariate(_PARETO_SHAPE)), _MOST_VMS)
+        networks = [self._shared] if self._happens(_ON_SHARED_NETWORK) else self._add_own_networks(tenant, size)
+        default, *further = self._add_groups(tenant, size, networks)
+        for number in range(size):
+            role = further[number % len(further)]
+            groups = [role, default] if self._happens(_IN_DEFAULT_GROUP) else [role]
+            self._add_vm(tenant, f"{name}-{role['name']}{number // len(further) + 1}", self._chance.choice(networks), groups)
 
+    def _happens(self, share: float) -> bool:
+        return self._chance.random() < share
 
-def _to(address: object) -> Row:
-    return {"nwDstAddress": str(address), "nwDstLength": 32}
+    def _draw(self, weights: Mapping[Choice, int]) -> Choice:
+        return self._chance.choices(list(weights), list(weights.values()))[0]
 
+    def _add(self, kind: str, project: str, **fields: object) -> Row:
+        row = {"id": layout.identity(self._chance), "tenant_id": project, **fields}
+        self.neutron[kind].append(row)
+        return row
 
-def _only(number: int) -> Row:
-    return {"start": number, "end": number}
+    # ---- networks and routers
 
+    def _add_own_networks(self, tenant: _Tenant, size: int) -> list[_Network]:
+        private_range = self._draw(_PRIVATE_RANGES)
+        count = min(self._draw(_NETWORK_COUNTS), size)
+        networks = [self._add_network(tenant, f"{tenant.name}-net{number + 1}", private_range.format(number)) for number in range(count)]
+        router = self._add_router(tenant, networks)
+        self._add_gateway(router)
+        if self._happens(_WITH_FIREWALL):
+            self._add_firewall(tenant, router)
+        return networks
 
-def _nat(kind: str, address: str, first_port: int = 0, last_port: int = 0) -> Row:
-    target = {"addressFrom": address, "addressTo": address, "portFrom": first_port, "portTo": last_port}
-    return {"type": kind, "flowAction": "accept", "natTargets": [target]}
+    def _add_network(self, tenant: _Tenant, name: str, cidr: str) -> _Network:
+        addresses = IPv4Network(cidr)
+        network = self._add("networks", tenant.project, name=name, shared=cidr == SHARED, status="ACTIVE", admin_state_up=True)
+        network["router:external"] = cidr == PUBLIC
+        subnet = self._add(
+            "subnets", tenant.project, name=name, shared=network["shared"], network_id=network["id"], cidr=cidr, ip_version=4,
+            gateway_ip=str(addresses[1]), allocation_pools=[{"start": str(addresses[2]), "end": str(addresses[-2])}],
+            dns_nameservers=[], host_routes=[], enable_dhcp=cidr != PUBLIC,
+        )  # fmt: skip
+        return _Network(network["id"], subnet["id"], cidr, map(str, addresses.hosts()))
 
+    def _add_router(self, tenant: _Tenant, networks: list[_Network], **fields: object) -> Row:
+        router = self._add("routers", tenant.project, name=f"{tenant.name}-router", status="ACTIVE", admin_state_up=True, routes=[])
+        router.update(gw_port_id=None, external_gateway_info=None, **fields)
+        for network in networks:
+            network.router_id = router["id"]
+            self._add_port(tenant.project, network, "network:router_interface", router["id"])
+        return router
 
-def _jump(chain: str) -> Row:
-    return {"type": "jump", "jumpChainId": chain}
+    def _add_gateway(self, router: Row) -> None:
+        router["gw_port_id"] = self._add_public_port("network:router_gateway", router["id"])["id"]
+        router["external_gateway_info"] = {"network_id": self._public.id, "enable_snat": True}
 
+    def _add_firewall(self, tenant: _Tenant, router: Row) -> None:
+        ports = self._chance.sample(_DENIED_TCP_PORTS, self._chance.randint(1, 3))
+        denials = [{"action": "deny", "protocol": "tcp", "destination_port": str(port)} for port in ports]
+        rules = [{"id": layout.identity(self._chance), "enabled": True, **rule} for rule in (*denials, {"action": "allow"})]
+        name = f"{tenant.name}-firewall"
+        self._add("firewalls", tenant.project, name=name, admin_state_up=True, firewall_rule_list=rules, add_router_ids=[router["id"]])
 
-class Cloud:
-    """`things` are MidoNet's objects by kind, and `neutron` is its copy of Neutron's."""
+    # ---- ports
 
-    def __init__(self, fleet: Fleet, machines: list[Machine]) -> None:
-        self.things: dict[str, list[Row]] = defaultdict(list)
-        self.neutron: dict[str, list[Row]] = defaultdict(list)
-        self._public_addresses = map(str, PUBLIC.hosts())
-        self._public = self._network("public", PUBLIC, fleet.tenant_id)
-        self._router_port(fleet.router_id, self._public, next(self._public_addresses), "router_interface")
-        self._router_copy(fleet.router_id, fleet.router_name, fleet.tenant_id, None)
-        by_tenant = defaultdict(list)
-        for machine in machines:
-            by_tenant[machine.vm.tenant].append(machine)
-        for number, own in sorted(by_tenant.items()):
-            self._tenant(f"t{number}", sorted(own, key=lambda machine: machine.vm.address))
+    def _draw_id_and_mac(self) -> tuple[str, str]:
+        """The fleet makes a MAC address of six digits of the port's ID, and those repeat among thousands."""
+        while True:
+            identity = layout.identity(self._chance)
+            mac = Vm(identity, tap="").mac
+            if mac not in self._macs:
+                self._macs.add(mac)
+                return identity, mac
 
-    def _tenant(self, name: str, machines: list[Machine]) -> None:
-        network = self._network(f"{name}-net", _PRIVATE, _derived(name).replace("-", ""))
-        members = {"web": machines[::2], "db": machines[1::2]}
-        for group, own in members.items():
-            identity = self._group(network.tenant, group, own)
-            for number, machine in enumerate(own, start=1):
-                self._vm(f"{name}-{group}{number}", network, identity, machine)
-        self._router(f"{name}-router", network, [machine.vm for machine in members["web"][:FLOATING_IPS]])
+    def _add_port(self, project: str, network: _Network, owner: str, device: str) -> Row:
+        identity, mac = self._draw_id_and_mac()
+        fixed_ip = {"ip_address": next(network.free_addresses), "subnet_id": network.subnet_id}
+        return self._add(
+            "ports", project, id=identity, name="", status="ACTIVE", admin_state_up=True, network_id=network.id, mac_address=mac,
+            fixed_ips=[fixed_ip], device_owner=owner, device_id=device, port_security_enabled=False, security_groups=[],
+            allowed_address_pairs=[], extra_dhcp_opts=[], **{"binding:host_id": ""},
+        )  # fmt: skip
 
-    def _chain(self, name: str, rules: list[Row]) -> str:
-        identity = _derived(name)
-        self.things["chains"].append({"id": identity, "name": name})
-        for position, rule in enumerate(rules, start=1):
-            self.things["rules"].append({"id": _derived(name, position), "chainId": identity, "position": position, "fragmentPolicy": None, **rule})
-        return identity
+    def _add_public_port(self, owner: str, device: str) -> Row:
+        """Neutron gives such a port to no project."""
+        port = self._add_port("", self._public, owner, device)
+        self._public_addresses.append(address_of(port))
+        return port
 
-    # ---- networks and their ports
+    def _add_vm(self, tenant: _Tenant, name: str, network: _Network, groups: list[Row]) -> None:
+        server = layout.identity(self._chance)
+        port = self._add_port(tenant.project, network, VM_OWNER, server)
+        port.update(name=name, port_security_enabled=True, security_groups=[group["id"] for group in groups])
+        if self._happens(_WITH_ADDRESS_PAIR):
+            port["allowed_address_pairs"] = [{"ip_address": f"{next(network.free_addresses)}/32", "mac_address": port["mac_address"]}]
+        if self._happens(_WITH_FLOATING_IP):
+            self._add_floating_ip(port, network.router_id)
 
-    def _network(self, name: str, cidr: ipaddress.IPv4Network | ipaddress.IPv6Network, tenant: str) -> _Network:
-        network = _Network(_derived(name), _derived(name, "subnet"), cidr, tenant)
-        gateway, is_public = str(cidr[1]), cidr == PUBLIC
-        common = {"name": name, "tenant_id": tenant, "shared": False}
-        self.things["bridges"].append({"id": network.id, "name": name, "tenantId": tenant})
-        self.things["subnets"].append({**self._subnet(network), "defaultGateway": gateway, "serverAddr": gateway, "enabled": not is_public})
-        self.neutron["networks"].append({"id": network.id, **common, "status": "ACTIVE", "admin_state_up": True, "router:external": is_public})
-        self.neutron["subnets"].append({
-            "id": network.subnet_id, **common, "network_id": network.id, "cidr": str(cidr), "ip_version": 4, "gateway_ip": gateway,
-            "allocation_pools": [{"start": str(cidr[2]), "end": str(cidr[-2])}], "dns_nameservers": [], "host_routes": [], "enable_dhcp": not is_public,
-        })  # fmt: skip
-        return network
-
-    @staticmethod
-    def _subnet(network: _Network) -> Row:
-        return {"bridgeId": network.id, "subnetPrefix": str(network.cidr.network_address), "subnetLength": network.cidr.prefixlen}
-
-    def _port_copy(self, network: _Network, identity: str, address: str, mac: str, more: Row) -> None:
-        self.neutron["ports"].append({
-            "id": identity, "name": "", "status": "ACTIVE", "network_id": network.id, "admin_state_up": True, "mac_address": mac,
-            "fixed_ips": [{"ip_address": address, "subnet_id": network.subnet_id}], "tenant_id": network.tenant, "security_groups": [],
-            "binding:host_id": "", "port_security_enabled": False, "allowed_address_pairs": [], "extra_dhcp_opts": [], **more,
-        })  # fmt: skip
-
-    def _bridge_port(self, network: _Network, port: Row, address: str, mac: str) -> None:
-        self.things["ports"].append({**port, "type": "Bridge", "deviceId": network.id, "tunnelKey": len(self.things["ports"]) + 1})
-        self.things["mac_ports"].append({"bridgeId": network.id, "macAddr": mac, "portId": port["id"], "vlanId": 0})
-        self.things["ip_macs"].append({"bridgeId": network.id, "ip": address, "mac": mac})
-
-    def _new_mac(self) -> str:
-        return layout.mac(0xFB, len(self.neutron["ports"]))
-
-    def _vm(self, name: str, network: _Network, group: str, machine: Machine) -> None:
-        vm = machine.vm
-        anti_spoof = self._chain(f"OS_PORT_{vm.port}_ANTI_SPOOF", [
-            {"type": "return", "tpSrc": _only(68), "tpDst": _only(67), **_ANY},
-            {"type": "return", "dlType": _ARP, **_from(vm.address), **_ANY},
-            {"type": "return", "dlSrc": vm.mac, **_from(vm.address), **_ANY},
-            {"type": "drop", **_ANY},
-        ])  # fmt: skip
-        egress, ingress = (_jump(_derived(f"OS_SG_{group}_{way}")) for way in ("EGRESS", "INGRESS"))
-        filters = {
-            "inboundFilterId": self._chain(f"OS_PORT_{vm.port}_INBOUND", [_jump(anti_spoof), _REPLIES, egress, _ONLY_ARP]),
-            "outboundFilterId": self._chain(f"OS_PORT_{vm.port}_OUTBOUND", [_REPLIES, ingress, _ONLY_ARP]),
-        }
-        self._bridge_port(network, machine.port | filters, vm.address, vm.mac)
-        self.things["dhcp_hosts"].append({**self._subnet(network), "macAddr": vm.mac, "ipAddr": vm.address})
-        self._port_copy(network, vm.port, vm.address, vm.mac, {
-            "name": name, "device_owner": "compute:nova", "device_id": _derived(name), "binding:host_id": machine.host.name,
-            "admin_state_up": vm.port_admin_up, "security_groups": [group], "port_security_enabled": True,
-        })  # fmt: skip
+    def _add_floating_ip(self, port: Row, router: str) -> None:
+        floating = self._add("floating_ips", port["tenant_id"], router_id=router, port_id=port["id"], fixed_ip_address=address_of(port))
+        holder = self._add_public_port("network:floatingip", floating["id"])
+        floating.update(floating_ip_address=address_of(holder), floating_network_id=self._public.id)
 
     # ---- security groups
 
-    def _group(self, tenant: str, name: str, members: list[Machine]) -> str:
-        identity = _derived(tenant, name)
-        tcp_ports, remote_name = _GROUPS[name]
-        remote = remote_name and _derived(tenant, remote_name)
-        copies, egress, ingress = [], [], []
-        for version, ether_type in (("ipv4", _IPV4), ("ipv6", _IPV6)):
-            rule = _derived(identity, version)
-            copies.append({"id": rule, "direction": "egress", "ethertype": version})
-            egress.append({"id": rule, "type": "accept", "dlType": ether_type, **_ANY})
-        for port in tcp_ports:
-            rule = _derived(identity, port)
-            copies.append({
-                "id": rule, "direction": "ingress", "ethertype": "ipv4", "protocol": "tcp", "port_range_min": port, "port_range_max": port,
-                "remote_group_id": remote,
-            })  # fmt: skip
-            tcp = {"type": "accept", "dlType": _IPV4, "nwProto": _TCP, "ipAddrGroupSrc": remote}
-            ingress += [{"id": rule, **tcp, "tpDst": _only(port), "fragmentPolicy": "header"}, {**tcp, "fragmentPolicy": "nonheader"}]
-        self.things["ip_addr_groups"].append({
-            "id": identity, "name": name, "ipAddrPorts": [{"ipAddress": one.vm.address, "portIds": [one.vm.port]} for one in members],
-            "inboundChainId": self._chain(f"OS_SG_{identity}_EGRESS", egress), "outboundChainId": self._chain(f"OS_SG_{identity}_INGRESS", ingress),
-        })  # fmt: skip
-        self.things["ip_addrs"] += [{"ipAddrGroupId": identity, "addr": one.vm.address} for one in members]
-        rules = [{**copy, "security_group_id": identity, "tenant_id": tenant} for copy in copies]
-        self.neutron["security_groups"].append({"id": identity, "name": name, "description": name, "tenant_id": tenant, "security_group_rules": rules})
-        return identity
+    def _add_groups(self, tenant: _Tenant, size: int, networks: list[_Network]) -> list[Row]:
+        """The default group comes first."""
+        names = ("default", *_GROUP_NAMES[: min(self._draw(_GROUP_COUNTS), size)])
+        groups = [self._add("security_groups", tenant.project, name=name, description=name, security_group_rules=[]) for name in names]
+        limits_egress = self._happens(_WITH_LIMITED_EGRESS)
+        for group in groups:
+            self._add_egress_rules(group, limits_egress)
+        default, *further = groups
+        for version in ("ipv4", "ipv6"):
+            self._add_rule(default, "ingress", _Service(), ethertype=version, remote_group_id=default["id"])
+        for group in further:
+            # Neutron refuses a rule that the group already has.
+            drawn = dict.fromkeys((self._draw_service(), self._draw_source(groups, networks)) for _ in range(self._chance.randint(1, 8)))
+            for service, (prefix, remote_group) in drawn:
+                self._add_rule(group, "ingress", service, remote_ip_prefix=prefix, remote_group_id=remote_group)
+        return groups
 
-    # ---- routers
+    def _add_egress_rules(self, group: Row, is_limited: bool) -> None:
+        if is_limited:
+            for service in _LIMITED_EGRESS:
+                self._add_rule(group, "egress", service, remote_ip_prefix=_ANYWHERE)
+            return
+        for version in ("ipv4", "ipv6"):
+            self._add_rule(group, "egress", _Service(), ethertype=version)
 
-    def _router_port(self, router: str, network: _Network, address: str, owner: str) -> Row:
-        """Link a router to a network. Neutron's port is the bridge's end."""
-        identity, peer, mac = _derived(router, network.id), _derived(router, network.id, "peer"), self._new_mac()
-        subnet, length = str(network.cidr.network_address), network.cidr.prefixlen
-        port = {
-            "id": identity, "type": "Router", "deviceId": router, "peerId": peer, "portAddress": address, "portMac": mac,
-            "portSubnet": [f"{address}/{length}"], "networkAddress": subnet, "networkLength": length,
-        }  # fmt: skip
-        self.things["ports"].append(port)
-        self._bridge_port(network, {"id": peer, "peerId": identity}, address, mac)
-        self._port_copy(network, peer, address, mac, {"device_owner": f"network:{owner}", "device_id": router})
-        self._route(port, "Normal", subnet, length)
-        self._route(port, "Local", address, 32)
-        return port
-
-    def _route(self, port: Row, kind: str, destination: str, length: int, gateway: str | None = None) -> None:
-        self.things["routes"].append({
-            "id": _derived(port["id"], destination), "routerId": port["deviceId"], "type": kind, "srcNetworkAddr": "0.0.0.0", "dstNetworkAddr": destination,
-            "dstNetworkLength": length, "nextHopPort": port["id"], "nextHopGateway": gateway, "weight": 100, "learned": False,
+    def _add_rule(self, group: Row, direction: str, service: _Service, **fields: object) -> None:
+        group["security_group_rules"].append({
+            "id": layout.identity(self._chance), "tenant_id": group["tenant_id"], "security_group_id": group["id"], "direction": direction,
+            "ethertype": "ipv4", "protocol": service.protocol, "port_range_min": service.first_port, "port_range_max": service.last_port,
+            "remote_ip_prefix": None, "remote_group_id": None, **fields,
         })  # fmt: skip
 
-    def _router_copy(self, identity: str, name: str, tenant: str, gateway_port: str | None) -> None:
-        self.neutron["routers"].append({
-            "id": identity, "name": name, "status": "ACTIVE", "routes": [], "tenant_id": tenant, "admin_state_up": True, "gw_port_id": gateway_port,
-            "external_gateway_info": gateway_port and {"network_id": self._public.id, "enable_snat": True},
-        })  # fmt: skip
+    def _draw_service(self) -> _Service:
+        if not self._happens(_WITH_UNUSUAL_PORTS):
+            return self._draw(_USUAL_SERVICES)
+        first = self._chance.randint(1024, 60000)
+        further_ports = self._draw({0: 70, 10: 20, 1000: 10})
+        return _Service(self._draw({"tcp": 80, "udp": 20}), first, first + further_ports)
 
-    def _router(self, name: str, network: _Network, exposed: list[Vm]) -> None:
-        router = _derived(name)
-        inner = self._router_port(router, network, str(network.cidr[1]), "router_interface")
-        gateway = self._router_port(router, self._public, next(self._public_addresses), "router_gateway")
-        self._route(gateway, "Normal", "0.0.0.0", 0, str(PUBLIC[1]))
-        floating = {self._floating_ip(gateway, network.tenant, vm): vm.address for vm in exposed}
-        self.things["routers"].append({
-            "id": router, "name": name, "tenantId": network.tenant, "asNumber": -1,
-            "inboundFilterId": self._pre_routing(inner, gateway, floating), "outboundFilterId": self._post_routing(inner, gateway, floating),
-            "forwardChainId": self._chain(f"OS_FORWARD_{router}", []),
-        })  # fmt: skip
-        self._router_copy(router, name, network.tenant, gateway["peerId"])
-
-    def _floating_ip(self, gateway: Row, tenant: str, vm: Vm) -> str:
-        identity, address = _derived(vm.port, "floating"), next(self._public_addresses)
-        self.things["ip_macs"].append({"bridgeId": self._public.id, "ip": address, "mac": gateway["portMac"]})
-        self._port_copy(self._public, _derived(identity), address, self._new_mac(), {"device_owner": "network:floatingip", "device_id": identity})
-        self.neutron["floating_ips"].append({
-            "id": identity, "floating_ip_address": address, "floating_network_id": self._public.id, "router_id": gateway["deviceId"],
-            "port_id": vm.port, "fixed_ip_address": vm.address, "tenant_id": tenant,
-        })  # fmt: skip
-        return address
-
-    def _pre_routing(self, inner: Row, gateway: Row, floating: dict[str, str]) -> str:
-        """`floating` has the fixed address of each floating one."""
-        reverse = {"type": "rev_snat", "flowAction": "accept"}
-        return self._chain(f"OS_PRE_ROUTING_{gateway['deviceId']}", [
-            *({**_nat("dnat", fixed), **_to(public), **_ANY} for public, fixed in floating.items()),
-            {**reverse, **_to(gateway["portAddress"])},
-            {"type": "drop", **_to(gateway["portAddress"]), "nwProto": _ICMP, "invNwProto": True},
-            {**reverse, **_to(inner["portAddress"]), "matchReturnFlow": True, "inPorts": [inner["id"]]},
-        ])  # fmt: skip
-
-    def _post_routing(self, inner: Row, gateway: Row, floating: dict[str, str]) -> str:
-        router, leaves = gateway["deviceId"], {"outPorts": [gateway["id"]]}
-        snats = [{**_nat("snat", public), **_from(fixed), **_ANY} for public, fixed in floating.items()]
-        # The gateway and each floating IP add the same pair of rules.
-        pairs = len(floating) + 1
-        skip = [
-            *[{"type": "return", **leaves, **_ANY}] * pairs,
-            {"type": "accept", "condInvert": True, "matchNwDstRewritten": True, **_ANY},
-            *[{"type": "accept", "inPorts": [gateway["id"]], **_ANY}] * pairs,
-        ]
-        masquerade = _nat("snat", gateway["portAddress"], 1024, 65535)
-        leaves_untranslated = {**leaves, **_from(gateway["portAddress"]), "invNwSrc": True}
-        turns_back = {"matchForwardFlow": True, "inPorts": [inner["id"]], "outPorts": [inner["id"]], **_to("169.254.169.254"), "invNwDst": True}
-        return self._chain(f"OS_POST_ROUTING_{router}", [
-            _jump(self._chain(f"OS_FLOAT_NAT64_{router}", [])),
-            _jump(self._chain(f"OS_SKIP_SNAT_{router}", skip)),
-            _jump(self._chain(f"OS_FLOAT_SNAT_EXACT_{router}", [rule | leaves for rule in snats])),
-            _jump(self._chain(f"OS_FLOAT_SNAT_{router}", snats)),
-            {**masquerade, **leaves_untranslated},
-            {**masquerade, "matchNwDstRewritten": True, **_ANY},
-            {"type": "drop", **leaves_untranslated, **_ANY},
-            {**_nat("snat", inner["portAddress"], 1024, 65535), **turns_back},
-        ])  # fmt: skip
+    def _draw_source(self, groups: list[Row], networks: list[_Network]) -> tuple[str | None, str | None]:
+        """A prefix and a group's ID, of which one is None."""
+        source = self._draw(_SOURCES)
+        if source == "group":
+            return None, self._chance.choice(groups)["id"]
+        if source == "subnet":
+            return self._chance.choice(networks).cidr, None
+        if source == "public":
+            return f"{self._chance.choice(self._public_addresses)}/32", None
+        if source == "outside":
+            address = _OUTSIDE[self._chance.randrange(_OUTSIDE.num_addresses)]
+            return str(IPv4Network((address, self._draw(_OUTSIDE_PREFIX_LENGTHS)), strict=False)), None
+        return _ANYWHERE, None

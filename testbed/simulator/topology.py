@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping
 
 from formats import rest
 
-from simulator import devices, tenants
+from simulator import devices, translator
 from simulator.model import Fleet, Host, Link, Speaker, Vm
 from simulator.printers import bgp
 from simulator.simulate import World
@@ -48,15 +48,30 @@ def api(world: World) -> rest.Api:
         "rules": list(_rules(fleet)),
     }  # fmt: skip
     things |= _bgp_of_ports(world) if fleet.generation == "legacy" else _bgp_of_router(fleet)
-    return rest.Api(fleet.generation, _with_tenants(world, things))
+    return rest.Api(fleet.generation, _with_tenants(world, things) if fleet.neutron else things)
 
 
 def _with_tenants(world: World, things: dict[str, list[Row]]) -> Mapping[str, object]:
-    machines = [tenants.Machine(host, vm, _tap(world, host, vm)) for host, vm in _all_vms(world.fleet) if vm.tenant is not None]
-    if not machines:
-        return things
-    cloud = tenants.Cloud(world.fleet, machines)
-    return {**things, **{kind: things.get(kind, []) + rows for kind, rows in cloud.things.items()}, "neutron": cloud.neutron}
+    """Add the public cloud. The fleet decides where its VMs run, and has the edge router's uplinks and BGP."""
+    neutron = world.fleet.neutron
+    vms = [(host, vm) for host, vm in _all_vms(world.fleet) if vm.is_of_tenant]
+    bindings: list[Row] = [{"id": vm.port, "binding:host_id": host.name, "admin_state_up": vm.port_admin_up} for host, vm in vms]
+    translated = translator.translate(neutron)
+    translated["ports"] = _merged(translated["ports"], [_tap(world, host, vm) for host, vm in vms])
+    return {
+        **things,
+        **{kind: things.get(kind, []) + rows for kind, rows in translated.items()},
+        "routers": _merged(translated["routers"], things["routers"]),
+        "neutron": {**neutron, "ports": _merged(neutron["ports"], bindings)},
+    }
+
+
+def _merged(rows: list[Row], updates: list[Row]) -> list[Row]:
+    """One row for each ID, with the fields of both lists."""
+    by_id = {row["id"]: row for row in rows}
+    for update in updates:
+        by_id[update["id"]] = by_id.get(update["id"], {}) | update
+    return list(by_id.values())
 
 
 # ---- hosts
@@ -127,7 +142,7 @@ def _all_vms(fleet: Fleet) -> Iterator[tuple[Host, Vm]]:
 
 def _vms(fleet: Fleet) -> Iterator[tuple[Host, Vm]]:
     """Those in the fleet's one network."""
-    return ((host, vm) for host, vm in _all_vms(fleet) if vm.tenant is None)
+    return ((host, vm) for host, vm in _all_vms(fleet) if not vm.is_of_tenant)
 
 
 def carried(host: Host, speaker: Speaker) -> bool:

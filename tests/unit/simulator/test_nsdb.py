@@ -20,12 +20,11 @@ from simulator.printers.nsdb import things_of
 
 RECORDED = Path(__file__).resolve().parents[2] / "recorded" / "nsdb-and-api"
 FIELD = re.compile(r"^(\w+)(?::.*| \{\n(?:  .*\n)*\})$", re.MULTILINE)
-# What the generator does not write: references that the API does not show, and settings that no generated cloud has.
+# References that the API does not show. test_translator.py has them.
 LEFT_OUT = {
     "Chain": {"jump_rule_ids"},
     "Dhcp": {"gateway_route_ids", "router_if_port_id"},
-    "NeutronPort": {"gw_router_id"},
-    "Port": {"dhcp_id", "fip_nat_rule_ids", "port_group_ids"},
+    "Port": {"dhcp_id", "fip_nat_rule_ids"},
     "Route": {"gateway_dhcp_id"},
     "Rule": {"fip_port_id"},
 }

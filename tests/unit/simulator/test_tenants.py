@@ -1,37 +1,46 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The generator's large cloud works, and its rules are like those that a real Neutron made."""
+"""The generator's public cloud is varied, comes from its seed, and works."""
 
 from __future__ import annotations
 
 import json
-import lzma
-import re
+from collections import Counter
 from pathlib import Path
-from typing import Any
 
+import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline
-from simulator import generate, topology
+from simulator import generate, layout, tenants
+from simulator.model import Fleet
 from simulator.write import write
 
-RECORDED = Path(__file__).resolve().parents[2] / "recorded" / "neutron-real" / "healthy.json.xz"
-UUID = re.compile(r"[0-9a-f-]{36}")
+
+def populated(ports: int, seed: int = 1) -> Fleet:
+    fleet = layout.build(6, "v5", seed)
+    tenants.populate(fleet, ports)
+    return fleet
 
 
-def shapes(chains: list[dict[str, Any]], rules_of: Any) -> set[tuple[object, ...]]:
-    """Of each rule: its kind of chain, its type, and which fields are set."""
-    return {
-        (UUID.sub("", chain["name"]), rule["type"], rule["fragmentPolicy"], *sorted(name for name, value in rule.items() if value))
-        for chain in chains
-        for rule in rules_of(f"/chains/{chain['id']}/rules")
-    }
+def test_the_seed_decides_the_cloud() -> None:
+    assert populated(50).neutron == populated(50).neutron
+    assert [vm["name"] for vm in tenants.vm_ports(populated(50))] != [vm["name"] for vm in tenants.vm_ports(populated(50, seed=2))]
 
 
-def test_each_rule_has_its_like_in_the_same_chain_of_the_real_cloud() -> None:
-    real = json.loads(lzma.decompress(RECORDED.read_bytes()))["midonet"]
-    api = topology.api(generate.fleet(6, "v5", 1, laid=(), ports=40)[0])
-    of_neutron = [chain for chain in api.things["chains"] if "tenantId" not in chain]
-    assert shapes(of_neutron, lambda path: json.loads(api.answer(path)[2])) - shapes(real["/chains"], real.get) == set()
+def test_a_larger_cloud_begins_with_the_smaller_one() -> None:
+    small, large = (tenants.vm_ports(populated(ports)) for ports in (50, 200))
+    assert large[: len(small)] == small != large
+
+
+def test_a_large_cloud_has_the_assumed_shape() -> None:
+    fleet = populated(10_000)
+    neutron, vms = fleet.neutron, tenants.vm_ports(fleet)
+    sizes = Counter(vm["tenant_id"] for vm in vms)
+    assert (min(sizes.values()), max(sizes.values())) == (1, 80)
+    counts = (len(vms), len(sizes), len(neutron["routers"]), len(neutron["security_groups"]))
+    assert counts == pytest.approx((5550, 1485, 1170, 3750), rel=0.1)
+    assert len(neutron["floating_ips"]) == pytest.approx(len(vms) / 3, rel=0.1)
+    assert len({port["mac_address"] for port in neutron["ports"]}) == len(neutron["ports"])
+    assert len({vm["name"] for vm in vms}) == len({vm["device_id"] for vm in vms}) == len(vms)
 
 
 def test_the_cloud_is_healthy(tmp_path: Path) -> None:

@@ -24,7 +24,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.index import VirtualTopology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import Question, Undecided
 from recorded_cloud import Listings, rules, uuid
-from simulator import generate, topology
+from simulator import generate, tenants, topology
 from simulator.printers import nsdb
 
 SERVICES = [Service(1), Service(6, 22), Service(6, 80), Service(6, 5432), Service(6, 8080), Service(17, 53), Service(47)]
@@ -242,13 +242,17 @@ def test_the_matrix_has_the_connections_that_the_real_agent_made():
         assert verdict_in(matrix, (ports[asked["from"]], ports[asked["to"]], address, service)) == asked["real"], asked
 
 
-def tenants(ports: int) -> VirtualTopology:
+def public_cloud(ports: int) -> VirtualTopology:
     return recorded_nsdb.topology_of(nsdb.tree(topology.api(generate.fleet(6, "v5", 1, laid=(), ports=ports)[0]).things))
 
 
-def test_twice_the_tenants_take_twice_the_walks():
-    small, large = (access.Matrix(tenants(ports)) for ports in (120, 240))
-    assert (len(small.groups), len(large.groups), len(large.strangers)) == (9, 18, 2)
+def test_twice_as_many_like_tenants_take_twice_the_walks(monkeypatch):
+    # Each tenant gets the same four ports: a VM, its floating IP, and two of a router. The operator has three.
+    monkeypatch.setattr(tenants, "_MOST_VMS", 1)
+    monkeypatch.setattr(tenants._Cloud, "_happens", lambda _cloud, share: share >= tenants._WITH_FLOATING_IP)
+    monkeypatch.setattr(tenants._Cloud, "_draw", lambda _cloud, weights: max(weights, key=weights.get))
+    small, large = (access.Matrix(public_cloud(3 + 4 * count)) for count in (3, 6))
+    assert (len(small.groups), len(large.groups), len(large.strangers)) == (3, 6, 1)
     assert large.walks == 2 * small.walks
 
 
