@@ -129,7 +129,7 @@ def _usage() -> tuple[float, int]:
 
 def _receive(pipeline: Any, record: Any, directory: Path) -> None:
     parts = pipeline.parts_of(pipeline.collection_checks())
-    module = getattr(pipeline, "host_facts", None) or import_module(".speed.prepared", pipeline.__package__)  # earlier commits, this one
+    module = getattr(pipeline, "host_facts", None) or import_module(".analysis.prepared", pipeline.__package__)  # earlier, or now
     for host in record.hosts():
         work = partial(module.prepare, record.path, host, parts, directory)
         if "api" in record.planned_groups(host):

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """From the evidence of hosts to their facts: the first step of pipeline.py. Facts are never stored in the record.
 
-speed/batches.py decides when and in which process they are built. PRIVATE to the collection.
+analysis/batches.py decides when and in which process they are built. PRIVATE to the collection.
 """
 
 from __future__ import annotations

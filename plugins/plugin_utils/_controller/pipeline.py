@@ -134,7 +134,7 @@ def has_working_endpoints(record: Record, host: str) -> bool:
 def evaluate(record: Record, role: str, prepared: Path | None = None) -> CheckResults:
     """Evaluate the checks of `role` for the whole fleet, and keep the findings in the record.
 
-    prepared  where the run's workers left facts (speed/prepared.py)
+    prepared  where the run's workers left facts (analysis/prepared.py)
     Raises FileError when a file of checks, thresholds or waivers is wrong.
     """
     rules = Rules.of(record, same_run=True)

@@ -17,19 +17,12 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.facts import SUBSYSTEMS
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import causes, fleet, host_facts, pipeline
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import reports, results, rules
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks import CheckError
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import batches, prepared, reports, results, rules
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks import CheckError, counting
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.types import Diagnosis, RoleFindings
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.speed import (
-    batches,
-    counting,
-    forking,
-    json_stream,
-    packed,
-    prepared,
-)
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.speed import forking, json_stream, packed
 
 sys.path.insert(0, str(Path(__file__).parents[3] / "testbed"))
 from simulator import generate, write

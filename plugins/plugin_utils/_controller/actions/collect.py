@@ -24,13 +24,13 @@ from ....module_utils._host.facts.watch import COMMAND as WATCH_COMMAND
 from ....module_utils._host.facts.watch import TUNNEL_COMMAND
 from ....module_utils._host.redaction.outputs import TOO_MUCH, Pseudonymiser
 from .. import pipeline
+from ..analysis.prepared import prepare
 from ..commands import CommandError, select
 from ..record.names import safe_name
 from ..record.record import AnswerState, Record, RecordError
 from ..report.plain import plain
 from ..speed.garbage import freeze_before_forking
 from ..speed.packed import LARGE_FLEET
-from ..speed.prepared import prepare
 from ..texts import t
 from . import common, display, layers, nsdb_call, readers, watch
 from . import options as public

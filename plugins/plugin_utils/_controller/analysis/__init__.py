@@ -4,6 +4,9 @@
 
 rules        the checks, thresholds and waivers that apply to a record
 facts        the facts of its hosts, and the overview of them that the diagnosis needs
+batches      builds those facts on all processors
+prepared     builds them while hosts are still answering
+stamps       whether the findings in a record are still valid
 results      the findings of each role, from the record or evaluated now
 material     everything that goes into the diagnosis
 differences  what sets suspected hosts apart from their peers

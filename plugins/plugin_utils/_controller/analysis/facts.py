@@ -22,7 +22,7 @@ from ..record.record import Record, RecordError
 from ..record.untrusted import as_dict
 from ..report import timeline
 from ..report.types import RecentChange, TimelineRow
-from ..speed.batches import batches
+from .batches import batches
 from .rules import Rules, parts_of
 
 _OVERVIEW_FILE = "hosts.json"

@@ -11,12 +11,12 @@ from pathlib import Path
 
 from .. import causes, fleet
 from ..checks import Check, evaluate_lazily
+from ..checks.counting import Wanted, evaluate_counting
 from ..model import QUIET, Cause, Finding, Quiet, Subject, crash_text
 from ..record import findings as findings_file
 from ..record.findings import CheckResults, ResultsBuilder
 from ..record.record import Record, RecordError
 from ..report.pictures import checks_drawn
-from ..speed.counting import Wanted, evaluate_counting
 from ..speed.garbage import without_garbage_collection
 from .facts import LoadedFacts
 from .rules import Rules, checks_of_trace, roles_of

@@ -21,8 +21,8 @@ from ..record.names import safe_name
 from ..record.record import Record
 from ..record.untrusted import as_dict, as_list
 from ..report.check_details import CheckDetails
-from ..speed import stamps
 from ..speed.garbage import without_garbage_collection
+from . import stamps
 
 # This role checks the run itself, and takes the checks that no other role claims.
 _REPORT_ROLE = "report"

@@ -4,7 +4,7 @@
 
 An expression such as ``delta.error_ratio >= limit('underlay_link_error_ratio')`` is read with Python's own grammar, of which
 only the forms below are accepted, and compiled to closures. Every path is looked up in the facts' schema when the check is
-loaded, so that a misspelt one is refused and does not pass for ever. speed/compiled.py translates accepted expressions a second
+loaded, so that a misspelt one is refused and does not pass for ever. checks/compiled.py translates accepted expressions a second
 time, into Python source that it executes: a form that is added here must be added there too.
 
 Values are three-valued. A field without evidence is null, and null stays null through comparison and arithmetic;

@@ -13,8 +13,9 @@ import pytest
 import yaml
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks, fleet, pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks import counting
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import QUIET, Finding
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.speed import counting, packed
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.speed import packed
 from simulator import healthy, nsdb_edits
 
 HERE = Path(__file__).resolve().parent

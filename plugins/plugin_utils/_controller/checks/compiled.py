@@ -16,10 +16,10 @@ from collections.abc import Callable, Mapping, Sequence
 from functools import lru_cache
 from typing import Any, NamedTuple
 
-from ..checks import Check
-from ..checks.evaluate import Facts
-from ..checks.expression import Expression
 from ..model import QuietRow
+from .check import Check
+from .evaluate import Facts
+from .expression import Expression
 
 # (entries, the names around them, thresholds, where to add a row for each quiet entry) → the entries that are left for the evaluator
 Sieve = Callable[[Sequence[Facts], Mapping[str, Any], Mapping[str, Any], Callable[[QuietRow], None]], list[Facts]]

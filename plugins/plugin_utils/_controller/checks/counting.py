@@ -16,13 +16,13 @@ from itertools import chain, repeat
 from sys import intern
 from typing import Any, NamedTuple
 
-from ..checks import Check
-from ..checks.escalation import with_escalation
-from ..checks.evaluate import NOTHING_TO_CHECK, Context, EvidenceCache, Facts, NoEntries, entries_of, evaluate_entry, overall_finding
-from ..checks.waivers import WaiverRule, with_waivers
 from ..model import QUIET, Finding, Quiet, QuietRow, Status, Subject
+from ..speed.packed import LARGE_FLEET, PackedList, chunks, from_columns, to_columns
+from .check import Check
 from .compiled import compile_sieve
-from .packed import LARGE_FLEET, PackedList, chunks, from_columns, to_columns
+from .escalation import with_escalation
+from .evaluate import NOTHING_TO_CHECK, Context, EvidenceCache, Facts, NoEntries, entries_of, evaluate_entry, overall_finding
+from .waivers import WaiverRule, with_waivers
 
 _IN_FULL = 100  # findings per check. No report shows the evidence of further unknown ones.
 _HOSTS_PER_TABLE = 100

@@ -12,8 +12,8 @@ from .. import host_facts
 from ..fleet import Host
 from ..host_facts import Batch, build_batch
 from ..record.record import Record
-from .forking import map_in_processes
-from .packed import LARGE_FLEET, chunks
+from ..speed.forking import map_in_processes
+from ..speed.packed import LARGE_FLEET, chunks
 from .prepared import take_api_host, take_batches
 
 
