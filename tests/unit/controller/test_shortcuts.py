@@ -2,23 +2,19 @@
 
 from __future__ import annotations
 
-import json
 import random
 import re
 from collections.abc import Iterator
 from pathlib import Path
-from unittest.mock import Mock
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import (
-    _json,
     _usual,
     ip_link,
     ip_neigh,
     logs,
     mm_dpctl,
     ping,
-    rest_ports,
 )
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers._grep import files
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import fleet, host_facts, pipeline
@@ -57,16 +53,6 @@ def test_both_read_the_same(monkeypatch: pytest.MonkeyPatch, module, pattern: st
     quickly = list(map(read, texts))
     monkeypatch.setattr(module, pattern, re.compile("(?!)"))
     assert list(map(read, texts)) == quickly
-
-
-def test_streamed_json_lists_read_the_same(monkeypatch: pytest.MonkeyPatch) -> None:
-    files = sorted(ROOT.glob("tests/golden/data/cli/rest/routers__*__ports.json"))
-    lists = [json.dumps(json.loads(file.read_text("utf-8"))) + "\n" for file in files]
-    assert any(len(list(_json.each_object(one))) > 1 for one in lists)
-    texts = list(with_damage(lists * 5))
-    quickly = list(map(rest_ports.parse, texts))
-    monkeypatch.setattr(_json, "each_object", Mock(side_effect=ValueError))
-    assert list(map(rest_ports.parse, texts)) == quickly
 
 
 @pytest.mark.parametrize(

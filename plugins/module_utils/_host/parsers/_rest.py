@@ -9,48 +9,31 @@ an answer is of ("application/vnd.org.midonet.Port-v3+json"); the fields that ar
 
 from __future__ import annotations
 
-import contextlib
-from typing import Any, Callable, Dict, NamedTuple, TypeVar
+from typing import Any, Callable, Dict, TypeVar
 
 from . import _json
 from ._json import get_int, get_str, get_strings
 from ._lines import first_unread, list_outcome, outcome
-from ._parsed import NOT_UNDERSTOOD, OK, PARTIAL, Parsed, Unread
+from ._parsed import NOT_UNDERSTOOD, OK, PARTIAL, Parsed
 
 T = TypeVar("T")
 Record = Dict[str, Any]
 
 
-class _Element(NamedTuple):
-    """A value in a response body. It should be an object."""
-
-    value: Any
-    position: Unread
-
-
 def read(text: str, convert: Callable[[Record], T | None]) -> Parsed[list[T]]:
     """Convert each object in a body, in order; `convert` returns None to reject one. A truncated list gives its complete objects."""
-    if text.strip() == "[]":
-        return Parsed(OK, [])
-    with contextlib.suppress(ValueError):
-        streamed: list[Any] = list(map(convert, _json.each_object(text)))
-        may_be_error = len(streamed) == 1 and '"message"' in text
-        if None not in streamed and not may_be_error:
-            return Parsed(OK, streamed)
-    content = _json.read(text)
-    elements = _elements(content)
-    error = _api_error(elements)
-    if error is not None:
-        return outcome(text, [], False, [], error)
+    reader = _json.Reader(text)
     converted: list[T] = []
-    rejected: list[Unread] = []
-    for element in elements:
-        result = convert(element.value) if isinstance(element.value, dict) else None
+    for value in reader.values():
+        is_whole_body = not reader.is_in_list and not converted
+        if is_whole_body and (error := _api_error(value)):
+            return outcome(text, [], False, [], error)
+        result = convert(value) if isinstance(value, dict) else None
         if result is None:
-            rejected.append(element.position)
+            reader.reject()
         else:
             converted.append(result)
-    return list_outcome(text, converted, _json.in_text_order(rejected + content.unread))
+    return list_outcome(text, converted, reader.unread)
 
 
 def read_one(text: str, convert: Callable[[Record], T | None], default: T) -> Parsed[T]:
@@ -63,24 +46,8 @@ def read_one(text: str, convert: Callable[[Record], T | None], default: T) -> Pa
     return Parsed(parsed.state, parsed.data[0], parsed.unread, parsed.error)
 
 
-def _elements(content: _json.Text) -> list[_Element]:
-    """The body's single object, or the complete elements of its list."""
-    elements: list[_Element] = []
-    positions = _json.Positions(content.text)
-    for document in content.documents:
-        if document.part.is_list:
-            complete = [member for member in document.part.members if not isinstance(member.value, _json.Part)]
-            elements += [_Element(member.value, positions.at(member.offset)) for member in complete]
-        elif document.whole:
-            elements.append(_Element(dict(_json.items(document.part)), positions.at(document.begin)))
-    return elements
-
-
-def _api_error(elements: list[_Element]) -> str | None:
+def _api_error(record: Record) -> str | None:
     """The API's error message, if the body is one."""
-    if len(elements) != 1 or not isinstance(elements[0].value, dict):
-        return None
-    record = elements[0].value
     message = get_str(record, "message")
     code = get_int(record, "code")
     if message is None or code is None or "id" in record:

@@ -94,14 +94,9 @@ def _read_body(body_lines: list[Line], headers: dict[str, str], scan: Scan) -> s
     if not body:
         return "none"
     content_type = headers.get("content-type", "").lower()
-    if body[0] in "{[":
-        content = _json.read(body)
-        if "json" in content_type or _has_readable_document(content):
-            lines_before = _skip_blank_lines(body_lines)[0].number - 1
-            scan.unread += [Unread(lines_before + position.line, position.column, position.text) for position in content.unread]
-            return "json"
+    if body[0] in "{[" and ("json" in content_type or _json.is_json(body)):
+        not_read = _json.unreadable(body)
+        lines_before = _skip_blank_lines(body_lines)[0].number - 1
+        scan.unread += [Unread(lines_before + position.line, position.column, position.text) for position in not_read]
+        return "json"
     return "html" if "html" in content_type or body.startswith("<") else "text"
-
-
-def _has_readable_document(content: _json.Text) -> bool:
-    return any(document.whole or document.part.members for document in content.documents)
