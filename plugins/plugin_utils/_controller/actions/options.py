@@ -208,9 +208,6 @@ OF_HOST = "midonet_replay"
 # Our own artifacts, which AWX passes to the next job as extra variables.
 _ARTIFACTS = ("midonet_outcome", "midonet_summary", "midonet_causes", "midonet_unexplained", "midonet_report")
 
-# Former options. They are accepted, so that saved commands and inventories keep working.
-_REMOVED = ("midonet_api_requests", "midonet_api_seconds")
-
 OPTIONS: dict[str, Option] = {
     option.name: option
     for option in (
@@ -321,19 +318,13 @@ def refuse_unknown(extra_vars: Iterable[str], limits: Iterable[str]) -> None:
     """Raise UserError for an unknown option passed with -e."""
     known_limits = set(limits)
     for name in sorted(extra_vars):
-        if name.startswith(PREFIX) and name not in (*OPTIONS, *_ARTIFACTS, *_REMOVED):
+        if name.startswith(PREFIX) and name not in (*OPTIONS, *_ARTIFACTS):
             raise UserError(f"{name} is not an option of this collection{did_you_mean(name, OPTIONS)}")
         role = name.partition("_")[0]
         if role in ROLES and name not in known_limits and name != fail_on_of(role):
             close_matches = difflib.get_close_matches(name, sorted({*known_limits, fail_on_of(role)}), n=1, cutoff=0.85)
             if close_matches:
                 raise UserError(f"{name} is not a threshold of role {role}; did you mean {close_matches[0]}?")
-
-
-def notice_of_removed(task_vars: Mapping[str, Any]) -> str:
-    """One line about the former options that are set; empty if none is."""
-    names = [name for name in _REMOVED if name in task_vars]
-    return f"ignoring {' and '.join(names)}: the whole topology is now read from ZooKeeper" if names else ""
 
 
 def given(task_vars: Mapping[str, Any], template: Callable[[Any], Any], names: Iterable[str]) -> dict[str, Any]:

@@ -82,8 +82,6 @@ class ActionModule(FleetAction):
         kind = str(arguments.get("kind", "troubleshoot"))
         settings = Settings(self, task_vars)
         options = settings.options
-        if notice := public.notice_of_removed(task_vars):
-            self.note(notice)
         hosts = _hosts_to_ask(kind, settings, task_vars, arguments)
         if kind == "gather":
             record_of_servers(options["plan"])  # only to validate it

@@ -90,9 +90,3 @@ def test_the_key_of_pseudonyms_is_never_shown():
     with pytest.raises(UserError) as told:
         options.read({"midonet_pseudonym_key": ["tweety"]}, plain)
     assert "tweety" not in str(told.value) and "midonet_pseudonym_key" in str(told.value)
-
-
-def test_removed_options_are_accepted_with_a_notice():
-    options.refuse_unknown(["midonet_api_requests", "midonet_api_seconds"], [])
-    assert options.notice_of_removed({"midonet_api_seconds": 60}).startswith("ignoring midonet_api_seconds: ")
-    assert options.notice_of_removed({"midonet_api_bytes": 100_000}) == ""

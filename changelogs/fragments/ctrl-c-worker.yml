@@ -1,3 +1,0 @@
----
-bugfixes:
-  - Ctrl-C no longer prints a traceback from a worker that Ansible had only just started.

@@ -1,0 +1,21 @@
+---
+release_summary: >-
+  The first release finds the root cause of connectivity problems in a MidoNet cloud, on live hosts or from a saved record.
+major_changes:
+  - The playbooks ``troubleshoot`` and ``smoke`` check a cloud of MidoNet 2015.06 or 5.x without changing it, and name each root cause with
+    whom it affects, a proof and a fix.
+  - Each run saves a redacted record. ``analyse`` and ``compare`` work on records, without access to the hosts.
+  - The virtual topology is read from ZooKeeper, with paced requests and progress on the screen. The API stands in if no host can read it.
+    A malformed object is a finding about that object.
+  - A simulation of the virtual topology says who can reach whom, and where MidoNet differs from what Neutron promises.
+  - The playbook ``trace`` finds where packets between two VMs, or a VM and the outside, are lost, and ``locate`` finds a VM. On MidoNet 5.x
+    they read only the part of the topology that the question needs.
+  - The playbook ``connectivity`` sends real packets through the tunnels, over a test network that it removes again.
+minor_changes:
+  - Each layer is a role, which can guard a playbook of your own.
+  - The module ``midonet_facts`` and the ``*_info`` modules answer single questions.
+  - The inventory plugin ``midonet`` takes the hosts from MidoNet's API.
+  - The playbooks ``plan``, ``gather`` and ``merge`` collect a large fleet in slices.
+  - The playbook ``watch`` looks for faults that come and go, and ``recheck`` tests a fix.
+known_issues:
+  - The collection was tested on small real clouds, a lab and generated fleets, but never on a production cloud.

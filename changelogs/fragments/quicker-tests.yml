@@ -1,3 +1,0 @@
----
-trivial:
-  - "``make test`` runs the tests that need no root, ``make quick`` those of what changed, and ``make test-all`` everything."

@@ -1,3 +1,0 @@
----
-trivial:
-  - The tarball is reproducible, and comes with checksums and a list of its dependencies.

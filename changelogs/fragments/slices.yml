@@ -1,3 +1,0 @@
----
-minor_changes:
-  - merge - tunnels between hosts from different records are reported as not checked if they were not probed.
