@@ -1,4 +1,4 @@
-# Everything that a developer or a newcomer does with this tree. `make help` lists it.
+# Everything that a developer or a newcomer does with this tree. `make help-all` lists it.
 #
 # PYTHON=…   the interpreter for the virtual environments (3.11, 3.12 or 3.13); looked for when not given
 # MIDONET_LAB=…  which lab, when several are up side by side (default: "default")
@@ -48,11 +48,17 @@ slow_linters := ansible-lint mypy docs importer yamllint
 # One process more than there are processors, because the tests of timeouts mostly wait.
 side_by_side = -n $$(($$(getconf _NPROCESSORS_ONLN) + 1)) --dist worksteal
 
-.PHONY: help setup demo quick test test-all lint ruff density mypy imports yamllint ansible-lint changelog docs importer generated generate shellcheck sanity artefact release units units-oldest accuracy bench-analyse bench-parse bench-linear live kernel \
+.PHONY: help help-all setup demo quick test test-all lint ruff density mypy imports yamllint ansible-lint changelog docs importer generated generate shellcheck sanity artefact release units units-oldest accuracy bench-analyse bench-parse bench-linear live kernel \
 	lab-up lab-shell lab-down lab-list faults fault unfault try-faults matrix setup-test farm clean FORCE
 
-help: ## list the targets
-	@sed -n 's/^\([a-z-]*\):.*## /\1|/p' Makefile | awk -F'|' '{ printf "  make %-18s %s\n", $$1, $$2 }'
+first_targets := setup demo demo-real diagnose quick test generate release clean help-all
+describe = sed -n "s/^\($(1)\):.*\#\# /\1|/p" Makefile | awk -F'|' '{ printf "  make %-22s %s\n", $$1, $$2 }'
+
+help: ## list the targets that a newcomer needs
+	@for target in $(first_targets); do $(call describe,$$target); done
+
+help-all: ## list all targets: also single linters, benchmarks and the lab
+	@$(call describe,[a-z-]*)
 
 setup: .venv/.run ## create .venv with the pinned ansible-core and optional packages, and link this tree as a collection in .build
 
