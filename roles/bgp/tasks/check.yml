@@ -1,3 +1,4 @@
 ---
 - name: Evaluate checks.yml on the record of a fleet playbook
-  ansible.builtin.import_tasks: ../../report/tasks/layer/evaluate_run.yml
+  ansible.builtin.import_role: {name: midonet.diagnostics._common, tasks_from: evaluate_run}
+  vars: {_common_layer: bgp}

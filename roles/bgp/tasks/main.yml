@@ -4,7 +4,9 @@
 # README.md lists the commands and the checks. The fleet playbooks collect for all roles at once, and then only run check.yml.
 
 - name: Run the commands of commands.yml on each host, in two rounds
-  ansible.builtin.import_tasks: ../../report/tasks/layer/collect.yml
+  ansible.builtin.import_role: {name: midonet.diagnostics._common, tasks_from: collect}
+  vars: {_common_layer: bgp}
 
 - name: Evaluate checks.yml, set bgp_findings, and fail hosts as bgp_fail_on says
-  ansible.builtin.import_tasks: ../../report/tasks/layer/evaluate.yml
+  ansible.builtin.import_role: {name: midonet.diagnostics._common, tasks_from: evaluate}
+  vars: {_common_layer: bgp}

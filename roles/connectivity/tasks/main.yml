@@ -5,7 +5,8 @@
 # controller has credentials (docs/connectivity.md).
 
 - name: Find out what the hosts are
-  ansible.builtin.import_tasks: ../../report/tasks/layer/round_1.yml
+  ansible.builtin.import_role: {name: midonet.diagnostics._common, tasks_from: round_1}
+  vars: {_common_layer: connectivity}
 
 - name: Create the test network and send the probes
   ansible.builtin.import_tasks: begin.yml
@@ -14,7 +15,9 @@
   ansible.builtin.import_tasks: end.yml
 
 - name: Read the counters again
-  ansible.builtin.import_tasks: ../../report/tasks/layer/round_2.yml
+  ansible.builtin.import_role: {name: midonet.diagnostics._common, tasks_from: round_2}
+  vars: {_common_layer: connectivity}
 
 - name: Evaluate checks.yml, set connectivity_findings, and fail hosts as connectivity_fail_on says
-  ansible.builtin.import_tasks: ../../report/tasks/layer/evaluate.yml
+  ansible.builtin.import_role: {name: midonet.diagnostics._common, tasks_from: evaluate}
+  vars: {_common_layer: connectivity}

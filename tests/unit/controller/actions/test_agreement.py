@@ -53,7 +53,7 @@ def test_every_group_is_asked(name):
 
 
 def test_there_is_no_other_role():
-    assert sorted(path.name for path in (ROOT / "roles").iterdir()) == sorted(layers.ROLES)
+    assert sorted(path.name for path in (ROOT / "roles").iterdir()) == sorted(["_common", *layers.ROLES])
 
 
 def test_the_module_judge_knows_all_roles():

@@ -2,24 +2,24 @@
 - name: Plan the second round
   midonet.diagnostics.record:
     state: plan
-    record: "{{ report_opened.record }}"
+    record: "{{ _common_opened.record }}"
   run_once: true # noqa: run-once[task]
   delegate_to: localhost
   become: false
 
 - name: Run the commands that depend on other hosts
   midonet.diagnostics.collect:
-    record: "{{ report_opened.record }}"
-    role: "{{ role_name }}"
+    record: "{{ _common_opened.record }}"
+    role: "{{ _common_layer }}"
     round: 2
 
 - name: Ask those hosts again
   midonet.diagnostics.collect:
-    record: "{{ report_opened.record }}"
-    role: "{{ role_name }}"
-    host: "{{ report_other }}"
+    record: "{{ _common_opened.record }}"
+    role: "{{ _common_layer }}"
+    host: "{{ _common_other }}"
     round: 2
-  loop: "{{ report_opened.others | default([]) }}"
-  loop_control: {loop_var: report_other}
-  delegate_to: "{{ report_other }}"
+  loop: "{{ _common_opened.others | default([]) }}"
+  loop_control: {loop_var: _common_other}
+  delegate_to: "{{ _common_other }}"
   run_once: true # noqa: run-once[task]

@@ -11,7 +11,7 @@
 # On the controller: Ansible may be unable to connect to the first host of the group.
 - name: Evaluate its checks
   midonet.diagnostics.judge:
-    role: "{{ role_name }}"
+    role: "{{ _common_layer }}"
     record: "{{ hostvars['localhost']['ansible_facts']['midonet_run']['record'] | default('') }}"
   delegate_to: localhost
   become: false
