@@ -80,6 +80,10 @@ FIRST_BATCH = 8  # flows; a second batch follows only a loss
 COMMANDS = (START, PROBE, STOP)
 GROUPS = ("compute", "gateway")
 
+# A side names an endpoint. Every host has one on each of the test's two bridges, and a host that tests the gateways has a third.
+_BRIDGE_SIDES = ("a", "b")
+_OUTSIDE_SIDE = "x"
+
 _FLOW_TAG = re.compile(r"flow\.([0-9]{1,2})\.([0-9]{1,2})\.([0-2])")
 
 
@@ -95,12 +99,13 @@ def build(evidence: Evidence) -> Connectivity:
     sent = _read_whole(evidence, PROBE)
     received = _read_whole(evidence, STOP)
     senders = _of_kind(received, "seen")
+    tests_outside = _OUTSIDE_SIDE in endpoints or _OUTSIDE_SIDE in errors
     return Connectivity(
         endpoints=list(endpoints.values()),
         probes=[_probe(line) for line in _of_kind(sent, "probe")] or None,
         batches=[batch for line in senders for batch in _batches(line)] if _of_kind(received, "listened") else None,
         forbidden_from=[line.name for line in senders if "forbidden" in line.words],
-        outside=_outside(sent, errors.get("x")) if "x" in {*endpoints, *errors} else None,
+        outside=_outside(sent, errors.get(_OUTSIDE_SIDE)) if tests_outside else None,
     )
 
 
@@ -121,10 +126,10 @@ def _of_kind(lines: list[Line], kind: str) -> list[Line]:
 
 def _endpoints(started: list[Line], errors: dict[str, str]) -> dict[str, Endpoint]:
     lines = {line.name: line for line in _of_kind(started, "endpoint") if line.words}
-    for side in "ab":
+    for side in _BRIDGE_SIDES:
         if side not in lines:
             raise Missing(f"a test endpoint could not be set up: {errors.get(side) or 'it did not finish in time'}")
-    return {side: _endpoint(lines[side]) for side in "abx" if side in lines}
+    return {side: _endpoint(lines[side]) for side in (*_BRIDGE_SIDES, _OUTSIDE_SIDE) if side in lines}
 
 
 def _endpoint(line: Line) -> Endpoint:

@@ -275,18 +275,29 @@ def _flows_output_to_tap(by_flows: Trace) -> bool:
 
 
 def _find_fault_at_sender(trace: Trace, segment: _LossySegment) -> Trace:
-    """The trace with the fault that keeps the packets from leaving the sender's host, if one is found."""
-    measured, some_pass = segment.measured, segment.sample.is_partial_loss
+    """Follow packets that were last seen on the sender's tap: through its filter, to their MAC address, and into a tunnel.
+
+    The result has a loss if one of these steps explains it.
+    """
+    measured = segment.measured
+    some_pass = segment.sample.is_partial_loss
     tap_filter = taps.check_ingress_filter(measured, all_missing=not some_pass)
     if tap_filter.loss:
         return trace.replace_last(tap_filter)
-    trace = trace.extend(tap_filter)
+    past_filter = trace.extend(tap_filter)
     if measured.wrong_destination_mac:
-        return trace.with_loss(Loss(LossReason.WRONG_DESTINATION_MAC, address=measured.wrong_destination_mac))
-    destinations = _captured_tunnel_destinations(measured)
-    if destinations and measured.receiver.tunnel_addresses:
-        return trace.replace_last(tunnels.check_tunnel_destination(measured, destinations, TOOL_OUTPUT))
-    return trace.extend(taps.find_receiver_fault(measured) or HopResult(loss=_find_loss_on_sender_host(measured, some_pass)))
+        return past_filter.with_loss(Loss(LossReason.WRONG_DESTINATION_MAC, address=measured.wrong_destination_mac))
+    tunnelled_to = _captured_tunnel_destinations(measured)
+    if tunnelled_to and measured.receiver.tunnel_addresses:
+        return past_filter.replace_last(tunnels.check_tunnel_destination(measured, tunnelled_to, TOOL_OUTPUT))
+    return past_filter.extend(_why_not_forwarded(measured, some_pass))
+
+
+def _why_not_forwarded(measured: Measurements, some_pass: bool) -> HopResult:
+    """The receiver is examined first, because the sender's agent drops packets for a port that is not active."""
+    if receiver_fault := taps.find_receiver_fault(measured):
+        return receiver_fault
+    return HopResult(loss=_find_loss_on_sender_host(measured, some_pass))
 
 
 def _captured_tunnel_destinations(measured: Measurements) -> set[str]:

@@ -350,10 +350,13 @@ class Measurements:
 
     @cached_property
     def arrived_flows(self) -> Flows:
-        """The receiver's flows that IP packets used between the two samples. Flows that stand in for flowless pings count as ICMP."""
-        if self.flowless_pings_all_arrive:
-            return [{**flow, "protocol": ICMP} for flow in self._active_receiver_flows]
-        return self._active_receiver_flows
+        """The receiver's flows that IP packets used between the two samples."""
+        flows = self._active_receiver_flows
+        if not self.flowless_pings_all_arrive:
+            return flows
+        # A flow out of a tunnel may match any protocol. These are known to carry pings, for which the sender's agent made no flow.
+        # Callers find pings by the protocol, so it is filled in.
+        return [{**flow, "protocol": ICMP} for flow in flows]
 
     @property
     def arrived_packets(self) -> int:
