@@ -24,7 +24,7 @@
 #:: core
 umask 077
 LC_ALL=C LANG=C LANGUAGE=C TERM=dumb PATH="${PATH:-/usr/bin:/bin}:/usr/local/sbin:/usr/sbin:/sbin"
-# Without this, midonet-cli stops at the first non-ASCII name.
+# Without this, tools written in Python 2 stop at the first non-ASCII name.
 PYTHONIOENCODING=utf-8
 # Tools written in Python must not leave compiled files behind.
 PYTHONDONTWRITEBYTECODE=1
