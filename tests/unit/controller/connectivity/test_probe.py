@@ -1,11 +1,16 @@
-"""The pace and the retries of probe.py."""
+"""The pace, the retries and the TCP exchange of probe.py."""
 
 from __future__ import annotations
 
 import runpy
+import socket
+import threading
 from pathlib import Path
 
+import pytest
+
 PROBE = runpy.run_path(str(Path(__file__).parents[4] / "roles/connectivity/files/probe.py"))
+ENDPOINT = runpy.run_path(str(Path(__file__).parents[4] / "roles/connectivity/files/endpoint.py"))
 
 
 def test_probes_wait_for_a_slow_agent() -> None:
@@ -23,3 +28,17 @@ def test_a_lost_probe_is_tried_again_with_more_patience() -> None:
     waits: list[float] = []
     assert PROBE["round_trip_ms"](0.15, waits.append) is None
     assert [round(seconds, 2) for seconds in waits] == [0.01, 0.02, 0.04, 0.08]
+
+
+@pytest.mark.parametrize(("size", "lost_bytes"), [(PROBE["TAG_BYTES"], 0), (PROBE["BULK_BYTES"], 0), (PROBE["BULK_BYTES"], 1)])
+def test_tcp_passes_only_if_the_endpoint_confirms_every_byte(monkeypatch: pytest.MonkeyPatch, size: int, lost_bytes: int) -> None:
+    def answer(listener: socket.socket) -> None:
+        connection, _peer = listener.accept()
+        connection.recv(lost_bytes)
+        ENDPOINT["confirm_stream"](connection)
+
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        monkeypatch.setitem(PROBE["tcp"].__globals__, "ECHO_PORT", listener.getsockname()[1])
+        threading.Thread(target=answer, args=(listener,), daemon=True).start()
+        elapsed_ms = PROBE["tcp"](60, "127.0.0.1", size)
+    assert (elapsed_ms is None) == bool(lost_bytes)
