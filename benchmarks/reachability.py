@@ -5,7 +5,7 @@
 
     benchmarks/reachability.py b722533f [--hosts 3000] [--ports 10000] [--repeat 3]
 
-The generator of fleets makes a working cloud, and the collection's reader fetches it from a stand-in for ZooKeeper; that is not timed. One
+The generator of fleets makes its public cloud, and the collection's reader fetches it from a stand-in for ZooKeeper; that is not timed. One
 process then builds the facts from that reading, checks all promises, and writes the matrix as JSON, CSV and a page. It does so again for
 twice the ports. Figures are medians.
 """
@@ -116,6 +116,8 @@ def main() -> None:
     print(f"{'':<16}{given.ports:>12,}{2 * given.ports:>12,} ports")
     for field in Cost._fields:
         print(f"{field:<16}{getattr(once, field):>12,.1f}{getattr(twice, field):>12,.1f}")
+    if once.not_simulated or twice.not_simulated:
+        print("the matrix is incomplete (not_simulated), so the following figures are not those of the whole work")
     print(f"processor time against analyse: {once.processor_s / other.processor_s:.2f} (target: at most 1)")
     print(f"largest process: {once.largest_mb:.0f} MB (target: at most 600)")
     print(f"twice the ports: {twice.processor_s / once.processor_s:.2f} (target: at most 2.3)")

@@ -5,7 +5,7 @@
 
     benchmarks/topology.py b722533f [--hosts 300] [--ports 10000] [--read-ports 1000] [--repeat 3] [--classpath ARCHIVES]
 
-The generator of fleets makes a working cloud. A real ZooKeeper holds it, and a stand-in for the API lists it. Each build runs its own
+The generator of fleets makes its public cloud. A real ZooKeeper holds it, and a stand-in for the API lists it. Each build runs its own
 playbooks: the commands that read the topology really run, on this machine, and all others are replayed.
 
 share     of the chains, those whose rules a `troubleshoot` with default settings has. The API answers at once: the best case for a budget
@@ -29,7 +29,7 @@ import tarfile
 import tempfile
 import time
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import NamedTuple
 
@@ -40,7 +40,8 @@ sys.path[:0] = [str(whole.ROOT / ".build"), str(whole.ROOT / "testbed")]
 
 import zookeeper_server  # noqa: E402
 from formats import nsdb  # noqa: E402
-from simulator import api_server, generate, topology, write  # noqa: E402
+from simulator import api_server, generate, simulate, tenants, topology, write  # noqa: E402
+from simulator.model import Fleet  # noqa: E402
 
 KEYSTONE_S = 0.037
 HOSTS_WITH_ONE_API = 12
@@ -48,11 +49,11 @@ IDLE_S = 3
 LONGEST_S = 600  # that a command may be given
 RAISED_BUDGET = {"midonet_api_requests": 1_000_000, "midonet_api_seconds": 3 * LONGEST_S, "midonet_host_deadline": LONGEST_S}
 
-# Appended to a build's actions/collect.py. There is no Neutron here, and a host of 5.x does not ask for bindings.
+# Appended to a build's actions/collect.py. There is no Neutron and no midonet-cli here, and a host of 5.x does not ask for bindings.
 REAL_READING = """
 import dataclasses, json, os, time
 _ask_as_usual = ask
-_NOT_HERE = ("topology.neutron", "topology.host_bindings")
+_NOT_HERE = ("topology.neutron", "topology.routers", "topology.host_bindings")
 def ask(action, task_vars, host, commands, round_number, params, options):
     if "READINGS" in os.environ and "readers" in globals() and any(one.id == "api.http" for one in commands):
         commands = readers.without_api_details(commands)  # as in any run that is no replay
@@ -62,8 +63,9 @@ def ask(action, task_vars, host, commands, round_number, params, options):
         return replayed
     began = time.time()
     answer = _ask_as_usual(action, task_vars, host, real, round_number, params, {**options, "replay": None})
+    succeeded = bool(answer.outputs) and all(one.state == "ok" and not one.truncated for one in answer.outputs)
     with open(os.environ["READINGS"], "a") as log:
-        print(json.dumps([host, [one.id for one in real], began, time.time()]), file=log)
+        print(json.dumps([host, [one.id for one in real], began, time.time(), succeeded]), file=log)
     return dataclasses.replace(replayed, outputs=(*replayed.outputs, *answer.outputs))
 """
 # Prints how many chains' rules the facts of a record's host have.
@@ -107,6 +109,7 @@ class Reading(NamedTuple):
     commands: list[str]
     began: float
     ended: float
+    succeeded: bool
 
 
 class Run(NamedTuple):
@@ -121,7 +124,7 @@ class Run(NamedTuple):
 class Cloud:
     directory: Path  # also the home in which .midonetrc lies
     chains: int
-    floating_ip: str  # of the last tenant
+    fleet: Fleet
     zookeeper: zookeeper_server.Session
 
     def run(self, build: Build, playbook: str, variables: dict[str, object]) -> tuple[Run, Reading]:
@@ -130,8 +133,11 @@ class Cloud:
         log.write_text("")
         environment = {"HOME": str(self.directory), "READINGS": str(log), "MIDO_ZOOKEEPER_HOSTS": f"127.0.0.1:{self.zookeeper.port}"}
         run = run_playbook(build, playbook, self.directory / "fleet", variables, environment)
-        readings = [Reading(*json.loads(line)) for line in log.read_text().splitlines()]
-        return run, max(readings, key=lambda one: ("topology.nsdb" in one.commands, one.ended - one.began))
+        return run, max(self.readings(), key=lambda one: ("topology.nsdb" in one.commands, one.ended - one.began))
+
+    def readings(self) -> list[Reading]:
+        """Those of the last run."""
+        return [Reading(*json.loads(line)) for line in (self.directory / "readings").read_text().splitlines()]
 
     def percent_read(self, build: Build, run: Run, reading: Reading) -> float:
         return 100 * int(build.python("-c", CHAINS_READ, run.record, reading.host)) / self.chains
@@ -141,14 +147,15 @@ class Cloud:
 def running_cloud(directory: Path, hosts: int, ports: int, request_s: float, classpath: str) -> Iterator[Cloud]:
     directory.mkdir()
     world, _expected = generate.fleet(hosts, "v5", seed=1, laid=(), ports=ports)
-    write.write(world, directory / "fleet")
+    # The hosts' record is without the tenants' topology. Each replay would load it, and that would count as a build's time.
+    write.write(simulate.world(replace(world.fleet, neutron={})), directory / "fleet")
     api = topology.api(world)
     nodes = nsdb.nodes(api.things)
     chains, neutron = len(api.things["chains"]), api.things["neutron"]
     objects = sum(path.startswith(f"{nsdb.ROOT}/models/") for path in nodes)
     print(f"{hosts} hosts, {len(neutron['ports']):,} of Neutron's ports, {chains:,} chains, {objects:,} objects", flush=True)
     with zookeeper_server.filled(nodes, directory / "zookeeper", classpath) as session, api_server.served(api, directory, request_s):
-        yield Cloud(directory, chains, neutron["floating_ips"][-1]["floating_ip_address"], session)
+        yield Cloud(directory, chains, world.fleet, session)
 
 
 def run_playbook(build: Build, playbook: str, replayed: Path, variables: dict[str, object], environment: dict[str, str]) -> Run:
@@ -187,11 +194,21 @@ def troubleshoot(build: Build, cloud: Cloud) -> Figures:
     return figures
 
 
+def allowed_connection(fleet: Fleet) -> dict[str, object]:
+    """The variables of a trace from the first VM to the last floating IP whose tcp/80 is open to all. Every VM may send to that port."""
+    rules = (rule for group in fleet.neutron["security_groups"] for rule in group["security_group_rules"] if rule["direction"] == "ingress")
+    open_groups = {rule["security_group_id"] for rule in rules if (rule["port_range_min"], rule["remote_ip_prefix"]) == (80, "0.0.0.0/0")}
+    vms = tenants.vm_ports(fleet)
+    servers = {vm["id"] for vm in vms if open_groups.intersection(vm["security_groups"])}
+    addresses = [floating["floating_ip_address"] for floating in fleet.neutron["floating_ips"] if floating["port_id"] in servers]
+    return {"midonet_from": vms[0]["name"], "midonet_to": addresses[-1], "midonet_service": "tcp/80"}
+
+
 def trace(build: Build, cloud: Cloud) -> Figures:
     with cloud.zookeeper.round_trips() as idle:
         time.sleep(IDLE_S)
     with cloud.zookeeper.round_trips() as meanwhile:
-        run, reading = cloud.run(build, "trace", {"midonet_from": "t0-db1", "midonet_to": cloud.floating_ip, "midonet_service": "tcp/80"})
+        run, reading = cloud.run(build, "trace", allowed_connection(cloud.fleet))
     return {
         "trace, wall s": run.wall_s,
         "  delivered (1: yes)": "The virtual topology delivers" in run.screen,

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A real ZooKeeper on loopback for a benchmark, and a client that fills it and measures its round trips."""
+"""A real ZooKeeper on loopback for a benchmark, and a client that measures its round trips."""
 
 from __future__ import annotations
 
@@ -10,6 +10,7 @@ import struct
 import subprocess
 import threading
 import time
+import zlib
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 
@@ -18,12 +19,14 @@ from formats.nsdb import Node
 # Debian's package, which the lab uses too.
 DEBIAN_ARCHIVES = "zookeeper zookeeper-jute slf4j-api metrics-core snappy-java"
 DEBIAN_CLASSPATH = ":".join(f"/usr/share/java/{name}.jar" for name in DEBIAN_ARCHIVES.split())
-SESSION_MS = 24 * 3600 * 1000  # the session that holds the ephemeral nodes sends no pings
-START_S = 60
-WINDOW = 500
+SESSION_MS = 24 * 3600 * 1000  # the client sends no pings
+START_S = 180
 PAUSE_S = 0.01
-CREATE, EXISTS = 1, 3
-ALL_PERMISSIONS = 31
+EXISTS = 3
+SNAPSHOT_VERSION = 2
+OPEN_TO_ANYONE = -1  # in place of the number of an access list
+AGENTS_SESSION = 1  # the server does not know it, so it never expires
+NODE_AGE_S = 30.25 * 86400  # a screen says "30 days" for hours, whether it rounds or cuts
 
 
 def _sized(data: bytes) -> bytes:
@@ -45,24 +48,10 @@ class Session:
             raise ConnectionError("ZooKeeper closed the connection")
         return self._replies.read(int.from_bytes(length, "big"))
 
-    def _ask(self, operation: int, bodies: list[bytes]) -> None:
-        self._socket.sendall(b"".join(_sized(struct.pack("!ii", 1, operation) + body) for body in bodies))
-        for body in bodies:
-            _request, _transaction, error = struct.unpack_from("!iqi", self._reply())
-            if error:
-                raise SystemExit(f"ZooKeeper answered {error} to {body[:150]!r}")
-
-    def create(self, nodes: Mapping[str, Node]) -> None:
-        for_anyone = struct.pack("!ii", 1, ALL_PERMISSIONS) + _sized(b"world") + _sized(b"anyone")
-        bodies = [
-            _sized(path.encode()) + _sized(node.data) + for_anyone + struct.pack("!i", node.is_ephemeral) for path, node in nodes.items()
-        ]
-        for start in range(0, len(bodies), WINDOW):
-            self._ask(CREATE, bodies[start : start + WINDOW])
-
     def round_trip_ms(self) -> float:
         began = time.perf_counter()
-        self._ask(EXISTS, [_sized(b"/") + b"\0"])
+        self._socket.sendall(_sized(struct.pack("!ii", 1, EXISTS) + _sized(b"/") + b"\0"))
+        self._reply()
         return (time.perf_counter() - began) * 1000
 
     @contextlib.contextmanager
@@ -84,10 +73,27 @@ class Session:
             sampler.join()
 
 
+def _write_snapshot(nodes: Mapping[str, Node], directory: Path) -> None:
+    """As ZooKeeper's FileSnap does. That is much quicker than a request for each node, and the nodes can be old."""
+    first_ms = int((time.time() - NODE_AGE_S) * 1000)
+    database_id, sessions, access_lists = -1, 0, 0
+    snapshot = bytearray(b"ZKSN" + struct.pack("!iqii", SNAPSHOT_VERSION, database_id, sessions, access_lists))
+    for zxid, (path, node) in enumerate({"": Node(), **nodes}.items()):
+        written_ms = first_ms + zxid
+        owner = AGENTS_SESSION if node.is_ephemeral else 0
+        stat = struct.pack("!qqqq12xqq", zxid, zxid, written_ms, written_ms, owner, zxid)  # its three versions are 0
+        snapshot += _sized(path.encode()) + _sized(node.data) + struct.pack("!q", OPEN_TO_ANYONE) + stat
+    end_mark = _sized(b"/")
+    snapshot += end_mark
+    snapshot += struct.pack("!q", zlib.adler32(snapshot)) + end_mark
+    directory.mkdir(parents=True)
+    (directory / f"snapshot.{len(nodes):x}").write_bytes(snapshot)
+
+
 @contextlib.contextmanager
 def filled(nodes: Mapping[str, Node], directory: Path, classpath: str) -> Iterator[Session]:
     """Start a standalone server with these nodes. Its data are in a new directory."""
-    directory.mkdir()
+    _write_snapshot(nodes, directory / "version-2")
     with socket.socket() as free:
         free.bind(("127.0.0.1", 0))
         port = free.getsockname()[1]
@@ -106,9 +112,7 @@ def filled(nodes: Mapping[str, Node], directory: Path, classpath: str) -> Iterat
     log = directory / "log"
     with log.open("w") as output, subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=output, stderr=output) as server:
         try:
-            session = _first_session(server, port, log)
-            session.create(nodes)
-            yield session
+            yield _first_session(server, port, log)
         finally:
             server.terminate()
 
