@@ -19,13 +19,13 @@ from formats.nsdb import Node
 # Debian's package, which the lab uses too.
 DEBIAN_ARCHIVES = "zookeeper zookeeper-jute slf4j-api metrics-core snappy-java"
 DEBIAN_CLASSPATH = ":".join(f"/usr/share/java/{name}.jar" for name in DEBIAN_ARCHIVES.split())
-SESSION_MS = 24 * 3600 * 1000  # the client sends no pings
+SESSION_MS = 24 * 3600 * 1000  # no session sends pings
 START_S = 180
 PAUSE_S = 0.01
 EXISTS = 3
 SNAPSHOT_VERSION = 2
 OPEN_TO_ANYONE = -1  # in place of the number of an access list
-AGENTS_SESSION = 1  # the server does not know it, so it never expires
+AGENTS_SESSION = 1  # owns the ephemeral nodes
 NODE_AGE_S = 30.25 * 86400  # a screen says "30 days" for hours, whether it rounds or cuts
 
 
@@ -48,10 +48,14 @@ class Session:
             raise ConnectionError("ZooKeeper closed the connection")
         return self._replies.read(int.from_bytes(length, "big"))
 
+    def exists(self, path: str) -> bool:
+        self._socket.sendall(_sized(struct.pack("!ii", 1, EXISTS) + _sized(path.encode()) + b"\0"))
+        _request, _transaction, error = struct.unpack_from("!iqi", self._reply())
+        return not error
+
     def round_trip_ms(self) -> float:
         began = time.perf_counter()
-        self._socket.sendall(_sized(struct.pack("!ii", 1, EXISTS) + _sized(b"/") + b"\0"))
-        self._reply()
+        self.exists("/")
         return (time.perf_counter() - began) * 1000
 
     @contextlib.contextmanager
@@ -76,8 +80,9 @@ class Session:
 def _write_snapshot(nodes: Mapping[str, Node], directory: Path) -> None:
     """As ZooKeeper's FileSnap does. That is much quicker than a request for each node, and the nodes can be old."""
     first_ms = int((time.time() - NODE_AGE_S) * 1000)
-    database_id, sessions, access_lists = -1, 0, 0
-    snapshot = bytearray(b"ZKSN" + struct.pack("!iqii", SNAPSHOT_VERSION, database_id, sessions, access_lists))
+    database_id, sessions, access_lists = -1, 1, 0
+    snapshot = bytearray(b"ZKSN" + struct.pack("!iq", SNAPSHOT_VERSION, database_id))
+    snapshot += struct.pack("!iqii", sessions, AGENTS_SESSION, SESSION_MS, access_lists)
     for zxid, (path, node) in enumerate({"": Node(), **nodes}.items()):
         written_ms = first_ms + zxid
         owner = AGENTS_SESSION if node.is_ephemeral else 0
@@ -112,7 +117,11 @@ def filled(nodes: Mapping[str, Node], directory: Path, classpath: str) -> Iterat
     log = directory / "log"
     with log.open("w") as output, subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=output, stderr=output) as server:
         try:
-            yield _first_session(server, port, log)
+            session = _first_session(server, port, log)
+            one_of_each_kind = {node.is_ephemeral: path for path, node in nodes.items()}
+            if not all(map(session.exists, one_of_each_kind.values())):
+                raise SystemExit("ZooKeeper did not keep all nodes of the snapshot")
+            yield session
         finally:
             server.terminate()
 
