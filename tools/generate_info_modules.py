@@ -51,6 +51,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fl
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record  # noqa: E402
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.types import Diagnosis  # noqa: E402
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of  # noqa: E402
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology  # noqa: E402
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.export import data_type  # noqa: E402
 
 HEAD = """# Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
@@ -192,7 +194,8 @@ def _known_values(value: Any) -> int:
 
 def returned(name: str) -> dict[str, Any]:
     """RETURN of a module."""
-    query, schemas = info.QUERIES[name], schema_of(host_facts.HostFacts)["properties"]
+    query = info.QUERIES[name]
+    schemas = {**schema_of(host_facts.HostFacts)["properties"], "topology": schema_of(data_type(Topology))}
     found = document(name, "RETURN") if query.view else {one: described(schemas[one], _ANSWERED) for one in query.subsystems}
     for value in () if query.view else found.values():
         value["description"] += " Null if unavailable; RV(about) says why."

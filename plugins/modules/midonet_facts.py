@@ -954,7 +954,6 @@ ansible_facts:
                 resources: {description: The collections it offers., type: list, elements: str}
                 templates: {description: The objects it has URL templates for., type: list, elements: str}
         bgp: {description: 'See RV(midonet.diagnostics.bgp_info#module:bgp).', type: dict}
-        topology: {description: 'See RV(midonet.diagnostics.topology_info#module:topology).', type: dict}
         probes: {description: 'See RV(midonet.diagnostics.ping_info#module:probes).', type: dict}
         server_pings:
           description: Pings to a sample of the servers, in the second round.

@@ -286,8 +286,9 @@ checks:
     asserts: Each object in NSDB can be decoded, and the rules and routes that it lists exist.
     subjects: fleet.broken_nodes
     subject: {kind: object, name: name, key: key}
-    # Every packet needs objects of these classes. A 5.6.0 agent gives up each port whose filter has a malformed rule.
-    fails_when: kind in ['Port', 'Network', 'Router', 'Route', 'Chain', 'RuleList', 'Rule', 'IPAddrGroup']
+    # These only report a state. Without any other, checks pass over its object, which must not look healthy.
+    # A 5.6.0 agent gives up each port whose filter has a malformed rule.
+    fails_when: key != '' and not (kind in ['TraceRequest', 'HostState', 'Interface', 'BgpStatus'])
     warns_when: key != ''
     message:
       - when: known(missing)

@@ -42,9 +42,7 @@ def advice(listings: Cloud, asked: Sequence[Any] | None, folder: Path) -> list[t
         topology = recorded_cloud.topology_of(listings.midonet)
         *ends, port = asked
         traffic = Traffic(Service(_TCP, port))
-        answer = reachability.ask(
-            topology, build_question(topology, *(trace.resolve_endpoint(topology.facts, end) for end in ends), traffic)
-        )
+        answer = reachability.ask(topology, build_question(topology, *(trace.resolve_endpoint(topology, end) for end in ends), traffic))
         decision = answer.round_trip.decision if answer.round_trip else None
         return [] if answer.verdict is reachability.Reachability.REACHES else [(answer.summary, decision.fix if decision else "")]
     findings = list(pipeline.evaluate(real_neutron.write_record(listings, folder), "topology"))

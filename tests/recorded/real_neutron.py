@@ -26,7 +26,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller im
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import reachability
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.index import VirtualTopology
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import Traffic, build_question
 from recorded_cloud import Listings
 
@@ -49,11 +49,11 @@ def cloud(case: str = "healthy") -> Cloud:
     return Cloud(*({path: body for path, body in side.items() if body is not None} for side in sides))
 
 
-def ask(topology: VirtualTopology, source: str, destination: str, service: str) -> reachability.Answer:
+def ask(topology: Topology, source: str, destination: str, service: str) -> reachability.Answer:
     """A question as a user writes it."""
     protocol, _slash, port = service.partition("/")
     traffic = Traffic(Service(_PROTOCOLS[protocol], int(port) if port else None))
-    ends = (trace.resolve_endpoint(topology.facts, name) for name in (source, destination))
+    ends = (trace.resolve_endpoint(topology, name) for name in (source, destination))
     return reachability.ask(topology, build_question(topology, *ends, traffic))
 
 

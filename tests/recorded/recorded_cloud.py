@@ -11,11 +11,11 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.commands import load_commands
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.index import VirtualTopology
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import loading
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 from simulator.printers import nsdb
 
 RECORDED = Path(__file__).resolve().parent / "neutron-topology-5.6.0"
@@ -65,19 +65,19 @@ def reading_of(tree: nsdb.Tree) -> list[Output]:
     return list(Pseudonymiser(b"key").scrub_all([Output("topology.nsdb", exit_code=0, stdout=text)], COMMANDS, 30))
 
 
-def from_outputs(outputs: list[Output]) -> VirtualTopology:
+def from_outputs(outputs: list[Output]) -> Topology:
     by_command = {(output.item, output.round): output for output in outputs}
-    built = facts.build(by_command, {"name": "api1", "groups": ["api"], "state": "complete"})
-    assert built["topology"], built["about"]["topology"]
-    return VirtualTopology(built["topology"])
+    loaded = loading.load([(by_command, {"name": "api1", "groups": ["api"], "state": "complete"})])
+    assert loaded.origin.host, loaded.origin.readers
+    return loaded
 
 
-def topology_of(bodies: Listings) -> VirtualTopology:
+def topology_of(bodies: Listings) -> Topology:
     return from_outputs(outputs_of(bodies))
 
 
 @cache
-def topology(variant: str = "healthy", folder: Path = RECORDED) -> VirtualTopology:
+def topology(variant: str = "healthy", folder: Path = RECORDED) -> Topology:
     return topology_of(listings(variant, folder))
 
 

@@ -26,7 +26,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collecto
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.sources import read_program
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.index import VirtualTopology
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 
 READER = recorded_cloud.ROLES / "topology/files/read_nsdb.py"
 MODELS = "/midonet/zoom/0/models"
@@ -155,5 +155,5 @@ def output_of(tree: dict[str, dict[str, Any]]) -> Output:
         return read(server)
 
 
-def topology_of(tree: dict[str, dict[str, Any]]) -> VirtualTopology:
+def topology_of(tree: dict[str, dict[str, Any]]) -> Topology:
     return recorded_cloud.from_outputs(redacted(output_of(tree)))

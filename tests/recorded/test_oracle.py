@@ -125,7 +125,7 @@ def simulated(outcome: Outcome, real: Headers) -> Headers:
         "outcome": last.disposition.value,
         "delivered": deliveries(outcome, real["delivered"]),
         "answers": deliveries(outcome.answer, real["answers"]),
-        "rule": ending.rule["id"] if ending.rule and is_single_drop else None,
+        "rule": ending.rule.id if ending.rule and is_single_drop else None,
     }
 
 
@@ -171,6 +171,6 @@ def test_each_step_is_the_agents(case):
         reason = real["dropped"]["reason"]
         assert last.endings[0].reason is (REASONS.get(reason) or DropReason(reason))
     if real["rules_matched"] and not real.get("flooded"):
-        assert [step.rule["id"] for step in outcome.steps if step.rule] == real["rules_matched"]
+        assert [step.rule.id for step in outcome.steps if step.rule] == real["rules_matched"]
         words = {StepKind.INTO_PORT: "in", StepKind.OUT_OF_PORT: "out"}
         assert [f"{words[step.kind]} {step.port}" for step in outcome.steps if step.kind in words] == real["ports_passed"]

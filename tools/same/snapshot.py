@@ -25,7 +25,7 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import fleet, pipeline, trace
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import path as path_action
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.errors import UserError
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.host_facts import facts_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.host_facts import facts_of, topology_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 
@@ -171,13 +171,15 @@ def snapshot_record(source: Path) -> dict[str, Any]:
         path = Path(shutil.copytree(source, Path(directory) / "record"))
         record = Record.open(path)
         facts = {host: facts_of(record, host) for host in record.hosts()}
-        results = {name: {"hosts": facts, "fleet": fleet.build(facts.values()), "diagnosis": pipeline.diagnose(record)}}
+        results = {
+            name: {"hosts": facts, "fleet": fleet.build(facts.values(), topology_of(record)), "diagnosis": pipeline.diagnose(record)}
+        }
         if name in _REAL_RECORDS or name.startswith("nsdb-"):
-            results |= _traces_in(path, name, facts)
+            results |= _traces_in(path, name)
         return json.loads(json.dumps(results, default=plain).replace(directory, ""))  # type: ignore[no-any-return]
 
 
-def _traces_in(record: Path, name: str, facts: Mapping[str, Any]) -> dict[str, Any]:
+def _traces_in(record: Path, name: str) -> dict[str, Any]:
     """The trace that a real record was made for, with variants; else some traces that the simulation alone must answer."""
     options = _REAL_RECORDS[name].vars if name in _REAL_RECORDS else {}
     if "midonet_to" in options or "midonet_vm" in options:
@@ -185,8 +187,7 @@ def _traces_in(record: Path, name: str, facts: Mapping[str, Any]) -> dict[str, A
         with recorder.installed():
             result = OfflineTrace().result(record, options)
         return {f"{name} trace": result, **recorder.results}
-    topologies = [host["topology"] for host in facts.values() if host["topology"]]
-    endpoints = trace.all_port_endpoints(topologies[0]) if topologies else []
+    endpoints = trace.all_port_endpoints(topology_of(Record.open(record)))
     ports = sorted(endpoint["port"] for endpoint in endpoints if endpoint["kind"] == "vm")[:_TRACED_VMS]
     pairs = permutations([*ports, "external"], 2)
     with mock.patch.object(pipeline, "diagnose", return_value=pipeline.diagnose(Record.open(record))):

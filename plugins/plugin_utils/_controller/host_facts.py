@@ -10,16 +10,21 @@ from __future__ import annotations
 from collections import deque
 from collections.abc import Collection, Sequence
 from typing import Any, NamedTuple
+from weakref import WeakKeyDictionary
 
 from ...module_utils._host import facts
 from . import fleet
 from .model import crash_text
-from .record.record import Record, RecordError
-from .speed.packed import PackedList, Packer, chunks
-from .speed.recalled import MEMORY
+from .record.record import Record, RecordError, evidence_file_of
+from .speed.garbage import without_garbage_collection
+from .speed.packed import Packer, chunks
+from .topology import loading
+from .topology.model import Topology
 
 BATCH_SIZE = 100
 _HOSTS_AT_ONCE = 20  # hosts whose evidence is in memory at the same time
+# By record: the stamps of its readers' evidence, and the topology that was built from it.
+_TOPOLOGIES: WeakKeyDictionary[Record, tuple[dict[str, str], Topology]] = WeakKeyDictionary()
 
 
 class Batch(NamedTuple):
@@ -36,18 +41,31 @@ class Batch(NamedTuple):
 
 def facts_of(record: Record, host: str, skip: Collection[str] = ()) -> facts.HostFacts:
     """The facts of one host. skip: subsystems to leave unknown."""
-    return facts.build(*_read_answer(record, host, skip, pack_topology=False))
+    return facts.build(*_read_answer(record, host, skip))
 
 
-def build_batch(record: Record, names: Sequence[str], parts: Collection[str], pack: bool, with_topology: bool = True) -> Batch:
+@without_garbage_collection()
+def topology_of(record: Record) -> Topology:
+    """The cloud's virtual topology. Callers share it for as long as its evidence stays the same, and must not change it."""
+    with record.files.holding("hosts"):
+        stamps = {host: record.stamp(host) for host in record.hosts() if _may_have_read_topology(record, host)}
+    if record not in _TOPOLOGIES or _TOPOLOGIES[record][0] != stamps:
+        _TOPOLOGIES[record] = stamps, loading.load(_read_answer(record, host, skip=()) for host in stamps)
+    return _TOPOLOGIES[record][1]
+
+
+def _may_have_read_topology(record: Record, host: str) -> bool:
+    return "api" in record.planned_groups(host) or evidence_file_of("topology.nsdb") in record.evidence_files(record.directory(host))
+
+
+def build_batch(record: Record, names: Sequence[str], parts: Collection[str], pack: bool) -> Batch:
     """The facts of these hosts, reduced to what the fleet needs and to `parts` (Check.parts). pack: compress them."""
-    skip = _unneeded(parts, with_topology)
-    pack_topology = pack and "topology" not in parts  # checks cannot read packed lists
+    skip = [] if "links" in parts or "datapath.ports" in parts else ["tap counters"]
     packer = Packer() if pack else None
 
     def build(some_names: Sequence[str]) -> list[fleet.Host]:
         with record.files.holding("hosts"):
-            built = facts.build_each([_read_answer(record, name, skip, pack_topology) for name in some_names])
+            built = facts.build_each([_read_answer(record, name, skip) for name in some_names])
         return [fleet.read_host(host_facts, parts, packer) for host_facts in built]
 
     hosts: list[fleet.Host] = []
@@ -67,17 +85,7 @@ def build_batch(record: Record, names: Sequence[str], parts: Collection[str], pa
     return Batch(hosts, errors, record.problems)
 
 
-def _unneeded(parts: Collection[str], with_topology: bool) -> list[str]:
-    """What facts.build() may skip."""
-    skip = []
-    if not with_topology:
-        skip.append("topology")
-    if "links" not in parts and "datapath.ports" not in parts:
-        skip.append("tap counters")
-    return skip
-
-
-def _read_answer(record: Record, host: str, skip: Collection[str], pack_topology: bool) -> tuple[Any, dict[str, Any]]:
+def _read_answer(record: Record, host: str, skip: Collection[str]) -> tuple[Any, dict[str, Any]]:
     """The arguments of facts.build() for a host."""
     with record.files.holding("hosts", record.directory(host)):
         entry = record.host(host)
@@ -91,7 +99,5 @@ def _read_answer(record: Record, host: str, skip: Collection[str], pack_topology
         "clock": dict(entry.clock),
         "generation": entry.generation,
         "skip": skip,
-        "pack": PackedList if pack_topology else list,
-        "recall": MEMORY.recall,
     }
     return outputs, about

@@ -35,7 +35,6 @@ from .analysis.rules import Rules, collection_checks, collection_edges, limits_o
 from .checks import Check
 from .connectivity import plan as connectivity
 from .fleet import unasked, watch
-from .fleet.index import index_hosts
 from .host_facts import facts_of
 from .model import Finding
 from .record.findings import CheckResults
@@ -99,19 +98,20 @@ def plan(record: Record, servers: Record | None = None, prepared: Path | None = 
     certain = []
     to_watch = None
     with contextlib.suppress(Exception):  # the diagnosis will meet the same error and report it; round 2 must not be lost
-        params = fleet.plan_whole(facts.hosts)
+        params = fleet.plan_whole(facts.hosts, facts.topology)
         if record.manifest.get("watch_s"):
-            to_watch = fleet.plan_watch(facts.hosts)
+            to_watch = fleet.plan_watch(facts.hosts, facts.topology)
         if checks:
             certain = certain_causes(checks, facts, rules)
     return Plan(params, certain, to_watch)
 
 
 def _plan_slice(record: Record, servers: Record | None, prepared: Path | None) -> Plan:
-    server_hosts = LoadedFacts(servers).hosts if servers else []
-    own_hosts = LoadedFacts(record, prepared=prepared).hosts
-    by_name = {host.name: host for host in server_hosts + own_hosts}
-    params = fleet.plan_slice(by_name.values())
+    own = LoadedFacts(record, prepared=prepared)
+    of_servers = LoadedFacts(servers) if servers else own
+    by_name = {host.name: host for host in of_servers.hosts + own.hosts}
+    topology = max(own.topology, of_servers.topology, key=lambda topology: (topology.ports.is_whole, topology.hosts.was_read))
+    params = fleet.plan_slice(by_name.values(), topology)
 
     probes_fleet = any("tunnel_peers" in host_params for host_params in params.values())
     with contextlib.suppress(RecordError):
@@ -122,7 +122,7 @@ def _plan_slice(record: Record, servers: Record | None, prepared: Path | None) -
 @without_garbage_collection()
 def plan_connectivity(record: Record, external_address: str) -> tuple[connectivity.Plan, dict[str, str]]:
     """Plan a connectivity test from the answers of round 1, and say why hosts are left out. Raises CannotTest."""
-    return connectivity.plan_test(LoadedFacts(record).hosts, external_address)
+    return connectivity.plan_test(LoadedFacts(record).indexed(), external_address)
 
 
 def has_working_endpoints(record: Record, host: str) -> bool:
@@ -145,7 +145,7 @@ def unvouched_members(record: Record, left_out: Mapping[str, Sequence[str]]) -> 
     """By group, the members that were not asked and that nobody vouches for. left_out: the inventory's unasked hosts, by group."""
     if not left_out:
         return {}
-    asked = index_hosts(LoadedFacts(record).hosts)
+    asked = LoadedFacts(record).indexed()
     by_group = {group: unasked.unvouched(asked, group, hosts) for group, hosts in left_out.items()}
     return {group: hosts for group, hosts in by_group.items() if hosts}
 

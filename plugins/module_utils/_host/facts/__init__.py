@@ -62,7 +62,6 @@ from .security import Security
 from .server_pings import ServerPing
 from .sockets import Socket
 from .stack import Stack
-from .topology import Topology
 from .tunnels import Tunnels
 from .upcalls import Upcalls
 from .watch import Series
@@ -131,7 +130,6 @@ class HostFacts(TypedDict):
     cassandra: Cassandra | None
     api: Api | None
     bgp: Bgp | None
-    topology: Topology | None
     probes: Probes | None
     server_pings: Annotated[list[ServerPing] | None, "Pings to a sample of the servers, in the second round."]
     connectivity: Connectivity | None
@@ -141,7 +139,19 @@ class HostFacts(TypedDict):
 # Builders by name. Each is imported explicitly above, because Ansible only ships modules that it finds in imports.
 SUBSYSTEMS: dict[str, Any] = {name: import_module(f"{__name__}.{name}") for name in HostFacts.__annotations__ if name != "about"}
 
-__all__ = ["SUBSYSTEMS", "Evidence", "HostFacts", "Missing", "NotApplicable", "build", "build_each", "forget", "not_collected"]
+__all__ = [
+    "SUBSYSTEMS",
+    "About",
+    "Evidence",
+    "HostFacts",
+    "Missing",
+    "NotApplicable",
+    "build",
+    "build_each",
+    "build_subsystem",
+    "forget",
+    "not_collected",
+]
 
 
 def build(outputs: Outputs, host: Mapping[str, Any]) -> HostFacts:
@@ -149,7 +159,7 @@ def build(outputs: Outputs, host: Mapping[str, Any]) -> HostFacts:
 
     outputs  its command outputs, by (command ID, round)
     host     its record entry: name, groups, state (complete, partial, not_reached, failed), reason, clock;
-             optionally "skip" (subsystems to leave unknown, and "tap counters") and "pack" (makes the topology's long lists)
+             optionally "skip" (subsystems to leave unknown, and "tap counters")
     """
     return build_each([(outputs, host)])[0]
 
@@ -161,7 +171,7 @@ def build_each(answers: Sequence[tuple[Outputs, Mapping[str, Any]]]) -> list[Hos
     for name, builder in SUBSYSTEMS.items():
         for (outputs, host), facts in zip(answers, all_facts):
             visible_outputs = {} if name in host.get("skip", ()) else outputs
-            facts[name], facts["about"][name] = _build_subsystem(builder, visible_outputs, host)
+            facts[name], facts["about"][name] = build_subsystem(builder, visible_outputs, host)
     return cast("list[HostFacts]", all_facts)
 
 
@@ -174,7 +184,7 @@ def _with_actual_groups(outputs: Outputs, host: Mapping[str, Any]) -> Mapping[st
     return {**host, "groups": groups, "without_agent": without_agent}
 
 
-def _build_subsystem(builder: Any, outputs: Outputs, host: Mapping[str, Any]) -> tuple[Any, About]:
+def build_subsystem(builder: Any, outputs: Outputs, host: Mapping[str, Any]) -> tuple[Any, About]:
     """The facts of one subsystem, or None, and how complete they are."""
     evidence = Evidence(outputs, host)
     if not _applies(builder, outputs, host):

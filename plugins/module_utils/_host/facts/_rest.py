@@ -14,14 +14,13 @@ Content-Type: application/vnd.org.midonet.collection.Route-v1+json
 from __future__ import annotations
 
 import re
-from typing import Any, Mapping, NamedTuple, TypeVar, cast
+from typing import NamedTuple, TypeVar
 
 from ..parsers import _parsed, http_response
 from ..parsers._parsed import TOOL_ERROR, Parsed
 from ..parsers._sections import Section, spans, without_codes
 from ._context import Evidence, Parser
-from ._nsdb import listings as _nsdb
-from ._test_objects import ID_PREFIX, has_test_id, is_test_object
+from ._test_objects import has_test_id
 
 T = TypeVar("T")
 
@@ -62,17 +61,10 @@ class Response(NamedTuple):
 class Responses:
     """API responses by path. A failed login is a gap, but a command that was not run is not."""
 
-    def __init__(self, evidence: Evidence, from_nsdb: _nsdb.Listings | None = None) -> None:
-        """from_nsdb: lists to use in place of the API's."""
+    def __init__(self, evidence: Evidence) -> None:
         self._evidence = evidence
         self._by_path: dict[str, Response] = {}
-        self._incomplete = from_nsdb.incomplete if from_nsdb else set()
-        self.complete_paths: list[str] = []  # those that were parsed so far, and in full
-        self.test_objects: dict[str, list[Any]] = {}  # by path, what read_list() has left out so far
-        if from_nsdb:
-            bodies = {path: body for path, body in from_nsdb.bodies.items() if not has_test_id(path)}
-            self._by_path = {path: Response(_nsdb.COMMAND, path, OK, body, slice(0, len(body)), 1) for path, body in bodies.items()}
-            return
+        self.complete_paths: set[str] = set()  # those that were parsed so far, and in full
         for command_id in COMMANDS:
             if evidence.was_collected(command_id):
                 self._add_responses_of(command_id, 1)
@@ -83,46 +75,19 @@ class Responses:
         """The response to a path, or to "login"; None if it was not requested."""
         return self._by_path.get(path)
 
-    def answered_ids(self, path_pattern: str, status: int = OK) -> list[str]:
-        """The pattern's first group in each path that was answered with this status."""
-        matches = [re.fullmatch(path_pattern, path) for path, response in self._by_path.items() if response.status == status]
-        return [match[1] for match in matches if match]
+    def paths_like(self, template: str, status: int | None = None) -> dict[str, str]:
+        """The requested paths of a form such as /routers/{}/routes, by the ID in them. status: only those that were answered with it."""
+        pattern = re.compile(template.format("([^/]+)"))
+        matches = filter(None, map(pattern.fullmatch, self._by_path))
+        responses = {match[1]: self._by_path[match[0]] for match in matches}
+        if sum(response.command_id == DETAILS for response in responses.values()) >= _MOST_DETAILS:
+            self._evidence.note_gap(f"{DETAILS} is limited to {_MOST_DETAILS} {template.split('/')[1]}")
+        return {uuid: response.path for uuid, response in responses.items() if status in (None, response.status)}
 
     def read_object(self, path: str, parse: Parser[T]) -> T | None:
         """The data of one response, or None if it is missing."""
         response = self._by_path.get(path)
         return None if response is None else self._parse(response, parse)
-
-    def read_list(self, path_pattern: str, parse: Parser[list[T]]) -> list[T] | None:
-        """The objects of all responses whose path matches, or None if there are no such responses.
-
-        Named groups become fields of each object, because an object's parent often appears only in the path. The objects of
-        connectivity tests are left out.
-        """
-        objects: list[T] = []
-        any_was_read = False
-        detail_requests = 0
-        pattern = re.compile(path_pattern)
-        for path, response in self._by_path.items():
-            match = pattern.fullmatch(path)
-            if match is None:
-                continue
-            if response.command_id == DETAILS:
-                detail_requests += 1
-            listed = self._parse(response, parse)
-            if listed is not None:
-                any_was_read = True
-                objects += _with_parent(self._without_test_objects(listed, response), match.groupdict())
-        if detail_requests >= _MOST_DETAILS:
-            parent_kind = re.findall(r"[a-z_]+", path_pattern)[0]
-            self._evidence.note_gap(f"{DETAILS} is limited to {_MOST_DETAILS} {parent_kind}")
-        return objects if any_was_read else None
-
-    def _without_test_objects(self, listed: list[Any], response: Response) -> list[Any]:
-        if response.command_output.find(ID_PREFIX, response.body_span.start, response.body_span.stop) < 0:
-            return listed
-        self.test_objects[response.path] = list(filter(is_test_object, listed))
-        return [entry for entry in listed if not is_test_object(entry)]
 
     def _add_responses_of(self, command_id: str, round_number: int) -> None:
         # The exit code only reflects the last request.
@@ -156,8 +121,8 @@ class Responses:
     def _noting_completeness(self, path: str, parse: Parser[T]) -> Parser[T]:
         def parse_and_note(text: str) -> Parsed[T]:
             parsed = parse(text)
-            if parsed.state == _parsed.OK and path not in self._incomplete:
-                self.complete_paths.append(path)
+            if parsed.state == _parsed.OK:
+                self.complete_paths.add(path)
             return parsed
 
         return parse_and_note
@@ -171,11 +136,3 @@ def _why_failed(status: int | None, body: Parsed[T]) -> str:
     if body.state == TOOL_ERROR and body.error:
         return body.error
     return f"status {status}" if status else "no answer"
-
-
-def _with_parent(objects: list[T], path_groups: Mapping[str, str | None]) -> list[T]:
-    """The objects with the IDs from their path as fields."""
-    parent = {field: uuid for field, uuid in path_groups.items() if uuid}
-    for record in cast("list[dict[str, object]]", objects):
-        record.update(parent)
-    return objects

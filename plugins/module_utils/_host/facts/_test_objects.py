@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import re
-from typing import Any, Mapping
 
 ID_PREFIX = "d1a67e57-"
 
@@ -15,11 +14,6 @@ _INTERFACE = re.compile(r"mdt[0-9a-f]{7}[abx]")
 
 def has_test_id(text: str) -> bool:
     return _ID.search(text) is not None
-
-
-def is_test_object(listed: Mapping[str, Any]) -> bool:
-    """Whether an entry of one of the API's lists is a test's object, or is about a test's port."""
-    return has_test_id(str(listed.get("id") or listed.get("port")))
 
 
 def is_test_interface(name: str) -> bool:

@@ -319,8 +319,8 @@ def _timed_out(evidence: Evidence, command_id: str) -> bool:
 def _host_ids(evidence: Evidence) -> list[str] | None:
     """A list that is missing is a gap in the topology, not here."""
     responses = Responses(evidence.without_gaps())
-    hosts = responses.read_list("/hosts", rest_hosts.parse)
-    return [host["id"] for host in hosts or ()] if "/hosts" in responses.complete_paths else None
+    hosts = responses.read_object("/hosts", rest_hosts.parse)
+    return hosts if "/hosts" in responses.complete_paths else None
 
 
 def _reads_database(evidence: Evidence, responses: Responses) -> bool | None:

@@ -12,7 +12,7 @@ from __future__ import annotations
 from typing import Any, Callable, Dict, TypeVar
 
 from . import _json
-from ._json import get_int, get_str, get_strings
+from ._json import get_int, get_str
 from ._lines import first_unread, list_outcome, outcome
 from ._parsed import NOT_UNDERSTOOD, OK, PARTIAL, Parsed
 
@@ -53,23 +53,3 @@ def _api_error(record: Record) -> str | None:
     if message is None or code is None or "id" in record:
         return None
     return f"{code}: {message[:200]}"
-
-
-def positive(record: Record, name: str) -> int | None:
-    """A numeric field; None for 0 and -1, which the API uses for "not set"."""
-    value = get_int(record, name)
-    return None if value is None or value < 1 else value
-
-
-def addresses(record: Record, name: str) -> list[str]:
-    """A list of addresses. Up to 2015.06, host addresses have a leading slash."""
-    return [address.lstrip("/") for address in get_strings(record, name)]
-
-
-def prefix(record: Record, address_field: str, length_field: str) -> str | None:
-    """Combine separate address and prefix length fields into a network."""
-    address = get_str(record, address_field)
-    length = get_int(record, length_field)
-    if address is None or length is None:
-        return None
-    return f"{address}/{length}"

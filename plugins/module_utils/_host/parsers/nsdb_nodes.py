@@ -25,6 +25,14 @@ from ._sections import Section, sections
 Node = Dict[str, Any]
 
 
+class Part(NamedTuple):
+    """What a reading covers that starts from the ports of one question."""
+
+    whole: frozenset[str]  # the kinds of which it has every node
+    absent: frozenset[str]  # IDs that it asked for, and that do not exist
+    opened: frozenset[str]  # IDs of the bridges and routers of which it has every port
+
+
 class Tree(NamedTuple):
     """What was read of ZooKeeper's tree."""
 
@@ -35,6 +43,7 @@ class Tree(NamedTuple):
     listed: dict[str, int]  # how many nodes of each kind there are
     changing: list[str]  # IDs of the objects that changed each time that they were read
     nodes: dict[str, list[Node]]  # by kind; "changes" has the newest objects
+    part: Part | None = None  # None: it set out to read everything
 
 
 _NOTHING = Tree(None, None, None, None, {}, [], {})
@@ -56,8 +65,13 @@ def parse(text: str) -> Parsed[Tree]:
         listed={kind: count for kind, count in counts.items() if isinstance(count, int)},
         changing=get_strings(about, "changing"),
         nodes={kind: _nodes(section, unread) for kind, section in parts.items()},
+        part=_part(get_object(about, "part")) if "part" in about else None,
     )
     return outcome(text, tree, True, unread)
+
+
+def _part(about: Node) -> Part:
+    return Part(*(frozenset(get_strings(about, name)) for name in Part._fields))
 
 
 def _nodes(section: Section, unread: list[Unread]) -> list[Node]:

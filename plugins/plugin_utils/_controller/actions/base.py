@@ -11,7 +11,6 @@ from __future__ import annotations
 import contextlib
 import importlib
 from collections.abc import Mapping
-from pathlib import Path
 from typing import Any
 
 from ansible import constants as C
@@ -20,7 +19,6 @@ from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
 from ..speed.bytecode import cached_bytecode
-from ..speed.recalled import MEMORY
 from ..texts import t
 from . import display as terminal
 from . import errors
@@ -55,7 +53,6 @@ class BaseAction(ActionBase):  # type: ignore[misc]  # Ansible has no types
             except AnsibleError as error:  # asynchronous use
                 raise errors.UserError(str(error)) from error
             result.update(changed=False)
-            MEMORY.directory = Path(C.DEFAULT_LOCAL_TMP)
             result.update(self.act(dict(self._task.args), variables))
             return result
         except errors.UserError as error:

@@ -158,7 +158,7 @@ class ActionModule(HostAction):
             except RecordError as error:
                 return _task_result("failed", one_line(f"its output could not be saved: {error}"), asked=len(commands))
         if len(common.play_hosts(task_vars)) > LARGE_FLEET:
-            _prepare_facts(record, host, groups, round_number)
+            _prepare_facts(record, host, round_number)
         return _task_result(redacted.state, redacted.reason, asked=len(commands), answered=answer.count_finished())
 
     def _read_topology(
@@ -307,11 +307,11 @@ def redact(answer: HostAnswer, commands: list[Command], options: Mapping[str, An
     return replace(answer, reason=reason, outputs=outputs)
 
 
-def _prepare_facts(record: Record, host: str, groups: list[str], round_number: int) -> None:
+def _prepare_facts(record: Record, host: str, round_number: int) -> None:
     """Build the host's facts in this worker, ahead of the analysis."""
     with contextlib.suppress(Exception):  # the analysis makes whatever is missing, and reports errors
         parts = pipeline.parts_of(pipeline.collection_checks())
-        prepare(record.path, host, parts, common.prepared_facts(round_number), alone="api" in groups)
+        prepare(record.path, host, parts, common.prepared_facts(round_number))
 
 
 def adapt_to_playbook(commands: list[Command], kind: str) -> list[Command]:

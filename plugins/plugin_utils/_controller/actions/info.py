@@ -22,10 +22,12 @@ from ....module_utils._host import facts as host_facts
 from ....module_utils._host.collector.command import Command, Output
 from ....module_utils._host.facts import About, HostFacts
 from ....module_utils._host.facts.probes import PING_HEADERS
-from ....module_utils._host.facts.topology import Host, ZoneMember
-from ....module_utils._host.parsers._parsed import blank
 from ....module_utils._host.redaction.outputs import Pseudonymiser
 from ..record.record import ANSWERED
+from ..speed.garbage import without_garbage_collection
+from ..topology import sources
+from ..topology.model import Host, Topology, ZoneMember
+from ..topology.model.export import as_data
 from . import collect, common, layers, readers
 from . import options as public
 from .base import BaseAction, InfoAction
@@ -53,6 +55,12 @@ ALSO: dict[str, tuple[str, ...]] = {
 }
 
 
+class QueryFacts(HostFacts):
+    """A host's own facts, and the topology as that host has read it."""
+
+    topology: Topology | None
+
+
 @dataclass(frozen=True)
 class InfoQuery:
     """The facts that one module returns, and how it gets them.
@@ -67,13 +75,13 @@ class InfoQuery:
 
     subsystems: tuple[str, ...]
     leaves_out: tuple[str, ...] = ()
-    view: Callable[[HostFacts], dict[str, Any]] | None = None
+    view: Callable[[QueryFacts], dict[str, Any]] | None = None
     arguments: Mapping[str, Any] = field(default_factory=dict)
     second_round: Callable[[HostFacts, Mapping[str, Any]], dict[str, Any]] | None = None
     learns_from: tuple[str, ...] = ()
 
 
-def _bindings_view(facts: HostFacts) -> dict[str, Any]:
+def _bindings_view(facts: QueryFacts) -> dict[str, Any]:
     """This host's bindings and the state of their interfaces; all bindings if it has no host ID."""
     host_id = facts["agent"]["host_id"] if facts["agent"] else None
     datapath_ports = _datapath_port_names(facts)
@@ -84,19 +92,20 @@ def _bindings_view(facts: HostFacts) -> dict[str, Any]:
     }
 
 
-def _bindings_of(facts: HostFacts, host_id: str | None) -> list[dict[str, Any]] | None:
+def _bindings_of(facts: QueryFacts, host_id: str | None) -> list[dict[str, Any]] | None:
     topology = facts["topology"]
-    if topology is None or topology["bindings"] is None:
+    if topology is None or not topology.bindings.was_read:
         return None
     admin_up = None if facts["links"] is None else {link["name"]: link["admin_up"] for link in facts["links"]}
     datapath_ports = _datapath_port_names(facts)
     bindings: list[dict[str, Any]] = []
-    for binding in topology["bindings"]:
-        if binding["host_id"] == host_id:
-            bindings.append({**binding, **_interface_state(binding["interface"], admin_up, datapath_ports)})
+    for binding in topology.bindings.known:
+        entry = {"host_id": binding.host_id, "interface": binding.interface, "port": binding.port_id}
+        if binding.host_id == host_id:
+            bindings.append({**entry, **_interface_state(binding.interface, admin_up, datapath_ports)})
         elif host_id is None:
             # It may belong to another host, so this host's interfaces say nothing about it.
-            bindings.append({**binding, **_interface_state(binding["interface"], None, None)})
+            bindings.append({**entry, **_interface_state(binding.interface, None, None)})
     return bindings
 
 
@@ -118,24 +127,20 @@ def _interface_state(interface: str | None, admin_up: Mapping[str, bool] | None,
     return state
 
 
-def _zones_view(facts: HostFacts) -> dict[str, Any]:
+def _zones_view(facts: QueryFacts) -> dict[str, Any]:
     """Tunnel zones with member details."""
     topology = facts["topology"]
-    if topology is None or topology["zones"] is None:
+    if topology is None or not topology.zones.was_read:
         return {"tunnel_zones": None}
-    hosts = {host["id"]: host for host in topology["hosts"] or ()}
     zones = []
-    for zone in topology["zones"]:
-        members = None
-        if topology["members"] is not None:
-            members = [_member(member, hosts) for member in topology["members"] if member["zone"] == zone["id"]]
-        zones.append({**zone, "members": members})
+    for zone in topology.zones.values():
+        members = [_member(member, topology.hosts.resolve(member.host_id)) for member in zone.members.known]
+        zones.append({**as_data(zone), "members": members if zone.members.was_read else None})
     return {"tunnel_zones": zones}
 
 
-def _member(member: ZoneMember, hosts: Mapping[str, Host]) -> dict[str, Any]:
-    host = hosts.get(member["host_id"] or "", blank(Host))
-    return {"host_id": member["host_id"], "host": host["name"], "alive": host["alive"], "address": member["address"]}
+def _member(member: ZoneMember, host: Host) -> dict[str, Any]:
+    return {"host_id": member.host_id, "host": host.name, "alive": host.alive, "address": member.address}
 
 
 def _prefix_params(_facts: HostFacts, arguments: Mapping[str, Any]) -> dict[str, Any]:
@@ -288,7 +293,7 @@ def answer(action: BaseAction, name: str, arguments: Mapping[str, Any], task_var
     facts = host_facts_of(action, task_vars, query, arguments)
     if isinstance(facts, str):
         return internal_error_result(facts)
-    subsystems = {subsystem: value for subsystem, value in facts.items() if subsystem in query.subsystems}
+    subsystems = {subsystem: as_data(value) for subsystem, value in facts.items() if subsystem in query.subsystems}
     result = query.view(facts) if query.view else subsystems
     if len(query.subsystems) == 1:
         return {**result, "about": facts["about"][query.subsystems[0]]}
@@ -310,7 +315,7 @@ def validated(action: BaseAction, name: str, arguments: Mapping[str, Any], spec:
 
 def host_facts_of(
     action: BaseAction, task_vars: Mapping[str, Any], query: InfoQuery, arguments: Mapping[str, Any], named: bool = True
-) -> HostFacts | str:
+) -> QueryFacts | str:
     """Run the query's commands and return the facts, or the reason why the host could not be queried.
 
     named  the user named the subsystems: run all of their commands, whatever the host's groups and the cost
@@ -386,7 +391,8 @@ class QueryRun:
             self._outputs[output.item, output.round] = output
         return answer
 
-    def build_facts(self, first_answer: collect.HostAnswer) -> HostFacts:
+    @without_garbage_collection()
+    def build_facts(self, first_answer: collect.HostAnswer) -> QueryFacts:
         """The facts from all output so far."""
         host = {
             "name": self._host,
@@ -401,7 +407,8 @@ class QueryRun:
         if facts["host"]:
             # Report only the host's real groups, not those that were added for the query.
             facts["host"]["groups"] = [group for group in facts["host"]["groups"] if group in self._host_groups]
-        return facts
+        topology, facts["about"]["topology"] = host_facts.build_subsystem(sources, self._outputs, host)
+        return {**facts, "topology": topology}
 
 
 def _read_only_commands(query: InfoQuery, options: Mapping[str, Any]) -> list[Command]:
@@ -441,7 +448,8 @@ def commands_of(query: InfoQuery) -> set[str]:
     """Ids of the commands that a query runs."""
     command_ids = set(query.learns_from)
     for name in query.subsystems:
-        command_ids.update(host_facts.SUBSYSTEMS[name].COMMANDS, ALSO.get(name, ()))
+        builder = sources if name == "topology" else host_facts.SUBSYSTEMS[name]
+        command_ids.update(builder.COMMANDS, ALSO.get(name, ()))
     return command_ids - set(query.leaves_out)
 
 

@@ -7,23 +7,20 @@ from __future__ import annotations
 import secrets
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
-from functools import partial
 from itertools import chain
 from typing import Any
 
 from ....module_utils._host.collector.command import is_word
-from ....module_utils._host.facts._rest import RULES
-from ....module_utils._host.facts.topology import Neutron, Topology
 from .. import pipeline, trace
 from ..fleet.underlay.packet_filter import host_rule, link_rule
-from ..host_facts import facts_of
+from ..host_facts import facts_of, topology_of
 from ..network.service import Service
 from ..record.record import Record, RecordError, evidence_file_of
 from ..report.html import path_html
 from ..report.path_screen import machine_screen, path_screen
 from ..report.plain import plain
 from ..texts import t
-from ..topology.index import VirtualTopology
+from ..topology.model import Topology
 from . import common, display, readers
 from . import options as public
 from .base import FleetAction
@@ -102,7 +99,7 @@ class ActionModule(FleetAction):
         if host_answered:
             tool_results[str(host)] = trace.read_tool_results(record.outputs(str(host)), [endpoint], {})
         notes = _notes(tool_results, diagnosis)
-        simulations = list(map(trace.render_expectation, trace.simulate_basic_needs(VirtualTopology(topology), endpoint)))
+        simulations = list(map(trace.render_expectation, trace.simulate_basic_needs(topology, endpoint)))
         screen = machine_screen(endpoint, simulations, findings, host_answered, notes, display.width(), display.coloured(options["color"]))
         self.say("\n" + screen)
 
@@ -126,7 +123,7 @@ class ActionModule(FleetAction):
         options: Mapping[str, Any],
     ) -> dict[str, Any]:
         """Show each hop, where packets end, and the causes on the hosts where they do."""
-        facts = {host: facts_of(record, host, skip=["topology"]) for host in record.hosts() if _has_told_of_itself(record, host)}
+        facts = {host: facts_of(record, host) for host in record.hosts() if _has_told_of_itself(record, host)}
         diagnosis, underlay = common.as_user_error(lambda: pipeline.diagnose_for_trace(record))
         start, goal = endpoints_with_hosts
         endpoints = [endpoint for endpoint, _host in endpoints_with_hosts]
@@ -244,40 +241,12 @@ def _has_told_of_itself(record: Record, host: str) -> bool:
 
 def _topology(record: Record) -> Topology:
     """The virtual topology from the host that read most of it. Raises UserError if none has read the ports."""
-    candidates = sorted(_possible_readers(record), key=partial(_worth_of_reading, record), reverse=True)
-    reasons = []
-    for host in candidates:
-        facts = facts_of(record, host)
-        topology = facts["topology"]
-        if topology and topology["all_ports"] is not None:
-            topology["neutron"] = topology["neutron"] or _neutron(record, [other for other in candidates if other != host])
-            return topology
-        reasons.append(f"{host}: {facts['about']['topology']['reason']}")
+    topology = topology_of(record)
+    if topology.ports.was_read:
+        return topology
+    reasons = [f"{host}: {about['reason']}" for host, about in topology.origin.readers.items() if _was_asked(record, host)]
     why = "; ".join(reasons[:3]) or "no host that could read them is in the inventory and within --limit"
     raise UserError(f"neither NSDB nor the API returned the virtual ports ({why})")
-
-
-def _possible_readers(record: Record) -> list[str]:
-    """The API hosts that were asked, and the others that tried NSDB."""
-    asked = [host for host in record.hosts() if _was_asked(record, host)]
-    return [host for host in asked if "api" in record.host(host).groups or record.has_output(host, readers.NSDB_COMMAND)]
-
-
-def _worth_of_reading(record: Record, host: str) -> tuple[bool, bool]:
-    """Highest for all of NSDB, then for the API's rules. Told without the facts, which take long to build."""
-    outputs = record.outputs(host)
-    return readers.has_read_nsdb(outputs.values()), (RULES, 1) in outputs
-
-
-def _neutron(record: Record, hosts: Iterable[str]) -> Neutron | None:
-    """Neutron's own lists, from the first of these hosts that has them."""
-    for host in hosts:
-        if not record.has_output(host, readers.NEUTRON_COMMAND):
-            continue
-        topology = facts_of(record, host)["topology"]
-        if topology and topology["neutron"]:
-            return topology["neutron"]
-    return None
 
 
 def _narrow_run(record: Record, endpoints: Sequence[trace.ResolvedEndpoint], attachments: Sequence[trace.Attachment]) -> list[str]:

@@ -9,14 +9,13 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from ....module_utils._host.facts.topology import Topology
 from .. import trace
 from ..network.service import Service
 from ..report.matrix import matrix_csv, matrix_html
 from ..speed.garbage import without_garbage_collection
 from ..topology import access, reachability
 from ..topology.audit.cloud import Cloud
-from ..topology.index import VirtualTopology
+from ..topology.model import Topology
 from ..topology.reachability import Decider, Question, Reachability
 from ..trace.expected import Traffic, build_question
 from . import options as public
@@ -68,9 +67,9 @@ def answer(action: BaseAction, arguments: Mapping[str, Any], task_vars: Mapping[
     facts = host_facts_of(action, task_vars, InfoQuery(("topology",), leaves_out=_UNNEEDED), arguments)
     if isinstance(facts, str):
         return internal_error_result(facts)
-    if not facts["topology"] or facts["topology"]["all_ports"] is None:
+    topology = facts["topology"]
+    if topology is None or not topology.ports.was_read:
         raise UserError(f"no virtual ports could be read ({facts['about']['topology']['reason']})")
-    topology = VirtualTopology(facts["topology"])
     if arguments["questions"] is None:
         return {"matrix": _whole_matrix(topology, arguments["dest"])}
     asked = [_Asked(given, _questions(topology, given)) for given in arguments["questions"]]
@@ -79,7 +78,7 @@ def answer(action: BaseAction, arguments: Mapping[str, Any], task_vars: Mapping[
 
 
 @without_garbage_collection()
-def _whole_matrix(topology: VirtualTopology, dest: str | None) -> access.Description:
+def _whole_matrix(topology: Topology, dest: str | None) -> access.Description:
     """Raises UserError if the files cannot be written."""
     matrix = access.describe(access.Matrix(topology))
     if dest is None:
@@ -94,27 +93,27 @@ def _whole_matrix(topology: VirtualTopology, dest: str | None) -> access.Descrip
     return matrix
 
 
-def _questions(topology: VirtualTopology, given: Mapping[str, str]) -> list[Question]:
+def _questions(topology: Topology, given: Mapping[str, str]) -> list[Question]:
     traffic = Traffic(Service(*public.service(given["service"])))
     if traffic.is_assumed:
         raise UserError(f"service {given['service']} needs a port, such as {traffic.simulated}")
-    destination = _find(topology.facts, given["to"])
+    destination = _find(topology, given["to"])
     if given["from"] == _ALL:
-        running = {port["id"] for port in Cloud(topology).running} - {destination["port"]}
-        sources = [end for end in trace.all_port_endpoints(topology.facts) if end["port"] in running]
+        running = {port.id for port in Cloud(topology).running} - {destination["port"]}
+        sources = [end for end in trace.all_port_endpoints(topology) if end["port"] in running]
     else:
-        sources = [_find(topology.facts, given["from"])]
+        sources = [_find(topology, given["from"])]
     return [build_question(topology, source, destination, traffic) for source in sources]
 
 
-def _find(facts: Topology, name: str) -> trace.ResolvedEndpoint:
+def _find(topology: Topology, name: str) -> trace.ResolvedEndpoint:
     try:
-        return trace.resolve_endpoint(facts, name)
+        return trace.resolve_endpoint(topology, name)
     except trace.EndpointNotFound as error:
         raise UserError(str(error)) from None
 
 
-def _answered(topology: VirtualTopology, decider: Decider, asked: _Asked) -> dict[str, Any]:
+def _answered(topology: Topology, decider: Decider, asked: _Asked) -> dict[str, Any]:
     answers = sorted((_answer(topology, decider, one) for one in asked.questions), key=lambda answer: answer["source"])
 
     def sources(verdicts: Sequence[Reachability]) -> list[str]:
@@ -129,7 +128,7 @@ def _answered(topology: VirtualTopology, decider: Decider, asked: _Asked) -> dic
     }
 
 
-def _answer(topology: VirtualTopology, decider: Decider, asked: Question) -> dict[str, Any]:
+def _answer(topology: Topology, decider: Decider, asked: Question) -> dict[str, Any]:
     answer = reachability.ask(topology, asked, decider=decider)
     narration = reachability.narrate(topology, answer.round_trip)
     decision = answer.round_trip.decision if answer.verdict is not Reachability.UNKNOWN else None

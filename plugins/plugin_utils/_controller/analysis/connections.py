@@ -7,7 +7,6 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
-from ..fleet.index import index_hosts
 from ..fleet.topology.problems import coverage_of
 from ..model import Finding, Subject, Waiver
 from ..network.services import EVERY_SERVICE
@@ -19,7 +18,7 @@ from ..texts import t
 from ..topology import access
 from ..topology.access.changes import End
 from ..topology.alike import ANYWHERE
-from ..topology.index import VirtualTopology
+from ..topology.model import Topology
 from .facts import LoadedFacts
 from .rules import Rules, roles_of
 
@@ -31,7 +30,7 @@ _MOST_NAMED = 4
 class _Reading(NamedTuple):
     """A record's topology; None if it lacks the rules. cut: what else it lacks. is_expected: the run was meant to have one."""
 
-    topology: VirtualTopology | None
+    topology: Topology | None
     cut: str | None
     is_expected: bool
 
@@ -59,12 +58,11 @@ def connection_changes(before: Record, after: Record) -> ConnectionChanges:
 
 
 def _reading_of(record: Record) -> _Reading:
-    fleet = index_hosts(LoadedFacts(record).hosts)
-    if fleet.topology["all_ports"] is None or fleet.topology["rules"] is None:
+    fleet = LoadedFacts(record).indexed()
+    if not fleet.topology.ports.was_read or not fleet.topology.rules.was_read:
         has_midonet = bool(fleet.agents or fleet.in_group("api"))
         return _Reading(None, None, is_expected=has_midonet and "topology" in roles_of(record))
-    topology = VirtualTopology(fleet.topology)
-    return _Reading(topology, coverage_of(fleet, topology)["reason"], is_expected=True)
+    return _Reading(fleet.topology, coverage_of(fleet.topology)["reason"], is_expected=True)
 
 
 def _gaps(earlier: _Reading, later: _Reading, matrices: Iterable[access.Matrix]) -> Iterator[str]:

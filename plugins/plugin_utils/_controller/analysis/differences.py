@@ -18,7 +18,7 @@ from ..record.record import Record, RecordError
 _COMPARED_CAUSES = 3  # as many as the screen shows in full
 _MIDONET_GROUPS = frozenset({"compute", "gateway", "api"})
 
-_NEVER_COMPARED = ("topology", "probes", "tunnels", "neighbours")
+_NEVER_COMPARED = ("probes", "tunnels", "neighbours")
 _ONLY_WITH_MIDONET = ("agent", "datapath")
 _WITH_OWN_NAMES = ("host", "links", "addresses", "routes")  # where causes.features() finds a host's own names
 

@@ -14,14 +14,17 @@ from typing import Any
 
 from .. import fleet
 from ..checks import Check
+from ..fleet.index import Fleet, index_hosts
 from ..fleet.providers import providers
 from ..fleet.topology.problems import recent_changes
 from ..fleet.topology.vms import bound_vms
+from ..host_facts import topology_of
 from ..model import Function, Vm, crash_text
 from ..record.record import Record, RecordError
 from ..record.untrusted import as_dict
 from ..report import timeline
 from ..report.types import RecentChange, TimelineRow
+from ..topology.model import Topology
 from .batches import batches
 from .rules import Rules, parts_of
 
@@ -87,6 +90,10 @@ class LoadedFacts:
         for host in self.hosts:
             host.name = intern(host.name)
         self.hosts.sort(key=lambda host: host.name)
+        self.topology = topology_of(record)
+
+    def indexed(self) -> Fleet:
+        return index_hosts(self.hosts, self.topology)
 
     @property
     def of_hosts(self) -> list[Any]:
@@ -95,10 +102,10 @@ class LoadedFacts:
     @cached_property
     def of_fleet(self) -> dict[str, Any]:
         try:
-            return fleet.of_hosts(self.hosts)
+            return fleet.of_hosts(self.hosts, self.topology)
         except Exception as error:  # the checks of single hosts can still be evaluated
             self.errors.append(f"facts of the fleet: {crash_text(error)}")
-            return fleet.of_hosts([])
+            return fleet.of_hosts([], Topology())
 
     def overview(self, record: Record) -> HostOverview:
         infos = {host.name: host.info for host in self.hosts}
@@ -108,14 +115,14 @@ class LoadedFacts:
 
     def _providers(self) -> dict[Function, list[str] | None]:
         try:
-            return providers(self.hosts)
+            return providers(self.indexed())
         except Exception as error:  # the causes hold without them
             self.errors.append(f"finding the hosts of each function: {crash_text(error)}")
             return {}
 
     def _vms(self) -> list[Vm]:
         try:
-            return bound_vms(self.hosts)
+            return bound_vms(self.indexed())
         except Exception as error:  # the causes hold without them
             self.errors.append(f"listing the VMs: {crash_text(error)}")
             return []
@@ -123,8 +130,8 @@ class LoadedFacts:
     def _changes(self) -> list[RecentChange]:
         try:
             return [
-                RecentChange(kind=owner.kind, id=owner.id, name=owner.name, age_s=change["age_s"], writer=change["writer"], text=text)
-                for owner, change, text in recent_changes(self.hosts)
+                RecentChange(kind=owner.kind, id=owner.id, name=owner.name, age_s=change.age_s, writer=change.writer, text=text)
+                for owner, change, text in recent_changes(self.topology)
             ]
         except Exception as error:  # the causes hold without them
             self.errors.append(f"listing the changes: {crash_text(error)}")
@@ -134,7 +141,7 @@ class LoadedFacts:
         if not any(host.state("watch") in ("known", "partial") for host in self.hosts):
             return []
         try:
-            return timeline.rows(fleet.watched(self.hosts))
+            return timeline.rows(fleet.watched(self.hosts, self.topology))
         except Exception as error:  # the findings do not depend on it
             self.errors.append(f"the timeline: {crash_text(error)}")
             return []
@@ -144,6 +151,9 @@ class LoadedFacts:
             for subsystem, about in host.about.items():
                 if about["crash"]:
                     yield f"facts of {host.name}, {subsystem}: {about['crash']}"
+        for name, about in self.topology.origin.readers.items():
+            if about["crash"]:
+                yield f"facts of {name}, topology: {about['crash']}"
 
 
 def _describe_host(record: Record, name: str, info: Mapping[str, Any]) -> dict[str, Any]:

@@ -19,33 +19,24 @@ from ..host_facts import Batch, build_batch
 from ..record.names import safe_name
 from ..record.record import Record
 
-_API_SUFFIX = ".api"
 _BATCH_SUFFIX = ".facts"
 
 
-def prepare(path: Path, host: str, parts: Collection[str], directory: Path, alone: bool = False) -> None:
+def prepare(path: Path, host: str, parts: Collection[str], directory: Path) -> None:
     """Note that a host's answer is in the record at `path`, and build a batch of facts if one is full.
 
     directory  for the queue and the results. It must be private to this run, because they are pickled.
-    alone      it is an API host, whose facts are built at once
     Raises OSError and RecordError.
     """
     directory.mkdir(mode=0o700, exist_ok=True)
-    hosts = [host] if alone else _join_queue(directory, host)
+    hosts = _join_queue(directory, host)
     if not hosts:
         return
 
     record = Record.open(path)
     stamps = {name: record.stamp(name) for name in hosts}
-    suffix = _API_SUFFIX if alone else _BATCH_SUFFIX
-    with (directory / f"{safe_name(host)}{suffix}").open("wb") as stream:
+    with (directory / f"{safe_name(host)}{_BATCH_SUFFIX}").open("wb") as stream:
         pickle.dump((parts, stamps, build_batch(record, hosts, parts, pack=True)), stream)
-
-
-def take_api_host(record: Record, parts: Collection[str], directory: Path, host: str) -> Batch | None:
-    """The prepared facts of an API host; None if there are none, or if they are outdated."""
-    batch = _take(record, parts, directory / f"{safe_name(host)}{_API_SUFFIX}", {host})
-    return batch if batch and batch.hosts else None
 
 
 def take_batches(record: Record, parts: Collection[str], directory: Path, wanted: Container[str]) -> Iterator[Batch]:

@@ -111,7 +111,7 @@ def _count_passes(checks: Sequence[Check], facts: LoadedFacts, rules: Rules, hos
         return causes.values_to_know(rules.edges, check).union(drawn.get(check, ()))
 
     wanted = Wanted(host_roles, values_to_keep)
-    lists = fleet.lists(facts.hosts, _fleet_facts_read_by(checks))
+    lists = fleet.lists(facts.hosts, facts.topology, _fleet_facts_read_by(checks))
     return evaluate_counting(checks, facts.of_hosts, lists, rules.limits, rules.waivers, rules.today, wanted)
 
 

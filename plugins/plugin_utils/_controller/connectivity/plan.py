@@ -5,17 +5,17 @@
 from __future__ import annotations
 
 import secrets
-from collections.abc import Container, Iterable, Mapping
+from collections.abc import Container, Mapping
 from dataclasses import asdict, dataclass
 from ipaddress import IPv4Address, IPv4Interface, IPv4Network
 from typing import Any
 from uuid import UUID
 
-from ....module_utils._host.facts.topology import Port
 from ..fleet.hosts import Host
-from ..fleet.index import Fleet, index_hosts
+from ..fleet.index import Fleet
 from ..record.record import ANSWERED
 from ..texts import t
+from ..topology.model import Port
 
 # As in roles/connectivity/files/objects.py.
 _GATEWAYS = {"a": IPv4Address("198.18.0.1"), "b": IPv4Address("198.19.0.1")}
@@ -87,9 +87,8 @@ class Plan:
         return endpoints
 
 
-def plan_test(hosts: Iterable[Host], external_address: str) -> tuple[Plan, dict[str, str]]:
+def plan_test(fleet: Fleet, external_address: str) -> tuple[Plan, dict[str, str]]:
     """The plan from the facts of round 1, and for each agent host that cannot take part, the reason. Raises CannotTest."""
-    fleet = index_hosts(hosts)
     obstacles = {host.name: obstacle for host in fleet.agents if (obstacle := _obstacle(fleet, host))}
     usable = [host for host in fleet.agents if host.name not in obstacles]
     if not usable:
@@ -104,7 +103,7 @@ def _api_host(fleet: Fleet) -> str:
     answered = [host for host in fleet.in_group("api") if host.info["answer"] in ANSWERED]
     if not answered:
         return ""
-    return max(answered, key=lambda host: (_can_use_api(host), host.name == fleet.topology_host)).name
+    return max(answered, key=lambda host: (_can_use_api(host), host.name == fleet.topology.origin.host)).name
 
 
 def _can_use_api(host: Host) -> bool:
@@ -136,34 +135,34 @@ def _subnets(host: Host) -> dict[str, str]:
 
 
 def _external_port(fleet: Fleet, usable: list[Host], address: str) -> ExternalPort:
-    ports = list(fleet.topology["all_ports"] or ())
-    bridge_of = {port["id"]: port["device"] for port in ports if port["kind"] == "bridge"}
+    ports = list(fleet.topology.ports.values())
+    bridge_of = {port.id: port.device_id for port in ports if port.kind == "bridge"}
     gateway = _external_gateway(ports, bridge_of, address)
-    bridge = bridge_of[str(gateway["peer"])]
-    if any(port["address"] == address and bridge_of.get(port["peer"] or "") == bridge for port in ports):
+    bridge = bridge_of[str(gateway.peer_id)]
+    if any(port.address == address and bridge_of.get(port.peer_id or "") == bridge for port in ports):
         raise CannotTest(t("connectivity.address_of_router", address=address))
     # From a gateway, the packets would not cross a tunnel as those of VMs do.
     host = min(usable, key=lambda host: (not host.agent["running"], host.is_in("gateway")))
-    prefix_length = int(str(gateway["network"]).partition("/")[2])
-    return ExternalPort(host.name, str(bridge), str(gateway["device"]), address, prefix_length, str(gateway["address"]))
+    prefix_length = int(str(gateway.network).partition("/")[2])
+    return ExternalPort(host.name, str(bridge), gateway.device_id, address, prefix_length, str(gateway.address))
 
 
 def _external_gateway(ports: list[Port], bridge_ports: Container[str], address: str) -> Port:
     """Tenants may use the same addresses, so only a network behind a router with an uplink counts as external."""
-    edge_routers = {port["device"] for port in filter(_is_uplink, ports)}
+    edge_routers = {port.device_id for port in filter(_is_uplink, ports)}
     for port in ports:
-        if port["device"] in edge_routers and port["peer"] in bridge_ports and _is_gateway_of(port, address):
+        if port.device_id in edge_routers and port.peer_id in bridge_ports and _is_gateway_of(port, address):
             return port
     raise CannotTest(t("connectivity.no_external_network", address=address))
 
 
 def _is_uplink(port: Port) -> bool:
-    return port["kind"] == "router" and bool(port["host_id"]) and not port["container"]
+    return port.kind == "router" and bool(port.host_id) and not port.container_id
 
 
 def _is_gateway_of(port: Port, address: str) -> bool:
     try:
-        network = IPv4Network(port["network"], strict=False)
-        return IPv4Address(port["address"]) in network and network[0] < IPv4Address(address) < network[-1]
+        network = IPv4Network(port.network, strict=False)
+        return IPv4Address(port.address) in network and network[0] < IPv4Address(address) < network[-1]
     except ValueError:
         return False

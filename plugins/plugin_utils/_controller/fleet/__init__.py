@@ -17,6 +17,7 @@ from typing import Annotated, Any
 from ....module_utils._host.facts import HostFacts
 from ..schema import Schema, schema_of_fields
 from ..speed.packed import PackedList
+from ..topology.model import Topology
 from . import builders, plan, watch, watch_plan
 from .builders import BUILDERS
 from .entry import About, Entry
@@ -45,15 +46,15 @@ def schema() -> Schema:
     return schema_of_fields(types, required=types)
 
 
-def build(hosts: Iterable[HostFacts]) -> dict[str, Any]:
+def build(hosts: Iterable[HostFacts], topology: Topology) -> dict[str, Any]:
     """Build the fleet facts. The host facts are read once, so they can be streamed."""
-    return of_hosts(map(read_host, hosts))
+    return of_hosts(map(read_host, hosts), topology)
 
 
-def of_hosts(hosts: Iterable[Host]) -> dict[str, Any]:
+def of_hosts(hosts: Iterable[Host], topology: Topology) -> dict[str, Any]:
     """All facts of the fleet at once, from what read_host() kept of each host."""
     facts: dict[str, Any] = {"about": {}}
-    for name, value, source in lists(hosts):
+    for name, value, source in lists(hosts, topology):
         facts[name] = _in_full(value)
         facts["about"][name] = source
     return facts
@@ -63,7 +64,7 @@ def _in_full(value: Any) -> Any:
     return list(value) if isinstance(value, (Iterator, PackedList)) else value
 
 
-def lists(hosts: Iterable[Host], wanted: Collection[str] | None = None) -> Iterator[tuple[str, Any, Entry]]:
+def lists(hosts: Iterable[Host], topology: Topology, wanted: Collection[str] | None = None) -> Iterator[tuple[str, Any, Entry]]:
     """The facts of the fleet one after another, as (name, value, about). A long list may come as an iterator or a PackedList.
 
     wanted  build only the facts with these names, and those that they need
@@ -71,40 +72,40 @@ def lists(hosts: Iterable[Host], wanted: Collection[str] | None = None) -> Itera
     The result does not depend on the order of the hosts. Its size and the time it takes grow linearly with their number, because pairs
     are sampled (tunnels.offsets).
     """
-    fleet = index_hosts(hosts)
+    fleet = index_hosts(hosts, topology)
     has_midonet = bool(fleet.agents or fleet.in_group("api"))
     names = [name for name in _FACT_NAMES if wanted is None or name in wanted]
     for name, value, source in builders.run(BUILDERS, fleet, names):
-        lacks_topology = source["state"] == "unknown" and source["reason"] == fleet.topology_reason
+        lacks_topology = source["state"] == "unknown" and source["reason"] == fleet.topology.origin.reason
         if lacks_topology and not has_midonet:
             yield name, None, {**source, "state": "not_applicable", "reason": "no host in this fleet runs MidoNet"}
         else:
             yield name, value, source
 
 
-def plan_whole(hosts: Iterable[Host]) -> dict[str, dict[str, Any]]:
+def plan_whole(hosts: Iterable[Host], topology: Topology) -> dict[str, dict[str, Any]]:
     """The parameters of the second round by host (RoundTwo). An unknown parameter is left out, and with it the commands that need it."""
-    return _plan_round_two(index_hosts(hosts), sliced=False)
+    return _plan_round_two(index_hosts(hosts, topology), sliced=False)
 
 
-def plan_watch(hosts: Sequence[Host]) -> dict[str, dict[str, list[str]]]:
+def plan_watch(hosts: Sequence[Host], topology: Topology) -> dict[str, dict[str, list[str]]]:
     """The parameters of a watch by host, apart from its duration."""
     wanted = ("used_links", "cards", "round_two")
-    facts = {name: _in_full(value) for name, value, _source in lists(hosts, wanted) if name in wanted}
+    facts = {name: _in_full(value) for name, value, _source in lists(hosts, topology, wanted) if name in wanted}
     return watch_plan.parameters(hosts, facts)
 
 
-def watched(hosts: Iterable[Host]) -> list[watch.Watched]:
+def watched(hosts: Iterable[Host], topology: Topology) -> list[watch.Watched]:
     """The list "watched" alone; empty without a watch."""
-    entries, _source = watch.build_watched(index_hosts(hosts))
+    entries, _source = watch.build_watched(index_hosts(hosts, topology))
     return entries or []
 
 
-def plan_slice(hosts: Iterable[Host]) -> dict[str, dict[str, Any]]:
+def plan_slice(hosts: Iterable[Host], topology: Topology) -> dict[str, dict[str, Any]]:
     """The parameters of the second round by host, for hosts that may be only a slice of the fleet that NSDB lists."""
-    fleet = index_hosts(hosts)
-    registered = fleet.topology["hosts"] or ()
-    sliced = any(agent["alive"] and agent["id"] not in fleet.by_id for agent in registered)
+    fleet = index_hosts(hosts, topology)
+    registered = fleet.topology.hosts.values()
+    sliced = any(agent.alive and agent.id not in fleet.by_id for agent in registered)
     return _plan_round_two(fleet, sliced)
 
 

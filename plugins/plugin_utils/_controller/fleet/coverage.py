@@ -8,8 +8,8 @@ from collections import Counter
 from collections.abc import Iterable, Iterator
 from typing import Annotated, TypedDict
 
-from ....module_utils._host.facts.topology import Host as NsdbHost
 from ..network.addresses import short_name
+from ..topology.model import Host as NsdbHost
 from .builders import fleet_fact
 from .entry import Built, HostEntry, about
 from .index import Fleet
@@ -37,11 +37,11 @@ def build_expected_agents(fleet: Fleet) -> Built[Iterable[ExpectedAgent]]:
 @fleet_fact("registered_hosts")
 def build_registered_hosts(fleet: Fleet) -> Built[Iterable[RegisteredHost] | None]:
     """Agent hosts in NSDB; null if no API host listed them."""
-    nsdb_hosts = fleet.topology["hosts"]
+    nsdb_hosts = fleet.topology.hosts
     shared = fleet.shared("topology.rest")
-    if nsdb_hosts is None:
-        return None, about("not_applicable", fleet.topology_reason, shared=shared)
-    return [_registered_host(fleet, nsdb_host) for nsdb_host in nsdb_hosts], about(shared=shared)
+    if not nsdb_hosts.was_read:
+        return None, about("not_applicable", fleet.topology.origin.reason, shared=shared)
+    return [_registered_host(fleet, nsdb_host) for nsdb_host in nsdb_hosts.values()], about(shared=shared)
 
 
 def _expected_agents(fleet: Fleet) -> Iterator[ExpectedAgent]:
@@ -63,7 +63,7 @@ def _expected_agents(fleet: Fleet) -> Iterator[ExpectedAgent]:
 
 
 def _registered_host(fleet: Fleet, nsdb_host: NsdbHost) -> RegisteredHost:
-    name = nsdb_host["name"] or ""
-    aliases = (name, short_name(name), *nsdb_host["addresses"])
-    in_inventory = nsdb_host["id"] in fleet.by_id or any(alias in fleet.by_address for alias in aliases)
-    return RegisteredHost(id=nsdb_host["id"], name=name, alive=nsdb_host["alive"], in_inventory=in_inventory)
+    name = nsdb_host.name or ""
+    aliases = (name, short_name(name), *nsdb_host.addresses)
+    in_inventory = nsdb_host.id in fleet.by_id or any(alias in fleet.by_address for alias in aliases)
+    return RegisteredHost(id=nsdb_host.id, name=name, alive=nsdb_host.alive, in_inventory=in_inventory)

@@ -44,10 +44,10 @@ from ..speed.sharing import shared, shared_by_key
 
 # Subsystems that are kept whole.
 _KEPT_SUBSYSTEMS = frozenset(
-    "about host routes routing_rules neighbours filesystems clock firewall agent nsdb zookeeper cassandra api bgp topology probes "
+    "about host routes routing_rules neighbours filesystems clock firewall agent nsdb zookeeper cassandra api bgp probes "
     "server_pings security link_settings kernel_log names metadata bonds ipsec queues connectivity watch".split()
 )
-_NEVER_PACKED = ("about", "topology", "flows", "has_nftables", "tunnel_seconds")
+_NEVER_PACKED = ("about", "flows", "has_nftables", "tunnel_seconds")
 _PER_HOST_FIELDS = ("name", "hostname", "address", "uptime_s")
 _AGENT_FIELDS = ("running", "uptime_s", "starting", "packages", "jvm_error", "last_output", "ended_by", "ended_age_s", "pipeline")
 _LINK_FIELDS = ("name", "kind", "admin_up", "carrier", "mtu", "master", "parent", "mac", "flags")

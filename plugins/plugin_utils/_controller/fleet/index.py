@@ -4,27 +4,22 @@
 
 from __future__ import annotations
 
-import textwrap
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable
 from dataclasses import dataclass, field
 from functools import cached_property
 from sys import intern
 from typing import Any, NamedTuple
 
-from ....module_utils._host.facts.topology import Host as NsdbHost
-from ....module_utils._host.facts.topology import Topology
-from ....module_utils._host.parsers._parsed import blank
 from ..network import ip
 from ..network.addresses import is_address, is_everywhere, is_local, short_name
 from ..speed.packed import PackedList
+from ..topology.model import Host as NsdbHost
+from ..topology.model import Topology
 from .entry import Entry
 from .hosts import Host
 
-_LONGEST_REASON = 240  # characters for each host: the reason is repeated in findings about every host
-_MOST_REASONS = 3
 _NSDB_COMMAND = "topology.nsdb"
 _REST_COMMAND = "topology.rest"
-_RULES_COMMAND = "topology.rules"
 
 
 class NsdbBinding(NamedTuple):
@@ -49,12 +44,10 @@ class Fleet:
     """All hosts and their lookup indexes. Read-only once built."""
 
     hosts: list[Host]
+    topology: Topology
     by_name: dict[str, Host] = field(default_factory=dict)
     by_address: dict[str, list[str]] = field(default_factory=dict)
     by_id: dict[str, list[str]] = field(default_factory=dict)
-    topology: Topology = field(default_factory=lambda: blank(Topology))  # from NSDB, or else from the API
-    topology_host: str = ""  # the host that read it
-    topology_reason: str = ""
     _by_prefix: dict[int, dict[int, list[FleetAddress]]] = field(default_factory=dict)  # by prefix length, then by prefix
 
     @cached_property
@@ -77,10 +70,10 @@ class Fleet:
     def bindings(self) -> Iterable[NsdbBinding]:
         """NSDB's bindings, sorted and without repetitions."""
         bindings = set()
-        for binding in self.topology["bindings"] or ():
-            host_id = binding["host_id"]
-            interface = (binding["interface"] or "").strip()
-            port = (binding["port"] or "").strip()
+        for binding in self.topology.bindings.known:
+            host_id = binding.host_id
+            interface = (binding.interface or "").strip()
+            port = (binding.port_id).strip()
             if host_id and interface:
                 bindings.add(NsdbBinding(self.member(host_id), interface, port, intern(host_id)))
         return self.new_list(sorted(bindings))
@@ -99,30 +92,35 @@ class Fleet:
     @property
     def has_read_nsdb(self) -> bool:
         """Whether the topology comes from NSDB itself, and not from the API."""
-        return self.topology.get("source") == "nsdb"
-
-    @property
-    def topology_source(self) -> str:
-        """Where the topology comes from, for use in a sentence."""
-        return "NSDB" if self.has_read_nsdb else "the API"
+        return self.topology.origin.source == "nsdb"
 
     def is_complete(self, *command_ids: str) -> bool:
         """Whether the topology lists from these commands, or from the reading of NSDB that replaces them, are complete."""
+        cut = self.topology.origin.cut_command_ids
         if self.has_read_nsdb:
-            command_ids = (_NSDB_COMMAND,)
-        host = self.by_name.get(self.topology_host)
-        return host is None or host.is_complete("topology", *command_ids)
+            return _NSDB_COMMAND not in cut
+        return set(command_ids).isdisjoint(cut)
+
+    def knows_zones(self, *command_ids: str) -> bool:
+        """Like is_complete(), and no tunnel zone or member of one is malformed."""
+        has_malformed = any(broken.kind in ("TunnelZone", "ZoneMember") for broken in self.topology.broken)
+        return self.is_complete(*command_ids) and not has_malformed
+
+    def knows_routers(self, *command_ids: str) -> bool:
+        """Like is_complete(), and no router or port of one is malformed."""
+        routers = self.topology.routers
+        return self.is_complete(*command_ids) and not routers.malformed and all(router.ports.is_whole for router in routers.values())
 
     def shared(self, command_id: str) -> list[Entry]:
         """The evidence of the topology, which applies to the whole fleet."""
-        if not self.topology_host:
+        if not self.topology.origin.host:
             return []
-        evidence = _topology_evidence(self.by_name[self.topology_host])
+        evidence = self.topology.origin.command_ids
         if self.has_read_nsdb:
             command_id = _NSDB_COMMAND
         elif _REST_COMMAND in evidence and command_id not in evidence:
             command_id = _REST_COMMAND
-        return [{"host": self.topology_host, "item": command_id}]
+        return [{"host": self.topology.origin.host, "item": command_id}]
 
     def inside(self, network: str) -> list[FleetAddress]:
         """The IPv4 addresses in a network (address/length), in the order of the hosts and of their addresses.
@@ -171,60 +169,18 @@ class Fleet:
         return holders[0] if len(holders) == 1 else ""
 
 
-def index_hosts(hosts: Iterable[Host]) -> Fleet:
+def index_hosts(hosts: Iterable[Host], topology: Topology) -> Fleet:
     """Sort the hosts by name, and map addresses, names and NSDB IDs to inventory names."""
     ordered = sorted(hosts, key=lambda host: host.name)
-    fleet = Fleet(ordered, {host.name: host for host in ordered})
-    _read_topology(fleet)
+    fleet = Fleet(ordered, topology, {host.name: host for host in ordered})
     for host in fleet.hosts:
         _add_host(fleet, host)
     _add_routed_addresses(fleet)
-    for registered in fleet.topology["hosts"] or ():
+    for registered in fleet.topology.hosts.values():
         _add_unreachable_host(fleet, registered)
     _add_resolved_names(fleet)
     _add_last_zookeeper_server(fleet)
     return fleet
-
-
-def _read_topology(fleet: Fleet) -> None:
-    """Take the topology from the host that read most of it, and say why if that is not all."""
-    nsdb_readers = [host for host in fleet.hosts if _NSDB_COMMAND in _topology_evidence(host)]
-    readers = [*fleet.in_group("api"), *(host for host in nsdb_readers if not host.is_in("api"))]
-    if not readers:
-        fleet.topology_reason = "the inventory has no API host"
-        return
-    best = max(readers, key=_worth_of_topology)
-    topology = best.facts["topology"]
-    if topology:
-        fleet.topology = topology
-        fleet.topology_host = best.name
-        if best.state("topology") == "known":
-            return
-        summary = f"{fleet.topology_source} returned partial data"
-    else:
-        summary = "neither NSDB nor the API could be read" if nsdb_readers else "the API returned nothing"
-    reasons = (f"{host.name}: {_why_no_topology(host)}" for host in readers[:_MOST_REASONS])
-    fleet.topology_reason = f"{summary} ({'; '.join(reasons)})"
-
-
-def _worth_of_topology(host: Host) -> tuple[bool, ...]:
-    """Highest for all of NSDB, then for all that the API gives, then for a part. Only one API host is asked for ports and rules."""
-    topology = host.facts["topology"]
-    if not topology:
-        return ()
-    is_whole = host.state("topology") == "known"
-    is_from_nsdb = topology.get("source") == "nsdb"
-    has_ports = topology["all_ports"] is not None
-    return has_ports, is_whole, is_whole and is_from_nsdb, _RULES_COMMAND in _topology_evidence(host)
-
-
-def _topology_evidence(host: Host) -> Sequence[str]:
-    status = host.about.get("topology")
-    return status["evidence"] if status else ()
-
-
-def _why_no_topology(host: Host) -> str:
-    return textwrap.shorten(host.why("topology"), _LONGEST_REASON, placeholder=" …")
 
 
 def _add_host(fleet: Fleet, host: Host) -> None:
@@ -251,8 +207,8 @@ def _add_routed_addresses(fleet: Fleet) -> None:
 
 def _add_unreachable_host(fleet: Fleet, registered: NsdbHost) -> None:
     """Fill in a host's ID and addresses from NSDB, if it did not report them itself."""
-    name = registered["name"] or ""
-    host_id = registered["id"]
+    name = registered.name or ""
+    host_id = registered.id
     host = fleet.by_name.get(fleet.named(name) or fleet.named(short_name(name)))
     if host is None or not host_id or host.host_id:
         return
@@ -264,7 +220,7 @@ def _add_unreachable_host(fleet: Fleet, registered: NsdbHost) -> None:
     fleet.by_id[host_id] = [host.name]
     if host.facts["addresses"] is not None:
         return
-    for address in registered["addresses"]:
+    for address in registered.addresses:
         if not is_everywhere(address, ""):
             fleet.by_address.setdefault(address, []).append(host.name)
 

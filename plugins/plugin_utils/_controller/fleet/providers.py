@@ -4,20 +4,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
-
 from ..model import Function
-from ..topology.index import Port, is_bound, is_uplink
+from ..topology.model import NeutronObjects, Port
 from .agent import metadata
-from .hosts import Host
-from .index import Fleet, index_hosts
+from .index import Fleet
 
 
-def providers(hosts: Iterable[Host]) -> dict[Function, list[str] | None]:
+def providers(fleet: Fleet) -> dict[Function, list[str] | None]:
     """By function, the hosts of this run that provide it or may. None if the topology or the settings show that the cloud has none."""
-    fleet = index_hosts(hosts)
     agents = [host.name for host in fleet.agents]
-    is_single_host = len(agents) == 1 and len(fleet.topology["hosts"] or ()) == 1
+    is_single_host = len(agents) == 1 and len(fleet.topology.hosts) == 1
     computes = fleet.in_group("compute")
     lacks_metadata = set(metadata.enabled_states(computes)) == {False}
     return {
@@ -31,29 +27,24 @@ def providers(hosts: Iterable[Host]) -> dict[Function, list[str] | None]:
 
 
 def _lacks_dhcp(fleet: Fleet) -> bool:
-    subnets = fleet.topology["subnets"]
-    if subnets is None or fleet.test_hosts:  # the test brings a subnet of its own
+    subnets = fleet.topology.subnets
+    if not subnets.was_read or fleet.test_hosts:  # the test brings a subnet of its own
         return False
-    return all(subnet["enabled"] is False for subnet in subnets)
+    return all(subnet.enabled is False for subnet in subnets.known)
 
 
 def _gateways(fleet: Fleet) -> list[str] | None:
     """The hosts with a router's uplink, or with a physical network bound to an external one."""
     plain_routers = [host.name for host in fleet.hosts if host.is_plain_router]
-    ports = fleet.topology["all_ports"]
-    if ports is None:
+    ports = fleet.topology.ports
+    if not ports.was_read:
         return [*(host.name for host in fleet.in_group("gateway")), *plain_routers]
-    exits = [*filter(is_uplink, ports), *_physical_on_external(fleet, ports)]
+    exits = [port for port in ports.values() if port.is_uplink or _is_physical_on_external(fleet.topology.neutron, port)]
     if not exits:
         return plain_routers or None
-    return sorted({fleet.member(port["host_id"] or "") for port in exits}.union(plain_routers) - {""})
+    return sorted({fleet.member(port.host_id or "") for port in exits}.union(plain_routers) - {""})
 
 
-def _physical_on_external(fleet: Fleet, ports: Iterable[Port]) -> list[Port]:
+def _is_physical_on_external(neutron: NeutronObjects, port: Port) -> bool:
     """A bound port that is not Neutron's leads to a physical network."""
-    neutron = fleet.topology["neutron_copy"]
-    if neutron is None:
-        return []
-    neutron_ids = {port["id"] for port in neutron["ports"] or ()}
-    external = {port["network"] for port in neutron["ports"] or () if port["kind"] == "network:router_gateway"}
-    return [port for port in ports if port["device"] in external and port["id"] not in neutron_ids and is_bound(port)]
+    return port.is_bound and port.device_id in neutron.external_networks and neutron.ports.lacks(port.id)

@@ -9,7 +9,6 @@ from collections.abc import Sequence
 from ..topology.explain import names
 from .cassandra.ring import build_ring
 from .index import Fleet
-from .topology.problems import index_topology
 from .zookeeper.ensemble import build_ensemble, build_ensemble_states
 
 
@@ -49,12 +48,10 @@ def _not_up_in_ring(fleet: Fleet, left_out: Sequence[str]) -> Sequence[str]:
 
 def _other_gateways(fleet: Fleet) -> list[str]:
     """The hosts outside the run that share a router's uplinks with a host of the run."""
-    topology = index_topology(fleet)
-    if topology is None:
-        return []
+    topology = fleet.topology
     others: set[str] = set()
     for uplinks in topology.uplinks.values():
-        host_ids = {str(uplink["host_id"]) for uplink in uplinks}
+        host_ids = {str(uplink.host_id) for uplink in uplinks}
         if host_ids & fleet.by_id.keys():
             others |= host_ids - fleet.by_id.keys()
     return sorted(names.host(topology, host_id) for host_id in others)

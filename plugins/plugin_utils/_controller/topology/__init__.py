@@ -4,13 +4,14 @@
 
 Each part imports only those above it:
 
-index         the API's listings, by ID
+model         its objects, typed and linked
+sources       fill the model from NSDB or from the API; loading: chooses among the hosts that read it
 links         which devices, uplinks, subnets and floating IPs belong together
 simulation    what MidoNet does with one packet
 explain       names for its objects, explanations of drops, and the commands that fix them
 audit         Neutron's intent compared with MidoNet's objects, for the whole cloud
 reachability  round trips between two endpoints, and the object that decides them
 alike         VMs, services and addresses outside that the topology treats alike
-promises      what Neutron's objects promise, held against the simulation
+promises      what Neutron's objects promise, compared with the simulation
 access        who can reach whom, and what a change did to that
 """

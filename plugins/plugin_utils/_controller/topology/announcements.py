@@ -5,8 +5,8 @@
 from __future__ import annotations
 
 from ..network.prefixes import contains, is_ipv4
-from .index import VirtualTopology
 from .links import subnet_of
+from .model import BgpNetwork, Listing, Topology
 
 
 class Announcements:
@@ -15,7 +15,7 @@ class Announcements:
     networks  by router, of those whose way in depends on BGP. An empty list is an answer: a router is absent if its lists were not read
     """
 
-    def __init__(self, topology: VirtualTopology) -> None:
+    def __init__(self, topology: Topology) -> None:
         self._topology = topology
         self.networks = {edge: self._networks_of(edge) for edge in topology.uplinks if self._depends_on_bgp(edge) and self._is_known(edge)}
 
@@ -29,27 +29,29 @@ class Announcements:
 
     def public_network(self, address: str) -> str | None:
         """The subnet of an external network that holds an address."""
-        subnets = (subnet_of(self._topology, network, address) for network in self._topology.external_networks)
-        return next((subnet["prefix"] for subnet in subnets if subnet), None)
+        subnets = (subnet_of(self._topology, network, address) for network in self._topology.neutron.external_networks)
+        return next((subnet.prefix for subnet in subnets if subnet), None)
 
     def port_sessions(self, edge: str) -> dict[str, str]:
         """The uplink of each BGP session up to 2015.06, where networks belong to a session and not to the router."""
-        uplinks = {uplink["id"] for uplink in self._topology.uplinks[edge]}
-        return {str(peer["id"]): str(peer["port"]) for peer in self._topology.facts["bgp_peers"] or () if peer["port"] in uplinks}
+        uplinks = {uplink.id for uplink in self._topology.uplinks[edge]}
+        return {peer.id: str(peer.port_id) for peer in self._topology.bgp_peers.known if peer.port_id in uplinks}
 
     def _depends_on_bgp(self, edge: str) -> bool:
         """Where the way out is a static route, so is the way in."""
-        defaults = (route for route in self._topology.known_routes(edge) if route["destination"] == "0.0.0.0/0")
-        if any(route["type"] == "normal" and not route["learned"] for route in defaults):
+        defaults = (route for route in self._topology.routers.resolve(edge).routes.known if route.destination == "0.0.0.0/0")
+        if any(route.type == "normal" and not route.learned for route in defaults):
             return False
-        has_peers = any(peer["router"] == edge for peer in self._topology.facts["bgp_peers"] or ())
+        has_peers = any(peer.router_id == edge for peer in self._topology.bgp_peers.known)
         return has_peers or bool(self.port_sessions(edge) or self._networks_of(edge))
 
     def _is_known(self, edge: str) -> bool:
-        lists = [f"/bgps/{session}/ad_routes" for session in self.port_sessions(edge)] or [f"/routers/{edge}/bgp_networks"]
-        return all(map(self._topology.was_read, [*lists, f"/routers/{edge}/routes"]))
+        return self._topology.routers.resolve(edge).routes.is_whole and all(networks.is_whole for networks in self._lists_of(edge))
 
     def _networks_of(self, edge: str) -> list[str]:
-        owners = {edge, *self.port_sessions(edge)}
-        own = (listed for listed in self._topology.facts["bgp_networks"] or () if (listed["router"] or listed["peer"]) in owners)
-        return [str(listed["network"]) for listed in own if is_ipv4(listed["network"])]
+        return [entry.network for networks in self._lists_of(edge) for entry in networks.known if is_ipv4(entry.network)]
+
+    def _lists_of(self, edge: str) -> list[Listing[BgpNetwork]]:
+        sessions = self.port_sessions(edge)
+        of_sessions = [peer.bgp_networks for peer in self._topology.port_bgp_peers.known if peer.id in sessions]
+        return of_sessions or [self._topology.routers.resolve(edge).bgp_networks]

@@ -10,45 +10,44 @@ from contextlib import suppress
 
 from ..network.endpoint import Endpoint
 from ..network.prefixes import MalformedAddress, contains
-from .index import FloatingAddress, NeutronSubnet, Port, VirtualTopology, is_active
+from .model import FloatingAddress, NeutronSubnet, Port, Topology
 
 
-def floating_ips(topology: VirtualTopology, port_id: str | None) -> list[FloatingAddress]:
-    return topology.floating_ips.get(port_id, []) if port_id else []
+def floating_ips(topology: Topology, port_id: str | None) -> list[FloatingAddress]:
+    return topology.neutron.floating_ips_by_port.get(port_id, []) if port_id else []
 
 
-def subnet_of(topology: VirtualTopology, bridge: str | None, address: str | None) -> NeutronSubnet | None:
+def subnet_of(topology: Topology, bridge: str | None, address: str | None) -> NeutronSubnet | None:
     """Neutron's subnet of a network that holds an address."""
-    subnets = topology.neutron_subnets.get(bridge or "", ())
+    subnets = topology.neutron.subnets_by_network.get(bridge or "", ())
     with suppress(MalformedAddress):
-        return next((subnet for subnet in subnets if contains(str(subnet["prefix"]), str(address))), None)
+        return next((subnet for subnet in subnets if contains(subnet.prefix, str(address))), None)
     return None
 
 
-def external_network(topology: VirtualTopology) -> str:
+def external_network(topology: Topology) -> str:
     """For commands: the network on which all Neutron routers have their gateways, or a placeholder if there is a choice."""
-    networks = topology.external_networks
+    networks = topology.neutron.external_networks
     return str(next(iter(networks))) if len(networks) == 1 else "NETWORK"
 
 
-def device_of(topology: VirtualTopology, end: Endpoint) -> str | None:
+def device_of(topology: Topology, end: Endpoint) -> str | None:
     port = topology.ports.get(end.port or "")
-    return port["device"] if port else None
+    return port.device_id if port else None
 
 
-def neighbours(topology: VirtualTopology, device: str) -> list[str]:
+def neighbours(topology: Topology, device: str) -> list[str]:
     """The devices that are linked to one. Raises NotSimulated."""
-    peers = [topology.peer(port) for port in topology.ports_of(device)]
-    return [str(peer["device"]) for peer in peers if peer]
+    return [port.peer.device_id for port in topology.device(device).ports.all() if port.peer]
 
 
-def shared_filters(topology: VirtualTopology, device: str) -> list[str]:
+def shared_filters(topology: Topology, device: str) -> list[str]:
     """The chains of a device, and of those of its ports that are no VM's: its links and uplinks."""
-    ports = [port for port in topology.known_ports(device) if port["peer"] or port["kind"] == "router"]
-    return [*topology.filters_of(device), *(chain for port in ports for chain in (port["in_filter"], port["out_filter"]) if chain)]
+    ports = [port for port in topology.device(device).ports.known if port.peer_id or port.kind == "router"]
+    return [*topology.device(device).filters, *(chain for port in ports for chain in port.filters)]
 
 
-def _nearest_first(topology: VirtualTopology, start: str) -> Iterator[str]:
+def _nearest_first(topology: Topology, start: str) -> Iterator[str]:
     """`start`, and each device that links lead to from there. Raises NotSimulated."""
     seen = {start}
     pending = deque([start])
@@ -61,18 +60,18 @@ def _nearest_first(topology: VirtualTopology, start: str) -> Iterator[str]:
                 pending.append(neighbour)
 
 
-def has_static_uplinks(topology: VirtualTopology, router: str) -> bool:
+def has_static_uplinks(topology: Topology, router: str) -> bool:
     """Whether all of a router's uplinks work and none learns routes, so that its table is as somebody configured it."""
     uplinks = topology.uplinks.get(router, [])
-    peers = topology.facts["bgp_peers"]
-    owners = {router, *(uplink["id"] for uplink in uplinks)}
-    if peers is None or router not in topology.routers:
+    peers = topology.bgp_peers
+    owners = {router, *(uplink.id for uplink in uplinks)}
+    if not peers.was_read or router not in topology.routers:
         return False
-    may_learn = topology.routers[router]["asn"] or any((peer["router"] or peer["port"]) in owners for peer in peers)
-    return bool(uplinks) and not may_learn and all(is_active(uplink) and uplink["admin_up"] is not False for uplink in uplinks)
+    may_learn = topology.routers[router].asn or any((peer.router_id or peer.port_id) in owners for peer in peers.known)
+    return bool(uplinks) and not may_learn and all(uplink.is_active and uplink.admin_up is not False for uplink in uplinks)
 
 
-def nearest_uplinks(topology: VirtualTopology, device: str | None) -> list[Port]:
+def nearest_uplinks(topology: Topology, device: str | None) -> list[Port]:
     """The uplinks of the nearest router that has any; all uplinks if no link leads to one. Raises NotSimulated."""
     # With one such router there is nothing to search for.
     for reached in _nearest_first(topology, device or "") if len(topology.uplinks) > 1 else ():

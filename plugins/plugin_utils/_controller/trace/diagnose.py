@@ -8,9 +8,8 @@ from collections.abc import Mapping
 from itertools import product
 
 from ....module_utils._host.facts import HostFacts
-from ....module_utils._host.facts.topology import Topology
 from ..network.service import ANY, Service
-from ..topology.index import VirtualTopology
+from ..topology.model import Topology
 from .conclude.comparison import compare_with_topology, diagnose_by_topology
 from .conclude.conclusion import conclude
 from .conclude.result import TraceResult, unknown_result
@@ -45,7 +44,7 @@ def diagnose_trace(
     sources, destinations = find_attachments(topology, facts, *source), find_attachments(topology, facts, *destination)
     if not sources or not destinations:
         return unknown_result(phrase("trace_answer.no_uplink"), ())
-    simulator = PathSimulator(VirtualTopology(topology), source[0], destination[0])
+    simulator = PathSimulator(topology, source[0], destination[0])
     context = TraceContext(topology, simulator, _host_names_by_id(topology, facts), tools or {}, link_rule)
     forward_paths = [Measurements(Direction.FORWARD, *pair, service, context) for pair in product(sources, destinations)]
     return_paths = [Measurements(Direction.RETURN, *pair, service, context) for pair in product(destinations, sources)]
@@ -59,5 +58,5 @@ def diagnose_trace(
 
 def _host_names_by_id(topology: Topology, facts: Mapping[str, HostFacts]) -> dict[str | None, str]:
     """The inventory name of each host that answered, and the name in NSDB of the others."""
-    names: dict[str | None, str] = {host["id"]: host["name"] or host["id"] for host in topology["hosts"] or ()}
+    names: dict[str | None, str] = {host.id: host.name or host.id for host in topology.hosts.values()}
     return names | inventory_names_by_host_id(facts)

@@ -12,7 +12,7 @@ from ..network.packet import ICMP, TCP, UDP
 from ..network.prefixes import is_ipv4
 from ..network.service import Service
 from ..topology import reachability
-from ..topology.index import VirtualTopology
+from ..topology.model import Topology
 from ..topology.reachability import Answer, Decider, Decision, Endpoint, Narration, Question, Reachability
 from .endpoints.resolve import ResolvedEndpoint, resolve_endpoint
 
@@ -84,7 +84,7 @@ class Expectation:
 class PathSimulator:
     """Simulates traffic from one endpoint to another, and remembers the result for each kind."""
 
-    topology: VirtualTopology
+    topology: Topology
     source: ResolvedEndpoint
     destination: ResolvedEndpoint
     _known: dict[Traffic, Expectation] = field(default_factory=dict)
@@ -101,14 +101,14 @@ class PathSimulator:
         return self._known[traffic]
 
 
-def build_question(topology: VirtualTopology, source: ResolvedEndpoint, destination: ResolvedEndpoint, traffic: Traffic) -> Question:
+def build_question(topology: Topology, source: ResolvedEndpoint, destination: ResolvedEndpoint, traffic: Traffic) -> Question:
     """The question for the simulation: does this traffic get from the source to the destination, and back?"""
     sender = _to_endpoint(topology, source, traffic.outside, dialled="")
     receiver = _to_endpoint(topology, destination, traffic.outside, traffic.dialled)
     return Question(sender, receiver, traffic.simulated)
 
 
-def _to_endpoint(topology: VirtualTopology, endpoint: ResolvedEndpoint, outside: str, dialled: str) -> Endpoint:
+def _to_endpoint(topology: Topology, endpoint: ResolvedEndpoint, outside: str, dialled: str) -> Endpoint:
     """The part of a resolved endpoint that the simulation needs.
 
     outside  the address to use for "any outside"
@@ -126,16 +126,16 @@ def _to_endpoint(topology: VirtualTopology, endpoint: ResolvedEndpoint, outside:
         return reachability.address(named or next(iter(own), endpoint["asked"]))
     vm = reachability.vm(topology, endpoint["port"], named, endpoint["mac"], next(filter(is_ipv4, endpoint["addresses"]), None))
     # Without Neutron, a port is known only by its tap.
-    return vm if endpoint["port"] in topology.neutron_ports else replace(vm, label=endpoint["asked"])
+    return vm if endpoint["port"] in topology.neutron.ports else replace(vm, label=endpoint["asked"])
 
 
-def _basic_destinations(topology: VirtualTopology, vm: ResolvedEndpoint) -> list[ResolvedEndpoint]:
+def _basic_destinations(topology: Topology, vm: ResolvedEndpoint) -> list[ResolvedEndpoint]:
     """What every VM is expected to reach."""
     if vm["kind"] != "vm":
         return []
-    return [resolve_endpoint(topology.facts, name) for name in ("dhcp", "metadata", "external")]
+    return [resolve_endpoint(topology, name) for name in ("dhcp", "metadata", "external")]
 
 
-def simulate_basic_needs(topology: VirtualTopology, vm: ResolvedEndpoint) -> list[Expectation]:
+def simulate_basic_needs(topology: Topology, vm: ResolvedEndpoint) -> list[Expectation]:
     """Whether a VM gets DHCP and metadata, and can ping the outside; empty for an endpoint that is no VM."""
     return [PathSimulator(topology, vm, destination).simulate(Traffic(Service(ICMP))) for destination in _basic_destinations(topology, vm)]

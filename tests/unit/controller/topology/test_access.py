@@ -21,7 +21,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ne
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import access, reachability
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.access import matrix as matrix_module
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.access.matrix import Target, access_from
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.index import VirtualTopology
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import Question, Undecided
 from recorded_cloud import Listings, rules, uuid
 from simulator import generate, tenants, topology
@@ -32,10 +32,10 @@ HOSTS_OUTSIDE = ["198.18.7.7", "192.0.2.9"]
 Walk = tuple[str, str, str, Service]  # the sender's port or address, the receiver's port or nothing, the address that is sent to
 
 
-def every_pair(listed: VirtualTopology, floating: dict[str, set[str]]) -> dict[Walk, str]:
+def every_pair(listed: Topology, floating: dict[str, set[str]]) -> dict[Walk, str]:
     """The verdict of each walk, with no groups and no sweeps. floating: by port, the floating IPs to try."""
-    vms = [reachability.vm(listed, port) for port, wanted in listed.neutron_ports.items() if wanted["kind"] == "compute:nova"]
-    vms = [vm for vm in vms if listed.ports[vm.port]["active"]]
+    vms = [reachability.vm(listed, port) for port, wanted in listed.neutron.ports.items() if wanted.kind == "compute:nova"]
+    vms = [vm for vm in vms if listed.ports[vm.port].active]
     hosts = list(map(outside, HOSTS_OUTSIDE))
     receivers = [reachability.vm(listed, vm.port, address) for vm in vms for address in (vm.address, *floating.get(vm.port, ()))]
     pairs = [
@@ -50,10 +50,10 @@ def every_pair(listed: VirtualTopology, floating: dict[str, set[str]]) -> dict[W
     return verdicts
 
 
-def floating_ips(*topologies: VirtualTopology) -> dict[str, set[str]]:
+def floating_ips(*topologies: Topology) -> dict[str, set[str]]:
     by_port: dict[str, set[str]] = {}
-    for floating in (floating for listed in topologies for floating in listed.neutron["floating_ips"] if floating["port"]):
-        by_port.setdefault(floating["port"], set()).add(floating["address"])
+    for floating in (floating for listed in topologies for floating in listed.neutron.floating_ips.values() if floating.port_id):
+        by_port.setdefault(floating.port_id, set()).add(floating.address)
     return by_port
 
 
@@ -164,7 +164,7 @@ CHANGES = [
 
 
 @cache
-def unchanged() -> VirtualTopology:
+def unchanged() -> Topology:
     return recorded_cloud.topology_of(with_twins(recorded_cloud.listings()))
 
 
@@ -215,7 +215,7 @@ def test_a_random_change_gives_exactly_what_a_walk_of_every_pair_finds(seed):
     floating = floating_ips(unchanged(), changed)
     before = unchanged_verdicts(tuple((port, frozenset(addresses)) for port, addresses in sorted(floating.items())))
     after = every_pair(changed, floating)
-    fixed = {port: wanted["addresses"][0] for port, wanted in changed.neutron_ports.items() if wanted["addresses"]}
+    fixed = {port: wanted.addresses[0] for port, wanted in changed.neutron.ports.items() if wanted.addresses}
     told = {walk: list(reported(found, walk, fixed.get(walk[1]))) for walk in before}
     assert {
         walk: (before[walk], after[walk], kinds) for walk, kinds in told.items() if kinds != expected_kind(before[walk], after[walk])
@@ -231,7 +231,7 @@ def test_the_matrix_is_what_a_walk_of_every_pair_finds():
 def test_the_matrix_has_the_connections_that_the_real_agent_made():
     listed = recorded_cloud.topology_of(real_neutron.cloud().midonet)
     matrix = access.Matrix(listed)
-    ports = {port["name"]: port["id"] for port in listed.neutron_ports.values()}
+    ports = {port.name: port.id for port in listed.neutron.ports.values()}
     between_vms = [asked for asked in real_neutron.CONNECTIONS if asked["from"] in ports and asked["to"] in ports]
     assert len(between_vms) > 10
     for asked in between_vms:
@@ -242,7 +242,7 @@ def test_the_matrix_has_the_connections_that_the_real_agent_made():
         assert verdict_in(matrix, (ports[asked["from"]], ports[asked["to"]], address, service)) == asked["real"], asked
 
 
-def public_cloud(ports: int) -> VirtualTopology:
+def public_cloud(ports: int) -> Topology:
     return recorded_nsdb.topology_of(nsdb.tree(topology.api(generate.fleet(6, "v5", 1, laid=(), ports=ports)[0]).things))
 
 

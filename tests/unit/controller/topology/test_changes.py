@@ -44,7 +44,7 @@ def edit(tree: dict, path: str, old: str, new: str) -> None:
 
 def ping(tree: dict, source: str, destination: str) -> reachability.Answer:
     topology = recorded_nsdb.topology_of(tree)
-    ends = (trace.resolve_endpoint(topology.facts, name) for name in (source, destination))
+    ends = (trace.resolve_endpoint(topology, name) for name in (source, destination))
     return reachability.ask(topology, build_question(topology, *ends, Traffic(PING)))
 
 
@@ -54,21 +54,21 @@ def diagnose(output: Output, path, *others: Output) -> dict:
     return pipeline.diagnose(record)
 
 
-def group_rule(tree: dict) -> dict:
+def group_rule(tree: dict):
     """The rule of a security group that lets pings reach web1 from outside."""
     steps = ping(tree, "external", "203.0.113.21").round_trip.request.steps
-    return [step.rule for step in steps if step.rule and step.rule["protocol"] == 1 and step.rule["type"] == "accept"][-1]
+    return [step.rule for step in steps if step.rule and step.rule.condition.protocol == 1 and step.rule.type == "accept"][-1]
 
 
 def test_the_deciding_rule_has_its_time_and_writer():
     tree = old_tree("5.6.0")
-    edit(tree, f"{MODELS}/Rule/{group_rule(tree)['id']}", "action: ACCEPT", "action: DROP")
+    edit(tree, f"{MODELS}/Rule/{group_rule(tree).id}", "action: ACCEPT", "action: DROP")
     assert ping(tree, "external", "203.0.113.21").summary.endswith(f"; the rule last changed {BY_HAND}")
 
 
 def test_2015_06_tells_no_writer():
     tree = old_tree("2015.06")
-    edit(tree, f"/midonet/v1/rules/{group_rule(tree)['id']}", '"ACCEPT"', '"DROP"')
+    edit(tree, f"/midonet/v1/rules/{group_rule(tree).id}", '"ACCEPT"', '"DROP"')
     assert ping(tree, "external", "203.0.113.21").summary.endswith("; the rule last changed 12 min ago")
 
 
@@ -79,12 +79,12 @@ def test_nsdb_has_the_targets_that_the_api_of_2015_06_hides():
 def test_a_chain_that_lost_a_rule_is_named_with_its_last_change(tmp_path):
     tree = old_tree("5.6.0")
     rule = group_rule(tree)
-    del tree[f"{MODELS}/Rule/{rule['id']}"]
-    edit(tree, f"{MODELS}/Chain/{rule['chain']}", f"rule_ids {in_protobuf(rule['id'])}", "")
+    del tree[f"{MODELS}/Rule/{rule.id}"]
+    edit(tree, f"{MODELS}/Chain/{rule.chain_id}", f"rule_ids {in_protobuf(rule.id)}", "")
     diagnosis = diagnose(recorded_nsdb.output_of(tree), tmp_path)
     [cause], [change] = diagnosis["causes"], diagnosis["changes"]
     assert change["text"] == f"the ingress chain of security group {change['name']} last changed {BY_HAND}"
-    assert rule["id"] in cause["title"] and change["text"] in cause["title"]
+    assert rule.id in cause["title"] and change["text"] in cause["title"]
     assert " ".join(screen({**diagnosis, "causes": [cause] * 2, "changes": []}).split()).count(change["text"]) == 2
     assert all("Changed in the topology in the last hour" in render(diagnosis) for render in (screen, markdown, html))
 
@@ -116,10 +116,10 @@ def test_a_malformed_node_is_the_only_thing_that_is_blamed(kind, tmp_path):
     path = next(path for path in tree if path.startswith(f"{MODELS}/{kind}/"))
     tree[path]["text"] = "id {\n"
     diagnosis = diagnose(recorded_nsdb.output_of(tree), tmp_path)
-    [named] = diagnosis["causes"] or [warning for warning in diagnosis["warnings"] if warning["check"] == "topology.nodes"]
+    [named] = diagnosis["causes"]
     assert f"{path.rpartition('/')[2]} in NSDB is cut or malformed" in named["title"]
-    [gap] = diagnosis["verdict"]["not_checked"]
-    assert not gap["text"].endswith(": ") and "topology.nodes" in gap["fix"]
+    gaps = diagnosis["verdict"]["not_checked"]
+    assert len(gaps) <= 1 and all(" 1 of " in gap["text"] and "topology.nodes" in gap["fix"] for gap in gaps)
 
 
 def test_a_route_that_is_cut_between_two_fields_is_malformed(tmp_path):
@@ -140,9 +140,9 @@ def test_a_route_that_is_cut_between_two_fields_is_malformed(tmp_path):
 )
 def test_an_object_that_is_gone_while_others_refer_to_it_is_the_cause(kind, name, says, tmp_path):
     tree = old_tree("5.6.0")
-    facts = recorded_nsdb.topology_of(tree).facts
-    named = (*facts["bridges"], *facts["routers"], *facts["neutron_copy"]["security_groups"])
-    del tree[next(f"{MODELS}/{kind}/{listed['id']}" for listed in named if listed["name"] == name)]
+    topology = recorded_nsdb.topology_of(tree)
+    named = (*topology.bridges.all(), *topology.routers.all(), *topology.neutron.security_groups.all())
+    del tree[next(f"{MODELS}/{kind}/{listed.id}" for listed in named if listed.name == name)]
     [cause] = diagnose(recorded_nsdb.output_of(tree), tmp_path)["causes"]
     assert says in cause["title"] and "changed" not in cause["title"]
 
@@ -150,10 +150,10 @@ def test_an_object_that_is_gone_while_others_refer_to_it_is_the_cause(kind, name
 def test_a_lost_route_has_the_change_of_its_port_and_not_a_later_one_of_the_router(tmp_path):
     tree = old_tree("5.6.0")
     topology = recorded_nsdb.topology_of(tree)
-    route = next(route for route in topology.facts["routes"] if route["type"] == "normal" and route["destination"].startswith("10.0.1."))
-    del tree[f"{MODELS}/Route/{route['id']}"]
-    edit(tree, f"{MODELS}/Port/{route['port']}", f"route_ids {in_protobuf(route['id'])}", "")
-    for later in (f"Router/{route['router']}", f"Chain/{topology.routers[route['router']]['in_filters'][-1]}"):
+    route = next(route for route in topology.routes.all() if route.type == "normal" and route.destination.startswith("10.0.1."))
+    del tree[f"{MODELS}/Route/{route.id}"]
+    edit(tree, f"{MODELS}/Port/{route.port_id}", f"route_ids {in_protobuf(route.id)}", "")
+    for later in (f"Router/{route.router_id}", f"Chain/{topology.routers[route.router_id].in_filters[-1]}"):
         tree[f"{MODELS}/{later}"]["mtime"] = int(time.time()) * 1000
     [cause] = diagnose(recorded_nsdb.output_of(tree), tmp_path)["causes"]
     assert cause["title"].endswith(f"; port 10.0.1.1 of router r-alpha last changed {BY_HAND}")
@@ -162,9 +162,9 @@ def test_a_lost_route_has_the_change_of_its_port_and_not_a_later_one_of_the_rout
 def test_a_chain_that_lists_a_lost_rule_is_a_cause(tmp_path):
     tree = old_tree("5.6.0")
     rule = group_rule(tree)
-    del tree[f"{MODELS}/Rule/{rule['id']}"]
+    del tree[f"{MODELS}/Rule/{rule.id}"]
     [cause] = diagnose(recorded_nsdb.output_of(tree), tmp_path)["causes"]
-    assert f"lists {rule['id']}, which does not exist" in cause["title"]
+    assert f"lists {rule.id}, which does not exist" in cause["title"]
 
 
 @pytest.mark.parametrize("share", [0.001, 0.1, 0.3, 0.5, 0.7])

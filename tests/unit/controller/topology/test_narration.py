@@ -14,7 +14,7 @@ def narrate(destination: str) -> reachability.Narration:
     cloud = Cloud()
     cloud.ports["web"]["host_id"] = "id-1"
     cloud.ports["db"]["host_id"] = "id-2"
-    cloud.other_facts["hosts"] = [{"id": "id-1", "name": "compute1"}, {"id": "id-2", "name": "compute2"}, {"id": "gw1", "name": "gateway1"}]
+    cloud.other_lists["hosts"] = [{"id": "id-1", "name": "compute1"}, {"id": "id-2", "name": "compute2"}, {"id": "gw1", "name": "gateway1"}]
     topology = cloud.topology()
     web = reachability.vm(topology, "web", mac=MAC["web"], fixed=WEB)
     goal = reachability.outside() if destination == "outside" else reachability.vm(topology, "db", mac=MAC["db"], fixed=DB)

@@ -14,7 +14,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller im
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import promises
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import admin_state
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.index import VirtualTopology
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Change
+from topology_sketch import built
 
 
 @pytest.mark.parametrize("name", ["edge-disabled-in-neutron", "edge-enabled-in-midonet-only"])
@@ -41,10 +42,11 @@ def test_a_real_edge_router_is_enabled_in_neutron(name, tmp_path):
 )
 def test_the_side_that_disabled_an_object_enables_it(noun, fix, in_neutron, in_copy, words):
     def side(is_up):
-        return None if is_up is None else {f"{noun}s": [{"id": "a", "admin_up": is_up}]}
+        return {} if is_up is None else {"ports": [], f"{noun}s": [{"id": "a", "admin_up": is_up}]}
 
-    facts = {"neutron": side(in_neutron), "neutron_copy": side(in_copy), "all_ports": [], "neutron_copy_failed": in_copy is None}
-    commands = real_fixes.commands(fix(facts, noun, "a"))
+    topology = built({"neutron": side(in_neutron), "neutron_copy": side(in_copy), "ports": []})
+    topology.neutron_copy_failed = in_copy is None
+    commands = real_fixes.commands(fix(topology, noun, "a"))
     assert all(word in command for word, command in zip(words, commands, strict=True))
 
 
@@ -68,8 +70,7 @@ def rules_in(listing):
 
 @pytest.mark.parametrize(("is_unedited", "words"), [(True, "group rule delete"), (False, "send POST")])
 def test_a_rule_that_is_as_midonet_translated_it_is_not_sent_again(is_unedited, words):
-    facts = recorded_cloud.topology_of(real_fixes.cloud("rule-wider", "drifts").midonet).facts
-    change = {"kind": "Rule", "age_s": 9, "created": is_unedited, "writer": "neutron", "written": "object"}
-    topology = VirtualTopology({**facts, "changes": [{**change, "id": rule["id"]} for rule in facts["rules"]]})
+    topology = recorded_cloud.topology_of(real_fixes.cloud("rule-wider", "drifts").midonet)
+    topology.changes = [Change(rule.id, "Rule", 9, is_unedited, "neutron") for rule in topology.rules.known]
     [fix] = {problem.fix for problem in promises.problems(topology) if "is wider" in problem.text}
     assert words in fix

@@ -8,7 +8,7 @@ import pytest
 import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import reachability
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.index import VirtualTopology
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import Question, Reachability
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability.next_hop import next_hop
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation import World
@@ -19,13 +19,13 @@ PING = reachability.PING
 SPECIAL = {"outside": reachability.outside(), "dhcp": reachability.DHCP, "metadata": reachability.METADATA}
 
 
-def end(topology: VirtualTopology, name: str) -> reachability.Endpoint:
+def end(topology: Topology, name: str) -> reachability.Endpoint:
     if name[0].isdigit():
         return reachability.address(name)
     return SPECIAL.get(name) or reachability.vm(topology, uuid(f"port:{name}"))
 
 
-def ask(topology: VirtualTopology, source: str, destination: str, service: Service = PING, world: World | None = None):
+def ask(topology: Topology, source: str, destination: str, service: Service = PING, world: World | None = None):
     return reachability.ask(topology, Question(end(topology, source), end(topology, destination), service), world)
 
 
@@ -109,7 +109,7 @@ def test_agents_disagree_about_a_deleted_chain():
 def test_a_deleted_chain_is_noticed_without_the_rules_of_the_ports_that_use_it():
     bodies = recorded_cloud.listings("chain-deleted")
     for name in ("web1", "web2", "lb"):
-        del bodies[f"/chains/{recorded_cloud.topology().ports[uuid(f'port:{name}')]['out_filter']}/rules"]
+        del bodies[f"/chains/{recorded_cloud.topology().ports[uuid(f'port:{name}')].out_filter}/rules"]
     assert ask(recorded_cloud.topology_of(bodies), "tool1", "vpn1").verdict is Reachability.DEPENDS
 
 

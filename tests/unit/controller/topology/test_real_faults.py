@@ -10,7 +10,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ne
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit, reachability
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.audit import Kind
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import names
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.index import VirtualTopology
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import Question, Reachability
 
 FOLDER = recorded_cloud.RECORDED.with_name("neutron-faults-5.6.0")
@@ -19,16 +19,16 @@ EVERY_VM = ["batch1", "idle1", "shop1", "shop2", "store1"]
 WITHOUT_FLOATING_IP = ["batch1", "idle1", "shop2", "store1"]
 
 
-def hurting(topology: VirtualTopology) -> list[audit.Problem]:
+def hurting(topology: Topology) -> list[audit.Problem]:
     return [problem for problem in audit.problems(topology) if problem.vms and problem.kind is not Kind.CHOICE]
 
 
-def vm_names(topology: VirtualTopology, problem: audit.Problem) -> list[str]:
+def vm_names(topology: Topology, problem: audit.Problem) -> list[str]:
     return sorted(names.port(topology, vm).name for vm in problem.vms)
 
 
-def ask(topology: VirtualTopology, source: str, destination: str, port: int) -> reachability.Answer:
-    ends = {listed["name"]: reachability.vm(topology, listed["id"]) for listed in topology.neutron_ports.values()}
+def ask(topology: Topology, source: str, destination: str, port: int) -> reachability.Answer:
+    ends = {listed.name: reachability.vm(topology, listed.id) for listed in topology.neutron.ports.values()}
     ends["outside"] = reachability.outside()
     return reachability.ask(topology, Question(ends[source], ends[destination], Service(6, port)))
 

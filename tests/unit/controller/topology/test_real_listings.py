@@ -18,8 +18,8 @@ from recorded_nsdb import recording
 VERSIONS = ("5.6.0", "2015.06")
 # By release and fact, the node under which ZooKeeper has these objects.
 NODES = {
-    "5.6.0": {fact: f"/midonet/zoom/0/models/{name}" for fact, name in {"all_ports": "Port", "chains": "Chain", "rules": "Rule"}.items()},
-    "2015.06": {"all_ports": "/midonet/v1/ports", "chains": "/midonet/v1/chains", "rules": "/midonet/v1/rules"},
+    "5.6.0": {fact: f"/midonet/zoom/0/models/{name}" for fact, name in {"ports": "Port", "chains": "Chain", "rules": "Rule"}.items()},
+    "2015.06": {"ports": "/midonet/v1/ports", "chains": "/midonet/v1/chains", "rules": "/midonet/v1/rules"},
 }
 FLOATING_IP = "203.0.113.21"
 
@@ -31,17 +31,17 @@ def problems(listings: recorded_cloud.Listings) -> list[str]:
 
 def ping(version: str, source: str, destination: str) -> reachability.Answer:
     topology = recorded_cloud.topology_of(recording(f"{version}-agents")["api"])
-    ends = (trace.resolve_endpoint(topology.facts, name) for name in (source, destination))
+    ends = (trace.resolve_endpoint(topology, name) for name in (source, destination))
     return reachability.ask(topology, build_question(topology, *ends, Traffic(PING)))
 
 
 @pytest.mark.parametrize("version", VERSIONS)
 def test_no_port_chain_or_rule_of_zookeeper_is_lost(version):
     pair = recording(f"{version}-every-kind")
-    facts = recorded_cloud.topology_of(pair["api"]).facts
+    topology = recorded_cloud.topology_of(pair["api"])
     paths = [path.rpartition("/") for path in pair["tree"]]
     for fact, node in NODES[version].items():
-        assert {listed["id"] for listed in facts[fact]} == {name for parent, _slash, name in paths if parent == node}
+        assert {listed.id for listed in getattr(topology, fact).all()} == {name for parent, _slash, name in paths if parent == node}
 
 
 @pytest.mark.parametrize("version", VERSIONS)
@@ -62,13 +62,13 @@ def test_pings_that_the_real_agents_carried_reach(version, destination):
 
 def test_the_api_of_2015_06_hides_the_targets_of_dnat():
     pair = recording("2015.06-agents")
-    [rule] = [rule for rule in recorded_cloud.topology_of(pair["api"]).facts["rules"] if rule["type"] == "dnat"]
-    stored = json.loads(pair["tree"][f"/midonet/v1/rules/{rule['id']}"]["text"])["data"]
-    assert (rule["targets"], stored["natTargets"][0]["nwStart"]) == ([], "10.0.0.11")
+    [rule] = [rule for rule in recorded_cloud.topology_of(pair["api"]).rules.known if rule.type == "dnat"]
+    stored = json.loads(pair["tree"][f"/midonet/v1/rules/{rule.id}"]["text"])["data"]
+    assert (rule.targets, stored["natTargets"][0]["nwStart"]) == ([], "10.0.0.11")
 
     answer = ping("2015.06", "external", FLOATING_IP)
     assert answer.verdict is Reachability.UNKNOWN
-    assert f"the API shows no target for NAT rule {rule['id']}" in answer.summary
+    assert f"the API shows no target for NAT rule {rule.id}" in answer.summary
 
 
 @pytest.mark.parametrize("version", VERSIONS)
@@ -76,5 +76,5 @@ def test_the_api_of_2015_06_hides_the_targets_of_dnat():
 def test_a_floating_ip_that_lost_a_rule_is_still_named(version, kind):
     listings = recording(f"{version}-agents")["api"]
     for path in [path for path in listings if path.endswith("/rules")]:
-        listings[path] = [rule for rule in listings[path] if rule["type"] != kind or FLOATING_IP not in json.dumps(rule)]
+        listings[path] = [rule for rule in listings[path] if rule.type != kind or FLOATING_IP not in json.dumps(rule)]
     assert any(text.startswith(f"floating IP {FLOATING_IP} of port web1 has no {kind.upper()} rule") for text in problems(listings))

@@ -12,14 +12,14 @@ import pytest
 import real_neutron
 import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import fleet, pipeline
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.host_facts import facts_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.host_facts import facts_of, topology_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit, reachability
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.index import VirtualTopology
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import Reachability
 
 
 @cache
-def healthy() -> VirtualTopology:
+def healthy() -> Topology:
     return recorded_cloud.topology_of(real_neutron.cloud().midonet)
 
 
@@ -35,7 +35,7 @@ def problems(cloud: real_neutron.Cloud, path: Path) -> list[str]:
 
 def fleet_facts(cloud: real_neutron.Cloud, path: Path) -> dict:
     record = real_neutron.write_record(cloud, path)
-    return fleet.build([facts_of(record, host) for host in record.hosts()])
+    return fleet.build([facts_of(record, host) for host in record.hosts()], topology_of(record))
 
 
 def test_without_drift_only_what_is_really_wrong_is_named(tmp_path):
@@ -99,7 +99,7 @@ def test_a_floating_ip_from_a_network_on_an_interface(has_arp_entry):
     for change in json.loads(Path(__file__).with_name("floating_ip_on_an_interface.json").read_text()):
         listed = bodies.setdefault(change["path"], change.get("body"))
         if "add" in change:
-            listed.insert(change.get("at", len(listed)), change["add"])
+            listed.insert(change.get("at", len(listed)), {"position": 0, **change["add"]})
     if not has_arp_entry:
         bodies["/bridges/4bdf79d8-46ea-4322-8540-29edba9d6466/arp_table"] = []
     found = [problem.text for problem in audit.problems(recorded_cloud.topology_of(bodies)) if problem.subject.kind == "floating IP"]

@@ -12,8 +12,6 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 from typing import Any, NamedTuple
 
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.facts.topology import Port, Topology
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers._parsed import blank
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import ARP, ICMP, TCP, UDP, Packet
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import ANY, Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.names import Named
@@ -33,6 +31,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.observation import FLOWS, Observation
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.tool_results import ToolResults
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.phrases import Phrase
+from topology_sketch import built
 
 from .support import flow
 
@@ -179,11 +178,11 @@ class _FixedSimulator:
         return replace(self.expected, traffic=traffic)
 
 
-def _topology() -> dict[str, Any]:
+def sketch() -> dict[str, Any]:
     uplink = {"id": "uplink", "kind": "router", "device": "edge", "host_id": "id-c3", "interface": "eth1", "mac": MAC_ROUTER}
-    return blank(Topology) | {
+    return {
         "members": [{"zone": "z", "host_id": f"id-c{number}", "address": f"172.16.0.{number}"} for number in (1, 2, 3)],
-        "all_ports": [blank(Port) | uplink, blank(Port) | {"id": "port-b", "kind": "bridge", "device": "net", "host_id": "id-c2"}],
+        "ports": [uplink, {"id": "port-b", "kind": "bridge", "device": "net", "host_id": "id-c2"}],
         "subnets": [
             {"bridge": "net", "network": "10.0.0.0/24", "gateway": "10.0.0.254"},
             {"bridge": "other", "network": "10.0.9.0/24", "gateway": "10.0.9.254"},
@@ -251,7 +250,7 @@ def forward(*evidence: Any, service: Service = ANY, **options: Any) -> Measureme
     tools[ends["a"].host] = ToolResults([], at_a, *traced, captured=bool(seen), probed=options.pop("probed", False))
     simulator = _FixedSimulator(options.pop("expected", None) or expectation())
     hosts = {f"id-c{number}": f"c{number}" for number in (1, 2, 3)}
-    context = TraceContext(_topology() | options.pop("topology", {}), simulator, hosts, tools, options.pop("link_rule", None))
+    context = TraceContext(built(sketch() | options.pop("topology", {})), simulator, hosts, tools, options.pop("link_rule", None))
     return Measurements(Direction.FORWARD, ends["a"], ends["b"], service, context, **options)
 
 

@@ -7,9 +7,8 @@ from __future__ import annotations
 from typing import Any
 
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.facts.topology import Port, Topology
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers._parsed import blank
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import trace
+from topology_sketch import Sketch, built
 
 # Two machines on two hosts; c1 has the tunnel address 172.16.0.1 and so on.
 MACHINES = {"10.0.0.1": "c1", "10.0.0.2": "c2"}
@@ -21,12 +20,12 @@ def port_of(address: str) -> str:
     return f"0000000{address[-1]}-0000-0000-0000-000000000000"
 
 
-def topology() -> Topology:
-    told: Any = blank(Topology)
+def topology() -> Sketch:
+    told: Sketch = {}
     told["hosts"] = [{"id": f"id-{name}", "name": f"{name}.example.org", "alive": True, "addresses": []} for name in ("c1", "c2", "c3")]
     told["members"] = [{"zone": "z", "host_id": f"id-c{number}", "address": f"172.16.0.{number}"} for number in (1, 2, 3)]
-    port = {**blank(Port), "kind": "bridge", "device": "net", "admin_up": True, "active": True}
-    told["all_ports"] = [
+    port = {"kind": "bridge", "device": "net", "admin_up": True, "active": True}
+    told["ports"] = [
         {**port, "id": port_of(address), "host_id": f"id-{host}", "interface": f"tap-{host}"} for address, host in MACHINES.items()
     ]
     told["bridges"] = [{"id": "net", "name": "blue", "admin_up": True, "in_filter": None, "out_filter": None}]
@@ -38,7 +37,7 @@ def topology() -> Topology:
     told["table_entries"] = [
         {"bridge": "net", "mac": f"fa:16:3e:00:00:0{address[-1]}", "port": port_of(address), "address": None} for address in MACHINES
     ]
-    return told  # type: ignore[no-any-return]
+    return told
 
 
 def flow(source: str, destination: str, in_port: int, out_ports: list[int], **more: Any) -> dict[str, Any]:
@@ -107,23 +106,23 @@ def count(facts: Any, host: str, **counters: int) -> None:
     facts[host]["path_flows"]["counters"][0].update(counters)
 
 
-def both(told: Topology) -> list[Any]:
-    return [(trace.resolve_endpoint(told, address), host) for address, host in MACHINES.items()]
+def both(told: Sketch) -> list[Any]:
+    return [(trace.resolve_endpoint(built(told), address), host) for address, host in MACHINES.items()]
 
 
-def follow(*arguments: Any, **options: Any) -> trace.RenderedResult:
-    return trace.render_result(trace.diagnose_trace(*arguments, **options))
+def follow(told: Any, *arguments: Any, **options: Any) -> trace.RenderedResult:
+    return trace.render_result(trace.diagnose_trace(built(told), *arguments, **options))
 
 
 def results(tool: str, text: str) -> trace.ToolResults:
     outputs = {(f"vm.{tool}", 3): Output(f"vm.{tool}"), ("vm.undo", 4): Output("vm.undo", stdout=f"### {tool}\n{text}### left\n### end\n")}
-    return trace.read_tool_results(outputs, [end for end, _host in both(topology())], trace.labels_by_id(topology()))
+    return trace.read_tool_results(outputs, [end for end, _host in both(topology())], trace.labels_by_id(built(topology())))
 
 
 def under_security_groups() -> tuple[Any, dict[str, Any]]:
     """The topology and facts of five pings that leave only the flows from the tunnels, which match any address."""
     told: Any = topology()
-    told["all_ports"][1]["out_filter"] = "chain"
+    told["ports"][1]["out_filter"] = "chain"
     facts = healthy()
     for host in facts:
         flows_of(facts, host).pop(0)

@@ -9,6 +9,7 @@ from typing import Any, NamedTuple
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import trace
+from topology_sketch import built
 
 from .support import count, flows_of, follow, results, under_security_groups
 
@@ -70,7 +71,10 @@ def traced(
             text[host] += f"{point} {one.time} {macs} {' '.join(ends)} {fields}{f' {tunnel} 0' if 'tunnel' in point else ''}\n"
     if change:
         change(told, facts)
-    ends = (trace.resolve_endpoint(told, sender), "c1"), ({**trace.resolve_endpoint(told, B), "floating": [B] if sender != A else []}, "c2")
+    ends = (
+        (trace.resolve_endpoint(built(told), sender), "c1"),
+        ({**trace.resolve_endpoint(built(told), B), "floating": [B] if sender != A else []}, "c2"),
+    )
     return follow(told, facts, *ends, tools={host: results("capture", text[host] + extra) for host in facts})
 
 
@@ -160,7 +164,7 @@ def test_segments_that_a_card_merges_are_not_lost() -> None:
 @pytest.mark.parametrize(
     ("reach", "change", "kind"),
     [
-        (1, lambda told, _facts: told["all_ports"][1].update(admin_up=False), "port_down"),
+        (1, lambda told, _facts: told["ports"][1].update(admin_up=False), "port_down"),
         (1, lambda told, _facts: told["hosts"][0].update(alive=False), "no_agent"),
         (1, lambda _told, facts: count(facts, "c1", received=10, dropped_in=10), "tap_filter"),
         (3, lambda _told, facts: facts["c2"]["links"][0].update(mtu=68), "tap_mtu"),
@@ -197,7 +201,7 @@ def test_packets_outside_the_window_are_not_silence() -> None:
 @pytest.mark.parametrize(("syns", "outcome"), [(3, "works"), (6, "broken")])
 def test_a_passing_scanner_does_not_break_the_way_in(syns: int, outcome: str) -> None:
     def uplink(told: Any, _facts: Any) -> None:
-        told["all_ports"][0]["kind"] = "router"
+        told["ports"][0]["kind"] = "router"
         told["subnets"][0]["network"] = "10.0.0.2/32"
 
     scan = f"from:tap-c1 102.0 - - 192.0.2.9 {B} 6 40,1,0 40000,23,0,1,0,0,{SYN}\n" * syns
@@ -207,10 +211,10 @@ def test_a_passing_scanner_does_not_break_the_way_in(syns: int, outcome: str) ->
 @pytest.mark.parametrize(("other_uplink", "kind"), [(False, "never_came"), (True, "no_replies")])
 def test_replies_may_enter_by_an_uplink_without_a_capture(other_uplink: bool, kind: str) -> None:
     def uplinks(told: Any, _facts: Any) -> None:
-        told["all_ports"][1]["kind"] = "router"
+        told["ports"][1]["kind"] = "router"
         told["subnets"][0]["network"] = "10.0.0.0/31"
         del told["leases"][1], told["table_entries"][1]
         if other_uplink:
-            told["all_ports"].append({**told["all_ports"][1], "id": "uplink", "host_id": "id-c3", "interface": "tap-c3"})
+            told["ports"].append({**told["ports"][1], "id": "uplink", "host_id": "id-c3", "interface": "tap-c3"})
 
     assert traced(pings(back=0), uplinks)["kind"] == kind

@@ -11,10 +11,10 @@ from typing import Any
 
 import pytest
 import recorded_cloud
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.facts.topology import Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import trace
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import path_html
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 from recorded_cloud import uuid
 
 from .support import count, flows_of, follow, healthy, results
@@ -54,7 +54,7 @@ def traced(
     port: int = 0,
     **tools: Any,
 ) -> trace.RenderedResult:
-    topology = recorded_cloud.topology(variant).facts
+    topology = recorded_cloud.topology(variant)
     start, goal = (trace.resolve_endpoint(topology, name) for name in names)
     facts = connection(topology, [start, goal], port or service.port or 0)
     change(facts)
@@ -111,13 +111,13 @@ def test_the_agent_drops_what_the_topology_delivers() -> None:
 
 def test_a_host_without_a_tunnel_zone_is_no_disagreement() -> None:
     bodies = recorded_cloud.listings()
-    whole = recorded_cloud.topology().facts
+    whole = recorded_cloud.topology()
     start, goal = (trace.resolve_endpoint(whole, name) for name in ("web1", "db1"))
     facts = connection(whole, [start, goal], 5432)
     drop_flow(facts)
     members = next(body for path, body in bodies.items() if re.fullmatch("/tunnel_zones/.*/hosts", path))
     members[:] = [member for member in members if member["hostId"] != goal["host_id"]]
-    answer = follow(recorded_cloud.topology_of(bodies).facts, facts, (start, "c1"), (goal, "c2"), POSTGRES)["answer"]
+    answer = follow(recorded_cloud.topology_of(bodies), facts, (start, "c1"), (goal, "c2"), POSTGRES)["answer"]
     assert "c2 is in no tunnel zone" in answer and "something else" not in answer
 
 
@@ -149,7 +149,7 @@ def test_probes_do_not_hide_a_refusing_group() -> None:
 
 
 def test_probes_prove_nothing_about_groups_that_were_not_read() -> None:
-    topology = recorded_cloud.topology_of({path: body for path, body in recorded_cloud.listings().items() if "/rules" not in path}).facts
+    topology = recorded_cloud.topology_of({path: body for path, body in recorded_cloud.listings().items() if "/rules" not in path})
     start, goal = (trace.resolve_endpoint(topology, name) for name in ("web1", "db1"))
     path = follow(topology, connection(topology, [start, goal], 22), (start, "c1"), (goal, "c2"), SSH, {"c1": results("probe", "")})
     assert (path["outcome"], "was not simulated" in path["answer"]) == ("unknown", True)
@@ -194,7 +194,7 @@ def with_port_of_db1(**fields: Any) -> Topology:
     bodies = recorded_cloud.listings()
     next(port for port in bodies["/ports"] if port["id"] == uuid("port:db1")).update(fields)
     bodies[f"/bridges/{uuid('net:alpha-db')}/mac_table"] = []
-    return recorded_cloud.topology_of(bodies).facts
+    return recorded_cloud.topology_of(bodies)
 
 
 def test_an_unbound_port_is_one_fault() -> None:
@@ -231,7 +231,7 @@ def test_the_gateways_are_asked_why_their_router_has_no_route() -> None:
     bodies = recorded_cloud.listings()
     routes = bodies[f"/routers/{uuid('router:edge')}/routes"]
     routes[:] = [route for route in routes if not route["learned"]]
-    topology = recorded_cloud.topology_of(bodies).facts
+    topology = recorded_cloud.topology_of(bodies)
     ends = [trace.resolve_endpoint(topology, name) for name in ("web1", "external")]
     subject = {"kind": "host", "host": "gw2", "peer": "", "name": "", "key": ""}
     cause = {"findings": [{"check": "bgp.session.state", "subject": subject}]}
@@ -250,7 +250,7 @@ def test_the_gateways_are_asked_why_their_router_has_no_route() -> None:
     ],
 )
 def test_far_ends_without_a_tap(goal: str, carrier: bool, outcome: str, kind: str) -> None:
-    topology = recorded_cloud.topology().facts
+    topology = recorded_cloud.topology()
     start = trace.resolve_endpoint(topology, "web1")
     facts = connection(topology, [start], 80)
     facts["c1"]["links"][0]["carrier"] = carrier
@@ -259,7 +259,7 @@ def test_far_ends_without_a_tap(goal: str, carrier: bool, outcome: str, kind: st
 
 
 def test_no_port_of_the_healthy_cloud_is_said_to_be_missing() -> None:
-    topology = recorded_cloud.topology().facts
+    topology = recorded_cloud.topology()
     for port in recorded_cloud.listings()["/neutron/ports"]:
         for name in (port["id"], port["fixed_ips"][0]["ip_address"]):
             try:
@@ -269,7 +269,7 @@ def test_no_port_of_the_healthy_cloud_is_said_to_be_missing() -> None:
 
 
 def test_a_load_balancer_is_no_router_and_no_uplink() -> None:
-    topology = recorded_cloud.topology().facts
+    topology = recorded_cloud.topology()
     assert trace.resolve_endpoint(topology, "web1")["routers"] == ["r-alpha"]
     balancer = trace.resolve_endpoint(topology, "10.0.1.50")
     assert (balancer["role"].startswith("an address of load balancer"), balancer["troubles"]) == (True, [])
@@ -282,8 +282,6 @@ def test_a_load_balancer_is_no_router_and_no_uplink() -> None:
 
 
 def test_the_drawing_has_the_virtual_devices_above_the_hosts() -> None:
-    page = path_html(
-        [trace.resolve_endpoint(recorded_cloud.topology().facts, name) for name in ("web1", "db1")], traced(lost_in_tunnel), [], []
-    )
+    page = path_html([trace.resolve_endpoint(recorded_cloud.topology(), name) for name in ("web1", "db1")], traced(lost_in_tunnel), [], [])
     boxes = re.findall("<h4>(.*?)</h4>", page)
     assert boxes[:5] == ["network alpha-web", "router r-alpha", "network alpha-db", "c1", "c2"]

@@ -17,6 +17,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fl
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Finding, Subject
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import path_html
+from topology_sketch import built
 
 from .support import MACHINES, TAP, TUNNEL, both, count, flow, flows_of, follow, healthy, port_of, results, topology, under_security_groups
 
@@ -24,7 +25,7 @@ from .support import MACHINES, TAP, TUNNEL, both, count, flow, flows_of, follow,
 def verdict(facts: dict[str, Any]) -> trace.TraceResult:
     told = topology()
     a, b = both(told)
-    return trace.diagnose_trace(told, facts, a, b, link_rule=link_rule)
+    return trace.diagnose_trace(built(told), facts, a, b, link_rule=link_rule)
 
 
 def traced(facts: dict[str, Any]) -> trace.RenderedResult:
@@ -150,14 +151,14 @@ def test_a_loss_rate_comes_with_its_sample_size() -> None:
 @pytest.mark.parametrize(("received", "kind"), [(50, "hidden"), (2, "never_came")])
 def test_pings_unanswered_from_outside_point_to_the_upstream_router(received: int, kind: str) -> None:
     told: Any = topology()
-    told["all_ports"][1]["kind"] = "router"
+    told["ports"][1]["kind"] = "router"
     told["subnets"][0]["network"] = "10.0.0.0/31"
     facts = healthy()
     del flows_of(facts, "c1")[1], flows_of(facts, "c2")[0]
     count(facts, "c2", received=received)
-    machine = trace.resolve_endpoint(told, "10.0.0.1")
+    machine = trace.resolve_endpoint(built(told), "10.0.0.1")
     machine["floating"] = ["198.51.100.7"]
-    path = follow(told, facts, (machine, "c1"), (trace.resolve_endpoint(told, "external"), None))
+    path = follow(told, facts, (machine, "c1"), (trace.resolve_endpoint(built(told), "external"), None))
     assert path["kind"] == kind
     assert "upstream router" in path["fix"]
 
@@ -268,14 +269,16 @@ def test_without_an_agent_nobody_decides() -> None:
     assert told["hosts"] is not None
     told["hosts"][0]["alive"] = False
     flows_of(facts, "c1").clear()
-    path = follow(told, facts, *((trace.resolve_endpoint(told, address), host) for address, host in MACHINES.items()))
+    path = follow(told, facts, *((trace.resolve_endpoint(built(told), address), host) for address, host in MACHINES.items()))
     assert path["kind"] == "no_agent"
 
 
 def test_a_host_that_is_not_in_the_inventory() -> None:
     told, facts = topology(), healthy()
     del facts["c2"]
-    path = follow(told, facts, (trace.resolve_endpoint(told, "10.0.0.1"), "c1"), (trace.resolve_endpoint(told, "10.0.0.2"), None))
+    path = follow(
+        told, facts, (trace.resolve_endpoint(built(told), "10.0.0.1"), "c1"), (trace.resolve_endpoint(built(told), "10.0.0.2"), None)
+    )
     assert path["outcome"] == "unknown"
     assert "c2.example.org is not in the inventory" in path["answer"]
 
@@ -285,7 +288,7 @@ def test_one_service_of_many() -> None:
     for host, port in (("c1", TAP), ("c2", TUNNEL)):
         flows_of(facts, host).append({**flows_of(facts, host)[port == TUNNEL], "protocol": 6, "from_port": 40000, "to_port": 22})
     told = topology()
-    one, other = ((trace.resolve_endpoint(told, address), host) for address, host in MACHINES.items())
+    one, other = ((trace.resolve_endpoint(built(told), address), host) for address, host in MACHINES.items())
     assert follow(told, facts, one, other)["answer"].startswith("Other traffic gets through, but tcp/22 does not.")
     assert follow(told, facts, one, other, Service(1))["outcome"] == "works"
     assert follow(told, facts, one, other, Service(6, 22))["kind"] == "no_answer_seen"
@@ -319,9 +322,9 @@ def test_what_was_not_seen_names_no_wrong_place(host: str, lost: str) -> None:
 @pytest.mark.parametrize("asked", ["10.0.0.2", port_of("10.0.0.2"), "FA:16:3E:00:00:02", "tap-c2", "vm-c2"])
 def test_a_machine_is_found_by_all_its_names(asked: str) -> None:
     told = topology()
-    end = trace.resolve_endpoint(told, asked)
+    end = trace.resolve_endpoint(built(told), asked)
     assert (end["port"], end["host"], end["network_name"]) == (port_of("10.0.0.2"), "c2.example.org", "blue")
-    assert trace.find_inventory_name(end, told, {"c1": None, "c2": "192.0.2.7"}) == "c2"
+    assert trace.find_inventory_name(end, built(told), {"c1": None, "c2": "192.0.2.7"}) == "c2"
 
 
 def test_causes_that_explain_a_path() -> None:
@@ -365,12 +368,12 @@ def test_an_outgoing_rule_explains_a_loss_in_the_tunnel_only_on_the_sending_host
 def test_an_address_outside_is_behind_the_uplink_that_carries_it() -> None:
     told: Any = topology()
     facts = healthy()
-    told["all_ports"] += [
-        {**told["all_ports"][0], "id": f"uplink-{number}", "kind": "router", "host_id": f"id-c{number}", "interface": f"tap-c{number}"}
+    told["ports"] += [
+        {**told["ports"][0], "id": f"uplink-{number}", "kind": "router", "host_id": f"id-c{number}", "interface": f"tap-c{number}"}
         for number in (2, 3)
     ]
     told["subnets"][0]["network"] = "10.0.0.0/31"
-    machine, outside = trace.resolve_endpoint(told, "10.0.0.1"), trace.resolve_endpoint(told, "external")
+    machine, outside = trace.resolve_endpoint(built(told), "10.0.0.1"), trace.resolve_endpoint(built(told), "external")
     assert follow(told, facts, (machine, "c1"), (outside, None))["outcome"] == "works"
     # Without a floating address a VM goes out with that of a router, which nobody looks for.
     flows_of(facts, "c2").pop()
@@ -392,15 +395,15 @@ def test_an_address_outside_is_behind_the_uplink_that_carries_it() -> None:
 )
 def test_a_floating_address_must_be_announced(state: str, sent: int | None, filters: bool, kind: str, announced: list[bool]) -> None:
     told: Any = topology()
-    told["all_ports"][1]["kind"] = "router"
+    told["ports"][1]["kind"] = "router"
     facts = healthy()
     flows_of(facts, "c2").clear()
     routes = {"complete": True, "own": [{"network": "198.51.100.0/24", "best": True}]}
     peer = {"address": "203.0.113.2", "state": state, "prefixes_sent": sent}
     facts["c2"]["bgp"] = {"routers": [{"routes": routes, "peers": [peer], "filters_out": filters}]}
-    machine = trace.resolve_endpoint(told, "10.0.0.1")
+    machine = trace.resolve_endpoint(built(told), "10.0.0.1")
     machine["floating"] = ["198.51.100.7"]
-    path = follow(told, facts, (trace.resolve_endpoint(told, "external"), None), (machine, "c1"), Service(6, 22))
+    path = follow(told, facts, (trace.resolve_endpoint(built(told), "external"), None), (machine, "c1"), Service(6, 22))
     assert path["kind"] == kind
     assert ("203.0.113.2 is administratively shut down" in path["answer"]) == (state == "idle_admin")
     assert ("filters its announcements" in path["answer"]) == filters
@@ -420,26 +423,24 @@ def test_what_neutron_says_otherwise() -> None:
     }
     told["neutron"] = {
         "ports": [port, {**port, "id": "lost", "name": "gone", "mac": None, "addresses": ["10.0.0.9"]}],
-        "floating_ips": None,
-        "security_groups": None,
     }
-    assert trace.resolve_endpoint(told, "db")["troubles"] == []
+    assert trace.resolve_endpoint(built(told), "db")["troubles"] == []
     port.update(mac="fa:16:3e:00:00:99", addresses=["10.0.0.3"], status="down")
-    assert [text.split()[0:4] for text in trace.resolve_endpoint(told, "tap-c2")["troubles"]] == [
+    assert [text.split()[0:4] for text in trace.resolve_endpoint(built(told), "tap-c2")["troubles"]] == [
         ["Its", "MAC", "address", "is"],
         ["Its", "address", "is", "10.0.0.3"],
         ["The", "port", "is", "down"],
     ]
     with pytest.raises(trace.EndpointNotFound, match=r"10\.0\.0\.9 is port lost in Neutron, but MidoNet has no such port"):
-        trace.resolve_endpoint(told, "10.0.0.9")
+        trace.resolve_endpoint(built(told), "10.0.0.9")
 
 
 def test_why_a_machine_has_no_network() -> None:
     told: Any = topology()
     told["hosts"][1]["alive"] = False
-    assert trace.resolve_endpoint(told, "10.0.0.2")["troubles"] == ["The agent on c2.example.org has no session with NSDB"]
-    told["all_ports"][1].update(host_id=None, vif="v", admin_up=False)
-    assert trace.resolve_endpoint(told, "10.0.0.2")["troubles"] == [
+    assert trace.resolve_endpoint(built(told), "10.0.0.2")["troubles"] == ["The agent on c2.example.org has no session with NSDB"]
+    told["ports"][1].update(host_id=None, vif="v", admin_up=False)
+    assert trace.resolve_endpoint(built(told), "10.0.0.2")["troubles"] == [
         "The port is administratively down",
         "The port is not bound to any host in MidoNet",
     ]
@@ -448,14 +449,14 @@ def test_why_a_machine_has_no_network() -> None:
 def test_what_is_not_found() -> None:
     told = topology()
     with pytest.raises(trace.EndpointNotFound, match=r"no VM has the address 10\.0\.0\.9 in 10\.0\.0\.0/24"):
-        trace.resolve_endpoint(told, "10.0.0.9")
+        trace.resolve_endpoint(built(told), "10.0.0.9")
     with pytest.raises(trace.EndpointNotFound, match="no virtual port has vm-9"):
-        trace.resolve_endpoint(told, "vm-9")
-    assert trace.resolve_endpoint(told, "198.51.100.7")["port"] == ""
+        trace.resolve_endpoint(built(told), "vm-9")
+    assert trace.resolve_endpoint(built(told), "198.51.100.7")["port"] == ""
     assert told["leases"] is not None
     told["leases"][0]["address"] = "10.0.0.2"
     with pytest.raises(trace.EndpointNotFound, match="matches 2 VMs"):
-        trace.resolve_endpoint(told, "10.0.0.2")
+        trace.resolve_endpoint(built(told), "10.0.0.2")
 
 
 def agent_log(case: str) -> str:
@@ -488,7 +489,7 @@ def test_a_tracer_gives_a_reason_only_if_all_packets_are_dropped_for_it(second: 
 
 def test_pings_under_security_groups_leave_no_flow() -> None:
     told: Any = topology()
-    told["all_ports"][1]["out_filter"] = "chain"
+    told["ports"][1]["out_filter"] = "chain"
     facts = healthy()
     for host in facts:
         flows_of(facts, host).pop(0)
@@ -520,7 +521,7 @@ def test_other_traffic_in_a_shared_flow_is_not_a_ping_reply(protocol: int | None
 @pytest.mark.parametrize("protocol", [1, None])
 def test_the_topology_explains_lost_pings_that_left_no_flow(protocol: int | None) -> None:
     told, facts = under_security_groups()
-    told["all_ports"][1]["admin_up"] = False
+    told["ports"][1]["admin_up"] = False
     flows_of(facts, "c2").clear()
     a, b = both(told)
     path = follow(told, facts, a, b, Service(protocol))
@@ -556,7 +557,7 @@ def test_a_firewall_rule_is_tried_on_this_pair_of_hosts(match: str, words: str) 
     text = f"table inet x {{\nchain c {{\ntype filter hook input priority filter; policy accept;\nudp dport 6677 {match} drop\n}}\n}}\n"
     facts["c2"]["firewall"] = {"nftables": nft.parse(text).data}
     finding = Finding("underlay.firewall.ports", Subject("service", "c2", "tunnel", "", "udp/6677"), "info", "underlay", "")
-    sites = [trace.find_attachments(topology(), facts, *end) for end in both(topology())]
+    sites = [trace.find_attachments(built(topology()), facts, *end) for end in both(topology())]
     answer = with_tunnel_rule(facts, sites, finding)
     assert words in answer and (match in answer) == bool(words) and "second fault" not in answer
     lossy = healthy()
@@ -631,13 +632,17 @@ def test_a_drop_flow_shows_a_foreign_address_under_security_groups() -> None:
 @pytest.mark.parametrize(("dropped", "kind"), [(1, "never_came"), (9, "at_uplink")])
 def test_the_outside_is_not_blamed_while_the_uplink_drops_packets(dropped: int, kind: str) -> None:
     told: Any = topology()
-    told["all_ports"][1]["kind"] = "router"
+    told["ports"][1]["kind"] = "router"
     facts = healthy()
     flows_of(facts, "c2").clear()
     count(facts, "c2", refused=dropped)
     assert (
         follow(
-            told, facts, (trace.resolve_endpoint(told, "external"), None), (trace.resolve_endpoint(told, "10.0.0.1"), "c1"), Service(17)
+            told,
+            facts,
+            (trace.resolve_endpoint(built(told), "external"), None),
+            (trace.resolve_endpoint(built(told), "10.0.0.1"), "c1"),
+            Service(17),
         )["kind"]
         == kind
     )
@@ -661,7 +666,7 @@ def test_a_vm_is_not_blamed_when_only_the_last_fragments_arrive() -> None:
 @pytest.mark.parametrize(("network", "kind"), [("net", "wrong_host"), ("other", "")])
 def test_routed_packets_may_pass_a_gateway(network: str, kind: str) -> None:
     told: Any = topology()
-    told["all_ports"].append({**told["all_ports"][0], "id": "uplink", "kind": "router", "host_id": "id-c3"})
+    told["ports"].append({**told["ports"][0], "id": "uplink", "kind": "router", "host_id": "id-c3"})
     facts, (a, b) = healthy(), both(told)
     b[0]["network"] = network
     flows_of(facts, "c1")[0]["tunnel_to"] = ["172.16.0.3"]
@@ -683,8 +688,8 @@ def test_a_shared_flow_counts_only_for_its_own_port() -> None:
 
 def test_tools_run_only_on_request_and_probe_only_taps() -> None:
     told: Any = topology()
-    told["all_ports"][1]["interface"] = "tnvxlan-overlay"
-    ends = [trace.find_attachments(told, {}, *end) for end in both(told)]
+    told["ports"][1]["interface"] = "tnvxlan-overlay"
+    ends = [trace.find_attachments(built(told), {}, *end) for end in both(told)]
     off = dict.fromkeys(("probe", "capture", "mm_trace", "debug_minutes"))
     assert trace.plan_tools(ends, Service(), off) == []
     assert [step.params["probe_packets"][0] for step in trace.plan_tools(ends, Service(), {**off, "probe": True})] == ["tap-c1"]
@@ -730,8 +735,8 @@ def test_silence_proves_nothing_if_probes_could_not_be_made() -> None:
 
 def test_the_api_stands_in_for_a_silent_host() -> None:
     told, facts = topology(), healthy()
-    assert told["all_ports"] is not None
-    told["all_ports"][1]["active"] = False
+    assert told["ports"] is not None
+    told["ports"][1]["active"] = False
     del facts["c2"]
     assert follow(told, facts, *both(told))["kind"] == "inactive"
 
@@ -747,8 +752,8 @@ def test_large_replies_in_a_shared_flow_are_not_large_requests() -> None:
 def behind_a_gateway(received: int) -> tuple[Any, dict[str, Any]]:
     """c2 is a gateway that announces 198.51.100.0/24 and has received so many prefixes."""
     told, facts = topology(), healthy()
-    assert told["all_ports"] and told["subnets"]
-    told["all_ports"][1]["kind"], told["subnets"][0]["network"] = "router", "10.0.0.0/31"
+    assert told["ports"] and told["subnets"]
+    told["ports"][1]["kind"], told["subnets"][0]["network"] = "router", "10.0.0.0/31"
     peer = {"address": "203.0.113.2", "state": "established", "prefixes_sent": 1, "prefixes_received": received}
     routes = {"complete": True, "own": [{"network": "198.51.100.0/24", "best": True}]}
     facts["c2"]["bgp"] = {"routers": [{"routes": routes, "peers": [peer], "filters_out": False}]}
@@ -760,7 +765,9 @@ def test_the_uplink_is_only_blamed_for_drops_that_it_counted(received: int, drop
     told, facts = behind_a_gateway(received)
     count(facts, "c2", sent=0, dropped_out=dropped)
     assert (
-        follow(told, facts, (trace.resolve_endpoint(told, "10.0.0.1"), "c1"), (trace.resolve_endpoint(told, "external"), None))["kind"]
+        follow(
+            told, facts, (trace.resolve_endpoint(built(told), "10.0.0.1"), "c1"), (trace.resolve_endpoint(built(told), "external"), None)
+        )["kind"]
         == kind
     )
 
@@ -774,7 +781,7 @@ def test_replies_that_are_flooded_to_a_stale_mac_address_are_not_delivered() -> 
 @pytest.mark.parametrize("chain", ["chain", None])
 def test_allowing_a_foreign_mac_address_is_only_advised_for_a_port_with_filters(chain: str | None) -> None:
     told: Any = topology()
-    told["all_ports"][0]["in_filter"] = chain
+    told["ports"][0]["in_filter"] = chain
     facts = healthy()
     flows_of(facts, "c1")[0].update(out_ports=[], from_mac="02:00:00:00:00:09")
     path = follow(told, facts, *both(told))
@@ -785,13 +792,13 @@ def test_allowing_a_foreign_mac_address_is_only_advised_for_a_port_with_filters(
 @pytest.mark.parametrize("floating", [[], ["198.51.100.7"]])
 def test_only_replies_to_source_nat_need_its_state_on_the_other_gateway(floating: list[str]) -> None:
     told, facts = behind_a_gateway(1)
-    told["all_ports"].append({**told["all_ports"][1], "id": "uplink", "host_id": "id-c3", "interface": "tap-c3"})
+    told["ports"].append({**told["ports"][1], "id": "uplink", "host_id": "id-c3", "interface": "tap-c3"})
     facts["c3"] = json.loads(json.dumps(facts["c2"]).replace("c2", "c3"))
     del flows_of(facts, "c1")[1], flows_of(facts, "c2")[0]
     flows_of(facts, "c3")[:] = [flow("10.0.0.2", "10.0.0.1", TAP, [])]
-    machine = trace.resolve_endpoint(told, "10.0.0.1")
+    machine = trace.resolve_endpoint(built(told), "10.0.0.1")
     machine["floating"] = floating
-    path = follow(told, facts, (machine, "c1"), (trace.resolve_endpoint(told, "external"), None))
+    path = follow(told, facts, (machine, "c1"), (trace.resolve_endpoint(built(told), "external"), None))
     assert (path["kind"], path["hosts"]) == ("dropped", ["c3"])
     assert ("c3 may lack the NAT state" in path["answer"]) == (not floating)
 
@@ -807,13 +814,17 @@ def test_a_host_without_a_tunnel_zone_explains_a_drop() -> None:
 @pytest.mark.parametrize(("carrier", "words"), [(True, "tap-c3 of c3 dropped 9 incoming"), (False, "tap-c3 of c3 is down")])
 def test_the_other_uplink_is_looked_at_before_the_outside_is_blamed(carrier: bool, words: str) -> None:
     told, facts = behind_a_gateway(1)
-    told["all_ports"].append({**told["all_ports"][1], "id": "uplink", "host_id": "id-c3", "interface": "tap-c3"})
+    told["ports"].append({**told["ports"][1], "id": "uplink", "host_id": "id-c3", "interface": "tap-c3"})
     flows_of(facts, "c2").clear()
     facts["c3"] = json.loads(json.dumps(facts["c2"]).replace("c2", "c3"))
     count(facts, "c3", refused=9)
     facts["c3"]["links"][0]["carrier"] = carrier
     path = follow(
-        told, facts, (trace.resolve_endpoint(told, "external"), None), (trace.resolve_endpoint(told, "10.0.0.1"), "c1"), Service(6, 22)
+        told,
+        facts,
+        (trace.resolve_endpoint(built(told), "external"), None),
+        (trace.resolve_endpoint(built(told), "10.0.0.1"), "c1"),
+        Service(6, 22),
     )
     assert words in path["answer"]
 
@@ -823,7 +834,7 @@ def test_the_other_uplink_is_looked_at_before_the_outside_is_blamed(carrier: boo
 def test_a_disabled_port_is_named_whatever_follows_from_it(consequence: str, down: str) -> None:
     told: Any = topology()
     facts = healthy()
-    next(port for port in told["all_ports"] if port["id"] == port_of(down))["admin_up"] = False
+    next(port for port in told["ports"] if port["id"] == port_of(down))["admin_up"] = False
     BREAKS[consequence][0](facts)
     path = follow(told, facts, *both(told))
     assert (path["kind"], path["hosts"]) == ("port_down", [MACHINES[down]])
@@ -835,7 +846,7 @@ def silent_vms() -> Any:
     """Both VMs run on c1, and the MAC table has forgotten them."""
     told: Any = topology()
     told["table_entries"] = []
-    told["all_ports"][1]["host_id"] = "id-c1"
+    told["ports"][1]["host_id"] = "id-c1"
     told["hosts"][0]["addresses"] = ["172.16.0.1", "fe80:0:0:0:fc16:3eff:fe00:1", "fe80:0:0:0:fc16:3eff:fe00:2"]
     return told
 
@@ -843,20 +854,20 @@ def silent_vms() -> Any:
 def test_silent_vms_are_found_by_the_mac_addresses_of_their_taps() -> None:
     told = silent_vms()
     told["interfaces"] = [{"host": "id-c1", "name": f"tap-c{number}", "mac": f"fe:16:3e:00:00:0{number}"} for number in (1, 2)]
-    assert [trace.resolve_endpoint(told, address)["port"] for address in MACHINES] == [port_of(address) for address in MACHINES]
+    assert [trace.resolve_endpoint(built(told), address)["port"] for address in MACHINES] == [port_of(address) for address in MACHINES]
 
 
 def test_a_silent_vm_is_found_on_its_unbound_port() -> None:
     told = silent_vms()
-    told["all_ports"][1].update(host_id=None, interface=None)
+    told["ports"][1].update(host_id=None, interface=None)
     told["interfaces"] = [{"host": "id-c1", "name": "tap00000002-00", "mac": "fe:16:3e:00:00:02"}]
     told["hosts"][0]["addresses"] = []
-    assert trace.resolve_endpoint(told, "10.0.0.2")["troubles"] == ["The port is not bound to any host in MidoNet"]
+    assert trace.resolve_endpoint(built(told), "10.0.0.2")["troubles"] == ["The port is not bound to any host in MidoNet"]
 
 
 def test_the_port_of_a_silent_vm_is_never_guessed() -> None:
     with pytest.raises(trace.EndpointNotFound, match="has a DHCP entry"):
-        trace.resolve_endpoint(silent_vms(), "10.0.0.2")
+        trace.resolve_endpoint(built(silent_vms()), "10.0.0.2")
 
 
 @pytest.mark.parametrize(

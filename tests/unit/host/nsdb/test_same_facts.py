@@ -13,7 +13,7 @@ import real_neutron
 import recorded_cloud
 import recorded_nsdb
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.index import VirtualTopology
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 
 PAIRS = ("5.6.0-every-kind", "5.6.0-agents", "2015.06-every-kind", "2015.06-agents", "5.6.0-neutron")
 OF_THE_SOURCE = {"source", "reading", "changes", "complete_lists"}
@@ -77,5 +77,5 @@ def test_every_list_counts_as_read(name):
 
 @pytest.mark.parametrize("name", PAIRS)
 def test_the_audit_finds_the_same(name):
-    from_nsdb, from_api = (sorted(problem.text for problem in audit.problems(VirtualTopology(facts))) for facts in both(name))
+    from_nsdb, from_api = (sorted(problem.text for problem in audit.problems(Topology(facts))) for facts in both(name))
     assert from_nsdb == from_api

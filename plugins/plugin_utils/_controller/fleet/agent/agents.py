@@ -10,7 +10,6 @@ from typing import Annotated, Literal, TypedDict
 
 from .....module_utils._host.parsers._parsed import blank
 from ...commands import with_labels
-from .. import listed
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
@@ -94,7 +93,7 @@ def _hosts(fleet: Fleet, missed_by_peers: Counter[str]) -> Iterator[FleetHost]:
 
 
 def _agents(fleet: Fleet) -> Iterator[FleetAgent]:
-    alive_by_id = {host["id"]: host["alive"] for host in listed.hosts(fleet)}
+    alive_by_id = {host.id: host.alive for host in fleet.topology.hosts.values()}
     zones_by_host = _zones_by_host(fleet)
     zookeeper_settings = FleetSettings(fleet)
     for host in fleet.agents:
@@ -115,8 +114,8 @@ def _why_unknown(fleet: Fleet, host: Host) -> str | None:
     elif host.facts["agent_config"] is None:
         reasons = [reason for reason in host.why("agent").split("; ") if reason.startswith("agent.config")]
     topology = fleet.topology
-    if None in (topology["hosts"], topology["members"], topology["zones"]):
-        reasons.append(fleet.topology_reason)
+    if not (topology.hosts.was_read and topology.zone_members.was_read and topology.zones.was_read):
+        reasons.append(fleet.topology.origin.reason)
     return "; ".join(reasons) or None
 
 
@@ -128,12 +127,12 @@ def _registration(fleet: Fleet, host: Host, alive_by_id: Mapping[str, bool | Non
         "registered": None,
         "alive": None,
     }
-    if host_id is None or fleet.topology["hosts"] is None:
+    if host_id is None or not fleet.topology.hosts.was_read:
         return registration
     if host_id in alive_by_id:
         registration["registered"] = True
         registration["alive"] = alive_by_id[host_id]
-    elif fleet.is_complete("topology.rest"):
+    elif fleet.topology.hosts.lacks(host_id) and fleet.is_complete("topology.rest"):
         registration["registered"] = False
         registration["alive"] = False
     return registration
@@ -157,16 +156,16 @@ def _hosts_with_same_id(fleet: Fleet, host: Host) -> list[str] | None:
 
 
 def _zones_by_host(fleet: Fleet) -> dict[str, list[OverlayZone]] | None:
-    members = fleet.topology["members"]
-    if members is None or fleet.topology["zones"] is None:
+    members = fleet.topology.zone_members
+    if not members.was_read or not fleet.topology.zones.was_read:
         return None
     overlay = overlay_zones(fleet)
     zones: dict[str, list[OverlayZone]] = {}
-    for member in members:
-        if member["zone"] not in overlay:
+    for member in members.known:
+        if member.zone_id not in overlay:
             continue
-        for name in fleet.by_id.get(str(member["host_id"]), ()):
-            zones.setdefault(name, []).append(overlay[member["zone"]])
+        for name in fleet.by_id.get(member.host_id, ()):
+            zones.setdefault(name, []).append(overlay[member.zone_id])
     return zones
 
 
@@ -174,7 +173,7 @@ def _zone_membership(fleet: Fleet, host: Host, zones_by_host: dict[str, list[Ove
     if zones_by_host is None or host.name not in fleet.identities:
         return blank(ZoneMembership)
     zones = zones_by_host.get(host.name, [])
-    if not zones and not fleet.is_complete("topology.rest", "topology.rest_details"):
+    if not zones and not fleet.knows_zones("topology.rest", "topology.rest_details"):
         return blank(ZoneMembership)
     return {
         "zones": sorted(map(zone_label, zones)),

@@ -10,7 +10,6 @@ from collections.abc import Iterable, Iterator
 from typing import Annotated
 
 from .....module_utils._host.facts.links import Link
-from .. import listed
 from ..builders import fleet_fact, intermediate
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
@@ -66,9 +65,9 @@ def build_bindings(fleet: Fleet) -> Built[Iterable[Binding] | None]:
     """Virtual ports bound to interfaces of hosts of the inventory; null when the API returned nothing."""
     evidence = ("underlay.ip_link", "overlay.datapath")
     shared = fleet.shared("topology.rest")
-    if fleet.topology["bindings"] is None:
-        return None, about("unknown", fleet.topology_reason, evidence, shared)
-    return _bindings(fleet), about("known", fleet.topology_reason, evidence, shared)
+    if not fleet.topology.bindings.was_read:
+        return None, about("unknown", fleet.topology.origin.reason, evidence, shared)
+    return _bindings(fleet), about("known", fleet.topology.origin.reason, evidence, shared)
 
 
 @fleet_fact("bound_ports")
@@ -76,9 +75,9 @@ def build_bound_ports(fleet: Fleet) -> Built[Iterable[BoundPort] | None]:
     """The same bindings, compared with those of the whole cloud; null when the API returned nothing."""
     evidence = ("underlay.ip_link",)
     shared = fleet.shared("topology.rest")
-    if fleet.topology["bindings"] is None:
-        return None, about("unknown", fleet.topology_reason, evidence, shared)
-    return _bound_ports(fleet), about("known", fleet.topology_reason, evidence, shared)
+    if not fleet.topology.bindings.was_read:
+        return None, about("unknown", fleet.topology.origin.reason, evidence, shared)
+    return _bound_ports(fleet), about("known", fleet.topology.origin.reason, evidence, shared)
 
 
 def tap_name(port_id: str) -> str:
@@ -183,14 +182,14 @@ class _HostLists:
     """Up to 2015.06, NSDB also stores each binding in a list of its host, and the agent goes by that list."""
 
     def __init__(self, fleet: Fleet) -> None:
-        bindings = fleet.topology["host_bindings"]
-        api_host = fleet.by_name.get(fleet.topology_host)
+        bindings = fleet.topology.host_bindings
+        api_host = fleet.by_name.get(fleet.topology.origin.host)
         self._is_legacy = api_host is not None and api_host.info["generation"] == "legacy"
-        self._were_collected = bindings is not None
-        self._read_host_ids = set(fleet.topology["listed_hosts"] or ())
+        self._were_collected = bindings.was_read
+        self._read_host_ids = {host.id for host in fleet.topology.hosts.with_stubs() if host.bindings.was_read}
         self._host_ids_by_port: dict[str | None, set[str]] = {}
-        for binding in bindings or ():
-            self._host_ids_by_port.setdefault(binding["port"], set()).add(binding["host_id"])
+        for binding in bindings.known:
+            self._host_ids_by_port.setdefault(binding.port_id, set()).add(binding.host_id)
         if self._were_collected:
             self.are_complete = fleet.is_complete("topology.host_bindings", *_BINDING_COMMAND_IDS)
         else:
@@ -218,9 +217,9 @@ class _CloudBindings:
         self._host_lists = _HostLists(fleet)
         self._active = _active_states(fleet)
         self._api_omits_states = _api_omits_active_states(fleet)
-        nsdb_hosts = listed.hosts(fleet)
-        self._nsdb_names = {host["id"]: host["name"] for host in nsdb_hosts}
-        self._dead_host_ids = {host["id"] for host in nsdb_hosts if host["alive"] is False}
+        nsdb_hosts = fleet.topology.hosts.values()
+        self._nsdb_names = {host.id: host.name for host in nsdb_hosts}
+        self._dead_host_ids = {host.id for host in nsdb_hosts if host.alive is False}
 
     def compare(self, host: Host, interface: str, port_id: str, host_id: str) -> BoundPort:
         other_hosts = self._hosts_by_port.get(port_id, set()) - {host_id}
@@ -278,11 +277,11 @@ class _CloudBindings:
         if entry["interface_up"] is None:
             return host.why("links")
         if entry["active_told"] is None:
-            return self._fleet.topology_reason or f"{self._fleet.topology_source} does not list this port"
+            return self._fleet.topology.origin.reason or f"{self._fleet.topology.origin.source_name} does not list this port"
         if not self._is_complete:
             return "the list of bindings was truncated"
         if not self._host_lists.are_complete or self._host_lists.was_skipped(host_id):
-            return f"{self._fleet.topology_source} did not list the bindings of every host"
+            return f"{self._fleet.topology.origin.source_name} did not list the bindings of every host"
         return None
 
 
@@ -311,22 +310,15 @@ def _keys_with_several_values(pairs: Iterable[tuple[str, str]]) -> dict[str, set
 
 def _active_states(fleet: Fleet) -> dict[str, bool]:
     """By port ID, whether the port is active, for the ports whose state the API reported."""
-    states = {}
-    for router_port in listed.router_ports(fleet):
-        if router_port["plugged"] is not None:
-            states[router_port["id"]] = router_port["plugged"]
-    for port in listed.all_ports(fleet):
-        if port["active"] is not None:
-            states[port["id"]] = port["active"]
-    return states
+    return {port.id: port.active for port in fleet.topology.ports.values() if port.active is not None}
 
 
 def _api_omits_active_states(fleet: Fleet) -> bool:
     """Whether this API version lists ports without their active state."""
-    ports = fleet.topology["all_ports"]
+    ports = fleet.topology.ports
     if not ports:
         return False
-    return all(port["active"] is None for port in ports)
+    return all(port.active is None for port in ports.values())
 
 
 def _is_up(host: Host, interface: str) -> bool | None:

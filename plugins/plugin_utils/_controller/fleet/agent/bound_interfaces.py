@@ -6,8 +6,7 @@ from __future__ import annotations
 
 from typing import Literal
 
-from .....module_utils._host.facts.topology import RouterPort
-from .. import listed
+from ...topology.model import Port
 from ..hosts import Host
 from ..index import Fleet, NsdbBinding
 
@@ -23,9 +22,9 @@ class Purposes:
 
     def __init__(self, fleet: Fleet) -> None:
         self._fleet = fleet
-        self.router_ports = {port["id"]: port for port in listed.router_ports(fleet)}
-        self._bgp_routers = {router["id"] for router in listed.routers(fleet) if router["asn"]}
-        self._bgp_ports = {peer["port"] for peer in fleet.topology["bgp_peers"] or ()}
+        self.router_ports = {port.id: port for port in fleet.topology.router_ports}
+        self._bgp_routers = {router.id for router in fleet.topology.routers.values() if router.asn}
+        self._bgp_ports = {peer.port_id for peer in fleet.topology.bgp_peers.known}
 
     def of(self, binding: NsdbBinding) -> Purpose:
         """The purpose of a binding on an inventory host. A pod counts as a VM."""
@@ -39,9 +38,9 @@ class Purposes:
             return "container" if self._leads_to_container(router_port) else "uplink"
         return "uplink" if leads_off_host(self._fleet.by_name[binding.host], binding.interface) else "vm"
 
-    def _leads_to_container(self, port: RouterPort) -> bool:
-        speaks_bgp = port["device"] in self._bgp_routers or port["id"] in self._bgp_ports
-        return (port["address"] or "").startswith(_LINK_LOCAL) and not speaks_bgp
+    def _leads_to_container(self, port: Port) -> bool:
+        speaks_bgp = port.device_id in self._bgp_routers or port.id in self._bgp_ports
+        return (port.address or "").startswith(_LINK_LOCAL) and not speaks_bgp
 
 
 def leads_off_host(host: Host, interface: str) -> bool:

@@ -8,7 +8,7 @@ import re
 from collections.abc import Iterable
 from typing import Annotated, NamedTuple, TypedDict
 
-from .....module_utils._host.parsers.rest_traces import Trace
+from ...topology.model import TraceRequest
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
@@ -70,15 +70,15 @@ def build_log_levels(fleet: Fleet) -> Built[Iterable[LogLevel]]:
 @fleet_fact("traces")
 def build_traces(fleet: Fleet) -> Built[Iterable[Tracer] | None]:
     """Trace requests in the API (5.x); null if none were reported."""
-    traces = fleet.topology["traces"]
-    reason = fleet.topology_reason or f"{fleet.topology_source} was not asked for traces"
+    traces = fleet.topology.traces
+    reason = fleet.topology.origin.reason or f"{fleet.topology.origin.source_name} was not asked for traces"
     shared = fleet.shared("topology.rest")
-    if traces is not None:
-        now = fleet.by_name[fleet.topology_host].clock["epoch_s"]
-        tracers = [_tracer(trace, now) for trace in traces]
+    if traces.was_read:
+        now = fleet.by_name[fleet.topology.origin.host].clock["epoch_s"]
+        tracers = [_tracer(trace, now) for trace in traces.values()]
         return tracers, about("known", reason, (), shared)
     # Traces are requested together with the ports, so an API that returned only the ports has no traces.
-    if fleet.topology["all_ports"] is not None and fleet.is_complete("topology.rest"):
+    if fleet.topology.ports.was_read and fleet.is_complete("topology.rest"):
         return None, about("not_applicable", "this version of MidoNet does not support traces")
     return None, about("unknown", reason, (), shared)
 
@@ -275,19 +275,19 @@ def _log_level(host: Host, program: str, levels: _ConfiguredLevels) -> LogLevel:
 # --- traces that were left on
 
 
-def _tracer(trace: Trace, now: float | None) -> Tracer:
+def _tracer(trace: TraceRequest, now: float | None) -> Tracer:
     tracer: Tracer = {
         "host": "",
-        "name": trace["name"] or trace["id"],
-        "key": trace["id"],
-        "enabled": trace["enabled"],
+        "name": trace.name or trace.id,
+        "key": trace.id,
+        "enabled": trace.enabled,
         "age_s": None,
-        "device_kind": trace["device_kind"] or "device",
-        "device": trace["device"] or "",
+        "device_kind": trace.device_kind or "device",
+        "device": trace.device_id or "",
         "reason": None,
     }
-    if now is None or trace["created_s"] is None:
+    if now is None or trace.created_s is None:
         tracer["reason"] = "the trace's creation time or the clock of the host that read it is unknown"
     else:
-        tracer["age_s"] = max(0.0, now - trace["created_s"])
+        tracer["age_s"] = max(0.0, now - trace.created_s)
     return tracer

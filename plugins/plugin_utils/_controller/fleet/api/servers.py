@@ -29,25 +29,16 @@ def _api_servers(fleet: Fleet) -> Iterator[ApiServer]:
     agent_ids = {host.host_id for host in fleet.agents if host.host_id and host.agent["running"]}
     for host in fleet.in_group("api"):
         server = ApiServer(host=host.name, agents=len(agent_ids) or None, known_agents=None, listed_hosts=None, reason=None)
-        listed_ids = _listed_ids(host)
+        listed_ids = host.api["host_ids"]  # not NSDB's: this API may use another ensemble
         if listed_ids is not None:
-            server["known_agents"] = len(listed_ids & agent_ids)
+            server["known_agents"] = len(agent_ids.intersection(listed_ids))
             server["listed_hosts"] = len(listed_ids)
         else:
-            server["reason"] = "the API did not list its hosts" if _has_read_nsdb(host) else host.why("topology")
+            server["reason"] = _why_no_hosts(fleet, host)
         yield server
 
 
-def _has_read_nsdb(host: Host) -> bool:
-    topology = host.facts["topology"]
-    return topology is not None and topology.get("source") == "nsdb"
-
-
-def _listed_ids(host: Host) -> set[str] | None:
-    """What the host itself has read in NSDB says nothing about its API, which may use another ensemble."""
-    if _has_read_nsdb(host):
-        return None if host.api["host_ids"] is None else set(host.api["host_ids"])
-    topology = host.facts["topology"]
-    if topology is None or topology["hosts"] is None or not host.is_complete("topology", "topology.rest"):
-        return None
-    return {registered["id"] for registered in topology["hosts"]}
+def _why_no_hosts(fleet: Fleet, host: Host) -> str:
+    origin = fleet.topology.origin
+    has_read_nsdb = fleet.has_read_nsdb and origin.host == host.name
+    return "the API did not list its hosts" if has_read_nsdb else origin.reason_of(host.name)

@@ -8,7 +8,7 @@ from typing import Literal, NamedTuple
 
 from .....module_utils._host.facts.bgp import Router as Daemon
 from ...network import ip
-from .. import listed
+from ...topology.model import BgpNetwork, Listing
 from ..hosts import Host
 from ..index import Fleet
 from .daemons import daemons_of, midonet_gateways, without_prefix_length
@@ -97,37 +97,24 @@ def _configured_networks(daemon: Daemon) -> list[str]:
 
 
 def _networks_in_nsdb(fleet: Fleet, daemon: Daemon) -> list[str]:
-    networks = fleet.topology["bgp_networks"]
-    if not networks:
-        return []
-    owner_ids = _network_owners(fleet, daemon)
-    wanted = set()
-    for network in networks:
-        owner_id = network["router"] or network["peer"]
-        if network["network"] and owner_id in owner_ids:
-            wanted.add(_normalise(network["network"]))
-    return sorted(wanted)
+    return sorted({_normalise(entry.network) for networks in _network_lists(fleet, daemon) for entry in networks.known})
 
 
 def _were_networks_read(fleet: Fleet, daemon: Daemon) -> bool:
     """Whether NSDB's list for the daemon is known, even if it is empty."""
-    owners = _network_owners(fleet, daemon)
-    lists = {f"/routers/{owner}/bgp_networks" for owner in owners} | {f"/bgps/{owner}/ad_routes" for owner in owners}
-    return not lists.isdisjoint(fleet.topology["complete_lists"] or ())
+    return any(networks.is_whole for networks in _network_lists(fleet, daemon))
 
 
-def _network_owners(fleet: Fleet, daemon: Daemon) -> set[str | None]:
-    """The IDs of the NSDB objects whose networks a daemon announces.
+def _network_lists(fleet: Fleet, daemon: Daemon) -> list[Listing[BgpNetwork]]:
+    """NSDB's lists of what a daemon announces.
 
-    In 5.x that is the virtual router that has a port with the daemon's address, up to 2015.06 a BGP peer of that port.
+    In 5.x that of the virtual router that has a port with the daemon's address, up to 2015.06 those of that port's BGP peers.
     """
+    topology = fleet.topology
     addresses = set(map(without_prefix_length, daemon["addresses"] or ()))
-    router_by_port = {}
-    for port in listed.router_ports(fleet):
-        if port["address"] and without_prefix_length(port["address"]) in addresses:
-            router_by_port[port["id"]] = port["device"]
-    peer_ids = {peer["id"] for peer in fleet.topology["bgp_peers"] or () if peer["port"] in router_by_port}
-    return peer_ids.union(router_by_port.values())
+    ports = {port.id: port for port in topology.router_ports if port.address and without_prefix_length(port.address) in addresses}
+    of_routers = [topology.routers.resolve(port.device_id).bgp_networks for port in ports.values()]
+    return of_routers + [peer.bgp_networks for peer in topology.port_bgp_peers.known if peer.port_id in ports]
 
 
 def _normalise(network: str) -> str:

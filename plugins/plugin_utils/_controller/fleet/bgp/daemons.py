@@ -11,7 +11,6 @@ from __future__ import annotations
 from .....module_utils._host.facts.bgp import Peer, Session
 from .....module_utils._host.facts.bgp import Router as Daemon
 from .....module_utils._host.parsers._parsed import blank
-from .. import listed
 from ..hosts import Host
 from ..index import Fleet
 
@@ -104,17 +103,17 @@ def session_details(daemon: Daemon, peer: Peer) -> Session:
 
 def nsdb_lists_as_numbers(fleet: Fleet) -> bool | None:
     """Whether the router listing includes AS numbers, which it lacks up to 2015.06. None without a listing."""
-    routers = fleet.topology["routers"]
-    if routers is None:
+    routers = fleet.topology.routers
+    if not routers.was_read:
         return None
-    if any(router["asn"] for router in routers):
+    if any(router.asn for router in routers.values()):
         return True
     return any(host.info["generation"] == "v5" for host in fleet.hosts)
 
 
-def as_numbers_by_router(fleet: Fleet) -> dict[str | None, int]:
+def as_numbers_by_router(fleet: Fleet) -> dict[str, int]:
     """The AS numbers of the virtual routers that speak BGP. The others have none, or 0."""
-    return {router["id"]: router["asn"] for router in listed.routers(fleet) if router["asn"]}
+    return {router.id: router.asn for router in fleet.topology.routers.values() if router.asn}
 
 
 def certain_count(count: int, is_complete: bool) -> int | None:
@@ -126,8 +125,9 @@ def without_prefix_length(address: str | None) -> str:
     return (address or "").partition("/")[0]
 
 
-def has_peers(fleet: Fleet, router_id: str | None) -> bool | None:
+def has_peers(fleet: Fleet, router_id: str) -> bool | None:
     """Whether a router of 5.x has a BGP peer; None if its list was not read. Without one, the agent starts no daemon."""
-    if any(peer["router"] == router_id for peer in fleet.topology["bgp_peers"] or ()):
+    peers = fleet.topology.routers.resolve(router_id).bgp_peers
+    if peers.known:
         return True
-    return False if f"/routers/{router_id}/bgp_peers" in (fleet.topology["complete_lists"] or ()) else None
+    return False if peers.is_whole else None

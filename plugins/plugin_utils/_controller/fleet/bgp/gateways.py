@@ -8,7 +8,6 @@ from collections import Counter
 from typing import Annotated, TypedDict
 
 from .....module_utils._host.facts.bgp import Router as Daemon
-from .. import listed
 from ..agent.bindings import Binding
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
@@ -71,12 +70,12 @@ def _gateways(fleet: Fleet, bindings: list[Binding]) -> list[Gateway]:
 
 
 def _are_uplinks_known(fleet: Fleet) -> bool:
-    if fleet.topology["ports"] is None or fleet.topology["bindings"] is None:
+    if not fleet.topology.ports.was_read or not fleet.topology.bindings.was_read:
         return False
     if not nsdb_lists_as_numbers(fleet):
         return False
     # Uplinks may have been cut off with their routers, ports or bindings.
-    return fleet.is_complete("topology.rest", "topology.rest_details")
+    return fleet.knows_routers("topology.rest", "topology.rest_details")
 
 
 def _count_bgp_uplinks(fleet: Fleet, bindings: list[Binding]) -> Counter[str]:
@@ -84,9 +83,9 @@ def _count_bgp_uplinks(fleet: Fleet, bindings: list[Binding]) -> Counter[str]:
     host_by_port = {binding["key"]: binding["host"] for binding in bindings}
     bgp_routers = {router for router in as_numbers_by_router(fleet) if has_peers(fleet, router) is not False}
     uplinks: Counter[str] = Counter()
-    for port in listed.router_ports(fleet):
-        if port["id"] in host_by_port and port["device"] in bgp_routers:
-            uplinks[host_by_port[port["id"]]] += 1
+    for port in fleet.topology.router_ports:
+        if port.id in host_by_port and port.device_id in bgp_routers:
+            uplinks[host_by_port[port.id]] += 1
     return uplinks
 
 
@@ -106,7 +105,7 @@ def _gateway(fleet: Fleet, host: Host, uplinks: int | None) -> Gateway:
     gateway["namespaces"] = certain_count(len(daemons), host.is_complete("bgp", "bgp.namespaces"))
     gateway["established"] = certain_count(sum(map(count_working_sessions, daemons)), all_sessions_known)
     if uplinks is None:
-        gateway["reason"] = fleet.topology_reason
+        gateway["reason"] = fleet.topology.origin.reason
     return gateway
 
 

@@ -8,9 +8,8 @@ from collections.abc import Iterable, Iterator
 from typing import Annotated, NamedTuple
 
 from .....module_utils._host.facts.routes import Route
-from .....module_utils._host.facts.topology import RouterPort
 from ...network import ip
-from .. import listed
+from ...topology.model import Port
 from ..agent.bindings import Binding
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
@@ -52,19 +51,19 @@ _TRIAL_SERVICES = (("icmp", None), ("tcp", 22), ("tcp", 80), ("tcp", 443))
 def build_host_uplinks(fleet: Fleet, router_bindings: list[Binding]) -> Built[Iterable[HostUplink] | None]:
     """Uplinks whose next hop is their own host; null when the API returned nothing."""
     shared = fleet.shared("topology.rest")
-    if fleet.topology["ports"] is None or fleet.topology["bindings"] is None:
-        return None, about("unknown", fleet.topology_reason, _EVIDENCE, shared)
+    if not fleet.topology.ports.was_read or not fleet.topology.bindings.was_read:
+        return None, about("unknown", fleet.topology.origin.reason, _EVIDENCE, shared)
     return list(_host_uplinks(fleet, router_bindings)), about(evidence=_EVIDENCE, shared=shared)
 
 
 def _host_uplinks(fleet: Fleet, bindings: list[Binding]) -> Iterator[HostUplink]:
-    ports = {port["id"]: port for port in listed.router_ports(fleet)}
+    ports = {port.id: port for port in fleet.topology.router_ports}
     for binding in bindings:
         port = ports.get(binding["key"])
-        if port is None or not port["address"] or binding["purpose"] != "uplink":
+        if port is None or not port.address or binding["purpose"] != "uplink":
             continue
         host = fleet.by_name[binding["host"]]
-        address = port["address"].partition("/")[0]
+        address = port.address.partition("/")[0]
         routes = [route for route in host.routes if route["gateway"] == address]
         if _ends_on_host(host, binding["interface"], port, bool(routes)):
             yield _host_uplink(host, binding, address, routes, _floating_ips(fleet))
@@ -72,12 +71,10 @@ def _host_uplinks(fleet: Fleet, bindings: list[Binding]) -> Iterator[HostUplink]
 
 def _floating_ips(fleet: Fleet) -> list[str]:
     """Those that belong to a port."""
-    copy = fleet.topology["neutron_copy"]
-    floating_ips = copy["floating_ips"] if copy else None
-    return [str(floating_ip["address"]) for floating_ip in floating_ips or () if floating_ip["port"]]
+    return [floating_ip.address for floating_ip in fleet.topology.neutron.floating_ips.values() if floating_ip.port_id]
 
 
-def _ends_on_host(host: Host, interface: str, port: RouterPort, is_next_hop: bool) -> bool:
+def _ends_on_host(host: Host, interface: str, port: Port, is_next_hop: bool) -> bool:
     """Whether the uplink is a veth pair on the host, and the host, rather than a network card, is what its other end leads to."""
     link = host.link(interface)
     far_end = host.link(link["parent"]) if link and link["kind"] == "veth" else None
@@ -90,7 +87,7 @@ def _ends_on_host(host: Host, interface: str, port: RouterPort, is_next_hop: boo
     if bridge and len(bridge_ports) > 1:
         return False
     host_side = bridge or far_end["name"]
-    return any(own.link == host_side and is_within(own.address, port["network"] or "") for own in host.sources)
+    return any(own.link == host_side and is_within(own.address, port.network or "") for own in host.sources)
 
 
 def _host_uplink(host: Host, binding: Binding, address: str, routes: list[Route], floating_ips: list[str]) -> HostUplink:

@@ -7,7 +7,6 @@ from __future__ import annotations
 from typing import Annotated, TypedDict
 
 from .....module_utils._host.facts.links import Growth
-from .. import listed
 from ..agent.bindings import Binding
 from ..builders import fleet_fact
 from ..entry import Built, about
@@ -29,7 +28,7 @@ class Outside(TypedDict):
 @fleet_fact("outside")
 def build_outside(fleet: Fleet, router_bindings: list[Binding]) -> Built[Outside]:
     """Traffic between the cloud and the outside."""
-    router_of = {port["id"]: port["device"] for port in listed.router_ports(fleet)}
+    router_of = {port.id: port.device_id for port in fleet.topology.router_ports}
     uplinks = [binding for binding in router_bindings if binding["purpose"] == "uplink" and binding["key"] in router_of]
     routers = {router_of[uplink["key"]] for uplink in uplinks}
     edge_ports = {port_id for port_id, router in router_of.items() if router in routers}
@@ -44,9 +43,9 @@ def build_outside(fleet: Fleet, router_bindings: list[Binding]) -> Built[Outside
         seconds=None,
         reason=None,
     )
-    if fleet.topology["ports"] is None or fleet.topology["bindings"] is None:
+    if not fleet.topology.ports.was_read or not fleet.topology.bindings.was_read:
         outside["uplinks"] = None
-        outside["reason"] = fleet.topology_reason
+        outside["reason"] = fleet.topology.origin.reason
     else:
         _add_traffic(outside, fleet, uplinks)
     shared = [{"host": host, "item": "underlay.ip_link"} for host in sorted({uplink["host"] for uplink in uplinks})]
@@ -54,13 +53,13 @@ def build_outside(fleet: Fleet, router_bindings: list[Binding]) -> Built[Outside
 
 
 def _is_bound_elsewhere(fleet: Fleet, port_ids: set[str]) -> bool:
-    dead_hosts = {host["id"] for host in listed.hosts(fleet) if host["alive"] is False}
+    dead_hosts = {host.id for host in fleet.topology.hosts.values() if host.alive is False}
     return any(not binding.host and binding.port in port_ids and binding.host_id not in dead_hosts for binding in fleet.bindings)
 
 
-def _has_static_default(fleet: Fleet, routers: set[str | None]) -> bool:
-    defaults = [route for route in fleet.topology["routes"] or () if route["destination"] == "0.0.0.0/0" and route["type"] == "normal"]
-    return any(route["router"] in routers and route["learned"] is False for route in defaults)
+def _has_static_default(fleet: Fleet, routers: set[str]) -> bool:
+    defaults = [route for route in fleet.topology.routes.known if route.destination == "0.0.0.0/0" and route.type == "normal"]
+    return any(route.router_id in routers and route.learned is False for route in defaults)
 
 
 def _add_traffic(outside: Outside, fleet: Fleet, uplinks: list[Binding]) -> None:

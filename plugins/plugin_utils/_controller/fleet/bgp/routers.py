@@ -10,10 +10,8 @@ from typing import Annotated, Literal
 from .....module_utils._host.facts.bgp import ConfiguredNeighbour, Peer, RouterLink
 from .....module_utils._host.facts.bgp import Router as Daemon
 from .....module_utils._host.parsers._parsed import blank
-from .....module_utils._host.parsers.rest_bgp import Peer as PeerInNsdb
 from ...network import ip
 from ...network.addresses import TERMINAL_LINKS, TERMINALS
-from .. import listed
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
@@ -91,7 +89,8 @@ def build_bgp_routers(fleet: Fleet) -> Built[Iterable[BgpRouter]]:
 
 def _routers(fleet: Fleet) -> list[BgpRouter]:
     port_numbers = _as_numbers_by_port_address(fleet)
-    nsdb_peer_numbers = _remote_as_numbers(fleet.topology["bgp_peers"])
+    nsdb_peers = fleet.topology.bgp_peers
+    nsdb_peer_numbers = {peer.address or "": peer.remote_as for peer in nsdb_peers.known} if nsdb_peers.was_read else None
     all_announcements = announcements.of_agents(fleet)
     uplinks = _uplinks_by_address(fleet)
     routers: list[BgpRouter] = []
@@ -142,8 +141,8 @@ def _router(fleet: Fleet, host: Host, daemon: Daemon, port_numbers: dict[str, in
 def _why_values_may_be_null(fleet: Fleet, host: Host) -> str | None:
     if not host.is_in("gateway"):
         return "the daemon's answer was incomplete, or it has too many routes to list"
-    if None in (fleet.topology["ports"], fleet.topology["routers"]):
-        return fleet.topology_reason
+    if not (fleet.topology.ports.was_read and fleet.topology.routers.was_read):
+        return fleet.topology.origin.reason
     return None
 
 
@@ -175,7 +174,7 @@ def _add_interfaces(router: BgpRouter, host: Host, daemon: Daemon) -> None:
 
 def _uplinks_by_address(fleet: Fleet) -> dict[tuple[str, str], NsdbBinding]:
     """The bindings of router ports, by host and port address."""
-    addresses = {port["id"]: without_prefix_length(port["address"]) for port in listed.router_ports(fleet)}
+    addresses = {port.id: without_prefix_length(port.address) for port in fleet.topology.router_ports}
     return {(binding.host, addresses[binding.port]): binding for binding in fleet.bindings if binding.port in addresses}
 
 
@@ -231,9 +230,9 @@ def _as_numbers_by_port_address(fleet: Fleet) -> dict[str, int]:
     """By port address, the AS number of its virtual router in NSDB."""
     by_router = as_numbers_by_router(fleet)
     numbers = {}
-    for port in listed.router_ports(fleet):
-        if port["device"] in by_router and port["address"]:
-            numbers[without_prefix_length(port["address"])] = by_router[port["device"]]
+    for port in fleet.topology.router_ports:
+        if port.device_id in by_router and port.address:
+            numbers[without_prefix_length(port.address)] = by_router[port.device_id]
     return numbers
 
 
@@ -263,7 +262,7 @@ def _add_peer_mismatches(router: BgpRouter, fleet: Fleet, host: Host, daemon: Da
         router["as_mismatches"] = [f"AS {running[peer]} from BGP peer {peer}, but NSDB has AS {expected[peer]}" for peer in mismatched]
 
 
-def _remote_as_numbers(peers: Iterable[Peer | ConfiguredNeighbour | PeerInNsdb] | None) -> _AsNumbers | None:
+def _remote_as_numbers(peers: Iterable[Peer | ConfiguredNeighbour] | None) -> _AsNumbers | None:
     if peers is None:
         return None
     return {peer["address"] or "": peer["remote_as"] for peer in peers}

@@ -7,9 +7,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from typing import Annotated
 
-from .....module_utils._host.facts.topology import RouterPort
 from .....module_utils._host.parsers._parsed import blank
-from .. import listed
+from ...topology.model import Port
 from ..agent.bindings import Binding
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
@@ -49,8 +48,8 @@ def build_uplink_ports(fleet: Fleet, router_bindings: list[Binding]) -> Built[It
 def _uplink_ports(fleet: Fleet, bindings: list[Binding]) -> list[UplinkPort]:
     gateways = midonet_gateways(fleet)
     topology = fleet.topology
-    if None in (topology["ports"], topology["bindings"], topology["routers"]):
-        return [_unknown_uplink(host, fleet.topology_reason) for host in gateways]
+    if not (topology.ports.was_read and topology.routers.was_read):
+        return [_unknown_uplink(host, fleet.topology.origin.reason) for host in gateways]
     router_ports = _RouterPorts(fleet, bindings)
     uplinks: list[UplinkPort] = []
     for host in gateways:
@@ -68,10 +67,9 @@ class _RouterPorts:
 
     def __init__(self, fleet: Fleet, bindings: list[Binding]) -> None:
         self._fleet = fleet
-        self._by_id = {port["id"]: port for port in listed.router_ports(fleet)}
+        self._by_id = {port.id: port for port in fleet.topology.router_ports}
         self._free = _free_ports(fleet, bindings)
-        self._router_names = {router["id"]: router["name"] for router in listed.routers(fleet)}
-        self._alive_by_host = {fleet.member(host["id"]): host["alive"] for host in listed.hosts(fleet)}
+        self._alive_by_host = {fleet.member(host.id): host.alive for host in fleet.topology.hosts.values()}
 
     def uplinks_of(self, host: Host, bindings: list[Binding]) -> Iterator[UplinkPort]:
         """One entry for each bound uplink, and one more if an uplink is unbound or may be."""
@@ -89,18 +87,18 @@ class _RouterPorts:
         elif not bindings:
             yield self._unbound_uplink(host, self._free)
 
-    def _bound_uplink(self, host: Host, port: RouterPort, interface: str) -> UplinkPort:
+    def _bound_uplink(self, host: Host, port: Port, interface: str) -> UplinkPort:
         return {
             **self._describe_port(host, port),
             "interface": interface,
             "bound": True,
-            "plugged": port["plugged"],
+            "plugged": port.active,
             "alive": self._alive_by_host.get(host.name),
             "free_ports": [],
-            "reason": "the listing does not show which ports are active" if port["plugged"] is None else None,
+            "reason": "the listing does not show which ports are active" if port.active is None else None,
         }
 
-    def _unbound_uplink(self, host: Host, candidates: list[RouterPort]) -> UplinkPort:
+    def _unbound_uplink(self, host: Host, candidates: list[Port]) -> UplinkPort:
         uplink: UplinkPort = {**_NO_UPLINK, "host": host.name, "key": ""}
         if len(candidates) == 1:
             uplink = self._describe_port(host, candidates[0])
@@ -109,16 +107,16 @@ class _RouterPorts:
             "bound": False,
             "plugged": False,
             "alive": self._alive_by_host.get(host.name),
-            "free_ports": [port["address"] or port["id"] for port in candidates],
+            "free_ports": [port.address or port.id for port in candidates],
         }
 
-    def _describe_port(self, host: Host, port: RouterPort) -> UplinkPort:
+    def _describe_port(self, host: Host, port: Port) -> UplinkPort:
         return {
             **_NO_UPLINK,
             "host": host.name,
-            "key": port["id"],
-            "router": self._router_names.get(port["device"] or ""),
-            "address": port["address"],
+            "key": port.id,
+            "router": port.device.name,
+            "address": port.address,
             "namespace": _daemon_namespace(host, port),
         }
 
@@ -127,14 +125,14 @@ def _why_bindings_may_be_missing(fleet: Fleet, host: Host) -> str | None:
     """None if all bindings of the host are known."""
     if [host.name] not in fleet.by_id.values():
         return f"the ID of {host.name} in NSDB is unknown"
-    if not fleet.is_complete(*_COMMAND_IDS):
-        return fleet.topology_reason
+    if not fleet.knows_routers(*_COMMAND_IDS):
+        return fleet.topology.origin.reason
     return None
 
 
-def _daemon_namespace(host: Host, port: RouterPort) -> str | None:
+def _daemon_namespace(host: Host, port: Port) -> str | None:
     """The namespace of the BGP daemon that uses a port's address."""
-    address = without_prefix_length(port["address"])
+    address = without_prefix_length(port.address)
     bgp = host.facts["bgp"]
     if not address or bgp is None:
         return None
@@ -144,14 +142,14 @@ def _daemon_namespace(host: Host, port: RouterPort) -> str | None:
     return None
 
 
-def _free_ports(fleet: Fleet, bindings: list[Binding]) -> list[RouterPort]:
+def _free_ports(fleet: Fleet, bindings: list[Binding]) -> list[Port]:
     """Edge router ports that are enabled but neither bound nor linked."""
     edge_routers = _edge_routers(fleet, bindings)
-    bound_ports = {binding["port"] for binding in listed.bindings(fleet)}
+    bound_ports = {binding.port_id for binding in fleet.topology.bindings.known}
     free = []
-    for port in listed.router_ports(fleet):
-        is_unused = port["id"] not in bound_ports and not port["peer"] and port["plugged"] is False
-        if is_unused and port["device"] in edge_routers and port["admin_up"] is not False:
+    for port in fleet.topology.router_ports:
+        is_unused = port.id not in bound_ports and not port.peer_id and port.active is False
+        if is_unused and port.device_id in edge_routers and port.admin_up is not False:
             free.append(port)
     return free
 
@@ -160,6 +158,6 @@ def _edge_routers(fleet: Fleet, bindings: list[Binding]) -> set[str | None]:
     """The IDs of the routers that have an AS number, BGP peers, or an uplink on a gateway."""
     gateways = {host.name for host in midonet_gateways(fleet)}
     gateway_ports = {binding["key"] for binding in bindings if binding["host"] in gateways and binding["purpose"] == "uplink"}
-    with_peers = {peer["router"] for peer in fleet.topology["bgp_peers"] or ()}
-    on_gateways = {port["device"] for port in listed.router_ports(fleet) if port["id"] in gateway_ports}
+    with_peers = {peer.router_id for peer in fleet.topology.bgp_peers.known}
+    on_gateways = {port.device_id for port in fleet.topology.router_ports if port.id in gateway_ports}
     return set(as_numbers_by_router(fleet)) | with_peers | on_gateways

@@ -24,10 +24,10 @@ class OwnNetwork(TypedDict):
 def build_test_networks(fleet: Fleet) -> Built[list[OwnNetwork] | None]:
     """The virtual networks of other connectivity tests, running or killed; null if the API did not list its chains."""
     shared = fleet.shared("topology.rest")
-    if fleet.topology["chains"] is None:
-        return None, about("not_applicable", f"{fleet.topology_source} did not list its chains", shared=shared)
-    now_s = fleet.by_name[fleet.topology_host].clock["epoch_s"]
-    names = (_CHAIN_NAME.fullmatch(chain["name"] or "") for chain in fleet.topology["test_chains"] or ())
+    if not fleet.topology.chains.was_read:
+        return None, about("not_applicable", f"{fleet.topology.origin.source_name} did not list its chains", shared=shared)
+    now_s = fleet.by_name[fleet.topology.origin.host].clock["epoch_s"]
+    names = (_CHAIN_NAME.fullmatch(chain.name or "") for chain in fleet.topology.test_chains)
     networks = [OwnNetwork(name=name[1], expired_s=_seconds_since(name[2], now_s)) for name in names if name]
     if fleet.test_hosts:  # the list is from before this run's test, which has dealt with the expired ones
         networks = [network for network in networks if (network["expired_s"] or 0) <= 0]

@@ -118,35 +118,33 @@ def _configured_mtu(host: Host) -> int | None:
 
 def _bridges_by_host(fleet: Fleet) -> dict[str, set[str]] | None:
     """The bridges with ports on each host."""
-    ports = fleet.topology["all_ports"]
-    if ports is None:
+    ports = fleet.topology.ports
+    if not ports.was_read:
         return None
     bridges: dict[str, set[str]] = {}
-    for port in ports:
-        name = fleet.member(port["host_id"] or "")
-        if name and port["kind"] == "bridge":
-            bridges.setdefault(name, set()).add(str(port["device"]))
+    for port in ports.values():
+        name = fleet.member(port.host_id or "")
+        if name and port.kind == "bridge":
+            bridges.setdefault(name, set()).add(port.device_id)
     return bridges
 
 
 def _subnet_mtus(fleet: Fleet) -> dict[str, int] | None:
     """By bridge, the largest MTU set on its subnets; None if they were not collected."""
-    subnets = fleet.topology["subnets"]
-    if subnets is None:
-        return {} if fleet.topology["bridges"] == [] else None
+    subnets = fleet.topology.subnets
+    if not subnets.was_read:
+        return {} if fleet.topology.bridges.was_read and not fleet.topology.bridges else None
     mtus: dict[str, int] = {}
-    for subnet in subnets:
-        if subnet["mtu"] and subnet["enabled"] is not False:
-            bridge = str(subnet["bridge"])
-            mtus[bridge] = max(subnet["mtu"], mtus.get(bridge, 0))
+    for subnet in subnets.known:
+        if subnet.mtu and subnet.enabled is not False:
+            bridge = subnet.bridge_id
+            mtus[bridge] = max(subnet.mtu, mtus.get(bridge, 0))
     return mtus
 
 
 def _has_all_subnets(fleet: Fleet) -> bool:
-    bridges = fleet.topology["bridges"]
-    if bridges is None or not fleet.is_complete("topology.rest"):
-        return False
-    return {f"/bridges/{bridge['id']}/dhcp" for bridge in bridges}.issubset(fleet.topology["complete_lists"] or ())
+    bridges = fleet.topology.bridges
+    return bridges.was_read and fleet.is_complete("topology.rest") and all(bridge.subnets.is_whole for bridge in bridges.values())
 
 
 def _why_unknown(fleet: Fleet, host: Host, endpoint: Endpoint, offers: _Offers | None, has_all_subnets: bool) -> str | None:
@@ -156,7 +154,7 @@ def _why_unknown(fleet: Fleet, host: Host, endpoint: Endpoint, offers: _Offers |
     if host.info["generation"] is None:
         return "the agent's version is unknown"
     if offers is None:
-        return fleet.topology_reason or f"{_SUBNETS} returned no subnets"
+        return fleet.topology.origin.reason or f"{_SUBNETS} returned no subnets"
     if not has_all_subnets:
         return "the DHCP settings of some bridges were not read"
     if _default_mtu(host, endpoint) is None:

@@ -11,7 +11,6 @@ from collections.abc import Iterator, Mapping
 from typing import Annotated
 
 from .....module_utils._host.facts.links import Growth
-from .. import listed
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
@@ -30,7 +29,7 @@ class TunnelBalance(HostEntry):
 def build_tunnel_balances(fleet: Fleet) -> Built[list[TunnelBalance] | None]:
     """One entry for each agent; null unless all live agents were counted at the same time."""
     growths = {host.name: _growths(host) for host in fleet.agents}
-    has_all_agents = all(agent["id"] in fleet.by_id for agent in listed.hosts(fleet) if agent["alive"])
+    has_all_agents = all(agent.id in fleet.by_id for agent in fleet.topology.hosts.values() if agent.alive)
     if not has_all_agents or not all(growths.values()) or not _were_counted_together(fleet.agents):
         return None, about("not_applicable", "needs two samples of the tunnel ports of all agents, taken at the same time")
     sent = {name: sum(growth["tx_packets"] or 0 for growth in of_host) for name, of_host in growths.items()}

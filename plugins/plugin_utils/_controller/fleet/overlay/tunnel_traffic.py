@@ -252,10 +252,10 @@ def _idle_before_s(growth: Growth) -> float:
 
 
 def _zone_addresses(fleet: Fleet) -> frozenset[str] | None:
-    members = fleet.topology["members"]
-    if members is None or not fleet.is_complete("topology.rest"):
+    members = fleet.topology.zone_members
+    if not members.was_read or not fleet.knows_zones("topology.rest"):
         return None
-    return frozenset(str(member["address"]) for member in members)
+    return frozenset(str(member.address) for member in members.known)
 
 
 def _received_by_sender(fleet: Fleet, host: Host, holders: Mapping[str, list[str]]) -> dict[str, _Received]:
@@ -434,7 +434,7 @@ def _coverage(fleet: Fleet, endpoints: list[Endpoint], tested: Mapping[str, list
     if unread:
         coverage["reason"] = unread[0].why("tunnels")
     elif not zones:
-        coverage["reason"] = fleet.topology_reason
+        coverage["reason"] = fleet.topology.origin.reason
     return coverage
 
 

@@ -17,11 +17,10 @@ from .....module_utils._host.facts.addresses import Address
 from .....module_utils._host.facts.datapath import Port
 from .....module_utils._host.facts.links import Growth as LinkGrowth
 from .....module_utils._host.facts.probes import PING_HEADERS, FullSizePing, Path, Ping
-from .....module_utils._host.facts.topology import ZoneMember
 from .....module_utils._host.parsers._parsed import blank
 from ...network import ip
 from ...network.addresses import host_of, is_ipv4
-from .. import listed
+from ...topology.model import ZoneMember
 from ..builders import fleet_fact, intermediate
 from ..entry import UNMEASURED, Built, Entry, HostEntry, Measured, PairEntry, about
 from ..hosts import Host
@@ -151,8 +150,8 @@ def build_tunnel_ports(fleet: Fleet, endpoints: list[Endpoint]) -> Built[Iterabl
 
 
 def _about_zones(fleet: Fleet, *evidence: str) -> Entry:
-    state = "known" if fleet.topology["members"] is not None else "unknown"
-    return about(state, fleet.topology_reason, evidence, fleet.shared("topology.rest"))
+    state = "known" if fleet.topology.zone_members.was_read else "unknown"
+    return about(state, fleet.topology.origin.reason, evidence, fleet.shared("topology.rest"))
 
 
 @intermediate("pinged_pairs")
@@ -180,10 +179,10 @@ def overlay_zones(fleet: Fleet) -> dict[str, OverlayZone]:
 
 def _listed_overlay_zones(fleet: Fleet) -> Iterator[OverlayZone]:
     """NSDB's zones, except those of type vtep."""
-    for zone in fleet.topology["zones"] or ():
-        tunnel_type = _OVERLAY_TYPES.get(str(zone["type"]).lower())
+    for zone in fleet.topology.zones.values():
+        tunnel_type = _OVERLAY_TYPES.get(str(zone.type).lower())
         if tunnel_type:
-            yield {"id": zone["id"], "name": zone["name"], "type": tunnel_type}
+            yield {"id": zone.id, "name": zone.name, "type": tunnel_type}
 
 
 def zone_label(zone: OverlayZone) -> str:
@@ -191,11 +190,11 @@ def zone_label(zone: OverlayZone) -> str:
 
 
 def _overlay(fleet: Fleet) -> Overlay:
-    zones = fleet.topology["zones"]
+    zones = fleet.topology.zones
     names = sorted(map(zone_label, _listed_overlay_zones(fleet)))
-    may_be_truncated = not names and not fleet.is_complete("topology.rest")
-    if zones is None or may_be_truncated:
-        return {**blank(Overlay), "reason": fleet.topology_reason}
+    may_be_truncated = not names and not fleet.knows_zones("topology.rest")
+    if not zones.was_read or may_be_truncated:
+        return {**blank(Overlay), "reason": fleet.topology.origin.reason}
     return {
         "zones": len(zones),
         "overlay_zones": len(names),
@@ -218,14 +217,14 @@ class _Member(NamedTuple):
 @intermediate("endpoints")
 def endpoints_of(fleet: Fleet) -> list[Endpoint]:
     """The tunnel endpoint of every host in every overlay zone."""
-    nsdb_members = fleet.topology["members"]
-    if nsdb_members is None:
+    nsdb_members = fleet.topology.zone_members
+    if not nsdb_members.was_read:
         return _endpoints_without_zones(fleet)
     zones = overlay_zones(fleet)
     members_by_zone: dict[str, list[_Member]] = {}
-    for nsdb_member in nsdb_members:
-        host = fleet.by_name.get(fleet.member(str(nsdb_member["host_id"])))
-        zone = zones.get(nsdb_member["zone"])
+    for nsdb_member in nsdb_members.known:
+        host = fleet.by_name.get(fleet.member(nsdb_member.host_id))
+        zone = zones.get(nsdb_member.zone_id)
         if host is not None and zone is not None:
             members_by_zone.setdefault(zone["id"], []).append(_member(fleet, host, zone, nsdb_member))
     endpoints: list[Endpoint] = []
@@ -240,7 +239,7 @@ def _addresses(host: Host) -> list[Address]:
 
 
 def _member(fleet: Fleet, host: Host, zone: OverlayZone, nsdb_member: ZoneMember) -> _Member:
-    tunnel_address = nsdb_member["address"] or ""
+    tunnel_address = nsdb_member.address or ""
     addresses = _addresses(host)
     assigned = next((address for address in addresses if address["address"] == tunnel_address), None)
     owner = fleet.named(tunnel_address)
@@ -393,7 +392,7 @@ def _expected_mtus(mtus_by_network: Mapping[str, list[int]]) -> dict[str, _Netwo
 
 def _endpoint_without_zone(fleet: Fleet, host: Host, expected_mtus: Mapping[str, _NetworkMtu]) -> Endpoint:
     """The interface towards NSDB if its MTU is too small for its network, or else an endpoint without data."""
-    unknown: Endpoint = {**_NO_ENDPOINT, "host": host.name, "reason": fleet.topology_reason}
+    unknown: Endpoint = {**_NO_ENDPOINT, "host": host.name, "reason": fleet.topology.origin.reason}
     for address in _addresses(host):
         mtu = _mtu(host, address)
         network = _subnet(address)
@@ -504,7 +503,7 @@ def plan_fleet_probes(fleet: Fleet) -> dict[str, list[str]]:
     The sample is drawn from the zones' members as NSDB lists them, dead ones included, so every slice arrives at the same plan
     whichever hosts it has.
     """
-    names = {host["id"]: host["name"] for host in listed.hosts(fleet)}
+    names = {host.id: host.name for host in fleet.topology.hosts.values()}
     plan = {}
     for zone_id in sorted(overlay_zones(fleet)):
         addresses = _member_addresses(fleet, zone_id)
@@ -519,9 +518,9 @@ def plan_fleet_probes(fleet: Fleet) -> dict[str, list[str]]:
 def _member_addresses(fleet: Fleet, zone_id: str) -> dict[str, str]:
     """The tunnel addresses in one zone, by host ID."""
     addresses = {}
-    for member in fleet.topology["members"] or ():
-        if member["zone"] == zone_id and member["address"]:
-            addresses[str(member["host_id"])] = member["address"]
+    for member in fleet.topology.zone_members.known:
+        if member.zone_id == zone_id and member.address:
+            addresses[member.host_id] = member.address
     return addresses
 
 

@@ -5,28 +5,31 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from typing import TYPE_CHECKING, Any
 
-from .....module_utils._host.facts.topology import Vtep
+from ...topology.model import Vtep
+from ...topology.model.export import as_data, data_type
 from ..builders import fleet_fact
 from ..entry import Built, about
 from ..index import Fleet
 
+if TYPE_CHECKING:
+    VtepEntry = dict[str, Any]
+else:
+    VtepEntry = data_type(Vtep)
+
 
 @fleet_fact("vteps")
-def build_vteps(fleet: Fleet) -> Built[Iterable[Vtep] | None]:
+def build_vteps(fleet: Fleet) -> Built[Iterable[VtepEntry] | None]:
     """Hardware VTEPs; null if the cloud may have some, and the API did not list them."""
     shared = fleet.shared("topology.rest")
-    vteps = fleet.topology["vteps"]
-    if vteps is not None:
-        return vteps, about(shared=shared)
-    # Only the API knows whether it can connect to a switch, and another host may have read NSDB.
-    for host in fleet.in_group("api"):
-        listed = host.facts["topology"]
-        if fleet.has_read_nsdb and listed and listed["vteps"] is not None:
-            return listed["vteps"], about(shared=[{"host": host.name, "item": "topology.rest"}])
-    zones = fleet.topology["zones"]
-    if zones is None:
-        return None, about("unknown", fleet.topology_reason, shared=shared)
-    if any(str(zone["type"]).lower() == "vtep" for zone in zones):
+    vteps = fleet.topology.vteps
+    if vteps.was_read:
+        host = fleet.topology.origin.vteps_host
+        return as_data(vteps), about(shared=[{"host": host, "item": "topology.rest"}] if host else shared)
+    zones = fleet.topology.zones
+    if not zones.was_read:
+        return None, about("unknown", fleet.topology.origin.reason, shared=shared)
+    if any(str(zone.type).lower() == "vtep" for zone in zones.values()):
         return None, about("unknown", "the REST API did not list the hardware VTEPs", shared=shared)
     return [], about(shared=shared)

@@ -12,9 +12,8 @@ from collections import Counter
 from collections.abc import Iterable
 from typing import Annotated
 
-from .....module_utils._host.facts.topology import ZoneMember
 from .....module_utils._host.parsers._parsed import blank
-from .. import listed
+from ...topology.model import ZoneMember
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
@@ -50,7 +49,7 @@ def _zone_reachability(fleet: Fleet) -> list[ZoneReachability]:
     """One entry per agent host, with the required peers that share no zone with it."""
     zones_by_host = _zones_by_host(fleet)
     if zones_by_host is None:
-        return [_unknown(host, fleet.topology_reason) for host in fleet.agents]
+        return [_unknown(host, fleet.topology.origin.reason) for host in fleet.agents]
     unreachable, is_complete = _unreachable_peers(fleet, zones_by_host)
     overlay = overlay_zones(fleet)
     entries = []
@@ -65,15 +64,15 @@ def _zone_reachability(fleet: Fleet) -> list[ZoneReachability]:
         if peers:
             member = _membership(fleet, host, zone_ids)
             entry["apart_zone"] = min(zones_by_host[peers[0]], default=None)
-            entry["host_id"] = member["host_id"]
-            entry["address"] = member["address"]
+            entry["host_id"] = member.host_id if member else None
+            entry["address"] = member.address if member else None
         entries.append(entry)
     return entries
 
 
-def _membership(fleet: Fleet, host: Host, zone_ids: _Zones) -> ZoneMember:
-    members = (member for member in fleet.topology["members"] or () if member["zone"] in zone_ids)
-    return next((member for member in members if fleet.member(str(member["host_id"])) == host.name), blank(ZoneMember))
+def _membership(fleet: Fleet, host: Host, zone_ids: _Zones) -> ZoneMember | None:
+    members = (member for member in fleet.topology.zone_members.known if member.zone_id in zone_ids)
+    return next((member for member in members if fleet.member(member.host_id) == host.name), None)
 
 
 def _unknown(host: Host, reason: str) -> ZoneReachability:
@@ -96,28 +95,28 @@ def _reachability(fleet: Fleet, host: Host, zone_names: list[str], unreachable: 
         entry["apart"] = unreachable[:_SHOWN_HOSTS]
         entry["apart_count"] = len(unreachable)
     else:
-        entry["reason"] = fleet.topology_reason or "the list of virtual ports is incomplete"
+        entry["reason"] = fleet.topology.origin.reason or "the list of virtual ports is incomplete"
     return entry
 
 
 def _zones_by_host(fleet: Fleet) -> dict[str, _Zones] | None:
     """Each agent host's overlay zones, omitting hosts whose ID is unknown."""
-    members = fleet.topology["members"]
-    if members is None or fleet.topology["zones"] is None:
+    members = fleet.topology.zone_members
+    if not members.was_read or not fleet.topology.zones.was_read:
         return None
     overlay = overlay_zones(fleet)
     zones: dict[str, set[str]] = {}
-    for member in members:
-        if member["zone"] in overlay:
-            name = fleet.member(str(member["host_id"]))
-            zones.setdefault(name, set()).add(member["zone"])
+    for member in members.known:
+        if member.zone_id in overlay:
+            name = fleet.member(member.host_id)
+            zones.setdefault(name, set()).add(member.zone_id)
     identified = set(map(fleet.member, fleet.by_id))
     return {host.name: frozenset(zones.get(host.name, ())) for host in fleet.agents if host.name in identified}
 
 
 def _unreachable_peers(fleet: Fleet, zones_by_host: dict[str, _Zones]) -> tuple[dict[str, set[str]], bool]:
     """By host, the hosts that it must reach and cannot; and whether the evidence for that is complete."""
-    is_complete = fleet.is_complete(*_COMMAND_IDS)
+    is_complete = fleet.knows_zones(*_COMMAND_IDS)
     host_counts = Counter(filter(None, zones_by_host.values()))
     if len(host_counts) <= 1:
         # All hosts are in the same zones, so the ports don't matter.
@@ -128,17 +127,17 @@ def _unreachable_peers(fleet: Fleet, zones_by_host: dict[str, _Zones]) -> tuple[
     for host in fleet.agents:
         if host.is_in("gateway"):
             unreachable.setdefault(host.name, set()).update(_unreachable_computes(fleet, host, zones_by_host))
-    return unreachable, is_complete and fleet.topology["all_ports"] is not None
+    return unreachable, is_complete and fleet.topology.ports.was_read
 
 
 def _hosts_on_bridges(fleet: Fleet, zones_by_host: dict[str, _Zones]) -> Iterable[dict[_Zones, set[str]]]:
     """For each bridge, the hosts with ports on it, grouped by their zones."""
     bridges: dict[str | None, dict[_Zones, set[str]]] = {}
-    for port in listed.all_ports(fleet):
-        name = fleet.member(port["host_id"] or "")
+    for port in fleet.topology.ports.values():
+        name = fleet.member(port.host_id or "")
         zones = zones_by_host.get(name)
-        if port["kind"] == "bridge" and zones:
-            hosts_by_zones = bridges.setdefault(port["device"], {})
+        if port.kind == "bridge" and zones:
+            hosts_by_zones = bridges.setdefault(port.device_id, {})
             hosts_by_zones.setdefault(zones, set()).add(name)
     return bridges.values()
 

@@ -6,16 +6,15 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
 from functools import cached_property
 from itertools import chain
-from typing import Annotated, NamedTuple, TypedDict, cast
+from typing import Annotated, TypedDict
 
-from .....module_utils._host.facts.topology import Neutron, NeutronCopy, NeutronObjects, NeutronPort, NeutronRouter
 from ...network.prefixes import is_ipv4
 from ...topology.explain import names, security_groups
 from ...topology.explain.remedies import remedy
-from ...topology.index import GroupRule, VirtualTopology, group_by
-from .. import listed
+from ...topology.model import NeutronAnswer, NeutronObjects, NeutronPort, NeutronRouter, Topology, group_by
 from ..agent.bindings import tap_name
 from ..builders import fleet_fact
 from ..entry import Built, about
@@ -46,68 +45,56 @@ _MOST_NAMED_VMS = 5
 _UUID = re.compile(r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}")
 
 
-class _Answer(NamedTuple):
-    """The two sides, as one host collected them."""
-
-    host: str
-    neutron: Neutron
-    copy: NeutronCopy | None
-
-
 @fleet_fact("neutron_differences")
-def build_neutron_differences(fleet: Fleet, virtual_topology: VirtualTopology | None) -> Built[Iterable[NeutronDifference] | None]:
+def build_neutron_differences(fleet: Fleet) -> Built[Iterable[NeutronDifference] | None]:
     """One entry for each object in which Neutron and MidoNet differ, and for each list without one; null when Neutron was not asked."""
-    answers = list(_answers(fleet))
+    answers = fleet.topology.neutron_answers
     if not answers:
-        has_neutron = virtual_topology is not None and virtual_topology.neutron_ports
+        has_neutron = bool(fleet.topology.neutron.ports)
         return None, about("unknown" if has_neutron else "not_applicable", "Neutron was not asked")
     answer = max(answers, key=lambda answer: not _why_not_comparable(answer))
     evidence = [{"host": answer.host, "item": "topology.neutron"}]
     reason = _why_not_comparable(answer)
-    if reason or answer.copy is None:
+    if reason:
         return None, about("unknown", reason, (), evidence)
     # The topology may come from another host, and this one's copy is from the same moment as Neutron's lists.
-    topology = VirtualTopology({**fleet.topology, "neutron_copy": answer.copy})
-    return _Comparison(fleet, answer.neutron, topology).differences(), about("known", "", (), evidence)
+    topology = replace(fleet.topology, neutron=answer.copy)
+    return _Comparison(fleet, answer, topology).differences(), about("known", "", (), evidence)
 
 
-def _answers(fleet: Fleet) -> Iterator[_Answer]:
-    for host in fleet.hosts:
-        topology = host.facts["topology"]
-        if topology and topology["neutron"]:
-            yield _Answer(host.name, topology["neutron"], topology["neutron_copy"])
-
-
-def _why_not_comparable(answer: _Answer) -> str:
+def _why_not_comparable(answer: NeutronAnswer) -> str:
     """Why nothing can be compared; empty when it can."""
-    _host, neutron, copy = answer
+    neutron, copy = answer.objects, answer.copy
     if not _lists_networks_and_ports(neutron):
-        return neutron["error"] or "Neutron did not list its networks and ports in time"
-    if copy is None or not _lists_networks_and_ports(copy) or neutron["changing"] is None:
-        return neutron["error"] or "MidoNet's API did not list its copy of Neutron's networks and ports"
-    has_networks = neutron["networks"] or copy["networks"]
-    if has_networks and _ids(neutron["networks"]).isdisjoint(_ids(copy["networks"])):
+        return answer.error or "Neutron did not list its networks and ports in time"
+    if not _lists_networks_and_ports(copy) or answer.changing is None:
+        return answer.error or "MidoNet's API did not list its copy of Neutron's networks and ports"
+    has_networks = neutron.networks or copy.networks
+    if has_networks and set(neutron.networks).isdisjoint(set(copy.networks)):
         return "Neutron and MidoNet have no network in common: the credentials are for another cloud, or NSDB is empty"
     return ""
 
 
 def _lists_networks_and_ports(side: NeutronObjects) -> bool:
-    return side["networks"] is not None and side["ports"] is not None
+    return side.networks.was_read and side.ports.was_read
 
 
 class _Comparison:
     """Neutron against MidoNet's copy, limited to the objects that both must have."""
 
-    def __init__(self, fleet: Fleet, neutron: Neutron, topology: VirtualTopology) -> None:
+    def __init__(self, fleet: Fleet, answer: NeutronAnswer, topology: Topology) -> None:
+        neutron = answer.objects
+        malformed = (objects.malformed for objects in answer.copy.catalogs.values())
+        self._left_out = set(answer.changing or ()).union(*malformed)
         self._fleet = fleet
         self._neutron = neutron
         self._topology = topology
         self._copy = topology.neutron
         self._host_by_tap = _hosts_by_active_link(fleet)
-        self._compared_ids = _relevant_ids(neutron, self._copy, self._host_by_tap).difference(neutron["changing"] or ())
+        self._compared_ids = _relevant_ids(neutron, self._copy, self._host_by_tap).difference(self._left_out)
         self._fixes = Fixes(fleet, neutron, topology, self._vm_host)
         # Other users see neither bindings nor the objects of other projects.
-        self._is_admin = any(port["host"] for port in neutron["ports"] or ())
+        self._is_admin = any(port.host for port in neutron.ports.values())
 
     def differences(self) -> list[NeutronDifference]:
         doubts = {kind: self._why_not_compared(kind) for kind in kinds.KINDS}
@@ -117,18 +104,17 @@ class _Comparison:
         for kind, doubt in doubts.items():
             found = [] if doubt else [*self._drift_entries(drifts[kind], harm), *self._further_entries(kind, drifts[kind])]
             entries += found or [_entry(kind.list_name.replace("_", " "), "", None if doubt else "", reason=doubt or None)]
-        if not self._is_admin and any(port["host"] for port in self._copy["ports"] or ()):
+        if not self._is_admin and any(port.host for port in self._copy.ports.values()):
             entries.append(_entry("other projects", "", None, reason="the credentials for Neutron are not an administrator's"))
         return entries
 
     def _sides(self, kind: kinds.Kind) -> tuple[dict[str, NeutronObject], dict[str, NeutronObject]]:
-        in_neutron, in_midonet = (_by_id(side[kind.list_name]) for side in (self._neutron, self._copy))
-        return in_neutron, in_midonet
+        return self._neutron.catalogs[kind.list_name], self._copy.catalogs[kind.list_name]
 
     def _why_not_compared(self, kind: kinds.Kind) -> str:
         """If one side lists none of a kind and the other many, a bad listing is more likely than so many differences."""
         plural = kind.list_name.replace("_", " ")
-        if self._neutron[kind.list_name] is None or self._copy[kind.list_name] is None:
+        if not self._neutron.catalogs[kind.list_name].is_whole or not self._copy.catalogs[kind.list_name].is_whole:
             return f"Neutron or MidoNet did not list its {plural}"
         in_neutron, in_midonet = self._sides(kind)
         count = len(self._compared_ids.intersection([*in_neutron, *in_midonet]))
@@ -147,11 +133,11 @@ class _Comparison:
         """The rules that one group lacks, or has too many, are one entry."""
         for together in group_by(drifts, _what_it_belongs_with).values():
             first = together[0]
-            ports = [side.get("port") or side["id"] for side in (first.in_neutron, first.in_midonet) if side]
+            ports = [getattr(side, "port_id", None) or side.id for side in (first.in_neutron, first.in_midonet) if side]
             host = next(filter(None, map(self._vm_host, ports)), "")
             vms = list(dict.fromkeys(vm for drift in together for vm in harm.vms_hurt_by(drift)))
             text = _UUID.sub(lambda uuid: self._names.get(uuid[0]) or uuid[0], _how_it_differs(first, len(together)))
-            entry = _entry(self._label(together), first.either["id"], text, self._fixes.of(together), host)
+            entry = _entry(self._label(together), first.either.id, text, self._fixes.of(together), host)
             entry["in_use"] = bool(vms) or (bool(host) and self._hurts_any_vm(first))
             entry["vm_ports"] = vms
             entry["vms"] = names.listing((names.port(self._topology, vm).name for vm in vms), _MOST_NAMED_VMS)
@@ -159,39 +145,42 @@ class _Comparison:
 
     def _hurts_any_vm(self, drift: Drift) -> bool:
         """Whether a VM on the port is hurt without the simulation's word for it. Without the rules, that is presumed."""
-        if drift.in_neutron is None or drift.in_midonet is None or not self._topology.facts["rules"]:
+        if drift.in_neutron is None or drift.in_midonet is None or not self._topology.rules.known:
             return True
         return any(field.name not in _FILTER_FIELDS for field in kinds.differing_fields(drift.kind, drift.in_neutron, drift.in_midonet))
 
     def _label(self, together: Sequence[Drift]) -> str:
         kind, first = together[0].kind, together[0].either
         if kind is kinds.RULES:
-            rules = [cast(GroupRule, drift.either) for drift in together]
-            listed = names.listing(f"{rule['id']} ({security_groups.describe(self._topology, rule)})" for rule in rules)
-            return f"rule{'s' if len(rules) > 1 else ''} {listed} of {names.group(self._topology, first['group'])}"
-        if first.get("kind") in _ROUTER_PORTS:
-            role = first["kind"].removeprefix("network:router_")
-            return f"the {role} {', '.join(first['addresses'] or ())} of {names.from_list('router', first['device'], self._routers)}"
-        name = first.get("address") or first.get("name") or first.get("prefix") or ", ".join(first.get("addresses") or ())
-        return f"{kind.label} {name or first['id']}"
+            rules = [drift.either for drift in together]
+            listed = names.listing(f"{rule.id} ({security_groups.describe(self._topology, rule)})" for rule in rules)
+            return f"rule{'s' if len(rules) > 1 else ''} {listed} of {names.group(self._topology, first.group)}"
+        if getattr(first, "kind", None) in _ROUTER_PORTS:
+            role = first.kind.removeprefix("network:router_")
+            return f"the {role} {', '.join(first.addresses or ())} of {names.from_list('router', first.device_id, self._routers)}"
+        spellings = (getattr(first, field, None) for field in ("address", "name", "prefix"))
+        name = next(filter(None, spellings), ", ".join(getattr(first, "addresses", None) or ()))
+        return f"{kind.label} {name or first.id}"
 
     @cached_property
     def _names(self) -> dict[str, str | None]:
         """Of the objects that fields refer to."""
-        sides = (self._copy, self._neutron)
-        return {named["id"]: named["name"] for side in sides for named in (*(side["ports"] or ()), *(side["security_groups"] or ()))}
+        named: list[NeutronObject] = []
+        for side in (self._copy, self._neutron):
+            named += [*side.ports.values(), *side.security_groups.values()]
+        return {entry.id: entry.name for entry in named}
 
     @property
-    def _routers(self) -> list[NeutronRouter]:
-        return [*(self._neutron["routers"] or ()), *(self._copy["routers"] or ())]
+    def _routers(self) -> dict[str, NeutronRouter]:
+        return {**self._copy.routers, **self._neutron.routers}
 
     def _further_entries(self, kind: kinds.Kind, drifts: Sequence[Drift]) -> Iterator[NeutronDifference]:
         """What is wrong with objects although no field differs."""
         in_neutron, in_midonet = self._sides(kind)
         in_both = [in_neutron[uuid] for uuid in sorted(self._compared_ids.intersection(in_neutron, in_midonet))]
-        left_out = {drift.either["id"] for drift in drifts}.union(self._neutron["changing"] or ())
+        left_out = {drift.either.id for drift in drifts}.union(self._left_out)
         for uuid, wanted in sorted(in_neutron.items()):
-            if wanted.get("status") == "error" and uuid not in left_out:
+            if getattr(wanted, "status", None) == "error" and uuid not in left_out:
                 yield self._error_entry(Drift(kind, wanted, in_midonet.get(uuid)))
         if kind is kinds.PORTS:
             yield from self._compare_bindings(in_both)
@@ -200,20 +189,20 @@ class _Comparison:
 
     def _error_entry(self, pair: Drift) -> NeutronDifference:
         """An object that is not compared, such as a free floating IP, may be another driver's. So it gets no repair."""
-        label, uuid = self._label([pair]), pair.either["id"]
+        label, uuid = self._label([pair]), pair.either.id
         if uuid not in self._compared_ids:
             return _entry(label, uuid, "is in state ERROR in Neutron", f"Search the log of neutron-server for {uuid} to see what failed.")
         return _entry(label, uuid, "is in state ERROR in Neutron, so MidoNet has missed or refused an update of it", self._fixes.of([pair]))
 
     def _compare_mtus(self, networks: Iterable[NeutronObject]) -> Iterator[NeutronDifference]:
         """Without an MTU of its own, a subnet gets the agent's, which the checks of the overlay hold against the tunnels."""
-        subnets = group_by(self._topology.facts["subnets"], lambda subnet: subnet["bridge"])
+        subnets = group_by(self._topology.subnets.known, lambda subnet: subnet.bridge_id)
         for network in networks:
-            given = {subnet["mtu"] for subnet in subnets.get(network["id"], ()) if subnet["mtu"] and subnet["enabled"] is not False}
-            if network["mtu"] and given - {network["mtu"]}:
-                text = f"has the MTU {network['mtu']} in Neutron, but MidoNet's DHCP gives {names.listing(sorted(given))}"
-                fix = remedy("If DHCP is right, run `openstack network set --mtu {} {}`.", min(given), network["id"])
-                yield _entry(f"network {network['name'] or network['id']}", network["id"], text, fix)
+            given = {subnet.mtu for subnet in subnets.get(network.id, ()) if subnet.mtu and subnet.enabled is not False}
+            if network.mtu and given - {network.mtu}:
+                text = f"has the MTU {network.mtu} in Neutron, but MidoNet's DHCP gives {names.listing(sorted(given))}"
+                fix = remedy("If DHCP is right, run `openstack network set --mtu {} {}`.", min(given), network.id)
+                yield _entry(f"network {network.name or network.id}", network.id, text, fix)
 
     def _vm_host(self, port_id: str) -> str:
         """The host on which a VM is attached to the port's tap; empty if there is none."""
@@ -222,24 +211,24 @@ class _Comparison:
     def _compare_bindings(self, ports: Iterable[NeutronObject]) -> Iterator[NeutronDifference]:
         """Ports of running VMs that NSDB lacks, or that Neutron binds elsewhere. NSDB against the hosts is in taps.py."""
         fleet = self._fleet
-        nsdb_ports = fleet.topology["all_ports"]
-        if nsdb_ports is None or not fleet.is_complete("topology.rest"):
+        nsdb_ports = fleet.topology.ports
+        if not nsdb_ports.was_read or not fleet.is_complete("topology.rest"):
             return
-        bound_to = {port["id"]: fleet.member(port["host_id"] or "") for port in nsdb_ports}
+        bound_to = {port.id: fleet.member(port.host_id or "") for port in nsdb_ports.values()}
         outside_inventory = _hosts_outside_inventory(fleet)
         for port in ports:
-            vm_host = self._vm_host(port["id"])
+            vm_host = self._vm_host(port.id)
             if not vm_host:
                 continue
-            name = f"port {port['name'] or port['id']}"
-            if port["id"] not in bound_to:
+            name = f"port {port.name or port.id}"
+            if nsdb_ports.lacks(port.id):
                 text = "exists in Neutron but has no virtual port in NSDB"
-                yield {**_entry(name, port["id"], text, self._fixes.without_virtual_port(port["id"]), vm_host), "in_use": True}
-            elif bound_to[port["id"]] == vm_host:
+                yield {**_entry(name, port.id, text, self._fixes.without_virtual_port(port.id), vm_host), "in_use": True}
+            elif bound_to.get(port.id) == vm_host:
                 other_host = _bound_host_without_tap(fleet, port, outside_inventory)
                 if other_host not in ("", vm_host):
                     text = f"is bound to {other_host} in Neutron but to {vm_host} in MidoNet"
-                    yield {**_entry(name, port["id"], text, self._fixes.bound_elsewhere(port["id"]), vm_host), "in_use": True}
+                    yield {**_entry(name, port.id, text, self._fixes.bound_elsewhere(port.id), vm_host), "in_use": True}
 
 
 def _entry(name: str, key: str, difference: str | None, fix: str = "", host: str = "", reason: str | None = None) -> NeutronDifference:
@@ -250,9 +239,9 @@ def _entry(name: str, key: str, difference: str | None, fix: str = "", host: str
 
 def _what_it_belongs_with(drift: Drift) -> str:
     is_whole_rule = drift.kind is kinds.RULES and None in (drift.in_neutron, drift.in_midonet)
-    if is_whole_rule and drift.either["protocol"] not in security_groups.REFUSED_PROTOCOLS:
-        return f"{drift.either['group']} {drift.in_neutron is None}"
-    return str(drift.either["id"])
+    if is_whole_rule and drift.either.protocol not in security_groups.REFUSED_PROTOCOLS:
+        return f"{drift.either.group} {drift.in_neutron is None}"
+    return str(drift.either.id)
 
 
 def _how_it_differs(drift: Drift, count: int = 1) -> str:
@@ -261,7 +250,7 @@ def _how_it_differs(drift: Drift, count: int = 1) -> str:
     exists = "exists" if count == 1 else "exist"
     if in_neutron is None:
         return f"{exists} in MidoNet but not in Neutron"
-    failed = ", and is in state ERROR" if in_neutron.get("status") == "error" else ""
+    failed = ", and is in state ERROR" if getattr(in_neutron, "status", None) == "error" else ""
     if in_midonet is None:
         return f"{exists} in Neutron but not in MidoNet{failed}"
     texts = [
@@ -285,17 +274,17 @@ def _hosts_by_active_link(fleet: Fleet) -> dict[str, str]:
 
 def _hosts_outside_inventory(fleet: Fleet) -> set[str]:
     """The short names of NSDB's hosts that the inventory lacks."""
-    return {_short_name(host["name"]) for host in listed.hosts(fleet) if not fleet.member(host["id"])}
+    return {_short_name(host.name) for host in fleet.topology.hosts.values() if not fleet.member(host.id)}
 
 
 def _bound_host_without_tap(fleet: Fleet, port: NeutronObject, outside_inventory: set[str]) -> str:
     """The MidoNet host that Neutron binds a port to; empty if there is none, or if it has the port's tap."""
-    name: str = port["host"] or ""
+    name: str = port.host or ""
     host = fleet.by_name.get(fleet.named(name) or fleet.named(_short_name(name)))
     if host is None:
         return name if _short_name(name) in outside_inventory else ""
     # During a migration both hosts have the tap.
-    if host.link(tap_name(port["id"])):
+    if host.link(tap_name(port.id)):
         return ""
     return host.name
 
@@ -304,44 +293,44 @@ def _short_name(name: str | None) -> str:
     return (name or "").partition(".")[0]
 
 
-def _relevant_ids(neutron: Neutron, copy: NeutronObjects, host_by_tap: Mapping[str, str]) -> set[str]:
+def _relevant_ids(neutron: NeutronObjects, copy: NeutronObjects, host_by_tap: Mapping[str, str]) -> set[str]:
     """UUIDs of the objects that both sides must have. Neutron may serve other drivers too, and makes some ports and groups for itself."""
     networks = _midonet_networks(neutron, copy)
     ports = [*_vm_ports(neutron, networks, host_by_tap), *_vm_ports(copy, networks, host_by_tap)]
     # Neutron lists the groups of the projects that use any. One that MidoNet lacks matters only if a port has it.
-    groups = _security_groups_of(ports) & _ids(neutron["security_groups"])
-    groups_in_both = _ids(neutron["security_groups"]) & _ids(copy["security_groups"])
-    relevant = networks | _ids(ports) | groups | _router_ids(neutron, copy, networks)
+    groups = _security_groups_of(ports) & set(neutron.security_groups)
+    groups_in_both = set(neutron.security_groups) & set(copy.security_groups)
+    relevant = networks | {port.id for port in ports} | groups | _router_ids(neutron, copy, networks)
     for side in (neutron, copy):
-        relevant |= _ids_referring_to(side["subnets"], "network", _ids(neutron["networks"]) & _ids(copy["networks"]))
-        relevant |= _ids_referring_to(side["floating_ips"], "port", relevant)
-        relevant |= _ids_referring_to(side["security_group_rules"], "group", groups_in_both)
+        relevant |= _ids_referring_to(side.subnets.values(), "network_id", set(neutron.networks) & set(copy.networks))
+        relevant |= _ids_referring_to(side.floating_ips.values(), "port_id", relevant)
+        relevant |= _ids_referring_to(side.security_group_rules.values(), "group", groups_in_both)
     return relevant
 
 
-def _router_ids(neutron: Neutron, copy: NeutronObjects, networks: set[str]) -> set[str]:
+def _router_ids(neutron: NeutronObjects, copy: NeutronObjects, networks: set[str]) -> set[str]:
     """The routers that MidoNet has or that are on its networks, and the ports of those that both sides have."""
-    ports = [port for side in (neutron, copy) for port in side["ports"] or () if port["kind"] in _ROUTER_PORTS]
-    ports = [port for port in ports if port["network"] in networks and any(map(is_ipv4, port["addresses"] or ()))]
-    in_both = _ids(neutron["routers"]) & _ids(copy["routers"])
+    ports = [port for side in (neutron, copy) for port in side.ports.values() if port.kind in _ROUTER_PORTS]
+    ports = [port for port in ports if port.network_id in networks and any(map(is_ipv4, port.addresses or ()))]
+    in_both = set(neutron.routers) & set(copy.routers)
     # Older records lack a port's router, and other clients its owner too.
-    lists_router_ports = any(port["kind"] in _ROUTER_PORTS and port["device"] for port in neutron["ports"] or ())
-    routers = _ids(copy["routers"]) | {port["device"] for port in ports if port["device"]}
-    return routers | (_ids_referring_to(ports, "device", in_both) if lists_router_ports else set())
+    lists_router_ports = any(port.kind in _ROUTER_PORTS and port.device_id for port in neutron.ports.values())
+    routers = set(copy.routers) | {port.device_id for port in ports if port.device_id}
+    return routers | (_ids_referring_to(ports, "device_id", in_both) if lists_router_ports else set())
 
 
-def _midonet_networks(neutron: Neutron, copy: NeutronObjects) -> set[str]:
+def _midonet_networks(neutron: NeutronObjects, copy: NeutronObjects) -> set[str]:
     """The networks that MidoNet has, and Neutron's other networks of the same types."""
-    copied = _ids(copy["networks"])
-    networks = neutron["networks"] or ()
-    types = {network["kind"] for network in networks if network["id"] in copied}
-    return copied | {network["id"] for network in networks if network["kind"] in types}
+    copied = set(copy.networks)
+    networks = neutron.networks.values()
+    types = {network.kind for network in networks if network.id in copied}
+    return copied | {network.id for network in networks if network.kind in types}
 
 
 def _vm_ports(side: NeutronObjects, networks: set[str], host_by_tap: Mapping[str, str]) -> Iterator[NeutronPort]:
-    for port in side["ports"] or ():
-        is_on_midonet = port["network"] is None or port["network"] in networks
-        belongs_to_vm = str(port["kind"]).startswith("compute:") or tap_name(port["id"]) in host_by_tap
+    for port in side.ports.values():
+        is_on_midonet = port.network_id is None or port.network_id in networks
+        belongs_to_vm = str(port.kind).startswith("compute:") or tap_name(port.id) in host_by_tap
         if is_on_midonet and belongs_to_vm:
             yield port
 
@@ -349,17 +338,9 @@ def _vm_ports(side: NeutronObjects, networks: set[str], host_by_tap: Mapping[str
 def _security_groups_of(ports: Iterable[NeutronPort]) -> set[str]:
     groups: set[str] = set()
     for port in ports:
-        groups.update(port["security_groups"] or ())
+        groups.update(port.security_groups or ())
     return groups
 
 
-def _by_id(resources: Iterable[NeutronObject] | None) -> dict[str, NeutronObject]:
-    return {resource["id"]: resource for resource in resources or ()}
-
-
-def _ids(resources: Iterable[NeutronObject] | None) -> set[str]:
-    return {resource["id"] for resource in resources or ()}
-
-
-def _ids_referring_to(resources: Iterable[NeutronObject] | None, field: str, targets: set[str]) -> set[str]:
-    return {resource["id"] for resource in resources or () if resource[field] in targets}
+def _ids_referring_to(resources: Iterable[NeutronObject], field: str, targets: set[str]) -> set[str]:
+    return {resource.id for resource in resources if getattr(resource, field) in targets}

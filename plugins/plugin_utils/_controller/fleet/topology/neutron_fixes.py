@@ -6,9 +6,8 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from contextlib import suppress
-from typing import cast
+from dataclasses import replace
 
-from .....module_utils._host.facts.topology import Neutron, NeutronPort
 from ...network.prefixes import contains, is_ipv4
 from ...topology.audit.groups import restore_rule
 from ...topology.audit.networks import after_subnet_update
@@ -16,8 +15,7 @@ from ...topology.explain import api_repairs, security_groups
 from ...topology.explain.admin_state import enable_in_neutron, keep_or_cut
 from ...topology.explain.api_repairs import Request, rebuild, repair
 from ...topology.explain.remedies import Command, associate_again, remedy, resend
-from ...topology.index import GroupRule, NotSimulated, VirtualTopology
-from .. import listed
+from ...topology.model import GroupRule, NeutronObjects, NeutronPort, NotSimulated, Topology
 from ..agent.bindings import tap_name
 from ..index import Fleet
 from . import neutron_kinds as kinds
@@ -31,41 +29,41 @@ _PROTOCOLS_OF_EVERY_RELEASE = ("tcp", "udp", "icmp", "icmpv6")
 class Fixes:
     """Remedies for the differences between Neutron and MidoNet's copy. vm_host: the host of a port's running VM, or else empty."""
 
-    def __init__(self, fleet: Fleet, neutron: Neutron, topology: VirtualTopology, vm_host: Callable[[str], str]) -> None:
+    def __init__(self, fleet: Fleet, neutron: NeutronObjects, topology: Topology, vm_host: Callable[[str], str]) -> None:
         self._topology = topology
         self._neutron = neutron
         self._copy = copy = topology.neutron
         self._vm_host = vm_host
-        self._hosts = {fleet.member(host["id"]): host for host in listed.hosts(fleet)}
-        self._copied = {copied["id"] for copied in (*(copy["networks"] or ()), *(copy["security_groups"] or ()))}
-        self._gateways = {router["id"]: router["gateway_port"] for router in copy["routers"] or ()}
-        self._missing_routers = {router["id"] for router in neutron["routers"] or () if copy["routers"]} - self._gateways.keys()
+        self._hosts = {fleet.member(host.id): host for host in fleet.topology.hosts.values()}
+        self._copied = {*copy.networks, *copy.security_groups}
+        self._gateways = {router.id: router.gateway_port_id for router in copy.routers.values()}
+        self._missing_routers = {router.id for router in neutron.routers.values() if copy.routers} - self._gateways.keys()
 
     def of(self, together: Sequence[Drift]) -> str:
         """For one object, or for rules of one group that the same side lacks."""
         kind, in_neutron, in_midonet = together[0]
-        ids = [drift.either["id"] for drift in together]
+        ids = [drift.either.id for drift in together]
         if in_neutron is None:
-            return self._left_over(kind, in_midonet or {}, ids)
+            return self._left_over(kind, in_midonet, ids)
         if in_midonet is None:
             return self._missing(kind, in_neutron, ids)
         return self._differing(kind, in_neutron, in_midonet)
 
     def _missing(self, kind: kinds.Kind, wanted: NeutronObject, ids: Sequence[str]) -> str:
         """For an object that only Neutron has. An update would not reach MidoNet, which ignores or refuses it."""
-        if wanted.get("kind") in (kinds.GATEWAY, kinds.INTERFACE):
+        if getattr(wanted, "kind", None) in (kinds.GATEWAY, kinds.INTERFACE):
             return repair("Copy it from Neutron.", self._attach(wanted))
         if kind is kinds.PORTS:
             return self._missing_port(wanted)
         if kind is kinds.NETWORKS:
-            return repair("Copy it and its subnets from Neutron. This does not cover its router.", _create_network(wanted["id"]))
+            return repair("Copy it and its subnets from Neutron. This does not cover its router.", _create_network(wanted.id))
         if kind is kinds.ROUTERS:
-            return repair("Once MidoNet has its networks, copy it and its ports from Neutron.", self._create_router(wanted["id"]))
-        if kind is kinds.FLOATING_IPS and wanted["router"] in self._missing_routers:
+            return repair("Once MidoNet has its networks, copy it and its ports from Neutron.", self._create_router(wanted.id))
+        if kind is kinds.FLOATING_IPS and wanted.router_id in self._missing_routers:
             purpose = "Once MidoNet has the networks, copy it from Neutron, with its router, which MidoNet lacks too."
-            return repair(purpose, [*self._create_router(wanted["router"]), api_repairs.create(kind.resource, wanted["id"])])
-        if wanted.get("protocol") in security_groups.REFUSED_PROTOCOLS:
-            return _replace_refused_rule(cast(GroupRule, wanted))
+            return repair(purpose, [*self._create_router(wanted.router_id), api_repairs.create(kind.resource, wanted.id)])
+        if getattr(wanted, "protocol", None) in security_groups.REFUSED_PROTOCOLS:
+            return _replace_refused_rule(wanted)
         return repair("Copy it from Neutron.", [api_repairs.create(kind.resource, uuid) for uuid in ids])
 
     def _create_router(self, router: str) -> list[Request]:
@@ -76,46 +74,44 @@ class Fixes:
         return requests if gateways else [*requests, api_repairs.update(api_repairs.ROUTERS, router)]
 
     def _ports_of(self, router: str, kind: str) -> list[NeutronPort]:
-        return [port for port in self._neutron["ports"] or () if (port["device"], port["kind"]) == (router, kind)]
+        return [port for port in self._neutron.ports.values() if (port.device_id, port.kind) == (router, kind)]
 
     def _attach(self, port: NeutronObject) -> list[Request]:
         """Give a router its gateway or an interface. MidoNet does not replace a gateway, so an update removes the old one first."""
-        creation = api_repairs.create(api_repairs.PORTS, port["id"])
-        if port["kind"] == kinds.GATEWAY:
-            removal = [api_repairs.update(api_repairs.ROUTERS, port["device"])] if self._gateways.get(port["device"]) else []
-            return [creation, *removal, api_repairs.set_gateway(port["device"], port["id"])]
-        return [creation, api_repairs.add_interface(port["device"], port["id"], self._subnet_of(port))]
+        creation = api_repairs.create(api_repairs.PORTS, port.id)
+        if port.kind == kinds.GATEWAY:
+            removal = [api_repairs.update(api_repairs.ROUTERS, port.device_id)] if self._gateways.get(port.device_id) else []
+            return [creation, *removal, api_repairs.set_gateway(port.device_id, port.id)]
+        return [creation, api_repairs.add_interface(port.device_id, port.id, self._subnet_of(port))]
 
     def _subnet_of(self, port: NeutronObject) -> str:
         subnets = [
-            subnet for side in (self._neutron, self._copy) for subnet in side["subnets"] or () if subnet["network"] == port["network"]
+            subnet for side in (self._neutron, self._copy) for subnet in side.subnets.values() if subnet.network_id == port.network_id
         ]
-        addresses = list(filter(is_ipv4, port["addresses"] or ()))
-        holding = (
-            subnet for subnet in subnets if is_ipv4(subnet["prefix"]) and any(contains(str(subnet["prefix"]), one) for one in addresses)
-        )
-        return next((subnet["id"] for subnet in holding), "SUBNET")
+        addresses = list(filter(is_ipv4, port.addresses or ()))
+        holding = (subnet for subnet in subnets if is_ipv4(subnet.prefix) and any(contains(subnet.prefix, one) for one in addresses))
+        return next((subnet.id for subnet in holding), "SUBNET")
 
     def _missing_port(self, port: NeutronObject) -> str:
-        groups = [group for group in port["security_groups"] or () if group not in self._copied]
+        groups = [group for group in port.security_groups or () if group not in self._copied]
         requests = [api_repairs.create(api_repairs.SECURITY_GROUPS, group) for group in groups]
-        requests += [api_repairs.create(api_repairs.PORTS, port["id"]), *self._bind(port["id"])]
-        if port["network"] is None or port["network"] in self._copied:
+        requests += [api_repairs.create(api_repairs.PORTS, port.id), *self._bind(port.id)]
+        if port.network_id is None or port.network_id in self._copied:
             return repair("Copy it from Neutron.", requests)
         purpose = "Copy it from Neutron, with its network and subnets, which MidoNet lacks too. This does not cover their router."
-        return repair(purpose, [*_create_network(port["network"]), *requests])
+        return repair(purpose, [*_create_network(port.network_id), *requests])
 
     def _bind(self, port_id: str) -> list[Request]:
         """Nova binds a port only when it starts the VM."""
         host = self._hosts.get(self._vm_host(port_id)) if self._vm_host(port_id) else None
-        return [api_repairs.bind(port_id, host["id"], tap_name(port_id))] if host else []
+        return [api_repairs.bind(port_id, host.id, tap_name(port_id))] if host else []
 
     def _left_over(self, kind: kinds.Kind, copied: NeutronObject, ids: Sequence[str]) -> str:
         """For an object that only MidoNet has."""
-        uuid = copied["id"]
+        uuid = copied.id
         if kind is kinds.PORTS and self._vm_host(uuid):
             return f"Do not delete it: a VM is running on it. {_NEUTRON_IS_BEHIND} Give the VM a new port, or delete the VM."
-        if kind is kinds.NETWORKS and any(port["network"] == uuid for port in self._copy["ports"] or ()):
+        if kind is kinds.NETWORKS and any(port.network_id == uuid for port in self._copy.ports.values()):
             return f"Do not delete it while it has ports. {_NEUTRON_IS_BEHIND}"
         requests = self._empty_router(uuid) if kind is kinds.ROUTERS else []
         purpose = "If it was deleted in Neutron on purpose, delete it in MidoNet too. This stops any traffic that still depends on it."
@@ -123,47 +119,47 @@ class Fixes:
 
     def _empty_router(self, router: str) -> list[Request]:
         """Its floating IPs go first: MidoNet refuses to delete one once its router is gone."""
-        floating_ips = [floating["id"] for floating in self._copy["floating_ips"] or () if floating["router"] == router]
-        ports = [port["id"] for port in self._copy["ports"] or () if port["device"] == router]
+        floating_ips = [floating.id for floating in self._copy.floating_ips.values() if floating.router_id == router]
+        ports = [port.id for port in self._copy.ports.values() if port.device_id == router]
         requests = [api_repairs.delete(api_repairs.FLOATING_IPS, floating) for floating in floating_ips]
         return requests + [api_repairs.delete(api_repairs.PORTS, port) for port in ports]
 
     def _differing(self, kind: kinds.Kind, wanted: NeutronObject, copied: NeutronObject) -> str:
         """For an object whose update MidoNet has missed. Neutron never updates a rule."""
         if kind is kinds.RULES:
-            return _delete_widened_rule(wanted) if _lost_its_protocol(wanted, copied) else restore_rule(self._topology, wanted["id"])
+            return _delete_widened_rule(wanted) if _lost_its_protocol(wanted, copied) else restore_rule(self._topology, wanted.id)
         if kind is kinds.SUBNETS:
             with suppress(NotSimulated):
-                return self._update(kind, wanted, copied) + after_subnet_update(self._topology, wanted["network"])
+                return self._update(kind, wanted, copied) + after_subnet_update(self._topology, wanted.network_id)
         if kind is not kinds.FLOATING_IPS:
             return self._update(kind, wanted, copied)
-        if wanted["port"]:
-            return associate_again(wanted["id"], wanted["port"], wanted["fixed_address"])
-        return repair("Disassociate it in MidoNet too, which stops its traffic.", [api_repairs.update(kind.resource, wanted["id"])])
+        if wanted.port_id:
+            return associate_again(wanted.id, wanted.port_id, wanted.fixed_address)
+        return repair("Disassociate it in MidoNet too, which stops its traffic.", [api_repairs.update(kind.resource, wanted.id)])
 
     def _update(self, kind: kinds.Kind, wanted: NeutronObject, copied: NeutronObject) -> str:
         """Repeat the update. If that would switch off something that works, first offer to switch it on in Neutron."""
-        uuid = wanted["id"]
+        uuid = wanted.id
         repeat = resend(kind.label, [uuid])
-        switched_off = {field.name for field in kinds.differing_fields(kind, wanted, copied) if wanted[field.name] is False}
+        switched_off = {field.name for field in kinds.differing_fields(kind, wanted, copied) if getattr(wanted, field.name) is False}
         if "admin_up" in switched_off:
             return keep_or_cut(enable_in_neutron(kind.label, uuid), f"all traffic through the {kind.label}", repeat)
         if "dhcp" in switched_off:
             return keep_or_cut(Command.of("openstack", "subnet", "set", "--dhcp", uuid), "off its VMs when their leases end", repeat)
         if "snat" in switched_off:
-            external = next((port["network"] for port in self._ports_of(uuid, kinds.GATEWAY)), None) or "NETWORK"
+            external = next((port.network_id for port in self._ports_of(uuid, kinds.GATEWAY)), None) or "NETWORK"
             enable = Command.of("openstack", "router", "set", "--external-gateway", external, "--enable-snat", uuid)
             return keep_or_cut(enable, "VMs without a floating IP off from the outside", repeat)
         return repeat
 
     def without_virtual_port(self, port_id: str) -> str:
-        floating_ips = [floating["id"] for floating in self._copy["floating_ips"] or () if floating["port"] == port_id]
+        floating_ips = [floating.id for floating in self._copy.floating_ips.values() if floating.port_id == port_id]
         requests = [*api_repairs.recreate_port(port_id, floating_ips), *self._bind(port_id)]
         return rebuild(self._topology, "Delete what MidoNet has left of it, and copy it from Neutron.", requests)
 
     def bound_elsewhere(self, port_id: str) -> str:
         vm_host = self._vm_host(port_id)
-        name = self._hosts[vm_host]["name"] if vm_host in self._hosts else None
+        name = self._hosts[vm_host].name if vm_host in self._hosts else None
         return remedy("If Nova has its VM on {} too, run `openstack port set --host {} {}`.", vm_host, name or vm_host, port_id)
 
 
@@ -173,9 +169,9 @@ def _create_network(network: str) -> list[Request]:
 
 def _lost_its_protocol(wanted: NeutronObject, copied: NeutronObject) -> bool:
     """MidoNet 5.4 silently stores a rule without its protocol if it does not know that name or number."""
-    protocol = security_groups.protocol_name(cast(GroupRule, wanted))
-    is_known = protocol in _PROTOCOLS_OF_EVERY_RELEASE and wanted["protocol"] not in security_groups.REFUSED_PROTOCOLS
-    return protocol is not None and not is_known and copied["protocol"] is None
+    protocol = security_groups.protocol_name(wanted)
+    is_known = protocol in _PROTOCOLS_OF_EVERY_RELEASE and wanted.protocol not in security_groups.REFUSED_PROTOCOLS
+    return protocol is not None and not is_known and copied.protocol is None
 
 
 def _delete_widened_rule(rule: NeutronObject) -> str:
@@ -183,18 +179,18 @@ def _delete_widened_rule(rule: NeutronObject) -> str:
         "This MidoNet does not know the protocol {0} and allows every protocol instead, so sending the rule again changes nothing. "
         "Delete it, which also stops protocol {0}: `openstack security group rule delete {1}`. "
         "If VMs need that protocol, add a rule without a protocol, for trusted addresses only.",
-        rule["protocol"],
-        rule["id"],
+        rule.protocol,
+        rule.id,
     )
 
 
 def _replace_refused_rule(rule: GroupRule) -> str:
     """The old rule goes first, because Neutron may take the new one for its duplicate."""
-    by_number: GroupRule = {**rule, "protocol": str(security_groups.REFUSED_PROTOCOLS[str(rule["protocol"])])}
+    by_number = replace(rule, protocol=str(security_groups.REFUSED_PROTOCOLS[str(rule.protocol)]))
     return remedy(
         "MidoNet refuses the protocol name {}. Delete the rule, which has no effect, and create it with the protocol's number: "
         "`openstack security group rule delete {} && {}`.",
-        rule["protocol"],
-        rule["id"],
+        rule.protocol,
+        rule.id,
         security_groups.create_command(by_number),
     )

@@ -5,15 +5,16 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from copy import copy as shallow_copy
+from dataclasses import replace
 from functools import cached_property
-from typing import Any, NamedTuple, cast
+from typing import NamedTuple
 
-from .....module_utils._host.facts.topology import NeutronCopy, NeutronObjects
 from ...network.prefixes import is_ipv4
 from ...topology import promises
 from ...topology.audit import Kind, Problem
 from ...topology.audit.cloud import Cloud
-from ...topology.index import VirtualTopology
+from ...topology.model import NeutronObjects, Topology
 from . import neutron_kinds as kinds
 from .neutron_kinds import NeutronObject
 
@@ -30,18 +31,18 @@ class Drift(NamedTuple):
 
     @property
     def either(self) -> NeutronObject:
-        return self.in_neutron or self.in_midonet or {}
+        return self.in_neutron or self.in_midonet
 
 
 class Harm:
     """What the topology lacks even by MidoNet's own copy is not the drifts' doing."""
 
-    def __init__(self, topology: VirtualTopology, neutron: NeutronObjects, drifts: Sequence[Drift]) -> None:
+    def __init__(self, topology: Topology, neutron: NeutronObjects, drifts: Sequence[Drift]) -> None:
         self._topology = topology
-        self._ports = [*(neutron["ports"] or ()), *topology.neutron_ports.values()]
+        self._ports = [*(neutron.ports.values()), *topology.neutron.ports.values()]
         self._faults: list[Problem] = []
         if drifts:
-            wanted = VirtualTopology({**topology.facts, "neutron_copy": _without_drift(topology.neutron, drifts)})
+            wanted = replace(topology, neutron=_without_drift(topology.neutron, drifts))
             self._faults = [problem for problem in promises.differences(wanted) if problem.kind in _FAULTS and problem.vms]
         if self._faults:
             known = {problem.text for problem in promises.differences(topology)}
@@ -50,12 +51,12 @@ class Harm:
     def vms_hurt_by(self, drift: Drift) -> list[str]:
         """UUIDs of their ports."""
         drifted = drift.either
-        if drifted.get("ether_type") == "ipv6":  # which is not simulated
+        if getattr(drifted, "ether_type", None) == "ipv6":  # which is not simulated
             return []
-        ids = {drifted["id"], drifted.get("address"), drifted.get("device")} - {None}
+        ids = {drifted.id, getattr(drifted, "address", None), getattr(drifted, "device_id", None)} - {None}
         named = [fault for fault in self._faults if not ids.isdisjoint((fault.subject.id, fault.suspect, *fault.nodes))]
         # A port's change shows in its subnet or its groups too.
-        shared = [fault for fault in self._faults if drifted["id"] in fault.vms and fault.subject.kind in _SHARED_BY_PORTS]
+        shared = [fault for fault in self._faults if drifted.id in fault.vms and fault.subject.kind in _SHARED_BY_PORTS]
         return [*(vm for fault in (*named, *shared) for vm in fault.vms), *self._routed_differently(drift)]
 
     def _routed_differently(self, drift: Drift) -> list[str]:
@@ -63,14 +64,14 @@ class Harm:
         kind, in_neutron, in_midonet = drift
         if in_neutron and in_midonet:
             has_withdrawn_route = kind is kinds.ROUTERS and _has_withdrawn_route(in_neutron, in_midonet)
-            return self._on_networks_of(in_midonet["id"]) if has_withdrawn_route else []
+            return self._on_networks_of(in_midonet.id) if has_withdrawn_route else []
         if kind is kinds.ROUTERS:
-            return self._on_networks_of(drift.either["id"])
-        return self._cloud.on(drift.either["network"]) if drift.either.get("kind") == kinds.INTERFACE else []
+            return self._on_networks_of(drift.either.id)
+        return self._cloud.on(drift.either.network_id) if getattr(drift.either, "kind", None) == kinds.INTERFACE else []
 
     def _on_networks_of(self, router: str) -> list[str]:
-        interfaces = [port for port in self._ports if (port["device"], port["kind"]) == (router, kinds.INTERFACE)]
-        return [vm for port in interfaces for vm in self._cloud.on(port["network"])]
+        interfaces = [port for port in self._ports if (port.device_id, port.kind) == (router, kinds.INTERFACE)]
+        return [vm for port in interfaces for vm in self._cloud.on(port.network_id)]
 
     @cached_property
     def _cloud(self) -> Cloud:
@@ -78,28 +79,27 @@ class Harm:
 
 
 def _has_withdrawn_route(in_neutron: NeutronObject, in_midonet: NeutronObject) -> bool:
-    if in_neutron["routes"] is None:
+    if in_neutron.routes is None:
         return False
-    return any(route not in in_neutron["routes"] and is_ipv4(route["destination"]) for route in in_midonet["routes"])
+    return any(route not in in_neutron.routes and is_ipv4(route.destination) for route in in_midonet.routes)
 
 
-def _without_drift(copy: NeutronCopy, drifts: Iterable[Drift]) -> NeutronCopy:
-    lists: dict[str, dict[str, Any]] = {}
+def _without_drift(copy: NeutronObjects, drifts: Iterable[Drift]) -> NeutronObjects:
+    wanted = NeutronObjects(**{name: shallow_copy(objects) for name, objects in copy.catalogs.items()})
     for kind, in_neutron, in_midonet in drifts:
-        objects = lists.setdefault(kind.list_name, {listed["id"]: listed for listed in copy[kind.list_name] or ()})
+        objects = wanted.catalogs[kind.list_name]
         if in_neutron and in_midonet:
-            objects[in_neutron["id"]] = kinds.as_wanted(kind, in_neutron, in_midonet)
+            objects[in_neutron.id] = kinds.as_wanted(kind, in_neutron, in_midonet)
         elif in_neutron:
-            objects[in_neutron["id"]] = in_neutron
+            objects[in_neutron.id] = in_neutron
         elif in_midonet:
-            objects.pop(in_midonet["id"], None)
-    wanted = cast(NeutronCopy, {**copy, **{name: list(objects.values()) for name, objects in lists.items()}})
-    return _with_gateway_ports(wanted)
+            objects.pop(in_midonet.id, None)
+    _set_gateway_ports(wanted)
+    return wanted
 
 
-def _with_gateway_ports(wanted: NeutronCopy) -> NeutronCopy:
+def _set_gateway_ports(wanted: NeutronObjects) -> None:
     """Neutron does not show a router's gateway port, but that port names its router."""
-    if wanted["routers"] is None:
-        return wanted
-    gateways = {port["device"]: port["id"] for port in wanted["ports"] or () if port["kind"] == kinds.GATEWAY}
-    return {**wanted, "routers": [{**router, "gateway_port": gateways.get(router["id"])} for router in wanted["routers"]]}
+    gateways = {port.device_id: port.id for port in wanted.ports.values() if port.kind == kinds.GATEWAY}
+    for uuid, router in wanted.routers.items():
+        wanted.routers[uuid] = replace(router, gateway_port_id=gateways.get(uuid))

@@ -4,14 +4,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping
-from typing import Any, Literal, NamedTuple, cast
+from collections.abc import Callable, Iterator
+from dataclasses import replace
+from typing import Any, Literal, NamedTuple
 
 from ...network import ip
 from ...topology.explain import api_repairs, security_groups
-from ...topology.index import GroupRule
+from ...topology.model import GroupRule, NeutronRoute
 
-NeutronObject = Mapping[str, Any]  # of any kind
+NeutronObject = Any  # of any of the classes in NeutronObjects
 ListName = Literal["networks", "subnets", "routers", "ports", "floating_ips", "security_groups", "security_group_rules"]
 
 # The owners of a router's ports.
@@ -29,7 +30,7 @@ class Field(NamedTuple):
 
     def text(self, of: NeutronObject) -> str:
         """The value in one spelling; empty if there is none."""
-        return _spelled(self.read(of) if self.read else of[self.name])
+        return _spelled(self.read(of) if self.read else getattr(of, self.name))
 
 
 class Kind(NamedTuple):
@@ -39,17 +40,17 @@ class Kind(NamedTuple):
     fields: tuple[Field, ...] = ()
 
 
-def _protocol(rule: NeutronObject) -> object:
+def _protocol(rule: GroupRule) -> object:
     """The copy has names where Neutron may have numbers."""
-    return security_groups.protocol_name(cast(GroupRule, rule))
+    return security_groups.protocol_name(rule)
 
 
-def _ports(rule: NeutronObject) -> object:
-    return None if rule["ports"] == "1:65535" else rule["ports"]
+def _ports(rule: GroupRule) -> object:
+    return None if rule.ports == "1:65535" else rule.ports
 
 
-def _remote(rule: NeutronObject) -> object:
-    return None if str(rule["remote"]).endswith("/0") else rule["remote"]
+def _remote(rule: GroupRule) -> object:
+    return None if str(rule.remote).endswith("/0") else rule.remote
 
 
 _ADMIN_STATE = Field("admin_up", "admin_state_up")
@@ -81,7 +82,7 @@ PORTS = Kind(
     ),
 )
 FLOATING_IPS = Kind(
-    "floating_ips", "floating address", api_repairs.FLOATING_IPS, (Field("port", "port", True), Field("fixed_address", "fixed address"))
+    "floating_ips", "floating address", api_repairs.FLOATING_IPS, (Field("port_id", "port", True), Field("fixed_address", "fixed address"))
 )
 SECURITY_GROUPS = Kind("security_groups", "security group", api_repairs.SECURITY_GROUPS)
 RULES = Kind(
@@ -102,7 +103,7 @@ KINDS = (NETWORKS, SUBNETS, ROUTERS, PORTS, FLOATING_IPS, SECURITY_GROUPS, RULES
 
 def differing_fields(kind: Kind, in_neutron: NeutronObject, in_midonet: NeutronObject) -> Iterator[Field]:
     for field in kind.fields:
-        is_reported = field.may_be_unset or None not in (in_neutron[field.name], in_midonet[field.name])
+        is_reported = field.may_be_unset or None not in (getattr(in_neutron, field.name), getattr(in_midonet, field.name))
         if is_reported and field.text(in_neutron) != field.text(in_midonet):
             yield field
 
@@ -111,8 +112,8 @@ def as_wanted(kind: Kind, in_neutron: NeutronObject, in_midonet: NeutronObject) 
     """The copy that MidoNet would have if it had missed nothing. It has fields that Neutron does not show."""
     fields = [field.name for field in differing_fields(kind, in_neutron, in_midonet)]
     if kind is FLOATING_IPS and fields:
-        fields = ["port", "fixed_address", *(["router"] if in_neutron["router"] else [])]
-    return {**in_midonet, **{name: in_neutron[name] for name in fields}}
+        fields = ["port_id", "fixed_address", *(["router_id"] if in_neutron.router_id else [])]
+    return replace(in_midonet, **{name: getattr(in_neutron, name) for name in fields})
 
 
 def _spelled(value: object) -> str:
@@ -121,8 +122,8 @@ def _spelled(value: object) -> str:
         return ""
     if isinstance(value, list):
         return ", ".join(sorted(set(map(_spelled, value))))
-    if isinstance(value, dict):
-        return f"{_spelled(value['destination'])} via {_spelled(value['gateway'])}"
+    if isinstance(value, NeutronRoute):
+        return f"{_spelled(value.destination)} via {_spelled(value.gateway)}"
     text = str(value).lower()
     network = ip.network(text) if "." in text or text.count(":") > 1 else None
     if network is None:

@@ -8,12 +8,10 @@ from collections.abc import Iterable, Iterator
 from typing import Annotated
 
 from .....module_utils._host.facts.links import Link
-from .....module_utils._host.facts.topology import NeutronPort, Port
 from .....module_utils._host.parsers._parsed import blank
 from ...topology.explain import admin_state
 from ...topology.explain.changes import last_write
-from ...topology.index import VirtualTopology
-from .. import listed
+from ...topology.model import NeutronPort, Port
 from ..agent.bindings import lists_all_links, tap_name
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
@@ -48,32 +46,32 @@ _TapBindings = list[tuple[str, str]]  # the port ID and the host ID of each bind
 
 
 @fleet_fact("taps")
-def build_taps(fleet: Fleet, virtual_topology: VirtualTopology | None) -> Built[Iterable[Tap] | None]:
+def build_taps(fleet: Fleet) -> Built[Iterable[Tap] | None]:
     """The taps of known virtual ports, each on the host where it is; one entry with null leaves for an agent host that did not list its
     interfaces; null when the API returned nothing.
     """
     evidence = ("underlay.ip_link",)
     shared = fleet.shared("topology.rest")
-    if fleet.topology["bindings"] is None:
-        return None, about("unknown", fleet.topology_reason, evidence, shared)
-    return _taps(fleet, virtual_topology), about("known", fleet.topology_reason, evidence, shared)
+    if not fleet.topology.bindings.was_read:
+        return None, about("unknown", fleet.topology.origin.reason, evidence, shared)
+    return _taps(fleet), about("known", fleet.topology.origin.reason, evidence, shared)
 
 
 @fleet_fact("vm_ports")
-def build_vm_ports(fleet: Fleet, virtual_topology: VirtualTopology | None) -> Built[Iterable[VmPort] | None]:
+def build_vm_ports(fleet: Fleet) -> Built[Iterable[VmPort] | None]:
     """Bridge ports that are bound to hosts of the inventory; null when the REST API did not list ports."""
-    ports = fleet.topology["all_ports"]
+    ports = fleet.topology.ports
     shared = fleet.shared("topology.rest")
-    if ports is None:
-        reason = fleet.topology_reason or f"{fleet.topology_source} did not list ports"
+    if not ports.was_read:
+        reason = fleet.topology.origin.reason or f"{fleet.topology.origin.source_name} did not list ports"
         return None, about("unknown", reason, (), shared)
-    return _vm_ports(fleet, ports, virtual_topology), about(evidence=["underlay.ip_link"], shared=shared)
+    return _vm_ports(fleet), about(evidence=["underlay.ip_link"], shared=shared)
 
 
 # --- taps
 
 
-def _taps(fleet: Fleet, topology: VirtualTopology | None) -> Iterator[Tap]:
+def _taps(fleet: Fleet) -> Iterator[Tap]:
     """One entry per tap of a known virtual port, and a null entry for each host whose interfaces are unknown."""
     bindings = _bindings_by_tap(fleet)
     unbound_ports = _unbound_ports_by_tap(fleet)
@@ -83,13 +81,13 @@ def _taps(fleet: Fleet, topology: VirtualTopology | None) -> Iterator[Tap]:
             yield {**blank(Tap), "host": host.name, "changed": "", "reason": host.why("links")}
         for name, link in sorted(taps.items()):
             if name in bindings:
-                yield _with_last_change(_bound_tap(fleet, host, link, bindings[name]), topology)
+                yield _with_last_change(fleet, _bound_tap(fleet, host, link, bindings[name]))
             elif name in unbound_ports:
-                yield _with_last_change(_unbound_tap(host, link, unbound_ports[name]), topology)
+                yield _with_last_change(fleet, _unbound_tap(host, link, unbound_ports[name]))
 
 
-def _with_last_change(tap: Tap, topology: VirtualTopology | None) -> Tap:
-    return tap if tap["bound_here"] else {**tap, "changed": last_write(topology, tap["key"], "port")}
+def _with_last_change(fleet: Fleet, tap: Tap) -> Tap:
+    return tap if tap["bound_here"] else {**tap, "changed": last_write(fleet.topology, tap["key"], "port")}
 
 
 def _bindings_by_tap(fleet: Fleet) -> dict[str, _TapBindings]:
@@ -107,15 +105,15 @@ def _unbound_ports_by_tap(fleet: Fleet) -> dict[str, str]:
         # A binding may be in the truncated part of the list.
         return {}
     ports = {}
-    for port in listed.all_ports(fleet):
-        is_connected = port["host_id"] or port["peer"]
-        if port["kind"] == "bridge" and not is_connected:
-            ports[tap_name(_neutron_id(port))] = port["id"]
+    for port in fleet.topology.ports.values():
+        is_connected = port.host_id or port.peer_id
+        if port.kind == "bridge" and not is_connected:
+            ports[tap_name(_neutron_id(port))] = port.id
     return ports
 
 
 def _neutron_id(port: Port) -> str:
-    return port["vif"] or port["id"]
+    return port.vif or port.id
 
 
 def _unbound_tap(host: Host, link: Link, port_id: str) -> Tap:
@@ -183,51 +181,38 @@ def _has_vm_attached(host: Host, interface: str) -> bool | None:
 # --- ports of VMs
 
 
-def _vm_ports(fleet: Fleet, ports: Iterable[Port], topology: VirtualTopology | None) -> Iterator[VmPort]:
+def _vm_ports(fleet: Fleet) -> Iterator[VmPort]:
     """The bridge ports that are bound to inventory hosts."""
-    network_names = _bridge_names(fleet)
-    neutron_ports = _neutron_ports(fleet)
-    for port in ports:
-        host = fleet.by_name.get(fleet.member(port["host_id"] or ""))
-        interface = port["interface"]
-        if port["kind"] != "bridge" or host is None or not interface:
+    neutron_ports = fleet.topology.neutrons_own.ports or fleet.topology.neutron.ports
+    for port in fleet.topology.ports.values():
+        host = fleet.by_name.get(fleet.member(port.host_id or ""))
+        interface = port.interface
+        if port.kind != "bridge" or host is None or not interface:
             continue
         entry: VmPort = {
             "host": host.name,
             "interface": interface,
-            "key": port["id"],
-            "admin_up": port["admin_up"],
+            "key": port.id,
+            "admin_up": port.admin_up,
             "disabled_in_neutron": False,
             "fix": "",
             "attached": None,
-            "changed": "" if port["admin_up"] else last_write(topology, port["id"], "port"),
-            "network": network_names.get(port["device"]) or port["device"],
+            "changed": "" if port.admin_up else last_write(fleet.topology, port.id, "port"),
+            "network": port.device.name or port.device_id,
             "vm": None,
             "reason": None,
         }
         # Reading the host's interfaces is expensive in a large fleet, and matters only for the few ports that are down.
-        if port["admin_up"] is False:
+        if port.admin_up is False:
             entry["attached"] = _has_vm_attached(host, interface)
-            neutron_port = neutron_ports.get(_neutron_id(port)) or blank(NeutronPort)
-            entry["disabled_in_neutron"] = neutron_port["admin_up"] is False
-            owners_id = _neutron_id(port) if entry["disabled_in_neutron"] else port["id"]
+            neutron_port = neutron_ports.get(_neutron_id(port)) or NeutronPort(id="")
+            entry["disabled_in_neutron"] = neutron_port.admin_up is False
+            owners_id = _neutron_id(port) if entry["disabled_in_neutron"] else port.id
             entry["fix"] = admin_state.enable(fleet.topology, "port", owners_id)
-            entry["vm"] = _vm_name(neutron_port["addresses"], host.link(interface))
+            entry["vm"] = _vm_name(neutron_port.addresses, host.link(interface))
             if entry["attached"] is None:
                 entry["reason"] = host.why("links")
         yield entry
-
-
-def _bridge_names(fleet: Fleet) -> dict[str | None, str | None]:
-    return {bridge["id"]: bridge["name"] for bridge in fleet.topology["bridges"] or ()}
-
-
-def _neutron_ports(fleet: Fleet) -> dict[str, NeutronPort]:
-    """Neutron's ports by ID, from Neutron or else from MidoNet's copy."""
-    neutron = fleet.topology["neutron"] or fleet.topology["neutron_copy"]
-    if neutron is None:
-        return {}
-    return {port["id"]: port for port in neutron["ports"] or ()}
 
 
 def _vm_name(addresses: list[str] | None, tap: Link | None) -> str | None:

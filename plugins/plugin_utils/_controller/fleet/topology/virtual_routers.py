@@ -9,8 +9,7 @@ from typing import Annotated, TypedDict
 
 from ...topology.explain import admin_state
 from ...topology.explain.changes import last_write
-from ...topology.index import VirtualTopology
-from .. import listed
+from ...topology.model import Router
 from ..agent.bindings import Binding
 from ..bgp.daemons import has_peers
 from ..bgp.routers import default_route_learners
@@ -51,19 +50,15 @@ class VirtualPort(TypedDict):
 
 
 @fleet_fact("virtual_routers")
-def build_virtual_routers(
-    fleet: Fleet, router_bindings: list[Binding], virtual_topology: VirtualTopology | None
-) -> Built[Iterable[VirtualRouter] | None]:
+def build_virtual_routers(fleet: Fleet, router_bindings: list[Binding]) -> Built[Iterable[VirtualRouter] | None]:
     """Virtual routers; null when the API returned nothing."""
-    return _virtual_routers(fleet, _by_port(router_bindings), virtual_topology), _about_routers(fleet, "topology.rest")
+    return _virtual_routers(fleet, _by_port(router_bindings)), _about_routers(fleet, "topology.rest")
 
 
 @fleet_fact("virtual_ports")
-def build_virtual_ports(
-    fleet: Fleet, router_bindings: list[Binding], virtual_topology: VirtualTopology | None
-) -> Built[Iterable[VirtualPort] | None]:
+def build_virtual_ports(fleet: Fleet, router_bindings: list[Binding]) -> Built[Iterable[VirtualPort] | None]:
     """Ports of virtual routers; null when the API returned nothing."""
-    return _virtual_ports(fleet, _by_port(router_bindings), virtual_topology), _about_routers(fleet, "topology.rest")
+    return _virtual_ports(fleet, _by_port(router_bindings)), _about_routers(fleet, "topology.rest")
 
 
 def _by_port(bindings: list[Binding]) -> dict[str, Binding]:
@@ -71,93 +66,87 @@ def _by_port(bindings: list[Binding]) -> dict[str, Binding]:
 
 
 def _about_routers(fleet: Fleet, *command_ids: str) -> Entry:
-    state = "known" if fleet.topology["routers"] is not None else "unknown"
+    state = "known" if fleet.topology.routers.was_read else "unknown"
     shared = [evidence for command_id in command_ids for evidence in fleet.shared(command_id)]
-    return about(state, fleet.topology_reason, shared=shared)
+    return about(state, fleet.topology.origin.reason, shared=shared)
 
 
-def _virtual_routers(fleet: Fleet, binding_by_port: Mapping[str, Binding], topology: VirtualTopology | None) -> list[VirtualRouter] | None:
-    routers = fleet.topology["routers"]
-    if routers is None:
+def _virtual_routers(fleet: Fleet, binding_by_port: Mapping[str, Binding]) -> list[VirtualRouter] | None:
+    routers = fleet.topology.routers
+    if not routers.was_read:
         return None
     hosts_by_router = _hosts_by_router(fleet, binding_by_port)
     learners_by_asn = default_route_learners(fleet)
     routes_offered = _api_offers_routes(fleet)
-    announcing = {network["router"] for network in fleet.topology["bgp_networks"] or ()}
     entries = []
-    for router in routers:
-        hosts = sorted(hosts_by_router.get(router["id"], ()))
+    for router in routers.values():
+        hosts = sorted(hosts_by_router.get(router.id, ()))
         entry: VirtualRouter = {
-            "key": router["id"],
-            "name": router["name"],
-            "admin_up": router["admin_up"],
-            "fix": admin_state.enable(fleet.topology, "router", router["id"]) if router["admin_up"] is False else "",
-            "asn": router["asn"],
+            "key": router.id,
+            "name": router.name,
+            "admin_up": router.admin_up,
+            "fix": admin_state.enable(fleet.topology, "router", router.id) if router.admin_up is False else "",
+            "asn": router.asn,
             "hosts": hosts,
             "is_edge": bool(hosts),
-            "has_peers": has_peers(fleet, router["id"]) if hosts else None,
-            "has_networks": router["id"] in announcing,
+            "has_peers": has_peers(fleet, router.id) if hosts else None,
+            "has_networks": bool(router.bgp_networks.known),
             "routes_offered": routes_offered,
-            "has_default": _has_default_route(fleet, router["id"]),
-            "learnt_by": sorted(learners_by_asn.get(router["asn"], ())),
-            "changed": last_write(topology, router["id"], "router"),
+            "has_default": _has_default_route(fleet, router),
+            "learnt_by": sorted(learners_by_asn.get(router.asn, ())),
+            "changed": last_write(fleet.topology, router.id, "router"),
             "reason": None,
         }
         if entry["has_default"] is None:
-            entry["reason"] = fleet.topology_reason or "its routes were not listed"
+            entry["reason"] = fleet.topology.origin.reason or "its routes were not listed"
         entries.append(entry)
     return entries
 
 
 def _hosts_by_router(fleet: Fleet, binding_by_port: Mapping[str, Binding]) -> dict[str | None, set[str]]:
     hosts: dict[str | None, set[str]] = {}
-    for port in listed.router_ports(fleet):
-        binding = binding_by_port.get(port["id"])
+    for port in fleet.topology.router_ports:
+        binding = binding_by_port.get(port.id)
         if binding and binding["purpose"] != "container":
-            hosts.setdefault(port["device"], set()).add(binding["host"])
+            hosts.setdefault(port.device_id, set()).add(binding["host"])
     return hosts
 
 
 def _api_offers_routes(fleet: Fleet) -> bool:
     """False only if the API answered completely and listed no routes. A list that it does not support is not a gap."""
-    if fleet.topology["routes"] is not None:
-        return True
-    api_host = fleet.by_name.get(fleet.topology_host)
-    return api_host is None or api_host.state("topology") != "known"
+    return fleet.topology.routes.was_read or bool(fleet.topology.origin.reason)
 
 
-def _has_default_route(fleet: Fleet, router_id: str) -> bool | None:
+def _has_default_route(fleet: Fleet, router: Router) -> bool | None:
     """Whether NSDB has a default route for a router."""
-    routes = [route for route in fleet.topology["routes"] or () if route["router"] == router_id]
+    routes = router.routes.known
     if not routes:
         # Every router has routes to its own ports, so its routes were not requested.
         return None
-    if any(route["destination"] == "0.0.0.0/0" and route["type"] == "normal" for route in routes):
+    if any(route.destination == "0.0.0.0/0" and route.type == "normal" for route in routes):
         return True
-    return False if fleet.is_complete("topology.rest", "topology.rest_details") else None
+    return False if router.routes.is_whole and fleet.is_complete("topology.rest", "topology.rest_details") else None
 
 
-def _virtual_ports(fleet: Fleet, binding_by_port: Mapping[str, Binding], topology: VirtualTopology | None) -> list[VirtualPort] | None:
-    ports = fleet.topology["ports"]
-    if ports is None:
+def _virtual_ports(fleet: Fleet, binding_by_port: Mapping[str, Binding]) -> list[VirtualPort] | None:
+    if not fleet.topology.ports.was_read:
         return None
-    router_names = {router["id"]: router["name"] for router in listed.routers(fleet)}
     entries = []
-    for port in ports:
+    for port in fleet.topology.router_ports:
         entry: VirtualPort = {
             "host": "",
-            "key": port["id"],
+            "key": port.id,
             "interface": None,
-            "router": router_names.get(port["device"] or ""),
-            "address": port["address"],
-            "admin_up": port["admin_up"],
-            "fix": admin_state.enable(fleet.topology, "port", port["id"]) if port["admin_up"] is False else "",
-            "plugged": port["plugged"],
+            "router": port.device.name,
+            "address": port.address,
+            "admin_up": port.admin_up,
+            "fix": admin_state.enable(fleet.topology, "port", port.id) if port.admin_up is False else "",
+            "plugged": port.active,
             "bound": False,
-            "changed": last_write(topology, port["id"], "port"),
+            "changed": last_write(fleet.topology, port.id, "port"),
             "reason": None,
         }
-        binding = binding_by_port.get(port["id"])
+        binding = binding_by_port.get(port.id)
         if binding:
             entry["host"] = binding["host"]
             entry["interface"] = binding["interface"]

@@ -4,36 +4,27 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
-
-from .....module_utils._host.facts.topology import NeutronCopy
-from .....module_utils._host.parsers._parsed import blank
 from ...model import Vm
-from ...topology.index import NeutronPort, group_by, is_neutrons_own
-from ..hosts import Host
-from ..index import index_hosts
+from ...topology.model import NeutronPort, is_neutrons_own
+from ..index import Fleet
 
 
-def bound_vms(hosts: Iterable[Host]) -> list[Vm]:
+def bound_vms(fleet: Fleet) -> list[Vm]:
     """Inactive ports count too: a fault of their host makes them so. Empty if the API listed no ports."""
-    fleet = index_hosts(hosts)
     topology = fleet.topology
-    copy = topology["neutron_copy"] or blank(NeutronCopy)
-    neutron_ports = {port["id"]: port for port in copy["ports"] or ()}
-    floating = group_by(copy["floating_ips"], lambda floating_ip: floating_ip["port"])
-    networks = {bridge["id"]: bridge["name"] for bridge in topology["bridges"] or ()}
+    floating = topology.neutron.floating_ips_by_port
     vms = []
-    for port in topology["all_ports"] or ():
-        neutron_port = neutron_ports.get(port["id"])
-        if port["kind"] != "bridge" or not port["host_id"] or is_neutrons_own(neutron_port):
+    for port in topology.ports.values():
+        neutron_port = topology.neutron.ports.get(port.id)
+        if port.kind != "bridge" or not port.host_id or is_neutrons_own(neutron_port):
             continue
-        interface = str(port["interface"])
-        bridge = str(port["device"])
-        addresses = [str(floating_ip["address"]) for floating_ip in floating.get(port["id"], ())]
+        interface = str(port.interface)
+        bridge = port.device_id
+        addresses = [floating_ip.address for floating_ip in floating.get(port.id, ())]
         name = _name(neutron_port) or interface
-        vms.append(Vm(port["id"], name, fleet.member(port["host_id"]), interface, bridge, networks.get(bridge) or bridge, addresses))
+        vms.append(Vm(port.id, name, fleet.member(port.host_id), interface, bridge, port.device.name or bridge, addresses))
     return vms
 
 
 def _name(port: NeutronPort | None) -> str:
-    return "" if port is None else port["name"] or ", ".join(port["addresses"] or ())
+    return "" if port is None else port.name or ", ".join(port.addresses or ())

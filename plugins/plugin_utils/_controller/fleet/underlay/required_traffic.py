@@ -102,7 +102,7 @@ def _guessed_tunnels(fleet: Fleet, host: Host) -> list[RequiredTraffic]:
     if len(zone_types) == 1:
         doubt = _why_zones_are_incomplete(fleet)
     else:
-        reason = fleet.topology_reason or "it is not in a tunnel zone"
+        reason = fleet.topology.origin.reason or "it is not in a tunnel zone"
         doubt = f"its tunnel protocol is unknown: {reason}"
     senders = _candidate_senders(fleet, host, _AGENT_GROUPS)
     packets = [tunnel_packet(host, zone_type) for zone_type in sorted(zone_types or tunnels.PORT_OF_TYPE)]
@@ -110,9 +110,9 @@ def _guessed_tunnels(fleet: Fleet, host: Host) -> list[RequiredTraffic]:
 
 
 def _why_zones_are_incomplete(fleet: Fleet) -> str:
-    if fleet.is_complete("topology.rest", "topology.rest_details"):
+    if fleet.knows_zones("topology.rest", "topology.rest_details"):
         return ""
-    return fleet.topology_reason
+    return fleet.topology.origin.reason
 
 
 def tunnel_packet(host: Host, zone_type: str | None, source: str = "", destination: str = "", link: str = "") -> FirstPacket:

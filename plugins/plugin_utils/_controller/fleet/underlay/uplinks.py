@@ -34,7 +34,7 @@ _NO_UPLINKS = ("tap", "tn", "midonet", "midorecirc", "metadata", *TERMINAL_LINKS
 @intermediate("uplink_names")
 def names_by_host(fleet: Fleet) -> dict[str, list[str]]:
     """The bound interfaces that connect the cloud to the outside."""
-    if fleet.topology["bindings"] is None:
+    if not fleet.topology.bindings.was_read:
         return {host.name: _datapath_uplinks(host) for host in fleet.hosts}
     names: dict[str, list[str]] = {}
     purposes = Purposes(fleet)
@@ -71,8 +71,8 @@ def _uplinks_of(fleet: Fleet, gateway: Host, names: list[str]) -> Iterator[Uplin
         # An interface that does not exist is a different fault.
         if not gateway.lacks_link(name):
             yield _uplink(gateway, name)
-    if fleet.topology["bindings"] is None and gateway.port_names is None:
-        yield _entry(gateway, reason=f"{fleet.topology_reason}; {gateway.why('datapath')}")
+    if not fleet.topology.bindings.was_read and gateway.port_names is None:
+        yield _entry(gateway, reason=f"{fleet.topology.origin.reason}; {gateway.why('datapath')}")
 
 
 def _uplink(gateway: Host, name: str) -> Uplink:

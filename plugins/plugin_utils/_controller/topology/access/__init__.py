@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Who can reach whom, and what a change did to that. PRIVATE to the collection: may change without notice.
 
-    matrix = Matrix(VirtualTopology(facts["topology"]))
+    matrix = Matrix(topology_of(record))
     describe(matrix)            # as plain data
     changes(earlier, matrix)    # the connections that were lost or gained
 

@@ -15,7 +15,7 @@ from ...network.services import NO_SERVICE, Services
 from ..alike import Group, Member, Part, Sweeper
 from ..alike.outside import label
 from ..explain import drops, names
-from ..index import Rule, VirtualTopology
+from ..model import Rule, Topology
 from ..reachability import Decider, Question, ask
 from .matrix import NO_ACCESS, Access, Matrix, Strangers, Target, access_from, narrowest
 
@@ -123,11 +123,11 @@ def changes(before: Matrix, after: Matrix) -> Changes:
     return Changes(_merged(found), came, sorted(went), dict(sorted(stranded.items())), comparison.not_simulated)
 
 
-def _failed_host(topology: VirtualTopology, port_id: str) -> str:
+def _failed_host(topology: Topology, port_id: str) -> str:
     """The name of the host that a port is bound to, if its agent is dead; else empty."""
     port = topology.ports.get(port_id)
-    dead = {host["id"] for host in topology.facts["hosts"] or () if host["alive"] is False}
-    return names.host(topology, port["host_id"]) if port and port["host_id"] in dead else ""
+    dead = {host.id for host in topology.hosts.values() if host.alive is False}
+    return names.host(topology, port.host_id) if port and port.host_id in dead else ""
 
 
 def _cohorts(before: dict[str, tuple[Group, Member]], after: dict[str, tuple[Group, Member]]) -> list[_Cohort]:
@@ -244,9 +244,9 @@ class _Comparison:
         rules = [ending.rule for outcome in blocked.outcomes for ending in outcome.endings if ending.rule]
         if any(drops.is_default_deny(topology, rule) for rule in rules):
             for rule in _group_rules(self._matrices[better].topology, working):
-                if rule["id"] not in topology.rules_by_id:
-                    group = names.chain(self._matrices[better].topology, rule["chain"])
-                    return f"rule {rule['id']} of {group} is {'new' if better else 'gone'}"
+                if rule.id not in topology.rules_by_id:
+                    group = names.chain(self._matrices[better].topology, rule.chain_id)
+                    return f"rule {rule.id} of {group} is {'new' if better else 'gone'}"
         text = blocked.decision.text if blocked.decision else "its address is translated on the way"
         return f"until now, {text}" if better else text
 
@@ -271,11 +271,11 @@ def _only_in(better: Access, worse: Access) -> Services:
     return ((better.reaches | (better.partly - worse.partly)) - worse.reaches) - worse.unknown
 
 
-def _group_rules(topology: VirtualTopology, working: Part) -> Iterator[Rule]:
+def _group_rules(topology: Topology, working: Part) -> Iterator[Rule]:
     """The rules of security groups that let a connection pass."""
     for round_trip in working.round_trips:
         rules = (step.rule for outcome in round_trip.outcomes for step in outcome.steps if step.rule)
-        yield from (rule for rule in rules if topology.chain_owner(rule["chain"])[0].startswith("OS_SG_"))
+        yield from (rule for rule in rules if topology.chain_owner(rule.chain_id)[0].startswith("OS_SG_"))
 
 
 def _merged(found: list[Change]) -> list[Change]:

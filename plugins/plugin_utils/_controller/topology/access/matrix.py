@@ -12,7 +12,7 @@ from typing import NamedTuple
 from ...network.prefixes import is_within, network
 from ...network.services import EVERY_SERVICE, NO_SERVICE, Services, union
 from ..alike import ANYWHERE, Group, Outside, Part, Population, Sweeper
-from ..index import VirtualTopology
+from ..model import Topology
 from ..reachability import Reachability, Undecided, worst
 
 # Groups in one realm need a sweep for each pair. A cloud in which nearly every VM is treated differently must not take hours.
@@ -56,7 +56,7 @@ class Matrix:
     left_out  the number of pairs of groups that were not simulated, because there are too many
     """
 
-    def __init__(self, topology: VirtualTopology) -> None:
+    def __init__(self, topology: Topology) -> None:
         self.topology = topology
         self.population = Population(topology)
         self.outside = Outside(self.population)
@@ -173,24 +173,28 @@ class Matrix:
         if not to_anywhere.reaches or self._tells_public_addresses_apart(realm):
             return group
         gateways = self._realms.gateways[realm]
-        addresses = [*group.first.floating, *filter(None, (gateway["address"] for gateway in gateways))]
+        addresses = [*group.first.floating, *filter(None, (gateway.address for gateway in gateways))]
         said = tuple(population.describe(population.everywhere, address) for address in addresses)
-        networks = frozenset(str(self.topology.port(gateway["peer"])["device"]) for gateway in gateways)
+        networks = frozenset(self.topology.port(gateway.peer_id).device_id for gateway in gateways)
         return networks, said, to_anywhere, self._leaving[group]
 
     def _tells_public_addresses_apart(self, realm: str) -> bool:
         """Whether a rule, a route or a group in a realm treats a part of the networks ahead differently from the outside."""
         mentions = self.population.mentions[realm]
         ahead = self._realms.networks_ahead(realm)
-        connected = {network(str(gateway["network"])) for gateway in self._realms.gateways[realm] if gateway["network"]}
+        connected = {network(str(gateway.network)) for gateway in self._realms.gateways[realm] if gateway.network}
         named = [prefix for prefix in mentions.prefixes - connected if prefix.prefixlen and str(prefix) not in self._next_hops(realm)]
         if any(prefix.overlaps(network(public)) for prefix in named for public in ahead):
             return True
-        return any(is_within(address, ahead) for group in mentions.groups for address in self.topology.known_addresses(group))
+        return any(
+            is_within(address, ahead)
+            for group in mentions.groups
+            for address in self.topology.address_groups.resolve(group).known_ipv4_addresses
+        )
 
     def _next_hops(self, realm: str) -> set[str]:
-        routers = {str(gateway["device"]) for gateway in self._realms.gateways[realm]}
-        return {f"{route['gateway']}/32" for router in routers for route in self.topology.known_routes(router)}
+        routers = {gateway.device_id for gateway in self._realms.gateways[realm]}
+        return {f"{route.gateway}/32" for router in routers for route in self.topology.routers.resolve(router).routes.known}
 
 
 def access_from(row: dict[str, Access], prefix: str) -> Access:

@@ -10,21 +10,28 @@ from collections.abc import Collection, Hashable, Iterable, Mapping
 from typing import Any
 
 from ...network.prefixes import is_ipv4, network
-from ..index import Route, Rule, named_groups
+from ..model import Route, Rule
 from ..simulation.nat import is_static
 
 # By value, the word that stands for it in a shape: a VM's own addresses, MAC address and port.
 Own = Mapping[str, str]
 Shape = tuple[tuple[str, Hashable], ...]
 
-_IDENTITY = ("id", "chain", "position")
 _ADDRESS_BITS = 32
 
 
-def shape(fields: Mapping[str, Any], own: Own) -> Shape:
+def shape(entry: Rule | Route, own: Own) -> Shape:
     """A rule or route without its identity, and with words in place of a VM's own values. Zero is a value."""
-    is_set = ((name, value) for name, value in fields.items() if value or (value == 0 and value is not False))
-    return tuple((name, _without_own(value, own)) for name, value in is_set if name not in _IDENTITY)
+    is_set = ((name, value) for name, value in _fields_of(entry) if value or (value == 0 and value is not False))
+    return tuple((name, _without_own(value, own)) for name, value in is_set)
+
+
+def _fields_of(entry: Rule | Route) -> list[tuple[str, Any]]:
+    if isinstance(entry, Route):
+        return [(name, getattr(entry, name)) for name in entry.__slots__ if name != "id"]
+    targets = [[target.addresses, target.first_port, target.last_port] for target in entry.nat_targets]
+    effect = [("type", entry.type), ("jump_chain", entry.jump_chain), ("action", entry.action), ("targets", targets)]
+    return [*effect, *((name, getattr(entry.condition, name)) for name in entry.condition.__slots__)]
 
 
 def _without_own(value: Any, own: Own) -> Hashable:
@@ -34,7 +41,9 @@ def _without_own(value: Any, own: Own) -> Hashable:
 
 
 def _prefixes_of(rule: Rule) -> list[str]:
-    return list(filter(None, (rule["source"], rule["destination"], rule["quoted_source"], rule["quoted_destination"])))
+    return list(
+        filter(None, (rule.condition.source, rule.condition.destination, rule.condition.quoted_source, rule.condition.quoted_destination))
+    )
 
 
 class Mentions:
@@ -51,7 +60,7 @@ class Mentions:
         self.groups: set[str] = set()
         self.mac_masks: set[str] = set()
         self._by_bits: dict[int, dict[int, ipaddress.IPv4Network]] = defaultdict(dict)
-        self._personal: dict[str, list[tuple[Hashable, Mapping[str, Any]]]] = defaultdict(list)
+        self._personal: dict[str, list[tuple[Hashable, Rule | Route]]] = defaultdict(list)
 
     def add_prefixes(self, prefixes: Iterable[str | None]) -> None:
         for prefix in filter(is_ipv4, prefixes):
@@ -62,27 +71,35 @@ class Mentions:
 
     def add_chain(self, chain: str, rules: Iterable[Rule], own: Collection[str] = ()) -> None:
         """own: the values of the port or router that the chain belongs to, which say nothing about anybody else."""
-        others_before = 0
+        # Neighbouring rules of floating IPs may stand in any order. So their place is not their position, but the run that they are in.
+        run = 0
         for rule in rules:
             prefixes = [prefix for prefix in _prefixes_of(rule) if prefix.removesuffix("/32") not in own]
             if is_static(rule):
-                # The rules of different floating IPs may stand in any order, as long as no other rule stands between them.
-                prefixes = self._add_personal((chain, others_before), rule, [*prefixes, *(f"{one}/32" for one in rule["targets"])])
+                targets = [f"{target}/32" for target in rule.targets]
+                prefixes = self._add_personal((chain, run), rule, prefixes + targets)
             else:
-                others_before += 1
+                run += 1
             self.add_prefixes(prefixes)
-            self.groups.update(named_groups(rule))
-            values = filter(None, (rule["source_mac"], rule["destination_mac"], *rule["in_ports"], *rule["out_ports"]))
-            for value in values:
-                if value not in own:
-                    (self.mac_masks if "/" in value else self.values).add(value)
+            self.groups.update(rule.condition.groups)
+            self._add_macs_and_ports(rule, own)
+
+    def _add_macs_and_ports(self, rule: Rule, own: Collection[str]) -> None:
+        condition = rule.condition
+        for value in (condition.source_mac, condition.destination_mac, *condition.in_ports, *condition.out_ports):
+            if not value or value in own:
+                continue
+            if "/" in value:
+                self.mac_masks.add(value)
+            else:
+                self.values.add(value)
 
     def add_route(self, route: Route) -> None:
         """Up to 2015.06 each floating IP has a route of its own."""
-        broad = self._add_personal("route", route, [str(route["destination"])])
-        self.add_prefixes([*broad, route["source"], route["gateway"]])
+        broad = self._add_personal("route", route, [route.destination])
+        self.add_prefixes([*broad, route.source, route.gateway])
 
-    def _add_personal(self, place: Hashable, fields: Mapping[str, Any], prefixes: list[str]) -> list[str]:
+    def _add_personal(self, place: Hashable, fields: Rule | Route, prefixes: list[str]) -> list[str]:
         """Note a rule or route for each single address among the prefixes, and return the others."""
         for prefix in set(prefixes):
             if prefix.endswith("/32"):

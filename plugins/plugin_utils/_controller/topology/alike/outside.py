@@ -10,6 +10,7 @@ from typing import Literal
 from ...network.endpoint import Endpoint, outside
 from ...network.prefixes import free_address, is_ipv4, is_within, network
 from ..links import shared_filters
+from ..model import Condition, Route
 from .vms import Group, Population
 
 ANYWHERE = "0.0.0.0/0"
@@ -23,7 +24,7 @@ class Outside:
         self._topology = population.topology
         self._realms = population.realms
         # NAT64 takes its addresses from a network that is routed nowhere else.
-        translated = (route["destination"] for route in self._topology.facts["routes"] or () if route["type"] == "fip64")
+        translated = (route.destination for route in self._topology.routes.known if route.type == "fip64")
         self._never_outside = _canonical((*_NEVER_OUTSIDE, *translated))
         self._named_in: dict[str, set[str]] = {realm: set() for realm in self._realms.ahead}
         for device, realm in self._realms.of.items():
@@ -43,15 +44,17 @@ class Outside:
 
     def _named_by_filter(self, group: Group, side: Literal["source", "destination"]) -> set[str]:
         port = self._topology.ports.get(group.first.port)
-        chain = port and port["out_filter" if side == "source" else "in_filter"]
-        return _canonical(rule[side] for rule in self._topology.rules_reached([chain or None]))
+        chain = port and (port.out_filter if side == "source" else port.in_filter)
+        return _canonical(getattr(rule.condition, side) for rule in self._topology.rules_reached([chain or None]))
 
     def _named_by(self, device: str) -> set[str]:
         """NAT rules and forwarding routes are left out: they name the cloud's own addresses, or say only which way leads out."""
         topology = self._topology
-        rules = [rule for rule in topology.rules_reached(shared_filters(topology, device)) if not rule["type"].endswith("nat")]
-        stopping = [route for route in topology.known_routes(device) if route["type"] in ("blackhole", "reject")]
-        return _canonical(prefix for named in (*rules, *stopping) for prefix in (named["source"], named["destination"]))
+        rules = [rule for rule in topology.rules_reached(shared_filters(topology, device)) if not rule.type.endswith("nat")]
+        routes = topology.routers[device].routes.known if device in topology.routers else []
+        stopping = [route for route in routes if route.type in ("blackhole", "reject")]
+        matches: list[Condition | Route] = [*(rule.condition for rule in rules), *stopping]
+        return _canonical(prefix for match in matches for prefix in (match.source, match.destination))
 
 
 def label(prefix: str) -> str:

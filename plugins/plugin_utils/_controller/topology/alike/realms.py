@@ -8,7 +8,7 @@ from collections import defaultdict
 from collections.abc import Iterator
 
 from ...network.prefixes import is_ipv4
-from ..index import Port, Router, VirtualTopology
+from ..model import Port, Router, Topology
 from ..simulation.nat import is_static
 
 
@@ -22,13 +22,13 @@ class Realms:
     networks  realm → its IPv4 subnets
     """
 
-    def __init__(self, topology: VirtualTopology) -> None:
+    def __init__(self, topology: Topology) -> None:
         self._topology = topology
         gateways = [port for router in topology.routers.values() for port in _translating_ports(topology, router)]
-        self.of = self._components({str(end) for port in gateways for end in (port["id"], port["peer"])})
+        self.of = self._components({str(end) for port in gateways for end in (port.id, port.peer_id)})
         self.gateways: dict[str, list[Port]] = defaultdict(list)
         for port in gateways:
-            self.gateways[self.of[str(port["device"])]].append(port)
+            self.gateways[self.of[port.device_id]].append(port)
         self.ahead = {realm: self._ahead_of(realm) for realm in set(self.of.values())}
         self.outer = frozenset().union(*self.ahead.values())
         self.networks: dict[str, set[str]] = defaultdict(set)
@@ -43,10 +43,10 @@ class Realms:
         topology = self._topology
         linked: dict[str, list[str]] = {device: [] for device in (*topology.bridges, *topology.routers)}
         for port in topology.ports.values():
-            neighbours = linked.setdefault(str(port["device"]), [])
-            peer = topology.peer(port)
-            if peer and port["id"] not in divides:
-                neighbours.append(str(peer["device"]))
+            neighbours = linked.setdefault(port.device_id, [])
+            peer = port.peer
+            if peer and port.id not in divides:
+                neighbours.append(peer.device_id)
         realms: dict[str, str] = {}
         for first in linked:
             pending = [first]
@@ -61,8 +61,8 @@ class Realms:
         reached = {realm}
         pending = [realm]
         while pending:
-            peers = filter(None, map(self._topology.peer, self.gateways[pending.pop()]))
-            further = {self.of[str(peer["device"])] for peer in peers} - reached
+            peers = filter(None, (port.peer for port in self.gateways[pending.pop()]))
+            further = {self.of[peer.device_id] for peer in peers} - reached
             reached |= further
             pending += further
         return frozenset(reached - {realm})
@@ -71,18 +71,18 @@ class Realms:
         """Each device with a subnet of it. A gateway's subnet belongs to the network that it leads to."""
         topology = self._topology
         for port in topology.ports.values():
-            yield (topology.peer(port) or port)["device"], port["network"]
-        for subnet in topology.neutron["subnets"] or ():
-            yield subnet["network"], subnet["prefix"]
-        for dhcp in topology.facts["subnets"] or ():
-            yield dhcp["bridge"], dhcp["network"]
+            yield (port.peer or port).device_id, port.network
+        for subnet in topology.neutron.subnets.values():
+            yield subnet.network_id, subnet.prefix
+        for dhcp in topology.subnets.known:
+            yield dhcp.bridge_id, dhcp.network
 
 
-def _translating_ports(topology: VirtualTopology, router: Router) -> list[Port]:
+def _translating_ports(topology: Topology, router: Router) -> list[Port]:
     """The linked ports on which a router translates every source. A load balancer does that too, but has nothing behind it."""
-    rules = topology.rules_reached(router["out_filters"])
-    masquerading = [rule for rule in rules if rule["type"] == "snat" and not is_static(rule) and not rule["in_ports"]]
-    for_everybody = [rule for rule in masquerading if rule["source"] in (None, "0.0.0.0/0") or "source" in rule["inverted"]]
-    ports = filter(None, (topology.ports.get(port_id) for rule in for_everybody for port_id in rule["out_ports"]))
-    is_balancer = router["load_balancer"] and not router["name"]
-    return [] if is_balancer else [port for port in ports if port["peer"] and port["device"] == router["id"]]
+    rules = topology.rules_reached(router.out_filters)
+    masquerading = [rule for rule in rules if rule.type == "snat" and not is_static(rule) and not rule.condition.in_ports]
+    for_everybody = [rule for rule in masquerading if rule.condition.source in (None, "0.0.0.0/0") or "source" in rule.condition.inverted]
+    ports = filter(None, (topology.ports.get(port_id) for rule in for_everybody for port_id in rule.condition.out_ports))
+    is_balancer = router.balancer_id and not router.name
+    return [] if is_balancer else [port for port in ports if port.peer_id and port.device_id == router.id]

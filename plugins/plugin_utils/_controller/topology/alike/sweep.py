@@ -12,7 +12,7 @@ from typing import NamedTuple
 from ...network.endpoint import Endpoint
 from ...network.packet import TCP, UDP
 from ...network.services import EVERY_SERVICE, TRACKED, Services, services
-from ..index import Rule, VirtualTopology
+from ..model import Rule, Topology
 from ..reachability import Decider, Question, Reachability, RoundTrip, round_trips, verdict_of
 from ..simulation import Outcome, World
 from ..simulation.conditions import port_range
@@ -34,7 +34,7 @@ class Part(NamedTuple):
 class Sweeper:
     """Sweeps one topology. `walks` counts the connections that were simulated."""
 
-    def __init__(self, topology: VirtualTopology, decider: Decider) -> None:
+    def __init__(self, topology: Topology, decider: Decider) -> None:
         self._topology = topology
         self._decider = decider
         self._tests: dict[str, list[Services]] = {}
@@ -55,7 +55,7 @@ class Sweeper:
         """The sets of services that the rules of these chains tell from the rest."""
         for chain in chains:
             if chain not in self._tests:
-                self._tests[chain] = [test for rule in self._topology.known_rules(chain) for test in _tests_of(rule)]
+                self._tests[chain] = [test for rule in self._topology.rules_of(chain).known for test in _tests_of(rule)]
             yield from self._tests[chain]
 
     def _tests_met(self, outcomes: list[Outcome]) -> Iterator[Services]:
@@ -67,20 +67,22 @@ class Sweeper:
     @cached_property
     def _listeners(self) -> dict[str | None, list[Services]]:
         """The ports of VIPs, by router."""
-        parts = self._topology.facts["load_balancers"]
         listeners = defaultdict(list)
-        for vip in parts["vips"] if parts else ():
-            listeners[self._topology.pool_routers.get(str(vip["pool"]))].append(services(TCP, vip["port"] or 0, vip["port"] or 0))
+        for vip in self._topology.vips.values():
+            listeners[self._topology.pool_routers.get(str(vip.pool_id))].append(services(TCP, vip.port, vip.port))
         return listeners
 
 
 def _tests_of(rule: Rule) -> Iterator[Services]:
     """The service's port is a request's destination, and a reply's source. The other port is the client's."""
-    if rule["protocol"] is not None:
-        yield services(rule["protocol"])
-    protocols = [protocol for protocol in (TCP, UDP) if rule["protocol"] in (None, protocol) or rule["inverted"]]
-    for own, clients in ((rule["destination_ports"], rule["source_ports"]), (rule["source_ports"], rule["destination_ports"])):
-        may_match = not clients or rule["inverted"] or port_range(clients).stop > _LOWEST_CLIENT_PORT
+    if rule.condition.protocol is not None:
+        yield services(rule.condition.protocol)
+    protocols = [protocol for protocol in (TCP, UDP) if rule.condition.protocol in (None, protocol) or rule.condition.inverted]
+    for own, clients in (
+        (rule.condition.destination_ports, rule.condition.source_ports),
+        (rule.condition.source_ports, rule.condition.destination_ports),
+    ):
+        may_match = not clients or rule.condition.inverted or port_range(clients).stop > _LOWEST_CLIENT_PORT
         if own and may_match:
             ports = port_range(own)
             yield from (services(protocol, ports.start, ports.stop - 1) for protocol in protocols)

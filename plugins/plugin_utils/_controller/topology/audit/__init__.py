@@ -14,7 +14,7 @@ from typing import Any
 
 from ...model import Function
 from ...network.prefixes import MalformedAddress
-from ..index import NotSimulated, VirtualTopology
+from ..model import NotSimulated, Topology
 from . import groups, leftovers, networks, routers
 from .cloud import Cloud, Kind, Problem
 
@@ -24,42 +24,42 @@ __all__ = ["Kind", "Problem", "problems"]
 _FUNCTIONS: dict[object, Function] = {networks.dhcp: "dhcp", routers.gateway: "outside", routers.floating_ip: "outside"}
 
 
-def problems(topology: VirtualTopology) -> list[Problem]:
+def problems(topology: Topology) -> list[Problem]:
     """All problems, in a stable order. Never raises: an inspection ends at an unread list or a malformed address."""
     cloud = Cloud(topology)
     neutron = topology.neutron
     devices = [*topology.bridges, *topology.routers]
-    associated = [floating for floating in neutron["floating_ips"] or () if floating["port"]]
-    inspections: list[tuple[Callable[[Cloud, Any], Iterable[Problem]], Iterable[Any] | None]] = [
+    associated = [floating for floating in neutron.floating_ips.values() if floating.port_id]
+    inspections: list[tuple[Callable[[Cloud, Any], Iterable[Problem]], Iterable[Any]]] = [
         (groups.missing_chains, [devices]),
-        (groups.missing_groups, [topology.facts["rules"] or ()]),
-        (networks.missing_device, dict.fromkeys(port["device"] for port in topology.ports.values() if port["device"])),
-        (groups.missing_rules, topology.group_ports),
-        (groups.foreign_rules, topology.group_ports),
+        (groups.missing_groups, [topology.rules.known]),
+        (networks.missing_device, dict.fromkeys(port.device_id for port in topology.ports.values() if port.device_id)),
+        (groups.missing_rules, topology.neutron.ports_by_group),
+        (groups.foreign_rules, topology.neutron.ports_by_group),
         (groups.missing_members, groups.remote_groups(topology)),
         (groups.port_filters, cloud.running),
         (groups.fixed_port_rules, cloud.running),
         (networks.disabled, topology.bridges.values()),
-        (networks.dhcp, neutron["subnets"]),
+        (networks.dhcp, neutron.subnets.values()),
         (networks.dhcp_dead_ends, topology.bridges),
         (networks.address_entries, cloud.running),
         (routers.disabled, topology.routers.values()),
         (routers.disabled_firewall, topology.routers.values()),
-        (routers.interfaces, topology.neutron_ports.values()),
-        (routers.gateway, neutron["routers"]),
-        (routers.extra_routes, neutron["routers"]),
+        (routers.interfaces, topology.neutron.ports.values()),
+        (routers.gateway, neutron.routers.values()),
+        (routers.extra_routes, neutron.routers.values()),
         (routers.floating_ip, associated),
-        (leftovers.translations, neutron["routers"]),
+        (leftovers.translations, neutron.routers.values()),
         (leftovers.routers, topology.routers),
         (leftovers.ports, topology.ports.values()),
-        (leftovers.enabled, (*topology.neutron_ports.values(), *(neutron["routers"] or ()), *(neutron["networks"] or ()))),
+        (leftovers.enabled, (*topology.neutron.ports.values(), *(neutron.routers.values()), *(neutron.networks.values()))),
         (routers.dead_ends, topology.routers),
         (routers.empty_pools, topology.routers.values()),
     ]
     found: list[Problem] = []
     for inspect, subjects in inspections:
         function = _FUNCTIONS.get(inspect, "connections")
-        for subject in subjects or ():
+        for subject in subjects:
             with suppress(NotSimulated, MalformedAddress):
                 for problem in inspect(cloud, subject):
                     found.append(replace(problem, function=function))  # noqa: PERF401  # one by one, to keep those before an unread list

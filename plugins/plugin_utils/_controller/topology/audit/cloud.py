@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass
 from enum import Enum
 from functools import cached_property
@@ -13,8 +13,8 @@ from ...model import Function
 from ...network.prefixes import contains
 from ..explain.drops import Decision
 from ..explain.names import Named
-from ..index import NeutronPort, Port, VirtualTopology, group_by, is_active, is_neutrons_own, may_use
 from ..links import subnet_of
+from ..model import NeutronPort, Port, Topology, group_by, is_neutrons_own
 
 
 class Kind(Enum):
@@ -42,6 +42,7 @@ class Problem:
     nodes      UUIDs of the objects whose last change may have brought it about
     suspect    UUID of the rule, group or port, if it is a fault only where it changes what passes a VM's filter
     function   what its VMs lose, if they lose anything
+    far_side   for a broken link, UUID of the device at its other end, where packets meet it too
     """
 
     kind: Kind
@@ -55,6 +56,11 @@ class Problem:
     nodes: Sequence[str | None] = ()
     suspect: str | None = None
     function: Function = "connections"
+    far_side: str = ""
+
+    def is_met_at(self, places: Collection[str | None]) -> bool:
+        """Tenants use the same private addresses, so `prefixes` alone do not tell whose packets it concerns."""
+        return not self.place or self.place in places or self.far_side in places
 
     @classmethod
     def of(cls, decision: Decision, vms: Sequence[str], otherwise: Kind = Kind.NOT_MADE) -> Problem:
@@ -66,24 +72,24 @@ class Problem:
 class Cloud:
     """The topology, with the running VMs on it."""
 
-    def __init__(self, topology: VirtualTopology) -> None:
+    def __init__(self, topology: Topology) -> None:
         self.topology = topology
         self.running = [port for port in topology.ports.values() if self._has_running_vm(port)]
-        self._running_ids = {port["id"] for port in self.running}
-        self._on_bridge = group_by(self.running, lambda port: port["device"])
-        self.gateway_ports = {router["id"]: router["gateway_port"] for router in topology.neutron["routers"] or ()}
-        self.floating_ips = {floating["address"]: floating for floating in topology.neutron["floating_ips"] or ()}
+        self._running_ids = {port.id for port in self.running}
+        self._on_bridge = group_by(self.running, lambda port: port.device_id)
+        self.gateway_ports = {router.id: router.gateway_port_id for router in topology.neutron.routers.values()}
+        self.floating_ips = {floating.address: floating for floating in topology.neutron.floating_ips.values()}
         self.static_nat: dict[str, set[tuple[str, str | None, str | None]]] = {}  # by router; a cache
 
     def _has_running_vm(self, port: Port) -> bool:
-        return port["kind"] == "bridge" and is_active(port) and not is_neutrons_own(self.topology.neutron_ports.get(port["id"]))
+        return port.kind == "bridge" and port.is_active and not is_neutrons_own(self.topology.neutron.ports.get(port.id))
 
     def among(self, port_ids: Iterable[str | None]) -> list[str]:
         """Those of these ports that have a running VM."""
         return [port_id for port_id in port_ids if port_id and port_id in self._running_ids]
 
     def on(self, bridge: str | None) -> list[str]:
-        return [port["id"] for port in self._on_bridge.get(bridge or "", ())]
+        return [port.id for port in self._on_bridge.get(bridge or "", ())]
 
     def behind(self, device: str) -> list[str]:
         """The VMs whose path to the outside leads through a bridge or router.
@@ -102,23 +108,23 @@ class Cloud:
         """The linked devices that lie further from the outside."""
         inner = []
         # Not by its port: while Neutron replaces a gateway, MidoNet may still have the old one.
-        gateway = self.topology.neutron_ports.get(self.gateway_ports.get(device) or "")
-        for port in self.topology.ports_of(device):
-            peer = self.topology.peer(port)
+        gateway = self.topology.neutron.ports.get(self.gateway_ports.get(device) or "")
+        for port in self.topology.device(device).ports.all():
+            peer = port.peer
             if peer is None:
                 continue
-            is_their_gateway = port["id"] == self.gateway_ports.get(str(peer["device"]))
-            is_own_network = peer["kind"] == "bridge" and peer["id"] != self.gateway_ports.get(device)
-            is_own_network = is_own_network and not (gateway and gateway["network"] == peer["device"])
+            is_their_gateway = port.id == self.gateway_ports.get(peer.device_id)
+            is_own_network = peer.kind == "bridge" and peer.id != self.gateway_ports.get(device)
+            is_own_network = is_own_network and not (gateway and gateway.network_id == peer.device_id)
             if is_their_gateway or is_own_network:
-                inner.append(str(peer["device"]))
+                inner.append(peer.device_id)
         return inner
 
     def upstream_address(self, gateway: Port) -> str | None:
         """The next hop of a router's default route: the gateway of the external subnet that its port is in."""
-        peer = self.topology.peer(gateway)
-        subnet = subnet_of(self.topology, peer["device"], gateway["address"]) if peer else None
-        return subnet["gateway"] if subnet else None
+        peer = gateway.peer
+        subnet = subnet_of(self.topology, peer.device_id, gateway.address) if peer else None
+        return subnet.gateway if subnet else None
 
     def using_snat(self, router: str) -> list[str]:
         """The VMs behind a router that have no floating IP. Raises NotSimulated."""
@@ -127,21 +133,21 @@ class Cloud:
     @cached_property
     def wanted_gateways(self) -> dict[tuple[str | None, str | None], str | None]:
         """By network and prefix, of Neutron's subnets with DHCP."""
-        subnets = self.topology.neutron["subnets"] or ()
-        return {(subnet["network"], subnet["prefix"]): subnet["gateway"] for subnet in subnets if subnet["dhcp"] is not False}
+        subnets = self.topology.neutron.subnets.values()
+        return {(subnet.network_id, subnet.prefix): subnet.gateway for subnet in subnets if subnet.dhcp is not False}
 
     @cached_property
     def _with_floating_ip(self) -> set[str | None]:
-        return {floating["port"] for floating in self.topology.neutron["floating_ips"] or ()}
+        return {floating.port_id for floating in self.topology.neutron.floating_ips.values()}
 
     def in_subnet(self, bridge: str | None, prefix: str | None) -> list[NeutronPort]:
         """Neutron's ports of the running VMs in a subnet. Raises MalformedAddress."""
-        ports = filter(None, map(self.topology.neutron_ports.get, self.on(bridge)))
-        return [port for port in ports if any(contains(str(prefix), address) for address in port["addresses"] or ())]
+        ports = filter(None, map(self.topology.neutron.ports.get, self.on(bridge)))
+        return [port for port in ports if any(contains(str(prefix), address) for address in port.addresses or ())]
 
     @cached_property
     def _neutron_ports_on(self) -> dict[str, list[NeutronPort]]:
-        return group_by(self.topology.neutron_ports.values(), lambda port: port["network"])
+        return group_by(self.topology.neutron.ports.values(), lambda port: port.network_id)
 
     def neutron_ports_on(self, bridge: str | None) -> list[NeutronPort]:
         return self._neutron_ports_on.get(bridge or "", [])
@@ -152,19 +158,19 @@ class Cloud:
         Raises NotSimulated or MalformedAddress.
         """
         topology = self.topology
-        if topology.router_port_with(bridge, address):
+        if topology.bridges.resolve(bridge).router_port_with(address):
             return ""
-        bound = {port["id"] for port in topology.ports_of(bridge) if is_active(port)}
+        bound = {port.id for port in topology.device(bridge).ports.all() if port.is_active}
         # A physical network or a VTEP is bound to this bridge, or it is not Neutron's.
-        if not self.neutron_ports_on(bridge) or not bound <= topology.neutron_ports.keys():
+        if not self.neutron_ports_on(bridge) or not bound <= topology.neutron.ports.keys():
             return ""
-        holders = [port for port in self.neutron_ports_on(bridge) if may_use(port, address)]
+        holders = [port for port in self.neutron_ports_on(bridge) if port.may_use(address)]
         if not holders:
             return "which no port has"
-        if any(port["id"] in bound or self._is_linked(port["id"]) or port["kind"] == "network:remote_site" for port in holders):
+        if any(port.id in bound or self._is_linked(port.id) or port.kind == "network:remote_site" for port in holders):
             return ""
-        return f"whose port {holders[0]['name'] or holders[0]['id']} is not active"
+        return f"whose port {holders[0].name or holders[0].id} is not active"
 
     def _is_linked(self, port_id: str) -> bool:
         port = self.topology.ports.get(port_id)
-        return bool(port and port["peer"])
+        return bool(port and port.peer_id)

@@ -12,8 +12,8 @@ from ..explain.api_repairs import SECURITY_GROUP_RULES, rebuild
 from ..explain.changes import listed_in
 from ..explain.names import Named
 from ..explain.remedies import delete_rules, midonet_cli, remedy, resend, rules_query
-from ..index import GroupRule, Port, Rule, VirtualTopology, named_groups
 from ..links import floating_ips
+from ..model import GroupRule, Port, Rule, Topology
 from .cloud import Cloud, Kind, Problem
 
 _DIRECTIONS = ("ingress", "egress")
@@ -40,8 +40,8 @@ def missing_groups(cloud: Cloud, rules: Sequence[Rule]) -> Iterator[Problem]:
     topology = cloud.topology
     chains_by_group: dict[str, set[str | None]] = {}
     for rule in rules:
-        for group in named_groups(rule):
-            chains_by_group.setdefault(group, set()).add(rule["chain"])
+        for group in rule.condition.groups:
+            chains_by_group.setdefault(group, set()).add(rule.chain_id)
     for group in filter(topology.is_missing_group, chains_by_group):
         chains = chains_by_group[group]
         subject, fix = lost_group(topology, group)
@@ -50,43 +50,43 @@ def missing_groups(cloud: Cloud, rules: Sequence[Rule]) -> Iterator[Problem]:
         yield Problem(Kind.MISSING_CHAIN, subject, text, fix, _depending_on(cloud, group), cli_query=rules_query(min(map(str, chains))))
 
 
-def lost_group(topology: VirtualTopology, group: str) -> tuple[Named, str]:
+def lost_group(topology: Topology, group: str) -> tuple[Named, str]:
     """The group that rules name in vain, and the fix. If its security group is gone too, the rules are left over."""
     if topology.chain_for("OS_SG_INGRESS", group):
         fix = "Do not restart any agent yet. Restore the group from a backup of ZooKeeper, or delete the rules that name it."
         return names.group(topology, group), fix
     subject, purpose = Named("group", group, group), "Do not restart any agent yet. Delete the rules that name it"
     # Neutron deletes them with the group, without telling MidoNet. midonet-cli would leave them in the copy.
-    copied = [rule["id"] for rule in topology.neutron["security_group_rules"] or () if rule["remote_group"] == group]
+    copied = [rule.id for rule in topology.neutron.security_group_rules.values() if rule.remote_group == group]
     if copied:
         return subject, api_repairs.repair(f"{purpose}.", [api_repairs.delete(SECURITY_GROUP_RULES, rule) for rule in copied])
-    return subject, delete_rules([rule for rule in topology.facts["rules"] or () if group in named_groups(rule)], purpose)
+    return subject, delete_rules([rule for rule in topology.rules.known if group in rule.condition.groups], purpose)
 
 
 def _depending_on(cloud: Cloud, group: str) -> list[str]:
     """The VMs of each device that an agent cannot load without the group; those whose own filters name it first. Raises NotSimulated."""
     topology = cloud.topology
-    filters = {port["id"]: (port["in_filter"], port["out_filter"]) for port in cloud.running}
-    naming = [vm for vm, own in filters.items() if any(group in named_groups(rule) for rule in topology.rules_reached(own))]
+    filters = {port.id: (port.in_filter, port.out_filter) for port in cloud.running}
+    naming = [vm for vm, own in filters.items() if any(group in rule.condition.groups for rule in topology.rules_reached(own))]
     devices = [device for device in (*topology.bridges, *topology.routers) if group in topology.missing_groups(device)]
     return list(dict.fromkeys([*naming, *(vm for device in devices for vm in cloud.behind(device))]))
 
 
-def _jumps_query(topology: VirtualTopology, missing: str) -> Sequence[str]:
+def _jumps_query(topology: Topology, missing: str) -> Sequence[str]:
     """Lists the rules of a chain that jumps to the missing one."""
     return next(map(rules_query, _chains_that_jump_to(topology, missing)), ())
 
 
-def _chains_that_jump_to(topology: VirtualTopology, chain: str) -> list[str | None]:
-    return [rule["chain"] for rule in topology.facts["rules"] or () if rule["jump_chain"] == chain]
+def _chains_that_jump_to(topology: Topology, chain: str) -> list[str | None]:
+    return [rule.chain_id for rule in topology.rules.known if rule.jump_chain == chain]
 
 
-def lost_chain(topology: VirtualTopology, chain: str, device: str) -> tuple[Named, str]:
+def lost_chain(topology: Topology, chain: str, device: str) -> tuple[Named, str]:
     """Whose chain is missing from a device, and the fix. Its name is gone with it, so the owner is the group that lacks one.
 
     Raises NotSimulated.
     """
-    in_use = [group for port in topology.ports_of(device) for group in security_groups.groups_of(topology, port["id"])]
+    in_use = [group for port in topology.device(device).ports.all() for group in security_groups.groups_of(topology, port.id)]
     for group in dict.fromkeys(in_use):
         lacking = [direction for direction in _DIRECTIONS if not _chain_of(topology, group, direction)]
         if lacking:
@@ -95,45 +95,45 @@ def lost_chain(topology: VirtualTopology, chain: str, device: str) -> tuple[Name
     return names.device(topology, device), fix
 
 
-def _restore_chain(topology: VirtualTopology, chain: str, group: str, lacking: Sequence[str]) -> str:
+def _restore_chain(topology: Topology, chain: str, group: str, lacking: Sequence[str]) -> str:
     """Only the jumps to a missing chain tell whose it was: those of a port of the group, in the same direction."""
-    ports = filter(None, (topology.ports.get(port["id"]) for port in topology.group_ports[group]))
-    filters = [(direction, str(port[key])) for port in ports for direction, key in _FILTERS if direction in lacking]
+    ports = filter(None, (topology.ports.get(port.id) for port in topology.neutron.ports_by_group[group]))
+    filters = [(direction, str(getattr(port, key))) for port in ports for direction, key in _FILTERS if direction in lacking]
     jumping = _chains_that_jump_to(topology, chain)
     direction = next((direction for direction, port_filter in filters if port_filter in jumping), None)
     if direction is None or not _is_only_group_without(topology, group, direction):
         return "Move the group's ports to a new group with the same rules, which interrupts their connections."
     requests = [api_repairs.create_chain(chain, f"OS_SG_{group}_{direction.upper()}")]
     for rule in security_groups.rules_of(topology, group):
-        if rule["direction"] == direction:
-            requests += api_repairs.recreate(SECURITY_GROUP_RULES, rule["id"])
+        if rule.direction == direction:
+            requests += api_repairs.recreate(SECURITY_GROUP_RULES, rule.id)
     return rebuild(topology, "Create the chain again, delete what MidoNet has left of its rules, and copy them from Neutron.", requests)
 
 
-def _is_only_group_without(topology: VirtualTopology, group: str, direction: str) -> bool:
-    return all(_chain_of(topology, other, direction) for other in topology.group_ports if other != group)
+def _is_only_group_without(topology: Topology, group: str, direction: str) -> bool:
+    return all(_chain_of(topology, other, direction) for other in topology.neutron.ports_by_group if other != group)
 
 
-def _chain_of(topology: VirtualTopology, group: str, direction: str | None) -> str | None:
+def _chain_of(topology: Topology, group: str, direction: str | None) -> str | None:
     return topology.chain_for(f"OS_SG_{str(direction).upper()}", group)
 
 
 def _members(cloud: Cloud, group: str) -> list[str]:
-    return cloud.among(port["id"] for port in cloud.topology.group_ports[group])
+    return cloud.among(port.id for port in cloud.topology.neutron.ports_by_group[group])
 
 
 def missing_rules(cloud: Cloud, group: str) -> Iterator[Problem]:
     """MidoNet's rule has the ID of Neutron's. Raises NotSimulated."""
     topology = cloud.topology
     for rule in security_groups.rules_of(topology, group):
-        chain = _chain_of(topology, group, rule["direction"])
-        if not topology.has_rules_of(chain) or any(made["id"] == rule["id"] for made in topology.rules(str(chain))):
+        chain = _chain_of(topology, group, rule.direction)
+        if not chain or not topology.rules_of(chain).is_whole or any(made.id == rule.id for made in topology.rules_of(chain).all()):
             continue
         wanted = security_groups.describe(topology, rule)
-        text = f"MidoNet lacks Neutron's rule {rule['id']} of {names.group(topology, group)} ({wanted})"
-        subject = Named("security group rule", rule["id"], rule["id"])
-        fix = restore_rule(topology, rule["id"])
-        suspect = None if rule["ether_type"] == "ipv6" or not _is_simulated(rule) else rule["id"]
+        text = f"MidoNet lacks Neutron's rule {rule.id} of {names.group(topology, group)} ({wanted})"
+        subject = Named("security group rule", rule.id, rule.id)
+        fix = restore_rule(topology, rule.id)
+        suspect = None if rule.ether_type == "ipv6" or not _is_simulated(rule) else rule.id
         vms = _members(cloud, group)
         yield Problem(Kind.NOT_MADE, subject, text, fix, vms, cli_query=rules_query(chain), nodes=[chain], suspect=suspect)
 
@@ -143,16 +143,16 @@ def _is_simulated(rule: GroupRule) -> bool:
     return bool(security_groups.services_of(rule))
 
 
-def restore_rule(topology: VirtualTopology, rule: str) -> str:
+def restore_rule(topology: Topology, rule: str) -> str:
     """Recreating it in Neutron instead would change its ID, and make it the administrator's."""
     requests = api_repairs.recreate(SECURITY_GROUP_RULES, rule)
     return rebuild(topology, "Delete what MidoNet has left of the rule, and copy it from Neutron again.", requests)
 
 
-def correct_rule(topology: VirtualTopology, rule: str) -> str:
+def correct_rule(topology: Topology, rule: str) -> str:
     """The fix for a rule that MidoNet has, with another effect than Neutron's."""
     change = topology.last_changes.get(rule)
-    is_as_translated = change is not None and change["created"] and change["writer"] == "neutron"
+    is_as_translated = change is not None and change.created and change.writer == "neutron"
     if not is_as_translated:
         return restore_rule(topology, rule)
     return remedy(
@@ -165,26 +165,25 @@ def correct_rule(topology: VirtualTopology, rule: str) -> str:
 def foreign_rules(cloud: Cloud, group: str) -> Iterator[Problem]:
     """A rule with ports has a twin for later fragments, under another ID. Raises NotSimulated."""
     topology = cloud.topology
-    # Groups without a single rule among them are more likely a bad listing than a reason to delete every rule.
-    if not topology.neutron["security_group_rules"]:
+    if not topology.neutron.knows_rules_of(group):
         return
-    wanted = {rule["id"] for rule in security_groups.rules_of(topology, group)}
-    for chain in filter(topology.has_rules_of, (_chain_of(topology, group, direction) for direction in _DIRECTIONS)):
-        for rule in topology.rules(str(chain)):
-            if rule["id"] in wanted or rule["fragments"] == "nonheader":
+    wanted = {rule.id for rule in security_groups.rules_of(topology, group)}
+    for chain in filter(None, (_chain_of(topology, group, direction) for direction in _DIRECTIONS)):
+        for rule in topology.rules_of(chain).known:
+            if rule.id in wanted or rule.condition.fragments == "nonheader":
                 continue
-            kind = Kind.TOO_OPEN if rule["type"] == "accept" else Kind.NOT_MADE
+            kind = Kind.TOO_OPEN if rule.type == "accept" else Kind.NOT_MADE
             subject = names.group(topology, group)
-            text = f"{subject} has a rule in MidoNet that Neutron does not know: {rule['type']} {names.conditions(topology, rule)}"
+            text = f"{subject} has a rule in MidoNet that Neutron does not know: {rule.type} {names.conditions(topology, rule)}"
             fix = delete_rules([rule], "Unless it was added on purpose, delete it")
             vms = _members(cloud, group)
-            yield Problem(kind, subject, text, fix, vms, cli_query=rules_query(chain), nodes=[rule["id"]], suspect=rule["id"])
+            yield Problem(kind, subject, text, fix, vms, cli_query=rules_query(chain), nodes=[rule.id], suspect=rule.id)
 
 
-def remote_groups(topology: VirtualTopology) -> list[str]:
+def remote_groups(topology: Topology) -> list[str]:
     """The groups whose members some rule admits."""
-    referred = (rule["remote_group"] for rule in topology.neutron["security_group_rules"] or ())
-    return [group for group in dict.fromkeys(referred) if group and group in topology.group_ports]
+    referred = (rule.remote_group for rule in topology.neutron.security_group_rules.values())
+    return [group for group in dict.fromkeys(referred) if group and group in topology.neutron.ports_by_group]
 
 
 def missing_members(cloud: Cloud, group: str) -> Iterator[Problem]:
@@ -192,10 +191,10 @@ def missing_members(cloud: Cloud, group: str) -> Iterator[Problem]:
     topology = cloud.topology
     addresses = topology.addresses_in(group)
     absent = {
-        address: port["id"]
-        for port in topology.group_ports[group]
-        for address in port["addresses"] or ()
-        if "." in address and address not in addresses and cloud.among([port["id"]])
+        address: port.id
+        for port in topology.neutron.ports_by_group[group]
+        for address in port.addresses or ()
+        if "." in address and address not in addresses and cloud.among([port.id])
     }
     if not absent:
         return
@@ -211,66 +210,64 @@ def missing_members(cloud: Cloud, group: str) -> Iterator[Problem]:
 def port_filters(cloud: Cloud, port: Port) -> Iterator[Problem]:
     """Both filters of a VM's port must jump to each of its groups. Raises NotSimulated."""
     topology = cloud.topology
-    if not _has_groups(topology, port["id"]):
+    if not _has_groups(topology, port.id):
         return
-    subject = names.port(topology, port["id"])
+    subject = names.port(topology, port.id)
     for direction, key in _FILTERS:
-        chain = port[key]
+        chain = getattr(port, key)
         if chain is None:
             text = f"{subject} has no {direction} filter in MidoNet, so its security groups are not enforced"
             fix = _restore_filter(topology, port, direction)
-            yield Problem(Kind.TOO_OPEN, subject, text, fix, [port["id"]], nodes=[port["id"]], suspect=port["id"])
+            yield Problem(Kind.TOO_OPEN, subject, text, fix, [port.id], nodes=[port.id], suspect=port.id)
             continue
-        targets = {rule["jump_chain"] for rule in topology.rules(chain)}
-        for group in security_groups.groups_of(topology, port["id"]):
+        targets = {rule.jump_chain for rule in topology.rules_of(chain).all()}
+        for group in security_groups.groups_of(topology, port.id):
             group_chain = _chain_of(topology, group, direction)
             if group_chain and group_chain not in targets:
                 text = f"{subject} is in {names.group(topology, group)}, but MidoNet does not apply the group's {direction} rules to it"
-                fix = resend("port", [port["id"]])
-                yield Problem(
-                    Kind.NOT_MADE, subject, text, fix, [port["id"]], cli_query=rules_query(chain), nodes=[chain], suspect=port["id"]
-                )
+                fix = resend("port", [port.id])
+                yield Problem(Kind.NOT_MADE, subject, text, fix, [port.id], cli_query=rules_query(chain), nodes=[chain], suspect=port.id)
 
 
-def _restore_filter(topology: VirtualTopology, port: Port, direction: str) -> str:
+def _restore_filter(topology: Topology, port: Port, direction: str) -> str:
     """MidoNet refuses updates of a Neutron port without its filters."""
     role, option = ("OS_PORT_OUTBOUND", "outfilter") if direction == "ingress" else ("OS_PORT_INBOUND", "infilter")
-    chain = topology.chain_for(role, port["id"])
+    chain = topology.chain_for(role, port.id)
     if chain:
-        command = midonet_cli(("port", port["id"], "set", option, chain))
+        command = midonet_cli(("port", port.id, "set", option, chain))
         return remedy("Attach its chain again, which stops the traffic that its groups do not allow: `{}` on an API host.", command)
-    requests = api_repairs.recreate_port(port["id"], [floating["id"] for floating in floating_ips(topology, port["id"])])
-    requests.append(api_repairs.bind(port["id"], str(port["host_id"]), str(port["interface"])))
+    requests = api_repairs.recreate_port(port.id, [floating.id for floating in floating_ips(topology, port.id)])
+    requests.append(api_repairs.bind(port.id, str(port.host_id), str(port.interface)))
     return rebuild(topology, "Delete the port in MidoNet and copy it from Neutron again, which briefly interrupts its traffic.", requests)
 
 
 def fixed_port_rules(cloud: Cloud, port: Port) -> Iterator[Problem]:
     """Whatever its groups, each filter of a VM's port accepts replies first, and drops all but ARP last. Raises NotSimulated."""
     topology = cloud.topology
-    if not _has_groups(topology, port["id"]):
+    if not _has_groups(topology, port.id):
         return
-    for chain in filter(None, (port["out_filter"], port["in_filter"])):
-        if topology.chain_owner(chain)[1] != port["id"]:
+    for chain in filter(None, (port.out_filter, port.in_filter)):
+        if topology.chain_owner(chain)[1] != port.id:
             continue
-        lost = lost_reply_rule(topology, port["id"], chain)
+        lost = lost_reply_rule(topology, port.id, chain)
         if lost:
             yield lost
-        if not any(drops.is_default_deny(topology, rule) for rule in topology.rules(chain)):
-            yield _lost_port_rule(topology, port["id"], chain, Kind.TOO_OPEN, "drops what no security group allows")
+        if not any(drops.is_default_deny(topology, rule) for rule in topology.rules_of(chain).all()):
+            yield _lost_port_rule(topology, port.id, chain, Kind.TOO_OPEN, "drops what no security group allows")
 
 
-def _has_groups(topology: VirtualTopology, port_id: str) -> bool:
-    return bool(security_groups.groups_of(topology, port_id)) and topology.neutron_ports[port_id]["port_security"] is not False
+def _has_groups(topology: Topology, port_id: str) -> bool:
+    return bool(security_groups.groups_of(topology, port_id)) and topology.neutron.ports[port_id].port_security is not False
 
 
-def lost_reply_rule(topology: VirtualTopology, port_id: str, chain: str) -> Problem | None:
+def lost_reply_rule(topology: Topology, port_id: str, chain: str) -> Problem | None:
     """The problem of a Neutron port's filter that does not accept replies. Raises NotSimulated if the chain was not read."""
-    if any(rule["type"] == "accept" and rule["return_flow"] for rule in topology.rules(chain)):
+    if any(rule.type == "accept" and rule.condition.return_flow for rule in topology.rules_of(chain).all()):
         return None
     return _lost_port_rule(topology, port_id, chain, Kind.NOT_MADE, "accepts replies")
 
 
-def _lost_port_rule(topology: VirtualTopology, port_id: str, chain: str, kind: Kind, purpose: str) -> Problem:
+def _lost_port_rule(topology: Topology, port_id: str, chain: str, kind: Kind, purpose: str) -> Problem:
     subject = names.port(topology, port_id)
     direction = "ingress" if topology.chain_owner(chain)[0] == "OS_PORT_OUTBOUND" else "egress"
     text = f"the {direction} filter of {subject} has lost the rule that {purpose}"

@@ -4,80 +4,77 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Mapping
-from typing import Any
+from collections.abc import Collection, Iterator
 
 from ...network.prefixes import is_ipv4
 from ..explain import admin_state, api_repairs, names
 from ..explain.names import Named
 from ..explain.remedies import delete_rules, midonet_cli, remedy, rules_query
-from ..index import FloatingAddress, NeutronRouter, Port, Rule, VirtualTopology, group_by
 from ..links import neighbours
+from ..model import FloatingAddress, NeutronNetwork, NeutronPort, NeutronRouter, Port, Rule, Topology, group_by
 from ..simulation.nat import is_static
 from .cloud import Cloud, Kind, Problem
 
 
 def translations(cloud: Cloud, wanted: NeutronRouter) -> Iterator[Problem]:
     """The NAT rules of a floating IP that was released or has moved. Raises NotSimulated."""
-    topology, router = cloud.topology, wanted["id"]
-    if topology.neutron["floating_ips"] is None:
+    topology, router = cloud.topology, wanted.id
+    if not topology.neutron.floating_ips.is_intact:
         return
-    rules = [rule for rule in topology.rules_reached(topology.filters_of(router)) if is_static(rule) and rule["targets"]]
+    rules = [rule for rule in topology.rules_reached(topology.device(router).filters) if is_static(rule) and rule.targets]
     by_pair = group_by(rules, lambda rule: " ".join(_translation(rule)))
     for of_pair in by_pair.values():
         public, fixed = _translation(of_pair[0])
         floating = cloud.floating_ips.get(public)
-        is_neutrons = floating is not None or any(topology.chain_owner(rule["chain"])[0].startswith("OS_FLOAT_") for rule in of_pair)
+        is_neutrons = floating is not None or any(topology.chain_owner(rule.chain_id)[0].startswith("OS_FLOAT_") for rule in of_pair)
         if is_ipv4(public) and is_ipv4(fixed) and is_neutrons and not _is_accounted_for(floating, router, fixed, by_pair):
             yield _stale_translation(cloud, router, of_pair)
 
 
 def _is_accounted_for(floating: FloatingAddress | None, router: str, fixed: str, pairs: Collection[str]) -> bool:
     """Neutron wants this translation, or wants another one in its place, whose lack routers.floating_ip() reports."""
-    if floating is None or not floating["fixed_address"] or floating["router"] not in (None, router):
+    if floating is None or not floating.fixed_address or floating.router_id not in (None, router):
         return False
-    return floating["fixed_address"] == fixed or f"{floating['address']} {floating['fixed_address']}" not in pairs
+    return floating.fixed_address == fixed or f"{floating.address} {floating.fixed_address}" not in pairs
 
 
 def _translation(rule: Rule) -> tuple[str, str]:
     """The public and the fixed address of one of a floating IP's rules. Those for ICMP errors match the packet that is quoted."""
-    target = rule["targets"][0]
-    if rule["type"] == "snat":
-        return target, str(rule["source"]).removesuffix("/32")
-    if rule["quoted_destination"]:
-        return target, rule["quoted_destination"].removesuffix("/32")
-    return str(rule["quoted_source"] or rule["destination"]).removesuffix("/32"), target
+    target = rule.targets[0]
+    if rule.type == "snat":
+        return target, str(rule.condition.source).removesuffix("/32")
+    if rule.condition.quoted_destination:
+        return target, rule.condition.quoted_destination.removesuffix("/32")
+    return str(rule.condition.quoted_source or rule.condition.destination).removesuffix("/32"), target
 
 
 def _stale_translation(cloud: Cloud, router: str, rules: list[Rule]) -> Problem:
     topology = cloud.topology
     public, fixed = _translation(rules[0])
     ports = [port for bridge in neighbours(topology, router) for port in cloud.neutron_ports_on(bridge)]
-    holders = [port["id"] for port in ports if fixed in (port["addresses"] or ())]
+    holders = [port.id for port in ports if fixed in (port.addresses or ())]
     floating = cloud.floating_ips.get(public)
-    subject = Named("floating IP", floating["id"] if floating else public, public)
+    subject = Named("floating IP", floating.id if floating else public, public)
     holder = f"{fixed} of {names.port(topology, holders[0])}" if holders else fixed
     text = f"{names.device(topology, router)} still translates {subject} to {holder}, which Neutron does not associate with it"
     fix = delete_rules(rules, "Delete the rules that are left over")
-    if floating is None or floating["router"] != router:
+    if floating is None or floating.router_id != router:
         fix += _delete_arp_entries(topology, _macs_of(topology, router), public)
     # Where it has moved to, it may be translated by the old rule first.
-    vms = cloud.among([*holders, floating["port"] if floating and floating["router"] == router else None])
+    vms = cloud.among([*holders, floating.port_id if floating and floating.router_id == router else None])
     kind = Kind.NOT_MADE if vms else Kind.DRIFT
-    return Problem(kind, subject, text, fix, vms, "", [public], rules_query(rules[0]["chain"]), [rule["id"] for rule in rules])
+    return Problem(kind, subject, text, fix, vms, "", [public], rules_query(rules[0].chain_id), [rule.id for rule in rules])
 
 
-def _macs_of(topology: VirtualTopology, router: str) -> set[str | None]:
-    return {port["mac"] for port in topology.known_ports(router)}
+def _macs_of(topology: Topology, router: str) -> set[str | None]:
+    return {port.mac for port in topology.device(router).ports.known}
 
 
-def _delete_arp_entries(topology: VirtualTopology, macs: Collection[str | None], address: str = "") -> str:
+def _delete_arp_entries(topology: Topology, macs: Collection[str | None], address: str = "") -> str:
     """The end of a fix; empty without such entries. midonet-cli leaves them behind, and has no command for them."""
-    entries = [entry for entry in topology.facts["table_entries"] or () if entry["address"] and entry["mac"] in macs]
+    entries = [entry for entry in topology.arp_entries.known if entry.mac in macs]
     requests = [
-        api_repairs.delete_arp_entry(entry["bridge"], entry["address"], entry["mac"])
-        for entry in entries
-        if address in ("", entry["address"])
+        api_repairs.delete_arp_entry(entry.bridge_id, entry.address, entry.mac) for entry in entries if address in ("", entry.address)
     ]
     return api_repairs.repair(" Then delete its ARP entries, or its addresses will not work when reused.", requests) if requests else ""
 
@@ -86,9 +83,9 @@ def routers(cloud: Cloud, router: str) -> Iterator[Problem]:
     """A router whose chains show that Neutron made it. A load balancer's are made alike."""
     topology = cloud.topology
     subject = names.device(topology, router)
-    is_unknown = topology.neutron["routers"] and router not in topology.neutron_routers
+    is_unknown = topology.neutron.routers and topology.neutron.routers.lacks(router)
     if is_unknown and subject.name != router and subject.kind == "router" and topology.chain_for("OS_PRE_ROUTING", router):
-        addresses = names.listing(port["address"] for port in topology.known_ports(router) if port["address"]) or "no address"
+        addresses = names.listing(port.address for port in topology.device(router).ports.known if port.address) or "no address"
         text = f"{subject} was made by Neutron, which no longer has it; MidoNet keeps it with {addresses}"
         fix = remedy("If no VM uses it, delete it: `{}` on an API host.", midonet_cli(("router", router, "delete")))
         fix += _delete_arp_entries(topology, _macs_of(topology, router))
@@ -98,30 +95,30 @@ def routers(cloud: Cloud, router: str) -> Iterator[Problem]:
 def ports(cloud: Cloud, port: Port) -> Iterator[Problem]:
     """Likewise, the port of a VM."""
     topology = cloud.topology
-    is_unknown = topology.neutron_ports and port["id"] not in topology.neutron_ports
-    if is_unknown and topology.chain_owner(port["in_filter"]) == ("OS_PORT_INBOUND", port["id"]):
-        subject = names.port(topology, port["id"])
-        text = f"{subject} on {names.device(topology, str(port['device']))} was made by Neutron, which no longer has it"
-        fix = remedy("If no VM uses it, delete it: `{}` on an API host.", midonet_cli(("port", port["id"], "delete")))
+    is_unknown = topology.neutron.ports and topology.neutron.ports.lacks(port.id)
+    if is_unknown and topology.chain_owner(port.in_filter) == ("OS_PORT_INBOUND", port.id):
+        subject = names.port(topology, port.id)
+        text = f"{subject} on {names.device(topology, port.device_id)} was made by Neutron, which no longer has it"
+        fix = remedy("If no VM uses it, delete it: `{}` on an API host.", midonet_cli(("port", port.id, "delete")))
         fix += _delete_arp_entries(topology, _stored_macs(topology, port))
-        yield Problem(Kind.DRIFT, subject, text, fix, cloud.among([port["id"]]), nodes=[port["id"]])
+        yield Problem(Kind.DRIFT, subject, text, fix, cloud.among([port.id]), nodes=[port.id])
 
 
-def _stored_macs(topology: VirtualTopology, port: Port) -> set[str | None]:
+def _stored_macs(topology: Topology, port: Port) -> set[str]:
     """The MAC addresses that lead to the port, unless one of Neutron's ports has them."""
-    macs = {entry["mac"] for entry in topology.facts["table_entries"] or () if entry["port"] == port["id"]}
-    return macs - {known["mac"] for known in topology.neutron_ports.values()}
+    macs = {entry.mac for entry in topology.mac_entries.known if entry.port_id == port.id}
+    return macs.difference(known.mac for known in topology.neutron.ports.values())
 
 
-def enabled(cloud: Cloud, wanted: Mapping[str, Any]) -> Iterator[Problem]:
+def enabled(cloud: Cloud, wanted: NeutronPort | NeutronRouter | NeutronNetwork) -> Iterator[Problem]:
     """A port, router or network that Neutron has disabled. Raises NotSimulated."""
-    topology, identity = cloud.topology, wanted["id"]
+    topology, identity = cloud.topology, wanted.id
     made = topology.ports.get(identity) or topology.routers.get(identity) or topology.bridges.get(identity)
-    if wanted["admin_up"] is not False or made is None or made["admin_up"] is False:
+    if wanted.admin_up is not False or made is None or made.admin_up is False:
         return
     is_port = identity in topology.ports
     subject = names.port(topology, identity) if is_port else names.device(topology, identity)
     noun: admin_state.Noun = "network" if identity in topology.bridges else "router"
-    fix = admin_state.reconcile(topology.facts, "port" if is_port else noun, identity)
+    fix = admin_state.reconcile(topology, "port" if is_port else noun, identity)
     vms = cloud.among([identity]) if is_port else cloud.behind(identity)
     yield Problem(Kind.TOO_OPEN, subject, f"{subject} is administratively down in Neutron, but up in MidoNet", fix, vms, nodes=[identity])

@@ -8,7 +8,6 @@ from collections.abc import Iterator, Sequence
 from functools import partial
 from typing import NamedTuple
 
-from .....module_utils._host.facts.topology import NeutronRouter
 from ...network.packet import METADATA_ADDRESS
 from ...network.prefixes import contains, is_ipv4, network
 from ..explain import api_repairs, drops, names
@@ -16,8 +15,8 @@ from ..explain.api_repairs import rebuild
 from ..explain.changes import listed_in
 from ..explain.names import Named
 from ..explain.remedies import Command, add_route, associate_again, delete_rules, midonet_cli, remedy, routes_query, rules_query
-from ..index import FloatingAddress, NeutronPort, Port, Route, Router, Rule, VirtualTopology
 from ..links import subnet_of
+from ..model import FloatingAddress, NeutronPort, NeutronRouter, Port, Route, Router, Rule, Topology
 from ..simulation import balancer
 from ..simulation.nat import is_static
 from ..simulation.router import is_plugged
@@ -32,76 +31,81 @@ def disabled(cloud: Cloud, router: Router) -> Iterator[Problem]:
     """The router, or one of its links. Raises NotSimulated."""
     topology = cloud.topology
     # The state of an edge router is checked with its gateways.
-    if router["admin_up"] is False and router["id"] not in topology.uplinks:
-        yield Problem.of(drops.disabled_device(topology, router["id"]), cloud.behind(router["id"]), Kind.DISABLED)
-    for port in topology.ports_of(router["id"]):
-        peer = topology.peer(port)
-        down = [end for end in (peer, port) if peer and end and end["admin_up"] is False]
+    if router.admin_up is False and router.id not in topology.uplinks:
+        yield Problem.of(drops.disabled_device(topology, router.id), cloud.behind(router.id), Kind.DISABLED)
+    for port in router.ports.all():
+        peer = port.peer
+        down = [end for end in (peer, port) if peer and end and end.admin_up is False]
         if peer and down:
-            is_gateway = peer["id"] == cloud.gateway_ports.get(router["id"])
-            cut_off = router["id"] if is_gateway else str(peer["device"])
-            yield Problem.of(drops.disabled_port(topology, down[0]["id"]), cloud.behind(cut_off), Kind.DISABLED)
+            is_gateway = peer.id == cloud.gateway_ports.get(router.id)
+            cut_off = router.id if is_gateway else peer.device_id
+            yield Problem.of(drops.disabled_port(topology, down[0].id), cloud.behind(cut_off), Kind.DISABLED)
 
 
 def disabled_firewall(cloud: Cloud, router: Router) -> Iterator[Problem]:
     """A firewall that is down on the router. Raises NotSimulated."""
     topology = cloud.topology
-    for chain in topology.reachable_chains(router["out_filters"]):
+    for chain in topology.reachable_chains(router.out_filters):
         if drops.is_disabled_firewall(topology, chain):
-            yield Problem.of(drops.disabled_firewall(topology, chain, router["id"]), cloud.behind(router["id"]), Kind.DISABLED)
+            yield Problem.of(drops.disabled_firewall(topology, chain, router.id), cloud.behind(router.id), Kind.DISABLED)
 
 
-def _router_side(topology: VirtualTopology, neutron_port: str | None, router: str) -> Port | None:
-    """Neutron's ID is that of the port at the other end of the link."""
-    port = topology.ports.get(neutron_port or "")
-    peer = topology.peer(port) if port else None
-    return peer if peer and peer["device"] == router else None
+def _router_side(topology: Topology, neutron_port: str | None, router: str) -> Port | None:
+    """Neutron's ID is that of the port at the other end of the link. Raises NotRead if either end may exist, and was not read."""
+    if neutron_port is None or topology.ports.lacks(neutron_port):
+        return None
+    peer_id = topology.port(neutron_port).peer_id
+    if peer_id is None or topology.ports.lacks(peer_id):
+        return None
+    peer = topology.port(peer_id)
+    return peer if peer.device_id == router else None
 
 
 def _has_route(routes: Sequence[Route], destination: str | None, gateway: str | None = None) -> bool:
-    fitting = [route for route in routes if route["type"] == "normal" and network(str(route["destination"])) == network(str(destination))]
-    return any(gateway in (None, route["gateway"]) for route in fitting)
+    fitting = [route for route in routes if route.type == "normal" and network(route.destination) == network(str(destination))]
+    return any(gateway in (None, route.gateway) for route in fitting)
 
 
 def interfaces(cloud: Cloud, wanted: NeutronPort) -> Iterator[Problem]:
     """An interface on an uplink network has no bridge, and is checked with the gateways. Raises NotSimulated or MalformedAddress."""
     topology = cloud.topology
-    router = str(wanted["device"])
-    addresses = list(filter(is_ipv4, wanted["addresses"] or ()))
-    if wanted["kind"] != "network:router_interface" or wanted["network"] not in topology.bridges or not addresses:
+    router = str(wanted.device_id)
+    addresses = list(filter(is_ipv4, wanted.addresses or ()))
+    if wanted.kind != "network:router_interface" or wanted.network_id not in topology.bridges or not addresses:
         return
-    bridge = str(wanted["network"])
+    bridge = str(wanted.network_id)
     subject = names.device(topology, router)
     interface = f"the interface {addresses[0]} of {subject} on {names.device(topology, bridge)}"
-    port = _router_side(topology, wanted["id"], router)
+    port = _router_side(topology, wanted.id, router)
     if port is None:
         text = f"{interface} exists in Neutron, but is not linked in MidoNet"
-        prefixes = [subnet["prefix"] for subnet in topology.neutron["subnets"] or () if subnet["network"] == bridge]
+        prefixes = [subnet.prefix for subnet in topology.neutron.subnets.values() if subnet.network_id == bridge]
         fix = _relink(topology, wanted, router) or _restore_interface(topology, wanted, addresses[0])
-        yield Problem(Kind.NOT_MADE, subject, text, fix, cloud.behind(bridge), "", prefixes, ("router", router, "list", "port"))
-    elif not _has_route(topology.routes(router), port["network"]):
-        text = f"{interface} has lost its route to {port['network']}"
-        fix = add_route(router, str(port["network"]), port["id"])
-        nodes = listed_in(topology, port["id"])
-        yield Problem(Kind.NOT_MADE, subject, text, fix, cloud.behind(bridge), router, [port["network"]], routes_query(router), nodes)
+        query = ("router", router, "list", "port")
+        yield Problem(Kind.NOT_MADE, subject, text, fix, cloud.behind(bridge), router, prefixes, query, far_side=bridge)
+    elif not _has_route(topology.routers.resolve(router).routes.all(), port.network):
+        text = f"{interface} has lost its route to {port.network}"
+        fix = add_route(router, str(port.network), port.id)
+        nodes = listed_in(topology, port.id)
+        yield Problem(Kind.NOT_MADE, subject, text, fix, cloud.behind(bridge), router, [port.network], routes_query(router), nodes)
 
 
-def _relink(topology: VirtualTopology, wanted: NeutronPort, router: str) -> str:
+def _relink(topology: Topology, wanted: NeutronPort, router: str) -> str:
     """The fix for a link whose two ports still exist; empty if one is gone."""
-    unplugged = [port for port in topology.ports_of(router) if not is_plugged(port)]
-    loose = [port["id"] for port in unplugged if port["address"] in (wanted["addresses"] or ())]
-    if not loose or wanted["id"] not in topology.ports:
+    unplugged = [port for port in topology.device(router).ports.all() if not is_plugged(port)]
+    loose = [port.id for port in unplugged if port.address in (wanted.addresses or ())]
+    if not loose or wanted.id not in topology.ports:
         return ""
-    return remedy("Link its ports again: `midonet-cli -e port {} set peer {}` on an API host.", wanted["id"], loose[0])
+    return remedy("Link its ports again: `midonet-cli -e port {} set peer {}` on an API host.", wanted.id, loose[0])
 
 
-def _restore_interface(topology: VirtualTopology, wanted: NeutronPort, address: str) -> str:
+def _restore_interface(topology: Topology, wanted: NeutronPort, address: str) -> str:
     """Neutron is left alone: it refuses to remove an interface that floating IPs or routes need."""
-    subnet = subnet_of(topology, wanted["network"], address)
+    subnet = subnet_of(topology, wanted.network_id, address)
     if subnet is None:
         return _NO_COMMAND
-    requests = api_repairs.recreate(api_repairs.PORTS, wanted["id"])
-    requests.append(api_repairs.add_interface(str(wanted["device"]), wanted["id"], subnet["id"]))
+    requests = api_repairs.recreate(api_repairs.PORTS, wanted.id)
+    requests.append(api_repairs.add_interface(str(wanted.device_id), wanted.id, subnet.id))
     purpose = "Delete what MidoNet has left of the interface, and copy it from Neutron again. Then recheck for extra routes that used it."
     return rebuild(topology, purpose, requests)
 
@@ -109,10 +113,10 @@ def _restore_interface(topology: VirtualTopology, wanted: NeutronPort, address: 
 def gateway(cloud: Cloud, wanted: NeutronRouter) -> Iterator[Problem]:
     """A router's gateway must be linked, and have its routes and SNAT rules. Raises NotSimulated or MalformedAddress."""
     topology = cloud.topology
-    router = wanted["id"]
-    if not wanted["gateway_port"] or router not in topology.routers:
+    router = wanted.id
+    if not wanted.gateway_port_id or router not in topology.routers:
         return
-    port = _router_side(topology, wanted["gateway_port"], router)
+    port = _router_side(topology, wanted.gateway_port_id, router)
     problem = _gateway_problem(cloud, wanted, port)
     if problem:
         yield problem
@@ -120,10 +124,10 @@ def gateway(cloud: Cloud, wanted: NeutronRouter) -> Iterator[Problem]:
 
 def _gateway_problem(cloud: Cloud, wanted: NeutronRouter, port: Port | None) -> Problem | None:
     topology = cloud.topology
-    router = wanted["id"]
+    router = wanted.id
     subject = names.device(topology, router)
-    neutron_port = topology.neutron_ports.get(str(wanted["gateway_port"]))
-    external = neutron_port["network"] if neutron_port else "NETWORK"
+    neutron_port = topology.neutron.ports.get(str(wanted.gateway_port_id))
+    external = neutron_port.network_id if neutron_port else "NETWORK"
 
     def lacks(what: str, fix: str, vms: list[str], query: Sequence[str], nodes: Sequence[str | None] = ()) -> Problem:
         text = f"{subject} has a gateway in Neutron, but {what} in MidoNet"
@@ -132,47 +136,47 @@ def _gateway_problem(cloud: Cloud, wanted: NeutronRouter, port: Port | None) -> 
     if port is None:
         fix = _restore_gateway(topology, router, neutron_port) if neutron_port else _NO_COMMAND
         return lacks("no port on the external network", fix, cloud.behind(router), ("router", router, "list", "port"))
-    if not _has_route(topology.routes(router), _ANYWHERE):
+    if not _has_route(topology.routers.resolve(router).routes.all(), _ANYWHERE):
         upstream = cloud.upstream_address(port)
-        fix = add_route(router, _ANYWHERE, port["id"], upstream) if upstream else "Add a default route via the external subnet's gateway."
-        return lacks("no default route", fix, cloud.behind(router), routes_query(router), listed_in(topology, port["id"]))
-    if wanted["snat"] is False and _has_snat(_rules(topology, topology.routers[router]["out_filters"]), port):
+        fix = add_route(router, _ANYWHERE, port.id, upstream) if upstream else "Add a default route via the external subnet's gateway."
+        return lacks("no default route", fix, cloud.behind(router), routes_query(router), listed_in(topology, port.id))
+    if wanted.snat is False and _has_snat(_rules(topology, topology.routers[router].out_filters), port):
         text = (
             f"SNAT is disabled on {subject} in Neutron, but MidoNet still translates, so its VMs cannot be reached at their own addresses"
         )
         return Problem(Kind.NOT_MADE, subject, text, _remove_snat(topology, router, port), cloud.using_snat(router), router, [_ANYWHERE])
-    if wanted["snat"] is False:
+    if wanted.snat is False:
         text = f"SNAT is disabled on {subject}, so VMs without a floating IP leave with their private addresses"
         command = Command.of("openstack", "router", "set", "--external-gateway", external, "--enable-snat", router)
         fix = remedy("Unless these are routed outside, run `{}`.", command)
         return Problem(Kind.CHOICE, subject, text, fix, cloud.using_snat(router), router, [_ANYWHERE])
-    lost = _lost_snat_rule(topology, topology.routers[router], port) if wanted["snat"] else None
+    lost = _lost_snat_rule(topology, topology.routers[router], port) if wanted.snat else None
     if lost is None:
         return None
     fix = _restore_snat(topology, topology.routers[router], port)
     return lacks(lost.words, fix, cloud.using_snat(router), rules_query(lost.filters[-1]) if lost.filters else (), lost.filters)
 
 
-def _restore_gateway(topology: VirtualTopology, router: str, port: NeutronPort) -> str:
+def _restore_gateway(topology: Topology, router: str, port: NeutronPort) -> str:
     """Neutron is left alone: a new gateway would have another port, which the router's NAT rules do not match."""
     purpose = "Delete what MidoNet has left of the gateway, and copy it from Neutron again. Then recheck for extra routes that used it."
-    return _relink(topology, port, router) or rebuild(topology, purpose, api_repairs.recreate_gateway(router, port["id"]))
+    return _relink(topology, port, router) or rebuild(topology, purpose, api_repairs.recreate_gateway(router, port.id))
 
 
-def _restore_snat(topology: VirtualTopology, router: Router, port: Port) -> str:
+def _restore_snat(topology: Topology, router: Router, port: Port) -> str:
     """Switching SNAT off and on in Neutron fails on the rules that are left, so the missing ones are added to the router's own chains."""
-    address = port["address"]
+    address = port.address
     translate = ("type", "snat", "action", "accept", "target", f"{address}:{_SNAT_PORTS}")
     additions = []
-    outbound = _rules(topology, router["out_filters"])
-    if chain := topology.chain_for("OS_POST_ROUTING", router["id"]):
-        has_hairpin = any(rule["destination_rewritten"] and rule["targets"] == [address] for rule in outbound)
-        if topology.chain_for("OS_SKIP_SNAT", router["id"]) and not has_hairpin:
+    outbound = _rules(topology, router.out_filters)
+    if chain := topology.chain_for("OS_POST_ROUTING", router.id):
+        has_hairpin = any(rule.condition.destination_rewritten and rule.targets == [address] for rule in outbound)
+        if topology.chain_for("OS_SKIP_SNAT", router.id) and not has_hairpin:
             additions.append(_add_rule(topology, chain, "match-nw-dst-rewritten", "true", *translate))
         if not _has_snat(outbound, port):
-            additions.append(_add_rule(topology, chain, "src", f"!{address}/32", "out-ports", port["id"], *translate))
-    chain = topology.chain_for("OS_PRE_ROUTING", router["id"])
-    if chain and not _has_reverse_snat(_rules(topology, router["in_filters"]), port):
+            additions.append(_add_rule(topology, chain, "src", f"!{address}/32", "out-ports", port.id, *translate))
+    chain = topology.chain_for("OS_PRE_ROUTING", router.id)
+    if chain and not _has_reverse_snat(_rules(topology, router.in_filters), port):
         additions.append(_add_rule(topology, chain, "dst", f"{address}/32", "type", "rev_snat", "action", "accept"))
     if not additions:
         return _NO_COMMAND
@@ -182,18 +186,18 @@ def _restore_snat(topology: VirtualTopology, router: Router, port: Port) -> str:
     )
 
 
-def _remove_snat(topology: VirtualTopology, router: str, port: Port) -> str:
-    rules = _rules(topology, topology.filters_of(router))
-    own = [rule for rule in rules if rule["targets"] == [port["address"]] or rule["destination"] == f"{port['address']}/32"]
+def _remove_snat(topology: Topology, router: str, port: Port) -> str:
+    rules = _rules(topology, topology.device(router).filters)
+    own = [rule for rule in rules if rule.targets == [port.address] or rule.condition.destination == f"{port.address}/32"]
     guards = [rule for rule in rules if drops.guards_snat(topology, rule) and rule not in own]
     fix = delete_rules([*guards, *own], "Delete the rules of its SNAT, which interrupts the connections that use it")
     # Two rules of OS_SKIP_SNAT stay, because they look like those of a floating IP. MidoNet 5.6 refuses to create them again.
     return f"{fix} Neutron may then fail to enable SNAT on this router again."
 
 
-def _add_rule(topology: VirtualTopology, chain: str, *fields: str) -> tuple[object, ...]:
+def _add_rule(topology: Topology, chain: str, *fields: str) -> tuple[object, ...]:
     """The words that add a NAT rule behind those of floating IPs, and in front of the drop of what is not translated."""
-    rules = topology.rules(chain)
+    rules = topology.rules_of(chain).all()
     position = next((number for number, rule in enumerate(rules, 1) if drops.guards_snat(topology, rule)), len(rules) + 1)
     return ("chain", chain, "add", "rule", *fields, "pos", position)
 
@@ -203,55 +207,59 @@ class _LostRule(NamedTuple):
     filters: Sequence[str]  # the router's chains in which it was sought; its own comes last
 
 
-def _lost_snat_rule(topology: VirtualTopology, router: Router, port: Port) -> _LostRule | None:
-    address = port["address"]
-    if not _has_snat(_rules(topology, router["out_filters"]), port):
-        return _LostRule(f"no SNAT rule for {address}", router["out_filters"])
-    if not _has_reverse_snat(_rules(topology, router["in_filters"]), port):
-        return _LostRule(f"no rule that translates replies to {address} back", router["in_filters"])
+def _lost_snat_rule(topology: Topology, router: Router, port: Port) -> _LostRule | None:
+    address = port.address
+    if not _has_snat(_rules(topology, router.out_filters), port):
+        return _LostRule(f"no SNAT rule for {address}", router.out_filters)
+    if not _has_reverse_snat(_rules(topology, router.in_filters), port):
+        return _LostRule(f"no rule that translates replies to {address} back", router.in_filters)
     return None
 
 
 def _has_snat(rules: Sequence[Rule], port: Port) -> bool:
-    return any(rule["type"] == "snat" and rule["targets"] == [port["address"]] and port["id"] in rule["out_ports"] for rule in rules)
+    return any(rule.type == "snat" and rule.targets == [port.address] and port.id in rule.condition.out_ports for rule in rules)
 
 
 def _has_reverse_snat(rules: Sequence[Rule], port: Port) -> bool:
-    return any(rule["type"] == "rev_snat" and rule["destination"] == f"{port['address']}/32" for rule in rules)
+    return any(rule.type == "rev_snat" and rule.condition.destination == f"{port.address}/32" for rule in rules)
 
 
-def _rules(topology: VirtualTopology, filters: Sequence[str]) -> list[Rule]:
-    return [rule for chain in topology.reachable_chains(filters) for rule in topology.rules(chain)]
+def _rules(topology: Topology, filters: Sequence[str]) -> list[Rule]:
+    return [rule for chain in topology.reachable_chains(filters) for rule in topology.rules_of(chain).all()]
 
 
 def extra_routes(cloud: Cloud, wanted: NeutronRouter) -> Iterator[Problem]:
     """Each of Neutron's extra routes must exist on the router. Raises NotSimulated or MalformedAddress."""
-    router = wanted["id"]
-    for route in wanted["routes"] or ():
-        if is_ipv4(route["destination"]) and not _has_route(cloud.topology.routes(router), route["destination"], route["gateway"]):
+    router = wanted.id
+    for route in wanted.routes or ():
+        if is_ipv4(route.destination) and not _has_route(
+            cloud.topology.routers.resolve(router).routes.all(), route.destination, route.gateway
+        ):
             subject = names.device(cloud.topology, router)
-            option = Command.of("--route", f"destination={route['destination']},gateway={route['gateway']}", router)
-            text = f"the route of {subject} to {route['destination']} via {route['gateway']} exists in Neutron, but not in MidoNet"
+            option = Command.of("--route", f"destination={route.destination},gateway={route.gateway}", router)
+            text = f"the route of {subject} to {route.destination} via {route.gateway} exists in Neutron, but not in MidoNet"
             fix = remedy("Delete it in Neutron, and add it again: `openstack router unset {} && openstack router set {}`.", option, option)
-            yield Problem(Kind.NOT_MADE, subject, text, fix, cloud.behind(router), router, [route["destination"]], routes_query(router))
+            yield Problem(Kind.NOT_MADE, subject, text, fix, cloud.behind(router), router, [route.destination], routes_query(router))
 
 
 def floating_ip(cloud: Cloud, floating: FloatingAddress) -> Iterator[Problem]:
     """A floating IP needs its NAT rules and its ARP entry. Raises NotSimulated or MalformedAddress."""
     topology = cloud.topology
-    router = str(floating["router"])
-    address = str(floating["address"])
-    if router not in topology.routers or not is_ipv4(address) or not is_ipv4(floating["fixed_address"]):
+    router = str(floating.router_id)
+    address = floating.address
+    if router not in topology.routers or not is_ipv4(address) or not is_ipv4(floating.fixed_address):
         return
-    subject = Named("floating IP", floating["id"], address)
-    vms = cloud.among([floating["port"]])
-    about = f"{subject} of {names.port(topology, str(floating['port']))}"
+    subject = Named("floating IP", floating.id, address)
+    vms = cloud.among([floating.port_id])
+    about = f"{subject} of {names.port(topology, str(floating.port_id))}"
     lack, chains = _floating_lack(cloud, floating)
     if lack:
-        fix = associate_again(subject.id, floating["port"], floating["fixed_address"])
-        yield Problem(Kind.NOT_MADE, subject, f"{about} {lack}", fix, vms, "", [address, floating["fixed_address"]], nodes=chains)
-    elif not _is_attached(topology, router, str(floating["fixed_address"])):
-        text = f"{about} leads nowhere: {names.device(topology, router)} has no interface on the network of {floating['fixed_address']}"
+        fix = associate_again(subject.id, floating.port_id, floating.fixed_address)
+        # Packets miss a NAT rule on the router itself, but an ARP entry before they get there.
+        place, prefixes = (router, [address, floating.fixed_address]) if chains else ("", [address])
+        yield Problem(Kind.NOT_MADE, subject, f"{about} {lack}", fix, vms, place, prefixes, nodes=chains)
+    elif not _is_attached(topology, router, str(floating.fixed_address)):
+        text = f"{about} leads nowhere: {names.device(topology, router)} has no interface on the network of {floating.fixed_address}"
         fix = remedy("See whether Neutron has that interface, which MidoNet has then lost: `openstack port list --router {}`.", router)
         yield Problem(Kind.NOT_MADE, subject, text, fix, vms, router, [address])
 
@@ -259,48 +267,48 @@ def floating_ip(cloud: Cloud, floating: FloatingAddress) -> Iterator[Problem]:
 def _floating_lack(cloud: Cloud, floating: FloatingAddress) -> tuple[str, Sequence[str]]:
     """What is missing, if anything, and the chains that have lost it."""
     topology = cloud.topology
-    router = str(floating["router"])
-    address = str(floating["address"])
-    fixed = str(floating["fixed_address"])
+    router = str(floating.router_id)
+    address = floating.address
+    fixed = str(floating.fixed_address)
     translations = _static_nat(cloud, router)
     # The API of 2015.06 hides the target of every DNAT rule, so a wrong one cannot be told from the right one.
     has_dnat = any(("dnat", f"{address}/32", target) in translations for target in (fixed, None))
     named = names.device(topology, router)
     if not has_dnat:
-        return f"has no DNAT rule to {fixed} on {named}, so nothing from outside arrives", topology.routers[router]["in_filters"]
+        return f"has no DNAT rule to {fixed} on {named}, so nothing from outside arrives", topology.routers[router].in_filters
     if ("snat", f"{fixed}/32", address) not in translations:
-        return f"has no SNAT rule on {named}, so replies leave with another address", topology.routers[router]["out_filters"]
+        return f"has no SNAT rule on {named}, so replies leave with another address", topology.routers[router].out_filters
     port = _floating_port(cloud, floating)
-    upstream = topology.peer(port) if port else None
-    if port and upstream and upstream["kind"] == "bridge" and topology.mac_of_address(str(upstream["device"]), address) != port["mac"]:
-        return f"has no ARP entry for its router on {names.device(topology, str(upstream['device']))}, so nothing from outside arrives", ()
+    upstream = port.peer if port else None
+    if port and upstream and upstream.kind == "bridge" and topology.bridges.resolve(upstream.device_id).mac_of_address(address) != port.mac:
+        return f"has no ARP entry for its router on {names.device(topology, upstream.device_id)}, so nothing from outside arrives", ()
     return "", ()
 
 
 def _static_nat(cloud: Cloud, router: str) -> set[tuple[str, str | None, str | None]]:
     """(type, matched network, target) of a router's static NAT rules. The target is None if the API does not show it."""
     if router not in cloud.static_nat:
-        rules = filter(is_static, _rules(cloud.topology, cloud.topology.filters_of(router)))
-        cloud.static_nat[router] = {(rule["type"], _translated(rule), next(iter(rule["targets"]), None)) for rule in rules}
+        rules = filter(is_static, _rules(cloud.topology, cloud.topology.device(router).filters))
+        cloud.static_nat[router] = {(rule.type, _translated(rule), next(iter(rule.targets), None)) for rule in rules}
     return cloud.static_nat[router]
 
 
 def _translated(rule: Rule) -> str | None:
-    return rule["destination"] if rule["type"] == "dnat" else rule["source"]
+    return rule.condition.destination if rule.type == "dnat" else rule.condition.source
 
 
 def _floating_port(cloud: Cloud, floating: FloatingAddress) -> Port | None:
     """The router's port on the floating IP's network: an interface whose subnet holds the address, or else its gateway."""
-    router = str(floating["router"])
+    router = str(floating.router_id)
     gateway_port = _router_side(cloud.topology, cloud.gateway_ports.get(router), router)
-    linked = [port for port in (gateway_port, *cloud.topology.ports_of(router)) if port and port["peer"] and port["network"]]
-    return next((port for port in linked if contains(str(port["network"]), str(floating["address"]))), gateway_port)
+    linked = [port for port in (gateway_port, *cloud.topology.device(router).ports.all()) if port and port.peer_id and port.network]
+    return next((port for port in linked if contains(str(port.network), floating.address)), gateway_port)
 
 
-def _is_attached(topology: VirtualTopology, router: str, address: str) -> bool:
+def _is_attached(topology: Topology, router: str, address: str) -> bool:
     """Whether a router has a path to a fixed address other than its default route. A lost route to its own network is told elsewhere."""
-    networks = [port["network"] for port in topology.ports_of(router)]
-    networks += [route["destination"] for route in topology.routes(router) if route["destination"] != _ANYWHERE]
+    networks = [port.network for port in topology.device(router).ports.all()]
+    networks += [route.destination for route in topology.routers.resolve(router).routes.all() if route.destination != _ANYWHERE]
     return any(contains(str(prefix), address) for prefix in filter(None, networks))
 
 
@@ -311,41 +319,43 @@ def dead_ends(cloud: Cloud, router: str) -> Iterator[Problem]:
     if subject.kind != "router":
         return
     for route in (
-        filter(partial(_leads_inwards, topology), topology.routes(router)) if router in topology.uplinks else topology.routes(router)
+        filter(partial(_leads_inwards, topology), topology.routers.resolve(router).routes.all())
+        if router in topology.uplinks
+        else topology.routers.resolve(router).routes.all()
     ):
-        fix = remedy("If it is not wanted, delete it: `midonet-cli -e router {} delete route {}` on an API host.", router, route["id"])
-        if route["type"] in ("blackhole", "reject"):
-            text = f"{subject} has a {route['type']} route for {names.route(route)}"
-            yield Problem(Kind.CHOICE, subject, text, fix, cloud.behind(router), router, [route["destination"]], nodes=[route["id"]])
+        fix = remedy("If it is not wanted, delete it: `midonet-cli -e router {} delete route {}` on an API host.", router, route.id)
+        if route.type in ("blackhole", "reject"):
+            text = f"{subject} has a {route.type} route for {names.route(route)}"
+            yield Problem(Kind.CHOICE, subject, text, fix, cloud.behind(router), router, [route.destination], nodes=[route.id])
             continue
         why = _why_dead(cloud, route)
         if why:
             text = f"{subject} routes {names.route(route)}, {why}"
             fix = remedy("Bring the next hop back, or correct the route: `openstack router show -c routes {}`.", router)
-            yield Problem(Kind.DEAD_END, subject, text, fix, cloud.behind(router), router, [route["destination"]], nodes=[route["id"]])
+            yield Problem(Kind.DEAD_END, subject, text, fix, cloud.behind(router), router, [route.destination], nodes=[route.id])
 
 
-def _leads_inwards(topology: VirtualTopology, route: Route) -> bool:
+def _leads_inwards(topology: Topology, route: Route) -> bool:
     """The other routes of an edge router are checked with its gateways."""
-    return route["type"] == "normal" and bool(topology.port(route["port"])["peer"])
+    return route.type == "normal" and bool(topology.port(route.port_id).peer_id)
 
 
 def _why_dead(cloud: Cloud, route: Route) -> str:
     """The route to the metadata service is checked with DHCP, which announces the same next hop."""
-    if route["type"] != "normal" or not route["gateway"] or route["destination"] == f"{METADATA_ADDRESS}/32":
+    if route.type != "normal" or not route.gateway or route.destination == f"{METADATA_ADDRESS}/32":
         return ""
-    port = cloud.topology.port(route["port"])
+    port = cloud.topology.port(route.port_id)
     if not is_plugged(port):
         return "through a port that is not connected"
-    peer = cloud.topology.peer(port)
-    return cloud.why_nobody_answers(str(peer["device"]), route["gateway"]) if peer and peer["kind"] == "bridge" else ""
+    peer = port.peer
+    return cloud.why_nobody_answers(peer.device_id, route.gateway) if peer and peer.kind == "bridge" else ""
 
 
 def empty_pools(cloud: Cloud, router: Router) -> Iterator[Problem]:
     """A pool that has members, and none that is up. Raises NotSimulated."""
     topology = cloud.topology
-    for vip in balancer.enabled_vips(topology, router["load_balancer"]) if router["load_balancer"] else ():
-        pool = str(vip["pool"])
-        has_members = any(member["pool"] == pool for member in topology.balancers["members"])
+    for vip in balancer.enabled_vips(topology, router.balancer_id) if router.balancer_id else ():
+        pool = str(vip.pool_id)
+        has_members = any(member.pool_id == pool for member in topology.pool_members.all())
         if has_members and not balancer.members_up(topology, pool):
-            yield Problem.of(drops.empty_pool(pool, f"{vip['address']}:{vip['port']}"), cloud.behind(router["id"]), Kind.DEAD_END)
+            yield Problem.of(drops.empty_pool(pool, f"{vip.address}:{vip.port}"), cloud.behind(router.id), Kind.DEAD_END)

@@ -7,10 +7,9 @@ What Neutron has disabled is enabled in Neutron. Otherwise the two sides would d
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from typing import Any, Literal
+from typing import Literal
 
-from .....module_utils._host.facts.topology import Topology
+from ..model import NeutronObjects, Topology
 from .remedies import Command, midonet_cli, remedy, resend
 
 Noun = Literal["port", "network", "router"]
@@ -18,16 +17,16 @@ Noun = Literal["port", "network", "router"]
 _IN_MIDONET = {"port": "port", "network": "bridge", "router": "router"}
 
 
-def enable(facts: Topology, noun: Noun, uuid: str) -> str:
+def enable(topology: Topology, noun: Noun, uuid: str) -> str:
     """The fix for an object that is down in MidoNet."""
-    wanted, copied = _states(facts, noun, uuid)
+    wanted, copied = _states(topology, noun, uuid)
     if wanted is False:
         return remedy("Unless it was disabled on purpose, run `{}`.", enable_in_neutron(noun, uuid))
     if copied is False:
         # The client sends nothing for --enable if Neutron already has it enabled.
         return resend(noun, [uuid])
     in_midonet = _set_in_midonet(noun, uuid, "up")
-    is_owner_unknown = wanted is None and (facts["all_ports"] is None or facts.get("neutron_copy_failed"))
+    is_owner_unknown = wanted is None and (not topology.ports.was_read or topology.neutron_copy_failed)
     if is_owner_unknown:
         return remedy(
             "Unless it was disabled on purpose, enable it. If Neutron has it disabled, run `{}`, otherwise `{}` on an API host.",
@@ -37,9 +36,9 @@ def enable(facts: Topology, noun: Noun, uuid: str) -> str:
     return remedy("Unless it was disabled on purpose, run `{}` on an API host.", in_midonet)
 
 
-def reconcile(facts: Topology, noun: Noun, uuid: str) -> str:
+def reconcile(topology: Topology, noun: Noun, uuid: str) -> str:
     """The fix for an object that is up in MidoNet, but down in MidoNet's copy of Neutron's objects."""
-    wanted, _copied = _states(facts, noun, uuid)
+    wanted, _copied = _states(topology, noun, uuid)
     if wanted:
         return resend(noun, [uuid])
     disable = remedy("Disable it in MidoNet too: `{}` on an API host.", _set_in_midonet(noun, uuid, "down"))
@@ -56,16 +55,16 @@ def enable_in_neutron(noun: str, uuid: str) -> Command:
     return Command.of("openstack", noun, "set", "--enable", uuid)
 
 
-def is_up_in(side: Mapping[str, Any] | None, noun: Noun, uuid: str) -> bool | None:
+def is_up_in(side: NeutronObjects, noun: Noun, uuid: str) -> bool | None:
     """The state in Neutron's lists or in MidoNet's copy of them; None if the object is not listed."""
-    objects = side[f"{noun}s"] if side else None
-    return next((listed["admin_up"] for listed in objects or () if listed["id"] == uuid), None)
+    listed = side.catalogs[f"{noun}s"].get(uuid)
+    return listed.admin_up if listed else None
 
 
-def _states(facts: Topology, noun: Noun, uuid: str) -> tuple[bool | None, bool | None]:
+def _states(topology: Topology, noun: Noun, uuid: str) -> tuple[bool | None, bool | None]:
     """The states in Neutron and in the copy. The copy stands in for a Neutron that was not asked."""
-    wanted = is_up_in(facts["neutron"], noun, uuid)
-    copied = is_up_in(facts["neutron_copy"], noun, uuid)
+    wanted = is_up_in(topology.neutrons_own, noun, uuid)
+    copied = is_up_in(topology.neutron, noun, uuid)
     return (copied if wanted is None else wanted), copied
 
 

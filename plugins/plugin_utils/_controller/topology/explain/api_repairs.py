@@ -12,7 +12,7 @@ import json
 from collections.abc import Iterable
 from typing import NamedTuple
 
-from ..index import VirtualTopology
+from ..model import Subnet, Topology
 from .remedies import Command, remedy
 
 # Any user can read a program's arguments, so curl gets the token on standard input, from a built-in of the shell.
@@ -113,6 +113,10 @@ def delete_arp_entry(bridge: object, address: object, mac: object) -> Request:
     return Request("DELETE", f"bridges/{bridge}/arp_table/{address}_{str(mac).replace(':', '-')}")
 
 
+def delete_lease(subnet: Subnet, mac: str) -> Request:
+    return Request("DELETE", f"bridges/{subnet.bridge_id}/dhcp/{subnet.network.replace('/', '_')}/hosts/{mac}")
+
+
 def create_chain(chain: str, name: str) -> Request:
     """midonet-cli cannot choose the ID, by which other chains jump to it."""
     return Request("POST", "chains", "Chain-v1", body=_json(id=chain, name=name))
@@ -137,9 +141,9 @@ def repair(purpose: str, requests: Iterable[Request]) -> str:
     return purpose + remedy(" On an API host, as OpenStack's administrator, run `{}`.", command)
 
 
-def rebuild(topology: VirtualTopology, purpose: str, requests: Iterable[Request]) -> str:
+def rebuild(topology: Topology, purpose: str, requests: Iterable[Request]) -> str:
     """Like repair, for a partly lost object. Up to 2015.06, whose API lists no tunnel keys, MidoNet refuses to delete a rule like that."""
-    if not any(port["tunnel_key"] for port in topology.ports.values()):
+    if not any(port.tunnel_key for port in topology.ports.values()):
         return "No safe command is known for MidoNet before 5.0. Replace the object with a new one in Neutron."
     return repair(purpose, requests)
 

@@ -8,7 +8,7 @@ from collections.abc import Iterable
 from typing import NamedTuple
 
 from ...model import duration
-from ..index import Change, VirtualTopology
+from ..model import Change, Topology
 from . import names
 from .names import Named
 
@@ -55,84 +55,84 @@ class Written(NamedTuple):
     text: str
 
 
-def last_change(topology: VirtualTopology, nodes: Iterable[str | None]) -> str:
+def last_change(topology: Topology, nodes: Iterable[str | None]) -> str:
     """The newest write to one of these objects, as a clause; empty if NSDB does not tell."""
     changes = [topology.last_changes[node] for node in nodes if node in topology.last_changes]
     if not changes:
         return ""
-    change = min(changes, key=lambda change: change["age_s"])
-    what = f"the {str(change['kind']).lower()}" if change["kind"] in ("Rule", "Route") else _describe(topology, change)[1]
+    change = min(changes, key=lambda change: change.age_s)
+    what = f"the {change.kind.lower()}" if change.kind in ("Rule", "Route") else _describe(topology, change)[1]
     return _clause(topology, what, change)
 
 
-def listed_in(topology: VirtualTopology, *nodes: str | None) -> tuple[str | None, ...]:
+def listed_in(topology: Topology, *nodes: str | None) -> tuple[str | None, ...]:
     """These nodes, if a lost route or address has changed them. Up to 2015.06 such things have nodes of their own."""
-    notes_writers = any(change["writer"] for change in topology.changes)
+    notes_writers = any(change.writer for change in topology.changes)
     return nodes if notes_writers else ()
 
 
-def last_write(topology: VirtualTopology | None, identity: str | None, noun: str) -> str:
+def last_write(topology: Topology, identity: str | None, noun: str) -> str:
     """Like last_change(), for a port or router that the sentence has already named."""
-    change = topology and topology.last_changes.get(str(identity))
-    return _clause(topology, f"the {noun}", change) if topology and change else ""
+    change = topology.last_changes.get(identity)
+    return _clause(topology, f"the {noun}", change) if change else ""
 
 
-def recent(topology: VirtualTopology, within_s: int) -> list[Written]:
+def recent(topology: Topology, within_s: int) -> list[Written]:
     """One entry for each owner and writer, because Neutron writes a dozen objects for one port. Newest first."""
     written: dict[tuple[str, str | None], Written] = {}
     for change in topology.changes:
         # A host is written again with each binding.
-        if change["age_s"] > within_s or (change["kind"] == "Host" and not change["created"]):
+        if change.age_s > within_s or (change.kind == "Host" and not change.created):
             continue
         owner, what = _describe(topology, change)
-        written.setdefault((owner.id, change["writer"]), Written(owner, change, _clause(topology, what, change)))
+        written.setdefault((owner.id, change.writer), Written(owner, change, _clause(topology, what, change)))
     return list(written.values())
 
 
-def _clause(topology: VirtualTopology, what: str, change: Change) -> str:
-    when = f"{duration(change['age_s'])} ago"
+def _clause(topology: Topology, what: str, change: Change) -> str:
+    when = f"{duration(change.age_s)} ago"
     text = f"{what} last changed {when}"
-    if change["created"]:
+    if change.created:
         text = f"{what} was created {when}"
-    elif change["written"] in ("reference", "either"):
+    elif change.written in ("reference", "either"):
         text = f"{what}, or a reference to it, last changed {when}"
-    if change["writer"] not in _WRITERS:
+    if change.writer not in _WRITERS:
         return text
     if _may_be_connectivity_test(topology, change):
         return f"{text}, through MidoNet's API, perhaps by a connectivity test"
-    bypasses_neutron = change["writer"] == "api" and topology.neutron_ports
-    return f"{text}, {_WRITERS[change['writer']]}{' and not by Neutron' if bypasses_neutron else ''}"
+    bypasses_neutron = change.writer == "api" and topology.neutron.ports
+    return f"{text}, {_WRITERS[change.writer]}{' and not by Neutron' if bypasses_neutron else ''}"
 
 
-def _may_be_connectivity_test(topology: VirtualTopology, change: Change) -> bool:
+def _may_be_connectivity_test(topology: Topology, change: Change) -> bool:
     """The test's port on the external network leaves no other trace once it is removed."""
-    is_reference_by_api = change["writer"] == "api" and change["written"] == "reference"
-    return is_reference_by_api and change["id"] in topology.external_networks
+    is_reference_by_api = change.writer == "api" and change.written == "reference"
+    return is_reference_by_api and change.id in topology.neutron.external_networks
 
 
-def _describe(topology: VirtualTopology, change: Change) -> tuple[Named, str]:
+def _describe(topology: Topology, change: Change) -> tuple[Named, str]:
     """The owner of the object that was written, and a name for the object."""
-    identity, kind = change["id"], str(change["kind"])
+    identity, kind = change.id, change.kind
     if kind in ("Chain", "RuleList"):
         return _chain(topology, identity)
-    if identity in topology.rules_by_id:
+    if kind == "Rule" and identity in topology.rules_by_id:
         rule = topology.rules_by_id[identity]
-        owner, chain = _chain(topology, str(rule["chain"]))
-        return owner, f"rule {rule['position']} of {chain}"
+        owner, chain = _chain(topology, rule.chain_id)
+        return owner, f"rule {rule.position} of {chain}"
     if identity in topology.routes_by_id:
         route = topology.routes_by_id[identity]
-        router = names.device(topology, str(route["router"]))
+        router = names.device(topology, route.router_id)
         return router, f"the route to {names.route(route)} of {router}"
     owner = _named(topology, identity, kind)
     if kind == "Dhcp":
         return owner, f"DHCP of {owner}"
-    if kind == "Port" and identity in topology.ports and identity not in topology.neutron_ports:
-        device = names.device(topology, str(topology.ports[identity]["device"]))
+    if kind == "Port" and identity in topology.ports and identity not in topology.neutron.ports:
+        device = names.device(topology, topology.ports[identity].device_id)
         return device, f"{owner} of {device}"
     return owner, f"{_PARTS[kind]} of {owner}" if kind in _PARTS else str(owner)
 
 
-def _chain(topology: VirtualTopology, chain: str) -> tuple[Named, str]:
+def _chain(topology: Topology, chain: str) -> tuple[Named, str]:
     role, owner_id = topology.chain_owner(chain)
     if role not in _CHAINS:
         named = names.chain(topology, chain)
@@ -141,8 +141,8 @@ def _chain(topology: VirtualTopology, chain: str) -> tuple[Named, str]:
     return owner, f"{_CHAINS[role]} of {owner}"
 
 
-def _named(topology: VirtualTopology, identity: str, kind: str) -> Named:
-    if identity in topology.ports or identity in topology.neutron_ports:
+def _named(topology: Topology, identity: str, kind: str) -> Named:
+    if identity in topology.ports or identity in topology.neutron.ports:
         return names.port(topology, identity)
     if identity in topology.routers or identity in topology.bridges:
         return names.device(topology, identity)
@@ -152,7 +152,7 @@ def _named(topology: VirtualTopology, identity: str, kind: str) -> Named:
         group = names.group(topology, identity)
         return group if topology.chain_for("OS_SG_INGRESS", identity) else group._replace(kind="address group")
     if kind in ("TunnelZone", "ZoneMember"):
-        return names.from_list("tunnel zone", identity, topology.facts["zones"])
+        return names.from_list("tunnel zone", identity, topology.zones)
     if kind == "Dhcp":
-        return names.from_list("subnet", identity, topology.neutron["subnets"])
+        return names.from_list("subnet", identity, topology.neutron.subnets)
     return Named(_NOUNS.get(kind, kind.lower()), identity, identity)

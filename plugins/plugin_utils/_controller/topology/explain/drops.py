@@ -9,8 +9,8 @@ from dataclasses import dataclass
 
 from ...network.packet import ARP
 from ...network.prefixes import network as ip_network
-from ..index import NeutronPort, Rule, VirtualTopology, is_bound, is_uplink, may_use
 from ..links import external_network, has_static_uplinks
+from ..model import NeutronPort, Rule, Topology
 from ..simulation import DropReason, Ending, Step, StepKind
 from ..simulation.conditions import set_fields
 from . import admin_state, names, security_groups
@@ -56,7 +56,7 @@ _PLAIN = {
 }
 
 
-def explain(topology: VirtualTopology, ending: Ending, steps: Sequence[Step]) -> Decision:
+def explain(topology: Topology, ending: Ending, steps: Sequence[Step]) -> Decision:
     """The decision of a dropped packet, as the agent sees it. Whether Neutron wanted it so is left to decision.py.
 
     Raises NotSimulated or MalformedAddress.
@@ -82,11 +82,11 @@ def explain(topology: VirtualTopology, ending: Ending, steps: Sequence[Step]) ->
     return _route(topology, ending, steps)
 
 
-def _unbound_port(topology: VirtualTopology, ending: Ending) -> Decision:
+def _unbound_port(topology: Topology, ending: Ending) -> Decision:
     """A port that only reserves an address for VMs to share, as with VRRP, is not meant to be bound."""
     port, address = names.port(topology, str(ending.port)), ending.packet.destination
-    neighbours = (topology.neutron_ports.get(other["id"]) for other in topology.ports_of(ending.device) if is_bound(other))
-    sharing = [names.port(topology, other["id"]).name for other in neighbours if other and address in _single_pairs(other)]
+    neighbours = (topology.neutron.ports.get(other.id) for other in topology.device(ending.device).ports.all() if other.is_bound)
+    sharing = [names.port(topology, other.id).name for other in neighbours if other and address in _single_pairs(other)]
     if not sharing:
         text = f"packets for {address} go to {port}, which is not bound to any host"
         return Decision(port, text, remedy("Check its VM and binding: `openstack port show {}`.", port.id))
@@ -96,52 +96,52 @@ def _unbound_port(topology: VirtualTopology, ending: Ending) -> Decision:
 
 
 def _single_pairs(port: NeutronPort) -> list[str]:
-    return [pair.removesuffix("/32") for pair in port["address_pairs"] or ()]
+    return [pair.removesuffix("/32") for pair in port.address_pairs or ()]
 
 
-def leads_nowhere(topology: VirtualTopology, ending: Ending) -> bool:
+def leads_nowhere(topology: Topology, ending: Ending) -> bool:
     """Whether a packet ended while leaving a port that is neither bound nor linked. Then the port's rules do not matter."""
     port = topology.ports.get(ending.port or "")
-    if port is None or is_bound(port) or port["peer"]:
+    if port is None or port.is_bound or port.peer_id:
         return False
-    return ending.reason is DropReason.PORT_UNPLUGGED or (ending.rule is not None and ending.rule["chain"] == port["out_filter"])
+    return ending.reason is DropReason.PORT_UNPLUGGED or (ending.rule is not None and ending.rule.chain_id == port.out_filter)
 
 
-def _route(topology: VirtualTopology, ending: Ending, steps: Sequence[Step]) -> Decision:
+def _route(topology: Topology, ending: Ending, steps: Sequence[Step]) -> Decision:
     router = names.device(topology, ending.device)
     route = steps[-1].route if steps and steps[-1].kind is StepKind.ROUTE else None
     if route is None:
         command = Command.of("openstack", "router", "set", "--external-gateway", external_network(topology), router.id)
         fix = remedy("Attach the destination's subnet, or set a gateway: `{}`.", command)
-        if any(map(is_uplink, topology.ports_of(ending.device))):
+        if any(port.is_uplink for port in topology.device(ending.device).ports.all()):
             fix = "Check its uplinks and BGP sessions: the routes of a port that is not active do not count."
         if has_static_uplinks(topology, ending.device):
             return _no_static_route(topology, ending)
         return Decision(router, f"{router} has no route to {ending.packet.destination}", fix)
-    subject = Named("route", str(route["id"]), names.route(route))
-    fix = remedy("If it is not wanted, delete it: `midonet-cli -e router {} delete route {}` on an API host.", ending.device, route["id"])
-    return Decision(subject, f"{router} has a {route['type']} route for {subject.name} (route {route['id']})", fix, nodes=[subject.id])
+    subject = Named("route", str(route.id), names.route(route))
+    fix = remedy("If it is not wanted, delete it: `midonet-cli -e router {} delete route {}` on an API host.", ending.device, route.id)
+    return Decision(subject, f"{router} has a {route.type} route for {subject.name} (route {route.id})", fix, nodes=[subject.id])
 
 
-def _no_static_route(topology: VirtualTopology, ending: Ending) -> Decision:
+def _no_static_route(topology: Topology, ending: Ending) -> Decision:
     router = names.device(topology, ending.device)
-    uplinks = [uplink["id"] for uplink in topology.uplinks[ending.device]]
+    uplinks = [uplink.id for uplink in topology.uplinks[ending.device]]
     text = f"{router} has no route to {ending.packet.destination}, and no BGP peer to learn one from"
     fix = _add_default_route(topology, router.id, uplinks[0])
     return Decision(router, text, fix, cli_query=routes_query(router.id), nodes=listed_in(topology, *uplinks))
 
 
-def _add_default_route(topology: VirtualTopology, router: str, uplink: str) -> str:
+def _add_default_route(topology: Topology, router: str, uplink: str) -> str:
     """Neutron accepts a next hop only on an uplink that it made."""
-    address = topology.ports[uplink]["address"]
-    is_neutrons = any(port["device"] == router and address in (port["addresses"] or ()) for port in topology.neutron_ports.values())
+    address = topology.ports[uplink].address
+    is_neutrons = any(port.device_id == router and address in (port.addresses or ()) for port in topology.neutron.ports.values())
     purpose = "Make sure that the upstream router has a route back. Add a default route, with the upstream router's address"
     if is_neutrons:
         return purpose + remedy(": `openstack router set --route destination=0.0.0.0/0,gateway=ADDRESS {}`.", router)
     return purpose + remedy(": `{}` on an API host.", midonet_cli(route_addition(router, "0.0.0.0/0", uplink, "ADDRESS")))
 
 
-def disabled_device(topology: VirtualTopology, device_id: str) -> Decision:
+def disabled_device(topology: Topology, device_id: str) -> Decision:
     device = names.device(topology, device_id)
     kind = "router" if device_id in topology.routers else "bridge"
     noun: admin_state.Noun = "router" if kind == "router" else "network"
@@ -149,21 +149,21 @@ def disabled_device(topology: VirtualTopology, device_id: str) -> Decision:
     text = f"{device} is administratively down"
     if is_fault:
         text += " in MidoNet, but up in Neutron"
-    fix = admin_state.enable(topology.facts, noun, device_id)
+    fix = admin_state.enable(topology, noun, device_id)
     return Decision(device, text, fix, is_fault, (kind, device_id, "show"), [device_id])
 
 
-def disabled_port(topology: VirtualTopology, port_id: str) -> Decision:
+def disabled_port(topology: Topology, port_id: str) -> Decision:
     port = names.port(topology, port_id)
-    device = names.device(topology, str(topology.ports[port_id]["device"]))
-    fix = admin_state.enable(topology.facts, "port", port_id)
+    device = names.device(topology, topology.ports[port_id].device_id)
+    fix = admin_state.enable(topology, "port", port_id)
     return Decision(port, f"{port} of {device} is administratively down", fix, nodes=[port_id])
 
 
-def dhcp_beside_ipv6(topology: VirtualTopology, bridge: str) -> Decision:
+def dhcp_beside_ipv6(topology: Topology, bridge: str) -> Decision:
     """Why a network with an IPv6 subnet gets no DHCP answer. Raises NotSimulated or MalformedAddress."""
     network = names.device(topology, bridge)
-    prefixes = names.listing(str(ip_network(str(subnet["network"]))) for subnet in topology.ipv6_subnets(bridge))
+    prefixes = names.listing(str(ip_network(subnet.network)) for subnet in topology.bridges.resolve(bridge).ipv6_subnets())
     text = f"agents answer no DHCP request on {network}, because it has an IPv6 subnet ({prefixes})"
     fix = "Configure its VMs' IPv4 addresses statically, or move the IPv6 subnet to a network of its own, which interrupts its traffic."
     return Decision(network, text, fix, is_fault=True, cli_query=("bridge", bridge, "list", "dhcp"))
@@ -176,24 +176,24 @@ def empty_pool(pool: str, vip: str) -> Decision:
     )
 
 
-def is_disabled_firewall(topology: VirtualTopology, chain: str) -> bool:
+def is_disabled_firewall(topology: Topology, chain: str) -> bool:
     """A firewall that is down has an unconditional drop in front of its rules. Raises NotSimulated."""
     role, _owner = topology.chain_owner(chain)
     if not role.startswith("OS_FW_"):
         return False
-    rules = topology.rules(chain)
-    return len(rules) > 1 and rules[0]["type"] == "drop" and not set_fields(rules[0])
+    rules = topology.rules_of(chain).all()
+    return len(rules) > 1 and rules[0].type == "drop" and not set_fields(rules[0].condition)
 
 
-def disabled_firewall(topology: VirtualTopology, chain: str, router: str) -> Decision:
+def disabled_firewall(topology: Topology, chain: str, router: str) -> Decision:
     firewall = names.chain(topology, chain)
     text = f"{firewall} of {names.device(topology, router)} is administratively down, and drops everything"
     command = Command.of("neutron", "firewall-update", "--admin-state-up", "True", firewall.id)
     return Decision(firewall, text, remedy("Unless it was disabled on purpose, run `{}`.", command), nodes=[chain])
 
 
-def _rule(topology: VirtualTopology, ending: Ending, rule: Rule) -> Decision:
-    role, owner = topology.chain_owner(rule["chain"])
+def _rule(topology: Topology, ending: Ending, rule: Rule) -> Decision:
+    role, owner = topology.chain_owner(rule.chain_id)
     if role == "OS_PORT_ANTI_SPOOF":
         return _anti_spoofing(topology, ending, owner)
     if is_default_deny(topology, rule):
@@ -202,14 +202,14 @@ def _rule(topology: VirtualTopology, ending: Ending, rule: Rule) -> Decision:
         return _firewall(topology, ending, rule)
     if guards_snat(topology, rule):
         return _beside_snat(topology, ending, role)
-    chain = names.chain(topology, rule["chain"])
+    chain = names.chain(topology, rule.chain_id)
     place = names.port(topology, ending.port) if ending.port else names.device(topology, ending.device)
-    text = f"rule {rule['position']} of {chain} on {place} {rule['type']}s {names.conditions(topology, rule)} (rule {rule['id']})"
-    fix = remedy("If it is not wanted, delete it: `midonet-cli -e chain {} delete rule {}` on an API host.", rule["chain"], rule["id"])
-    return Decision(Named("rule", str(rule["id"]), str(rule["id"])), text, fix, cli_query=rules_query(rule["chain"]), nodes=[rule["id"]])
+    text = f"rule {rule.position} of {chain} on {place} {rule.type}s {names.conditions(topology, rule)} (rule {rule.id})"
+    fix = remedy("If it is not wanted, delete it: `midonet-cli -e chain {} delete rule {}` on an API host.", rule.chain_id, rule.id)
+    return Decision(Named("rule", rule.id, rule.id), text, fix, cli_query=rules_query(rule.chain_id), nodes=[rule.id])
 
 
-def _beside_snat(topology: VirtualTopology, ending: Ending, role: str) -> Decision:
+def _beside_snat(topology: Topology, ending: Ending, role: str) -> Decision:
     router = names.device(topology, ending.device)
     text = f"{router} drops what its SNAT does not translate, which is all but unfragmented TCP, UDP and pings"
     if role == "OS_PRE_ROUTING":
@@ -217,35 +217,35 @@ def _beside_snat(topology: VirtualTopology, ending: Ending, role: str) -> Decisi
     return Decision(router, text, "Give the VM a floating IP, and use that.")
 
 
-def guards_snat(topology: VirtualTopology, rule: Rule) -> bool:
+def guards_snat(topology: Topology, rule: Rule) -> bool:
     """Neutron's own drops on a router: of what SNAT cannot translate, and of what comes to the SNAT address without a connection."""
-    role, _owner = topology.chain_owner(rule["chain"])
+    role, _owner = topology.chain_owner(rule.chain_id)
     if role == "OS_POST_ROUTING":
-        return bool(rule["out_ports"]) and rule["inverted"] == ["source"]
-    return role == "OS_PRE_ROUTING" and rule["inverted"] == ["protocol"]
+        return bool(rule.condition.out_ports) and rule.condition.inverted == ["source"]
+    return role == "OS_PRE_ROUTING" and rule.condition.inverted == ["protocol"]
 
 
-def is_default_deny(topology: VirtualTopology, rule: Rule) -> bool:
+def is_default_deny(topology: Topology, rule: Rule) -> bool:
     """Whether this is the drop of all but ARP with which the filters of a Neutron port end."""
-    role, _owner = topology.chain_owner(rule["chain"])
-    return role in ("OS_PORT_INBOUND", "OS_PORT_OUTBOUND") and list(set_fields(rule)) == rule["inverted"] == ["ether_type"]
+    role, _owner = topology.chain_owner(rule.chain_id)
+    return role in ("OS_PORT_INBOUND", "OS_PORT_OUTBOUND") and list(set_fields(rule.condition)) == rule.condition.inverted == ["ether_type"]
 
 
-def _anti_spoofing(topology: VirtualTopology, ending: Ending, port_id: str) -> Decision:
+def _anti_spoofing(topology: Topology, ending: Ending, port_id: str) -> Decision:
     port = names.port(topology, port_id)
     packet = ending.packet
     text = f"anti-spoofing of {port} does not allow the source {packet.source} with {packet.source_mac}"
-    neutron_port = topology.neutron_ports.get(port_id)
+    neutron_port = topology.neutron.ports.get(port_id)
     # A pair may have a MAC address of its own, but MidoNet does not look at that of ARP.
-    is_own = neutron_port and packet.source in (neutron_port["addresses"] or ()) and packet.source_mac == neutron_port["mac"]
-    if is_own or (neutron_port and packet.ether_type == ARP and may_use(neutron_port, packet.source)):
+    is_own = neutron_port and packet.source in (neutron_port.addresses or ()) and packet.source_mac == neutron_port.mac
+    if is_own or (neutron_port and packet.ether_type == ARP and neutron_port.may_use(packet.source)):
         fix = resend("port", [port_id])
         chain = topology.chain_for("OS_PORT_ANTI_SPOOF", port_id)
         return Decision(port, f"{text}, although these are its own", fix, is_fault=True, cli_query=rules_query(chain), nodes=[chain])
     return Decision(port, text, remedy("To allow it, run `openstack port set --allowed-address ip-address={} {}`.", packet.source, port_id))
 
 
-def _no_group_rule(topology: VirtualTopology, ending: Ending, port_id: str, direction: str) -> Decision:
+def _no_group_rule(topology: Topology, ending: Ending, port_id: str, direction: str) -> Decision:
     port = names.port(topology, port_id)
     packet = ending.packet
     groups = [names.group(topology, group) for group in security_groups.groups_of(topology, port_id)]
@@ -265,13 +265,13 @@ def _no_group_rule(topology: VirtualTopology, ending: Ending, port_id: str, dire
     return Decision(group, text, remedy("To allow it, run `{}`.", command), nodes=chains)
 
 
-def _firewall(topology: VirtualTopology, ending: Ending, rule: Rule) -> Decision:
-    chain = str(rule["chain"])
+def _firewall(topology: Topology, ending: Ending, rule: Rule) -> Decision:
+    chain = rule.chain_id
     if is_disabled_firewall(topology, chain):
         return disabled_firewall(topology, chain, ending.device)
     firewall = names.chain(topology, chain)
     where = f"{firewall} of {names.device(topology, ending.device)}"
     fix = remedy("To allow it, add a rule to the firewall's policy: see `neutron firewall-show {}`.", firewall.id)
-    if rule == topology.rules(chain)[-1]:
+    if rule == topology.rules_of(chain).all()[-1]:
         return Decision(firewall, f"no rule of {where} allows {names.headers(ending.packet)}", fix, nodes=[chain])
-    return Decision(firewall, f"{where} denies {names.conditions(topology, rule)} (rule {rule['id']})", fix, nodes=[rule["id"]])
+    return Decision(firewall, f"{where} denies {names.conditions(topology, rule)} (rule {rule.id})", fix, nodes=[rule.id])

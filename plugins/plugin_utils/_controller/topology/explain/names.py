@@ -10,7 +10,7 @@ from typing import Any, NamedTuple
 
 from ...network.packet import ARP, ICMP, IPV4, IPV6, TCP, UDP, Packet
 from ...network.prefixes import MalformedAddress, network
-from ..index import Route, Rule, VirtualTopology
+from ..model import Route, Rule, Topology
 from ..simulation.conditions import set_fields
 
 PROTOCOL_NUMBERS = {"icmp": ICMP, "tcp": TCP, "udp": UDP, "gre": 47, "esp": 50, "ah": 51, "icmpv6": 58, "vrrp": 112, "sctp": 132}
@@ -30,52 +30,53 @@ class Named(NamedTuple):
         return f"{self.kind} {self.name}"
 
 
-def device(topology: VirtualTopology, device_id: str) -> Named:
+def device(topology: Topology, device_id: str) -> Named:
     """A bridge or router. A load balancer is a router of its own, without a name."""
     router = topology.routers.get(device_id)
     if router is None:
         bridge = topology.bridges.get(device_id)
-        return Named("network", device_id, (bridge and bridge["name"]) or device_id)
-    if router["load_balancer"] and not router["name"]:
-        return Named("load balancer", router["load_balancer"], router["load_balancer"])
-    return Named("router", device_id, router["name"] or device_id)
+        return Named("network", device_id, (bridge and bridge.name) or device_id)
+    if router.balancer_id and not router.name:
+        return Named("load balancer", router.balancer_id, router.balancer_id)
+    return Named("router", device_id, router.name or device_id)
 
 
-def port(topology: VirtualTopology, port_id: str) -> Named:
+def port(topology: Topology, port_id: str) -> Named:
     """A port, by its name, or else by its address or interface."""
-    neutron_port = topology.neutron_ports.get(port_id)
+    neutron_port = topology.neutron.ports.get(port_id)
     if neutron_port:
-        kind = "DHCP port" if neutron_port["kind"] == "network:dhcp" else "port"
-        return Named(kind, port_id, neutron_port["name"] or ", ".join(neutron_port["addresses"] or ()) or port_id)
+        kind = "DHCP port" if neutron_port.kind == "network:dhcp" else "port"
+        return Named(kind, port_id, neutron_port.name or ", ".join(neutron_port.addresses or ()) or port_id)
     virtual_port = topology.ports.get(port_id)
     if virtual_port is None:
         return Named("port", port_id, port_id)
-    if virtual_port["kind"] == "router" and virtual_port["host_id"] and not virtual_port["container"]:
-        return Named("uplink", port_id, f"{virtual_port['interface']} on {host(topology, virtual_port['host_id'])}")
-    return Named("port", port_id, virtual_port["address"] or virtual_port["interface"] or port_id)
+    if virtual_port.kind == "router" and virtual_port.host_id and not virtual_port.container_id:
+        return Named("uplink", port_id, f"{virtual_port.interface} on {host(topology, virtual_port.host_id)}")
+    return Named("port", port_id, virtual_port.address or virtual_port.interface or port_id)
 
 
-def host(topology: VirtualTopology, host_id: str | None) -> str:
-    return next((listed["name"] for listed in topology.facts["hosts"] or () if listed["id"] == host_id and listed["name"]), str(host_id))
+def host(topology: Topology, host_id: str | None) -> str:
+    return from_list("host", str(host_id), topology.hosts).name
 
 
-def group(topology: VirtualTopology, group_id: str) -> Named:
-    return Named("security group", group_id, topology.group_names.get(group_id) or group_id)
+def group(topology: Topology, group_id: str) -> Named:
+    return from_list("security group", group_id, topology.neutron.security_groups)
 
 
-def from_list(noun: str, identity: str, objects: Iterable[Mapping[str, Any]] | None) -> Named:
-    name = next((listed["name"] for listed in objects or () if listed["id"] == identity), None)
+def from_list(noun: str, identity: str, objects: Mapping[str, Any]) -> Named:
+    """By its name in a catalog, or else by its UUID."""
+    name = objects[identity].name if identity in objects else None
     return Named(noun, identity, name or identity)
 
 
-def chain(topology: VirtualTopology, chain_id: str | None) -> Named:
+def chain(topology: Topology, chain_id: str | None) -> Named:
     """The security group or firewall that a chain stands for, or else the chain itself."""
     role, owner = topology.chain_owner(chain_id)
     if role.startswith("OS_SG_"):
         return group(topology, owner)
     if role.startswith("OS_FW_"):
         return Named("firewall", owner, owner[:_SHORT_ID])
-    return Named("chain", str(chain_id), topology.chain_names.get(chain_id or "", str(chain_id)))
+    return from_list("chain", str(chain_id), topology.chains)
 
 
 def protocol(number: int) -> str:
@@ -99,9 +100,9 @@ def headers(packet: Packet) -> str:
 
 
 def route(listed: Route) -> str:
-    via = f" via {listed['gateway']}" if listed["gateway"] else ""
-    source = f" from {listed['source']}" if listed["source"] not in (None, "0.0.0.0/0") else ""
-    return f"{_without_host_bits(str(listed['destination']))}{source}{via}"
+    via = f" via {listed.gateway}" if listed.gateway else ""
+    source = f" from {listed.source}" if listed.source not in (None, "0.0.0.0/0") else ""
+    return f"{_without_host_bits(listed.destination)}{source}{via}"
 
 
 def _without_host_bits(prefix: str) -> str:
@@ -111,21 +112,21 @@ def _without_host_bits(prefix: str) -> str:
     return prefix
 
 
-def conditions(topology: VirtualTopology, rule: Rule) -> str:
+def conditions(topology: Topology, rule: Rule) -> str:
     """What a rule matches, such as "tcp, port 80, from 0.0.0.0/0"."""
     words = []
-    fields = set_fields(rule)
+    fields = set_fields(rule.condition)
     if fields.get("ether_type") == IPV4 and len(fields) > 1:
         del fields["ether_type"]
     for field, value in fields.items():
-        negation = "not " if field in rule["inverted"] else ""
-        is_opcode = field == "protocol" and rule["ether_type"] == ARP
+        negation = "not " if field in rule.condition.inverted else ""
+        is_opcode = field == "protocol" and rule.condition.ether_type == ARP
         words.append(negation + (f"opcode {value}" if is_opcode else _condition(topology, field, value)))
     text = ", ".join(words) or "everything"
-    return f"all but {text}" if "all" in rule["inverted"] else text
+    return f"all but {text}" if "all" in rule.condition.inverted else text
 
 
-def _condition(topology: VirtualTopology, field: str, value: object) -> str:
+def _condition(topology: Topology, field: str, value: object) -> str:
     side = "from" if field.startswith("source") else "to"
     if field == "protocol" and isinstance(value, int):
         return protocol(value)

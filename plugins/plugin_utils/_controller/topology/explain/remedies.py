@@ -5,8 +5,9 @@
 from __future__ import annotations
 
 import shlex
-from collections.abc import Iterable, Mapping
-from typing import Any
+from collections.abc import Iterable
+
+from ..model import Rule
 
 _ROUTE_WEIGHT = 100  # as for the routes that MidoNet makes for Neutron; midonet-cli's default of 0 would outrank them
 
@@ -45,11 +46,9 @@ def route_addition(router: str, destination: str, port: str, next_hop: str | Non
     return ("router", router, "add", "route", *route)
 
 
-def delete_rules(rules: Iterable[Mapping[str, Any]], purpose: str) -> str:
+def delete_rules(rules: Iterable[Rule], purpose: str) -> str:
     """purpose: a sentence without its full stop."""
-    return purpose + remedy(
-        ": `{}` on an API host.", midonet_cli(*(("chain", rule["chain"], "delete", "rule", rule["id"]) for rule in rules))
-    )
+    return purpose + remedy(": `{}` on an API host.", midonet_cli(*(("chain", rule.chain_id, "delete", "rule", rule.id) for rule in rules)))
 
 
 def resend(kind: str, ids: Iterable[str]) -> str:

@@ -7,7 +7,7 @@ from __future__ import annotations
 from ...network.packet import ECHO_REQUEST, ICMP, TCP, UDP, Packet
 from ...network.prefixes import contains
 from ...network.services import EVERY_SERVICE, NO_SERVICE, Services, services
-from ..index import GroupRule, NotSimulated, VirtualTopology
+from ..model import GroupRule, NotSimulated, Topology
 from . import names
 from .remedies import Command
 
@@ -16,49 +16,49 @@ REFUSED_PROTOCOLS = {"ipv6-encap": 41, "ipv6-route": 43, "ipv6-frag": 44, "ipv6-
 _RARE_PROTOCOLS = {"igmp": 2, "ipip": 4, "egp": 8, "dccp": 33, "rsvp": 46, "ospf": 89, "pgm": 113, "udplite": 136, **REFUSED_PROTOCOLS}
 
 
-def rules_of(topology: VirtualTopology, group: str) -> list[GroupRule]:
-    return topology.group_rules.get(group, [])
+def rules_of(topology: Topology, group: str) -> list[GroupRule]:
+    return topology.neutron.rules_by_group.get(group, [])
 
 
-def groups_of(topology: VirtualTopology, port_id: str | None) -> list[str]:
-    port = topology.neutron_ports.get(port_id or "")
-    return (port and port["security_groups"]) or []
+def groups_of(topology: Topology, port_id: str | None) -> list[str]:
+    port = topology.neutron.ports.get(port_id or "")
+    return (port and port.security_groups) or []
 
 
-def admits(topology: VirtualTopology, rule: GroupRule, packet: Packet) -> bool:
+def admits(topology: Topology, rule: GroupRule, packet: Packet) -> bool:
     """Whether Neutron's rule is meant to let an IPv4 packet pass. Raises MalformedAddress."""
-    remote = packet.source if rule["direction"] == "ingress" else packet.destination
-    return rule["ether_type"] != "ipv6" and _is_for_service(rule, packet) and admits_remote(topology, rule, remote)
+    remote = packet.source if rule.direction == "ingress" else packet.destination
+    return rule.ether_type != "ipv6" and _is_for_service(rule, packet) and admits_remote(topology, rule, remote)
 
 
-def admits_remote(topology: VirtualTopology, rule: GroupRule, remote: str) -> bool:
+def admits_remote(topology: Topology, rule: GroupRule, remote: str) -> bool:
     """Raises MalformedAddress."""
-    if rule["remote_group"]:
-        return remote in topology.group_addresses.get(rule["remote_group"], ())
-    return contains(rule["remote"] or "0.0.0.0/0", remote)
+    if rule.remote_group:
+        return remote in topology.neutron.addresses_by_group.get(rule.remote_group, ())
+    return contains(rule.remote or "0.0.0.0/0", remote)
 
 
 def protocol_number(rule: GroupRule) -> int | None:
     """None: any, or a name that is not known."""
-    protocol = (rule["protocol"] or "").lower()
+    protocol = (rule.protocol or "").lower()
     return int(protocol) if protocol.isdecimal() else names.PROTOCOL_NUMBERS.get(protocol) or _RARE_PROTOCOLS.get(protocol)
 
 
 def protocol_name(rule: GroupRule) -> str | None:
     """In one spelling, whether the rule has a name or a number. None: any."""
     number = protocol_number(rule)
-    if rule["protocol"] == "0":
+    if rule.protocol == "0":
         return None
-    return rule["protocol"] if number is None else names.protocol(number).removeprefix("protocol ")
+    return rule.protocol if number is None else names.protocol(number).removeprefix("protocol ")
 
 
 def services_of(rule: GroupRule) -> Services:
     """Raises NotSimulated for a protocol whose name is not known."""
     protocol, bounds = protocol_number(rule), _bounds(rule)
-    if rule["protocol"] in (None, "0"):
+    if rule.protocol in (None, "0"):
         return EVERY_SERVICE
     if protocol is None:
-        raise NotSimulated(f"the protocol {rule['protocol']} of rule {rule['id']} is not known")
+        raise NotSimulated(f"the protocol {rule.protocol} of rule {rule.id} is not known")
     if protocol in (TCP, UDP) and bounds:
         return services(protocol, bounds[0], bounds[-1])
     # Other protocols are simulated as pings, or without ports.
@@ -67,11 +67,11 @@ def services_of(rule: GroupRule) -> Services:
 
 
 def _bounds(rule: GroupRule) -> list[int]:
-    return [int(bound) for bound in (rule["ports"] or "").split(":") if bound.isdecimal()]
+    return [int(bound) for bound in (rule.ports or "").split(":") if bound.isdecimal()]
 
 
 def _is_for_service(rule: GroupRule, packet: Packet) -> bool:
-    if rule["protocol"] is None:
+    if rule.protocol is None:
         return True
     if protocol_number(rule) != packet.protocol:
         return False
@@ -81,33 +81,33 @@ def _is_for_service(rule: GroupRule, packet: Packet) -> bool:
     return not bounds or bounds[0] <= packet.destination_port <= bounds[-1]
 
 
-def describe(topology: VirtualTopology, rule: GroupRule) -> str:
+def describe(topology: Topology, rule: GroupRule) -> str:
     """Such as "ingress tcp/80 from 0.0.0.0/0"."""
-    ports = "-".join(dict.fromkeys((rule["ports"] or "").split(":")))
-    service = "/".join(filter(None, (rule["protocol"] or "anything", ports)))
-    remote = rule["remote"] or "anywhere"
-    if rule["remote_group"]:
-        remote = f"members of {names.group(topology, rule['remote_group']).name}"
-    preposition = "from" if rule["direction"] == "ingress" else "to"
-    return f"{rule['direction']} {service} {preposition} {remote}"
+    ports = "-".join(dict.fromkeys((rule.ports or "").split(":")))
+    service = "/".join(filter(None, (rule.protocol or "anything", ports)))
+    remote = rule.remote or "anywhere"
+    if rule.remote_group:
+        remote = f"members of {names.group(topology, rule.remote_group).name}"
+    preposition = "from" if rule.direction == "ingress" else "to"
+    return f"{rule.direction} {service} {preposition} {remote}"
 
 
 def create_command(rule: GroupRule) -> Command:
     """The command that makes such a rule."""
     options = {
-        "--ethertype": "IPv6" if rule["ether_type"] == "ipv6" else None,
-        "--protocol": rule["protocol"] or "any",
+        "--ethertype": "IPv6" if rule.ether_type == "ipv6" else None,
+        "--protocol": rule.protocol or "any",
         **_port_options(rule),
-        "--remote-ip": rule["remote"],
-        "--remote-group": rule["remote_group"],
+        "--remote-ip": rule.remote,
+        "--remote-group": rule.remote_group,
     }
     words = [word for option, value in options.items() if value for word in (option, value)]
-    return Command.of("openstack", "security", "group", "rule", "create", f"--{rule['direction']}", *words, rule["group"])
+    return Command.of("openstack", "security", "group", "rule", "create", f"--{rule.direction}", *words, rule.group)
 
 
 def _port_options(rule: GroupRule) -> dict[str, str | None]:
-    bounds = rule["ports"].split(":") if rule["ports"] else []
-    if rule["protocol"] in ("icmp", "1", "58"):
+    bounds = rule.ports.split(":") if rule.ports else []
+    if rule.protocol in ("icmp", "1", "58"):
         return dict(zip(("--icmp-type", "--icmp-code"), bounds, strict=False))
     return {"--dst-port": ":".join(dict.fromkeys(bounds))}
 

@@ -19,7 +19,7 @@ from dataclasses import replace
 from .. import audit
 from ..alike import Population
 from ..audit import Kind, Problem
-from ..index import VirtualTopology
+from ..model import Topology
 from ..reachability import Decider
 from . import ends
 from .filters import Filters
@@ -30,7 +30,7 @@ __all__ = ["differences", "problems"]
 _MOST_SEVERE_FIRST = (Kind.BROKEN, Kind.NOT_MADE, Kind.TOO_OPEN, Kind.DEAD_END, Kind.CHOICE, Kind.NOT_SIMULATED)
 
 
-def problems(topology: VirtualTopology) -> list[Problem]:
+def problems(topology: Topology) -> list[Problem]:
     """All problems, in a stable order. Never raises."""
     population = Population(topology)
     decider = Decider(topology)
@@ -47,7 +47,7 @@ def problems(topology: VirtualTopology) -> list[Problem]:
     return audited + _one_for_each_object(topology, broken)
 
 
-def differences(topology: VirtualTopology) -> list[Problem]:
+def differences(topology: Topology) -> list[Problem]:
     """What was made differently from Neutron's objects, as far as that is shown to matter. It follows no path, which saves time."""
     audited = audit.problems(topology)
     filters = Filters(Population(topology), audited)
@@ -55,7 +55,7 @@ def differences(topology: VirtualTopology) -> list[Problem]:
     return list(filter(filters.is_shown, audited)) + _one_for_each_object(topology, broken)
 
 
-def _one_for_each_object(topology: VirtualTopology, broken: Iterable[Problem]) -> list[Problem]:
+def _one_for_each_object(topology: Topology, broken: Iterable[Problem]) -> list[Problem]:
     """The promises that one object breaks are one problem, in the words of the most severe, with the VMs of all that are as severe."""
     by_object: dict[tuple[str, str], list[Problem]] = defaultdict(list)
     for problem in sorted(broken, key=lambda problem: _MOST_SEVERE_FIRST.index(problem.kind)):

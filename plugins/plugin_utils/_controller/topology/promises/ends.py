@@ -17,8 +17,8 @@ from ..alike import Group, Population
 from ..audit import Kind, Problem
 from ..explain import drops, names
 from ..explain.remedies import remedy
-from ..index import BalancerPart, NotSimulated, VirtualTopology
 from ..links import nearest_uplinks
+from ..model import NotSimulated, Topology, Vip
 from ..reachability import Decider
 from ..simulation import Disposition, Outcome, StepKind, balancer, simulate
 from .paths import TOLD_ELSEWHERE
@@ -47,24 +47,22 @@ def _dead_members(population: Population, group: Group) -> Iterator[Problem]:
     """Each member that gets connections must be there to take them. Raises NotSimulated or MalformedAddress."""
     topology = population.topology
     router = topology.routers[group.device]
-    entry = next((port for port in topology.ports_of(group.device) if port["peer"]), None)
-    vips = [vip for vip in balancer.enabled_vips(topology, str(router["load_balancer"])) if vip["address"] == group.first.address]
+    entry = next((port for port in topology.device(group.device).ports.all() if port.peer_id), None)
+    vips = [vip for vip in balancer.enabled_vips(topology, str(router.balancer_id)) if vip.address == group.first.address]
     for vip in vips if entry else ():
-        packet = first_packet(
-            _CLIENT_MAC, str(entry and entry["mac"]), str(outside().address), group.first.address, Service(TCP, vip["port"])
-        )
-        for outcome in simulate(topology, str(entry and entry["id"]), packet):
+        packet = first_packet(_CLIENT_MAC, str(entry and entry.mac), str(outside().address), group.first.address, Service(TCP, vip.port))
+        for outcome in simulate(topology, str(entry and entry.id), packet):
             member = next((step.packet for step in outcome.steps if step.kind is StepKind.BALANCE), None)
             why = _why_lost(topology, outcome) if member else ""
             if member and why:
                 yield _dead_member(population, group, vip, member.destination, why)
 
 
-def _why_lost(topology: VirtualTopology, outcome: Outcome) -> str:
+def _why_lost(topology: Topology, outcome: Outcome) -> str:
     """Why a packet for a member does not reach a running VM, as a clause; empty if it does, or may."""
     ending = outcome.endings[0]
     if outcome.disposition is Disposition.DELIVERED:
-        stopped = all(topology.port(delivery.port)["active"] is False for delivery in outcome.deliveries)
+        stopped = all(topology.port(delivery.port).active is False for delivery in outcome.deliveries)
         return f"{names.port(topology, str(ending.port))} is not active" if stopped else ""
     depends_on_client = ending.rule is not None and ending.packet.source == outside().address
     if outcome.disposition is not Disposition.DROPPED or depends_on_client or ending.reason in TOLD_ELSEWHERE:
@@ -72,35 +70,35 @@ def _why_lost(topology: VirtualTopology, outcome: Outcome) -> str:
     return drops.explain(topology, ending, outcome.steps).text
 
 
-def _dead_member(population: Population, group: Group, vip: BalancerPart, address: str, why: str) -> Problem:
-    pool = str(vip["pool"])
-    member = next(part for part in balancer.members_up(population.topology, pool) if part["address"] == address)
-    text = f"the connections to {vip['address']}:{vip['port']} that go to member {address} are lost: {why}"
+def _dead_member(population: Population, group: Group, vip: Vip, address: str, why: str) -> Problem:
+    pool = str(vip.pool_id)
+    member = next(part for part in balancer.members_up(population.topology, pool) if part.address == address)
+    text = f"the connections to {vip.address}:{vip.port} that go to member {address} are lost: {why}"
     fix = remedy("Bring the member back, or take it out of the pool: see `neutron lbaas-member-list {}`.", pool)
-    subject = names.Named("pool member", member["id"], address)
-    return Problem(Kind.DEAD_END, subject, text, fix, population.cloud.behind(group.device), nodes=[member["id"]])
+    subject = names.Named("pool member", member.id, address)
+    return Problem(Kind.DEAD_END, subject, text, fix, population.cloud.behind(group.device), nodes=[member.id])
 
 
 def _stopped_containers(population: Population) -> Iterator[Problem]:
     topology = population.topology
-    for container in topology.facts.get("containers") or ():
-        port = topology.ports.get(container["port"] or "")
-        if port is None or container["status"] not in ("stopped", "error"):
+    for container in topology.containers.values():
+        port = topology.ports.get(container.port_id or "")
+        if port is None or container.status not in ("stopped", "error"):
             continue
-        purpose, effect = _CONTAINERS.get(str(container["kind"]), (str(container["kind"]), "its service is down"))
-        device = names.device(topology, str(port["device"]))
-        host = container["host_id"] and names.host(topology, container["host_id"])
-        state = f"is in state {str(container['status']).upper()} on {host}" if host else "runs on no host"
-        said = f" ({container['message'].splitlines()[0]})" if container["message"] and container["message"].strip() else ""
+        purpose, effect = _CONTAINERS.get(str(container.kind), (str(container.kind), "its service is down"))
+        device = names.device(topology, port.device_id)
+        host = container.host_id and names.host(topology, container.host_id)
+        state = f"is in state {str(container.status).upper()} on {host}" if host else "runs on no host"
+        said = f" ({container.message.splitlines()[0]})" if container.message and container.message.strip() else ""
         text = f"the container for {purpose} of {device} {state}{said}, so {effect}"
         fix = f"Search the agent's log on {host} for it." if host else "Check that a host with a container weight above 0 is alive."
         with suppress(NotSimulated):
             yield Problem(
                 Kind.DEAD_END,
-                names.Named("container", container["id"], container["id"]),
+                names.Named("container", container.id, container.id),
                 text,
                 fix,
-                population.cloud.behind(str(port["device"])),
+                population.cloud.behind(port.device_id),
             )
 
 
@@ -110,7 +108,7 @@ def _unannounced(population: Population, decider: Decider) -> Iterator[Problem]:
     for edge, announced in announcements.networks.items():
         missing: dict[str | None, list[str]] = defaultdict(list)
         for group in population.vms:
-            is_behind_edge = any(uplink["device"] == edge for uplink in nearest_uplinks(population.topology, group.device))
+            is_behind_edge = any(uplink.device_id == edge for uplink in nearest_uplinks(population.topology, group.device))
             for address in _public_addresses(population, group) if is_behind_edge else ():
                 network = announcements.public_network(address)
                 if network and announcements.is_missing(edge, address):
@@ -124,5 +122,5 @@ def _unannounced(population: Population, decider: Decider) -> Iterator[Problem]:
 def _public_addresses(population: Population, group: Group) -> list[str]:
     """Those that the group's VMs leave with."""
     addresses = [floating for member in group.members for floating in member.floating]
-    gateways = [str(port["address"]) for port in population.realms.gateways.get(group.realm, ()) if is_ipv4(port["address"])]
+    gateways = [str(port.address) for port in population.realms.gateways.get(group.realm, ()) if is_ipv4(port.address)]
     return addresses or gateways or [member.address for member in group.members]

@@ -20,7 +20,7 @@ from ..audit import Kind, Problem
 from ..audit.groups import correct_rule
 from ..explain import drops, names, security_groups
 from ..explain.remedies import delete_rules, midonet_cli, remedy, resend, rules_query
-from ..index import NotSimulated, Port, Rule, may_use
+from ..model import NotSimulated, Port, Rule
 from ..reachability import Undecided
 from ..simulation import Disposition, Ending, deciding_rule, simulate
 from . import grants
@@ -41,7 +41,7 @@ class _Probe:
 
     @property
     def chain(self) -> str | None:
-        return self.port["in_filter" if self.direction == "egress" else "out_filter"]
+        return self.port.in_filter if self.direction == "egress" else self.port.out_filter
 
     def packet(self, services: Services) -> Packet:
         vm = self.group.first
@@ -72,7 +72,7 @@ class Filters:
 
     def _check(self, group: Group) -> list[Problem]:
         port = self._topology.ports[group.first.port]
-        if not grants.is_known(self._topology, port["id"]) or not self._topology.was_read("/chains"):
+        if not grants.is_known(self._topology, port.id) or not self._topology.chains.is_whole:
             return []
         try:
             probes = [_Probe(group, port, direction, remote) for direction in _DIRECTIONS for remote in self._remotes(port, direction)]
@@ -96,12 +96,12 @@ class Filters:
 
     def _remotes(self, port: Port, direction: Direction) -> list[str]:
         topology = self._topology
-        wanted = grants.rules(topology, port["id"], direction)
+        wanted = grants.rules(topology, port.id, direction)
         if direction == "ingress":
-            made = [(rule["source"], rule["source_group"]) for rule in topology.rules_reached([port["out_filter"]])]
+            made = [(rule.condition.source, rule.condition.source_group) for rule in topology.rules_reached([port.out_filter])]
         else:
-            made = [(rule["destination"], rule["destination_group"]) for rule in topology.rules_reached([port["in_filter"]])]
-        named = [*made, *((rule["remote"], rule["remote_group"]) for rule in wanted)]
+            made = [(rule.condition.destination, rule.condition.destination_group) for rule in topology.rules_reached([port.in_filter])]
+        named = [*made, *((rule.remote, rule.remote_group) for rule in wanted)]
         prefixes = sorted({ANYWHERE, *(str(prefix) for prefix, _group in named if is_ipv4(prefix))}, key=network)
         groups = sorted({group for _prefix, group in named if group})
         members = [address for group in groups for address in self._examples_of(group)]
@@ -113,20 +113,20 @@ class Filters:
         if group not in self._examples:
             topology = self._topology
             made = set(filter(is_ipv4, topology.addresses_in(group)))
-            ports = topology.group_ports.get(group, [])
-            running = [port for port in ports if self._population.cloud.among([port["id"]])]
-            wanted = {address for port in running for address in port["addresses"] or () if is_ipv4(address)}
-            extra = made - topology.group_addresses.get(group, set())
+            ports = topology.neutron.ports_by_group.get(group, [])
+            running = [port for port in ports if self._population.cloud.among([port.id])]
+            wanted = {address for port in running for address in port.addresses or () if is_ipv4(address)}
+            extra = made - topology.neutron.addresses_by_group.get(group, set()) if topology.neutron.ports.is_intact else set()
             self._examples[group] = [min(kind) for kind in (wanted & made, wanted - made, extra) if kind]
         return self._examples[group]
 
     # Security groups
 
     def _check_probe(self, probe: _Probe) -> Iterator[Problem]:
-        granted = grants.granted(self._topology, probe.port["id"], probe.direction, probe.remote)
+        granted = grants.granted(self._topology, probe.port.id, probe.direction, probe.remote)
         wanted = union(granted)
         for rule, services in self._decided_by(probe):
-            if rule is None or rule["type"] == "accept":
+            if rule is None or rule.type == "accept":
                 yield from self._open(probe, services - wanted, rule) if services - wanted else ()
             elif services & wanted:
                 yield from self._closed(probe, services & wanted, rule, granted)
@@ -154,66 +154,68 @@ class Filters:
     def _closed(self, probe: _Probe, services: Services, dropping: Rule, granted: Sequence[Services]) -> Iterator[Problem]:
         topology, ports = self._topology, probe.group.ports
         if not drops.is_default_deny(topology, dropping):
-            if not self._is_explained([dropping["id"]], is_open=False):
+            if not self._is_explained([dropping.id], is_open=False):
                 yield self._dropped_by(probe, services, dropping, granted)
             return
-        if grants.is_unfiltered(topology, probe.port["id"]):
-            subject = names.port(topology, probe.port["id"])
+        if grants.is_unfiltered(topology, probe.port.id):
+            subject = names.port(topology, probe.port.id)
             text = f"{subject} has no port security in Neutron, but MidoNet filters its traffic"
             yield Problem(Kind.NOT_MADE, subject, text, resend("port", ports), ports, nodes=[probe.chain])
-        for rule in grants.rules(topology, probe.port["id"], probe.direction):
+        for rule in grants.rules(topology, probe.port.id, probe.direction):
             lost = services & security_groups.services_of(rule)
             if not lost or not security_groups.admits_remote(topology, rule, probe.remote):
                 continue
-            if not self._is_explained([rule["id"], rule["remote_group"], *ports], is_open=False):
-                about = f"rule {rule['id']} of {names.group(topology, str(rule['group']))} ({security_groups.describe(topology, rule)})"
-                subject = names.Named("security group rule", rule["id"], rule["id"])
+            if not self._is_explained([rule.id, rule.remote_group, *ports], is_open=False):
+                about = f"rule {rule.id} of {names.group(topology, str(rule.group))} ({security_groups.describe(topology, rule)})"
+                subject = names.Named("security group rule", rule.id, rule.id)
                 text = f"{about} is narrower in MidoNet than in Neutron: it does not let {probe.traffic(lost)}"
-                yield Problem(Kind.NOT_MADE, subject, text, correct_rule(topology, rule["id"]), ports, nodes=[rule["id"]])
+                yield Problem(Kind.NOT_MADE, subject, text, correct_rule(topology, rule.id), ports, nodes=[rule.id])
 
     def _dropped_by(self, probe: _Probe, services: Services, rule: Rule, granted: Sequence[Services]) -> Problem:
-        ending = Ending(Disposition.DROPPED, probe.packet(services), str(probe.port["device"]), probe.port["id"], rule=rule)
+        ending = Ending(Disposition.DROPPED, probe.packet(services), probe.port.device_id, probe.port.id, rule=rule)
         decision = drops.explain(self._topology, ending, ())
         return Problem.of(decision, probe.group.ports, grants.kind_of_loss(services, granted))
 
     def _open(self, probe: _Probe, services: Services, accepting: Rule | None) -> Iterator[Problem]:
         topology, ports = self._topology, probe.group.ports
-        if self._is_explained([accepting["id"]] if accepting else ports, is_open=True):
+        if self._is_explained([accepting.id] if accepting else ports, is_open=True):
             return
-        if accepting and accepting["chain"] == probe.chain and self._is_operators_own(accepting):
+        if accepting and accepting.chain_id == probe.chain and self._is_operators_own(accepting):
             return
-        vm = names.port(topology, probe.port["id"])
+        vm = names.port(topology, probe.port.id)
         if accepting is None:
             text = f"the {probe.direction} filter of {vm} lets {probe.traffic(services)}, which no security group allows"
             yield Problem(Kind.TOO_OPEN, vm, text, resend("port", ports), ports, cli_query=rules_query(probe.chain), nodes=[probe.chain])
             return
         subject, what, fix, nodes = self._why_accepted(probe, accepting)
         text = f"{what}, which lets {probe.traffic(services)}"
-        yield Problem(Kind.TOO_OPEN, subject, text, fix, ports, cli_query=rules_query(accepting["chain"]), nodes=nodes)
+        yield Problem(Kind.TOO_OPEN, subject, text, fix, ports, cli_query=rules_query(accepting.chain_id), nodes=nodes)
 
     def _why_accepted(self, probe: _Probe, accepting: Rule) -> tuple[names.Named, str, str, list[str | None]]:
         """The subject, a clause, the fix, and the objects whose last change may tell more."""
         topology = self._topology
-        vm = names.port(topology, probe.port["id"])
-        role, owner = topology.chain_owner(accepting["chain"])
+        vm = names.port(topology, probe.port.id)
+        role, owner = topology.chain_owner(accepting.chain_id)
         if role.startswith("OS_SG_") and owner not in security_groups.groups_of(topology, vm.id):
             text = f"{vm} is not in {names.group(topology, owner)}, but MidoNet still applies that group to it"
             return vm, text, resend("port", probe.group.ports), [probe.chain]
-        wanted = next((rule for rule in grants.rules(topology, vm.id, probe.direction) if rule["id"] == accepting["id"]), None)
+        wanted = next((rule for rule in grants.rules(topology, vm.id, probe.direction) if rule.id == accepting.id), None)
         if wanted is None:
-            text = f"{vm} has a rule that Neutron does not know, in {names.chain(topology, accepting['chain'])} (rule {accepting['id']})"
+            text = f"{vm} has a rule that Neutron does not know, in {names.chain(topology, accepting.chain_id)} (rule {accepting.id})"
             fix = delete_rules([accepting], "Unless it was added on purpose, delete it")
-            return names.Named("rule", str(accepting["id"]), str(accepting["id"])), text, fix, [accepting["id"]]
-        listed = accepting["source_group" if probe.direction == "ingress" else "destination_group"]
-        if listed and listed == wanted["remote_group"] and not security_groups.admits_remote(topology, wanted, probe.remote):
+            return names.Named("rule", accepting.id, accepting.id), text, fix, [accepting.id]
+        listed = accepting.condition.source_group if probe.direction == "ingress" else accepting.condition.destination_group
+        if listed and listed == wanted.remote_group and not security_groups.admits_remote(topology, wanted, probe.remote):
             return self._former_members(listed)
-        about = f"rule {wanted['id']} of {names.group(topology, owner)} ({security_groups.describe(topology, wanted)})"
-        subject = names.Named("security group rule", wanted["id"], wanted["id"])
-        return subject, f"{about} is wider in MidoNet than in Neutron", correct_rule(topology, wanted["id"]), [wanted["id"]]
+        about = f"rule {wanted.id} of {names.group(topology, owner)} ({security_groups.describe(topology, wanted)})"
+        subject = names.Named("security group rule", wanted.id, wanted.id)
+        return subject, f"{about} is wider in MidoNet than in Neutron", correct_rule(topology, wanted.id), [wanted.id]
 
     def _former_members(self, group: str) -> tuple[names.Named, str, str, list[str | None]]:
         topology = self._topology
-        extra = sorted(set(topology.known_addresses(group)) - topology.group_addresses.get(group, set()))
+        extra = sorted(
+            set(topology.address_groups.resolve(group).known_ipv4_addresses) - topology.neutron.addresses_by_group.get(group, set())
+        )
         subject = names.group(topology, group)
         text = f"MidoNet's address list of {subject} has {names.listing(extra)} although no port of the group does"
         deletions = [("ip-address-group", group, "delete", "ip", "address", address) for address in extra]
@@ -226,7 +228,7 @@ class Filters:
         """
         having = self._groups_by_rule.get(shape(rule, {}), set())
         in_use = {groups for of_rule in self._groups_by_rule.values() for groups in of_rule if groups}
-        is_for_some_addresses = not {rule["source"], rule["destination"]} <= {None, ANYWHERE}
+        is_for_some_addresses = not {rule.condition.source, rule.condition.destination} <= {None, ANYWHERE}
         return len(having) > 1 and (is_for_some_addresses or in_use <= having)
 
     @cached_property
@@ -234,8 +236,8 @@ class Filters:
         topology = self._topology
         groups = defaultdict(set)
         for port in (topology.ports[group.first.port] for group in self._population.vms):
-            for rule in (*topology.known_rules(str(port["in_filter"])), *topology.known_rules(str(port["out_filter"]))):
-                groups[shape(rule, {})].add(frozenset(security_groups.groups_of(topology, port["id"])))
+            for rule in (rule for chain in port.filters for rule in topology.rules_of(chain).known):
+                groups[shape(rule, {})].add(frozenset(security_groups.groups_of(topology, port.id)))
         return groups
 
     # Anti-spoofing
@@ -243,9 +245,9 @@ class Filters:
     def _check_addresses(self, group: Group, port: Port) -> Iterator[Problem]:
         """A VM may use its own address and its allowed pairs, and no other."""
         topology, vm = self._topology, group.first
-        wanted = topology.neutron_ports[vm.port]
-        pairs = [str(network(prefix).network_address) for prefix in wanted["address_pairs"] or () if is_ipv4(prefix)]
-        for address in (vm.address, *pairs) if port["admin_up"] is not False else ():
+        wanted = topology.neutron.ports[vm.port]
+        pairs = [str(network(prefix).network_address) for prefix in wanted.address_pairs or () if is_ipv4(prefix)]
+        for address in (vm.address, *pairs) if port.admin_up is not False else ():
             # Addressed to the VM itself, the probe ends right behind the inbound filters.
             ending = simulate(topology, vm.port, Packet(vm.mac, vm.mac, address, address, ARP_REQUEST, ether_type=ARP))[-1].endings[0]
             if ending.rule and ending.disposition is Disposition.DROPPED:
@@ -260,13 +262,17 @@ class Filters:
 
     def _spoofing(self, probe: _Probe, chain: str, allowed: Services) -> Iterator[Problem]:
         topology, ports = self._topology, probe.group.ports
-        listed = [str(network(str(rule["source"])).network_address) for rule in topology.rules(chain) if is_ipv4(rule["source"])]
+        listed = [
+            str(network(str(rule.condition.source)).network_address)
+            for rule in topology.rules_of(chain).all()
+            if is_ipv4(rule.condition.source)
+        ]
         for address in dict.fromkeys((*listed, probe.remote)):
-            if may_use(topology.neutron_ports[probe.port["id"]], address):
+            if topology.neutron.ports[probe.port.id].may_use(address):
                 continue
             rule = deciding_rule(topology, probe.port, replace(probe.packet(allowed), source=address), is_inbound=True)
-            if rule and rule["type"] == "accept":
-                subject = names.port(topology, probe.port["id"])
+            if rule and rule.type == "accept":
+                subject = names.port(topology, probe.port.id)
                 text = f"anti-spoofing of {subject} lets it send from {address}, which Neutron does not allow it"
                 yield Problem(Kind.TOO_OPEN, subject, text, resend("port", ports), ports, cli_query=rules_query(chain), nodes=[chain])
                 return

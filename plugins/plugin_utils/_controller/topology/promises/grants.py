@@ -10,28 +10,28 @@ from ...network.packet import TCP, UDP
 from ...network.services import EVERY_SERVICE, Services, services
 from ..audit import Kind
 from ..explain import security_groups
-from ..index import GroupRule, VirtualTopology
+from ..model import GroupRule, Topology
 
 
-def is_known(topology: VirtualTopology, port_id: str) -> bool:
+def is_known(topology: Topology, port_id: str) -> bool:
     """Whether Neutron tells what a port may send and receive. Before port security, no groups meant that none were reported."""
-    port = topology.neutron_ports.get(port_id)
-    if port is None or not topology.neutron["security_group_rules"]:
+    port = topology.neutron.ports.get(port_id)
+    if port is None or not topology.neutron.knows_rules_of(*port.security_groups or ()):
         return False
-    return port["port_security"] is False or bool(port["security_groups"]) or (port["port_security"], port["security_groups"]) == (True, [])
+    return port.port_security is False or bool(port.security_groups) or (port.port_security, port.security_groups) == (True, [])
 
 
-def is_unfiltered(topology: VirtualTopology, port_id: str) -> bool:
-    return topology.neutron_ports[port_id]["port_security"] is False
+def is_unfiltered(topology: Topology, port_id: str) -> bool:
+    return topology.neutron.ports[port_id].port_security is False
 
 
-def rules(topology: VirtualTopology, port_id: str, direction: str) -> list[GroupRule]:
+def rules(topology: Topology, port_id: str, direction: str) -> list[GroupRule]:
     """The IPv4 rules of a port's groups. direction: ingress or egress."""
     of_groups = (rule for group in security_groups.groups_of(topology, port_id) for rule in security_groups.rules_of(topology, group))
-    return [rule for rule in of_groups if rule["direction"] == direction and rule["ether_type"] != "ipv6"]
+    return [rule for rule in of_groups if rule.direction == direction and rule.ether_type != "ipv6"]
 
 
-def granted(topology: VirtualTopology, port_id: str, direction: str, remote: str) -> list[Services]:
+def granted(topology: Topology, port_id: str, direction: str, remote: str) -> list[Services]:
     """The services of each rule that applies to a remote address; everything if Neutron does not tell, or does not filter the port.
 
     Raises NotSimulated or MalformedAddress.

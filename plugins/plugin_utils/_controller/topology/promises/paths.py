@@ -17,8 +17,8 @@ from ...network.services import TRACKED, Services, services, union
 from ..alike import ANYWHERE, Group, Outside, Population, Sweeper
 from ..audit import Kind, Problem
 from ..explain import drops, names
-from ..index import NotSimulated, Port, may_use
 from ..links import has_static_uplinks, neighbours, subnet_of
+from ..model import NotSimulated, Port
 from ..reachability import Decider, Decision, Reachability, RoundTrip
 from ..reachability.next_hop import next_hop
 from ..simulation import DropReason, Ending, StepKind, World, balancer, dhcp
@@ -82,8 +82,8 @@ class Paths:
         """Its listeners answer a neighbour, and the outside at its floating IPs. ends.py names the members that are dead. Never raises."""
         topology, vip = self._topology, group.first
         try:
-            listeners = balancer.enabled_vips(topology, str(topology.routers[group.device]["load_balancer"]))
-            granted = [services(TCP, one["port"] or 0, one["port"] or 0) for one in listeners if one["address"] == vip.address]
+            listeners = balancer.enabled_vips(topology, str(topology.routers[group.device].balancer_id))
+            granted = [services(TCP, one.port, one.port) for one in listeners if one.address == vip.address]
             vms = self._population.cloud.behind(group.device)
             promises = [_Promise(self._anywhere(group), vip.endpoint(index), granted, vms) for index in self._served(group)]
             promises += islice(self._clients_of(group, granted, vms), 1)
@@ -116,7 +116,7 @@ class Paths:
 
     def _gateway_of(self, group: Group, towards: str) -> Port | None:
         """The router port that the group's VMs send to. Raises NotSimulated or MalformedAddress."""
-        return self._topology.router_port_with(group.device, next_hop(self._topology, group.first.endpoint(), towards))
+        return self._topology.bridges.resolve(group.device).router_port_with(next_hop(self._topology, group.first.endpoint(), towards))
 
     def _outward(self, group: Group) -> Iterator[_Promise]:
         topology, vm = self._topology, group.first
@@ -124,8 +124,8 @@ class Paths:
         gateway = self._gateway_of(group, str(anywhere.address)) if anywhere else None
         if anywhere is None or gateway is None or not self._gets_replies(group):
             return
-        router = str(gateway["device"])
-        if self._population.cloud.gateway_ports.get(router) or router in topology.uplinks or router not in topology.neutron_routers:
+        router = gateway.device_id
+        if self._population.cloud.gateway_ports.get(router) or router in topology.uplinks or router not in topology.neutron.routers:
             granted = grants.granted(topology, vm.port, "egress", str(anywhere.address))
             yield _Promise(vm.endpoint(), anywhere, granted or [services(ICMP)], group.ports)
 
@@ -146,11 +146,11 @@ class Paths:
 
     def _inward(self, group: Group) -> Iterator[_Promise]:
         topology, vm = self._topology, group.first
-        wanted = {floating["address"] for floating in topology.floating_ips.get(vm.port, ())}
+        wanted = {floating.address for floating in topology.neutron.floating_ips_by_port.get(vm.port, ())}
         indexes: list[int | None] = [index for index in self._served(group) if vm.floating[index] in wanted]
         anywhere = self._anywhere(group)
         gateway = self._gateway_of(group, str(anywhere.address))
-        if gateway and gateway["device"] in topology.uplinks and vm.port in topology.neutron_ports and not vm.floating:
+        if gateway and gateway.device_id in topology.uplinks and vm.port in topology.neutron.ports and not vm.floating:
             indexes.append(None)
         for index in indexes:
             granted = grants.granted(topology, vm.port, "ingress", str(anywhere.address))
@@ -160,9 +160,9 @@ class Paths:
         """Only where DHCP sends VMs to Neutron's proxy. The agent's own proxy comes before every rule."""
         topology, vm = self._topology, group.first
         hop = next_hop(topology, vm.endpoint(), METADATA_ADDRESS)
-        proxies = [port for port in self._population.cloud.neutron_ports_on(group.device) if port["kind"] == "network:dhcp"]
+        proxies = [port for port in self._population.cloud.neutron_ports_on(group.device) if port.kind == "network:dhcp"]
         http = services(TCP, dhcp.METADATA_PORT, dhcp.METADATA_PORT)
-        if any(hop in (port["addresses"] or ()) for port in proxies):
+        if any(hop in (port.addresses or ()) for port in proxies):
             yield _Promise(
                 vm.endpoint(), METADATA, [http & union(grants.granted(topology, vm.port, "egress", METADATA_ADDRESS))], group.ports
             )
@@ -170,13 +170,13 @@ class Paths:
     def _from_neighbours(self, group: Group) -> Iterator[_Promise]:
         """From its own network, and from each other that has the same router as its gateway: once for each thing that is granted."""
         topology = self._topology
-        if group.first.port not in topology.neutron_ports:
+        if group.first.port not in topology.neutron.ports:
             return
         for bridge in self._networks_near(group):
             covered = Services()
             for senders in self._on_bridge[bridge]:
                 receiver = group.other_than(senders.first)
-                if receiver is None or senders.first.port not in topology.neutron_ports:
+                if receiver is None or senders.first.port not in topology.neutron.ports:
                     continue
                 sendable = union(grants.granted(topology, senders.first.port, "egress", receiver.address))
                 granted = [grant & sendable for grant in grants.granted(topology, receiver.port, "ingress", senders.first.address)]
@@ -187,9 +187,9 @@ class Paths:
     def _networks_near(self, group: Group) -> list[str]:
         topology = self._topology
         subnet = subnet_of(topology, group.device, group.first.address)
-        gateway = topology.router_port_with(group.device, subnet["gateway"]) if subnet else None
-        peers = [topology.peer(port) for port in topology.ports_of(str(gateway["device"]))] if gateway else []
-        bridges = dict.fromkeys((group.device, *(str(peer["device"]) for peer in peers if peer)))
+        gateway = topology.bridges.resolve(group.device).router_port_with(subnet.gateway) if subnet else None
+        peers = [port.peer for port in gateway.device.ports.all()] if gateway else []
+        bridges = dict.fromkeys((group.device, *(peer.device_id for peer in peers if peer)))
         return [bridge for bridge in bridges if self._realms.of[bridge] == group.realm]
 
     def _are_neighbours(self, one: Group, other: Group) -> bool:
@@ -197,7 +197,7 @@ class Paths:
         if next_hop(self._topology, one.first.endpoint(), other.first.address) == other.first.address:
             return one.device == other.device
         there, back = self._gateway_of(one, other.first.address), self._gateway_of(other, one.first.address)
-        return there is not None and back is not None and there["device"] == back["device"]
+        return there is not None and back is not None and there.device_id == back.device_id
 
     # The verdict on one
 
@@ -235,7 +235,7 @@ class Paths:
         if decision.text in self._audited:
             self._on_the_way_out.update([decision.text] if promise.is_with_outside else [])
             return False
-        if not any(vm in topology.neutron_ports for vm in promise.vms[:1]):
+        if not any(vm in topology.neutron.ports for vm in promise.vms[:1]):
             # Without Neutron nothing tells what a tenant wants. But nobody wants the edge to drop everything.
             return ending.rule is not None and ending.device in topology.uplinks
         if ending.rule and not drops.guards_snat(topology, ending.rule):
@@ -248,11 +248,11 @@ class Paths:
     def _is_foreign(self, round_trip: RoundTrip, ending: Ending) -> bool:
         """Whether the rule that drops is neither Neutron's, nor in a filter that filters.py has simulated with this packet."""
         topology, rule = self._topology, ending.rule
-        if rule is None or rule["id"] in self._audited_rules or drops.is_default_deny(topology, rule):
+        if rule is None or rule.id in self._audited_rules or drops.is_default_deny(topology, rule):
             return False
-        if rule["chain"] not in topology.chain_names:  # only its name tells whose it is
+        if rule.chain_id not in topology.chains:  # only its name tells whose it is
             return False
-        role, _owner = topology.chain_owner(rule["chain"])
+        role, _owner = topology.chain_owner(rule.chain_id)
         is_in_vms_filter = bool(self._population.cloud.among([ending.port]))
         is_request = round_trip.reply is None and ending.packet.ether_type != ARP
         return not role.startswith(("OS_FW_", "OS_PORT_ANTI_SPOOF")) and not (is_in_vms_filter and is_request)
@@ -260,9 +260,9 @@ class Paths:
     def _is_handed_to_appliance(self, round_trip: RoundTrip) -> bool:
         """A tenant's route may lead through a VM, which then decides."""
         outcome = round_trip.outcomes[-1]
-        hops = [step.route["gateway"] for step in outcome.steps if step.route and step.route["gateway"]]
-        receivers = filter(None, (self._topology.neutron_ports.get(ending.port or "") for ending in outcome.endings))
-        return any(may_use(port, hop) for port in receivers for hop in hops[-1:])
+        hops = [step.route.gateway for step in outcome.steps if step.route and step.route.gateway]
+        receivers = filter(None, (self._topology.neutron.ports.get(ending.port or "") for ending in outcome.endings))
+        return any(port.may_use(hop) for port in receivers for hop in hops[-1:])
 
     def _is_uplinks_matter(self, promise: _Promise, ending: Ending) -> bool:
         """The edge has no way to the outside, and the checks of uplinks and BGP know why, and on which host."""
@@ -276,9 +276,9 @@ class Paths:
 
     def _routes_a_part_only(self, edge: str) -> bool:
         """An edge with next hops for some networks, and no default route, is meant to reach only those."""
-        uplinks = {uplink["id"] for uplink in self._topology.uplinks[edge]}
-        outward = [route for route in self._topology.routes(edge) if route["port"] in uplinks and route["gateway"]]
-        return bool(outward) and all(route["destination"] != ANYWHERE for route in outward)
+        uplinks = {uplink.id for uplink in self._topology.uplinks[edge]}
+        outward = [route for route in self._topology.routers.resolve(edge).routes.all() if route.port_id in uplinks and route.gateway]
+        return bool(outward) and all(route.destination != ANYWHERE for route in outward)
 
 
 def _last_ending(round_trip: RoundTrip) -> Ending | None:

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The simulation in the operator's terms. PRIVATE to the collection: may change without notice.
 
-    topology = VirtualTopology(facts["topology"])
+    topology = topology_of(record)
     question = Question(vm(topology, web_port), vm(topology, db_port), Service(TCP, 5432))
     answer = ask(topology, question)        # verdict, summary, the deciding object and its fix
     narrate(topology, answer.round_trip)    # the steps of the request and of its reply, as sentences

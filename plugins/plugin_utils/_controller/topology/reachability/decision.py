@@ -17,8 +17,8 @@ from ..audit.groups import correct_rule, lost_chain, lost_group, lost_reply_rule
 from ..explain import drops, names, security_groups
 from ..explain.drops import Decision
 from ..explain.remedies import Command, add_route, midonet_cli, remedy
-from ..index import GroupRule, VirtualTopology, is_uplink
 from ..links import device_of, external_network, floating_ips, neighbours, subnet_of
+from ..model import GroupRule, Topology
 from ..simulation import DropReason, Ending, Outcome, Step, StepKind
 
 __all__ = ["Decider", "Decision", "Undecided"]
@@ -40,7 +40,7 @@ _FAULTS = (Kind.NOT_MADE, Kind.MISSING_CHAIN)
 class Decider:
     """Decides the round trips in one topology. It audits the topology when the first of them needs that."""
 
-    def __init__(self, topology: VirtualTopology) -> None:
+    def __init__(self, topology: Topology) -> None:
         self._topology = topology
 
     @cached_property
@@ -111,9 +111,9 @@ class Decider:
     def find_problem_on_path(self, outcomes: Sequence[Outcome]) -> Decision | None:
         """The problem of the topology that these packets met: a fault before a choice, and the most specific first."""
         steps = [step for outcome in outcomes for step in outcome.steps]
-        places = {"", *(step.device for step in steps), *(step.port for step in steps)}
+        places = {*(step.device for step in steps), *(step.port for step in steps)}
         addresses = {address for step in steps for address in (step.packet.source, step.packet.destination)}
-        met = [problem for problem in self.problems if problem.prefixes and problem.place in places and _concerns(problem, addresses)]
+        met = [problem for problem in self.problems if problem.prefixes and problem.is_met_at(places) and _concerns(problem, addresses)]
         met.sort(key=lambda problem: (problem.kind not in _FAULTS, "0.0.0.0/0" in problem.prefixes))
         return _as_decision(met[0]) if met else None
 
@@ -128,39 +128,39 @@ class Decider:
         if not is_at_end:
             return self.find_problem_on_path(outcomes)
         is_reply = len(outcomes) > 1  # which needs no rule of a security group
-        lost = lost_reply_rule(self._topology, str(ending.port), str(ending.rule["chain"])) if is_reply and ending.rule else None
+        lost = lost_reply_rule(self._topology, str(ending.port), ending.rule.chain_id) if is_reply and ending.rule else None
         return _as_decision(lost) if lost else self._unenforced_rule(ending)
 
     def _unenforced_rule(self, ending: Ending) -> Decision | None:
         """Neutron has a rule for this packet, so the fault is in the rule, in its remote group, or in the port's jump to it."""
         topology = self._topology
-        role, port_id = topology.chain_owner(ending.rule["chain"] if ending.rule else None)
+        role, port_id = topology.chain_owner(ending.rule.chain_id if ending.rule else None)
         direction = "ingress" if role == "OS_PORT_OUTBOUND" else "egress"
         for group in security_groups.groups_of(topology, port_id):
             for rule in security_groups.rules_of(topology, group):
-                if rule["direction"] != direction or not _admits(topology, rule, ending):
+                if rule.direction != direction or not _admits(topology, rule, ending):
                     continue
-                suspects = (rule["id"], rule["remote_group"], port_id)
+                suspects = (rule.id, rule.remote_group, port_id)
                 found = [problem for problem in self.problems if problem.kind is Kind.NOT_MADE and problem.subject.id in suspects]
                 if found:
                     return _as_decision(found[0])
                 subject = names.group(topology, group)
-                text = f"rule {rule['id']} of {subject} ({security_groups.describe(topology, rule)}) has no effect in MidoNet"
-                return Decision(subject, text, correct_rule(topology, rule["id"]), is_fault=True)
+                text = f"rule {rule.id} of {subject} ({security_groups.describe(topology, rule)}) has no effect in MidoNet"
+                return Decision(subject, text, correct_rule(topology, rule.id), is_fault=True)
         return None
 
     def _no_floating_ip(self, outcomes: Sequence[Outcome], goal: Endpoint) -> Decision | None:
         """A request from outside is addressed to a VM's private address."""
         topology = self._topology
         first = outcomes[0].steps[0]
-        if len(outcomes) > 1 or not is_uplink(topology.port(first.port)) or goal.port is None or first.packet.destination != goal.address:
+        if len(outcomes) > 1 or not topology.port(first.port).is_uplink or goal.port is None or first.packet.destination != goal.address:
             return None
         if device_of(topology, goal) in neighbours(topology, first.device):
             return None
         port = names.port(topology, goal.port)
         floating = floating_ips(topology, goal.port)
         if floating:
-            return Decision(port, f"{goal.address} is private: from outside, {port} is {floating[0]['address']}")
+            return Decision(port, f"{goal.address} is private: from outside, {port} is {floating[0].address}")
         text = f"{port} has no floating IP, and its private address {goal.address} is not routed to it from outside"
         options = Command.of("--port", port.id, "--fixed-ip-address", goal.address, external_network(topology))
         return Decision(port, text, remedy("To give it one, run `openstack floating ip create {}`.", options))
@@ -172,13 +172,13 @@ class Decider:
         destination = last.packet.destination
         if last.device not in topology.uplinks or any(step.device != last.device for step in outcome.steps[-2:]):
             return None
-        external = [bridge for bridge in neighbours(topology, last.device) if bridge in topology.external_networks]
+        external = [bridge for bridge in neighbours(topology, last.device) if bridge in topology.neutron.external_networks]
         subnet = next(filter(None, (subnet_of(topology, bridge, destination) for bridge in external)), None)
-        if subnet is None or any(port["network"] == subnet["prefix"] for port in topology.ports_of(last.device)):
+        if subnet is None or any(port.network == subnet.prefix for port in topology.device(last.device).ports.all()):
             return None
         router = names.device(topology, last.device)
-        text = f"{router} has no interface on the subnet {subnet['prefix']} of {names.device(topology, str(subnet['network']))}"
-        return Decision(router, text, remedy("Give it one: `openstack router add subnet {} {}`.", router.id, subnet["id"]))
+        text = f"{router} has no interface on the subnet {subnet.prefix} of {names.device(topology, subnet.network_id)}"
+        return Decision(router, text, remedy("Give it one: `openstack router add subnet {} {}`.", router.id, subnet.id))
 
     def _detached(self, outcome: Outcome, goal: Endpoint, what_happens: Decision) -> Decision | None:
         """The first router has no interface on the goal's network, or no route through it, so it uses its default route."""
@@ -192,18 +192,21 @@ class Decider:
             return self._unrouted(routed, bridge, what_happens)
         text = f"{router} has no interface on {names.device(topology, bridge)}, so {what_happens.text}"
         subnet = subnet_of(topology, bridge, goal.address)
-        fix = remedy("To connect them, run `openstack router add subnet {} {}`.", router.id, subnet["id"]) if subnet else ""
+        fix = remedy("To connect them, run `openstack router add subnet {} {}`.", router.id, subnet.id) if subnet else ""
         return Decision(router, text, fix)
 
     def _unrouted(self, routed: Step, bridge: str, what_happens: Decision) -> Decision | None:
         """A router has a port on the goal's network, and no route to the goal through that port."""
         topology, destination = self._topology, routed.packet.destination
-        ports = [port["id"] for port in topology.router_ports_on(bridge) if port["device"] == routed.device]
-        if any(route["port"] in ports and contains(str(route["destination"]), destination) for route in topology.routes(routed.device)):
+        ports = [port.id for port in topology.bridges.resolve(bridge).router_ports.all() if port.device_id == routed.device]
+        if any(
+            route.port_id in ports and contains(route.destination, destination)
+            for route in topology.routers.resolve(routed.device).routes.all()
+        ):
             return None
         router = names.device(topology, routed.device)
         text = f"{router} has no route to {destination} on {names.device(topology, bridge)}, so {what_happens.text}"
-        return Decision(router, text, add_route(routed.device, str(topology.port(ports[0])["network"] or "SUBNET"), ports[0]))
+        return Decision(router, text, add_route(routed.device, str(topology.port(ports[0]).network or "SUBNET"), ports[0]))
 
 
 class Undecided(Decider):
@@ -222,7 +225,7 @@ class Undecided(Decider):
         return self._NO_DECISION
 
 
-def _admits(topology: VirtualTopology, rule: GroupRule, ending: Ending) -> bool:
+def _admits(topology: Topology, rule: GroupRule, ending: Ending) -> bool:
     with suppress(MalformedAddress):
         return security_groups.admits(topology, rule, ending.packet)
     return False

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from ...network.packet import DhcpAnswer
 from ..explain import names
 from ..explain.names import Named
-from ..index import Rule, VirtualTopology
+from ..model import Rule, Topology
 from ..simulation import Disposition, Ending, Outcome, Step, StepKind
 from ..simulation.nat import TYPES as NAT_TYPES
 from ..simulation.nat import is_static
@@ -33,7 +33,7 @@ class Narration:
     reply: list[Line]
 
 
-def narrate(topology: VirtualTopology, round_trip: RoundTrip) -> Narration:
+def narrate(topology: Topology, round_trip: RoundTrip) -> Narration:
     """If the round trip is blocked or unknown, its last line stops and gives the decision."""
     request = _lines(topology, round_trip.request, round_trip.arrival)
     reply = _lines(topology, round_trip.reply, None)
@@ -44,7 +44,7 @@ def narrate(topology: VirtualTopology, round_trip: RoundTrip) -> Narration:
     return Narration(request, reply)
 
 
-def _lines(topology: VirtualTopology, outcome: Outcome | None, arrival: Ending | None) -> list[Line]:
+def _lines(topology: Topology, outcome: Outcome | None, arrival: Ending | None) -> list[Line]:
     if outcome is None:
         return []
     ending = arrival or outcome.endings[0]
@@ -52,7 +52,7 @@ def _lines(topology: VirtualTopology, outcome: Outcome | None, arrival: Ending |
     return list(dict.fromkeys(lines))  # a packet that circles repeats them
 
 
-def _step_lines(topology: VirtualTopology, outcome: Outcome, ending: Ending) -> Iterator[Line]:
+def _step_lines(topology: Topology, outcome: Outcome, ending: Ending) -> Iterator[Line]:
     was_flooded = False
     for position, step in enumerate(outcome.steps):
         device = names.device(topology, step.device)
@@ -63,7 +63,7 @@ def _step_lines(topology: VirtualTopology, outcome: Outcome, ending: Ending) -> 
         was_flooded |= step.kind is StepKind.FLOOD
 
 
-def _step_line(topology: VirtualTopology, step: Step, device: Named) -> Iterator[Line]:
+def _step_line(topology: Topology, step: Step, device: Named) -> Iterator[Line]:
     if step.kind is StepKind.FLOOD:
         yield Line(device, "floods it to all bound ports")
     elif step.kind is StepKind.BALANCE:
@@ -72,7 +72,7 @@ def _step_line(topology: VirtualTopology, step: Step, device: Named) -> Iterator
         yield Line(device, "carries it")
     elif step.route is not None:
         yield Line(device, f"takes the route to {names.route(step.route)}")
-    elif step.rule is not None and step.rule["type"] in NAT_TYPES:
+    elif step.rule is not None and step.rule.type in NAT_TYPES:
         yield Line(device, _nat(topology, step, step.rule), names.headers(step.packet))
     elif step.rule is not None:
         text = _permission(topology, step.rule)
@@ -80,41 +80,41 @@ def _step_line(topology: VirtualTopology, step: Step, device: Named) -> Iterator
             yield Line(device, text)
 
 
-def _nat(topology: VirtualTopology, step: Step, rule: Rule) -> str:
+def _nat(topology: Topology, step: Step, rule: Rule) -> str:
     packet = step.packet
-    floating = {ip["address"] for ip in topology.neutron["floating_ips"] or ()}
-    dialled = str(rule["destination"]).removesuffix("/32")
-    if rule["type"] == "dnat":
+    floating = {ip.address for ip in topology.neutron.floating_ips.values()}
+    dialled = str(rule.condition.destination).removesuffix("/32")
+    if rule.type == "dnat":
         kind = "floating IP" if dialled in floating else "DNAT of"
         return f"{kind} {dialled} becomes {packet.destination}"
-    if rule["type"] == "snat" and is_static(rule) and packet.source in floating:
+    if rule.type == "snat" and is_static(rule) and packet.source in floating:
         return f"the source becomes floating IP {packet.source}"
-    if rule["type"] == "snat":
+    if rule.type == "snat":
         return f"SNAT makes the source {packet.source}"
     return "undoes the NAT of the request"
 
 
-def _permission(topology: VirtualTopology, rule: Rule) -> str:
+def _permission(topology: Topology, rule: Rule) -> str:
     """Empty for the rules that only connect Neutron's chains, and for those that drop: the decision tells these."""
-    role, _owner = topology.chain_owner(rule["chain"])
-    if rule["type"] not in ("accept", "return"):
+    role, _owner = topology.chain_owner(rule.chain_id)
+    if rule.type not in ("accept", "return"):
         return ""
-    owner = names.chain(topology, rule["chain"])
-    if rule["return_flow"]:
+    owner = names.chain(topology, rule.chain_id)
+    if rule.condition.return_flow:
         return "passes as the reply of a known connection"
     if owner.kind == "chain" and role:
         return ""
     direction = {"OS_SG_INGRESS": "in", "OS_SG_EGRESS": "out"}.get(role, "pass")
-    return f"{owner} lets it {direction}: {names.conditions(topology, rule)} (rule {rule['id']})"
+    return f"{owner} lets it {direction}: {names.conditions(topology, rule)} (rule {rule.id})"
 
 
-def _ending_lines(topology: VirtualTopology, ending: Ending) -> Iterator[Line]:
+def _ending_lines(topology: Topology, ending: Ending) -> Iterator[Line]:
     device = names.device(topology, ending.device)
     if ending.packet.dhcp_answer:
         yield Line(device, _offer(ending.packet.dhcp_answer))
     if ending.disposition is Disposition.DELIVERED:
         port = names.port(topology, str(ending.port))
-        host = "" if port.kind == "uplink" else f" on {names.host(topology, topology.ports[port.id]['host_id'])}"
+        host = "" if port.kind == "uplink" else f" on {names.host(topology, topology.ports[port.id].host_id)}"
         yield Line(device, f"is delivered to {port}{host}", names.headers(ending.packet))
     elif ending.disposition is Disposition.ANSWERED:
         yield Line(device, "the agent hands it to its metadata proxy" if ending.detail else "MidoNet answers it itself")

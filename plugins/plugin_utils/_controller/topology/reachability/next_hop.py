@@ -9,15 +9,15 @@ from contextlib import suppress
 
 from ...network.endpoint import Endpoint
 from ...network.prefixes import contains, network
-from ..index import NotSimulated, VirtualTopology
 from ..links import device_of
+from ..model import NotSimulated, Topology
 from ..simulation.dhcp import settings_for
 
 _ON_LINK = "0.0.0.0"
 _Routes = list[tuple[str | None, str | None]]  # destination and next hop
 
 
-def next_hop(topology: VirtualTopology, vm: Endpoint, destination: str) -> str | None:
+def next_hop(topology: Topology, vm: Endpoint, destination: str) -> str | None:
     """The address that a VM asks for by ARP to reach a destination; None if it has no route. Raises NotSimulated or MalformedAddress."""
     bridge = str(device_of(topology, vm))
     tables = (source(topology, bridge, vm) for source in (_from_lease, _from_dhcp_subnet, _from_neutron, _from_routers))
@@ -33,35 +33,35 @@ def _table(prefix: str | None, gateway: str | None, others: Iterable[tuple[str |
     return [(prefix, _ON_LINK), *others, ("0.0.0.0/0", gateway)]
 
 
-def _from_lease(topology: VirtualTopology, bridge: str, vm: Endpoint) -> _Routes:
+def _from_lease(topology: Topology, bridge: str, vm: Endpoint) -> _Routes:
     with suppress(NotSimulated):
-        for subnet in topology.subnets(bridge):
-            lease = topology.leases(subnet).get(vm.mac or "")
-            if lease and subnet["enabled"] is not False:
+        for subnet in topology.bridges.resolve(bridge).subnets.all():
+            lease = subnet.leases_by_mac.get(vm.mac or "")
+            if lease and subnet.enabled is not False:
                 settings = settings_for(subnet, lease)
-                return _table(subnet["network"], settings.router, settings.routes)
+                return _table(subnet.network, settings.router, settings.routes)
     return []
 
 
-def _from_dhcp_subnet(topology: VirtualTopology, bridge: str, vm: Endpoint) -> _Routes:
+def _from_dhcp_subnet(topology: Topology, bridge: str, vm: Endpoint) -> _Routes:
     """A trace reads the subnets of its VMs, but not all their entries."""
     with suppress(NotSimulated):
-        for subnet in topology.subnets(bridge):
-            if subnet["enabled"] is not False and subnet["gateway"] and contains(str(subnet["network"]), str(vm.address)):
-                routes = [(route["destination"], route["gateway"]) for route in subnet["routes"]]
-                return _table(subnet["network"], subnet["gateway"], routes)
+        for subnet in topology.bridges.resolve(bridge).subnets.all():
+            if subnet.enabled is not False and subnet.gateway and contains(subnet.network, str(vm.address)):
+                routes = [(route.destination, route.gateway) for route in subnet.routes]
+                return _table(subnet.network, subnet.gateway, routes)
     return []
 
 
-def _from_neutron(topology: VirtualTopology, bridge: str, vm: Endpoint) -> _Routes:
-    for subnet in topology.neutron_subnets.get(bridge, ()):
-        if contains(str(subnet["prefix"]), str(vm.address)):
-            return _table(subnet["prefix"], subnet["gateway"], [(route["destination"], route["gateway"]) for route in subnet["routes"]])
+def _from_neutron(topology: Topology, bridge: str, vm: Endpoint) -> _Routes:
+    for subnet in topology.neutron.subnets_by_network.get(bridge, ()):
+        if contains(subnet.prefix, str(vm.address)):
+            return _table(subnet.prefix, subnet.gateway, [(route.destination, route.gateway) for route in subnet.routes])
     return []
 
 
-def _from_routers(topology: VirtualTopology, bridge: str, vm: Endpoint) -> _Routes:
-    for port in topology.router_ports_on(bridge):
-        if port["network"] and contains(port["network"], str(vm.address)):
-            return _table(port["network"], port["address"])
+def _from_routers(topology: Topology, bridge: str, vm: Endpoint) -> _Routes:
+    for port in topology.bridges.resolve(bridge).router_ports.all():
+        if port.network and contains(port.network, str(vm.address)):
+            return _table(port.network, port.address)
     return []

@@ -10,8 +10,8 @@ from ...network.endpoint import Endpoint
 from ...network.prefixes import is_ipv4
 from ...network.service import PING, Service
 from ..explain import names
-from ..index import VirtualTopology
 from ..links import device_of, floating_ips, neighbours
+from ..model import Topology
 
 
 class Question(NamedTuple):
@@ -22,19 +22,19 @@ class Question(NamedTuple):
     service: Service = PING
 
 
-def vm(topology: VirtualTopology, port_id: str, dialled: str | None = None, mac: str | None = None, fixed: str | None = None) -> Endpoint:
+def vm(topology: Topology, port_id: str, dialled: str | None = None, mac: str | None = None, fixed: str | None = None) -> Endpoint:
     """The VM on a port. dialled: its fixed or floating address, if it was named by one. mac and fixed are needed only without Neutron."""
-    neutron_port = topology.neutron_ports.get(port_id)
+    neutron_port = topology.neutron.ports.get(port_id)
     addresses = [fixed] if fixed else []
     if neutron_port:
-        mac = neutron_port["mac"]
-        addresses = [own for own in neutron_port["addresses"] or () if is_ipv4(own)]
-    behind_floating = [floating["fixed_address"] for floating in floating_ips(topology, port_id) if floating["address"] == dialled]
+        mac = neutron_port.mac
+        addresses = [own for own in neutron_port.addresses or () if is_ipv4(own)]
+    behind_floating = [floating.fixed_address for floating in floating_ips(topology, port_id) if floating.address == dialled]
     own_address = next((own for own in addresses if own in (dialled, *behind_floating)), next(iter(addresses), None))
     return Endpoint("vm", names.port(topology, port_id).name, own_address, port_id, mac, dialled)
 
 
-def destination_address(topology: VirtualTopology, question: Question) -> str | None:
+def destination_address(topology: Topology, question: Question) -> str | None:
     """A VM that was not named by an address is called by its fixed one from behind its own router, and by its floating one from afar.
 
     Raises NotSimulated.
@@ -45,14 +45,14 @@ def destination_address(topology: VirtualTopology, question: Question) -> str | 
     floating = floating_ips(topology, destination.port)
     if not floating:
         return destination.address
-    own_router = floating[0]["router"]
-    near = {device_of(topology, destination), *neighbours(topology, own_router or "")}
+    own_router = floating[0].router_id
+    near = {device_of(topology, destination), *(neighbours(topology, own_router) if own_router else ())}
     is_near = source.kind == "vm" and device_of(topology, source) in near and device_of(topology, source) != _external(topology, own_router)
-    return destination.address if is_near else floating[0]["address"]
+    return destination.address if is_near else floating[0].address
 
 
-def _external(topology: VirtualTopology, router_id: str | None) -> str | None:
+def _external(topology: Topology, router_id: str | None) -> str | None:
     """The device behind a Neutron router's gateway."""
-    router = topology.neutron_routers.get(router_id or "")
-    gateway = topology.ports.get(router["gateway_port"] or "") if router else None
-    return gateway["device"] if gateway else None
+    router = topology.neutron.routers.get(router_id or "")
+    gateway = topology.ports.get(router.gateway_port_id or "") if router else None
+    return gateway.device_id if gateway else None

@@ -16,8 +16,8 @@ from ..audit.networks import after_subnet_update, restore_leases
 from ..explain import changes, names
 from ..explain.names import Named
 from ..explain.remedies import remedy
-from ..index import NotSimulated, Port, VirtualTopology, is_bound, is_uplink, may_use
 from ..links import device_of, nearest_uplinks, subnet_of
+from ..model import NotSimulated, Port, Topology
 from ..simulation import Disposition, DropReason, Ending, Outcome, State, StepKind, World, dhcp, simulate
 from ..simulation.router import UNKNOWN_MAC, is_plugged, own_addresses
 from .decision import Decider, Decision
@@ -67,7 +67,7 @@ class Answer:
     round_trips: tuple[RoundTrip, ...]
 
 
-def ask(topology: VirtualTopology, question: Question, world: World | None = None, decider: Decider | None = None) -> Answer:
+def ask(topology: Topology, question: Question, world: World | None = None, decider: Decider | None = None) -> Answer:
     """Whether the source reaches the destination, and if not, why. Never raises. Questions about one topology can share a decider."""
     possible = round_trips(topology, question, decider or Decider(topology), world)
     shown = _with_last_change(topology, worst(possible))
@@ -75,7 +75,7 @@ def ask(topology: VirtualTopology, question: Question, world: World | None = Non
     return Answer(verdict, _summary(question, verdict, shown), shown, possible)
 
 
-def round_trips(topology: VirtualTopology, question: Question, decider: Decider, world: World | None = None) -> tuple[RoundTrip, ...]:
+def round_trips(topology: Topology, question: Question, decider: Decider, world: World | None = None) -> tuple[RoundTrip, ...]:
     """Each course that a connection can take. Never empty, and never raises."""
     try:
         return tuple(_Conversation(topology, question, world or World(), decider).round_trips())
@@ -97,7 +97,7 @@ def verdict_of(possible: Sequence[RoundTrip]) -> Reachability:
     return Reachability.DEPENDS if is_mixed else worst(possible).verdict
 
 
-def _with_last_change(topology: VirtualTopology, round_trip: RoundTrip) -> RoundTrip:
+def _with_last_change(topology: Topology, round_trip: RoundTrip) -> RoundTrip:
     decision = round_trip.decision
     if decision is None:
         return round_trip
@@ -127,7 +127,7 @@ def _summary(question: Question, verdict: Reachability, shown: RoundTrip) -> str
 
 @dataclass(frozen=True)
 class _Conversation:
-    topology: VirtualTopology
+    topology: Topology
     question: Question
     world: World
     decider: Decider
@@ -165,13 +165,13 @@ class _Conversation:
             raise NotSimulated("no virtual router has an uplink, so it is unknown where traffic from outside enters")
         active = list(filter(is_plugged, uplinks))
         if not active:
-            router = names.device(self.topology, str(uplinks[0]["device"]))
+            router = names.device(self.topology, uplinks[0].device_id)
             decision = Decision(router, f"no uplink of {router} is active", "Check the agents on its gateways.")
             yield RoundTrip(Reachability.BLOCKED, decision=decision)
         for uplink in active:
-            packet = self._packet(_OUTSIDE_MAC, str(uplink["mac"]), str(source.address))
-            entry = (f"it enters by {names.port(self.topology, uplink['id'])}",) if len(active) > 1 else ()
-            yield from self._send_request(uplink["id"], packet, entry)
+            packet = self._packet(_OUTSIDE_MAC, str(uplink.mac), str(source.address))
+            entry = (f"it enters by {names.port(self.topology, uplink.id)}",) if len(active) > 1 else ()
+            yield from self._send_request(uplink.id, packet, entry)
 
     def _send_from_vm(self, mac: str, address: str) -> Iterator[RoundTrip]:
         source = self.question.source
@@ -182,7 +182,7 @@ class _Conversation:
             subnet = subnet_of(self.topology, network.id, address)
             fix = ""
             if subnet:
-                fix = remedy("Choose one outside its allocation pools: `openstack subnet set --gateway ADDRESS {}`.", subnet["id"])
+                fix = remedy("Choose one outside its allocation pools: `openstack subnet set --gateway ADDRESS {}`.", subnet.id)
                 fix += after_subnet_update(self.topology, network.id)
             yield RoundTrip(Reachability.BLOCKED, decision=Decision(network, f"{network} gives its VMs no gateway", fix))
             return
@@ -199,13 +199,13 @@ class _Conversation:
             return arp.answer.endings[0].packet.source_mac if arp.answer else UNKNOWN_MAC
         goal = self.question.destination
         for ending in arp.endings:
-            port = self.topology.neutron_ports.get(ending.port or "")
+            port = self.topology.neutron.ports.get(ending.port or "")
             if ending.disposition is Disposition.DROPPED:
                 continue
             if ending.port == goal.port and neighbour == goal.address:
                 return goal.mac
-            if port and may_use(port, neighbour):
-                return port["mac"]
+            if port and port.may_use(neighbour):
+                return port.mac
         return None
 
     def _conclude_unanswered_arp(self, arp: Outcome, neighbour: str) -> RoundTrip:
@@ -214,7 +214,7 @@ class _Conversation:
         is_for_goal = neighbour == goal.address and (self._misses_unbound(arp, goal) or goal.port in [end.port for end in arp.endings])
         if not was_flooded or is_for_goal:
             return self._conclude_failure(arp, None, arp.conditions)
-        if any(ending.port and ending.port not in self.topology.neutron_ports for ending in arp.endings):
+        if any(ending.port and ending.port not in self.topology.neutron.ports for ending in arp.endings):
             return _unknown(f"the topology does not tell who answers ARP for {neighbour}", arp)
         network = names.device(self.topology, arp.steps[0].device)
         nobody = Decision(network, f"no active port of {network} has the address {neighbour}")
@@ -240,8 +240,8 @@ class _Conversation:
         if offer is None or offer.disposition is not Disposition.DELIVERED:
             return self._conclude_failure(request, offer, request.conditions)
         settings = offer.endings[0].packet.dhcp_answer
-        neutron_port = self.topology.neutron_ports.get(str(source.port))
-        own_addresses = (neutron_port["addresses"] or ()) if neutron_port else [source.address]
+        neutron_port = self.topology.neutron.ports.get(str(source.port))
+        own_addresses = (neutron_port.addresses or ()) if neutron_port else [source.address]
         if settings and source.address and settings.address not in own_addresses:
             port = names.port(self.topology, str(source.port))
             fix = restore_leases(self.topology, [port.id])
@@ -272,28 +272,28 @@ class _Conversation:
 
     def _is_at(self, port: Port, goal: Endpoint, packet: Packet) -> bool:
         if goal.kind == "vm":
-            return port["id"] == goal.port and not self._is_for_other_mac(port, packet)
+            return port.id == goal.port and not self._is_for_other_mac(port, packet)
         if goal.kind == "outside":
             # A bridge port that is not Neutron's leads to a physical network.
-            return is_uplink(port) or (port["kind"] == "bridge" and port["id"] not in self.topology.neutron_ports)
-        if is_uplink(port):
+            return port.is_uplink or (port.kind == "bridge" and port.id not in self.topology.neutron.ports)
+        if port.is_uplink:
             return goal.kind == "address" and not self._is_router_address(goal.address)
-        neutron_port = self.topology.neutron_ports.get(port["id"])
-        return neutron_port is None or neutron_port["mac"] == packet.destination_mac
+        neutron_port = self.topology.neutron.ports.get(port.id)
+        return neutron_port is None or neutron_port.mac == packet.destination_mac
 
     def _is_router_address(self, address: str | None) -> bool:
         """A packet for a router, a load balancer or a floating IP that leaves the cloud has missed it."""
-        if any(floating["address"] == address for floating in self.topology.neutron["floating_ips"] or ()):
+        if any(floating.address == address for floating in self.topology.neutron.floating_ips.values()):
             return True
-        router_ports = (port for port in self.topology.ports.values() if port["kind"] == "router")
+        router_ports = (port for port in self.topology.ports.values() if port.kind == "router")
         return any(address in own_addresses(self.topology, port) for port in router_ports)
 
     def _is_for_other_mac(self, port: Port, packet: Packet) -> bool:
         """A VM ignores such a frame, which reaches it by flooding. With allowed address pairs it may have further MAC addresses."""
-        neutron_port = self.topology.neutron_ports.get(port["id"])
-        if neutron_port is None or neutron_port["address_pairs"] or neutron_port["port_security"] is False:
+        neutron_port = self.topology.neutron.ports.get(port.id)
+        if neutron_port is None or neutron_port.address_pairs or neutron_port.port_security is False:
             return False
-        return packet.destination_mac not in (neutron_port["mac"], UNKNOWN_MAC, BROADCAST_MAC)
+        return packet.destination_mac not in (neutron_port.mac, UNKNOWN_MAC, BROADCAST_MAC)
 
     def _send_reply(self, request: Outcome, arrival: Ending, before: Sequence[str]) -> Iterator[RoundTrip]:
         port = self.topology.port(arrival.port)
@@ -301,34 +301,34 @@ class _Conversation:
         if decision:
             yield RoundTrip(Reachability.BLOCKED, request, None, arrival, decision, tuple(before))
             return
-        for reply in self._simulate(port["id"], self._reply_packet(port, arrival.packet), request.state):
+        for reply in self._simulate(port.id, self._reply_packet(port, arrival.packet), request.state):
             conditions = _joined(before, reply.conditions)
             if conditions is not None:
                 yield self._check_reply(request, reply, arrival, conditions)
 
     def _why_silent(self, port: Port, request: Packet) -> Decision | None:
         """Why the receiver cannot send its reply."""
-        if port["active"] is False:
-            named = names.port(self.topology, port["id"])
-            host = names.host(self.topology, port["host_id"])
+        if port.active is False:
+            named = names.port(self.topology, port.id)
+            host = names.host(self.topology, port.host_id)
             return Decision(named, f"{named} is not active on {host}", "Check that its VM runs, and the agent on that host.")
-        neighbour = None if port["kind"] == "router" else self._next_hop_back(port, request)
+        neighbour = None if port.kind == "router" else self._next_hop_back(port, request)
         if neighbour in (None, request.source) or self._router_mac(port, neighbour):
             return None
-        return self.decider.explain_next_hop(port["id"], str(neighbour))
+        return self.decider.explain_next_hop(port.id, str(neighbour))
 
     def _next_hop_back(self, port: Port, request: Packet) -> str | None:
-        return next_hop(self.topology, Endpoint("vm", "", request.destination, port["id"]), request.source)
+        return next_hop(self.topology, Endpoint("vm", "", request.destination, port.id), request.source)
 
     def _router_mac(self, port: Port, address: str | None) -> str | None:
         """Of the router that has this address on a port's network."""
-        router_port = self.topology.router_port_with(str(port["device"]), address)
-        return router_port["mac"] if router_port else None
+        router_port = self.topology.bridges.resolve(port.device_id).router_port_with(address)
+        return router_port.mac if router_port else None
 
     def _reply_packet(self, port: Port, request: Packet) -> Packet:
         """A VM replies through its own next hop, which need not be the router that the request came from."""
         reply = request.reply()
-        if port["kind"] == "router":
+        if port.kind == "router":
             return replace(reply, source_mac=_OUTSIDE_MAC)
         router_mac = self._router_mac(port, self._next_hop_back(port, request))
         return replace(reply, destination_mac=router_mac or reply.destination_mac)
@@ -355,7 +355,7 @@ class _Conversation:
             first = outcome.steps[0]
             port = self.topology.ports.get(first.port or "")
             address = first.packet.destination
-            enters_by_uplink = first.kind is StepKind.INTO_PORT and port is not None and is_uplink(port) and port["address"] != address
+            enters_by_uplink = first.kind is StepKind.INTO_PORT and port is not None and port.is_uplink and port.address != address
             if enters_by_uplink and announcements.is_missing(first.device, address):
                 decision = self.decider.explain_unannounced(first.device, announcements.public_network(address))
                 if outcome is round_trip.request:
@@ -366,9 +366,9 @@ class _Conversation:
     def _misses_unbound(self, outcome: Outcome, goal: Endpoint) -> bool:
         """Whether the goal's network floods a packet, which leaves out the goal's port because that is not bound."""
         port = self.topology.ports.get(goal.port or "")
-        if port is None or is_bound(port):
+        if port is None or port.is_bound:
             return False
-        return any(step.kind is StepKind.FLOOD and step.device == port["device"] for step in outcome.steps)
+        return any(step.kind is StepKind.FLOOD and step.device == port.device_id for step in outcome.steps)
 
     def _conclude_failure(self, request: Outcome, reply: Outcome | None, conditions: tuple[str, ...]) -> RoundTrip:
         """The round trip whose last packet did not reach its end."""

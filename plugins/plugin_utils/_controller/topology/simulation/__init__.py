@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """What MidoNet does with a packet, computed from the API's listings. PRIVATE to the collection: may change without notice.
 
-    outcomes = simulate(VirtualTopology(facts["topology"]), port_id, packet)
+    outcomes = simulate(topology_of(record), port_id, packet)
 
 A pure function: it needs no traffic and no host. Where the result is not determined, there are several outcomes, each with its conditions.
 What is not modelled, or was not read, ends as Disposition.NOT_SIMULATED. docs/simulation.md describes the behaviour; the tests compare it

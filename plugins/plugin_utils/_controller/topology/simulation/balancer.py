@@ -8,7 +8,7 @@ A hit skips the router's inbound chains, and its reply the outbound ones (Router
 from __future__ import annotations
 
 from ...network.packet import TCP
-from ..index import BalancerPart, VirtualTopology
+from ..model import PoolMember, Topology, Vip
 from . import nat
 from .outcome import DropReason, StepKind
 from .walk import Walk
@@ -20,15 +20,15 @@ def balance(walk: Walk, balancer: str | None) -> bool:
     if balancer is None or packet.protocol != TCP:
         return False
     target = (packet.destination, packet.destination_port)
-    vips = [vip for vip in enabled_vips(walk.topology, balancer) if (vip["address"], vip["port"]) == target]
+    vips = [vip for vip in enabled_vips(walk.topology, balancer) if (vip.address, vip.port) == target]
     if not vips:
         return False
-    pool = str(vips[0]["pool"])
+    pool = str(vips[0].pool_id)
     members = members_up(walk.topology, pool)
     if not members:
         walk.drop(DropReason.NO_POOL_MEMBER, detail=pool)
-    member = walk.choose(members, lambda member: f"the load balancer picks {member['address']}")
-    nat.apply_dynamic_dnat(walk, balancer, str(member["address"]), member["port"] or 0)
+    member = walk.choose(members, lambda member: f"the load balancer picks {member.address}")
+    nat.apply_dynamic_dnat(walk, balancer, str(member.address), member.port)
     walk.note(StepKind.BALANCE)
     return True
 
@@ -41,25 +41,23 @@ def restore_vip(walk: Walk, balancer: str | None) -> bool:
     return True
 
 
-def enabled_vips(topology: VirtualTopology, balancer: str) -> list[BalancerPart]:
+def enabled_vips(topology: Topology, balancer: str) -> list[Vip]:
     """A disabled VIP or balancer leaves the packet to the router, whereas a disabled pool drops it (LoadBalancer.processInbound).
 
     Raises NotSimulated.
     """
-    parts = topology.balancers
-    if not any(part["id"] == balancer and part["admin_up"] for part in parts["balancers"]):
+    if not any(part.id == balancer and part.admin_up for part in topology.balancers.all()):
         return []
-    pools = {pool["id"] for pool in parts["pools"] if pool["balancer"] == balancer}
-    return [vip for vip in parts["vips"] if vip["pool"] in pools and vip["admin_up"]]
+    pools = {pool.id for pool in topology.pools.all() if pool.balancer_id == balancer}
+    return [vip for vip in topology.vips.all() if vip.pool_id in pools and vip.admin_up]
 
 
-def members_up(topology: VirtualTopology, pool: str) -> list[BalancerPart]:
+def members_up(topology: Topology, pool: str) -> list[PoolMember]:
     """The members that get new connections. One with weight 0 gets none (PoolMember.isUp). Raises NotSimulated."""
-    parts = topology.balancers
-    if not any(part["id"] == pool and part["admin_up"] for part in parts["pools"]):
+    if not any(part.id == pool and part.admin_up for part in topology.pools.all()):
         return []
-    return [member for member in parts["members"] if member["pool"] == pool and _is_up(member)]
+    return [member for member in topology.pool_members.all() if member.pool_id == pool and _is_up(member)]
 
 
-def _is_up(member: BalancerPart) -> bool:
-    return bool(member["admin_up"]) and (member["weight"] or 0) > 0 and member["status"] != "inactive"
+def _is_up(member: PoolMember) -> bool:
+    return member.admin_up and member.weight > 0 and member.status != "inactive"

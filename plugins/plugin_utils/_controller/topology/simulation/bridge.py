@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from ...network.packet import ARP, ARP_REQUEST, BROADCAST_MAC, is_multicast_mac
-from ..index import Bridge, NotSimulated, Port, is_bound
+from ..model import Bridge, NotSimulated, Port
 from .chains import run_filters
 from .outcome import DropReason, StepKind
 from .walk import Walk
@@ -15,27 +15,27 @@ def forward(walk: Walk, bridge: Bridge, in_port: Port) -> list[Port]:
     """The ports by which the packet leaves. Raises Stop, NotSimulated or MalformedAddress."""
     if is_multicast_mac(walk.packet.source_mac):
         walk.drop(DropReason.MULTICAST_SOURCE)
-    if bridge["admin_up"] is False:
+    if bridge.admin_up is False:
         walk.drop(DropReason.BRIDGE_DOWN)
     # The source is learned even if the inbound chain drops the frame (Bridge.dropIn).
-    walk.remember(macs={**walk.state.macs, (bridge["id"], walk.packet.source_mac): in_port["id"]})
-    _filter(walk, bridge["in_filter"])
-    walk.out_port = _port_for_destination(walk, in_port)
+    walk.remember(macs={**walk.state.macs, (bridge.id, walk.packet.source_mac): in_port.id})
+    _filter(walk, bridge.in_filter)
+    walk.out_port = _port_for_destination(walk, bridge, in_port)
     if walk.out_port == in_port:
         walk.drop(DropReason.SAME_PORT)
-    _filter(walk, bridge["out_filter"])
-    return [walk.out_port] if walk.out_port else _flood(walk, in_port)
+    _filter(walk, bridge.out_filter)
+    return [walk.out_port] if walk.out_port else _flood(walk, bridge, in_port)
 
 
-def known_mac(walk: Walk, bridge: str, address: str) -> str | None:
+def known_mac(walk: Walk, bridge: Bridge, address: str) -> str | None:
     """The MAC address that a bridge knows for an IP address: that of a linked router's port, or else from its ARP table.
 
     Raises NotSimulated.
     """
-    router_port = walk.topology.router_port_with(bridge, address)
+    router_port = bridge.router_port_with(address)
     if router_port:
-        return router_port["mac"]
-    return walk.state.addresses.get((bridge, address)) or walk.topology.mac_of_address(bridge, address)
+        return router_port.mac
+    return walk.state.addresses.get((bridge.id, address)) or bridge.mac_of_address(address)
 
 
 def _filter(walk: Walk, chain: str | None) -> None:
@@ -45,35 +45,35 @@ def _filter(walk: Walk, chain: str | None) -> None:
         walk.drop(DropReason.RULE, rule)
 
 
-def _port_for_destination(walk: Walk, in_port: Port) -> Port | None:
+def _port_for_destination(walk: Walk, bridge: Bridge, in_port: Port) -> Port | None:
     """None: flood."""
     packet = walk.packet
     if packet.ether_type == ARP and packet.destination_mac == BROADCAST_MAC and packet.vlan is None:
-        return _handle_arp(walk, in_port)
+        return _handle_arp(walk, bridge, in_port)
     if is_multicast_mac(packet.destination_mac):
         return None
-    router_port = walk.topology.router_port_with(walk.device, packet.destination_mac)
+    router_port = bridge.router_port_with(packet.destination_mac)
     if router_port:
-        return walk.topology.peer(router_port)
+        return router_port.peer
     learned = walk.state.macs.get((walk.device, packet.destination_mac))
-    port_id = learned or _listed_port(walk, packet.destination_mac)
+    port_id = learned or _listed_port(walk, bridge, packet.destination_mac)
     return walk.topology.port(port_id) if port_id else None
 
 
-def _listed_port(walk: Walk, mac: str) -> str | None:
+def _listed_port(walk: Walk, bridge: Bridge, mac: str) -> str | None:
     """From the MAC table. If that was not read, Neutron's port with this address is named as a condition."""
     topology = walk.topology
     try:
-        return topology.port_of_mac(walk.device, mac)
+        return bridge.port_of_mac(mac)
     except NotSimulated:
-        for port in topology.ports_of(walk.device):
-            if port["id"] in topology.neutron_ports and topology.neutron_ports[port["id"]]["mac"] == mac:
+        for port in bridge.ports.all():
+            if port.id in topology.neutron.ports and topology.neutron.ports[port.id].mac == mac:
                 walk.assume(f"the network's MAC table has {mac} on its own port")
-                return port["id"]
+                return port.id
         raise
 
 
-def _handle_arp(walk: Walk, in_port: Port) -> Port | None:
+def _handle_arp(walk: Walk, bridge: Bridge, in_port: Port) -> Port | None:
     """The port for a broadcast ARP packet; None: flood.
 
     The bridge answers for every address that it knows, even for a disabled router (case router-down/2). So a gratuitous request for a
@@ -81,30 +81,25 @@ def _handle_arp(walk: Walk, in_port: Port) -> Port | None:
     """
     packet = walk.packet
     if packet.protocol == ARP_REQUEST:
-        mac = known_mac(walk, walk.device, packet.destination)
+        mac = known_mac(walk, bridge, packet.destination)
         if mac:
-            walk.answer_with(packet.arp_reply(mac), in_port["id"])
-    router_port = walk.topology.router_port_with(walk.device, packet.destination)
+            walk.answer_with(packet.arp_reply(mac), in_port.id)
+    router_port = bridge.router_port_with(packet.destination)
     if router_port:
-        return walk.topology.peer(router_port)
+        return router_port.peer
     is_gratuitous = packet.source == packet.destination
     if is_gratuitous:
         walk.remember(addresses={**walk.state.addresses, (walk.device, packet.source): packet.source_mac})
     return None
 
 
-def _flood(walk: Walk, in_port: Port) -> list[Port]:
+def _flood(walk: Walk, bridge: Bridge, in_port: Port) -> list[Port]:
     """To all other bound ports, and never to routers (Bridge.floodAction; case healthy/39)."""
-    ports = walk.topology.ports_of(walk.device)
-    if any(_links_bridges(walk, port) for port in ports):
+    ports = bridge.ports.all()
+    if any(port.peer and port.peer.kind == "bridge" for port in ports):
         raise NotSimulated("flooding between linked bridges (VLANs) is not modelled")
-    others = [port for port in ports if is_bound(port) and port != in_port]
+    others = [port for port in ports if port.is_bound and port != in_port]
     if not others:
         walk.drop(DropReason.NO_OTHER_PORT)
     walk.note(StepKind.FLOOD)
     return others
-
-
-def _links_bridges(walk: Walk, port: Port) -> bool:
-    peer = walk.topology.peer(port)
-    return peer is not None and peer["kind"] == "bridge"

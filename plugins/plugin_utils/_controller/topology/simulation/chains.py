@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from ..index import NotSimulated, Rule
+from ..model import NotSimulated, Rule
 from . import nat
 from .conditions import matches
 from .outcome import StepKind
@@ -26,20 +26,20 @@ def run_filters(walk: Walk, chains: Iterable[str | None]) -> Rule | None:
     """
     for chain in filter(None, chains):
         deciding = _run(walk, chain, entered=set(), depth=0)
-        if deciding is not None and deciding["type"] in ("drop", "reject"):
+        if deciding is not None and deciding.type in ("drop", "reject"):
             return deciding
     return None
 
 
 def _run(walk: Walk, chain: str, entered: set[str], depth: int) -> Rule | None:
     """The rule that ends the filter; None if the chain returns or runs out."""
-    if walk.topology.is_missing(chain):
+    if walk.topology.is_missing_chain(chain):
         raise NotSimulated(f"chain {chain} was deleted, and the copy that running agents keep cannot be read")
     if depth > _DEEPEST_JUMP:
         raise NotSimulated(f"jumps are nested more than {_DEEPEST_JUMP} deep")
     entered.add(chain)
     walk.chains.add(chain)
-    for rule in walk.topology.rules(chain):
+    for rule in walk.topology.rules_of(chain).all():
         action = _apply(walk, rule)
         if action in _VERDICTS:
             return rule
@@ -54,9 +54,9 @@ def _run(walk: Walk, chain: str, entered: set[str], depth: int) -> Rule | None:
 
 def _jump(walk: Walk, rule: Rule, entered: set[str], depth: int) -> Rule | None:
     """A filter enters each chain once, so a loop of jumps ends by itself (Chain.jump)."""
-    target = rule["jump_chain"]
+    target = rule.jump_chain
     if target is None:
-        raise NotSimulated(f"rule {rule['id']} jumps to no chain")
+        raise NotSimulated(f"rule {rule.id} jumps to no chain")
     if target in entered:
         return None
     return _run(walk, target, entered, depth + 1)
@@ -64,14 +64,14 @@ def _jump(walk: Walk, rule: Rule, entered: set[str], depth: int) -> Rule | None:
 
 def _apply(walk: Walk, rule: Rule) -> str:
     """What follows a rule: its action, or "continue" if it does not match or its NAT cannot be applied (Rule.process; case healthy/44)."""
-    if rule["type"] == "trace" or not matches(rule, walk):
+    if rule.type == "trace" or not matches(rule, walk):
         return "continue"
-    if rule["type"] in _PLAIN_TYPES:
+    if rule.type in _PLAIN_TYPES:
         walk.note(StepKind.RULE, rule)
-        return rule["type"]
-    if rule["type"] not in nat.TYPES or rule["action"] not in ("accept", "continue", "return"):
-        raise NotSimulated(f"rule {rule['id']} of type {rule['type']} is not modelled")
+        return rule.type
+    if rule.type not in nat.TYPES or rule.action not in ("accept", "continue", "return"):
+        raise NotSimulated(f"rule {rule.id} of type {rule.type} is not modelled")
     if not nat.apply(walk, rule):
         return "continue"
     walk.note(StepKind.RULE, rule)
-    return rule["action"]
+    return rule.action

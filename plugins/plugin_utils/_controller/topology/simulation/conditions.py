@@ -7,12 +7,13 @@ The ports of ICMP are its type and code (case chains-by-hand/5), and the protoco
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
-from typing import Any, NamedTuple, cast
+from collections.abc import Callable
+from functools import lru_cache
+from typing import Any, NamedTuple
 
 from ...network.packet import mac_number
 from ...network.prefixes import contains
-from ..index import NotSimulated, Port, Rule, VirtualTopology
+from ..model import Condition, NotSimulated, Port, Rule
 from .walk import Walk
 
 _HIGHEST_PORT = 65535
@@ -25,10 +26,10 @@ _FRAGMENTS = {
 }
 
 
-class _Condition(NamedTuple):
+class _Compiled(NamedTuple):
     """tests: for each field that is set, its test, its value, and whether it is inverted."""
 
-    fragments: tuple[str | None, ...]
+    fragment_policy: str
     tests: list[tuple[Callable[[Any, Walk], bool], Any, bool]]
 
 
@@ -38,45 +39,38 @@ def matches(rule: Rule, walk: Walk) -> bool:
 
     Raises NotSimulated if the answer depends on a field that is not modelled or a group that was not read, and MalformedAddress.
     """
-    fragments, tests = _condition(rule, walk.topology)
-    if walk.packet.fragment not in fragments:
+    policy, tests = _compiled(rule.condition)
+    if policy not in _FRAGMENTS:
+        raise NotSimulated(f"rule {rule.id} has the fragment policy {policy}, which is not modelled")
+    if walk.packet.fragment not in _FRAGMENTS[policy]:
         return False
-    is_inverted = "all" in rule["inverted"]
+    is_inverted = "all" in rule.condition.inverted
     for test, value, must_fail in tests:
         if test(value, walk) == must_fail:
             return is_inverted
-    if rule["other"]:
-        raise NotSimulated(f"rule {rule['id']} uses {', '.join(rule['other'])}, which is not modelled")
+    if rule.condition.unknown_fields:
+        raise NotSimulated(f"rule {rule.id} uses {', '.join(rule.condition.unknown_fields)}, which is not modelled")
     return not is_inverted
 
 
-def set_fields(rule: Rule) -> dict[str, Any]:
+def set_fields(condition: Condition) -> dict[str, Any]:
     """The fields by which a rule matches, in the order in which the agent tests them. Zero is a value."""
-    values = cast(Mapping[str, Any], rule)
-    return {name: values[name] for name in _TESTS if values[name] is not None and _is_set(values[name])}
+    values = {name: getattr(condition, name) for name in _TESTS}
+    return {name: value for name, value in values.items() if _is_set(value)}
 
 
-def _condition(rule: Rule, topology: VirtualTopology) -> _Condition:
-    """It is kept, because to work it out is a third of a simulation. So is the rule, so that its id() stays its own."""
-    if id(rule) not in topology.conditions:
-        fields = set_fields(rule)
-        tests = [(_TESTS[name], value, name in rule["inverted"]) for name, value in fields.items()]
-        topology.conditions[id(rule)] = rule, _Condition(_admitted_fragments(rule, has_fields=bool(fields)), tests)
-    return cast(_Condition, topology.conditions[id(rule)][1])
+@lru_cache(maxsize=65536)
+def _compiled(condition: Condition) -> _Compiled:
+    """It is kept, because to work it out is a third of a simulation."""
+    tests = [(_TESTS[name], value, name in condition.inverted) for name, value in set_fields(condition).items()]
+    # No policy is stored both for a rule without a condition and for a condition with the default policy.
+    # Neutron's SNAT rule is one of the latter, so fragments miss it (case healthy/45).
+    default_policy = "unfragmented" if tests else "any"
+    return _Compiled(condition.fragments or default_policy, tests)
 
 
 def _is_set(value: object) -> bool:
     return bool(value) or (value == 0 and value is not False)
-
-
-def _admitted_fragments(rule: Rule, has_fields: bool) -> tuple[str | None, ...]:
-    # The API shows no policy both for a rule without a condition and for a condition with the default policy.
-    # Neutron's SNAT rule is one of the latter, so fragments miss it (case healthy/45).
-    default = "unfragmented" if has_fields else "any"
-    policy = rule["fragments"] or default
-    if policy not in _FRAGMENTS:
-        raise NotSimulated(f"rule {rule['id']} has the fragment policy {policy}, which is not modelled")
-    return _FRAGMENTS[policy]
 
 
 def _is_return(walk: Walk) -> bool:
@@ -86,7 +80,7 @@ def _is_return(walk: Walk) -> bool:
 
 
 def _port_id(port: Port | None) -> str | None:
-    return port["id"] if port else None
+    return port.id if port else None
 
 
 def is_mac(masked_mac: str, mac: str) -> bool:
@@ -124,9 +118,9 @@ _TESTS: dict[str, Callable[[Any, Walk], bool]] = {
     "return_flow": lambda _wanted, walk: _is_return(walk),
     "untagged": lambda _wanted, walk: walk.packet.vlan is None,
     "vlan": lambda vlan, walk: walk.packet.vlan == vlan,
-    "port_group": lambda group, walk: _port_id(walk.first_port) in walk.topology.ports_in(group),
-    "in_port_group": lambda group, walk: _port_id(walk.in_port) in walk.topology.ports_in(group),
-    "out_port_group": lambda group, walk: _port_id(walk.out_port) in walk.topology.ports_in(group),
+    "port_group": lambda group, walk: _port_id(walk.first_port) in walk.topology.port_groups.resolve(group).member_set,
+    "in_port_group": lambda group, walk: _port_id(walk.in_port) in walk.topology.port_groups.resolve(group).member_set,
+    "out_port_group": lambda group, walk: _port_id(walk.out_port) in walk.topology.port_groups.resolve(group).member_set,
     "in_ports": lambda ports, walk: _port_id(walk.in_port) in ports,
     "out_ports": lambda ports, walk: _port_id(walk.out_port) in ports,
     "ether_type": lambda ether_type, walk: walk.packet.ether_type == ether_type,

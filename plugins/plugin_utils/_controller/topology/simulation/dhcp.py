@@ -8,7 +8,7 @@ from dataclasses import replace
 
 from ...network.packet import ARP, BROADCAST_ADDRESS, IPV4, METADATA_ADDRESS, TCP, UDP, DhcpAnswer, Packet
 from ...network.prefixes import network
-from ..index import Lease, Port, Subnet, is_bound
+from ..model import Lease, Port, Subnet
 from .outcome import Disposition, DropReason
 from .walk import Stop, Walk
 
@@ -23,7 +23,7 @@ def answer_metadata(walk: Walk, port: Port) -> None:
     """Raises Stop if the agent takes the packet for its own metadata proxy."""
     packet = walk.packet
     is_http = packet.ether_type == IPV4 and (packet.protocol, packet.destination_port) == (TCP, METADATA_PORT)
-    if port["kind"] != "bridge" or packet.destination != METADATA_ADDRESS or not (is_http or packet.ether_type == ARP):
+    if port.kind != "bridge" or packet.destination != METADATA_ADDRESS or not (is_http or packet.ether_type == ARP):
         return
     serves_metadata = walk.world.agent_metadata
     if serves_metadata is None:
@@ -40,38 +40,38 @@ def answer_dhcp(walk: Walk, port: Port) -> None:
     request = walk.packet
     is_udp = request.ether_type == IPV4 and request.protocol == UDP
     is_request = is_udp and (request.source_port, request.destination_port) == (CLIENT_PORT, SERVER_PORT)
-    if not is_request or port["kind"] != "bridge" or not is_bound(port):
+    if not is_request or port.kind != "bridge" or not port.is_bound:
         return
     walk.load(walk.device)
     # The agent reads all subnets of the bridge as IPv4, and fails (tests/recorded/neutron-real).
-    if walk.topology.ipv6_subnets(walk.device):
+    if walk.topology.bridges.resolve(walk.device).ipv6_subnets():
         walk.drop(DropReason.DHCP_BESIDE_IPV6)
-    for subnet in walk.topology.subnets(walk.device):
-        lease = walk.topology.leases(subnet).get(request.source_mac)
-        if lease is None or not lease["address"]:
+    for subnet in walk.topology.bridges.resolve(walk.device).subnets.all():
+        lease = subnet.leases_by_mac.get(request.source_mac)
+        if lease is None or not lease.address:
             continue
-        if subnet["enabled"] is False:  # the first subnet with an entry decides (DhcpImpl.getHostAndAssignedSubnet)
+        if subnet.enabled is False:  # the first subnet with an entry decides (DhcpImpl.getHostAndAssignedSubnet)
             return
-        walk.answer_with(_reply(request, settings_for(subnet, lease)), port["id"])
+        walk.answer_with(_reply(request, settings_for(subnet, lease)), port.id)
 
 
 def settings_for(subnet: Subnet, lease: Lease) -> DhcpAnswer:
     """The subnet's settings, overridden by the port's extra options. Raises MalformedAddress."""
-    routes = [(str(route["destination"]), str(route["gateway"])) for route in subnet["routes"]]
+    routes = [(route.destination, str(route.gateway)) for route in subnet.routes]
     # A client that gets option 121 ignores the router option, so the agent repeats it there (DhcpImpl).
-    if routes and subnet["gateway"]:
-        routes.append(("0.0.0.0/0", subnet["gateway"]))
+    if routes and subnet.gateway:
+        routes.append(("0.0.0.0/0", subnet.gateway))
     answer = DhcpAnswer(
-        address=str(lease["address"]),
-        prefix_length=network(str(subnet["network"])).prefixlen,
-        server=subnet["server"] or "0.0.0.0",
-        router=subnet["gateway"],
-        dns_servers=tuple(subnet["dns_servers"]),
-        mtu=subnet["mtu"],
+        address=str(lease.address),
+        prefix_length=network(subnet.network).prefixlen,
+        server=subnet.server or "0.0.0.0",
+        router=subnet.gateway,
+        dns_servers=tuple(subnet.dns_servers),
+        mtu=subnet.mtu,
         routes=tuple(routes),
     )
-    for option in lease["options"]:
-        answer = _with_option(answer, str(option["name"]), str(option["value"]))
+    for option in lease.options:
+        answer = _with_option(answer, option.name, option.value)
     return answer
 
 

@@ -11,7 +11,7 @@ from dataclasses import replace
 
 from ...network.packet import ECHO_REPLY, ECHO_REQUEST, Packet
 from ...network.prefixes import contains
-from ..index import NotSimulated, Rule
+from ..model import NotSimulated, Rule
 from .outcome import Binding, NatKey
 from .walk import Walk
 
@@ -19,7 +19,7 @@ TYPES = ("dnat", "snat", "rev_dnat", "rev_snat")
 
 
 def is_static(rule: Rule) -> bool:
-    return rule["type"] in ("dnat", "snat") and not any(map(any, rule["target_ports"]))
+    return rule.type in ("dnat", "snat") and not any(target.first_port or target.last_port for target in rule.nat_targets)
 
 
 def apply(walk: Walk, rule: Rule) -> bool:
@@ -27,36 +27,31 @@ def apply(walk: Walk, rule: Rule) -> bool:
 
     Raises NotSimulated or MalformedAddress.
     """
-    if rule["type"] == "rev_snat":
+    if rule.type == "rev_snat":
         return reverse_snat(walk)
-    if rule["type"] == "rev_dnat":
+    if rule.type == "rev_dnat":
         return reverse_dnat(walk, walk.device)
-    if not rule["targets"]:  # the API of 2015.06 shows none for any DNAT rule (RuleDataConverter.fromData)
-        raise NotSimulated(f"the API shows no target for NAT rule {rule['id']}")
+    if not rule.nat_targets:  # the API of 2015.06 shows none for any DNAT rule (RuleDataConverter.fromData)
+        raise NotSimulated(f"the API shows no target for NAT rule {rule.id}")
     if is_static(rule):
-        rewrite = _apply_static_dnat if rule["type"] == "dnat" else _apply_static_snat
-        rewrite(walk, rule, _first_address(rule["targets"][0]))
+        rewrite = _apply_static_dnat if rule.type == "dnat" else _apply_static_snat
+        rewrite(walk, rule, rule.nat_targets[0].first_address)
         return True
     if not _supports_dynamic_nat(walk.packet):
         return False
     address, ports = _choose_target(walk, rule)
-    if rule["type"] == "dnat":
+    if rule.type == "dnat":
         apply_dynamic_dnat(walk, walk.device, address, walk.choose(ports, "DNAT picks port {}".format))
     else:
         _apply_dynamic_snat(walk, address, ports)
     return True
 
 
-def _first_address(target: str) -> str:
-    return target.partition("-")[0]
-
-
 def _choose_target(walk: Walk, rule: Rule) -> tuple[str, range]:
-    targets = list(zip(rule["targets"], rule["target_ports"], strict=True))
-    addresses, (first_port, last_port) = walk.choose(targets, lambda target: f"NAT picks {target[0]}")
-    if "-" in addresses:
-        walk.assume(f"NAT picks the first address of {addresses}")
-    return _first_address(addresses), range(first_port, max(first_port, last_port) + 1)
+    target = walk.choose(rule.nat_targets, lambda target: f"NAT picks {target.addresses}")
+    if target.addresses != target.first_address:
+        walk.assume(f"NAT picks the first address of {target.addresses}")
+    return target.first_address, range(target.first_port, max(target.first_port, target.last_port) + 1)
 
 
 def _supports_dynamic_nat(packet: Packet) -> bool:
@@ -68,18 +63,18 @@ def _supports_dynamic_nat(packet: Packet) -> bool:
 
 def _apply_static_dnat(walk: Walk, rule: Rule, address: str) -> None:
     """A rule that matches on the quoted packet rewrites only that (StaticForwardNatRule.applyDnat)."""
-    if not rule["quoted_source"] and not rule["quoted_destination"]:
+    if not rule.condition.quoted_source and not rule.condition.quoted_destination:
         walk.rewrite(destination=address)
         walk.destination_rewritten = True
-    if rule["quoted_destination"]:
-        _rewrite_quoted(walk, "destination", rule["quoted_destination"], address)
+    if rule.condition.quoted_destination:
+        _rewrite_quoted(walk, "destination", rule.condition.quoted_destination, address)
     else:
-        _rewrite_quoted(walk, "source", rule["destination"], address)
+        _rewrite_quoted(walk, "source", rule.condition.destination, address)
 
 
 def _apply_static_snat(walk: Walk, rule: Rule, address: str) -> None:
     walk.rewrite(source=address)
-    _rewrite_quoted(walk, "destination", rule["source"], address)
+    _rewrite_quoted(walk, "destination", rule.condition.source, address)
 
 
 def _rewrite_quoted(walk: Walk, field: str, old: str | None, new: str) -> None:

@@ -10,7 +10,7 @@ from enum import Enum
 from typing import NamedTuple
 
 from ...network.packet import Flow, Packet
-from ..index import Route, Rule
+from ..model import Route, Rule
 
 
 class StepKind(Enum):

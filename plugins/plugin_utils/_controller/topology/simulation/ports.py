@@ -9,7 +9,7 @@ from functools import partial
 
 from ...network.packet import IPV6, PROHIBITED
 from ...network.prefixes import MalformedAddress
-from ..index import NotSimulated, Port, is_bound
+from ..model import NotSimulated, Port
 from . import bridge, router
 from .chains import run_filters
 from .outcome import Disposition, DropReason, Ending, StepKind
@@ -37,10 +37,10 @@ def enter(walk: Walk, port: Port) -> list[Ending]:
     walk.in_port = port
     walk.out_port = None
     walk.destination_rewritten = False
-    if port["kind"] == "router" and walk.packet.ether_type == IPV6:  # before the port's chain (RouterPort; case healthy/47)
+    if port.kind == "router" and walk.packet.ether_type == IPV6:  # before the port's chain (Port; case healthy/47)
         walk.drop(DropReason.NOT_IPV4)
     walk.load(walk.device)
-    _filter(walk, port, port["in_filter"])
+    _filter(walk, port, port.in_filter)
     walk.passing = None
     walk.passed.add(walk.device)
     endings = []
@@ -55,46 +55,46 @@ def enter(walk: Walk, port: Port) -> list[Ending]:
 def leave(walk: Walk, port: Port) -> list[Ending]:
     """Out of a port: to its host, or into its peer. Raises Stop, NotSimulated or MalformedAddress."""
     _arrive(walk, port, StepKind.OUT_OF_PORT)
-    # A router port takes back a frame whose two MAC addresses are equal (RouterPort; case floating-ip-without-dnat/1).
-    is_for_own_port = port["kind"] == "router" and walk.packet.source_mac == walk.packet.destination_mac
+    # A router port takes back a frame whose two MAC addresses are equal (Port; case floating-ip-without-dnat/1).
+    is_for_own_port = port.kind == "router" and walk.packet.source_mac == walk.packet.destination_mac
     if is_for_own_port:
         return enter(walk, port)
     walk.out_port = port
-    _filter(walk, port, port["out_filter"])
-    if is_bound(port):
+    _filter(walk, port, port.out_filter)
+    if port.is_bound:
         _track_connection(walk)
         return [walk.ending(Disposition.DELIVERED)]
-    if not port["peer"]:
+    if not port.peer_id:
         walk.drop(DropReason.PORT_UNPLUGGED)
-    return enter(walk, walk.topology.port(port["peer"]))
+    return enter(walk, walk.topology.port(port.peer_id))
 
 
 def _arrive(walk: Walk, port: Port, kind: StepKind) -> None:
-    walk.device = str(port["device"])
-    walk.passing = port["id"]
-    walk.passed.add(port["id"])
+    walk.device = port.device_id
+    walk.passing = port.id
+    walk.passed.add(port.id)
     walk.note(kind)
     if walk.devices_entered >= _MOST_DEVICES:
         walk.drop(DropReason.TOO_MANY_DEVICES)
-    if port["redirects"] or (port["vlan"] and port["peer"]):
-        raise NotSimulated(f"port {port['id']} has a VLAN, a service insertion or a peered router, which are not modelled")
+    if port.redirects or (port.vlan and port.peer_id):
+        raise NotSimulated(f"port {port.id} has a VLAN, a service insertion or a peered router, which are not modelled")
 
 
 def _filter(walk: Walk, port: Port, chain: str | None) -> None:
-    if port["admin_up"] is False:
+    if port.admin_up is False:
         _reject(walk, port)
         walk.drop(DropReason.PORT_DOWN)
     rule = run_filters(walk, [chain])
     if rule is None:
         return
-    if rule["type"] == "reject":
+    if rule.type == "reject":
         _reject(walk, port)
     walk.drop(DropReason.RULE, rule)
 
 
 def _reject(walk: Walk, port: Port) -> None:
-    """Only a router port sends an error, and it quotes the current headers (RouterPort; for a bridge port, case chains-by-hand/4)."""
-    if port["kind"] == "router":
+    """Only a router port sends an error, and it quotes the current headers (Port; for a bridge port, case chains-by-hand/4)."""
+    if port.kind == "router":
         walk.send_error(PROHIBITED, walk.packet)
 
 

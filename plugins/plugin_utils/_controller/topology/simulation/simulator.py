@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections import deque
 
 from ...network.packet import Packet
-from ..index import Port, Rule, VirtualTopology
+from ..model import Port, Rule, Topology
 from . import dhcp, ports, router
 from .chains import run_filters
 from .outcome import Disposition, DropReason, Ending, Outcome, State
@@ -25,9 +25,7 @@ _FORGETTING = (
 )
 
 
-def simulate(
-    topology: VirtualTopology, port_id: str, packet: Packet, state: State | None = None, world: World | None = None
-) -> list[Outcome]:
+def simulate(topology: Topology, port_id: str, packet: Packet, state: State | None = None, world: World | None = None) -> list[Outcome]:
     """Everything that can become of a packet that enters at a port. Never empty, and never raises for a broken topology.
 
     state  from the outcome of an earlier packet, such as the request that this one replies to
@@ -48,20 +46,20 @@ def simulate(
     return outcomes
 
 
-def deciding_rule(topology: VirtualTopology, port: Port, packet: Packet, is_inbound: bool) -> Rule | None:
+def deciding_rule(topology: Topology, port: Port, packet: Packet, is_inbound: bool) -> Rule | None:
     """The rule with which one filter of a port accepts or drops the first packet of a connection; None if it passes without one.
 
     is_inbound  the packet goes from the port into its device
 
     Raises NotSimulated or MalformedAddress.
     """
-    walk = Walk(topology, World(), Choices([]), State(), packet, device=str(port["device"]), passing=port["id"])
+    walk = Walk(topology, World(), Choices([]), State(), packet, device=port.device_id, passing=port.id)
     if is_inbound:
         walk.first_port = walk.in_port = port
     else:
         walk.out_port = port
-    dropping = run_filters(walk, [port["in_filter"] if is_inbound else port["out_filter"]])
-    accepting = (step.rule for step in walk.steps if step.rule and step.rule["type"] == "accept")
+    dropping = run_filters(walk, [port.in_filter if is_inbound else port.out_filter])
+    accepting = (step.rule for step in walk.steps if step.rule and step.rule.type == "accept")
     return dropping or next(accepting, None)
 
 
@@ -74,7 +72,7 @@ def _simulate_from_host(walk: Walk, port_id: str) -> Outcome:
     def go() -> list[Ending]:
         port = walk.topology.port(port_id)
         walk.first_port = port
-        walk.device = str(port["device"])
+        walk.device = port.device_id
         walk.is_return = walk.packet.is_trackable and (walk.device, walk.packet.flow) in walk.state.connections
         dhcp.answer_metadata(walk, port)
         dhcp.answer_dhcp(walk, port)

@@ -10,7 +10,7 @@ from typing import Any, NamedTuple, NoReturn, TypeVar
 
 from ...network.packet import BROADCAST_ADDRESS, ICMP, IPV4, IcmpError, Packet, is_multicast_mac
 from ...network.prefixes import network
-from ..index import Port, Route, Rule, VirtualTopology
+from ..model import Port, Route, Rule, Topology
 from .outcome import Disposition, DropReason, Ending, State, Step, StepKind
 
 T = TypeVar("T")
@@ -80,7 +80,7 @@ class Walk:
     any_ports      the range from which SNAT picked its source port
     """
 
-    topology: VirtualTopology
+    topology: Topology
     world: World
     choices: Choices
     state: State
@@ -147,10 +147,10 @@ class Walk:
         Raises MalformedAddress.
         """
         port = self.in_port
-        if about is None or port is None or not port["address"] or not _may_get_error(about, port):
+        if about is None or port is None or not port.address or not _may_get_error(about, port):
             return
-        packet = Packet(str(port["mac"]), about.source_mac, port["address"], about.source, ICMP, *error, quoted=about)
-        self.answer = GeneratedPacket(packet, port["id"])
+        packet = Packet(str(port.mac), about.source_mac, port.address, about.source, ICMP, *error, quoted=about)
+        self.answer = GeneratedPacket(packet, port.id)
 
     def load(self, device: str) -> None:
         """An agent loads a device with all its ports, chains and groups, or not at all (case chain-deleted/2).
@@ -173,5 +173,5 @@ def _may_get_error(packet: Packet, port: Port) -> bool:
         return False
     if is_multicast_mac(packet.destination_mac) or network(packet.destination).is_multicast:
         return False
-    subnet_broadcast = str(network(port["network"] or BROADCAST_ADDRESS).broadcast_address)
+    subnet_broadcast = str(network(port.network or BROADCAST_ADDRESS).broadcast_address)
     return packet.source != BROADCAST_ADDRESS and packet.destination not in (BROADCAST_ADDRESS, subnet_broadcast)

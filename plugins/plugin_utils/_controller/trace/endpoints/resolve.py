@@ -6,17 +6,16 @@ from __future__ import annotations
 
 import ipaddress
 from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import replace
 from itertools import chain
 from typing import Any, TypedDict
 
-from .....module_utils._host.facts.topology import Host, Lease, NeutronObjects, NeutronPort, Port, Topology
-from .....module_utils._host.parsers._parsed import blank
 from ...network.addresses import is_ipv4
 from ...network.endpoint import EndpointKind
 from ...network.ip import is_in_network
 from ...texts import t
 from ...topology.explain import names as object_names
-from ...topology.index import VirtualTopology
+from ...topology.model import Host, Lease, NeutronObjects, NeutronPort, Port, Topology
 from . import vm_macs
 from .subnets import subnets_of
 
@@ -26,8 +25,7 @@ EXTERNAL = "external"
 _KEYWORDS: dict[str, EndpointKind] = {EXTERNAL: "outside", "dhcp": "dhcp", "metadata": "metadata"}
 
 _MAX_CANDIDATES = 4  # that are listed for an ambiguous name
-_NO_NEUTRON = blank(NeutronObjects)
-_NO_NEUTRON_PORT: NeutronPort = {**blank(NeutronPort), "id": "", "address_pairs": []}
+_NO_NEUTRON_PORT = NeutronPort(id="")
 
 
 class ResolvedEndpoint(TypedDict):
@@ -73,8 +71,8 @@ def resolve_endpoint(topology: Topology, asked: str) -> ResolvedEndpoint:
     text = asked.strip().lower()
     if text in _KEYWORDS:
         return _endpoint_without_port(asked, _KEYWORDS[text], [])
-    vms = _VmIndex(topology).all()
-    found = [vm for vm in vms if text in _all_names_of(vm)]
+    vms = _VmIndex(topology)
+    found = [vms.describe(port) for port in vms.ports if text in vms.names_of(port)]
     if len(found) == 1:
         return {**found[0], "asked": asked, "security_group_names": _security_group_names(topology, found[0])}
     if found:
@@ -85,12 +83,13 @@ def resolve_endpoint(topology: Topology, asked: str) -> ResolvedEndpoint:
         return {**_endpoint_without_port(asked, "address", [text]), "role": role}
     for reason in _explain_near_misses(topology, asked, text):
         raise EndpointNotFound(reason)
-    return _endpoint_without_port(asked, "outside", [_parse_outside_address(topology, asked, knows_vms=bool(vms))])
+    return _endpoint_without_port(asked, "outside", [_parse_outside_address(topology, asked, knows_vms=bool(vms.ports))])
 
 
 def all_port_endpoints(topology: Topology) -> list[ResolvedEndpoint]:
     """An endpoint for each port that resolve_endpoint() can find."""
-    return _VmIndex(topology).all()
+    vms = _VmIndex(topology)
+    return list(map(vms.describe, vms.ports))
 
 
 def has_attachment(endpoint: ResolvedEndpoint) -> bool:
@@ -100,14 +99,13 @@ def has_attachment(endpoint: ResolvedEndpoint) -> bool:
 
 def _describe_cloud_address(topology: Topology, address: str) -> str:
     """What an address is, if it is a router's or lies behind an extra route; else empty."""
-    virtual = VirtualTopology(topology)
-    for port in virtual.ports.values():
-        if port["address"] == address and not port["container"]:
-            return t("locate.role_address", device=object_names.device(virtual, str(port["device"])))
-    for router in virtual.neutron["routers"] or ():
-        for route in router["routes"] or ():
-            if route["destination"] != "0.0.0.0/0" and is_in_network(route["destination"], address):
-                return t("locate.role_routed", device=object_names.device(virtual, router["id"]), gateway=route["gateway"])
+    for port in topology.ports.values():
+        if port.address == address and not port.container_id:
+            return t("locate.role_address", device=object_names.device(topology, port.device_id))
+    for router in topology.neutron.routers.values():
+        for route in router.routes or ():
+            if route.destination != "0.0.0.0/0" and is_in_network(route.destination, address):
+                return t("locate.role_routed", device=object_names.device(topology, router.id), gateway=route.gateway)
     return ""
 
 
@@ -118,31 +116,31 @@ def _describe_candidate(vm: ResolvedEndpoint) -> str:
 def _security_group_names(topology: Topology, vm: ResolvedEndpoint) -> list[str]:
     """The names of a VM's security groups; the UUID where a name is unknown."""
     names = {}
-    for side in filter(None, (topology["neutron_copy"], _neutron_objects(topology))):
-        names.update(_names_by_id(side["security_groups"]))
+    for side in (topology.neutron, _neutron_objects(topology)):
+        names.update(_names_by_id(side.security_groups))
     return [names.get(group, group) for group in vm["security_groups"] or ()]
 
 
 def _explain_near_misses(topology: Topology, asked: str, text: str) -> Iterator[str]:
     """For each object that has this name and is no VM, a sentence that says so. `text` is the name in lower case."""
     neutron = _neutron_objects(topology)
-    for floating in neutron["floating_ips"] or ():
-        if floating["address"] == text and not floating["port"]:
+    for floating in neutron.floating_ips.values():
+        if floating.address == text and not floating.port_id:
             yield t("locate.not_attached", vm=asked)
-    for port in neutron["ports"] or ():
-        if text in _lowercase_set([port["id"], port["mac"], port["name"], *(port["addresses"] or ())]):
+    for port in neutron.ports.values():
+        if text in _lowercase_set([port.id, port.mac, port.name, *(port.addresses or ())]):
             key = "locate.only_neutron" if _should_exist_in_midonet(topology, port) else "locate.no_vm"
-            yield t(key, vm=asked, port=port["id"], owner=port["kind"])
-    for lease in topology["leases"] or ():
-        if text in _lowercase_set([lease["address"], lease["mac"], lease["name"]]):
-            yield t("locate.only_lease", vm=asked, mac=lease["mac"])
+            yield t(key, vm=asked, port=port.id, owner=port.kind)
+    for lease in topology.leases.known:
+        if text in _lowercase_set([lease.address, lease.mac, lease.name]):
+            yield t("locate.only_lease", vm=asked, mac=lease.mac)
 
 
 def _should_exist_in_midonet(topology: Topology, port: NeutronPort) -> bool:
     """Whether MidoNet makes a port with the ID of this one of Neutron's. It makes none for a floating IP, or on an uplink network."""
-    if port["kind"] == "network:floatingip":
+    if port.kind == "network:floatingip":
         return False
-    return port["kind"] != "network:router_interface" or port["network"] in _names_by_id(topology["bridges"])
+    return port.kind != "network:router_interface" or port.network_id in topology.bridges
 
 
 def _parse_outside_address(topology: Topology, asked: str, knows_vms: bool) -> str:
@@ -159,29 +157,29 @@ def _parse_outside_address(topology: Topology, asked: str, knows_vms: bool) -> s
 
 def _vm_addresses_were_read(topology: Topology) -> bool:
     """Whether the addresses of VMs were read, from DHCP or from Neutron."""
-    return topology["leases"] is not None or bool(_neutron_objects(topology)["ports"])
+    return topology.leases.was_read or bool(_neutron_objects(topology).ports)
 
 
 def labels_by_id(topology: Topology) -> dict[str, str]:
     """By UUID, what the screen calls each host, network, router, chain and port. A port is named after its VM, router or network."""
     vms = _VmIndex(topology)
-    routers, networks = _names_by_id(topology["routers"]), _names_by_id(topology["bridges"])
-    names = {**routers, **networks, **_names_by_id(topology["hosts"]), **_names_by_id(topology["chains"])}
-    for port in vms.ports.values():
-        if port["device"] in routers:
-            names[port["id"]] = t("owner.router", name=routers[port["device"]], address=port["address"])
-        elif port["device"] in networks:
-            names[port["id"]] = t("owner.network", name=networks[port["device"]])
-    for vm in vms.all():
-        known = _distinct_values([*vm["addresses"], *vm["names"], vm["interface"]])
-        if known and vm["kind"] == "vm":
-            names[vm["port"]] = t("owner.vm", name=known[0])
+    routers, networks = _names_by_id(topology.routers), _names_by_id(topology.bridges)
+    names = {**routers, **networks, **_names_by_id(topology.hosts), **_names_by_id(topology.chains)}
+    for port in topology.ports.values():
+        if port.device_id in routers:
+            names[port.id] = t("owner.router", name=routers[port.device_id], address=port.address)
+        elif port.device_id in networks:
+            names[port.id] = t("owner.network", name=networks[port.device_id])
+    for port in vms.ports:
+        label = next(filter(None, vms.labels_of(port)), None)
+        if label and not port.peer:
+            names[port.id] = t("owner.vm", name=label)
     return names
 
 
-def _names_by_id(objects: Iterable[Mapping[str, Any]] | None) -> dict[str, str]:
+def _names_by_id(objects: Mapping[str, Any]) -> dict[str, str]:
     """Names by UUID. An object without one goes by its UUID."""
-    return {named["id"]: named["name"] or named["id"] for named in objects or ()}
+    return {uuid: named.name or uuid for uuid, named in objects.items()}
 
 
 def find_inventory_name(endpoint: ResolvedEndpoint, topology: Topology, addresses: Mapping[str, str | None]) -> str | None:
@@ -189,24 +187,17 @@ def find_inventory_name(endpoint: ResolvedEndpoint, topology: Topology, addresse
 
     addresses  by inventory name, the address that Ansible connects to, if one is set
     """
-    host = next((host for host in topology["hosts"] or () if host["id"] == endpoint["host_id"]), None)
+    host = topology.hosts.get(endpoint["host_id"] or "")
     if host is None:
         return None
-    by_name = (name for name in addresses if _short_name(name) == _short_name(host["name"]))
-    by_address = (name for name, address in addresses.items() if address in host["addresses"])
+    by_name = (name for name in addresses if _short_name(name) == _short_name(host.name))
+    by_address = (name for name, address in addresses.items() if address in host.addresses)
     return next(chain(by_name, by_address), None)
 
 
 def _neutron_objects(topology: Topology) -> NeutronObjects:
-    """Neutron's own lists, else MidoNet's copy, whose status of a port is not kept up to date."""
-    neutron, copy = topology["neutron"], topology["neutron_copy"]
-    if neutron and neutron["ports"]:
-        return neutron
-    if not copy:
-        return _NO_NEUTRON
-    without_status = copy.copy()
-    without_status["ports"] = [{**port, "status": None} for port in copy["ports"] or ()]
-    return without_status
+    """Neutron's own lists, or else MidoNet's copy."""
+    return topology.neutrons_own if topology.neutrons_own.ports else topology.neutron
 
 
 def _short_name(name: str | None) -> str:
@@ -246,61 +237,76 @@ class _VmIndex:
     """Joins what the listings say about each VM."""
 
     def __init__(self, topology: Topology) -> None:
-        self._virtual = VirtualTopology(topology)
-        self.ports = self._virtual.ports
+        self._topology = topology
         self._macs = vm_macs.find_macs_by_port(topology)
         self._leases = _leases_by_bridge_and_mac(topology)
-        self._neutron_ports = {port["id"]: port for port in _neutron_objects(topology)["ports"] or ()}
+        self._neutron_ports = _neutron_objects(topology).ports
         self._floating = _floating_addresses_by_port(topology)
-        self._hosts: dict[str | None, Host] = {host["id"]: host for host in topology["hosts"] or ()}
-        self._networks = {bridge["id"]: bridge["name"] for bridge in topology["bridges"] or ()}
-        self._routers = _router_names_by_network(self._virtual)
+        self.ports = list(filter(self._is_endpoint, topology.ports.values()))
 
-    def all(self) -> list[ResolvedEndpoint]:
-        return [self._describe(port) for port in self.ports.values() if self._is_endpoint(port)]
+    def names_of(self, port: Port) -> set[str]:
+        """Everything that a person may call the endpoint on a port, in lower case."""
+        return _lowercase_set([port.id, self._mac(port), *self.labels_of(port), *self._floating.get(port.vif or port.id, ())])
+
+    def labels_of(self, port: Port) -> list[str | None]:
+        """What the screen may call it, the best first: its fixed addresses, its names and its tap."""
+        neutron_port, leases = self._neutron_port(port), self._leases_of(port)
+        addresses = [*(neutron_port.addresses or ()), *(lease.address for lease in leases)]
+        return [*addresses, neutron_port.name, *(lease.name for lease in leases), port.interface]
+
+    def _neutron_port(self, port: Port) -> NeutronPort:
+        return self._neutron_ports.get(port.vif or port.id, _NO_NEUTRON_PORT)
+
+    def _mac(self, port: Port) -> str | None:
+        return self._macs.get(port.id, self._neutron_port(port).mac)
+
+    def _leases_of(self, port: Port) -> list[Lease]:
+        return self._leases.get((port.device_id, self._mac(port)), [])
 
     def _is_endpoint(self, port: Port) -> bool:
         """Whether it is a port of a bridge that is bound, belongs to a port of Neutron, or has a tap."""
-        return port["kind"] == "bridge" and any((port["host_id"], port["vif"], port["id"] in self._neutron_ports, port["id"] in self._macs))
+        return port.kind == "bridge" and any((port.host_id, port.vif, port.id in self._neutron_ports, port.id in self._macs))
 
     def _describe_linked_device(self, port: Port) -> str:
         """What a port is if it is linked to a router or load balancer; empty for the port of a VM."""
-        peer = self._virtual.peer(port)
-        return t("locate.role_address", device=object_names.device(self._virtual, str(peer["device"]))) if peer else ""
+        peer = port.peer
+        return t("locate.role_address", device=object_names.device(self._topology, peer.device_id)) if peer else ""
 
-    def _describe(self, port: Port) -> ResolvedEndpoint:
+    def describe(self, port: Port) -> ResolvedEndpoint:
         """The endpoint on a port, from MidoNet's listings and Neutron's port."""
-        neutron_id = port["vif"] or port["id"]
-        neutron_port = self._neutron_ports.get(neutron_id, _NO_NEUTRON_PORT)
-        network = port["device"] or ""
-        mac = self._macs.get(port["id"], neutron_port["mac"])
-        leases = self._leases.get((network, mac), [])
-        leased = _distinct_values(lease["address"] for lease in leases)
-        host = self._hosts.get(port["host_id"])
+        neutron_id = port.vif or port.id
+        neutron_port = self._neutron_port(port)
+        if not self._topology.neutrons_own.ports:
+            neutron_port = replace(neutron_port, status=None)  # MidoNet does not keep its copy of that up to date
+        network = port.device_id
+        mac = self._mac(port)
+        leases = self._leases_of(port)
+        leased = _distinct_values(lease.address for lease in leases)
+        host = self._topology.hosts.get(port.host_id or "")
         role = self._describe_linked_device(port)
         return ResolvedEndpoint(
             asked="",
             kind="address" if role else "vm",
             role=role,
             outside=False,
-            port=port["id"],
-            names=_distinct_values([neutron_port["name"], *(lease["name"] for lease in leases)]),
+            port=port.id,
+            names=_distinct_values([neutron_port.name, *(lease.name for lease in leases)]),
             mac=mac,
-            addresses=_distinct_values([*(neutron_port["addresses"] or ()), *leased]),
+            addresses=_distinct_values([*(neutron_port.addresses or ()), *leased]),
             floating=self._floating.get(neutron_id, []),
-            interface=port["interface"],
-            host_id=port["host_id"],
-            host=host["name"] if host else None,
-            alive=host["alive"] if host else None,
+            interface=port.interface,
+            host_id=port.host_id,
+            host=host.name if host else None,
+            alive=host.alive if host else None,
             network=network,
-            network_name=self._networks.get(network),
-            routers=sorted(self._routers.get(network, ())),
-            admin_up=port["admin_up"],
-            active=None if role else port["active"],
-            status=neutron_port["status"],
-            security_groups=neutron_port["security_groups"],
+            network_name=port.device.name,
+            routers=_router_names(self._topology, network),
+            admin_up=port.admin_up,
+            active=None if role else port.active,
+            status=neutron_port.status,
+            security_groups=neutron_port.security_groups,
             security_group_names=[],
-            filtered=bool(port.get("in_filter") or port.get("out_filter")),
+            filtered=bool(port.in_filter or port.out_filter),
             troubles=_find_port_problems(port, host) + _compare_with_neutron(port, neutron_port, mac, leased),
         )
 
@@ -308,18 +314,18 @@ class _VmIndex:
 def _leases_by_bridge_and_mac(topology: Topology) -> dict[tuple[str, str | None], list[Lease]]:
     """DHCP entries by bridge and MAC address."""
     leases: dict[tuple[str, str | None], list[Lease]] = {}
-    for lease in topology["leases"] or ():
-        leases.setdefault((lease["bridge"], lease["mac"]), []).append(lease)
+    for lease in topology.leases.known:
+        leases.setdefault((lease.bridge_id, lease.mac), []).append(lease)
     return leases
 
 
 def _floating_addresses_by_port(topology: Topology) -> dict[str, list[str]]:
     """By Neutron's port. Where Neutron and MidoNet's copy disagree, packets go where the copy says."""
     owners = {}
-    for side in filter(None, (_neutron_objects(topology), topology["neutron_copy"])):
-        for floating in side["floating_ips"] or ():
-            if floating["port"] and floating["address"]:
-                owners[floating["address"]] = floating["port"]
+    for side in (_neutron_objects(topology), topology.neutron):
+        for floating in side.floating_ips.values():
+            if floating.port_id and floating.address:
+                owners[floating.address] = floating.port_id
     addresses: dict[str, list[str]] = {}
     for address, port in owners.items():
         addresses.setdefault(port, []).append(address)
@@ -328,14 +334,14 @@ def _floating_addresses_by_port(topology: Topology) -> dict[str, list[str]]:
 
 def _find_port_problems(port: Port, host: Host | None) -> list[str]:
     """Sentences on why the VM on a port has no network, according to MidoNet's API."""
-    found = [t("locate.port_down")] if port["admin_up"] is False else []
-    if port["peer"]:
+    found = [t("locate.port_down")] if port.admin_up is False else []
+    if port.peer_id:
         return found
-    if not port["host_id"]:
+    if not port.host_id:
         found.append(t("locate.unbound"))
-    elif host is not None and host["alive"] is False:
-        found.append(t("locate.no_session", host=host["name"] or host["id"]))
-    elif port["active"] is False:
+    elif host is not None and host.alive is False:
+        found.append(t("locate.no_session", host=host.name or host.id))
+    elif port.active is False:
         found.append(t("locate.not_plugged"))
     return found
 
@@ -343,28 +349,22 @@ def _find_port_problems(port: Port, host: Host | None) -> list[str]:
 def _compare_with_neutron(port: Port, neutron_port: NeutronPort, mac: str | None, leased: list[str]) -> list[str]:
     """Sentences on where Neutron and MidoNet disagree about a port. A value that either side lacks is no disagreement."""
     found = []
-    if neutron_port["mac"] not in (None, "", mac):
-        found.append(t("locate.other_mac", neutron=neutron_port["mac"], midonet=mac))
-    missing = [address for address in neutron_port["addresses"] or () if ":" not in address and address not in leased]
+    if neutron_port.mac not in (None, "", mac):
+        found.append(t("locate.other_mac", neutron=neutron_port.mac, midonet=mac))
+    missing = [address for address in neutron_port.addresses or () if ":" not in address and address not in leased]
     if leased and missing:
         found.append(t("locate.other_address", neutron=", ".join(missing), midonet=", ".join(leased)))
-    if neutron_port["status"] == "active" and not (port["host_id"] or port["peer"]):
+    if neutron_port.status == "active" and not (port.host_id or port.peer_id):
         found.append(t("locate.active_in_neutron"))
-    elif neutron_port["status"] == "down" and port["active"]:
+    elif neutron_port.status == "down" and port.active:
         found.append(t("locate.down_in_neutron"))
     return found
 
 
-def _router_names_by_network(topology: VirtualTopology) -> dict[str | None, set[str]]:
-    """By network, the names of the routers that it is linked to. MidoNet makes a load balancer as a router, but it is none."""
-    routers: dict[str | None, set[str]] = {}
-    for port in topology.ports.values():
-        peer = topology.peer(port)
-        if peer and (port["kind"], peer["kind"]) == ("bridge", "router"):
-            device = object_names.device(topology, str(peer["device"]))
-            if device.kind == "router":
-                routers.setdefault(port["device"], set()).add(device.name)
-    return routers
+def _router_names(topology: Topology, bridge: str) -> list[str]:
+    """Of the routers that a network is linked to. MidoNet makes a load balancer as a router, but it is none."""
+    devices = (object_names.device(topology, port.device_id) for port in topology.bridges.resolve(bridge).router_ports.known)
+    return sorted({device.name for device in devices if device.kind == "router"})
 
 
 def _distinct_values(values: Iterable[str | None]) -> list[str]:
@@ -376,19 +376,12 @@ def _lowercase_set(names: Iterable[str | None]) -> set[str]:
     return set(map(str.lower, _distinct_values(names)))
 
 
-def _all_names_of(endpoint: ResolvedEndpoint) -> set[str]:
-    """Everything that a person may call an endpoint, in lower case."""
-    return _lowercase_set(
-        [endpoint["port"], endpoint["mac"], endpoint["interface"], *endpoint["names"], *endpoint["addresses"], *endpoint["floating"]]
-    )
-
-
 def _describe_unread_sources(topology: Topology) -> str:
     """A remark in parentheses on the listings that were not read, and may hold the answer; empty if all were."""
     is_missing = {
-        "no_ports": topology["all_ports"] is None,
+        "no_ports": not topology.ports.was_read,
         "no_leases": not _vm_addresses_were_read(topology),
-        "no_neutron": _neutron_objects(topology) is _NO_NEUTRON,
+        "no_neutron": not _neutron_objects(topology).was_read,
     }
     missing = [t(f"locate.{key}") for key in is_missing if is_missing[key]]
     return f" ({'; '.join(missing)})" if missing else ""

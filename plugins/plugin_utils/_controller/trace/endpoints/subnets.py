@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from .....module_utils._host.facts.topology import Topology
+from ...topology.model import Topology
 
 
 class CloudSubnet(NamedTuple):
@@ -17,8 +17,6 @@ class CloudSubnet(NamedTuple):
 
 def subnets_of(topology: Topology) -> list[CloudSubnet]:
     """Those of DHCP and of Neutron. The subnet of an uplink has no bridge, and counts as the outside."""
-    subnets = [CloudSubnet(subnet["bridge"], subnet["network"], subnet["gateway"]) for subnet in topology["subnets"] or ()]
-    bridges = {bridge["id"] for bridge in topology["bridges"] or ()}
-    copy = topology["neutron_copy"]
-    of_neutron = [CloudSubnet(subnet["network"], subnet["prefix"], subnet["gateway"]) for subnet in (copy and copy["subnets"]) or ()]
-    return subnets + [subnet for subnet in of_neutron if subnet.bridge in bridges]
+    subnets = [CloudSubnet(subnet.bridge_id, subnet.network, subnet.gateway) for subnet in topology.subnets.known]
+    of_neutron = [CloudSubnet(subnet.network_id, subnet.prefix, subnet.gateway) for subnet in topology.neutron.subnets.values()]
+    return subnets + [subnet for subnet in of_neutron if subnet.bridge in topology.bridges]

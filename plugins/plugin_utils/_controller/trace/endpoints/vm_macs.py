@@ -12,14 +12,14 @@ import ipaddress
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping
 
-from .....module_utils._host.facts.topology import Port, Topology
+from ...topology.model import Port, Topology
 
 _TAP_NAME_LENGTH = 11  # characters of a port's UUID in the name that Nova gives its tap
 
 
 def find_macs_by_port(topology: Topology) -> dict[str, str]:
     """MAC addresses by the UUID of their port. Ports whose VM cannot be told for certain are left out."""
-    learned = {entry["port"]: entry["mac"] for entry in topology["table_entries"] or () if entry["port"] and entry["mac"]}
+    learned = {entry.port_id: entry.mac for entry in topology.mac_entries.known}
     candidates = set(_candidate_pairs(topology, learned))
     macs_of_port = Counter(port for port, _mac in candidates)
     ports_of_mac = Counter(mac for _port, mac in candidates)
@@ -31,20 +31,20 @@ def _candidate_pairs(topology: Topology, learned: Mapping[str, str]) -> Iterator
     """Each port that the MAC tables lack, with each MAC address from DHCP that fits its tap."""
     unlearned_macs = _unlearned_macs(topology, set(learned.values()))
     taps = _TapMacs(topology)
-    for port in topology["all_ports"] or ():
-        if port["kind"] != "bridge" or port["peer"] or port["id"] in learned:
+    for port in topology.ports.values():
+        if port.kind != "bridge" or port.peer_id or port.id in learned:
             continue
         for suffix in taps.suffixes_for(port):
-            for mac in unlearned_macs[port["device"], suffix]:
-                yield port["id"], mac
+            for mac in unlearned_macs[port.device_id, suffix]:
+                yield port.id, mac
 
 
 def _unlearned_macs(topology: Topology, learned: set[str]) -> defaultdict[tuple[str | None, str], set[str]]:
     """The MAC addresses that DHCP has and no MAC table has, by bridge and suffix."""
     macs: defaultdict[tuple[str | None, str], set[str]] = defaultdict(set)
-    for lease in topology["leases"] or ():
-        if lease["mac"] not in learned:
-            macs[lease["bridge"], _mac_suffix(lease["mac"])].add(lease["mac"])
+    for lease in topology.leases.known:
+        if lease.mac not in learned:
+            macs[lease.bridge_id, _mac_suffix(lease.mac)].add(lease.mac)
     return macs
 
 
@@ -53,22 +53,23 @@ class _TapMacs:
 
     def __init__(self, topology: Topology) -> None:
         self._suffixes: dict[str, dict[str | None, str]] = defaultdict(dict)  # by name, then by host
-        for interface in topology["interfaces"] or ():
-            if interface["mac"]:
-                self._suffixes[interface["name"]][interface["host"]] = _mac_suffix(interface["mac"])
+        for host in topology.hosts.with_stubs():
+            for interface in host.interfaces.known:
+                if interface.mac:
+                    self._suffixes[interface.name][host.id] = _mac_suffix(interface.mac)
         self._suffixes_by_host = {
-            host["id"]: set(filter(None, map(_mac_suffix_from_link_local, host["addresses"]))) for host in topology["hosts"] or ()
+            host.id: set(filter(None, map(_mac_suffix_from_link_local, host.addresses))) for host in topology.hosts.values()
         }
 
     def suffixes_for(self, port: Port) -> set[str]:
         """The suffixes that the MAC address of a port's tap may have. If the tap was not listed, those of all interfaces of its host."""
-        name = port["interface"] or f"tap{port['id'][:_TAP_NAME_LENGTH]}"
+        name = port.interface or f"tap{port.id[:_TAP_NAME_LENGTH]}"
         listed = self._suffixes.get(name, {})
-        if not port["host_id"]:
+        if not port.host_id:
             return set(listed.values())
-        if port["host_id"] in listed:
-            return {listed[port["host_id"]]}
-        return self._suffixes_by_host.get(port["host_id"], set())
+        if port.host_id in listed:
+            return {listed[port.host_id]}
+        return self._suffixes_by_host.get(port.host_id, set())
 
 
 def _mac_suffix(mac: str) -> str:

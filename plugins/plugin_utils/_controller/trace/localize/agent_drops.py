@@ -72,10 +72,10 @@ def _explain_by_disabled_port(measured: Measurements) -> Loss | None:
 
 def _explain_by_missing_tunnel_zone(measured: Measurements) -> Loss | None:
     """The loss if one of the two hosts is in no tunnel zone."""
-    members = measured.context.topology["members"]
+    members = measured.context.topology.zone_members.known
     if measured.is_same_host or not members:
         return None
-    zones = {member["zone"] for member in members}
+    zones = {member.zone_id for member in members}
     zone = zones.pop() if len(zones) == 1 else "ZONE"
     for attachment in (measured.receiver, measured.sender):
         host, host_id = attachment.host_label, attachment.endpoint["host_id"]
@@ -103,6 +103,6 @@ def _explain_by_unknown_router_mac(measured: Measurements) -> Loss | None:
     if measured.is_bridged or measured.sender.outside:
         return None
     macs = set(filter(None, measured.macs_in_frames("to_mac")))
-    if macs - {measured.receiver.endpoint["mac"]} and macs.isdisjoint(port["mac"] for port in measured.context.ports):
+    if macs - {measured.receiver.endpoint["mac"]} and macs.isdisjoint(port.mac for port in measured.context.ports):
         return _agent_drop(phrase("drop.no_router_mac", vm=measured.sender.name, mac=min(macs)))
     return None

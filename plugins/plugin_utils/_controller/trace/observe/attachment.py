@@ -16,11 +16,10 @@ from .....module_utils._host.facts.datapath import Port as DatapathPort
 from .....module_utils._host.facts.links import Link
 from .....module_utils._host.facts.path_flows import Counters, PathFlow, PathFlows
 from .....module_utils._host.facts.routes import Route
-from .....module_utils._host.facts.topology import Host, Port, Topology
 from ...commands import with_labels
 from ...network.ip import is_in_network
 from ...texts import t
-from ...topology.index import is_uplink
+from ...topology.model import Host, Port, Topology
 from ..endpoints.resolve import EXTERNAL, ResolvedEndpoint
 from ..phrases import Text, phrase
 from .flows import Flows, count_packets
@@ -325,12 +324,12 @@ def find_attachments(topology: Topology, facts: Mapping[str, HostFacts], endpoin
     if not endpoint["outside"]:
         return [_build_attachment(topology, facts, endpoint, host or "")]
     names = inventory_names_by_host_id(facts)
-    hosts = {host["id"]: host for host in topology["hosts"] or ()}
+    hosts = topology.hosts
     found = []
-    for port in topology["all_ports"] or ():
-        if is_uplink(port) and port["host_id"] in hosts:
-            gateway = hosts[port["host_id"]]
-            found.append(_build_attachment(topology, facts, _endpoint_at_uplink(endpoint, port, gateway), names.get(gateway["id"], "")))
+    for port in topology.ports.values():
+        if port.is_uplink and port.host_id and port.host_id in hosts:
+            gateway = hosts[port.host_id]
+            found.append(_build_attachment(topology, facts, _endpoint_at_uplink(endpoint, port, gateway), names.get(gateway.id, "")))
     return found
 
 
@@ -340,8 +339,7 @@ def inventory_names_by_host_id(facts: Mapping[str, HostFacts]) -> dict[str | Non
 
 
 def _build_attachment(topology: Topology, facts: Mapping[str, HostFacts], endpoint: ResolvedEndpoint, host: str) -> Attachment:
-    members = topology["members"] if endpoint["host_id"] else None
-    addresses = (member["address"] for member in members or () if member["host_id"] == endpoint["host_id"])
+    addresses = (member.address for member in topology.zone_members.known if member.host_id == endpoint["host_id"])
     return Attachment(endpoint, host, facts.get(host), frozenset(filter(None, addresses)))
 
 
@@ -349,10 +347,10 @@ def _endpoint_at_uplink(outside: ResolvedEndpoint, uplink: Port, gateway: Host) 
     """The outside endpoint, with the port and host of one uplink."""
     return {
         **outside,
-        "port": uplink["id"],
-        "interface": uplink["interface"],
-        "admin_up": uplink["admin_up"],
-        "host_id": gateway["id"],
-        "host": gateway["name"],
-        "alive": gateway["alive"],
+        "port": uplink.id,
+        "interface": uplink.interface,
+        "admin_up": uplink.admin_up,
+        "host_id": gateway.id,
+        "host": gateway.name,
+        "alive": gateway.alive,
     }

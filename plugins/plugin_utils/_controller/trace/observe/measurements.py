@@ -11,11 +11,10 @@ from operator import itemgetter
 from typing import Any, Literal
 
 from .....module_utils._host.facts.path_flows import PathFlow
-from .....module_utils._host.facts.topology import Port, Topology
 from ...network.ip import is_in_network, membership_test
 from ...network.packet import ICMP
 from ...network.service import ANY, Service
-from ...topology.index import is_uplink
+from ...topology.model import Port, Topology
 from ..direction import Direction
 from ..endpoints.subnets import CloudSubnet, subnets_of
 from ..expected import Expectation, PathSimulator, Traffic
@@ -68,7 +67,7 @@ class TraceContext:
 
     @property
     def ports(self) -> Iterable[Port]:
-        return self.topology["all_ports"] or ()
+        return self.topology.ports.values()
 
     @cached_property
     def subnets(self) -> list[CloudSubnet]:
@@ -82,12 +81,12 @@ class TraceContext:
     @cached_property
     def gateway_addresses(self) -> set[str | None]:
         """The tunnel addresses of the hosts with an uplink."""
-        gateways = {port["host_id"] for port in filter(is_uplink, self.ports)}
+        gateways = {port.host_id for port in self.topology.router_ports if port.is_uplink}
         return {address for address, host in self._members.items() if host in gateways}
 
     @cached_property
     def _members(self) -> dict[str | None, str | None]:
-        return {member["address"]: member["host_id"] for member in self.topology["members"] or ()}
+        return {member.address: member.host_id for member in self.topology.zone_members.known}
 
     def host_with_address(self, tunnel_address: str) -> str:
         """The name of the host that has this tunnel address; the address itself if that is unknown."""
@@ -95,8 +94,8 @@ class TraceContext:
 
     def gateways_of(self, router: str) -> tuple[str, ...]:
         """The names of the hosts that have a router's uplinks."""
-        uplinks = (port for port in filter(is_uplink, self.ports) if port["device"] == router)
-        return tuple(dict.fromkeys(self.hosts.get(port["host_id"], str(port["host_id"])) for port in uplinks))
+        uplinks = self.topology.uplinks.get(router, ())
+        return tuple(dict.fromkeys(self.hosts.get(port.host_id, str(port.host_id)) for port in uplinks))
 
 
 @dataclass(frozen=True, eq=False)

@@ -35,17 +35,17 @@ class NeutronCloud(Cloud):
         super().add_neutron_port(name, *addresses, **fields)
         self.neutron_ports[-1]["name"] = name
 
-    def topology(self):
-        topology = super().topology()
-        topology.neutron.update(self.neutron)
-        topology.chain_names.update(self.chain_names)
-        return topology
+    def sketch(self):
+        sketch = super().sketch()
+        sketch["neutron_copy"] |= self.neutron
+        sketch["chains"] = [{"id": chain, "name": self.chain_names.get(chain, chain)} for chain in self.chains]
+        return sketch
 
     def add_dhcp(self, lease=WEB, options=(), **fields):
         usual = {"gateway": FRONT_GATEWAY, "server": "10.0.1.2", "dns_servers": [], "mtu": None, "enabled": True, "routes": []}
-        self.other_facts["subnets"] = [{"bridge": "front", "network": "10.0.1.0/24"} | usual | fields]
-        entry = {"bridge": "front", "subnet": "10.0.1.0_24", "mac": MAC["web"], "address": lease, "options": options}
-        self.other_facts["leases"] = [entry] if lease else []
+        self.other_lists["subnets"] = [{"bridge": "front", "network": "10.0.1.0/24"} | usual | fields]
+        entry = {"bridge": "front", "subnet": "10.0.1.0/24", "mac": MAC["web"], "address": lease, "options": options}
+        self.other_lists["leases"] = [entry] if lease else []
 
     def add_subnet(self, network="front", prefix="10.0.1.0/24", gateway=FRONT_GATEWAY, routes=()):
         subnet = {"id": f"subnet-{network}", "network": network, "prefix": prefix, "gateway": gateway, "routes": routes}

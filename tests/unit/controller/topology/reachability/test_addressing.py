@@ -57,9 +57,9 @@ def test_the_lease_comes_before_the_dhcp_subnet_neutron_and_the_router():
     assert hop(cloud) == "10.0.1.3"
     cloud.add_dhcp(gateway="10.0.1.3", options=[{"name": "router", "value": "10.0.1.4"}], enabled=None)
     assert hop(cloud) == "10.0.1.4"
-    cloud.unread.add("/bridges/front/dhcp/10.0.1.0_24/hosts")
+    cloud.unread.add("10.0.1.0/24.leases")
     assert hop(cloud) == "10.0.1.3"
-    cloud.unread.add("/bridges/front/dhcp")
+    cloud.unread.add("front.subnets")
     assert hop(cloud) == "10.0.1.2"
 
 

@@ -23,7 +23,7 @@ def behind_default_deny(role="OUTBOUND", *rules):
     """db has the ID that the names of Neutron's chains need, and one security group."""
     cloud = NeutronCloud()
     cloud.ports[UUID] = cloud.ports.pop("db") | {"id": UUID}
-    cloud.table_entries = [entry | {"port": UUID} if entry["port"] == "db" else entry for entry in cloud.table_entries]
+    cloud.table_entries = [entry | {"port": UUID} if entry.get("port") == "db" else entry for entry in cloud.table_entries]
     cloud.neutron_ports[2].update(id=UUID, security_groups=["group"])
     cloud.neutron_ports[0].update(security_groups=["clients"])
     (cloud.filter_out if role == "OUTBOUND" else cloud.filter_in)(UUID, *rules, DENY)

@@ -69,9 +69,9 @@ def test_what_the_api_does_not_tell_is_unknown():
     ):
         answer = cloud.ask(source, destination)
         assert (answer.verdict.value, "was not simulated" in answer.summary, reason in answer.summary) == ("unknown", True, True)
-    for path in ("/routers/r/routes", "/ports"):
-        cloud.unread = {path}
-        assert f"({path})" in cloud.ask("web", "db").summary
+    for name, label in (("r.routes", "a router's routes"), ("ports", "the list of ports")):
+        cloud.unread = {name}
+        assert f"{label} could not be read" in cloud.ask("web", "db").summary
 
 
 def test_traffic_from_outside_enters_by_each_active_uplink():
@@ -82,7 +82,7 @@ def test_traffic_from_outside_enters_by_each_active_uplink():
     cloud.filter_in("second", rule("drop"))
     answer = cloud.ask(OUTSIDE, "web")
     assert (answer.verdict.value, " if it enters by " in answer.summary) == ("depends", True)
-    cloud.unread.add("/chains/second-in/rules")
+    cloud.unread.add("second-in.rules")
     assert cloud.verdict(OUTSIDE, "web") == "unknown"
     cloud.filter_in("uplink", rule("drop"))
     assert cloud.verdict(OUTSIDE, "web") == "depends"
@@ -245,7 +245,7 @@ def test_the_narration_follows_the_packet_and_stops_on_the_leg_that_fails():
 
 def test_of_a_flood_only_the_copy_that_arrives_is_told():
     cloud = NeutronCloud()
-    cloud.table_entries = [entry for entry in cloud.table_entries if entry["port"] != "web2"]
+    cloud.table_entries = [entry for entry in cloud.table_entries if entry.get("port") != "web2"]
     cloud.ports = {"third": cloud.ports["web2"] | {"id": "third"}} | cloud.ports
     for port in ("third", "web2"):
         cloud.filter_out(port, rule("accept"))
@@ -315,7 +315,7 @@ def test_a_lost_reply_is_explained_with_the_sender_as_its_goal():
 def test_a_flood_on_another_network_does_not_blame_an_unbound_port():
     cloud = NeutronCloud()
     cloud.ports["db"]["host_id"] = None
-    cloud.table_entries = [entry for entry in cloud.table_entries if entry["port"] != "web2"]
+    cloud.table_entries = [entry for entry in cloud.table_entries if entry.get("port") != "web2"]
     cloud.add_subnet(gateway=WEB2)
     assert "goes to port web2 instead" in cloud.why("web", "db")
 

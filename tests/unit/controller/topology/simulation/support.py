@@ -12,19 +12,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.facts.topology import (
-    NeutronCopy,
-    NeutronPort,
-    Port,
-    Router,
-    Topology,
-)
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers._parsed import blank
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers.rest_bridges import Bridge, Entry
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers.rest_chains import Rule
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers.rest_routers import Route
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import ARP, BROADCAST_MAC, ICMP, TCP, Packet
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.index import VirtualTopology
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation import (
     Disposition,
     Outcome,
@@ -32,6 +21,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
     World,
     simulate,
 )
+from topology_sketch import Sketch, built
 
 WEB, WEB2, DB = "10.0.1.11", "10.0.1.12", "10.0.2.11"
 FRONT_GATEWAY, BACK_GATEWAY = "10.0.1.1", "10.0.2.1"
@@ -50,29 +40,23 @@ MAC = {
 NETWORK_UNREACHABLE, HOST_UNREACHABLE, FRAGMENTATION_NEEDED, PROHIBITED, TIME_EXCEEDED = (3, 0), (3, 1), (3, 4), (3, 13), (11, 0)
 
 
-def record(kind: Any, /, **fields: Any) -> Any:
-    assert fields.keys() <= kind.__annotations__.keys()
-    return blank(kind) | fields
-
-
-def rule(kind: str, **fields: Any) -> Rule:
-    lists = {name: [] for name in ("in_ports", "out_ports", "inverted", "targets", "target_ports", "other")}
-    return record(Rule, **{"type": kind, **lists, **fields})
+def rule(kind: str, **fields: Any) -> Sketch:
+    return {"type": kind, **fields}
 
 
 class Cloud:
-    """The topology in the picture above, to be changed by a test. Every list counts as read, unless its path is in `unread`."""
+    """The topology in the picture above, to be changed by a test. Every list counts as read, unless it is in `unread`."""
 
     def __init__(self) -> None:
         self.ports: dict[str, Any] = {}
         self.bridges: dict[str, Any] = {}
         self.routers: dict[str, Any] = {}
-        self.chains: dict[str, list[Rule]] = {}
-        self.routes: list[Route] = []
-        self.table_entries: list[Entry] = []
-        self.neutron_ports: list[NeutronPort] = []
+        self.chains: dict[str, list[Sketch]] = {}
+        self.routes: list[Sketch] = []
+        self.table_entries: list[Sketch] = []
+        self.neutron_ports: list[Sketch] = []
         self.groups: dict[str, list[str]] = {}
-        self.other_facts: dict[str, Any] = {}
+        self.other_lists: dict[str, Any] = {}
         self.unread: set[str] = set()
         self.add_bridge("front")
         self.add_bridge("back")
@@ -86,20 +70,20 @@ class Cloud:
         self.default_route = self.add_route("0.0.0.0/0", port="uplink", gateway=UPSTREAM)
 
     def add_bridge(self, name: str) -> None:
-        self.bridges[name] = record(Bridge, id=name, admin_up=True)
+        self.bridges[name] = {"id": name, "admin_up": True}
 
     def add_router(self, name: str) -> None:
-        self.routers[name] = record(Router, id=name, admin_up=True, in_filters=[], out_filters=[])
+        self.routers[name] = {"id": name, "admin_up": True, "in_filters": [], "out_filters": []}
 
     def add_port(self, name: str, device: str, **fields: Any) -> None:
         kind = "router" if device in self.routers else "bridge"
-        self.ports[name] = record(Port, id=name, kind=kind, device=device, admin_up=True, **fields)
+        self.ports[name] = dict(id=name, kind=kind, device=device, admin_up=True, **fields)
 
     def add_vm(self, name: str, bridge: str, address: str) -> None:
         """A bound port, with the entries that Neutron's translation puts into the bridge's MAC and ARP tables."""
         self.add_port(name, bridge, host_id="compute1", interface=f"tap-{name}", active=True)
-        self.table_entries.append(record(Entry, bridge=bridge, mac=MAC[name], port=name))
-        self.table_entries.append(record(Entry, bridge=bridge, mac=MAC[name], address=address))
+        self.table_entries.append({"bridge": bridge, "mac": MAC[name], "port": name})
+        self.table_entries.append({"bridge": bridge, "mac": MAC[name], "address": address})
 
     def add_router_port(self, name: str, router: str, address: str, bridge: str | None = None, **fields: Any) -> None:
         """A port in a /24, with its local route and the route to its network."""
@@ -116,24 +100,24 @@ class Cloud:
         self.ports[one]["peer"] = other
         self.ports[other]["peer"] = one
 
-    def add_route(self, destination: str, **fields: Any) -> Route:
+    def add_route(self, destination: str, **fields: Any) -> Sketch:
         usual = {"id": f"route{len(self.routes)}", "router": "r", "type": "normal", "source": "0.0.0.0/0", "weight": 100}
-        self.routes.append(record(Route, destination=destination, **usual | fields))
+        self.routes.append(dict(destination=destination, **usual | fields))
         return self.routes[-1]
 
-    def add_chain(self, name: str, *rules: Rule) -> str:
+    def add_chain(self, name: str, *rules: Sketch) -> str:
         """Its rules get the IDs name/1, name/2, …"""
         self.chains[name] = [one | {"id": f"{name}/{number}", "chain": name, "position": number} for number, one in enumerate(rules, 1)]
         return name
 
-    def filter_in(self, owner: str, *rules: Rule) -> None:
+    def filter_in(self, owner: str, *rules: Sketch) -> None:
         """Give a port, bridge or router an inbound chain, named like "web-in"."""
         self._attach(owner, "in", rules)
 
-    def filter_out(self, owner: str, *rules: Rule) -> None:
+    def filter_out(self, owner: str, *rules: Sketch) -> None:
         self._attach(owner, "out", rules)
 
-    def _attach(self, owner: str, side: str, rules: tuple[Rule, ...]) -> None:
+    def _attach(self, owner: str, side: str, rules: tuple[Sketch, ...]) -> None:
         chain = self.add_chain(f"{owner}-{side}", *rules)
         if owner in self.routers:
             self.routers[owner][f"{side}_filters"].append(chain)
@@ -142,35 +126,27 @@ class Cloud:
 
     def add_neutron_port(self, name: str, *addresses: str, **fields: Any) -> None:
         usual = {"id": name, "mac": MAC.get(name), "addresses": list(addresses), "address_pairs": []}
-        self.neutron_ports.append(record(NeutronPort, **usual | fields))
+        self.neutron_ports.append(dict(**usual | fields))
 
     def remove_from_tables(self, name: str) -> None:
         self.table_entries = [entry for entry in self.table_entries if entry["mac"] != MAC[name]]
 
-    def topology(self) -> VirtualTopology:
-        paths = ["/ports", "/chains", *(f"/chains/{chain}/rules" for chain in self.chains)]
-        paths += [f"/routers/{router}/routes" for router in self.routers]
-        paths += [f"/bridges/{bridge}/{part}" for bridge in self.bridges for part in ("mac_table", "arp_table", "dhcp")]
-        paths += [f"/bridges/{subnet['bridge']}/dhcp/{subnet['network'].replace('/', '_')}/hosts" for subnet in self._subnets()]
-        paths += [path for group in self.groups for path in (f"/ip_addr_groups/{group}/ip_addrs", f"/port_groups/{group}/ports")]
-        facts = record(
-            Topology,
-            all_ports=list(self.ports.values()),
-            bridges=list(self.bridges.values()),
-            routers=list(self.routers.values()),
-            chains=[{"id": chain, "name": chain} for chain in self.chains],
-            rules=[one for rules in self.chains.values() for one in rules],
-            routes=self.routes,
-            table_entries=self.table_entries,
-            group_members=[{"group": group, "member": member} for group, members in self.groups.items() for member in members],
-            neutron_copy=record(NeutronCopy, ports=self.neutron_ports),
-            complete_lists=[path for path in paths if path not in self.unread],
-            **self.other_facts,
-        )
-        return VirtualTopology(facts)
+    def sketch(self) -> Sketch:
+        return {
+            "ports": list(self.ports.values()),
+            "bridges": list(self.bridges.values()),
+            "routers": list(self.routers.values()),
+            "chains": [{"id": chain, "name": chain} for chain in self.chains],
+            "rules": [one for rules in self.chains.values() for one in rules],
+            "routes": self.routes,
+            "table_entries": self.table_entries,
+            "groups": self.groups,
+            "neutron_copy": {"ports": self.neutron_ports},
+            **self.other_lists,
+        }
 
-    def _subnets(self) -> list[Any]:
-        return self.other_facts.get("subnets", [])
+    def topology(self) -> Topology:
+        return built(self.sketch(), self.unread, is_whole=True)
 
     def outcomes(self, port: str, packet: Packet, state: State | None = None, **world: Any) -> list[Outcome]:
         return simulate(self.topology(), port, packet, state, World(**world))
@@ -226,7 +202,7 @@ def drop_reason(outcome: Outcome) -> str:
 
 def dropping_rule(outcome: Outcome) -> str:
     assert drop_reason(outcome) == "rule"
-    return outcome.endings[0].rule["id"]
+    return outcome.endings[0].rule.id
 
 
 def why_not_simulated(outcome: Outcome) -> str:

@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers.rest_balancers import Part
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import (
     TCP,
     UDP,
@@ -23,7 +22,6 @@ from .support import (
     drop_reason,
     dropping_rule,
     receivers,
-    record,
     routed,
     rule,
 )
@@ -35,13 +33,13 @@ VIP = "203.0.113.50"
 def parts(cloud):
     """The router balances port 80 of the VIP to port 8080 of db. Gives the first part of each list."""
     lists = {
-        "balancers": [record(Part, id="lb", admin_up=True)],
-        "pools": [record(Part, id="pool", admin_up=True, balancer="lb")],
-        "vips": [record(Part, id="vip", admin_up=True, pool="pool", address=VIP, port=80)],
-        "members": [record(Part, id="member", admin_up=True, pool="pool", address=DB, port=8080, weight=1, status="active")],
+        "balancers": [{"id": "lb", "admin_up": True}],
+        "pools": [{"id": "pool", "admin_up": True, "balancer": "lb"}],
+        "vips": [{"id": "vip", "admin_up": True, "pool": "pool", "address": VIP, "port": 80}],
+        "pool_members": [{"id": "member", "admin_up": True, "pool": "pool", "address": DB, "port": 8080, "weight": 1, "status": "active"}],
     }
-    cloud.routers["r"]["load_balancer"] = "lb"
-    cloud.other_facts["load_balancers"] = lists
+    cloud.routers["r"]["balancer"] = "lb"
+    cloud.other_lists |= lists
     return {name: listed[0] for name, listed in lists.items()}
 
 
@@ -91,22 +89,22 @@ def test_a_disabled_or_foreign_vip_is_an_ordinary_address(cloud, parts, part, fi
     ("part", "fields"),
     [
         ("pools", {"admin_up": False}),
-        ("members", {"admin_up": False}),
-        ("members", {"weight": 0}),
-        ("members", {"weight": None}),
-        ("members", {"status": "inactive"}),
-        ("members", {"pool": "other"}),
+        ("pool_members", {"admin_up": False}),
+        ("pool_members", {"weight": 0}),
+        ("pool_members", {"weight": None}),
+        ("pool_members", {"status": "inactive"}),
+        ("pool_members", {"pool": "other"}),
     ],
 )
 def test_a_pool_without_a_member_that_is_up_drops(cloud, parts, part, fields):
-    cloud.other_facts["load_balancers"]["pools"].append(record(Part, id="other", admin_up=True, balancer="lb"))
+    cloud.other_lists["pools"].append({"id": "other", "admin_up": True, "balancer": "lb"})
     parts[part] |= fields
     outcome = cloud.send("web", routed(VIP))
     assert (drop_reason(outcome), outcome.endings[0].detail) == ("no pool member", "pool")
 
 
 def test_each_member_is_an_outcome(cloud, parts):
-    cloud.other_facts["load_balancers"]["members"].append(parts["members"] | {"id": "second", "address": WEB2})
+    cloud.other_lists["pool_members"].append(parts["pool_members"] | {"id": "second", "address": WEB2})
     assert [(receivers(outcome), outcome.conditions) for outcome in cloud.outcomes("web", routed(VIP))] == [
         (["db"], (f"the load balancer picks {DB}",)),
         (["web2"], (f"the load balancer picks {WEB2}",)),
@@ -114,5 +112,5 @@ def test_each_member_is_an_outcome(cloud, parts):
 
 
 def test_unread_balancers_are_not_taken_for_none(cloud):
-    cloud.routers["r"]["load_balancer"] = "lb"
+    cloud.routers["r"]["balancer"] = "lb"
     assert "load balancers could not be read" in cloud.send("web", routed()).endings[0].detail

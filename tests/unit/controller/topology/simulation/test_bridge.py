@@ -48,7 +48,7 @@ def test_a_flood_reaches_all_other_bound_ports_and_no_router(cloud, mac):
 
 
 def test_multicast_is_flooded_without_the_mac_table(cloud):
-    cloud.unread.add("/bridges/front/mac_table")
+    cloud.unread.add("front.mac_table")
     assert receivers(cloud.send("web", switched(destination_mac="01:00:5e:00:00:12"))) == ["web2"]
 
 
@@ -121,7 +121,7 @@ def test_a_tagged_frame_skips_both_chains(cloud):
 
 
 def test_without_the_mac_table_neutrons_port_is_assumed(cloud):
-    cloud.unread.add("/bridges/front/mac_table")
+    cloud.unread.add("front.mac_table")
     cloud.add_neutron_port("web", WEB)
     cloud.add_neutron_port("web2", WEB2)
     outcome = cloud.send("web", switched())
@@ -129,7 +129,7 @@ def test_without_the_mac_table_neutrons_port_is_assumed(cloud):
 
 
 def test_without_the_mac_table_or_neutron_nothing_is_assumed(cloud):
-    cloud.unread.add("/bridges/front/mac_table")
+    cloud.unread.add("front.mac_table")
     assert "MAC table" in why_not_simulated(cloud.send("web", switched()))
 
 

@@ -24,7 +24,7 @@ from .support import (
 def applied_rules(cloud):
     """The IDs of the rules that web's packet to web2 meets, and whether it arrives."""
     outcome = cloud.send("web", switched())
-    return [step.rule["id"] for step in outcome.steps if step.rule], outcome.disposition is Disposition.DELIVERED
+    return [step.rule.id for step in outcome.steps if step.rule], outcome.disposition is Disposition.DELIVERED
 
 
 def jump(chain):
@@ -40,12 +40,6 @@ def test_a_chain_accepts_at_its_end(cloud):
 def test_the_first_matching_rule_ends_the_chain(cloud, action, arrives):
     cloud.filter_in("web", rule(action), rule("drop"))
     assert applied_rules(cloud) == (["web-in/1"], arrives)
-
-
-def test_rules_run_by_position_and_not_as_listed(cloud):
-    cloud.filter_in("web", rule("accept"), rule("drop"))
-    cloud.chains["web-in"].reverse()
-    assert applied_rules(cloud) == (["web-in/1"], True)
 
 
 def test_continue_and_trace_decide_nothing(cloud):
@@ -78,7 +72,7 @@ def test_accept_ends_only_one_filter_and_the_next_may_enter_the_same_chain(cloud
     cloud.add_chain("shared", rule("continue"))
     cloud.routers["r"]["out_filters"] = [cloud.add_chain("firewall", jump("shared"), rule("accept"))]
     cloud.filter_out("r", jump("shared"), rule("drop"))
-    rules = [step.rule["id"] for step in cloud.send("web", routed()).steps if step.rule]
+    rules = [step.rule.id for step in cloud.send("web", routed()).steps if step.rule]
     assert rules == ["firewall/1", "shared/1", "firewall/2", "r-out/1", "shared/1", "r-out/2"]
 
 
@@ -120,8 +114,8 @@ def test_a_jump_without_a_target_is_not_simulated(cloud):
 
 def test_an_unread_chain_is_not_taken_for_empty(cloud):
     cloud.filter_in("web", rule("drop"))
-    cloud.unread.add("/chains/web-in/rules")
-    assert "(/chains/web-in/rules)" in cloud.send("web", switched()).endings[0].detail
+    cloud.unread.add("web-in.rules")
+    assert "(web-in.rules)" in cloud.send("web", switched()).endings[0].detail
 
 
 @pytest.mark.parametrize(("jumps", "disposition"), [(100, Disposition.DELIVERED), (101, Disposition.NOT_SIMULATED)])

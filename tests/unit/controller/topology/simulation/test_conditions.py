@@ -124,7 +124,7 @@ def test_an_unknown_fragment_policy_is_not_simulated(cloud):
 
 
 def test_an_unknown_field_matters_only_if_the_others_match(cloud):
-    cloud.filter_in("web", rule("drop", protocol=UDP, other=["newField"]))
+    cloud.filter_in("web", rule("drop", protocol=UDP, unknown_fields=["newField"]))
     assert receivers(cloud.send("web", switched())) == ["web2"]
     assert "uses newField" in why_not_simulated(cloud.send("web", switched(protocol=UDP)))
 

@@ -42,14 +42,14 @@ SETTINGS = DhcpAnswer(WEB, 24, SERVER, FRONT_GATEWAY, ("10.0.0.53",), 1400, ())
 @pytest.fixture
 def subnet(cloud):
     settings = {"gateway": FRONT_GATEWAY, "server": SERVER, "dns_servers": ["10.0.0.53"], "mtu": 1400, "enabled": True, "routes": []}
-    cloud.other_facts["subnets"] = [{"bridge": "front", "network": "10.0.1.0/24", **settings}]
-    return cloud.other_facts["subnets"][0]
+    cloud.other_lists["subnets"] = [{"bridge": "front", "network": "10.0.1.0/24", **settings}]
+    return cloud.other_lists["subnets"][0]
 
 
 @pytest.fixture
 def lease(cloud, subnet):
-    cloud.other_facts["leases"] = [{"bridge": "front", "subnet": "10.0.1.0_24", "mac": MAC["web"], "address": WEB, "options": []}]
-    return cloud.other_facts["leases"][0]
+    cloud.other_lists["leases"] = [{"bridge": "front", "subnet": "10.0.1.0/24", "mac": MAC["web"], "address": WEB, "options": []}]
+    return cloud.other_lists["leases"][0]
 
 
 def reply_to(cloud, request=DISCOVER):
@@ -105,18 +105,18 @@ def test_only_a_bound_bridge_port_is_served(cloud, lease):
 
 
 def test_a_subnet_without_the_mac_is_passed_over(cloud, subnet, lease):
-    cloud.other_facts["subnets"].insert(0, subnet | {"network": "10.0.9.0/25", "enabled": False})
+    cloud.other_lists["subnets"].insert(0, subnet | {"network": "10.0.9.0/25", "enabled": False})
     assert reply_to(cloud).dhcp_answer == SETTINGS
 
 
 def test_the_first_subnet_with_the_mac_decides_even_if_it_is_disabled(cloud, subnet, lease):
-    cloud.other_facts["subnets"].insert(0, subnet | {"network": "10.0.9.0/25", "enabled": False})
-    cloud.other_facts["leases"].append(lease | {"subnet": "10.0.9.0_25", "address": "10.0.9.11"})
+    cloud.other_lists["subnets"].insert(0, subnet | {"network": "10.0.9.0/25", "enabled": False})
+    cloud.other_lists["leases"].append(lease | {"subnet": "10.0.9.0/25", "address": "10.0.9.11"})
     assert receivers(cloud.send("web", DISCOVER)) == ["web2"]
 
 
 def test_an_ipv6_subnet_breaks_dhcp_on_its_network(cloud, subnet, lease):
-    cloud.other_facts["subnets"].append(subnet | {"network": "fd00::/64"})
+    cloud.other_lists["subnets"].append(subnet | {"network": "fd00::/64"})
     assert drop_reason(cloud.send("web", DISCOVER)) == "dhcp beside ipv6"
 
 

@@ -78,9 +78,10 @@ def test_static_nat_swaps_one_address_for_any_protocol_without_state(cloud, head
     assert not request.state.bindings
 
 
-def test_only_a_forward_rule_without_ports_is_static():
+def test_only_a_forward_rule_without_ports_is_static(cloud):
     rules = [nat("snat", FLOATING), nat("dnat", WEB), nat("snat", UPLINK, (1024, 65535)), rule("rev_snat")]
-    assert list(map(is_static, rules)) == [True, True, False, False]
+    cloud.add_chain("nat", *rules)
+    assert list(map(is_static, cloud.topology().rules.all())) == [True, True, False, False]
 
 
 def test_static_nat_takes_the_first_address_of_a_range(cloud):

@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers.rest_bridges import Entry
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import (
     IPV6,
     TCP,
@@ -27,7 +26,6 @@ from .support import (
     dropping_rule,
     icmp_error,
     receivers,
-    record,
     routed,
     rule,
     source_of,
@@ -124,7 +122,7 @@ def test_a_router_port_drops_ipv6_before_its_chain(cloud):
 
 
 def test_a_frame_for_a_router_ports_own_mac_enters_that_port_again(cloud):
-    cloud.table_entries.append(record(Entry, bridge="back", mac=MAC["r-back"], address="10.0.2.99"))
+    cloud.table_entries.append({"bridge": "back", "mac": MAC["r-back"], "address": "10.0.2.99"})
     outcome = cloud.send("web", routed("10.0.2.99"))
     entered = [step.port for step in outcome.steps if step.kind is StepKind.INTO_PORT]
     assert drop_reason(outcome) == "too many devices"
@@ -149,10 +147,10 @@ def test_a_device_that_is_not_listed_is_not_simulated(cloud):
 
 
 def test_an_unread_list_is_named(cloud):
-    cloud.unread.add("/routers/r/routes")
+    cloud.unread.add("r.routes")
     outcome = cloud.send("web", routed())
     assert outcome.disposition is Disposition.NOT_SIMULATED
-    assert "(/routers/r/routes)" in outcome.endings[0].detail
+    assert "(r.routes)" in outcome.endings[0].detail
 
 
 def test_a_malformed_address_in_a_listing_is_not_simulated(cloud):

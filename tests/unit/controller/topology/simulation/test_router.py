@@ -138,20 +138,20 @@ def test_an_error_quotes_the_packet_as_it_entered_the_router(cloud):
 
 def test_the_longest_destination_beats_a_lower_weight(cloud):
     longest = cloud.add_route(f"{DB}/32", port="uplink", gateway=UPSTREAM, weight=200)
-    assert taken_route(cloud.send("web", routed())) == longest
+    assert taken_route(cloud.send("web", routed())).id == longest["id"]
 
 
 @pytest.mark.parametrize("weight", [99, 0, None])
 def test_a_lower_weight_beats_a_longer_source(cloud, weight):
     cloud.add_route("10.0.2.0/24", source=f"{WEB}/32", type="blackhole")
     lightest = cloud.add_route("10.0.2.0/24", port="r-back", weight=weight)
-    assert taken_route(cloud.send("web", routed())) == lightest
+    assert taken_route(cloud.send("web", routed())).id == lightest["id"]
 
 
 def test_weight_zero_beats_weight_one(cloud):
     cloud.add_route(f"{DB}/32", type="blackhole", weight=1)
     lightest = cloud.add_route(f"{DB}/32", port="r-back", weight=0)
-    assert taken_route(cloud.send("web", routed())) == lightest
+    assert taken_route(cloud.send("web", routed())).id == lightest["id"]
 
 
 def test_a_route_for_another_source_yields_to_a_shorter_one(cloud):
@@ -261,8 +261,8 @@ def test_without_its_local_route_a_port_answers_no_ping(cloud):
 def test_a_load_balancers_port_has_the_address_of_its_neutron_port(cloud):
     cloud.add_neutron_port("r-back-peer", "10.0.2.50", kind="neutron:LOADBALANCERV2")
     cloud.add_neutron_port("r-front-peer", "10.0.1.50", kind="network:router_interface")
-    assert own_addresses(cloud.topology(), cloud.ports["r-back"]) == [BACK_GATEWAY, "10.0.2.50"]
-    assert own_addresses(cloud.topology(), cloud.ports["r-front"]) == [FRONT_GATEWAY]
+    assert own_addresses(cloud.topology(), cloud.topology().ports["r-back"]) == [BACK_GATEWAY, "10.0.2.50"]
+    assert own_addresses(cloud.topology(), cloud.topology().ports["r-front"]) == [FRONT_GATEWAY]
 
 
 @pytest.mark.parametrize("field", ["source_port", "destination_port"])

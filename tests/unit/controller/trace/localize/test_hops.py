@@ -170,7 +170,7 @@ def test_a_missing_tunnel_zone_matters_between_two_known_hosts():
     assert (detail(a_tunnel=[]), detail(a_tunnel=[], b_tunnel=[])) == (phrase("drop.no_zone", host="c1"), phrase("drop.no_zone", host="c2"))
     assert detail(b_tunnel=[], b_on="c1") == detail(b_tunnel=[], b_host_id=None) == detail(b_tunnel=[], topology={"members": None}) == ""
     for zones, named in (("zz", "z"), ("yz", "ZONE")):
-        loss = explain_agent_drop(forward(b_tunnel=[], topology={"members": [{"zone": zone} for zone in zones]}))
+        loss = explain_agent_drop(forward(b_tunnel=[], topology={"members": [{"zone": zone, "host_id": "other"} for zone in zones]}))
         assert str(loss.fix.values["zone"]) == named
 
 

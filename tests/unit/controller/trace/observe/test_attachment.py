@@ -11,8 +11,9 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
     find_attachments,
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.phrases import phrase
+from topology_sketch import built
 
-from ..scenes import C1, C2, C3, FLOATING, LARGE_PINGS_FAIL, OTHER_TAP, TAP_A, TUNNEL, A, forward, returned, route, said, sent
+from ..scenes import C2, C3, FLOATING, LARGE_PINGS_FAIL, OTHER_TAP, TAP_A, TUNNEL, A, forward, returned, route, said, sent, sketch
 
 
 def tap(*flows, **options):
@@ -132,15 +133,15 @@ def test_missing_facts_are_explained():
 
 
 def test_the_outside_is_attached_at_each_uplink_of_a_known_host():
-    topology = forward().context.topology
+    topology = sketch()
     topology["hosts"] = [{"id": f"id-{name}", "name": f"{name}.example.org", "alive": False} for name in ("c2", "c3")]
-    topology["all_ports"].append(topology["all_ports"][0] | {"host_id": "gone"})
-    topology["members"] += [{"host_id": None, "address": C1}, {"host_id": "id-c3", "address": None}]
+    topology["ports"].append(topology["ports"][0] | {"id": "other", "host_id": "gone"})
+    topology["members"] += [{"zone": "z", "host_id": "id-c3", "address": None}]
     facts = {"gw": {"agent": {"host_id": "id-c3"}}, "db": {"agent": None}}
-    [uplink] = find_attachments(topology, facts, tap(outside=True).endpoint, None)
+    [uplink] = find_attachments(built(topology), facts, tap(outside=True).endpoint, None)
     assert (uplink.host, uplink.facts, uplink.interface, uplink.tunnel_addresses) == ("gw", facts["gw"], "eth1", {C3})
-    assert [uplink.endpoint[name] for name in ("port", "host", "alive", "admin_up")] == ["uplink", "c3.example.org", False, None]
-    [unbound] = find_attachments(topology, facts, tap(host_id=None).endpoint, None)
+    assert [uplink.endpoint[name] for name in ("port", "host", "alive", "admin_up")] == ["uplink", "c3.example.org", False, True]
+    [unbound] = find_attachments(built(topology), facts, tap(host_id=None).endpoint, None)
     assert (unbound.host, unbound.tunnel_addresses) == ("", set())
 
 

@@ -1,0 +1,95 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The cloud's one topology, from the hosts that tried to read it."""
+
+from __future__ import annotations
+
+import textwrap
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any, NamedTuple
+
+from ....module_utils._host.facts import About, build_subsystem
+from ....module_utils._host.facts._context import Outputs
+from ....module_utils._host.facts._rest import RULES
+from . import sources
+from .model import Topology
+from .sources.nsdb import COMMAND as NSDB_COMMAND
+
+_LONGEST_REASON = 240  # characters for each host: the reason is repeated in findings about every host
+_MOST_REASONS = 3
+
+
+class _Attempt(NamedTuple):
+    """What one host has read; `topology` is None if nothing."""
+
+    host: str
+    is_api_host: bool
+    topology: Topology | None
+    about: About
+
+
+def load(answers: Iterable[tuple[Outputs, Mapping[str, Any]]]) -> Topology:
+    """The topology of the host that read most of it, with what only others know. If none read any, all its lists are unread.
+
+    answers  for each host that may have tried, the arguments of facts.build()
+    Never raises: `origin` says what went wrong.
+    """
+    attempts = [_attempt(outputs, host) for outputs, host in answers if _has_tried(outputs, host)]
+    attempts.sort(key=lambda attempt: (not attempt.is_api_host, attempt.host))
+    best = max(attempts, key=_worth, default=None)
+    topology = Topology()
+    if best and best.topology:
+        topology = best.topology
+        topology.origin.host = best.host
+        _add_from_other_hosts(topology, attempts)
+    topology.origin.readers = {attempt.host: attempt.about for attempt in attempts}
+    topology.origin.reason = _why_incomplete(topology)
+    return topology
+
+
+def _has_tried(outputs: Outputs, host: Mapping[str, Any]) -> bool:
+    return "api" in host["groups"] or (NSDB_COMMAND, 1) in outputs
+
+
+def _attempt(outputs: Outputs, host: Mapping[str, Any]) -> _Attempt:
+    topology, about = build_subsystem(sources, outputs, host)
+    return _Attempt(host["name"], "api" in host["groups"], topology, about)
+
+
+def _worth(attempt: _Attempt) -> tuple[bool, ...]:
+    """Highest for all of NSDB, then for all that the API gives, then for less. Only one API host is asked for ports and rules."""
+    topology = attempt.topology
+    if topology is None:
+        return ()
+    is_whole = attempt.about["state"] == "known"
+    is_whole_nsdb = is_whole and topology.origin.source == "nsdb"
+    return topology.ports.was_read, is_whole, is_whole_nsdb, RULES in attempt.about["evidence"]
+
+
+def _add_from_other_hosts(topology: Topology, attempts: Sequence[_Attempt]) -> None:
+    """Any host can read NSDB, but only API hosts ask Neutron, and only the API knows whether it can connect to a VTEP."""
+    for host, _is_api_host, other, _about in attempts:
+        if other is None or other is topology:
+            continue
+        topology.neutron_answers += other.neutron_answers
+        if other.vteps.was_read and not topology.vteps.was_read:
+            topology.vteps = other.vteps
+            topology.origin.vteps_host = host
+
+
+def _why_incomplete(topology: Topology) -> str:
+    """Empty if the host whose reading is used has read everything that it was asked for."""
+    origin = topology.origin
+    if not origin.readers:
+        return "the inventory has no API host"
+    if origin.host and origin.readers[origin.host]["state"] == "known":
+        return ""
+    if origin.host:
+        summary = f"{origin.source_name} returned partial data"
+    elif any(NSDB_COMMAND in about["evidence"] for about in origin.readers.values()):
+        summary = "neither NSDB nor the API could be read"
+    else:
+        summary = "the API returned nothing"
+    hosts = list(origin.readers)[:_MOST_REASONS]
+    reasons = (f"{host}: {textwrap.shorten(origin.reason_of(host), _LONGEST_REASON, placeholder=' …')}" for host in hosts)
+    return f"{summary} ({'; '.join(reasons)})"

@@ -1,0 +1,106 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The virtual topology as typed, linked objects. Sources fill it; all other code only reads it. docs/topology.md is the guide.
+
+listing   lists that know how much of them was read
+fields    how a field is declared, with its name in each source
+devices   bridges, routers and their ports; chains: rules and groups; hosts: agents and tunnel zones; services: balancers and containers
+neutron   what Neutron asked for
+origin    who read the topology, and what was wrong with it
+topology  all of these together; gaps: what was not read of it; export: the same as plain data
+"""
+
+from __future__ import annotations
+
+from .chains import Chain, Condition, Group, NatTarget, Rule
+from .devices import (
+    ArpEntry,
+    BgpNetwork,
+    BgpPeer,
+    BgpSession,
+    Bridge,
+    Device,
+    DhcpOption,
+    HostRoute,
+    Lease,
+    MacEntry,
+    Port,
+    Route,
+    Router,
+    Subnet,
+)
+from .hosts import Binding, Host, Interface, Vtep, Zone, ZoneMember
+from .listing import Catalog, Listing, NotRead, NotSimulated, group_by
+from .neutron import (
+    FloatingAddress,
+    GroupRule,
+    NeutronAgent,
+    NeutronAnswer,
+    NeutronNetwork,
+    NeutronObjects,
+    NeutronPort,
+    NeutronRoute,
+    NeutronRouter,
+    NeutronSubnet,
+    SecurityGroup,
+    is_neutrons_own,
+)
+from .origin import BrokenObject, Change, Origin, Reading
+from .services import Container, LoadBalancer, Pool, PoolMember, TraceRequest, Vip
+from .topology import Topology
+
+__all__ = [
+    "ArpEntry",
+    "BgpNetwork",
+    "BgpPeer",
+    "BgpSession",
+    "Binding",
+    "Bridge",
+    "BrokenObject",
+    "Catalog",
+    "Chain",
+    "Change",
+    "Condition",
+    "Container",
+    "Device",
+    "DhcpOption",
+    "FloatingAddress",
+    "Group",
+    "GroupRule",
+    "Host",
+    "HostRoute",
+    "Interface",
+    "Lease",
+    "Listing",
+    "LoadBalancer",
+    "MacEntry",
+    "NatTarget",
+    "NeutronAgent",
+    "NeutronAnswer",
+    "NeutronNetwork",
+    "NeutronObjects",
+    "NeutronPort",
+    "NeutronRoute",
+    "NeutronRouter",
+    "NeutronSubnet",
+    "NotRead",
+    "NotSimulated",
+    "Origin",
+    "Pool",
+    "PoolMember",
+    "Port",
+    "Reading",
+    "Route",
+    "Router",
+    "Rule",
+    "SecurityGroup",
+    "Subnet",
+    "Topology",
+    "TraceRequest",
+    "Vip",
+    "Vtep",
+    "Zone",
+    "ZoneMember",
+    "group_by",
+    "is_neutrons_own",
+]

@@ -1,0 +1,238 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Chains of rules, which security groups and NAT are made of, and the groups that rules name."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+from functools import cached_property
+from typing import Annotated, Any
+
+from ...network.prefixes import is_ipv4
+from .fields import PROJECT, InvertedBy, Keys, ip_address, ip_prefix, lower, named, positive
+from .listing import Listing, unread
+
+MAC_MASKS = {"source_mac": Keys("dl_src_mask", "ethSrcMask", "dlSrcMask"), "destination_mac": Keys("dl_dst_mask", "dlDstMask", "dlDstMask")}
+INVERTS_ALL = InvertedBy("conjunction_inv", "conjunctionInv", "condInvert")
+
+
+def _unsigned_byte(number: int) -> int:
+    """MidoNet keeps header fields in Java's signed types."""
+    return number & 0xFF
+
+
+def _unsigned_short(number: int) -> int:
+    return number & 0xFFFF
+
+
+def _port_range(bounds: dict[str, Any]) -> list[int | None] | None:
+    first, last = dict.get(bounds, "start"), dict.get(bounds, "end")
+    return None if first is None and last is None else [first, last]
+
+
+@dataclass(eq=False, slots=True)
+class Condition:
+    """What a rule matches. A field that is null, false or empty matches everything."""
+
+    ether_type: Annotated[
+        int | None,
+        "EtherType.",
+        Keys("dl_type", "etherType", "dlType", _unsigned_short),
+        InvertedBy("inv_dl_type", "invDlType", "invDlType"),
+    ] = None
+    source_mac: Annotated[
+        str | None,
+        "Source MAC address, with /mask if it has one.",
+        Keys("dl_src", "ethSrc", "dlSrc", lower),
+        InvertedBy("inv_dl_src", "invDlSrc", "invDlSrc"),
+    ] = None
+    destination_mac: Annotated[
+        str | None,
+        "Destination MAC address, likewise.",
+        Keys("dl_dst", "ethDst", "dlDst", lower),
+        InvertedBy("inv_dl_dst", "invDlDst", "invDlDst"),
+    ] = None
+    vlan: Annotated[int | None, "Outer VLAN tag.", named("vlan", positive)] = None
+    untagged: Annotated[bool, "It matches only frames without a VLAN tag.", Keys("no_vlan", "", "noVlan")] = False
+    protocol: Annotated[
+        int | None,
+        "IP protocol number.",
+        Keys("nw_proto", "nwProto", "nwProto", _unsigned_byte),
+        InvertedBy("nw_proto_inv", "nwProtoInv", "invNwProto"),
+    ] = None
+    tos: Annotated[
+        int | None, "Type of service.", Keys("nw_tos", "nwTos", "nwTos", _unsigned_byte), InvertedBy("nw_tos_inv", "nwTosInv", "invNwTos")
+    ] = None
+    fragments: Annotated[
+        str | None,
+        "any, header, nonheader or unfragmented; null: the default.",
+        Keys("fragment_policy", "fragmentPolicy", "fragmentPolicy", lower),
+    ] = None
+    source: Annotated[
+        str | None,
+        "Source network.",
+        Keys("nw_src_ip", "nwSrcIp", "nwSrcAddress/nwSrcLength", ip_prefix),
+        InvertedBy("nw_src_inv", "nwSrcInv", "invNwSrc"),
+    ] = None
+    destination: Annotated[
+        str | None,
+        "Destination network.",
+        Keys("nw_dst_ip", "nwDstIp", "nwDstAddress/nwDstLength", ip_prefix),
+        InvertedBy("nw_dst_inv", "nwDstInv", "invNwDst"),
+    ] = None
+    source_ports: Annotated[
+        list[int | None] | None,
+        "First and last source port, or ICMP type.",
+        Keys("tp_src", "tpSrc", "tpSrc", _port_range),
+        InvertedBy("tp_src_inv", "tpSrcInv", "invTpSrc"),
+    ] = None
+    destination_ports: Annotated[
+        list[int | None] | None,
+        "First and last destination port, or ICMP code.",
+        Keys("tp_dst", "tpDst", "tpDst", _port_range),
+        InvertedBy("tp_dst_inv", "tpDstInv", "invTpDst"),
+    ] = None
+    source_group: Annotated[
+        str | None,
+        "UUID of a group of source addresses.",
+        Keys("ip_addr_group_id_src", "ipAddrGroupIdSrc", "ipAddrGroupSrc"),
+        InvertedBy("inv_ip_addr_group_id_src", "invIpAddrGroupIdSrc", "invIpAddrGroupSrc"),
+    ] = None
+    destination_group: Annotated[
+        str | None,
+        "UUID of a group of destination addresses.",
+        Keys("ip_addr_group_id_dst", "ipAddrGroupIdDst", "ipAddrGroupDst"),
+        InvertedBy("inv_ip_addr_group_id_dst", "invIpAddrGroupIdDst", "invIpAddrGroupDst"),
+    ] = None
+    quoted_source: Annotated[
+        str | None,
+        "Source network of the packet that an ICMP error quotes.",
+        Keys("icmp_data_src_ip", "", "icmpDataSrcIpAddress/icmpDataSrcIpLength", ip_prefix),
+        InvertedBy("icmp_data_src_ip_inv", "", "invIcmpDataSrcIp"),
+    ] = None
+    quoted_destination: Annotated[
+        str | None,
+        "Destination network of the packet that an ICMP error quotes.",
+        Keys("icmp_data_dst_ip", "", "icmpDataDstIpAddress/icmpDataDstIpLength", ip_prefix),
+        InvertedBy("icmp_data_dst_ip_inv", "", "invIcmpDataDstIp"),
+    ] = None
+    in_ports: Annotated[
+        Sequence[str],
+        "UUIDs of the ports by which the packet may have entered the device.",
+        Keys("in_port_ids", "inPortIds", "inPorts"),
+        InvertedBy("in_port_inv", "inPortInv", "invInPorts"),
+    ] = ()
+    out_ports: Annotated[
+        Sequence[str],
+        "UUIDs of the ports by which it may leave the device.",
+        Keys("out_port_ids", "outPortIds", "outPorts"),
+        InvertedBy("out_port_inv", "outPortInv", "invOutPorts"),
+    ] = ()
+    port_group: Annotated[
+        str | None,
+        "UUID of a group with the port at which it entered the cloud.",
+        Keys("port_group_id", "portGroup", "portGroup"),
+        InvertedBy("inv_port_group", "invPortGroup", "invPortGroup"),
+    ] = None
+    in_port_group: Annotated[
+        str | None,
+        "UUID of a group with the port by which it entered the device.",
+        Keys("in_port_group_id", "", "inPortGroup"),
+        InvertedBy("inv_in_port_group", "", "invInPortGroup"),
+    ] = None
+    out_port_group: Annotated[
+        str | None,
+        "UUID of a group with the port by which it leaves the device.",
+        Keys("out_port_group_id", "", "outPortGroup"),
+        InvertedBy("inv_out_port_group", "", "invOutPortGroup"),
+    ] = None
+    traversed_device: Annotated[
+        str | None,
+        "UUID of a device that it has passed.",
+        Keys("traversed_device", "traversedDevice", "traversedDevice"),
+        InvertedBy("traversed_device_inv", "traversedDeviceInv", "invTraversedDevice"),
+    ] = None
+    destination_rewritten: Annotated[
+        bool, "It matches only if this device has changed the destination.", Keys("match_nw_dst_rewritten", "", "matchNwDstRewritten")
+    ] = False
+    forward_flow: Annotated[bool, "It matches only requests.", Keys("match_forward_flow", "matchForwardFlow", "matchForwardFlow")] = False
+    return_flow: Annotated[bool, "It matches only replies.", Keys("match_return_flow", "matchReturnFlow", "matchReturnFlow")] = False
+    inverted: Annotated[list[str], "Names of the negated matches; all: the whole condition."] = field(default_factory=list)
+    unknown_fields: Annotated[Sequence[str], "Fields of the rule that are set, and that this collection does not know."] = ()
+
+    @property
+    def groups(self) -> list[str]:
+        """UUIDs of the address groups and port groups that it names."""
+        return list(filter(None, (self.source_group, self.destination_group, self.port_group, self.in_port_group, self.out_port_group)))
+
+
+@dataclass(frozen=True, slots=True)
+class NatTarget:
+    """What NAT may rewrite to. Static NAT has no ports."""
+
+    first_address: Annotated[str, "First address.", Keys("nw_start", "nwStart", "addressFrom", ip_address)]
+    last_address: Annotated[str | None, "Last address.", Keys("nw_end", "nwEnd", "addressTo", ip_address)] = None
+    first_port: Annotated[int, "First port, or 0.", Keys("tp_start", "tpStart", "portFrom")] = 0
+    last_port: Annotated[int, "Last port, or 0.", Keys("tp_end", "tpEnd", "portTo")] = 0
+
+    @property
+    def addresses(self) -> str:
+        """One address, or "first-last"."""
+        is_single = self.last_address in (None, self.first_address)
+        return self.first_address if is_single else f"{self.first_address}-{self.last_address}"
+
+
+@dataclass(eq=False, slots=True)
+class Rule:
+    """A rule. Rules that match the same packets may share one condition."""
+
+    id: Annotated[str, "UUID.", named("id")]
+    chain_id: str
+    position: Annotated[int, "Position in its chain, starting at 1.", Keys(api="position")]
+    type: Annotated[str, "accept, drop, reject, return, jump, dnat, snat, rev_dnat, rev_snat, …"]
+    condition: Annotated[Condition, "What it matches. A field that is null, false or empty matches everything."]
+    jump_chain: Annotated[
+        str | None, "UUID of the chain that it jumps to.", Keys("jump_rule_data.jump_chain_id", "jumpToChainID", "jumpChainId")
+    ] = None
+    nat_targets: Annotated[Sequence[NatTarget], "What NAT rewrites to.", Keys("nat_rule_data.nat_targets", "natTargets", "natTargets")] = ()
+    action: Annotated[str | None, "What follows the NAT: accept, continue or return."] = None
+
+    @property
+    def targets(self) -> list[str]:
+        """The addresses of each NAT target."""
+        return [target.addresses for target in self.nat_targets]
+
+
+@dataclass(eq=False, slots=True)
+class Chain:
+    """A named list of rules."""
+
+    id: Annotated[str, "UUID.", named("id")]
+    name: Annotated[str | None, "Name.", named("name")] = None
+    project: Annotated[str | None, "Its project, if MidoNet stores one.", PROJECT] = None
+    rules: Annotated[Listing[Rule], "Its rules, in the order in which they run."] = field(init=False, repr=False)
+
+    def __post_init__(self) -> None:
+        self.rules = Listing(f"chain {self.name or self.id}")
+
+
+@dataclass(eq=False)
+class Group:
+    """An address group or a port group."""
+
+    id: Annotated[str, "UUID."]
+    members: Annotated[Listing[str], "IP addresses, or UUIDs of ports."] = unread("an address group")
+
+    @classmethod
+    def of_ports(cls, uuid: str) -> Group:
+        return cls(uuid, Listing("a port group"))
+
+    @cached_property
+    def member_set(self) -> frozenset[str]:
+        """Raises NotRead."""
+        return frozenset(self.members.all())
+
+    @property
+    def known_ipv4_addresses(self) -> list[str]:
+        return list(filter(is_ipv4, self.members.known))

@@ -1,0 +1,315 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Bridges and routers, with their ports, tables, DHCP and BGP."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from functools import cached_property
+from typing import Annotated
+
+from .....module_utils._host.parsers import vtysh_neighbors
+from ...network.prefixes import network
+from .fields import ADMIN_STATE, PROJECT, Keys, ip_address, ip_prefix, lower, named, positive
+from .listing import Listing, unread
+
+_IN_FILTER = Keys("inbound_filter_id", "inboundFilter", "inboundFilterId")
+_OUT_FILTER = Keys("outbound_filter_id", "outboundFilter", "outboundFilterId")
+
+
+def _port_kind(word: str) -> str:
+    """From BridgePort (NSDB up to 2015.06), ExteriorBridge (the API before 2014.11) or Bridge."""
+    return str.lower(word).removeprefix("exterior").removeprefix("interior").removesuffix("port")
+
+
+def _true_if_set(value: object) -> bool | None:
+    """Not False, which would overwrite what another key has set."""
+    return True if value else None
+
+
+def _route_type(word: str) -> str | None:
+    return "normal" if word == "PORT" else lower(word)
+
+
+def _next_hop(address: str) -> str | None:
+    """Agents take both for "no gateway" (Router.getNextHopMac). 2015.06 stores the first for Neutron's subnets, and else the second."""
+    return None if address in ("0.0.0.0", "255.255.255.255") else ip_address(address)
+
+
+@dataclass(slots=True)
+class BgpSession:
+    """A session as the daemon reports it."""
+
+    address: Annotated[str, "The peer's address."]
+    state: Annotated[str | None, "Its state in lower case."]
+
+
+def _bgp_sessions(status: str) -> list[BgpSession] | None:
+    """status: the daemon's own text."""
+    if not status:
+        return None
+    neighbours = vtysh_neighbors.parse(str.removesuffix(status, "\n") + "\n").data
+    return [BgpSession(neighbour["address"], neighbour["state"]) for neighbour in neighbours]
+
+
+@dataclass(slots=True)
+class BgpNetwork:
+    """A network to be announced."""
+
+    id: Annotated[str, "UUID.", named("id")]
+    network: Annotated[
+        str,
+        "The network in CIDR notation.",
+        Keys("subnet", "nwPrefix/prefixLength", "subnetAddress/subnetLength|nwPrefix/prefixLength", ip_prefix),
+    ]
+
+
+@dataclass(eq=False, slots=True)
+class BgpPeer:
+    """A BGP peer. It belongs to a router in 5.x, and to a port up to 2015.06."""
+
+    id: Annotated[str, "UUID.", named("id")]
+    router_id: Annotated[str | None, "UUID of its router (5.x).", Keys("router_id")] = None
+    port_id: Annotated[str | None, "UUID of its port (2015.06).", Keys(legacy="portId")] = None
+    local_as: Annotated[int | None, "Local AS number (2015.06; in 5.x it is the router's).", named("localAS")] = None
+    remote_as: Annotated[int | None, "The peer's AS number.", Keys("as_number", "peerAS", "asNumber|peerAS")] = None
+    address: Annotated[str | None, "The peer's address.", Keys("address", "peerAddr", "address|peerAddr")] = None
+    keepalive_s: Annotated[int | None, "Keepalive interval, in seconds; null: the default.", Keys("keep_alive", "", "keepAlive")] = None
+    hold_time_s: Annotated[int | None, "Hold time, in seconds; null: the default.", Keys("hold_time", "", "holdTime")] = None
+    connect_retry_s: Annotated[int | None, "Seconds between attempts; null: the default.", Keys("connect_retry", "", "connectRetry")] = None
+    password: Annotated[bool, "The session has a password.", named("password", bool)] = False
+    status: Annotated[str | None, "The status reported by the daemon (2015.06).", Keys("", "bgpStatus", "status")] = None
+    bgp_networks: Annotated[Listing[BgpNetwork], "What is announced to it (2015.06)."] = unread("the networks of a BGP peer")
+
+
+@dataclass(eq=False, slots=True)
+class Port:
+    """A port of a bridge or router."""
+
+    id: Annotated[str, "UUID.", named("id")]
+    kind: Annotated[str, "router, bridge or vxlan.", Keys("", "type", "type", _port_kind)]
+    device_id: Annotated[str, "UUID of its router or bridge.", Keys("network_id|router_id", "device_id", "deviceId")]
+    peer_id: Annotated[str | None, "UUID of the port at the other end of its link.", Keys("peer_id", "peerId", "peerId")] = None
+    host_id: Annotated[str | None, "UUID of the host that it is bound to.", Keys("host_id", "hostId", "hostId")] = None
+    interface: Annotated[str | None, "Interface that it is bound to.", Keys("interface_name", "interfaceName", "interfaceName")] = None
+    vif: Annotated[str | None, "UUID of the Neutron port.", Keys("vif_id", "properties.vif_id", "vifId")] = None
+    project: Annotated[str | None, "The project of its Neutron port, or else of its device."] = None
+    server: Annotated[str | None, "UUID of the server that Neutron has attached it to."] = None
+    admin_up: Annotated[bool, "It is enabled.", ADMIN_STATE] = True
+    active: Annotated[bool | None, "Its agent has plugged it in; null if not reported.", Keys(api="active")] = None
+    mac: Annotated[str | None, "MAC address of a router's port.", Keys("port_mac", "hwAddr", "portMac", lower)] = None
+    address: Annotated[str | None, "IP address of a router's port.", Keys("port_address", "portAddr", "portAddress", ip_address)] = None
+    network: Annotated[str | None, "Its network.", Keys("", "nwAddr/nwLength", "networkAddress/networkLength", ip_prefix)] = None
+    vlan: Annotated[int | None, "VLAN of a bridge's port.", Keys("vlan_id", "vlanId", "vlanId", positive)] = None
+    in_filter: Annotated[str | None, "UUID of the chain for packets from the port.", _IN_FILTER] = None
+    out_filter: Annotated[str | None, "UUID of the chain for packets to the port.", _OUT_FILTER] = None
+    tunnel_key: Annotated[int | None, "Its tunnel key; from 5.2 not that on the wire.", Keys("tunnel_key", "", "tunnelKey", positive)] = (
+        None
+    )
+    container_id: Annotated[str | None, "UUID of its service container.", Keys("service_container_id", "", "serviceContainerId")] = None
+    redirects: Annotated[
+        bool,
+        "It has a service insertion, or puts frames into VXLAN for a peered router.",
+        Keys("insertion_ids|vni", "", "insertionIds|rtrPortVni", _true_if_set),
+    ] = False
+    bgp_sessions: Annotated[list[BgpSession] | None, "Sessions of its BGP daemon (5.x).", named("bgpStatus", _bgp_sessions)] = None
+
+    # Set by Topology.link(). A peer that was not read is None, although peer_id names it.
+    device: Device = field(init=False, repr=False)
+    peer: Port | None = field(default=None, init=False, repr=False)
+
+    @property
+    def filters(self) -> list[str]:
+        """The inbound and the outbound chain, as far as they are set."""
+        return list(filter(None, (self.in_filter, self.out_filter)))
+
+    @property
+    def is_bound(self) -> bool:
+        """Whether packets leave the virtual topology at this port."""
+        return bool(self.host_id and self.interface) or self.kind == "vxlan"
+
+    @property
+    def is_active(self) -> bool:
+        """Whether it is bound, and not known to be inactive. Not all releases tell."""
+        return self.is_bound and self.active is not False
+
+    @property
+    def is_uplink(self) -> bool:
+        """The port of a service container is bound too, but leads nowhere."""
+        return self.kind == "router" and self.is_bound and not self.container_id
+
+
+@dataclass(eq=False)
+class Device:
+    """What bridges and routers have in common."""
+
+    id: Annotated[str, "UUID.", named("id")]
+    name: Annotated[str | None, "Name.", named("name")] = None
+    project: Annotated[str | None, "Its project.", PROJECT] = None
+    admin_up: Annotated[bool | None, "It is enabled.", ADMIN_STATE] = None
+    in_filter: Annotated[str | None, "UUID of the inbound chain.", _IN_FILTER] = None
+    out_filter: Annotated[str | None, "UUID of the outbound chain.", _OUT_FILTER] = None
+    ports: Listing[Port] = unread("the list of ports")
+
+    @property
+    def filters(self) -> list[str]:
+        """Its own chains, without those of its ports."""
+        return list(filter(None, (self.in_filter, self.out_filter)))
+
+
+@dataclass(slots=True)
+class Route:
+    """A route of a virtual router."""
+
+    router_id: str
+    type: Annotated[str, "normal, blackhole, reject, local or fip64.", Keys("next_hop", "nextHop", "type", _route_type)]
+    destination: Annotated[
+        str, "Destination network.", Keys("dst_subnet", "dstNetworkAddr/dstNetworkLength", "dstNetworkAddr/dstNetworkLength", ip_prefix)
+    ]
+    source: Annotated[
+        str, "Source network.", Keys("src_subnet", "srcNetworkAddr/srcNetworkLength", "srcNetworkAddr/srcNetworkLength", ip_prefix)
+    ] = "0.0.0.0/0"
+    id: Annotated[str | None, "UUID; a learned route may have none.", named("id")] = None
+    gateway: Annotated[str | None, "Next hop, if any.", Keys("next_hop_gateway", "nextHopGateway", "nextHopGateway", _next_hop)] = None
+    port_id: Annotated[str | None, "UUID of the outgoing port.", Keys("next_hop_port_id", "nextHopPort", "nextHopPort")] = None
+    weight: Annotated[int, "Weight; the lowest wins.", named("weight")] = 0
+    learned: Annotated[bool | None, "It came from BGP; null if not reported.", named("learned")] = None
+
+
+@dataclass(eq=False)
+class Router(Device):
+    """A virtual router."""
+
+    asn: Annotated[int | None, "AS number; null when it has none, and before 5.0.", Keys("as_number", "", "asNumber", positive)] = None
+    redirect_filter: Annotated[
+        str | None, "UUID of the chain before the inbound one.", Keys("local_redirect_chain_id", "", "localRedirectChainId")
+    ] = None
+    forward_filter: Annotated[str | None, "UUID of the chain before the outbound one.", Keys("forward_chain_id", "", "forwardChainId")] = (
+        None
+    )
+    balancer_id: Annotated[str | None, "UUID of its load balancer.", Keys("load_balancer_id", "loadBalancer", "loadBalancerId")] = None
+    routes: Annotated[Listing[Route], "Its routes, with those of its ports and those from BGP."] = unread("a router's routes")
+    bgp_peers: Annotated[Listing[BgpPeer], "Its BGP peers (5.x)."] = unread("a router's BGP peers")
+    bgp_networks: Annotated[Listing[BgpNetwork], "What it announces (5.x)."] = unread("a router's BGP networks")
+
+    @property
+    def in_filters(self) -> list[str]:
+        """The chains before routing, in order."""
+        return list(filter(None, (self.redirect_filter, self.in_filter)))
+
+    @property
+    def out_filters(self) -> list[str]:
+        """The chains after routing, in order."""
+        return list(filter(None, (self.forward_filter, self.out_filter)))
+
+    @property
+    def filters(self) -> list[str]:
+        return [*self.in_filters, *self.out_filters]
+
+
+@dataclass(slots=True)
+class HostRoute:
+    """A route that DHCP gives to VMs."""
+
+    destination: Annotated[str, "Destination network.", Keys("dst_subnet", "rtDstSubnet", "destinationPrefix/destinationLength", ip_prefix)]
+    gateway: Annotated[str | None, "Next hop.", Keys("gateway", "gateway", "gatewayAddr")] = None
+
+
+@dataclass(slots=True)
+class DhcpOption:
+    """A DHCP option that replaces the subnet's for one VM."""
+
+    name: Annotated[str, "Its name or code.", Keys("name", "optName", "optName")] = ""
+    value: Annotated[str, "Its value; *** unless it is a small number or made of addresses.", Keys("value", "optValue", "optValue")] = ""
+
+
+@dataclass(slots=True)
+class Lease:
+    """A VM's DHCP entry."""
+
+    bridge_id: str
+    mac: Annotated[str, "The VM's MAC address.", Keys("mac", "mac", "macAddr", lower)]
+    address: Annotated[str | None, "Its address.", Keys("ip_address", "ip", "ipAddr")] = None
+    name: Annotated[str | None, "Its name.", named("name")] = None
+    options: Annotated[list[DhcpOption], "Its extra options.", Keys("extra_dhcp_opts", "extraDhcpOpts", "extraDhcpOpts")] = field(
+        default_factory=list
+    )
+
+
+@dataclass(eq=False)
+class Subnet:
+    """A bridge's DHCP subnet."""
+
+    bridge_id: str
+    network: Annotated[str, "The network in CIDR notation.", Keys("subnet_address", "subnetAddr", "subnetPrefix/subnetLength", ip_prefix)]
+    gateway: Annotated[str | None, "Default gateway.", Keys("default_gateway", "defaultGateway", "defaultGateway")] = None
+    server: Annotated[str | None, "Address of the DHCP server.", Keys("server_address", "serverAddr", "serverAddr")] = None
+    dns_servers: Annotated[list[str], "Name servers.", Keys("dns_server_address", "dnsServerAddrs", "dnsServerAddrs")] = field(
+        default_factory=list
+    )
+    mtu: Annotated[int | None, "MTU, in bytes; null: the agent's.", Keys("interface_mtu", "interfaceMTU", "interfaceMTU", positive)] = None
+    enabled: Annotated[bool, "It is enabled.", named("enabled")] = True
+    routes: Annotated[list[HostRoute], "Option 121.", Keys("opt121_routes", "opt121Routes", "opt121Routes")] = field(default_factory=list)
+    leases: Annotated[Listing[Lease], "Its entries."] = unread("a subnet's DHCP entries")
+
+    @cached_property
+    def leases_by_mac(self) -> dict[str, Lease]:
+        """A port with several addresses in the subnet has several entries, and the agent uses the first. Raises NotRead."""
+        return {lease.mac: lease for lease in reversed(self.leases.all())}
+
+
+@dataclass(slots=True)
+class MacEntry:
+    """An entry in a bridge's MAC table."""
+
+    bridge_id: str
+    mac: Annotated[str, "MAC address.", Keys("key", "key", "macAddr", lower)]
+    port_id: Annotated[str, "UUID of the port that it is behind.", Keys("value", "value", "portId")]
+    vlan: Annotated[int | None, "VLAN; null if it is untagged.", Keys("vlan", "vlan", "vlanId", positive)] = None
+
+
+@dataclass(slots=True)
+class ArpEntry:
+    """An entry in a bridge's ARP table."""
+
+    bridge_id: str
+    address: Annotated[str, "IP address.", Keys("key", "key", "ip")]
+    mac: Annotated[str, "MAC address.", Keys("value", "value", "mac", lower)]
+
+
+@dataclass(eq=False)
+class Bridge(Device):
+    """A virtual switch: a Neutron network."""
+
+    subnets: Annotated[Listing[Subnet], "Its DHCP subnets."] = unread("a network's DHCP settings")
+    mac_table: Annotated[Listing[MacEntry], "Its MAC table."] = unread("a network's MAC table")
+    arp_table: Annotated[Listing[ArpEntry], "Its ARP table."] = unread("a network's ARP table")
+    router_ports: Listing[Port] = unread("the list of ports")  # those at the far ends of its links
+
+    def ipv6_subnets(self) -> list[Subnet]:
+        """Those that 5.x keeps among the DHCP subnets. Raises NotRead."""
+        return [subnet for subnet in self.subnets.all() if network(subnet.network).version == 6]
+
+    def port_of_mac(self, mac: str) -> str | None:
+        """The UUID of the port that the MAC table has for untagged frames. Raises NotRead."""
+        return self._ports_by_mac.get(mac)
+
+    def mac_of_address(self, address: str) -> str | None:
+        """From the ARP table. Raises NotRead."""
+        return self._macs_by_address.get(address)
+
+    def router_port_with(self, address: str | None) -> Port | None:
+        """The first linked router port that has this IP or MAC address. Raises NotRead."""
+        return self._router_ports_by_address.get(address)
+
+    @cached_property
+    def _ports_by_mac(self) -> dict[str, str]:
+        return {entry.mac: entry.port_id for entry in self.mac_table.all() if not entry.vlan}
+
+    @cached_property
+    def _macs_by_address(self) -> dict[str, str]:
+        return {entry.address: entry.mac for entry in self.arp_table.all()}
+
+    @cached_property
+    def _router_ports_by_address(self) -> dict[str | None, Port]:
+        return {address: port for port in reversed(self.router_ports.all()) for address in (port.address, port.mac) if address}

@@ -1,0 +1,72 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A field is declared once: its type, its description, its name in each source, and how its value is normalised.
+
+    mac: Annotated[str | None, "MAC address.", Keys("port_mac", "hwAddr", "portMac", lower)] = None
+
+A field without a default is required. sources/decoding.py reads these declarations, and export.py documents them.
+The functions here normalise a value, and raise ValueError or TypeError if it is malformed.
+"""
+
+from __future__ import annotations
+
+import ipaddress
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import Any, Literal
+
+from ...network.prefixes import network
+
+Dialect = Literal["v5", "legacy", "api"]
+
+
+@dataclass(frozen=True)
+class Keys:
+    """A field's name in NSDB of 5.x, in NSDB up to 2015.06, and in the API; empty where that source lacks it.
+
+    "a|b" is whichever of the two is set, "a.b" is b inside of a, and "a/b" is a network from its address a and its prefix length b.
+    """
+
+    v5: str = ""
+    legacy: str = ""
+    api: str = ""
+    normalise: Callable[[Any], Any] | None = None
+
+
+class InvertedBy(Keys):
+    """The names of the flag that negates a match of a rule."""
+
+
+def named(key: str, normalise: Callable[[Any], Any] | None = None) -> Keys:
+    """For a field that has the same name in every source."""
+    return Keys(key, key, key, normalise)
+
+
+PROJECT = Keys("tenant_id", "properties.tenant_id", "tenantId")
+ADMIN_STATE = Keys("admin_state_up", "adminStateUp", "adminStateUp")
+
+
+def lower(text: str) -> str | None:
+    return str.lower(text) or None
+
+
+def positive(number: int) -> int | None:
+    """MidoNet writes 0 or -1 for "not set"."""
+    return number if number > 0 else None
+
+
+def ip_address(text: str) -> str:
+    network(str.strip(text))
+    return text
+
+
+def ip_prefix(text: str) -> str:
+    """As the API writes it, which never abbreviates. Protobuf leaves out a length of 0."""
+    address, _slash, length = str.partition(text, "/")
+    in_full = "0:0:0:0:0:0:0:0" if address == "::" else address
+    return ip_address(f"{in_full}/{length or 0}")
+
+
+def shortest_address(text: str) -> str:
+    """As Neutron writes it. MidoNet's copy has IPv6 addresses in full."""
+    return str(ipaddress.IPv6Address(text)) if ":" in text else text

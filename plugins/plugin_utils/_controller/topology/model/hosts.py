@@ -1,0 +1,102 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The hosts of agents, their tunnel zones, and hardware VTEPs."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from typing import Annotated, Any
+
+from .fields import Keys, lower, named
+from .listing import Listing, unread
+
+_STATUS_UP = 0x1
+_STATUS_CARRIER = 0x2
+_INTERFACE_TYPES = ("Physical", "Virtual", "Tunnel")
+
+
+def _without_slashes(addresses: Any) -> Any:
+    """Up to 2015.06 an address has a leading slash."""
+    return [str.lstrip(address, "/") for address in addresses] if isinstance(addresses, list) else addresses
+
+
+def _is_up(status: int | bool) -> bool:
+    """5.x stores a flag for each state, and the other sources a bit."""
+    return status is True or bool(status & _STATUS_UP)
+
+
+def _has_carrier(status: int | bool) -> bool:
+    return status is True or bool(status & _STATUS_CARRIER)
+
+
+def _interface_type(word: str) -> str:
+    return word.capitalize() if str.capitalize(word) in _INTERFACE_TYPES else "Unknown"
+
+
+def _endpoint(word: str) -> str:
+    return str.removesuffix(word, "_EP")
+
+
+@dataclass(slots=True)
+class Interface:
+    """An interface as last reported by its host's agent."""
+
+    name: Annotated[str, "Name.", named("name")]
+    mac: Annotated[str | None, "MAC address.", named("mac", lower)] = None
+    mtu: Annotated[int | None, "MTU, in bytes.", named("mtu")] = None
+    up: Annotated[bool, "It is up.", Keys("up", "status", "status", _is_up)] = False
+    link: Annotated[bool, "It has a carrier.", Keys("has_link", "status", "status", _has_carrier)] = False
+    type: Annotated[str, "Physical, Virtual, Tunnel or Unknown.", named("type", _interface_type)] = "Unknown"
+    endpoint: Annotated[str, "What it leads to, such as DATAPATH, PHYSICAL or TUNTAP.", named("endpoint", _endpoint)] = "UNKNOWN"
+    addresses: Annotated[list[str], "Its addresses.", named("addresses", _without_slashes)] = field(default_factory=list)
+
+
+@dataclass(slots=True)
+class Binding:
+    """A virtual port on an interface of a host."""
+
+    host_id: Annotated[str, "UUID of the host."]
+    port_id: Annotated[str, "UUID of the virtual port.", Keys(api="portId")]
+    interface: Annotated[str | None, "Name of the interface.", Keys("", "localDeviceName", "interfaceName")] = None
+
+
+@dataclass(eq=False, slots=True)
+class Host:
+    """A host whose agent has registered in NSDB."""
+
+    id: Annotated[str, "UUID.", named("id")]
+    name: Annotated[str | None, "Host name.", named("name")] = None
+    alive: Annotated[bool | None, "Its agent has a session with NSDB.", Keys(api="alive")] = None
+    addresses: Annotated[list[str], "Its addresses.", named("addresses", _without_slashes)] = field(default_factory=list)
+    interfaces: Annotated[Listing[Interface], "Its interfaces."] = unread("a host's interfaces")
+    bindings: Annotated[Listing[Binding], "Its own list of bindings: 2015.06 stores each one twice."] = unread("a host's bindings")
+
+
+@dataclass(slots=True)
+class ZoneMember:
+    """A host in a tunnel zone."""
+
+    zone_id: str
+    host_id: Annotated[str, "UUID of the host.", Keys("host_id", "", "hostId")]
+    address: Annotated[str | None, "Its tunnel address.", Keys("ip", "ip", "ipAddress")] = None
+
+
+@dataclass(eq=False, slots=True)
+class Zone:
+    """A tunnel zone."""
+
+    id: Annotated[str, "UUID.", named("id")]
+    name: Annotated[str | None, "Name.", named("name")] = None
+    type: Annotated[str | None, "gre, vxlan or vtep.", Keys("type", "@type", "type", lower)] = None
+    members: Annotated[Listing[ZoneMember], "Its hosts."] = unread("a tunnel zone's members")
+
+
+@dataclass(slots=True)
+class Vtep:
+    """A hardware switch."""
+
+    address: Annotated[str, "Its management address.", Keys(api="managementIp")]
+    port: Annotated[int | None, "The TCP port of its OVSDB server.", Keys(api="managementPort")] = None
+    state: Annotated[
+        str | None, "MidoNet's connection to it: connected, disconnected or error.", Keys("", "", "connectionState", lower)
+    ] = None

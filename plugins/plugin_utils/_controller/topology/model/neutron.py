@@ -1,0 +1,218 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What Neutron asked for. It gives names and tells who has an address, but agents do not read it, so it decides no packet's outcome."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from functools import cached_property
+from typing import Annotated, Any
+
+from ...network.prefixes import contains
+from .fields import Keys, lower, named, shortest_address
+from .listing import Catalog, catalog, group_by
+
+_ADMIN_STATE = named("admin_state_up")
+_STATUS = named("status", lower)
+
+
+def _fixed_addresses(fixed_ips: list[dict[str, Any]]) -> list[str]:
+    return list(map(shortest_address, _addresses(fixed_ips)))
+
+
+def _addresses(entries: list[dict[str, Any]]) -> list[str]:
+    return [entry["ip_address"] for entry in entries if dict.get(entry, "ip_address")]
+
+
+def _unless_any(word: str) -> str | None:
+    return None if word == "any" else lower(word)
+
+
+@dataclass(slots=True, kw_only=True)
+class NeutronObject:
+    """What all of Neutron's objects have."""
+
+    id: Annotated[str, "UUID.", named("id")]
+    project: Annotated[str | None, "Its project.", named("tenant_id|project_id|project")] = None
+
+
+@dataclass(slots=True)
+class NeutronRoute:
+    """A host route of a subnet, or an extra route of a router."""
+
+    destination: Annotated[str, "Destination network.", named("destination")]
+    gateway: Annotated[str | None, "Next hop.", named("nexthop")] = None
+
+
+@dataclass(slots=True)
+class NeutronNetwork(NeutronObject):
+    """A network."""
+
+    name: Annotated[str | None, "Name.", named("name")] = None
+    kind: Annotated[str | None, "Its type, such as vlan; only administrators see it.", named("network_type|provider:network_type")] = None
+    admin_up: Annotated[bool | None, "It is administratively up.", _ADMIN_STATE] = None
+    status: Annotated[str | None, "active, down, build or error.", _STATUS] = None
+    mtu: Annotated[int | None, "Its MTU in bytes; null in MidoNet's copy.", named("mtu")] = None
+
+
+@dataclass(slots=True)
+class NeutronSubnet(NeutronObject):
+    """A subnet."""
+
+    network_id: Annotated[str, "UUID of its network.", named("network_id")]
+    prefix: Annotated[str, "Its addresses in CIDR notation.", named("cidr")]
+    name: Annotated[str | None, "Name.", named("name")] = None
+    gateway: Annotated[str | None, "Default gateway.", named("gateway_ip")] = None
+    dhcp: Annotated[bool | None, "DHCP is enabled.", named("enable_dhcp")] = None
+    routes: Annotated[list[NeutronRoute], "Its host routes.", named("host_routes")] = field(default_factory=list)
+    dns_servers: Annotated[list[str], "The name servers that DHCP gives.", named("dns_nameservers")] = field(default_factory=list)
+
+
+@dataclass(slots=True)
+class NeutronRouter(NeutronObject):
+    """A router."""
+
+    name: Annotated[str | None, "Name.", named("name")] = None
+    status: Annotated[str | None, "active, down, build or error.", _STATUS] = None
+    admin_up: Annotated[bool | None, "It is administratively up.", _ADMIN_STATE] = None
+    gateway_port_id: Annotated[str | None, "UUID of its port on an external network, if reported.", named("gw_port_id")] = None
+    snat: Annotated[bool | None, "Its gateway translates sources; null if not reported.", named("external_gateway_info.enable_snat")] = None
+    routes: Annotated[list[NeutronRoute] | None, "Its extra routes; null if not reported.", named("routes")] = None
+
+
+@dataclass(slots=True)
+class NeutronPort(NeutronObject):
+    """A port. Clients leave many columns out, which are then null."""
+
+    name: Annotated[str | None, "Name.", named("name")] = None
+    status: Annotated[str | None, "active, down, build or error.", _STATUS] = None
+    mac: Annotated[str | None, "MAC address in lower case.", named("mac_address", lower)] = None
+    addresses: Annotated[list[str] | None, "Its fixed addresses.", named("fixed_ips", _fixed_addresses)] = None
+    security_groups: Annotated[list[str] | None, "UUIDs of its security groups.", named("security_groups")] = None
+    network_id: Annotated[str | None, "UUID of its network.", named("network_id")] = None
+    kind: Annotated[str | None, "Its device_owner, such as compute:nova.", named("device_owner")] = None
+    host: Annotated[str | None, "The host that it is bound to.", Keys("host_id", "binding:host_id", "binding:host_id")] = None
+    admin_up: Annotated[bool | None, "It is administratively up.", _ADMIN_STATE] = None
+    device_id: Annotated[str | None, "UUID of the server or router that it belongs to.", named("device_id")] = None
+    port_security: Annotated[bool | None, "Port security is enabled.", named("port_security_enabled")] = None
+    address_pairs: Annotated[list[str] | None, "Other addresses or networks it may use.", named("allowed_address_pairs", _addresses)] = None
+
+    def may_use(self, address: str) -> bool:
+        """Whether Neutron gave it this address, or allows it as a pair. Raises MalformedAddress."""
+        return address in (self.addresses or ()) or any(contains(prefix, address) for prefix in self.address_pairs or ())
+
+
+def is_neutrons_own(port: NeutronPort | None) -> bool:
+    """Whether a port belongs to DHCP, a router or a load balancer rather than to a VM."""
+    return port is not None and str(port.kind).startswith(("network:", "neutron:"))
+
+
+@dataclass(slots=True)
+class FloatingAddress(NeutronObject):
+    """A floating IP."""
+
+    address: Annotated[str, "The external address.", named("floating_ip_address", shortest_address)]
+    fixed_address: Annotated[str | None, "The associated fixed address, if any.", named("fixed_ip_address")] = None
+    port_id: Annotated[str | None, "UUID of the port that has that address.", named("port_id|port")] = None
+    router_id: Annotated[str | None, "UUID of the router that translates it; null if not reported.", named("router_id|router")] = None
+    status: Annotated[str | None, "active, down or error; null in MidoNet's copy.", _STATUS] = None
+
+
+@dataclass(slots=True)
+class SecurityGroup(NeutronObject):
+    """A security group."""
+
+    name: Annotated[str | None, "Name.", named("name")] = None
+
+
+@dataclass(slots=True)
+class GroupRule(NeutronObject):
+    """A rule of a security group."""
+
+    group: Annotated[str | None, "UUID of its group; some clients print the name.", named("security_group_id|security_group")] = None
+    direction: Annotated[str | None, "ingress (to the port) or egress; null if not reported.", named("direction", lower)] = None
+    ether_type: Annotated[str | None, "ipv4 or ipv6.", named("ethertype", lower)] = None
+    protocol: Annotated[str | None, "IP protocol; null: any.", named("protocol|ip_protocol", _unless_any)] = None
+    ports: Annotated[str | None, "First and last port (22:22); null: any.", named("port_range")] = None
+    remote: Annotated[str | None, "The remote network; null: any.", named("remote_ip_prefix|ip_range", _unless_any)] = None
+    remote_group: Annotated[str | None, "The remote security group.", named("remote_group_id|remote_group|remote_security_group")] = None
+
+
+@dataclass(slots=True)
+class NeutronAgent:
+    """One of Neutron's agents."""
+
+    id: Annotated[str, "UUID.", named("id")]
+    agent_type: Annotated[str | None, "The agent type.", named("agent_type")] = None
+    host: Annotated[str | None, "The host on which it runs.", named("host")] = None
+    alive: Annotated[bool | None, "It has sent a recent heartbeat.", named("alive")] = None
+    admin_up: Annotated[bool | None, "It is administratively up.", _ADMIN_STATE] = None
+
+
+@dataclass(eq=False)
+class NeutronObjects:
+    """Neutron's objects, as Neutron lists them or as MidoNet has copied them."""
+
+    networks: Annotated[Catalog[NeutronNetwork], "Networks."] = catalog("Neutron's networks")
+    subnets: Annotated[Catalog[NeutronSubnet], "Subnets."] = catalog("Neutron's subnets")
+    routers: Annotated[Catalog[NeutronRouter], "Routers."] = catalog("Neutron's routers")
+    ports: Annotated[Catalog[NeutronPort], "Ports."] = catalog("Neutron's ports")
+    floating_ips: Annotated[Catalog[FloatingAddress], "Floating IPs."] = catalog("Neutron's floating IPs")
+    security_groups: Annotated[Catalog[SecurityGroup], "Security groups."] = catalog("Neutron's security groups")
+    security_group_rules: Annotated[Catalog[GroupRule], "Their rules."] = catalog("the rules of Neutron's security groups")
+
+    @property
+    def catalogs(self) -> dict[str, Catalog[Any]]:
+        """The fields above, by name."""
+        return {name: getattr(self, name) for name in self.__dataclass_fields__}
+
+    @property
+    def was_read(self) -> bool:
+        return any(objects.was_read for objects in self.catalogs.values())
+
+    def knows_rules_of(self, *groups: str) -> bool:
+        """Whether all rules of these security groups were read. A cloud without a single rule is more likely a bad listing."""
+        rules = self.security_group_rules
+        return bool(rules) and not rules.malformed and self.security_groups.malformed.isdisjoint(groups)
+
+    @cached_property
+    def floating_ips_by_port(self) -> dict[str, list[FloatingAddress]]:
+        return group_by(self.floating_ips.values(), lambda floating: floating.port_id)
+
+    @cached_property
+    def subnets_by_network(self) -> dict[str, list[NeutronSubnet]]:
+        return group_by(self.subnets.values(), lambda subnet: subnet.network_id)
+
+    @cached_property
+    def rules_by_group(self) -> dict[str, list[GroupRule]]:
+        return group_by(self.security_group_rules.values(), lambda rule: rule.group)
+
+    @cached_property
+    def ports_by_group(self) -> dict[str, list[NeutronPort]]:
+        members: dict[str, list[NeutronPort]] = {}
+        for port in self.ports.values():
+            for group in port.security_groups or ():
+                members.setdefault(group, []).append(port)
+        return members
+
+    @cached_property
+    def addresses_by_group(self) -> dict[str, set[str]]:
+        """The fixed addresses of each security group's ports."""
+        return {group: {address for port in ports for address in port.addresses or ()} for group, ports in self.ports_by_group.items()}
+
+    @cached_property
+    def external_networks(self) -> set[str | None]:
+        """Those on which routers have their gateways."""
+        return {port.network_id for port in self.ports.values() if port.kind == "network:router_gateway"}
+
+
+@dataclass(eq=False)
+class NeutronAnswer:
+    """What Neutron itself told one host."""
+
+    host: Annotated[str, "The host that asked."]
+    objects: Annotated[NeutronObjects, "Neutron's own lists."]
+    copy: NeutronObjects  # MidoNet's copy at the same moment
+    changing: Annotated[list[str] | None, "UUIDs of objects that changed in MidoNet while Neutron was listing."] = None
+    error: Annotated[str | None, "Why lists are missing: no client, no credentials, or the client's error."] = None
+    agents: Annotated[Catalog[NeutronAgent], "Neutron's agents."] = catalog("Neutron's agents")

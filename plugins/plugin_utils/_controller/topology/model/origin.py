@@ -1,0 +1,78 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Where a topology comes from, when its objects were written, and which of them are broken."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from typing import Annotated, Literal
+
+from .....module_utils._host.facts import About
+
+
+@dataclass(frozen=True, slots=True)
+class BrokenObject:
+    """An object that is malformed, or that lists one that does not exist."""
+
+    kind: Annotated[str, "Its class in NSDB, such as Chain."]
+    id: Annotated[str, "Its UUID, or that of the object that it belongs to."]
+    missing: Annotated[str | None, "UUID of the rule or route that it lists in vain; null if the object itself is malformed."] = None
+
+
+@dataclass(slots=True)
+class Change:
+    """The last write to an object. A deleted object leaves none, but the objects that listed it are written again."""
+
+    id: Annotated[str, "UUID of the object; of its network for a DHCP entry or subnet up to 2015.06."]
+    kind: Annotated[str, "Its class in NSDB, such as Rule."]
+    age_s: Annotated[int, "Seconds from the write (by ZooKeeper's clock) to the reading (by the host's)."]
+    created: Annotated[bool, "It has not been written since it was created."] = False
+    writer: Annotated[str | None, "api, neutron, containers, binding (mm-ctl) or health_monitor; null before 5.0."] = None
+    written: Annotated[str | None, "What that writer changed: its settings, only a reference to it, or either; null before 5.0."] = None
+
+
+@dataclass(slots=True)
+class Reading:
+    """How the topology was read from ZooKeeper."""
+
+    server: Annotated[str | None, "The server that was asked, as address:port."]
+    mode: Annotated[str | None, "Its role, such as follower."]
+    nodes: Annotated[int, "Nodes that were to be read (count)."]
+    unread: Annotated[int, "Those of them that were not read (count)."]
+
+
+@dataclass
+class Origin:
+    """Who read the topology.
+
+    host     inventory name of the host whose reading is used; empty if none could read anything
+    reason   why it is missing or incomplete; empty if nothing is wrong
+    readers  how well each host that tried has done
+    """
+
+    source: Annotated[Literal["nsdb", "api"] | None, "Where it was read: in ZooKeeper, or through the API."] = None
+    reading: Annotated[Reading | None, "How ZooKeeper was read; null if it was not."] = None
+    host: str = ""
+    reason: str = ""
+    readers: dict[str, About] = field(default_factory=dict)
+    vteps_host: str = ""  # if another host's API has listed the VTEPs
+
+    @property
+    def source_name(self) -> str:
+        """For use in a sentence."""
+        return "NSDB" if self.source == "nsdb" else "the API"
+
+    @property
+    def command_ids(self) -> list[str]:
+        """The commands whose output the topology was built from."""
+        return self.readers[self.host]["evidence"] if self.host in self.readers else []
+
+    @property
+    def cut_command_ids(self) -> list[str]:
+        """Those of them whose output was cut, or only partly understood."""
+        return self.readers[self.host]["cut"] if self.host in self.readers else []
+
+    def reason_of(self, host: str) -> str:
+        """Why one host's reading is not the whole topology."""
+        about = self.readers.get(host)
+        return (about and about["reason"]) or f"no topology data from {host}"

@@ -1,0 +1,101 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Load balancers, service containers and trace requests."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import Annotated
+
+from .fields import ADMIN_STATE, Keys, lower, named
+
+_POOL = Keys("pool_id", "poolId", "poolId")
+_TCP_PORT = Keys("protocol_port", "protocolPort", "protocolPort")
+_LONGEST_MESSAGE = 500  # characters; a VPN's is the whole output of `ipsec whack --status`
+_NO_LIMIT = 2**63 - 1
+
+
+def _shortened(message: str) -> str | None:
+    return message[:_LONGEST_MESSAGE] or None
+
+
+def _limit(packets: int) -> int | None:
+    return None if packets == _NO_LIMIT else packets
+
+
+def _seconds(milliseconds: int) -> float:
+    return milliseconds / 1000
+
+
+@dataclass(slots=True)
+class LoadBalancer:
+    """A router's load balancer."""
+
+    id: Annotated[str, "UUID.", named("id")]
+    admin_up: Annotated[bool, "It is enabled.", ADMIN_STATE] = False
+
+
+@dataclass(slots=True)
+class Pool:
+    """The servers behind a VIP."""
+
+    id: Annotated[str, "UUID.", named("id")]
+    admin_up: Annotated[bool, "It is enabled.", ADMIN_STATE] = False
+    balancer_id: Annotated[str | None, "UUID of its load balancer.", Keys("load_balancer_id", "loadBalancerId", "loadBalancerId")] = None
+
+
+@dataclass(slots=True)
+class Vip:
+    """An address and port that a load balancer listens on."""
+
+    id: Annotated[str, "UUID.", named("id")]
+    admin_up: Annotated[bool, "It is enabled.", ADMIN_STATE] = False
+    pool_id: Annotated[str | None, "UUID of its pool.", _POOL] = None
+    address: Annotated[str | None, "Its address.", named("address")] = None
+    port: Annotated[int, "Its TCP port.", _TCP_PORT] = 0
+
+
+@dataclass(slots=True)
+class PoolMember:
+    """A server in a pool."""
+
+    id: Annotated[str, "UUID.", named("id")]
+    admin_up: Annotated[bool, "It is enabled.", ADMIN_STATE] = False
+    pool_id: Annotated[str | None, "UUID of its pool.", _POOL] = None
+    address: Annotated[str | None, "Its address.", named("address")] = None
+    port: Annotated[int, "Its TCP port.", _TCP_PORT] = 0
+    weight: Annotated[int, "Its share of the connections.", named("weight")] = 0
+    status: Annotated[str, "Its status in lower case: inactive if its health monitor fails.", named("status", lower)] = "active"
+
+
+@dataclass(slots=True)
+class Container:
+    """A service container (5.x): a health monitor, a VPN or a BGP daemon."""
+
+    id: Annotated[str, "UUID.", named("id")]
+    kind: Annotated[str | None, "Its service type: haproxy, ipsec or quagga.", Keys("service_type", "", "serviceType", lower)] = None
+    port_id: Annotated[str | None, "UUID of its router port.", Keys("port_id", "", "portId")] = None
+    host_id: Annotated[str | None, "UUID of the host that it is scheduled on, if any.", Keys(api="hostId")] = None
+    status: Annotated[
+        str | None,
+        "running, starting, stopping, error, or stopped (also if no host reports on it); null without a port.",
+        Keys("status_code", "", "statusCode", lower),
+    ] = None
+    message: Annotated[str | None, "The start of its status message.", Keys("status_message", "", "statusMessage", _shortened)] = None
+
+
+@dataclass(slots=True)
+class TraceRequest:
+    """A request to log what agents do with some packets."""
+
+    id: Annotated[str, "UUID.", named("id")]
+    name: Annotated[str | None, "Name.", named("name")] = None
+    device_kind: Annotated[str | None, "port, bridge or router.", named("deviceType", lower)] = None
+    device_id: Annotated[str | None, "UUID of the device.", Keys("port_id|network_id|router_id", "deviceId", "deviceId")] = None
+    created_s: Annotated[
+        float | None,
+        "When it was created, in seconds since 1970-01-01 UTC.",
+        Keys("create_timestamp_ms", "creationTimestampMs", "creationTimestampMs", _seconds),
+    ] = None
+    limit: Annotated[int | None, "Maximum packets to trace (count); null: no limit.", named("limit", _limit)] = None
+    enabled: Annotated[bool, "It is enabled.", Keys("enabled", "enabledRule", "enabled", bool)] = False

@@ -1,0 +1,296 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The whole virtual topology, and the questions that concern more than one object."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterable
+from dataclasses import dataclass, field
+from functools import cached_property
+from typing import Annotated
+
+from .chains import Chain, Group, Rule
+from .devices import ArpEntry, BgpPeer, Bridge, Device, Lease, MacEntry, Port, Route, Router, Subnet
+from .hosts import Binding, Host, Vtep, Zone, ZoneMember
+from .listing import Catalog, Listing, NotRead, NotSimulated, OwnerCatalog, catalog, concatenate, group_by, unread
+from .neutron import NeutronAnswer, NeutronObjects, is_neutrons_own
+from .origin import BrokenObject, Change, Origin
+from .services import Container, LoadBalancer, Pool, PoolMember, TraceRequest, Vip
+
+# Neutron's translation names a chain after its object: OS_SG_<id>_INGRESS, OS_PRE_ROUTING_<id>.
+_CHAIN_NAME = re.compile(r"(?P<prefix>[A-Z0-9_]+)_(?P<owner>[0-9a-f-]{36})(?P<suffix>_[A-Z_]+)?")
+_BALANCING = "the lists of load balancers"
+
+
+@dataclass(eq=False)
+class Topology:
+    """The virtual topology. A list that was not read is null."""
+
+    origin: Annotated[Origin, "Where it comes from."] = field(default_factory=Origin)
+    hosts: Annotated[OwnerCatalog[Host], "The hosts of agents."] = catalog("the list of hosts", Host)
+    zones: Annotated[OwnerCatalog[Zone], "Tunnel zones."] = catalog("the list of tunnel zones", Zone)
+    ports: Annotated[Catalog[Port], "The ports of all bridges and routers."] = catalog("the list of ports")
+    bridges: Annotated[OwnerCatalog[Bridge], "Virtual bridges: Neutron's networks."] = catalog("the list of networks", Bridge)
+    routers: Annotated[OwnerCatalog[Router], "Virtual routers."] = catalog("the list of routers", Router)
+    chains: Annotated[OwnerCatalog[Chain], "Chains of rules."] = catalog("the list of chains", Chain)
+    address_groups: Annotated[OwnerCatalog[Group], "Address groups."] = catalog("the list of address groups", Group)
+    port_groups: Annotated[OwnerCatalog[Group], "Port groups."] = catalog("the list of port groups", Group.of_ports)
+    port_bgp_peers: Annotated[Listing[BgpPeer], "The BGP peers of router ports (2015.06)."] = unread("the BGP peers of ports")
+    balancers: Annotated[Catalog[LoadBalancer], "Load balancers."] = catalog(_BALANCING)
+    pools: Annotated[Catalog[Pool], "Their pools."] = catalog(_BALANCING)
+    vips: Annotated[Catalog[Vip], "Their virtual addresses."] = catalog(_BALANCING)
+    pool_members: Annotated[Catalog[PoolMember], "The members of the pools."] = catalog(_BALANCING)
+    containers: Annotated[Catalog[Container], "Service containers (5.x)."] = catalog("the list of service containers")
+    traces: Annotated[Catalog[TraceRequest], "Trace requests."] = catalog("the list of trace requests")
+    vteps: Annotated[Listing[Vtep], "Hardware VTEPs; only the API knows their state."] = unread("the list of VTEPs")
+    neutron: Annotated[NeutronObjects, "MidoNet's copy of what Neutron sent."] = field(default_factory=NeutronObjects)
+    neutron_copy_failed: Annotated[bool, "A request to the API for that copy failed or was cut off."] = False
+    neutron_answers: Annotated[list[NeutronAnswer], "What Neutron itself lists; empty if it was not asked."] = field(default_factory=list)
+    changes: Annotated[list[Change], "The last writes to the newest objects, newest first; empty from the API."] = field(
+        default_factory=list
+    )
+    changing: Annotated[Collection[str], "UUIDs of objects that changed each time that they were read."] = frozenset()
+    # Rules are decoded on demand, so this list grows. all_broken() has its final state.
+    broken: Annotated[list[BrokenObject], "Objects that are malformed, or list one that does not exist."] = field(default_factory=list)
+    test_chains: list[Chain] = field(default_factory=list)  # one for each connectivity test; no other list has a test's objects
+    is_part: bool = False  # only what one question needs was read
+
+    _missing_chains: dict[str, list[str]] = field(default_factory=dict, init=False, repr=False)
+    _missing_groups: dict[str, list[str]] = field(default_factory=dict, init=False, repr=False)
+
+    # Building
+
+    def link(self) -> None:
+        """Connect ports with their devices and peers. A source calls this once, when it has filled in all three."""
+        for port in self.ports.values():
+            port.device = self.routers.resolve(port.device_id) if port.kind == "router" else self.bridges.resolve(port.device_id)
+            port.peer = self.ports.get(port.peer_id or "")
+        if not self.ports.was_read:
+            return
+        ports_by_device = group_by(self.ports.values(), lambda port: port.device_id)
+        for device in (*self.bridges.with_stubs(), *self.routers.with_stubs()):
+            device.ports.fill(ports_by_device.get(device.id, ()), self.ports.is_whole)
+        router_ports_by_bridge = group_by(self.router_ports, lambda port: port.peer.device_id if port.peer else None)
+        for bridge in self.bridges.with_stubs():
+            bridge.router_ports.fill(router_ports_by_bridge.get(bridge.id, ()), self.ports.is_whole)
+
+    def assign_owners(self) -> None:
+        """Give each port its project and its server, which MidoNet stores only in its copy of Neutron's port."""
+        for port in self.ports.values():
+            neutron_port = self.neutron.ports.get(port.vif or port.id)
+            port.project = (neutron_port and neutron_port.project) or port.device.project
+            if neutron_port and not is_neutrons_own(neutron_port):
+                port.server = neutron_port.device_id
+
+    # Single objects
+
+    def port(self, port_id: str | None) -> Port:
+        """Raises NotRead if the port is not listed."""
+        if port_id is None or port_id not in self.ports:
+            raise NotRead(f"port {port_id} is not in the list of ports")
+        return self.ports[port_id]
+
+    def device(self, uuid: str) -> Device:
+        """A bridge or router. One that is neither listed nor named by a port has no ports, if all ports were read."""
+        candidates = (self.routers.get(uuid), self.bridges.get(uuid), self.routers.stubs.get(uuid), self.bridges.stubs.get(uuid))
+        for device in filter(None, candidates):
+            if device.ports.was_read:
+                return device
+        portless = candidates[0] or candidates[1] or Device(uuid)
+        if self.ports.is_whole:
+            portless.ports.fill([])
+        return portless
+
+    def addresses_in(self, group: str) -> frozenset[str]:
+        """The members of an address group. Raises NotSimulated."""
+        if self.is_missing_group(group):
+            raise NotSimulated(f"address group {group} does not exist, so agents cannot load the rule that names it")
+        return self.address_groups.resolve(group).member_set
+
+    # Lists across all owners
+
+    @cached_property
+    def router_ports(self) -> list[Port]:
+        return [port for port in self.ports.values() if port.kind == "router"]
+
+    @cached_property
+    def uplinks(self) -> dict[str, list[Port]]:
+        """By router."""
+        return group_by((port for port in self.router_ports if port.is_uplink), lambda port: port.device_id)
+
+    @cached_property
+    def bindings(self) -> Listing[Binding]:
+        """According to the ports; if those were not read, according to the hosts."""
+        if not self.ports.was_read:
+            return self.host_bindings
+        bindings: Listing[Binding] = Listing("the list of bindings")
+        bindings.fill(
+            (Binding(port.host_id, port.id, port.interface) for port in self.ports.values() if port.host_id), self.ports.is_intact
+        )
+        return bindings
+
+    @cached_property
+    def host_bindings(self) -> Listing[Binding]:
+        return self.hosts.concatenate("the hosts' bindings", lambda host: host.bindings)
+
+    @cached_property
+    def zone_members(self) -> Listing[ZoneMember]:
+        return self.zones.concatenate("the members of tunnel zones", lambda zone: zone.members)
+
+    @cached_property
+    def routes(self) -> Listing[Route]:
+        return self.routers.concatenate("the routes", lambda router: router.routes)
+
+    @cached_property
+    def bgp_peers(self) -> Listing[BgpPeer]:
+        """Of routers (5.x) and of ports (2015.06)."""
+        of_routers = self.routers.concatenate("the BGP peers", lambda router: router.bgp_peers)
+        return concatenate(of_routers.label, [of_routers, self.port_bgp_peers], of_routers.is_whole or self.port_bgp_peers.is_whole)
+
+    @cached_property
+    def subnets(self) -> Listing[Subnet]:
+        return self.bridges.concatenate("the DHCP settings", lambda bridge: bridge.subnets)
+
+    @cached_property
+    def leases(self) -> Listing[Lease]:
+        lists = [subnet.leases for subnet in self.subnets.known]
+        return concatenate("the DHCP entries", lists, self.subnets.is_whole and all(leases.is_whole for leases in lists))
+
+    @cached_property
+    def mac_entries(self) -> Listing[MacEntry]:
+        return self.bridges.concatenate("the MAC tables", lambda bridge: bridge.mac_table)
+
+    @cached_property
+    def arp_entries(self) -> Listing[ArpEntry]:
+        return self.bridges.concatenate("the ARP tables", lambda bridge: bridge.arp_table)
+
+    @cached_property
+    def rules(self) -> Listing[Rule]:
+        """This decodes every rule, which takes seconds in a large cloud."""
+        return self.chains.concatenate("the rules", lambda chain: chain.rules)
+
+    @cached_property
+    def rules_by_id(self) -> dict[str, Rule]:
+        return {rule.id: rule for rule in self.rules.known}
+
+    @cached_property
+    def routes_by_id(self) -> dict[str | None, Route]:
+        return {route.id: route for route in self.routes.known}
+
+    @cached_property
+    def pool_routers(self) -> dict[str | None, str]:
+        """By pool, the router of its load balancer."""
+        routers = {router.balancer_id: router.id for router in self.routers.values() if router.balancer_id}
+        return {pool.id: routers[pool.balancer_id] for pool in self.pools.values() if pool.balancer_id in routers}
+
+    @cached_property
+    def last_changes(self) -> dict[str | None, Change]:
+        """By the UUID of the object."""
+        return {change.id: change for change in reversed(self.changes)}
+
+    def all_broken(self) -> list[BrokenObject]:
+        """Every broken object. This decodes every rule."""
+        for chain in self.chains.with_stubs():
+            chain.rules.load()
+        return list(dict.fromkeys(self.broken))
+
+    @property
+    def neutrons_own(self) -> NeutronObjects:
+        """Neutron's own lists, from the first host that got its ports; all unread if none did."""
+        return next((answer.objects for answer in self.neutron_answers if answer.objects.ports.was_read), NeutronObjects())
+
+    # Chains
+
+    def chain_owner(self, chain_id: str | None) -> tuple[str, str]:
+        """A chain's role, such as OS_SG_INGRESS, and the UUID of the object that it was made for. Both are empty for other chains."""
+        chain = self.chains.get(chain_id or "")
+        match = _CHAIN_NAME.fullmatch(chain.name or "") if chain else None
+        if match is None:
+            return "", ""
+        return match["prefix"] + (match["suffix"] or ""), match["owner"]
+
+    def chain_for(self, role: str, owner: str) -> str | None:
+        """The inverse of chain_owner()."""
+        return self._chains_by_owner.get((role, owner))
+
+    @cached_property
+    def _chains_by_owner(self) -> dict[tuple[str, str], str]:
+        return {self.chain_owner(chain): chain for chain in self.chains}
+
+    def rules_of(self, chain: str) -> Listing[Rule]:
+        """Filters and jumps name a chain by its UUID, because it may be gone."""
+        return self.chains.resolve(chain).rules
+
+    def reachable_chains(self, chains: Iterable[str]) -> list[str]:
+        """These chains and all that they jump to, as far as their rules were read."""
+        reached = dict.fromkeys(chains)
+        pending = list(reached)
+        while pending:
+            targets = [rule.jump_chain for rule in self.rules_of(pending.pop()).known if rule.jump_chain]
+            pending += [chain for chain in targets if chain not in reached]
+            reached.update(dict.fromkeys(targets))
+        return list(reached)
+
+    def rules_reached(self, chains: Iterable[str | None]) -> list[Rule]:
+        """The rules of these chains and of all that they jump to, as far as they were read."""
+        return [rule for chain in self.reachable_chains(filter(None, chains)) for rule in self.rules_of(chain).known]
+
+    # What is known not to exist
+
+    def is_missing_chain(self, chain: str) -> bool:
+        """A chain that is not listed, but has rules or is changing, was made after the list was read."""
+        return self.chains.lacks(chain) and chain not in self.changing and not self.rules_of(chain).is_whole
+
+    def is_missing_group(self, group: str) -> bool:
+        """For an address group or a port group."""
+        return self.address_groups.lacks(group) and self.port_groups.lacks(group) and group not in self.changing
+
+    def is_missing_device(self, device: str) -> bool:
+        """Only NSDB can tell, because the API's lists are from different moments."""
+        is_unlisted = self.bridges.lacks(device) and self.routers.lacks(device)
+        return is_unlisted and self.origin.source == "nsdb" and device not in self.changing
+
+    def missing_chains(self, device: str) -> list[str]:
+        """The chains that an agent needs to load a device with all its ports, and that do not exist.
+
+        They are given by UUID, or by name where only Neutron's security groups show that they are needed.
+        """
+        if device not in self._missing_chains:
+            by_uuid = list(filter(self.is_missing_chain, self._chains_to_load(device)))
+            by_name = (name for port in self.device(device).ports.known for name in self._missing_group_chains(port))
+            self._missing_chains[device] = by_uuid or list(dict.fromkeys(by_name))
+        return self._missing_chains[device]
+
+    def missing_groups(self, device: str) -> list[str]:
+        """Like missing_chains(), for the groups that any rule of those chains names, whether a packet gets as far as that rule or not."""
+        if device not in self._missing_groups:
+            rules = (rule for chain in self._chains_to_load(device) for rule in self.rules_of(chain).known)
+            named = dict.fromkeys(group for rule in rules for group in rule.condition.groups)
+            self._missing_groups[device] = list(filter(self.is_missing_group, named))
+        return self._missing_groups[device]
+
+    def _chains_to_load(self, device_id: str) -> list[str]:
+        device = self.device(device_id)
+        filters = device.filters
+        for port in device.ports.known:
+            # A port that is being deleted loses its binding first. Its chains may be gone by the time that they are listed.
+            is_in_use = port.peer_id or port.is_active
+            filters += [chain for chain in port.filters if is_in_use or chain in self.chains]
+        return self.reachable_chains(filters)
+
+    def _missing_group_chains(self, port: Port) -> list[str]:
+        """Names of the chains of a port's security groups that are gone, for those of its filters whose rules were not read.
+
+        Such a filter must jump to the chain of each group, because deleting a chain leaves the jumps to it.
+        """
+        neutron_port = self.neutron.ports.get(port.id)
+        if neutron_port is None or not self.chains.is_intact or not port.is_bound:
+            return []
+        names = []
+        for chain, direction in ((port.in_filter, "EGRESS"), (port.out_filter, "INGRESS")):
+            if not chain or self.rules_of(chain).is_whole:
+                continue
+            groups = neutron_port.security_groups or ()
+            names += [f"OS_SG_{group}_{direction}" for group in groups if not self.chain_for(f"OS_SG_{direction}", group)]
+        return names

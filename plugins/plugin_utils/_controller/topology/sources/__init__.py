@@ -1,0 +1,81 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""From one host's evidence to the model. This package is a builder in the sense of module_utils/_host/facts.
+
+nsdb      ZooKeeper's nodes, with nsdb_v5 and nsdb_legacy for the two layouts, and nodes for what they share
+api       the responses of MidoNet's REST API
+neutron   Neutron's own lists, and MidoNet's copy of them
+decoding  one object of any source, validated; rules: what is special about a rule
+"""
+
+from __future__ import annotations
+
+from .....module_utils._host.facts import Evidence, Missing, _rest
+from .....module_utils._host.facts._daemons import why_unanswered
+from ..model import Topology
+from . import api, neutron, nsdb
+
+COMMANDS = (nsdb.COMMAND, *_rest.COMMANDS, neutron.COMMAND, neutron.COPY_COMMAND)
+GROUPS = ("api",)
+
+
+def build(evidence: Evidence) -> Topology:
+    """The topology from ZooKeeper, or else from the API. Raises Missing if the host has read neither."""
+    topology = _from_nsdb(evidence) if _prefers_nsdb(evidence) else _from_api(evidence)
+    topology.assign_owners()
+    return topology
+
+
+def _prefers_nsdb(evidence: Evidence) -> bool:
+    """A reading that was cut gives way to the API if that was asked for the rules; an empty one gives way to any answer."""
+    if not evidence.was_collected(nsdb.COMMAND):
+        return False
+    if not _has_output(evidence, nsdb.COMMAND):
+        return not any(_has_output(evidence, command_id) for command_id in (neutron.COMMAND, *_rest.COMMANDS))
+    is_whole = not evidence.failed(nsdb.COMMAND) and not evidence.ended_early(nsdb.COMMAND)
+    return is_whole or not _has_output(evidence, _rest.RULES)
+
+
+def _has_output(evidence: Evidence, command_id: str) -> bool:
+    text = evidence.without_gaps().stdout(command_id)
+    return bool(text) and not text.isspace()
+
+
+def _note_failure(evidence: Evidence, command_id: str) -> None:
+    """If the command was run and failed, add the reason to the evidence's gaps."""
+    if evidence.was_collected(command_id):
+        evidence.text_optional(command_id)
+
+
+def _from_nsdb(evidence: Evidence) -> Topology:
+    topology = nsdb.read(evidence)
+    if topology is None:
+        # Either source would do, so the reason names what is wrong with both.
+        _note_failure(evidence, _rest.LISTS)
+        raise Missing(evidence.describe_gaps())
+    if any(zone.type == "vtep" for zone in topology.zones.values()):
+        api.ApiSource(evidence.without_gaps(), topology).read_vteps()
+    neutron.add_answers(evidence, topology)
+    return topology
+
+
+def _from_api(evidence: Evidence) -> Topology:
+    topology = Topology()
+    source = api.ApiSource(evidence, topology)
+    source.read_all()
+    neutron.add_answers(evidence, topology)
+    if not (source.has_read_any or topology.neutron.was_read or topology.neutrons_own.ports):
+        raise Missing(_why_nothing_was_read(evidence))
+    topology.origin.source = "api"
+    topology.neutron_copy_failed = neutron.has_copy_failed(evidence, topology.neutron)
+    return topology
+
+
+def _why_nothing_was_read(evidence: Evidence) -> str:
+    """NSDB's reason comes first, because the API fails with its database."""
+    of_nsdb = evidence.without_gaps()
+    _note_failure(of_nsdb, nsdb.COMMAND)
+    # The anonymous request comes first. If it hangs, no others are sent.
+    api_hangs = evidence.output(_rest.LISTS) is None and why_unanswered(evidence, "api.http") is not None
+    of_api = "the API does not answer" if api_hangs else evidence.describe_gaps() or "the API returned nothing"
+    return "; ".join(filter(None, (of_nsdb.describe_gaps(), of_api)))

@@ -1,0 +1,234 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The topology from the responses of MidoNet's REST API. Only this file knows their paths; {} in one stands for an owner's UUID."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from functools import partial
+from typing import Any, NamedTuple, TypeVar
+
+from .....module_utils._host.facts import Evidence
+from .....module_utils._host.facts._rest import NOT_FOUND, Responses
+from .....module_utils._host.parsers import _rest
+from .....module_utils._host.parsers._json import get_str
+from ..model import (
+    ArpEntry,
+    BgpNetwork,
+    BgpPeer,
+    Binding,
+    Bridge,
+    BrokenObject,
+    Catalog,
+    Chain,
+    Container,
+    Group,
+    Host,
+    Interface,
+    Lease,
+    Listing,
+    LoadBalancer,
+    MacEntry,
+    Pool,
+    PoolMember,
+    Port,
+    Route,
+    Router,
+    Rule,
+    Subnet,
+    Topology,
+    TraceRequest,
+    Vip,
+    Vtep,
+    Zone,
+    ZoneMember,
+)
+from ..model.listing import OwnerCatalog, concatenate
+from .decoding import Malformed, Raw, checked, decode, is_test_object
+from .rules import RuleDecoder
+
+T = TypeVar("T")
+
+_PORTS = "/ports"
+_ROUTES = "/routers/{}/routes"
+_RULES = "/chains/{}/rules"
+_SUBNETS = "/bridges/{}/dhcp"
+_MAC_TABLE = "/bridges/{}/mac_table"
+_ARP_TABLE = "/bridges/{}/arp_table"
+_GROUP_ADDRESSES = "/ip_addr_groups/{}/ip_addrs"
+_GROUP_PORTS = "/port_groups/{}/ports"
+# All other keys of a rule are its condition.
+_RULE_KEYS = frozenset("id chainId position type uri properties meterName action flowAction natTargets jumpChainId jumpChainName".split())
+
+
+class _Body(NamedTuple):
+    """A list as the API returned it. malformed: the UUIDs of the objects that could not be decoded. is_whole: nothing else was lost."""
+
+    entries: list[Any]
+    malformed: set[str]
+    is_whole: bool
+
+
+def _decoder(model_class: Callable[..., T], **given: Any) -> Callable[[Raw], T]:
+    return partial(decode, model_class, "api", **given)
+
+
+class ApiSource:
+    """Fills a topology from one host's responses. A request that failed is noted as a gap of the evidence."""
+
+    def __init__(self, evidence: Evidence, topology: Topology) -> None:
+        self._responses = Responses(evidence)
+        self._topology = topology
+        self._rules = RuleDecoder("api")
+        self.has_read_any = False
+
+    def read_all(self) -> None:
+        topology = self._topology
+        self._fill_catalog(topology.ports, _PORTS, "Port", Port)
+        self._read_hosts_and_zones()
+        self._fill_catalog(topology.routers, "/routers", "Router", Router)
+        self._fill_catalog(topology.bridges, "/bridges", "Network", Bridge)
+        self._fill_catalog(topology.chains, "/chains", "Chain", Chain)
+        self._fill_catalog(topology.traces, "/traces", "TraceRequest", TraceRequest)
+        self.read_vteps()
+        self._read_bgp()
+        for router, path in self._requested(topology.routers, _ROUTES):
+            self._fill(router.routes, path, "Route", _decoder(Route, router_id=router.id))
+        for host, path in self._requested(topology.hosts, "/hosts/{}/interfaces"):
+            self._fill(host.interfaces, path, "Interface", _decoder(Interface))
+        self._read_bridge_details()
+        self._read_rules()
+        self._read_groups()
+        self._read_services()
+        topology.link()
+        _note_locations(topology)
+
+    def read_vteps(self) -> None:
+        self._fill(self._topology.vteps, "/vteps", "Vtep", _decoder(Vtep))
+
+    def _read_hosts_and_zones(self) -> None:
+        topology = self._topology
+        self._fill_catalog(topology.hosts, "/hosts", "Host", Host)
+        self._fill_catalog(topology.zones, "/tunnel_zones", "TunnelZone", Zone)
+        for zone, path in self._requested(topology.zones, "/tunnel_zones/{}/hosts"):
+            self._fill(zone.members, path, "ZoneMember", _decoder(ZoneMember, zone_id=zone.id))
+        for host, path in self._requested(topology.hosts, "/hosts/{}/ports"):
+            self._fill(host.bindings, path, "Binding", _decoder(Binding, host_id=host.id))
+
+    def _read_bgp(self) -> None:
+        for router, path in self._requested(self._topology.routers, "/routers/{}/bgp_peers"):
+            self._fill(router.bgp_peers, path, "BgpPeer", _decoder(BgpPeer, router_id=router.id))
+        for router, path in self._requested(self._topology.routers, "/routers/{}/bgp_networks"):
+            self._fill(router.bgp_networks, path, "BgpNetwork", _decoder(BgpNetwork))
+        self._read_legacy_bgp()
+
+    def _read_legacy_bgp(self) -> None:
+        """Up to 2015.06 peers belong to ports, and networks to peers. Only bound ports are asked for their peers."""
+        label = self._topology.port_bgp_peers.label
+        lists: list[Listing[BgpPeer]] = []
+        for port_id, path in self._responses.paths_like("/ports/{}/bgps").items():
+            lists.append(Listing(label))
+            self._fill(lists[-1], path, "BgpPeer", _decoder(BgpPeer, port_id=port_id))
+        self._topology.port_bgp_peers = concatenate(label, lists, is_whole=False)
+        for peer in self._topology.port_bgp_peers.known:
+            self._fill(peer.bgp_networks, f"/bgps/{peer.id}/ad_routes", "BgpNetwork", _decoder(BgpNetwork))
+
+    def _read_bridge_details(self) -> None:
+        bridges = self._topology.bridges
+        for bridge, path in self._requested(bridges, _SUBNETS):
+            self._fill(bridge.subnets, path, "Dhcp", _decoder(Subnet, bridge_id=bridge.id))
+        for subnet in self._topology.subnets.known:
+            subnet.leases.location = f"/bridges/{subnet.bridge_id}/dhcp/{subnet.network.replace('/', '_')}/hosts"
+            self._fill(subnet.leases, subnet.leases.location, "Lease", _decoder(Lease, bridge_id=subnet.bridge_id))
+        for bridge, path in self._requested(bridges, _ARP_TABLE):
+            self._fill(bridge.arp_table, path, "ArpEntry", _decoder(ArpEntry, bridge_id=bridge.id))
+        for bridge, path in self._requested(bridges, _MAC_TABLE):
+            self._fill(bridge.mac_table, path, "MacEntry", _decoder(MacEntry, bridge_id=bridge.id))
+
+    def _read_rules(self) -> None:
+        for chain, path in self._requested(self._topology.chains, _RULES):
+            self._fill(chain.rules, path, "Rule", partial(self._rule, chain.id))
+            chain.rules.known.sort(key=lambda rule: rule.position)
+
+    def _rule(self, chain_id: str, raw: Raw) -> Rule:
+        matches = {key: value for key, value in raw.items() if key not in _RULE_KEYS}
+        return self._rules.rule(raw, raw.get("type"), matches, chain_id=chain_id)
+
+    def _read_groups(self) -> None:
+        """Groups are not listed. Each one that a rule names is asked for its members, and is absent if the API does not find it."""
+        topology = self._topology
+        absent = {uuid for template in (_GROUP_ADDRESSES, _GROUP_PORTS) for uuid in self._responses.paths_like(template, NOT_FOUND)}
+        topology.address_groups.absent = topology.port_groups.absent = absent
+        self._read_members(topology.address_groups, _GROUP_ADDRESSES, Group, "addr")
+        self._read_members(topology.port_groups, _GROUP_PORTS, Group.of_ports, "portId")
+
+    def _read_members(self, groups: Catalog[Group], template: str, make_group: Callable[[str], Group], member_key: str) -> None:
+        for uuid, path in self._responses.paths_like(template).items():
+            group = make_group(uuid)
+            self._fill(group.members, path, "GroupMember", lambda raw: checked(str, raw.get(member_key)))
+            if group.members.was_read:
+                groups.fill([group], is_whole=False)
+
+    def _read_services(self) -> None:
+        topology = self._topology
+        self._fill_catalog(topology.balancers, "/load_balancers", "LoadBalancer", LoadBalancer)
+        self._fill_catalog(topology.pools, "/pools", "Pool", Pool)
+        self._fill_catalog(topology.vips, "/vips", "Vip", Vip)
+        self._fill_catalog(topology.pool_members, "/pool_members", "PoolMember", PoolMember)
+        self._fill_catalog(topology.containers, "/service_containers", "ServiceContainer", Container)
+
+    # One response. `kind` is the class in NSDB, by which a malformed object is reported.
+
+    def _requested(self, owners: OwnerCatalog[T], template: str) -> Iterator[tuple[T, str]]:
+        """Each owner for which such a path was requested, with that path."""
+        return ((owners.resolve(uuid), path) for uuid, path in self._responses.paths_like(template).items())
+
+    def _fill_catalog(self, catalog: Catalog[T], path: str, kind: str, model_class: Callable[..., T]) -> None:
+        body = self._read(path, kind, _decoder(model_class))
+        if body:
+            catalog.fill(body.entries, body.is_whole)
+            catalog.malformed = body.malformed
+
+    def _fill(self, listing: Listing[T], path: str, kind: str, convert: Callable[[Raw], T]) -> None:
+        body = self._read(path, kind, convert)
+        if body:
+            listing.fill(body.entries, body.is_whole and not body.malformed)
+
+    def _read(self, path: str, kind: str, convert: Callable[[Raw], Any]) -> _Body | None:
+        """None if the path was not requested, or the request failed."""
+        results = self._responses.read_object(path, lambda text: _rest.read(text, partial(_admit, kind, convert)))
+        if results is None:
+            return None
+        self.has_read_any = True
+        broken = [result for result in results if isinstance(result, BrokenObject)]
+        self._topology.broken += broken
+        self._topology.test_chains += [result for result in results if isinstance(result, Chain) and is_test_object(result)]
+        entries = [result for result in results if not isinstance(result, BrokenObject) and not is_test_object(result)]
+        return _Body(entries, {entry.id for entry in broken}, path in self._responses.complete_paths)
+
+
+def _admit(kind: str, convert: Callable[[Raw], T], raw: Raw) -> T | BrokenObject | None:
+    """None for a malformed object without a UUID. No finding can name that, so it counts as output that was not understood."""
+    try:
+        return convert(raw)
+    except Malformed:
+        uuid = get_str(raw, "id")
+        return BrokenObject(kind, uuid) if uuid else None
+
+
+def _note_locations(topology: Topology) -> None:
+    """Give the lists that a simulation needs their paths, so that a message about an unread one can say which request is missing."""
+    for router in topology.routers.with_stubs():
+        router.ports.location = _PORTS
+        router.routes.location = _ROUTES.format(router.id)
+    for bridge in topology.bridges.with_stubs():
+        bridge.ports.location = bridge.router_ports.location = _PORTS
+        bridge.subnets.location = _SUBNETS.format(bridge.id)
+        bridge.mac_table.location = _MAC_TABLE.format(bridge.id)
+        bridge.arp_table.location = _ARP_TABLE.format(bridge.id)
+    filters = [chain for port in topology.ports.values() for chain in (*port.filters, *port.device.filters)]
+    for chain in topology.reachable_chains([*filters, *topology.chains]):
+        topology.rules_of(chain).location = _RULES.format(chain)
+    for group in {group for rule in topology.rules.known for group in rule.condition.groups}:
+        topology.address_groups.resolve(group).members.location = _GROUP_ADDRESSES.format(group)
+        topology.port_groups.resolve(group).members.location = _GROUP_PORTS.format(group)

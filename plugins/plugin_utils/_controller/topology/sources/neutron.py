@@ -1,0 +1,163 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Neutron's own lists, and MidoNet's copy of them. Neither is a gap in the virtual topology when it is missing.
+
+A list that is cut or has a malformed entry stays unread, because each missing entry would count as a difference between the two.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from contextlib import suppress
+from dataclasses import replace
+from functools import partial
+from typing import Any, NamedTuple, TypeVar
+
+from .....module_utils._host.facts import Evidence, _rest
+from .....module_utils._host.facts._context import Output, first_line
+from .....module_utils._host.parsers import http_response, neutron_list
+from .....module_utils._host.parsers._parsed import OK
+from .....module_utils._host.parsers._sections import sections
+from ..model import (
+    Catalog,
+    FloatingAddress,
+    GroupRule,
+    NeutronAgent,
+    NeutronAnswer,
+    NeutronNetwork,
+    NeutronObjects,
+    NeutronPort,
+    NeutronRouter,
+    NeutronSubnet,
+    SecurityGroup,
+    Topology,
+)
+from ..model.fields import Dialect
+from .decoding import Malformed, Raw, decode, list_in
+
+T = TypeVar("T")
+
+COMMAND = "topology.neutron"
+COPY_COMMAND = "topology.neutron_copy"
+
+_COPY_PATH = "/neutron/"
+# By the name of their list in NeutronObjects, in the commands' output and in the API.
+_CLASSES: dict[str, Callable[..., Any]] = {
+    "networks": NeutronNetwork,
+    "subnets": NeutronSubnet,
+    "routers": NeutronRouter,
+    "ports": NeutronPort,
+    "floating_ips": FloatingAddress,
+    "security_groups": SecurityGroup,
+    "security_group_rules": GroupRule,
+}
+# MidoNet leaves out an empty list, whereas a client leaves out one that it does not report.
+_LEFT_OUT_IF_EMPTY: Raw = {"allowed_address_pairs": [], "routes": []}
+
+
+class _Output(NamedTuple):
+    """The sections of a command's output by name, and why lists are missing."""
+
+    sections: dict[str, str]
+    error: str
+
+
+def neutron_object(model_class: Callable[..., T], dialect: Dialect, raw: Raw) -> T:
+    """From an object in the form of Neutron's API, which has "" for much that is not set. Raises Malformed."""
+    fields = {key: value for key, value in raw.items() if value != ""}
+    bounds = [str(fields[key]) for key in ("port_range_min", "port_range_max") if fields.get(key) is not None]
+    if bounds:
+        fields.setdefault("port_range", ":".join(bounds))
+    return decode(model_class, dialect, fields)
+
+
+def copied_object(model_class: Callable[..., T], dialect: Dialect, raw: Raw) -> T:
+    """Like neutron_object(), for MidoNet's copy."""
+    return neutron_object(model_class, dialect, {**_LEFT_OUT_IF_EMPTY, **raw})
+
+
+def rules_inside(group: Raw) -> list[GroupRule]:
+    """The rules in MidoNet's copy of a security group. Raises Malformed."""
+    return [neutron_object(GroupRule, "api", rule) for rule in list_in(group, "security_group_rules", dict)]
+
+
+def add_answers(evidence: Evidence, topology: Topology) -> None:
+    """Add what Neutron has answered, and what MidoNet's API has answered about its copy."""
+    output = _output_of(evidence, COMMAND)
+    # Either command may have asked for the copy. Its lists are from the same moment as Neutron's, so they replace those from NSDB.
+    copy = _copy_from_api({**_output_of(evidence, COPY_COMMAND).sections, **output.sections})
+    topology.neutron = replace(topology.neutron, **{name: objects for name, objects in copy.catalogs.items() if objects.was_read})
+    if output.sections or output.error:
+        topology.neutron_answers.append(_answer(evidence.name, output, topology.neutron))
+
+
+def has_copy_failed(evidence: Evidence, copy: NeutronObjects) -> bool:
+    """Whether a list of the copy is missing although it was requested. An API that has no such list has not failed."""
+    missing_paths = [_COPY_PATH + name for name, objects in copy.catalogs.items() if not objects.was_read]
+    if not missing_paths or not evidence.was_collected(COPY_COMMAND):
+        return False
+    if evidence.ended_early(COPY_COMMAND) or evidence.failed(COPY_COMMAND):
+        return True
+    responses = _output_of(evidence, COPY_COMMAND).sections
+    statuses = {http_response.split(responses[path])[0] for path in missing_paths if path in responses}
+    return not statuses.issubset(_rest.NO_SUCH_LIST)
+
+
+def _output_of(evidence: Evidence, command_id: str) -> _Output:
+    """From whichever round ran the command; empty if none did."""
+    round_number = 1 if evidence.was_collected(command_id) else 2
+    if not evidence.was_collected(command_id, round_number):
+        return _Output({}, "")
+    texts = {section.name: section.text for section in sections(evidence.stdout(command_id, round_number)) if section.name}
+    return _Output(texts, _error_of(evidence.output(command_id, round_number)))
+
+
+def _error_of(output: Output) -> str:
+    # The older client starts with a deprecation notice.
+    errors = [line for line in (output.stderr or "").splitlines() if "deprecated" not in line]
+    if output.truncated:
+        return "the lists of Neutron and MidoNet are too large to compare"
+    if output.state in ("timeout", "killed") or errors[:1] == ["Terminated"]:
+        return "Neutron did not answer in time"
+    if output.state == "not_run":
+        return first_line(output.reason)
+    return first_line("\n".join(errors))
+
+
+def _answer(host: str, output: _Output, copy: NeutronObjects) -> NeutronAnswer:
+    texts = output.sections
+    changing = texts["changing"].split() if "changing" in texts else None
+    answer = NeutronAnswer(host, NeutronObjects(), copy, changing, output.error or None)
+    for name, objects in answer.objects.catalogs.items():
+        _fill(objects, _whole_list(texts.get(name, "")), partial(neutron_object, _CLASSES[name], "api"))
+    _fill(answer.agents, _whole_list(texts.get("agents", "")), partial(neutron_object, NeutronAgent, "api"))
+    return answer
+
+
+def _copy_from_api(responses: Mapping[str, str]) -> NeutronObjects:
+    """responses: by path. If the security groups were listed, the rules are taken from inside them."""
+    lists = {name: _whole_list(_body_if_successful(responses.get(_COPY_PATH + name, ""))) for name in _CLASSES}
+    groups = lists["security_groups"]
+    if groups is not None:
+        with suppress(Malformed):
+            lists["security_group_rules"] = [rule for group in groups for rule in list_in(group, "security_group_rules", dict)]
+    copy = NeutronObjects()
+    for name, objects in copy.catalogs.items():
+        _fill(objects, lists[name], partial(copied_object, _CLASSES[name], "api"))
+    return copy
+
+
+def _body_if_successful(response: str) -> str:
+    status, body, _line = http_response.split(response)
+    return body if status == _rest.OK else ""
+
+
+def _whole_list(text: str) -> list[Raw] | None:
+    parsed = neutron_list.parse(text)
+    return parsed.data if parsed.state == OK else None
+
+
+def _fill(catalog: Catalog[T], entries: list[Raw] | None, convert: Callable[[Raw], T]) -> None:
+    if entries is not None:
+        with suppress(Malformed):
+            catalog.fill(list(map(convert, entries)))

@@ -1,0 +1,197 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The topology from the nodes of MidoNet up to 2015.06, in which relations are children: bridges/ID/dhcp/SUBNET/hosts/MAC."""
+
+from __future__ import annotations
+
+from functools import partial
+
+from .....module_utils._host.parsers._json import get_str
+from .....module_utils._host.parsers.nsdb_nodes import Node, Tree
+from ..model import (
+    BgpNetwork,
+    BgpPeer,
+    Binding,
+    Bridge,
+    FloatingAddress,
+    Group,
+    GroupRule,
+    Host,
+    Interface,
+    Lease,
+    LoadBalancer,
+    NeutronNetwork,
+    NeutronPort,
+    NeutronRouter,
+    NeutronSubnet,
+    Pool,
+    PoolMember,
+    Port,
+    Route,
+    Router,
+    Rule,
+    SecurityGroup,
+    Subnet,
+    Topology,
+    TraceRequest,
+    Vip,
+    Zone,
+    ZoneMember,
+    group_by,
+)
+from .decoding import checked, decode, list_in
+from .nodes import NodeSource, fill_with_admitted, path_part, uuid_of
+from .rules import RuleDecoder, matches_of_node
+
+_RULE_KEYS = frozenset(("at", "type", "action", "chainId", "condition", "jumpToChainID", "dnat", "natTargets"))
+
+
+class LegacySource(NodeSource):
+    """Fills a topology from a reading of /midonet/v1."""
+
+    dialect = "legacy"
+
+    def __init__(self, tree: Tree, topology: Topology) -> None:
+        super().__init__(tree, topology)
+        self._rules = RuleDecoder("legacy")
+
+    def read_all(self) -> None:
+        topology = self.topology
+        self._fill_hosts()
+        self.fill_catalog(topology.zones, "TunnelZone", partial(self.decoded, Zone))
+        self.fill_children({zone.id: zone.members for zone in topology.zones.values()}, "ZoneMember", _zone_member)
+        self.fill_catalog(topology.ports, "Port", self._port, also_needs=["PortActive"])
+        self.fill_catalog(topology.bridges, "Network", partial(self.decoded, Bridge))
+        self.fill_catalog(topology.routers, "Router", partial(self.decoded, Router))
+        topology.link()
+        self._mark_owners_of_malformed_ports()
+        self._fill_routes()
+        self._fill_bgp()
+        self._fill_dhcp()
+        self.fill_tables(["MacEntry", "VlanMacEntry"])
+        self._fill_chains()
+        self._fill_groups()
+        self._fill_services()
+        self._fill_neutron_copy()
+
+    def _fill_hosts(self) -> None:
+        hosts = self.topology.hosts
+        alive = self.by_uuid("HostAlive")
+        self.fill_catalog(hosts, "Host", lambda node: self.decoded(Host, node, alive=uuid_of(node) in alive), also_needs=["HostAlive"])
+        self.fill_children({host.id: host.interfaces for host in hosts.values()}, "Interface", partial(decode, Interface, "legacy"))
+        self.fill_children({host.id: host.bindings for host in hosts.values()}, "Binding", _binding)
+
+    def _port(self, node: Node) -> Port:
+        return self.decoded(Port, node, active=uuid_of(node) in self.by_uuid("PortActive"))
+
+    def _mark_owners_of_malformed_ports(self) -> None:
+        """The routes through a port tell its router. Nothing tells its bridge."""
+        routers_by_port = {get_str(route, "nextHopPort"): get_str(route, "routerId") for route in self.nodes("Route")}
+        for uuid in self.topology.ports.malformed:
+            if uuid in routers_by_port:
+                self.mark_router_port_lost(routers_by_port[uuid])
+            self.mark_link_lost(uuid, bridge_id=None)
+
+    def _fill_routes(self) -> None:
+        """The configured routes, and then those that BGP has learned. A router's routing table has the configured ones too."""
+        if not self.have_arrived("Route", "LearnedRoute"):
+            return
+        routers = self.topology.routers.values()
+        self.fill_children({router.id: router.routes for router in routers}, "Route", _configured_route, partial(get_str, name="routerId"))
+        learned_nodes = group_by((node for node in self.nodes("LearnedRoute") if node.get("learned") or "malformed" in node), uuid_of)
+        for router in routers:
+            learned = [self.admit("LearnedRoute", node, _learned_route) for node in learned_nodes.get(router.id, ())]
+            is_whole = router.routes.is_whole and None not in learned
+            router.routes.fill([*router.routes.known, *filter(None, learned)], is_whole)
+
+    def _fill_bgp(self) -> None:
+        if not self.topology.router_ports or not self.have_arrived("BgpPeer", "BgpStatus", "BgpNetwork"):
+            return
+        peers = self.topology.port_bgp_peers
+        fill_with_admitted(peers, [self.admit("BgpPeer", node, self._bgp_peer) for node in self.nodes("BgpPeer")])
+        networks = {peer.id: peer.bgp_networks for peer in peers.known}
+        self.fill_children(networks, "BgpNetwork", partial(self.decoded, BgpNetwork), partial(get_str, name="bgpId"))
+
+    def _bgp_peer(self, node: Node) -> BgpPeer:
+        state = self.by_uuid("BgpStatus").get(uuid_of(node), {})
+        return self.decoded(BgpPeer, {"bgpStatus": "DOWN", **state, **node})
+
+    def _fill_dhcp(self) -> None:
+        """A subnet has no UUID here: its node is at [bridge, network], and that of an entry at [bridge, network, MAC address]."""
+        self.fill_children({bridge.id: bridge.subnets for bridge in self.topology.bridges.values()}, "Dhcp", _subnet)
+        leases = {str([subnet.bridge_id, subnet.network]): subnet.leases for subnet in self.topology.subnets.known}
+        self.fill_children(leases, "Lease", _lease, lambda node: str(node["at"][:2]))
+
+    def _fill_chains(self) -> None:
+        """The order of a chain's rules is in a node of its own."""
+        chains = self.topology.chains
+        self.fill_catalog(chains, "Chain", self.chain)
+        for node in self.nodes("RuleList"):
+            chain = chains.get(uuid_of(node))
+            rule_ids = self.admit("RuleList", node, lambda rule_list: list_in(rule_list, "ruleList", str))
+            if chain and rule_ids is not None:
+                chain.rules.fill_on_demand(partial(self.fill_rules, chain, rule_ids))
+
+    def rule(self, node: Node, chain_id: str, position: int) -> Rule:
+        matches = matches_of_node(node, _RULE_KEYS)
+        return self._rules.rule(node, _rule_type(node), matches, id=uuid_of(node), chain_id=chain_id, position=position)
+
+    def _fill_groups(self) -> None:
+        """A member is the name of a node below its group."""
+        address_groups, port_groups = self.topology.address_groups, self.topology.port_groups
+        self.fill_catalog(address_groups, "IPAddrGroup", lambda node: Group(uuid_of(node)))
+        self.fill_catalog(port_groups, "PortGroup", lambda node: Group.of_ports(uuid_of(node)))
+        self.fill_children({group.id: group.members for group in address_groups.values()}, "GroupAddress", partial(path_part, index=1))
+        self.fill_children({group.id: group.members for group in port_groups.values()}, "GroupPort", partial(path_part, index=1))
+
+    def _fill_services(self) -> None:
+        topology = self.topology
+        self.fill_catalog(topology.balancers, "LoadBalancer", partial(self.decoded, LoadBalancer))
+        self.fill_catalog(topology.pools, "Pool", partial(self.decoded, Pool))
+        self.fill_catalog(topology.vips, "Vip", partial(self.decoded, Vip))
+        self.fill_catalog(topology.pool_members, "PoolMember", partial(self.decoded, PoolMember))
+        self.fill_catalog(topology.traces, "TraceRequest", partial(self.decoded, TraceRequest))
+
+    def _fill_neutron_copy(self) -> None:
+        """A security group's node keeps the rules that it was created with. The current ones have nodes of their own."""
+        copy = self.topology.neutron
+        self.fill_catalog(copy.networks, "NeutronNetwork", partial(self.copied, NeutronNetwork))
+        self.fill_catalog(copy.subnets, "NeutronSubnet", partial(self.copied, NeutronSubnet))
+        self.fill_catalog(copy.routers, "NeutronRouter", partial(self.copied, NeutronRouter))
+        self.fill_catalog(copy.ports, "NeutronPort", partial(self.copied, NeutronPort))
+        self.fill_catalog(copy.floating_ips, "FloatingIp", partial(self.copied, FloatingAddress))
+        self.fill_catalog(copy.security_groups, "SecurityGroup", partial(self.copied, SecurityGroup), also_needs=["SecurityGroupRule"])
+        self.fill_catalog(copy.security_group_rules, "SecurityGroupRule", partial(self.copied, GroupRule), also_needs=["SecurityGroup"])
+
+
+def _zone_member(node: Node) -> ZoneMember:
+    return decode(ZoneMember, "legacy", node, zone_id=uuid_of(node), host_id=path_part(node, 1))
+
+
+def _binding(node: Node) -> Binding:
+    return decode(Binding, "legacy", node, host_id=uuid_of(node), port_id=path_part(node, 1))
+
+
+def _configured_route(node: Node) -> Route:
+    return decode(Route, "legacy", node, id=uuid_of(node), router_id=checked(str, node.get("routerId")))
+
+
+def _learned_route(node: Node) -> Route:
+    return decode(Route, "legacy", node, router_id=uuid_of(node))
+
+
+def _subnet(node: Node) -> Subnet:
+    return decode(Subnet, "legacy", {**node, "subnetAddr": path_part(node, 1)}, bridge_id=uuid_of(node))
+
+
+def _lease(node: Node) -> Lease:
+    return decode(Lease, "legacy", node, bridge_id=uuid_of(node))
+
+
+def _rule_type(node: Node) -> str:
+    """In the API's words, such as accept, jump or rev_snat. Raises Malformed."""
+    kind = checked(str, node.get("type"))
+    if kind == "Literal":
+        return checked(str, node.get("action"))
+    translation = "dnat" if node.get("dnat") else "snat"
+    return {"ForwardNat": translation, "ReverseNat": f"rev_{translation}"}.get(kind, kind)
