@@ -14,68 +14,82 @@ import recorded_cloud
 import recorded_nsdb
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.export import as_data
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.gaps import gaps
 
 PAIRS = ("5.6.0-every-kind", "5.6.0-agents", "2015.06-every-kind", "2015.06-agents", "5.6.0-neutron")
-OF_THE_SOURCE = {"source", "reading", "changes", "complete_lists"}
-# 5.x stores a binding once, and the API computes each host's list from the ports.
-OF_THE_API = {"host_bindings", "listed_hosts"}
+
+# The API's groups are known only as far as they were asked for.
+OF_THE_SOURCE = {"origin", "changes", "address_groups", "port_groups"}
 
 
 @cache
-def both(name: str) -> tuple[dict[str, Any], dict[str, Any]]:
-    """The facts from NSDB, and those from the API."""
+def both(name: str) -> tuple[Topology, Topology]:
+    """The topology from NSDB, and that from the API."""
     if name == "5.6.0-neutron":
         pair = {"tree": recorded_nsdb.recording("5.6.0-neutron-tree"), "api": real_neutron.cloud().midonet}
     else:
         pair = recorded_nsdb.recording(name)
-    return dict(recorded_nsdb.topology_of(pair["tree"]).facts), dict(recorded_cloud.topology_of(pair["api"]).facts)
+    return recorded_nsdb.topology_of(pair["tree"]), recorded_cloud.topology_of(pair["api"])
 
 
 def in_any_order(value: Any) -> Any:
     if isinstance(value, dict):
         return {name: in_any_order(field) for name, field in value.items()}
-    return sorted(json.dumps(entry, sort_keys=True) for entry in value) if isinstance(value, list) else value
+    return sorted(map(in_any_order, value), key=json.dumps) if isinstance(value, list) else value
 
 
-def as_2015_06_shows(facts: dict[str, Any]) -> dict[str, Any]:
+def hide_like_2015_06(data: dict[str, Any]) -> None:
     """Its API hides the targets of DNAT, and calls local routes normal."""
-    rules = [{**rule, "targets": [], "target_ports": []} if rule["type"] == "dnat" else rule for rule in facts["rules"]]
-    routes = [{**route, "type": "normal"} if route["type"] == "local" else route for route in facts["routes"]]
-    return {**facts, "rules": rules, "routes": routes}
+    for rule in (rule for chain in data["chains"] for rule in chain["rules"] if rule["type"] == "dnat"):
+        rule["nat_targets"] = []
+    for route in (route for router in data["routers"] for route in router["routes"] if route["type"] == "local"):
+        route["type"] = "normal"
 
 
-def as_recorded_with_neutron(facts: dict[str, Any]) -> dict[str, Any]:
-    """The API shows a load balancer's port with the address of its network. Interfaces and IPv6 leases were not requested."""
-    shown = {
-        name: [{**port, "address": "10.0.1.0"} if port["address"] == "10.0.1.50" else port for port in facts[name]]
-        for name in ("ports", "all_ports")
-    }
-    return {**facts, **shown, "interfaces": None, "leases": [lease for lease in facts["leases"] if ":" not in lease["address"]]}
+def hide_like_the_recording_with_neutron(data: dict[str, Any]) -> None:
+    """The API shows a load balancer's port with its network's address. Interfaces, IPv6 leases and tenants' BGP were not requested."""
+    for port in (port for port in data["ports"] if port["address"] == "10.0.1.50"):
+        port["address"] = "10.0.1.0"
+    for host in data["hosts"]:
+        host["interfaces"] = None
+    for subnet in (subnet for bridge in data["bridges"] for subnet in bridge["subnets"] if ":" in subnet["network"]):
+        subnet["leases"] = None
+    for router in (router for router in data["routers"] if not router["asn"]):
+        router["bgp_peers"] = router["bgp_networks"] = None
 
 
 @pytest.mark.parametrize("name", PAIRS)
 def test_field_by_field(name):
-    from_nsdb, from_api = both(name)
-    compared = from_api.keys() - OF_THE_SOURCE
+    from_nsdb, from_api = map(as_data, both(name))
     if name.startswith("2015.06"):
-        from_nsdb = as_2015_06_shows(from_nsdb)
+        hide_like_2015_06(from_nsdb)
     else:
-        compared -= OF_THE_API
+        for host in from_api["hosts"]:
+            host["bindings"] = None  # 5.x stores a binding once, and the API computes each host's list from the ports
     if name == "5.6.0-neutron":
-        from_nsdb = as_recorded_with_neutron(from_nsdb)
-    for fact in sorted(compared):
-        assert in_any_order(from_nsdb[fact]) == in_any_order(from_api[fact]), fact
+        hide_like_the_recording_with_neutron(from_nsdb)
+    for field in sorted(from_api.keys() - OF_THE_SOURCE):
+        assert in_any_order(from_nsdb[field]) == in_any_order(from_api[field]), field
+
+
+@pytest.mark.parametrize("name", PAIRS)
+def test_groups_have_the_same_members(name):
+    def members(topology):
+        groups = (*topology.address_groups.values(), *topology.port_groups.values())
+        return {group.id: group.member_set for group in groups if group.member_set}
+
+    from_nsdb, from_api = map(members, both(name))
+    assert from_nsdb == from_api
 
 
 @pytest.mark.parametrize("name", PAIRS)
 def test_every_list_counts_as_read(name):
     from_nsdb, from_api = both(name)
-    expected = {path for path in from_api["complete_lists"] if not (path.startswith("/hosts/") and path.endswith("/ports"))}
-    assert expected <= set(from_nsdb["complete_lists"])
-    assert (from_nsdb["reading"]["unread"], from_nsdb["reading"]["broken"]) == (0, [])
+    assert (gaps(from_nsdb), from_nsdb.origin.reason, from_nsdb.all_broken(), from_api.all_broken()) == ([], "", [], [])
 
 
 @pytest.mark.parametrize("name", PAIRS)
 def test_the_audit_finds_the_same(name):
-    from_nsdb, from_api = (sorted(problem.text for problem in audit.problems(Topology(facts))) for facts in both(name))
+    from_nsdb, from_api = (sorted(problem.text for problem in audit.problems(topology)) for topology in both(name))
     assert from_nsdb == from_api

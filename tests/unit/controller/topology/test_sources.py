@@ -1,0 +1,101 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The door of the model, on real trees and listings: what is malformed is named, and nothing is concluded from its absence."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator
+from dataclasses import replace
+from functools import cache
+
+import pytest
+import recorded_cloud
+import recorded_nsdb
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import BrokenObject, NotRead, Topology
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.export import as_data
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.gaps import gaps
+from recorded_cloud import uuid
+
+TREES = ["5.6.0-every-kind", "2015.06-every-kind"]
+
+
+@cache
+def reading(name: str):
+    recording = recorded_nsdb.recording(name)
+    return recorded_cloud.reading_of(recording.get("tree", recording))[0]
+
+
+def each_kind(name: str) -> Iterator[tuple[str, int, list[dict]]]:
+    """The kind, the number and the nodes of the first line of each section."""
+    lines = reading(name).stdout.split("\n")
+    for number, line in enumerate(lines):
+        if line.startswith("[") and lines[number - 1].startswith("### "):
+            yield lines[number - 1][4:], number, json.loads(line)
+
+
+def with_line(name: str, number: int, nodes: list[dict]) -> Topology:
+    lines = reading(name).stdout.split("\n")
+    lines[number] = json.dumps(nodes)
+    return recorded_cloud.from_outputs([replace(reading(name), stdout="\n".join(lines))])
+
+
+def problems(topology: Topology) -> set[tuple[str, str]]:
+    return {(problem.kind.value, problem.subject.id) for problem in audit.problems(topology)}
+
+
+@pytest.mark.parametrize("name", TREES)
+def test_a_malformed_node_of_any_kind_is_named_and_causes_no_other_problem(name):
+    known = problems(recorded_cloud.from_outputs([reading(name)]))
+    for kind, number, (first, *rest) in each_kind(name):
+        topology = with_line(name, number, [{"at": first["at"], "malformed": True}, *rest])
+        assert topology.all_broken() == [BrokenObject(kind, first["at"][0])]
+        assert (problems(topology) - known, topology.origin.reason, topology.ports.is_whole) == (set(), "", True), kind
+
+
+@pytest.mark.parametrize("name", TREES)
+@pytest.mark.parametrize("value", [7, "x", [[]], {"a": None}])
+def test_values_of_the_wrong_type_raise_nothing(name, value):
+    for _kind, number, nodes in each_kind(name):
+        fullest = max(nodes, key=len)
+        damaged = [{**fullest, key: value} for key in fullest if key != "at"]
+        as_data(with_line(name, number, [*nodes, *damaged]))
+
+
+@pytest.mark.parametrize("damage", [{"deviceId": None}, {"adminStateUp": "yes"}, {"portAddress": "10.0.0"}, {"tunnelKey": True}])
+def test_a_malformed_port_of_the_api_is_neither_known_nor_missing(damage):
+    bodies, web1 = recorded_cloud.listings(), uuid("port:web1")
+    next(port for port in bodies["/ports"] if port["id"] == web1).update(damage)
+    topology = recorded_cloud.topology_of(bodies)
+    assert topology.all_broken() == [BrokenObject("Port", web1)]
+    assert (web1 in topology.ports, topology.ports.lacks(web1), topology.ports.lacks("other")) == (False, False, True)
+    assert gaps(topology) == gaps(recorded_cloud.topology())
+
+
+def test_a_malformed_rule_leaves_only_its_own_chain_unread():
+    bodies = recorded_cloud.listings()
+    rule = recorded_cloud.rules(bodies, f"OS_SG_{uuid('sg:db')}_INGRESS")[0]
+    rule["nwProto"] = "tcp"
+    topology = recorded_cloud.topology_of(bodies)
+    assert [chain.id for chain in topology.chains.values() if not chain.rules.is_whole] == [rule["chainId"]]
+    with pytest.raises(NotRead, match=f"/chains/{rule['chainId']}/rules"):
+        topology.rules_of(rule["chainId"]).all()
+
+
+def test_rules_of_the_api_are_in_the_order_of_their_positions():
+    bodies = recorded_cloud.listings()
+    rules = recorded_cloud.rules(bodies, f"OS_SG_{uuid('sg:db')}_INGRESS")
+    in_order = [rule["id"] for rule in rules]
+    rules.reverse()
+    assert [rule.id for rule in recorded_cloud.topology_of(bodies).rules_of(rules[0]["chainId"]).all()] == in_order != in_order[::-1]
+
+
+def test_a_port_has_its_links_its_project_and_its_server():
+    topology = recorded_cloud.topology()
+    wanted = next(port for port in recorded_cloud.listings()["/neutron/ports"] if port["id"] == uuid("port:web1"))
+    port = topology.port(wanted["id"])
+    assert (port.project, port.server, port.device.id) == (wanted["tenant_id"], wanted["device_id"], wanted["network_id"])
+    links = [link for link in port.device.ports.all() if link.peer]
+    assert "r-alpha" in [link.peer.device.name for link in links]
+    assert {link.server for link in links} == {None}
