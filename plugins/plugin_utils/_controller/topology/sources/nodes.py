@@ -75,9 +75,9 @@ class NodeSource:
 
     def admit(self, kind: str, node: Node, convert: Callable[[Node], T]) -> T | None:
         """What `convert` makes of a node; None if the reader or `convert` finds it malformed."""
+        if "malformed" in node:  # nsdb.read() has noted it
+            return None
         try:
-            if "malformed" in node:
-                raise Malformed("the reader could not decode it")
             return convert(node)
         except Malformed:
             self.topology.broken.append(BrokenObject(kind, uuid_of(node)))

@@ -57,6 +57,8 @@ T = TypeVar("T")
 _STATE_KINDS = ("HostAlive", "HostState", "PortActive", "BgpStatus", "MemberStatus", "ContainerStatus")
 _RULE_KEYS = frozenset(("at", "type", "action", "condition", "jump_rule_data", "nat_rule_data", "transform_rule_data"))
 _RULE_TYPES = {"JUMP_RULE": "jump", "TRACE_RULE": "trace", "L2TRANSFORM_RULE": "l2_transform"}
+# These are not modelled. They go by the names that an operator sees in the API.
+_TRANSFORM_KEYS = {"pop_vlan": "popVlan", "push_vlan": "pushVlan", "target_port_id": "targetPortId", "fail_open": "failOpen"}
 _ROUTE_DEFAULTS = {"next_hop": "PORT", "dst_subnet": "0.0.0.0/0"}
 _TRACED_DEVICES = {"port_id": "port", "network_id": "bridge", "router_id": "router"}
 _NEUTRON_PORT_DEFAULTS = {"admin_state_up": False, "port_security_enabled": True, "security_groups": [], "fixed_ips": []}
@@ -206,6 +208,8 @@ class V5Source(NodeSource):
 
     def rule(self, node: Node, chain_id: str, position: int) -> Rule:
         matches = matches_of_node(node, _RULE_KEYS)
+        for key, value in checked(dict, node.get("transform_rule_data", {})).items():
+            matches[_TRANSFORM_KEYS.get(key, key)] = value
         return self._rules.rule(node, _rule_type(node), matches, id=uuid_of(node), chain_id=chain_id, position=position)
 
     # Services
