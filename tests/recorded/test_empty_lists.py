@@ -12,9 +12,10 @@ from pathlib import Path
 from typing import Any
 
 import yaml
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks, fleet, pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks, pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.host_facts import facts_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from answers import fleet_facts
 from real_records import real_records
 
 FieldPath = tuple[str, ...]
@@ -42,7 +43,7 @@ def emptied(value: Any, path: FieldPath) -> Any:
 def is_green(hosts: list[Any]) -> bool:
     all_checks = pipeline.collection_checks()
     needed = {check.id for check in all_checks if check.needed_for}
-    findings = checks.evaluate(all_checks, hosts, fleet.build(hosts))
+    findings = checks.evaluate(all_checks, hosts, fleet_facts(hosts))
     assert [finding.reason for finding in findings if finding.status == "error"] == []
     return not any(finding.status == "fail" or (finding.status == "unknown" and finding.check in needed) for finding in findings)
 

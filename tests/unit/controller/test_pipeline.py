@@ -105,15 +105,12 @@ def with_several_api_hosts(tmp_path_factory: pytest.TempPathFactory) -> Path:
     return write.write(generate.fleet(100, "v5", 1, (), ())[0], tmp_path_factory.mktemp("fleet") / "record").path
 
 
-@pytest.mark.parametrize("prepare", [False, True])
-def test_only_one_topology_is_kept(with_several_api_hosts: Path, tmp_path: Path, prepare: bool) -> None:
-    record = Record.open(with_several_api_hosts)
-    apis = [host for host in record.hosts() if "api" in record.planned_groups(host)]
-    for host in apis if prepare else ():
-        prepared.prepare(record.path, host, (), tmp_path, alone=True)
-    hosts = [host for batch in batches.batches(record, (), tmp_path) for host in batch.hosts]
-    assert sorted(host.name for host in hosts) == record.hosts()
-    assert [host.name for host in hosts if host.facts["topology"]] == apis[:1] != apis
+def test_the_topology_is_built_once_until_its_evidence_changes(with_several_api_hosts: Path, tmp_path: Path) -> None:
+    record = Record.open(Path(shutil.copytree(with_several_api_hosts, tmp_path / "record")))
+    topology = host_facts.topology_of(record)
+    assert len(topology.origin.readers) > 1 and host_facts.topology_of(record) is topology
+    record.forget_outputs(topology.origin.host, ["topology.nsdb"])
+    assert (topology.origin.source, host_facts.topology_of(record).origin.source) == ("nsdb", "api")
 
 
 def test_json_in_pieces_is_the_same_json() -> None:

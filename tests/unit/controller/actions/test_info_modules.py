@@ -17,6 +17,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ac
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of
 from generate_info_modules import SAMPLE_ARGUMENTS, SAMPLE_HOSTS, document
+from topology_sketch import built
 
 ROOT = Path(__file__).resolve().parents[4]
 COLLECTION = "ansible_collections.midonet.diagnostics.plugins"
@@ -290,7 +291,7 @@ def test_bindings_of_this_host_are_held_against_its_interfaces():
         "agent": {"host_id": "me"},
         "links": [{"name": "tap1", "admin_up": True}],
         "datapath": {"ports": [{"name": "midonet"}, {"name": "tap1"}]},
-        "topology": {"bindings": bindings},
+        "topology": built({"bindings": bindings}),
     }
     view = info.QUERIES["host_bindings_info"].view
     assert view(known) == {
@@ -315,13 +316,13 @@ def test_members_of_tunnel_zones_have_names():
         "members": [{"zone": "z", "host_id": "h", "address": "a"}, {"zone": "z", "host_id": "gone", "address": "b"}],
         "hosts": [{"id": "h", "name": "compute1", "alive": False}],
     }
-    first, second = view({"topology": topology})["tunnel_zones"]
+    first, second = view({"topology": built(topology, is_whole=True)})["tunnel_zones"]
     assert first["members"] == [
         {"host_id": "h", "host": "compute1", "alive": False, "address": "a"},
         {"host_id": "gone", "host": None, "alive": None, "address": "b"},
     ]
     assert second["members"] == []
-    assert view({"topology": {**topology, "members": None, "hosts": None}})["tunnel_zones"][0]["members"] is None
+    assert view({"topology": built({**topology, "members": None, "hosts": None})})["tunnel_zones"][0]["members"] is None
     assert view({"topology": None}) == {"tunnel_zones": None}
 
 

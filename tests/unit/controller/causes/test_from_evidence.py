@@ -11,11 +11,11 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks, fleet
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes import name
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause, Finding
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.pipeline import collection_edges
+from answers import Answered, fleet_facts
 from simulator import healthy, nsdb_edits
 
 ROOT = Path(__file__).resolve().parents[4]
@@ -96,7 +96,7 @@ class Broken:
     def findings(self) -> list[Finding]:
         hosts = [self._facts(host) for host in self.evidence]
         shipped, limits = _shipped()
-        return list(checks.evaluate(shipped, hosts, fleet.build(hosts), limits))
+        return list(checks.evaluate(shipped, hosts, fleet_facts(hosts), limits))
 
     def _facts(self, host: str) -> dict[str, Any]:
         about = healthy.host(host)
@@ -104,7 +104,7 @@ class Broken:
             about |= {"state": "not_reached", "reason": "ssh: connection timed out", "clock": None}
         if host in self.without_clock:
             about |= {"clock": None}
-        return facts.build(self.evidence[host], about)
+        return Answered(self.evidence[host], about)
 
 
 @cache

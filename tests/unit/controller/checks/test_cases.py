@@ -11,11 +11,11 @@ from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks, fleet, pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks import counting
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import QUIET, Finding
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.speed import packed
+from answers import Answered, fleet_facts, topology_of
 from simulator import healthy, nsdb_edits
 
 HERE = Path(__file__).resolve().parent
@@ -30,10 +30,14 @@ LIMITS = checks.load_limits(sorted(ROLES.glob("*/defaults/main.yml")))
 def judge(ids: list[str], built: list[dict[str, Any]]) -> list[Any]:
     """The evaluator's findings, after making sure that the compiled checks on compressed facts agree with them."""
     chosen, packer = [CHECKS[one] for one in ids], packed.Packer()
-    found = checks.evaluate(chosen, built, fleet.build(built), LIMITS)
+    found = checks.evaluate(chosen, built, fleet_facts(built), LIMITS)
     hosts = [fleet.read_host(facts, pipeline.parts_of(chosen), packer) for facts in built]
     wanted = counting.Wanted({}, lambda _check: frozenset())
-    short = list(counting.evaluate_counting(chosen, [one.facts for one in hosts], fleet.lists(hosts), LIMITS, (), date.today(), wanted))
+    short = list(
+        counting.evaluate_counting(
+            chosen, [one.facts for one in hosts], fleet.lists(hosts, topology_of(built)), LIMITS, (), date.today(), wanted
+        )
+    )
     assert sorted(repr(one) for one in short if isinstance(one, Finding)) == sorted(repr(one) for one in found if one.status not in QUIET)
     rows = [
         row[:6]
@@ -48,7 +52,7 @@ def judge(ids: list[str], built: list[dict[str, Any]]) -> list[Any]:
 
 @pytest.fixture(scope="module")
 def healthy_facts() -> dict[str, dict[str, Any]]:
-    return {name: facts.build(evidence, healthy.host(name)) for name, evidence in healthy.fleet().items()}
+    return {name: Answered(evidence, healthy.host(name)) for name, evidence in healthy.fleet().items()}
 
 
 def changed(case: dict[str, Any], healthy_facts: dict[str, dict[str, Any]]) -> list[dict[str, Any]]:
@@ -83,7 +87,7 @@ def _changed_host(name: str, change: dict[str, Any]) -> dict[str, Any]:
             evidence.setdefault((item, change["round"]), replace(evidence["underlay.ip_link", change["round"]], item=item))
         for key in [key for key in evidence if key[0] == item and key[1] == change.get("round", key[1])]:
             evidence[key] = _changed_output(evidence[key], change, name)
-    return facts.build(evidence, host)
+    return Answered(evidence, host)
 
 
 def _changed_output(output: Any, change: dict[str, Any], name: str) -> Any:
@@ -169,7 +173,7 @@ def test_every_check_has_its_three_cases() -> None:
 
 def test_a_silent_fleet_is_unknown_throughout() -> None:
     """Nothing passes without evidence, and nothing is blamed but the silence."""
-    silent = [facts.build({}, {**healthy.host(name), "state": "not_reached", "reason": "timed out", "clock": {}}) for name in healthy.NAMES]
+    silent = [Answered({}, {**healthy.host(name), "state": "not_reached", "reason": "timed out", "clock": {}}) for name in healthy.NAMES]
     found = judge(list(CHECKS), silent)
     assert {(one.check, one.status) for one in found if one.status not in ("unknown", "skipped")} == {("meta.host.answered", "fail")}
     assert {one.check for one in found} == set(CHECKS)
@@ -178,7 +182,7 @@ def test_a_silent_fleet_is_unknown_throughout() -> None:
 def test_a_smoke_run_has_no_second_round() -> None:
     """One round: what needs a second sample is skipped, nothing fails."""
     first = [
-        facts.build({key: output for key, output in evidence.items() if key[1] == 1}, healthy.host(name))
+        Answered({key: output for key, output in evidence.items() if key[1] == 1}, healthy.host(name))
         for name, evidence in healthy.fleet().items()
     ]
     found = judge(list(CHECKS), first)

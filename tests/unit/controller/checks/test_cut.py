@@ -7,8 +7,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks, fleet
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks
+from answers import Answered, fleet_facts
 from simulator import healthy
 
 HERE = Path(__file__).resolve().parent
@@ -26,11 +26,11 @@ CASES = [
 
 @pytest.fixture(scope="module")
 def built() -> dict[str, dict[str, Any]]:
-    return {name: facts.build(evidence, healthy.host(name)) for name, evidence in healthy.fleet().items()}
+    return {name: Answered(evidence, healthy.host(name)) for name, evidence in healthy.fleet().items()}
 
 
 def _bad(every: dict[str, dict[str, Any]]) -> set[tuple[str, str, str]]:
-    found = checks.evaluate(CHECKS, list(every.values()), fleet.build(list(every.values())), LIMITS)
+    found = checks.evaluate(CHECKS, list(every.values()), fleet_facts(list(every.values())), LIMITS)
     return {(one.check, one.status, one.message) for one in found if one.status in ("fail", "warn", "error")}
 
 
@@ -42,7 +42,7 @@ def test_nothing_fails_because_a_text_was_cut(built: dict[str, dict[str, Any]], 
     seen = []
     for at in {ends[0], ends[len(ends) // 2] - 2, ends[len(ends) * 2 // 3], ends[-1] - 2} if ends else ():
         evidence[item, 1] = replace(output, stdout=output.stdout[: max(at, 0)], truncated=True)
-        changed = facts.build(evidence, healthy.host(name))
-        if changed not in seen:
+        changed = Answered(evidence, healthy.host(name))
+        if changed not in seen or item.startswith("topology."):
             seen.append(changed)
             assert _bad({**built, name: changed}) == set(), f"cut at {at} of {len(output.stdout)}"

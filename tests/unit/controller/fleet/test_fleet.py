@@ -11,7 +11,7 @@ from typing import Any
 
 import jsonschema
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
+import topology_sketch
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import iptables_save
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import fleet
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.load import known_schemas
@@ -20,6 +20,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fl
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay import reachability, routing
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network import addresses
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import problem, types_of
+from answers import Answered, fleet_facts, topology_of
 from simulator import healthy
 
 SCHEMA = known_schemas()["fleet"]
@@ -32,16 +33,16 @@ def problems(built: dict[str, Any]) -> list[str]:
 
 @pytest.fixture(scope="module")
 def every() -> list[dict[str, Any]]:
-    return [facts.build(evidence, healthy.host(name)) for name, evidence in healthy.fleet().items()]
+    return [Answered(evidence, healthy.host(name)) for name, evidence in healthy.fleet().items()]
 
 
 def test_schema_fits_a_healthy_fleet(every: list[dict[str, Any]]) -> None:
     jsonschema.Draft202012Validator.check_schema(SCHEMA)
-    assert problems(fleet.build(every)) == []
+    assert problems(fleet_facts(every)) == []
 
 
 def test_schema_fits_an_empty_fleet() -> None:
-    assert problems(fleet.build([])) == []
+    assert problems(fleet_facts([])) == []
 
 
 def test_every_property_is_described() -> None:
@@ -56,12 +57,12 @@ def test_every_property_is_described() -> None:
 
 
 def test_the_order_of_hosts_does_not_matter(every: list[dict[str, Any]]) -> None:
-    assert fleet.build(every) == fleet.build(reversed(every))
+    assert fleet_facts(every) == fleet_facts(reversed(every))
 
 
 def test_facts_are_not_changed(every: list[dict[str, Any]]) -> None:
     before = copy.deepcopy(every)
-    fleet.build(every)
+    fleet_facts(every)
     assert every == before
 
 
@@ -81,10 +82,10 @@ def test_any_value_may_be_missing(every: list[dict[str, Any]], name: str) -> Non
     place = [one["host"]["name"] for one in every].index(name)
     mine = copy.deepcopy(every[place])
     others = [one for one in every if one["host"]["name"] in {"c2", "z2", "a1"} - {name}]
-    valid = copy.deepcopy(fleet.build([*others, mine]))
+    valid = copy.deepcopy(fleet_facts([*others, mine]))
     for container, key in list(_holes(mine, known_schemas()["facts"])):
         kept, container[key] = container[key], None
-        for part, value in fleet.build([*others, mine]).items():
+        for part, value in fleet_facts([*others, mine]).items():
             assert value == valid[part] or problem(value, SCHEMA["properties"][part]) is None, key
         container[key] = kept
 
@@ -109,32 +110,32 @@ def test_a_large_fleet_is_sampled(count: int) -> None:
 
 
 def test_round_two(every: list[dict[str, Any]]) -> None:
-    asked = fleet.build(every)["round_two"].get("c1", {})
+    asked = fleet_facts(every)["round_two"].get("c1", {})
     assert asked["tunnel_address"] == "172.16.0.11"
     assert asked["tunnel_peers"] == ["172.16.0.12", "172.16.0.13", "172.16.0.14", "172.16.0.15"]
     assert asked["tunnel_payload"] == "1472"
     assert asked["zookeeper_servers"] == ["10.0.0.16:2181", "10.0.0.17:2181", "10.0.0.18:2181"]
     assert asked["cassandra_servers"] == ["10.0.0.19:9042", "10.0.0.20:9042"]
     assert asked["server_addresses"] == ["10.0.0.16", "10.0.0.17", "10.0.0.18", "10.0.0.19", "10.0.0.20", "10.0.0.21"]
-    assert set(fleet.build(every)["round_two"].get("a1", {})) == {"zookeeper_servers", "server_addresses", "server_payload"}
-    assert fleet.build(every)["round_two"].get("z1", {}) == {
+    assert set(fleet_facts(every)["round_two"].get("a1", {})) == {"zookeeper_servers", "server_addresses", "server_payload"}
+    assert fleet_facts(every)["round_two"].get("z1", {}) == {
         "zookeeper_peers": ["10.0.0.17:3888", "10.0.0.18:3888"],
         "server_addresses": ["10.0.0.17", "10.0.0.18"],
         "server_payload": "1472",
     }
-    assert fleet.build(every)["round_two"].get("k1", {}) == {"server_addresses": ["10.0.0.20"], "server_payload": "1472"}
-    assert fleet.build(every)["round_two"].get("nobody", {}) == {}
+    assert fleet_facts(every)["round_two"].get("k1", {}) == {"server_addresses": ["10.0.0.20"], "server_payload": "1472"}
+    assert fleet_facts(every)["round_two"].get("nobody", {}) == {}
 
 
 def test_what_is_no_address_is_not_asked_for(every: list[dict[str, Any]]) -> None:
     mine = copy.deepcopy(next(one for one in every if one["host"]["name"] == "c1"))
     mine["agent"]["config"]["zookeeper_servers"] = ["10.0.0.16:2181;10.0.0.17:2181", "10.0.0.18:2181", "$(reboot)"]
-    built = fleet.build([mine, *(one for one in every if one["host"]["name"] != "c1")])
+    built = fleet_facts([mine, *(one for one in every if one["host"]["name"] != "c1")])
     assert built["round_two"].get("c1", {})["zookeeper_servers"] == ["10.0.0.18:2181"]
 
 
 def test_round_two_without_an_api_host(every: list[dict[str, Any]]) -> None:
-    asked = fleet.build(one for one in every if one["host"]["name"] != "a1")["round_two"].get("c1", {})
+    asked = fleet_facts(one for one in every if one["host"]["name"] != "a1")["round_two"].get("c1", {})
     assert set(asked) == {"zookeeper_servers", "cassandra_servers", "server_addresses", "server_payload"}
 
 
@@ -142,7 +143,7 @@ def test_each_server_is_pinged_by_a_few_hosts(every: list[dict[str, Any]]) -> No
     agents = [copy.deepcopy(every[0]) for _number in range(60)]
     for number, one in enumerate(agents):
         one["host"]["name"] = one["host"]["hostname"] = f"c{100 + number}"
-    asked = fleet.build([*every, *agents])["round_two"]
+    asked = fleet_facts([*every, *agents])["round_two"]
     pinged = Counter(address for one in asked.values() for address in one.get("server_addresses", ()))
     assert set(pinged.values()) == {reachability.CLIENTS_PER_SERVER}
 
@@ -154,7 +155,7 @@ def _without_api(every: list[dict[str, Any]], mtus: dict[str, int]) -> dict[str,
         for link in one.get("links") or ():
             if link["name"] == "eth0" and one["host"]["name"] in mtus:
                 link["mtu"] = mtus[one["host"]["name"]]
-    return {entry["host"]: entry for entry in fleet.build(changed)["tunnel_endpoints"]}
+    return {entry["host"]: entry for entry in fleet_facts(changed)["tunnel_endpoints"]}
 
 
 def test_a_small_mtu_is_seen_without_an_api(every: list[dict[str, Any]]) -> None:
@@ -181,14 +182,14 @@ def test_slow_logins_elsewhere_do_not_accuse_a_precisely_measured_clock(every: l
         one["clock"].update(skew_s=0.5, skew_error_s=0.6)
     changed[0]["clock"].update(skew_s=0.0, skew_error_s=0.01)
     changed[1]["clock"].update(skew_s=-3.0, skew_error_s=0.01)
-    apart = {row["host"]: row["apart_s"] for row in fleet.build(changed)["clocks"] if row["apart_s"]}
+    apart = {row["host"]: row["apart_s"] for row in fleet_facts(changed)["clocks"] if row["apart_s"]}
     assert apart == {changed[1]["host"]["name"]: 2.89}
 
 
 def test_a_host_without_its_tunnel_address_is_not_asked_to_ping(every: list[dict[str, Any]]) -> None:
     changed = copy.deepcopy(every)
     changed[0]["addresses"] = [row for row in changed[0]["addresses"] if row["address"] != "172.16.0.11"]
-    built = fleet.build(changed)
+    built = fleet_facts(changed)
     assert "tunnel_address" not in built["round_two"].get("c1", {})
     assert "172.16.0.11" in built["round_two"].get("c2", {})["tunnel_peers"]
 
@@ -198,7 +199,7 @@ def test_a_machine_that_the_inventory_names_twice_is_no_conflict(every: list[dic
     again = copy.deepcopy(every[0])
     again["host"]["name"] = "again"
     again["host"]["uptime_s"] += apart_s  # a clone with the same name and cards came up at another time
-    rows = [row for row in fleet.build([*every, again])["addresses"] if row["host"] in ("again", every[0]["host"]["name"])]
+    rows = [row for row in fleet_facts([*every, again])["addresses"] if row["host"] in ("again", every[0]["host"]["name"])]
     assert rows and {row["holders"] for row in rows} == {holders}
 
 
@@ -240,12 +241,11 @@ def _counting(value: Any) -> Any:
     return [_counting(inner) for inner in value] if isinstance(value, list) else value
 
 
-def _many(every: list[dict[str, Any]], count: int) -> list[Any]:
+def _many(every: list[dict[str, Any]], count: int) -> tuple[list[Any], Any]:
     """A fleet of so many compute hosts beside the servers, each with addresses and an identity of its own."""
     model, rest = every[0], [one for one in every if one["host"]["name"][0] in "zka"]
     api = copy.deepcopy(next(one for one in rest if one["host"]["name"] == "a1"))
-    rows = api["topology"]
-    rows.update(hosts=[], members=[], bindings=[])
+    rows: dict[str, Any] = {"hosts": [], "members": [], "ports": [], "zones": [{"id": healthy.ZONE, "type": "vxlan"}]}
     made = []
     for number in range(count):
         one = json.loads(json.dumps(model).replace("172.16.0.11", f"172.16.{1 + number // 250}.{1 + number % 250}"))
@@ -257,13 +257,15 @@ def _many(every: list[dict[str, Any]], count: int) -> list[Any]:
             {"zone": healthy.ZONE, "host_id": f"id-{number}", "address": f"172.16.{1 + number // 250}.{1 + number % 250}"}
         )
         made.append(one)
-    return [_counting(one) for one in [*made, *(one for one in rest if one["host"]["name"] != "a1"), api]]
+    return [_counting(one) for one in [*made, *(one for one in rest if one["host"]["name"] != "a1"), api]], topology_sketch.built(
+        rows, is_whole=True
+    )
 
 
 def _looks(every: list[dict[str, Any]], count: int) -> int:
     many = _many(every, count)
     Counting.looks = 0
-    fleet.build(many)
+    fleet.build(*many)
     return Counting.looks
 
 
@@ -282,13 +284,9 @@ def _used_for(built: dict[str, Any], host: str) -> dict[str, list[str]]:
 
 def test_the_uplink_is_known_without_bindings(every: list[dict[str, Any]]) -> None:
     """From the datapath, where the API did not tell."""
-    changed = copy.deepcopy(every)
-    for one in changed:
-        if one["topology"]:
-            one["topology"]["bindings"] = None
-    uplinks = [name for name, uses in _used_for(fleet.build(every), "g1").items() if "uplink" in uses]
+    uplinks = [name for name, uses in _used_for(fleet_facts(every), "g1").items() if "uplink" in uses]
     assert uplinks
-    assert [name for name, uses in _used_for(fleet.build(changed), "g1").items() if "uplink" in uses] == uplinks
+    assert [name for name, uses in _used_for(fleet.build(every, topology_of([])), "g1").items() if "uplink" in uses] == uplinks
 
 
 @pytest.mark.parametrize("role", ["zookeeper", "cassandra"])
@@ -298,7 +296,7 @@ def test_the_interface_at_which_a_server_is_reached_is_in_use(every: list[dict[s
     servers = [one for one in changed if role in one["host"]["groups"]]
     for one in servers:
         one["routes"] = None
-    built = fleet.build(changed)
+    built = fleet_facts(changed)
     assert servers
     for one in servers:
         assert any(role in uses for uses in _used_for(built, one["host"]["name"]).values()), one["host"]["name"]
@@ -313,7 +311,7 @@ def test_the_identity_of_a_clone_is_not_taken_for_its_own(every: list[dict[str, 
     changed[clone]["agent"]["host_id"] = changed[original]["agent"]["host_id"]
     if not told:
         changed[original]["agent"]["host_id"] = None
-    built = fleet.build(list(changed.values()))
+    built = fleet_facts(list(changed.values()))
     twins = {one["host"]: one["twins"] for one in built["agents"]}
     assert twins[clone] == ([original] if told else None)
     assert clone not in {one["host"] for one in built["bindings"]}
@@ -322,7 +320,7 @@ def test_the_identity_of_a_clone_is_not_taken_for_its_own(every: list[dict[str, 
 def test_a_server_that_stands_alone_needs_no_number(every: list[dict[str, Any]]) -> None:
     only = copy.deepcopy([one for one in every if one["host"]["name"] == "z1"])
     only[0]["zookeeper"]["config"].update(servers=[], my_id=None)
-    [server] = fleet.build(only)["ensemble_servers"]
+    [server] = fleet_facts(only)["ensemble_servers"]
     assert (server["my_id_listed"], server["my_id_taken"], server["same_list"], server["reason"]) == (True, False, True, None)
 
 
@@ -330,15 +328,15 @@ def test_a_server_that_serves_and_does_not_tell_its_mode_may_lead(every: list[di
     changed = copy.deepcopy(every)
     leader = next(one for one in changed if one["zookeeper"] and one["zookeeper"]["mode"] == "leader")
     leader["zookeeper"]["mode"] = None
-    ensemble = fleet.build(changed)["ensemble"]
+    ensemble = fleet_facts(changed)["ensemble"]
     assert (ensemble["has_quorum"], ensemble["leaders"], ensemble["leader_count"]) == (True, [], None)
     assert leader["host"]["name"] in ensemble["reason"]
 
 
 def test_a_dead_server_is_known_by_elimination(every: list[dict[str, Any]]) -> None:
     """The one ZooKeeper server that told nothing is the one whose address nobody has."""
-    changed = [one if one["host"]["name"] != "z1" else facts.build({}, {**healthy.host("z1"), "state": "not_reached"}) for one in every]
-    clients = fleet.build(changed)["zookeeper_clients"]
+    changed = [one if one["host"]["name"] != "z1" else Answered({}, {**healthy.host("z1"), "state": "not_reached"}) for one in every]
+    clients = fleet_facts(changed)["zookeeper_clients"]
     assert {entry["peer"] for entry in clients if entry["server"] == "10.0.0.16:2181"} == {"z1"}
 
 
@@ -378,7 +376,7 @@ def test_without_an_api_the_datapath_tells_the_protocol_of_tunnels(
     kept = [port for port in mine["datapath"]["ports"] if not port["name"].startswith("tn")]
     mine["datapath"]["ports"] = [*kept, *({**template, "name": name, "rx_packets": 9 if name in counts else 0, "tx_packets": 0}
                                           for name in tunnels.PORT_OF_TYPE.values())]  # fmt: skip
-    told = {one["key"]: one for one in fleet.build(changed)["firewall_ports"] if (one["host"], one["service"]) == ("c1", "tunnel")}
+    told = {one["key"]: one for one in fleet_facts(changed)["firewall_ports"] if (one["host"], one["service"]) == ("c1", "tunnel")}
     assert {key: one["verdict"] for key, one in told.items() if not key.endswith(" out")} == verdicts
     assert all("unknown" in one["reason"] for one in told.values() if one["verdict"] is None)
 

@@ -8,9 +8,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import fleet
+from answers import Answered, fleet_facts
 
 RECORDED = Path(__file__).parents[3] / "recorded"
 
@@ -29,8 +28,8 @@ def test_differences(release: str, old: str, new: str, expected: list[str]) -> N
     lists = (RECORDED / "neutron-lists.txt").read_text().replace(old, new)
     copy = (RECORDED / f"midonet-{release}/neutron-copy.txt").read_text()
     output = Output("topology.neutron", 2, stdout=f"{lists}{copy}### changing\n")
-    api = facts.build({(output.item, 2): output}, {"name": "api1", "groups": ["api"], "state": "complete"})
-    assert [one["difference"] for one in fleet.build([api])["neutron_differences"] if one["difference"]] == expected
+    api = Answered({(output.item, 2): output}, {"name": "api1", "groups": ["api"], "state": "complete"})
+    assert [one["difference"] for one in fleet_facts([api])["neutron_differences"] if one["difference"]] == expected
 
 
 @pytest.mark.parametrize(
@@ -45,5 +44,5 @@ def test_differences(release: str, old: str, new: str, expected: list[str]) -> N
 def test_why_nothing_was_compared(output: dict[str, Any], reason: str) -> None:
     copy = Output("topology.neutron_copy", stdout=(RECORDED / "midonet-5.6.0/neutron-copy.txt").read_text())
     outputs = {("topology.neutron", 2): Output("topology.neutron", 2, **output), (copy.item, 1): copy}
-    about = fleet.build([facts.build(outputs, {"name": "api1", "groups": ["api"], "state": "complete"})])["about"]["neutron_differences"]
+    about = fleet_facts([Answered(outputs, {"name": "api1", "groups": ["api"], "state": "complete"})])["about"]["neutron_differences"]
     assert (about["state"], reason in about["reason"]) == ("unknown", True)

@@ -7,7 +7,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import fleet
+from answers import fleet_facts
 from partial_facts import complete
 
 Facts = dict[str, Any]
@@ -31,7 +31,7 @@ def host(name: str, *routers: Facts) -> Facts:
 
 
 def built(*hosts: Facts) -> dict[str, Any]:
-    told: dict[str, Any] = fleet.build(complete(one) for one in hosts)
+    told: dict[str, Any] = fleet_facts(complete(one) for one in hosts)
     return told
 
 

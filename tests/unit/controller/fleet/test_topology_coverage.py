@@ -12,17 +12,16 @@ from typing import Any
 import pytest
 import recorded_cloud
 import recorded_nsdb
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import fleet
+from answers import Answered, fleet_facts
 
 PAIRS = ("2015.06-agents", "2015.06-every-kind", "5.6.0-agents", "5.6.0-every-kind")
 WHOLE = {"complete": True, "reason": None, "has_broken_nodes": False}
 
 
 def coverage(outputs: list[Output]) -> dict[str, Any]:
-    api = facts.build({(output.item, 1): output for output in outputs}, {"name": "api1", "groups": ["api"], "state": "complete"})
-    return fleet.build([api])["topology_coverage"]
+    api = Answered({(output.item, 1): output for output in outputs}, {"name": "api1", "groups": ["api"], "state": "complete"})
+    return fleet_facts([api])["topology_coverage"]
 
 
 def through_api(bodies: recorded_cloud.Listings) -> dict[str, Any]:

@@ -12,9 +12,9 @@ from typing import NamedTuple
 
 import pytest
 import read_datapath
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks, fleet
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks
+from answers import Answered, fleet_facts
 from simulator import healthy
 
 ROLES = Path(__file__).parents[4] / "roles"
@@ -79,7 +79,7 @@ def sampled(name: str, packets: list[Packet], times: tuple[float, float], seed: 
         text = "\n".join(["Name: midonet", "Index: 7", read_datapath.describe_port(port), "### tunnels", *totals, ""])
         started = datetime.fromtimestamp(BOOTED + int(now), timezone.utc).isoformat()
         evidence["overlay.datapath", round_number] = Output("overlay.datapath", round_number, exit_code=0, stdout=text, started=started)
-    return facts.build(evidence, healthy.host(name))
+    return Answered(evidence, healthy.host(name))
 
 
 def period(chance: Random, apart_s: float) -> tuple[float, float]:
@@ -88,7 +88,7 @@ def period(chance: Random, apart_s: float) -> tuple[float, float]:
 
 
 def statuses(*hosts: dict) -> dict[str, str]:
-    return {finding.check: finding.status for finding in checks.evaluate(CHECKS, hosts, fleet.build(hosts), LIMITS)}
+    return {finding.check: finding.status for finding in checks.evaluate(CHECKS, hosts, fleet_facts(hosts), LIMITS)}
 
 
 @pytest.mark.parametrize("apart_s", [3, 60], ids=["one run", "slices"])

@@ -17,11 +17,11 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 
 @pytest.fixture(scope="module")
 def hosts():
-    return LoadedFacts(Record.open(Path(__file__).parents[4] / "inventories/demo-healthy")).hosts
+    return LoadedFacts(Record.open(Path(__file__).parents[4] / "inventories/demo-healthy"))
 
 
 def only(hosts, *names):
-    return index_hosts(host for host in hosts if host.name in names)
+    return index_hosts((host for host in hosts.hosts if host.name in names), hosts.topology)
 
 
 @pytest.mark.parametrize(

@@ -97,6 +97,8 @@ def _add_owned_lists(topology: Topology, sketch: Sketch) -> None:
         _add(topology.zones.resolve(entry["zone"]).members, _object(model.ZoneMember, entry))
     for entry in sketch.get("interfaces", ()):
         _add(topology.hosts[entry["host"]].interfaces, _object(model.Interface, entry, without=["host"]))
+    for entry in sketch.get("bindings", ()):
+        _add(topology.hosts.resolve(entry["host_id"]).bindings, _object(model.Binding, entry))
     for entry in sketch.get("routes", ()):
         _add(topology.routers.resolve(entry["router"]).routes, _object(model.Route, entry))
     for entry in sketch.get("rules", ()):
@@ -124,6 +126,7 @@ def _add_lists_of_bridges(topology: Topology, sketch: Sketch) -> None:
 
 def _complete_lists(topology: Topology, unread: Collection[str]) -> None:
     lists: dict[str, Any] = {f"{router.id}.routes": router.routes for router in topology.routers.values()}
+    lists |= {f"{zone.id}.members": zone.members for zone in topology.zones.values()}
     lists |= {f"{chain.id}.rules": chain.rules for chain in topology.chains.values()}
     lists |= {f"{subnet.network}.leases": subnet.leases for subnet in topology.subnets.known}
     for name in ("subnets", "mac_table", "arp_table"):

@@ -1,0 +1,30 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Facts of hosts that remember their evidence, so that a test can build the topology and the fleet's facts from any choice of hosts."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from typing import Any
+
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import fleet
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import loading
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
+
+
+class Answered(dict[str, Any]):
+    """The facts of a host, from the arguments of facts.build()."""
+
+    def __init__(self, outputs: Mapping[Any, Any], host: Mapping[str, Any]) -> None:
+        super().__init__(facts.build(outputs, host))
+        self.answer = dict(outputs), host
+
+
+def topology_of(hosts: Iterable[Any]) -> Topology:
+    return loading.load(host.answer for host in hosts if isinstance(host, Answered))
+
+
+def fleet_facts(hosts: Iterable[Any]) -> dict[str, Any]:
+    hosts = list(hosts)
+    return fleet.build(hosts, topology_of(hosts))
