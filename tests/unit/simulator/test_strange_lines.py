@@ -11,6 +11,8 @@ from typing import Any
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.export import as_data
+from fact_support import with_topology
 from simulator import generate, write
 
 STRANGE = "@@ 17 none of ours"
@@ -31,6 +33,11 @@ def _changes(text: str) -> Iterator[str]:
         yield "\n".join([*lines[:place], STRANGE, *lines[place + 1 :]])
 
 
+def _facts(outputs: Any, host: Any) -> dict[str, Any]:
+    found = with_topology(facts.build(outputs, host), outputs, host)
+    return {**found, "topology": as_data(found["topology"])}
+
+
 def _told(before: Mapping[str, Any], after: Mapping[str, Any]) -> bool:
     """Whether the facts report a gap or are unchanged."""
     if any(after["about"][name] != about for name, about in before["about"].items()):
@@ -49,11 +56,11 @@ def test_a_line_that_is_not_understood_is_told(generation: Any) -> None:
     for name, rounds in (*write.answers(made, tries_nsdb=False), *write.answers(made)):
         outputs = {(output.item, number): output for number, said in enumerate(rounds, 1) for output in said}
         host = {"name": name, "groups": list(made.fleet.hosts[name].groups), "state": "complete", "reason": "", "clock": {}}
-        known = facts.build(outputs, host)
+        known = _facts(outputs, host)
         for key, output in outputs.items():
             if key[0] not in seen:
                 seen.add(key[0])
-                changed = (facts.build({**outputs, key: replace(output, stdout=text)}, host) for text in _changes(output.stdout))
+                changed = (_facts({**outputs, key: replace(output, stdout=text)}, host) for text in _changes(output.stdout))
                 silent += [key[0] for found in changed if not _told(known, found)]
     assert sorted(set(silent)) == []
     assert len(seen) > 40

@@ -7,6 +7,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
+import topology_sketch
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import fleet
 from partial_facts import complete
 
@@ -24,11 +25,12 @@ def link(name: str, **more: Any) -> Facts:
 
 
 def api(**lists: Any) -> Facts:
-    return {**host("api", "api"), "agent": None, "topology": lists, "about": {"topology": {"state": "known"}}}
+    return {**host("api", "api"), "agent": None, "topology": lists}
 
 
 def of(name: str, *hosts: Facts) -> list[Facts]:
-    built: list[Facts] = fleet.build(complete(one) for one in hosts)[name]
+    sketch = next((one["topology"] for one in hosts if "topology" in one), {})
+    built: list[Facts] = fleet.build(map(complete, hosts), topology_sketch.built(sketch, is_whole=True))[name]
     return built
 
 
@@ -44,7 +46,7 @@ def on(bridge: str, *names: str) -> list[Facts]:
 
 
 def test_of_two_zones_with_as_many_hosts_both_sides_are_told() -> None:
-    told = of("zone_company", *(host(name, "compute") for name in "ab"), api(**zones(a="one", b="two"), all_ports=on("net", "a", "b")))
+    told = of("zone_company", *(host(name, "compute") for name in "ab"), api(**zones(a="one", b="two"), ports=on("net", "a", "b")))
     assert {one["host"]: one["apart"] for one in told} == {"a": ["b"], "b": ["a"]}
 
 
@@ -52,16 +54,16 @@ def test_zones_whose_machines_have_no_network_in_common_may_be_apart() -> None:
     told = of(
         "zone_company",
         *(host(name, "compute") for name in "ab"),
-        api(**zones(a="one", b="two"), all_ports=on("net", "a") + on("other", "b")),
+        api(**zones(a="one", b="two"), ports=on("net", "a") + on("other", "b")),
     )
     assert [one["apart_count"] for one in told] == [0, 0]
 
 
 def test_a_gateway_needs_one_zone_with_machines_and_not_all() -> None:
     hosts = [host("a", "compute"), host("b", "compute"), host("g", "gateway")]
-    told = of("zone_company", *hosts, api(**zones(a="one", b="two", g="one"), all_ports=[]))
+    told = of("zone_company", *hosts, api(**zones(a="one", b="two", g="one"), ports=[]))
     assert {one["host"]: one["apart_count"] for one in told} == {"a": 0, "b": 0, "g": 0}
-    told = of("zone_company", *hosts, api(**zones(a="one", b="two", g="three"), all_ports=[]))
+    told = of("zone_company", *hosts, api(**zones(a="one", b="two", g="three"), ports=[]))
     assert {one["host"]: one["apart_count"] for one in told} == {"a": 0, "b": 0, "g": 2}
 
 
@@ -83,36 +85,37 @@ def test_a_tap_is_compared_with_the_host_of_its_binding(there: list[Facts], work
     assert (told["bound_here"], told["bound_host"], told["works_there"]) == (False, "a", works)
 
 
-def routers(*ports: Facts, bindings: list[Facts]) -> Facts:
-    return {"routers": [{"id": "edge", "name": "edge", "asn": 64513}], "ports": list(ports), "bindings": bindings, "hosts": []}
+def routers(*ports: Facts) -> Facts:
+    return {"routers": [{"id": "edge", "name": "edge", "asn": 64513}], "ports": list(ports), "hosts": []}
 
 
 def port(number: int, **more: Any) -> Facts:
     return {
         "id": f"port-{number}",
+        "kind": "router",
         "device": "edge",
         "admin_up": True,
-        "plugged": False,
+        "active": False,
         "peer": None,
         "address": f"192.0.2.{number}",
         **more,
     }
 
 
-@pytest.mark.parametrize("more", [{"peer": "port-9"}, {"plugged": True}, {"admin_up": False}, {"device": "tenant"}])
+@pytest.mark.parametrize("more", [{"peer": "port-9"}, {"active": True}, {"admin_up": False}, {"device": "tenant"}])
 def test_what_is_no_uplink_is_none_that_a_gateway_lacks(more: Facts) -> None:
-    [told] = of("uplink_ports", host("g", "gateway"), api(**routers(port(1, **more), bindings=[])))
+    [told] = of("uplink_ports", host("g", "gateway"), api(**routers(port(1, **more))))
     assert (told["bound"], told["free_ports"]) == (False, [])
 
 
 def test_a_gateway_by_which_a_bridge_leads_outside_lacks_no_uplink() -> None:
-    bound = [{"host_id": "id-g", "interface": "eth2", "port": "of a bridge"}]
-    assert of("uplink_ports", host("g", "gateway", links=[link("eth2")]), api(**routers(port(1), bindings=bound))) == []
+    bound = {**on("net", "g")[0], "interface": "eth2"}
+    assert of("uplink_ports", host("g", "gateway", links=[link("eth2")]), api(**routers(port(1), bound))) == []
 
 
 def test_a_port_from_whose_address_a_daemon_speaks_is_its_gateways_uplink() -> None:
     bgp = {"routers": [{"namespace": "bgp-1", "addresses": ["192.0.2.2/24"]}]}
-    told = of("uplink_ports", host("g", "gateway", bgp=bgp), api(**routers(port(1), port(2), bindings=[])))
+    told = of("uplink_ports", host("g", "gateway", bgp=bgp), api(**routers(port(1), port(2))))
     assert [(one["key"], one["namespace"], one["free_ports"]) for one in told] == [("port-2", "bgp-1", ["192.0.2.2"])]
 
 
@@ -140,9 +143,9 @@ def test_machines_are_told_what_the_subnet_has_or_the_agent_works_out(
     one["agent"]["settings"] = {"of_host": True, "dhcp_mtu_bytes": default}
     lists = {
         **zones(a="one"),
-        "all_ports": on("net", "a"),
+        "ports": on("net", "a"),
         "bridges": [{"id": "net"}],
-        "subnets": [{"bridge": "net", "mtu": subnet, "enabled": True}],
+        "subnets": [{"bridge": "net", "network": "10.1.0.0/24", "mtu": subnet, "enabled": True}],
     }
     [found] = of("announced_mtus", one, api(**lists))
     assert (found["told"], found["room"]) == (told, 1350)

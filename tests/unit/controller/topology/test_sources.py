@@ -12,10 +12,11 @@ from functools import cache
 import pytest
 import recorded_cloud
 import recorded_nsdb
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit, model
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import BrokenObject, NotRead, Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.export import as_data
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.gaps import gaps
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.sources.decoding import decode
 from recorded_cloud import uuid
 
 TREES = ["5.6.0-every-kind", "2015.06-every-kind"]
@@ -99,3 +100,30 @@ def test_a_port_has_its_links_its_project_and_its_server():
     links = [link for link in port.device.ports.all() if link.peer]
     assert "r-alpha" in [link.peer.device.name for link in links]
     assert {link.server for link in links} == {None}
+
+
+@pytest.mark.parametrize(
+    ("model_class", "raw", "given", "expected"),
+    [
+        (model.Router, {"id": "r", "asNumber": -1}, {}, {"asn": None}),
+        (model.Port, {"id": "p", "type": "ExteriorRouter", "deviceId": "r"}, {}, {"kind": "router", "active": None}),
+        (model.Port, {"id": "p", "type": "Bridge", "deviceId": "b", "insertionIds": ["i"], "rtrPortVni": 0}, {}, {"redirects": True}),
+        (model.Interface, {"name": "eth0", "status": 1, "addresses": ["/10.0.0.1"]}, {}, {"link": False, "addresses": ["10.0.0.1"]}),
+        (model.BgpPeer, {"id": "p", "password": "secret"}, {}, {"password": True}),
+        (model.Subnet, {"subnetPrefix": "10.2.0.0", "subnetLength": 24, "interfaceMTU": 0}, {"bridge_id": "b"}, {"mtu": None}),
+        (model.Lease, {"macAddr": "FA:16:3E:00:00:01"}, {"bridge_id": "b"}, {"mac": "fa:16:3e:00:00:01"}),
+        (model.Condition, {"dlType": -31011, "nwProto": -124}, {}, {"ether_type": 0x86DD, "protocol": 132}),
+        (model.TraceRequest, {"id": "t", "limit": 2**63 - 1, "creationTimestampMs": 1500}, {}, {"limit": None, "created_s": 1.5}),
+        (model.Vtep, {"managementIp": "192.0.2.80", "connectionState": "CONNECTED"}, {}, {"state": "connected"}),
+    ],
+)
+def test_values_are_normalised(model_class, raw, given, expected):
+    decoded = as_data(decode(model_class, "api", raw, **given))
+    assert {name: decoded[name] for name in expected} == expected
+
+
+def test_an_unknown_field_of_a_rule_is_kept_if_it_is_set():
+    bodies = recorded_cloud.listings()
+    rule = recorded_cloud.rules(bodies, f"OS_SG_{uuid('sg:db')}_INGRESS")[0]
+    rule.update(matchFutureField=True, unsetFutureField=None)
+    assert recorded_cloud.topology_of(bodies).rules_by_id[rule["id"]].condition.unknown_fields == ("matchFutureField",)

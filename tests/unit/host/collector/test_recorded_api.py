@@ -14,6 +14,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host import f
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector import script
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.commands import load_commands
+from fact_support import with_topology
 from support import Run
 from test_rest_words import path_without_curl
 
@@ -26,7 +27,8 @@ def asked(home: Path, *names: str, path: str | None = None) -> dict:
     """The facts of an API host that was asked these items."""
     run = Run([ITEMS[name] for name in names], env={"HOME": str(home)}, path=path)
     outputs = {(one.item, 1): one for one in Pseudonymiser(b"k").scrub_all(run.answer.outputs, ITEMS.values(), 30)}
-    return facts.build(outputs, {"name": "api1", "groups": ["api"], "state": "complete"})
+    host = {"name": "api1", "groups": ["api"], "state": "complete"}
+    return with_topology(facts.build(outputs, host), outputs, host)
 
 
 def recorded(release: str, path: str) -> list:
@@ -46,21 +48,21 @@ def test_every_list_is_whole(release, tmp_path):
         "bridges": "/bridges",
         "chains": "/chains",
     }.items():
-        assert [one["id"] for one in topology[ours]] == [one["id"] for one in recorded(release, path)]
-        assert [one["name"] for one in topology[ours]] == [one["name"] for one in recorded(release, path)]
+        assert [one.id for one in getattr(topology, ours).all()] == [one["id"] for one in recorded(release, path)]
+        assert [one.name for one in getattr(topology, ours).all()] == [one["name"] for one in recorded(release, path)]
     members = [
-        (zone["id"], one["hostId"], one["ipAddress"])
+        (zone.id, one["hostId"], one["ipAddress"])
         for zone in recorded(release, "/tunnel_zones")
         for one in recorded(release, f"/tunnel_zones/{zone['id']}/hosts")
     ]
-    assert [(one["zone"], one["host_id"], one["address"]) for one in topology["members"]] == members
+    assert [(one.zone_id, one.host_id, one.address) for one in topology.zone_members.all()] == members
     bindings = {
         (host["id"], one["interfaceName"], one["portId"])
         for host in recorded(release, "/hosts")
         for one in recorded(release, f"/hosts/{host['id']}/ports")
     }
-    assert {(one["host_id"], one["interface"], one["port"]) for one in topology["bindings"]} == bindings
-    assert not [one for host in topology["hosts"] for one in host["addresses"] if "/" in one]
+    assert {(one.host_id, one.interface, one.port_id) for one in topology.bindings.all()} == bindings
+    assert not [one for host in topology.hosts.all() for one in host.addresses if "/" in one]
     # Everything is asked with one type at a time.
     assert not [accept for _method, _path, accept in server.asked if "," in accept]
 
@@ -69,15 +71,17 @@ def test_every_list_is_whole(release, tmp_path):
 def test_what_belongs_to_a_router_or_a_bridge(release, tmp_path):
     with recorded_api.api(release, tmp_path):
         topology = asked(tmp_path, "topology.rest", "topology.subnets")["topology"]
-    owners = {one["router" if release == "midonet-5.6.0" else "port"] for one in topology["bgp_peers"]}
-    ports = {one["id"]: one["device"] for one in topology["all_ports"]}
+    owners = {one.router_id if release == "midonet-5.6.0" else one.port_id for one in topology.bgp_peers.known}
+    ports = {one.id: one.device_id for one in topology.ports.all()}
     speaking = {ports.get(one, one) for one in owners}
-    assert [one["name"] for one in topology["routers"] if one["id"] in speaking] == ["MidoNet Provider Router state up"]
-    assert sorted({one["network"] for one in topology["bgp_networks"]}) == ["198.51.100.0/24", "203.0.113.0/25"]
-    assert [(one["network"], one["bridge"]) for one in topology["subnets"]] == [
-        ("10.0.0.0/24", next(one["id"] for one in topology["bridges"] if one["name"] == 'net "red" {1}'))
+    assert [one.name for one in topology.routers.all() if one.id in speaking] == ["MidoNet Provider Router state up"]
+    assert sorted(
+        {one.network for owner in (*topology.routers.values(), *topology.bgp_peers.known) for one in owner.bgp_networks.known}
+    ) == ["198.51.100.0/24", "203.0.113.0/25"]
+    assert [(one.network, one.bridge_id) for one in topology.subnets.known] == [
+        ("10.0.0.0/24", next(one.id for one in topology.bridges.all() if one.name == 'net "red" {1}'))
     ]
-    assert {one["asn"] for one in topology["routers"]} == ({None, 64512} if release == "midonet-5.6.0" else {None})
+    assert {one.asn for one in topology.routers.all()} == ({None, 64512} if release == "midonet-5.6.0" else {None})
 
 
 def test_a_list_too_large_for_the_hosts_memory_is_cut(tmp_path, monkeypatch):
@@ -94,7 +98,7 @@ def test_a_list_that_stays_refused_is_told(tmp_path):
     with recorded_api.api("midonet-5.6.0", tmp_path) as server:
         server.answers["/chains"] = (406, "", b"")
         found = asked(tmp_path, "topology.rest")
-    assert found["topology"]["chains"] is None
+    assert not found["topology"].chains.was_read
     assert "/chains: status 406" in found["about"]["topology"]["reason"]
 
 

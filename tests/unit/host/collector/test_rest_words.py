@@ -12,8 +12,11 @@ import threading
 from pathlib import Path
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import rest_bridges, rest_chains, rest_ports
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import _rest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.commands import load_commands
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Bridge, Chain, Port
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.export import as_data
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.sources.decoding import decode
 from support import Run, available_shells, item
 
 ROOT = Path(__file__).resolve().parents[4]
@@ -179,13 +182,17 @@ def test_identities(tmp_path):
 
 @pytest.mark.parametrize("shell", available_shells())
 @pytest.mark.parametrize("indent", [None, 1])
+def parser_of(model_class):
+    return lambda text: _rest.read(text, lambda raw: as_data(decode(model_class, "api", raw)))
+
+
 @pytest.mark.parametrize(
     ("name", "parse"),
     [
-        ("rest_ports/v5.2", rest_ports.parse),
-        ("rest_ports/2015.06", rest_ports.parse),
-        ("rest_bridges/v5", rest_bridges.parse),
-        ("rest_chains/v5", rest_chains.parse),
+        ("_rest/ports_v5.2", parser_of(Port)),
+        ("_rest/ports_2015.06", parser_of(Port)),
+        ("_rest/bridges_v5", parser_of(Bridge)),
+        ("_rest/chains_v5", parser_of(Chain)),
     ],
 )
 def test_a_lean_list_says_the_same(tmp_path, shell, name, parse, indent):

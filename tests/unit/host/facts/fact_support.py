@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector import command
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import sources
 from jsonschema import Draft202012Validator
 
 FIXTURES = Path(__file__).resolve().parents[3] / "fixtures"
@@ -31,9 +33,17 @@ def built(group: str, **evidence: str | command.Output) -> dict[str, Any]:
         (name.removesuffix("_2").replace("__", "."), 2 if name.endswith("_2") else 1): printed(text) if isinstance(text, str) else text
         for name, text in evidence.items()
     }
-    found = facts.build(outputs, {"name": "h", "groups": [group], "state": "complete", "reason": "", "clock": {}})
+    host = {"name": "h", "groups": [group], "state": "complete", "reason": "", "clock": {}}
+    found = facts.build(outputs, host)
     VALIDATOR.validate(found)
     json.dumps(found)
+    found = with_topology(found, outputs, host)
     for about in found["about"].values():
         assert not about["crash"], about["crash"]
     return found
+
+
+def with_topology(found: Any, outputs: Any, host: Mapping[str, Any]) -> dict[str, Any]:
+    """A host's facts, with the topology as that host alone has read it."""
+    topology, about = facts.build_subsystem(sources, outputs, host)
+    return {**found, "topology": topology, "about": {**found["about"], "topology": about}}

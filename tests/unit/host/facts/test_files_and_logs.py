@@ -9,6 +9,7 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.export import as_data
 from fact_support import FIXTURES, built, fixture, printed
 
 CLOCK = "1795353042 2026-11-22 22:10:42 +0900\n"
@@ -296,13 +297,13 @@ REST = LOGIN + "".join(
     answered(path, name)
     for path, name in {
         "/system_state": "rest_system_state/v5.2.txt",
-        "/ports": "rest_ports/v5.2.txt",
-        "/bridges": "rest_bridges/v5.txt",
-        "/chains": "rest_chains/v5.txt",
-        "/routers": "rest_routers/v5.2.txt",
-        f"/routers/{ROUTER}/bgp_peers": "rest_bgp/peers_v5.2.txt",
-        f"/routers/{ROUTER}/bgp_networks": "rest_bgp/networks_v5.2.txt",
-        f"/routers/{ROUTER}/routes": "rest_routers/routes_v5.2.txt",
+        "/ports": "_rest/ports_v5.2.txt",
+        "/bridges": "_rest/bridges_v5.txt",
+        "/chains": "_rest/chains_v5.txt",
+        "/routers": "_rest/routers_v5.2.txt",
+        f"/routers/{ROUTER}/bgp_peers": "_rest/bgp_peers_v5.2.txt",
+        f"/routers/{ROUTER}/bgp_networks": "_rest/bgp_networks_v5.2.txt",
+        f"/routers/{ROUTER}/routes": "_rest/routers_routes_v5.2.txt",
     }.items()
 )
 NOT_FOUND = '### /traces\nHTTP/1.1 404 Not Found\n\n{"message":"no","code":404}\n'
@@ -310,13 +311,14 @@ NOT_FOUND = '### /traces\nHTTP/1.1 404 Not Found\n\n{"message":"no","code":404}\
 
 def test_the_topology_by_rest() -> None:
     found = built("api", topology__rest=REST + NOT_FOUND)
-    topology, api = found["topology"], found["api"]
-    port = topology["all_ports"][0]
+    topology, api = as_data(found["topology"]), found["api"]
+    port = topology["ports"][0]
+    [router] = topology["routers"]
     assert (port["kind"], port["host_id"], port["active"]) == ("router", "2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a00", True)
     assert port["bgp_sessions"] == [{"address": "192.168.1.254", "state": "established"}]
     assert [one["name"] for one in topology["routers"]] == ["MidoNet Provider Router"]
-    assert (topology["bgp_peers"][0]["remote_as"], topology["bgp_networks"][0]["network"]) == (64513, "203.0.113.0/24")
-    assert (topology["routes"][0]["destination"], topology["traces"], topology["rules"]) == ("0.0.0.0/0", None, None)
+    assert (router["bgp_peers"][0]["remote_as"], router["bgp_networks"][0]["network"]) == (64513, "203.0.113.0/24")
+    assert (router["routes"][0]["destination"], topology["traces"], topology["chains"][0]["rules"]) == ("0.0.0.0/0", None, None)
     assert (api["login"], api["system_state"]["writable"]) == ({"http_status": 200, "accepted": True, "blamed": None}, True)
     assert "traces" not in found["about"]["topology"]["reason"]
 
@@ -324,14 +326,15 @@ def test_the_topology_by_rest() -> None:
 def test_details_by_rest() -> None:
     bridge = "b1f0c21f-6b3a-4f5e-8a1b-1c2d3e4f5000"
     said = LOGIN + answered("/hosts", "rest_hosts/v5.2.txt") + answered("/hosts/x/interfaces", "rest_hosts/interfaces_v5.2.txt")
-    said += answered("/tunnel_zones", "rest_tunnel_zones/v5.2.txt")
-    said += answered("/tunnel_zones/y/hosts", "rest_tunnel_zones/members_v5.2.txt")
+    said += answered("/tunnel_zones", "_rest/tunnel_zones_v5.2.txt")
+    said += answered("/tunnel_zones/y/hosts", "_rest/tunnel_zones_members_v5.2.txt")
+    said += f'### /bridges/{bridge}/dhcp\n{OK_HEAD}[{{"subnetPrefix":"10.1.0.0","subnetLength":24}}]\n'
     said += f'### /bridges/{bridge}/dhcp/10.1.0.0_24/hosts\n{OK_HEAD}[{{"macAddr":"fa:16:3e:00:00:01","ipAddr":"10.1.0.5"}}]\n'
     found = built("api", topology__rest_details=said)["topology"]
-    assert [(one["name"], one["alive"]) for one in found["hosts"]] == [("gateway1", True), ("compute1", True), ("compute2", False)]
-    assert [one["address"] for one in found["members"]] == ["172.16.0.11", "172.16.0.12", "172.16.0.13"]
-    assert (found["leases"], len(found["interfaces"])) == (
-        [{"bridge": bridge, "mac": "fa:16:3e:00:00:01", "address": "10.1.0.5", "name": None, "options": [], "subnet": "10.1.0.0_24"}],
+    assert [(one["name"], one["alive"]) for one in as_data(found.hosts)] == [("gateway1", True), ("compute1", True), ("compute2", False)]
+    assert [one["address"] for one in as_data(found.zone_members)] == ["172.16.0.11", "172.16.0.12", "172.16.0.13"]
+    assert (as_data(found.leases), len(found.hosts.resolve("x").interfaces.all())) == (
+        [{"mac": "fa:16:3e:00:00:01", "address": "10.1.0.5", "name": None, "options": []}],
         3,
     )
     for one in range(100):
@@ -357,12 +360,12 @@ def test_an_api_that_does_not_answer_is_no_empty_topology(said: Any, reason: str
 
 
 def test_an_empty_list_is_known() -> None:
-    assert built("api", topology__rest=LOGIN + f"### /ports\n{OK_HEAD}[]\n")["topology"]["all_ports"] == []
+    assert built("api", topology__rest=LOGIN + f"### /ports\n{OK_HEAD}[]\n")["topology"].ports.all() == []
 
 
 def test_a_list_that_was_cut_is_known_in_part() -> None:
     found = built("api", topology__rest=REST.split("### /bridges")[0][:-900])
-    assert 0 < len(found["topology"]["all_ports"]) < 3
+    assert 0 < len(found["topology"].ports) < 3
     assert found["about"]["topology"]["state"] == "partial"
 
 
@@ -375,23 +378,24 @@ NEUTRON = (
 def test_what_neutron_lists() -> None:
     said = printed(NEUTRON, "Unable to establish connection to http://api1:9696/v2.0/routers\n", 1)
     found = built("api", topology__neutron=said)
-    neutron = found["topology"]["neutron"]
+    [answer] = as_data(found["topology"].neutron_answers)
+    neutron = answer["objects"]
     assert (neutron["networks"], neutron["routers"], neutron["security_groups"]) == ([], None, [])
     assert [(one["status"], one["addresses"]) for one in neutron["ports"]] == [("active", ["10.0.0.3", "2001:db8::3"]), ("down", [])]
-    assert [(one["host"], one["alive"]) for one in neutron["agents"]] == [("compute1", True), ("net1", False)]
-    assert neutron["error"].startswith("Unable to establish connection")
+    assert [(one["host"], one["alive"]) for one in answer["agents"]] == [("compute1", True), ("net1", False)]
+    assert answer["error"].startswith("Unable to establish connection")
     # Those that were asked for later.
     assert (neutron["security_group_rules"], neutron["floating_ips"]) == (None, None)
     assert "rules" not in found["about"]["topology"]["reason"]
     rules = '### security_group_rules\n[{"ID": "a", "Port Range": "22:22", "Security Group": "g"}]\n### floating_ips\n'
     later = built("api", topology__neutron=NEUTRON + rules)
-    assert [(one["group"], one["ports"]) for one in later["topology"]["neutron"]["security_group_rules"]] == [("g", "22:22")]
-    assert later["topology"]["neutron"]["floating_ips"] is None
+    assert [(one["group"], one["ports"]) for one in as_data(later["topology"].neutrons_own)["security_group_rules"]] == [("g", "22:22")]
+    assert as_data(later["topology"].neutrons_own)["floating_ips"] is None
 
 
 def test_a_host_without_a_client_of_neutron() -> None:
     found = built("api", topology__neutron=printed("", "", 127), topology__rest=REST)
-    assert found["topology"]["neutron"] is None
+    assert found["topology"].neutron_answers == []
     assert "neutron" not in found["about"]["topology"]["reason"]
 
 

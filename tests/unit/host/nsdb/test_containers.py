@@ -10,6 +10,7 @@ import re
 import pytest
 import recorded_cloud
 import recorded_nsdb
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.export import as_data
 
 VPN = "25baf019-6e6e-4716-accb-91d1523fab5f"
 HOST = "c0ed6263-7f2f-4ed9-a7ca-dd9751289a24"
@@ -22,11 +23,11 @@ def tree():
 
 
 def vpn_in(tree):
-    return next(container for container in recorded_nsdb.topology_of(tree).facts["containers"] if container["id"] == VPN)
+    return next(container for container in as_data(recorded_nsdb.topology_of(tree).containers) if container["id"] == VPN)
 
 
 def test_each_kind_runs_on_its_host(tree):
-    containers = recorded_nsdb.topology_of(tree).facts["containers"]
+    containers = as_data(recorded_nsdb.topology_of(tree).containers)
     assert {container["kind"] for container in containers} == {"haproxy", "ipsec", "quagga"}
     assert {(container["status"], container["host_id"], container["message"]) for container in containers} == {("running", HOST, None)}
 
@@ -46,10 +47,10 @@ def test_a_container_that_its_host_does_not_report_is_stopped(tree):
 def test_a_reading_of_an_older_release_is_still_whole(tree):
     output = recorded_nsdb.output_of(tree)
     older = re.sub(r'### (ServiceContainer|ContainerStatus)\n.*\n|"(ServiceContainer|ContainerStatus)": 3, ', "", output.stdout)
-    topology = recorded_cloud.from_outputs(recorded_nsdb.redacted(dataclasses.replace(output, stdout=older))).facts
-    assert (topology["containers"], topology["reading"]["unread"], topology["reading"]["broken"]) == (None, 0, [])
+    topology = recorded_cloud.from_outputs(recorded_nsdb.redacted(dataclasses.replace(output, stdout=older)))
+    assert (topology.containers.was_read, topology.origin.reading.unread, topology.all_broken()) == (False, 0, [])
 
 
 def test_the_apis_list_passes_the_redaction():
-    (container,) = recorded_cloud.topology().facts["containers"]
+    (container,) = as_data(recorded_cloud.topology().containers)
     assert (container["kind"], container["status"]) == ("haproxy", "running")

@@ -14,6 +14,8 @@ import pytest
 import recorded_cloud
 import recorded_nsdb
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import BrokenObject
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.export import as_data
 from recorded_nsdb import MODELS, in_protobuf, read, recording, served
 
 AUTHENTICATION_REQUIRED = -124
@@ -56,7 +58,7 @@ def test_python_2_prints_the_same(name):
     if not pythons:
         pytest.skip("there is no Python 2.7")
     with served(recording(name)["tree"]) as server:
-        old, new = topology_from(read(server, python=str(pythons[0]))).facts, topology_from(read(server)).facts
+        old, new = as_data(topology_from(read(server, python=str(pythons[0])))), as_data(topology_from(read(server)))
     assert {**old, "changes": len(old["changes"])} == {**new, "changes": len(new["changes"])}
 
 
@@ -141,44 +143,44 @@ def test_when_time_runs_out_it_says_how_much_is_missing(tree):
         output = read(server, seconds=3)
     topology = topology_from(output)
     assert output.exit_code == INCOMPLETE and "the time was up" in output.stderr
-    assert topology.facts["reading"]["unread"] > 50 and topology.facts["reading"]["broken"] == []
-    assert topology.was_read("/ports") and not all(map(topology.has_rules_of, topology.chain_names))
+    assert topology.origin.reading.unread > 50 and topology.all_broken() == []
+    assert topology.ports.is_whole and not topology.rules.is_whole
 
 
 @pytest.mark.parametrize("damage", [lambda text: text[:70], lambda _text: "", lambda _text: "<html>"])
 def test_a_malformed_rule_spoils_only_its_chain(tree, damage):
-    rule = recorded_nsdb.topology_of(tree).facts["rules"][0]
-    node = tree[f"{MODELS}/Rule/{rule['id']}"]
+    rule = recorded_nsdb.topology_of(tree).rules.all()[0]
+    node = tree[f"{MODELS}/Rule/{rule.id}"]
     node["text"] = damage(node["text"])
     topology = recorded_nsdb.topology_of(tree)
-    assert topology.facts["reading"]["broken"] == [{"kind": "Rule", "id": rule["id"], "missing": None}]
-    assert [chain for chain in topology.chain_names if not topology.has_rules_of(chain)] == [rule["chain"]]
+    assert topology.all_broken() == [BrokenObject("Rule", rule.id)]
+    assert [chain for chain in topology.chains if not topology.rules_of(chain).is_whole] == [rule.chain_id]
 
 
 def test_a_condition_of_a_later_release_is_not_taken_for_none(tree):
-    rule = next(rule for rule in recorded_nsdb.topology_of(tree).facts["rules"] if rule["protocol"])
-    node = tree[f"{MODELS}/Rule/{rule['id']}"]
+    rule = next(rule for rule in recorded_nsdb.topology_of(tree).rules.all() if rule.condition.protocol)
+    node = tree[f"{MODELS}/Rule/{rule.id}"]
     node["text"] = node["text"].replace("condition {\n", 'condition {\n  later_match: "private"\n')
     output = recorded_nsdb.output_of(tree)
     assert "private" not in output.stdout
-    assert topology_from(output).rules_by_id[rule["id"]]["other"] == ["later_match"]
+    assert topology_from(output).rules_by_id[rule.id].condition.unknown_fields == ("later_match",)
 
 
 def test_a_rule_that_is_deleted_during_the_reading_is_not_broken(tree):
-    rule = recorded_nsdb.topology_of(tree).facts["rules"][0]
-    rule_path, chain_path = f"{MODELS}/Rule/{rule['id']}", f"{MODELS}/Chain/{rule['chain']}"
+    rule = recorded_nsdb.topology_of(tree).rules.all()[0]
+    rule_path, chain_path = f"{MODELS}/Rule/{rule.id}", f"{MODELS}/Chain/{rule.chain_id}"
 
     def delete_after_its_chain_was_read(path):
         if "/models/Rule/" in path and rule_path in server.tree:
             server.delete(rule_path)
-            shorter = tree[chain_path]["text"].replace(f"rule_ids {in_protobuf(rule['id'])}", "")
+            shorter = tree[chain_path]["text"].replace(f"rule_ids {in_protobuf(rule.id)}", "")
             server.write(chain_path, {**tree[chain_path], "text": shorter})
 
     with served(tree) as server:
         server.before = delete_after_its_chain_was_read
         topology = topology_from(read(server))
-    assert (topology.facts["reading"]["broken"], topology.changing) == ([], set())
-    assert topology.has_rules_of(rule["chain"]) and rule["id"] not in topology.rules_by_id
+    assert (topology.all_broken(), topology.changing) == ([], set())
+    assert topology.rules_of(rule.chain_id).is_whole and rule.id not in topology.rules_by_id
 
 
 def test_a_port_whose_filter_is_replaced_all_the_time_has_no_missing_chain(tree):
@@ -196,5 +198,5 @@ def test_a_port_whose_filter_is_replaced_all_the_time_has_no_missing_chain(tree)
     with served(tree) as server:
         server.before = replace_filter
         topology = topology_from(read(server))
-    assert topology.ports[port["id"]]["in_filter"] not in topology.chain_names
+    assert topology.ports[port["id"]]["in_filter"] not in topology.chains
     assert [problem.text for problem in audit.problems(topology)] == [problem.text for problem in audit.problems(healthy)]

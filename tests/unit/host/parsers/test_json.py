@@ -14,6 +14,7 @@ from typing import Any
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import (
     _json,
+    _rest,
     http_response,
     neutron_list,
     rest_hosts,
@@ -24,23 +25,18 @@ from parser_cases import FIXTURES, FUNCTIONS, PACKAGE, Parse, work
 TOP = r"\d+"
 RECORDS = {
     "neutron_list": TOP,
-    "rest_bgp": TOP,
-    "rest_bgp:parse_networks": TOP,
-    "rest_bridges": TOP,
-    "rest_chains": TOP,
-    "rest_containers": TOP,
     "rest_hosts": TOP,
-    "rest_hosts:parse_bindings": TOP,
-    "rest_hosts:parse_interfaces": TOP,
-    "rest_ports": TOP,
-    "rest_routers": TOP,
-    "rest_routers:parse_routes": TOP,
-    "rest_traces": TOP,
-    "rest_tunnel_zones": TOP,
-    "rest_tunnel_zones:parse_members": TOP,
 }
 MOST_CUTS = 400
 LINKS3 = '[{"name":"a","status":[],"mtu":1},{"name":"b","status":[],"mtu":2},{"name":"c","status":[],"mtu":3}]'
+
+
+def parse_links(text: str) -> Any:
+    def link(record: dict[str, Any]) -> dict[str, Any] | None:
+        name = _json.get_str(record, "name")
+        return {"name": name, "mtu": _json.get_int(record, "mtu"), "type": _json.get_str(record, "type")} if name else None
+
+    return _rest.read(text, link)
 
 
 def _values(text: str) -> Iterator[tuple[str, int, str]]:
@@ -182,7 +178,7 @@ def test_what_stands_before_a_cut(name: str, path: Path) -> None:
 )
 def test_reading_ends_at_the_first_damage(damaged: str, names: list[str]) -> None:
     assert damaged != LINKS3
-    parsed = rest_hosts.parse_interfaces(damaged)
+    parsed = parse_links(damaged)
     assert [one["name"] for one in parsed.data] == names
     assert parsed.unread
 
@@ -192,7 +188,7 @@ NAMES = ["lo", "eth0"]
 
 
 def _names(text: str) -> tuple[str, list[str], list[tuple[int, int]]]:
-    parsed = rest_hosts.parse_interfaces(text)
+    parsed = parse_links(text)
     return parsed.state, [one["name"] for one in parsed.data], [(one.line, one.column) for one in parsed.unread]
 
 
@@ -228,9 +224,9 @@ def test_what_stands_around_a_document(text: str, told: Any) -> None:
 
 def test_values_that_tell_nothing() -> None:
     text = LINKS.replace("65536", "NaN").replace("1500", "9" * 41)
-    assert [one["mtu"] for one in rest_hosts.parse_interfaces(text).data] == [None, None]
+    assert [one["mtu"] for one in parse_links(text).data] == [None, None]
     for value in ("-Infinity", "1e999", "9" * 100_000, "0." + "1" * 100_000, "null", '"1500"'):
-        parsed = rest_hosts.parse_interfaces(LINKS.replace("1500", value))
+        parsed = parse_links(LINKS.replace("1500", value))
         assert (parsed.state, parsed.data[1]["mtu"]) == ("ok", None)
         json.dumps(parsed.data, allow_nan=False)
 
@@ -238,7 +234,7 @@ def test_values_that_tell_nothing() -> None:
 def test_a_name_that_comes_twice() -> None:
     """Two different values for one name are both rejected."""
     link = '[{"name":"eth0","status":[],"mtu":1500,"type":"Virtual","type":"Tunnel","mtu":1500}]'
-    assert [(one["type"], one["mtu"]) for one in rest_hosts.parse_interfaces(link).data] == [(None, 1500)]
+    assert [(one["type"], one["mtu"]) for one in parse_links(link).data] == [(None, 1500)]
 
 
 @pytest.mark.parametrize("depth", [39, 41, 900, 20_000])
