@@ -94,6 +94,12 @@ class Fleet:
         """Whether the topology comes from NSDB itself, and not from the API."""
         return self.topology.origin.source == "nsdb"
 
+    @property
+    def readers_time_s(self) -> float | None:
+        """The clock of the host that read the topology, in seconds since 1970; None if its facts are missing."""
+        reader = self.by_name.get(self.topology.origin.host)
+        return reader.clock["epoch_s"] if reader else None
+
     def is_complete(self, *command_ids: str) -> bool:
         """Whether the topology lists from these commands, or from the reading of NSDB that replaces them, are complete."""
         cut = self.topology.origin.cut_command_ids

@@ -953,7 +953,7 @@
 
 - {check: topology.nodes, host: a1, item: topology.nsdb, round: 1, at: "", expect: pass, text: "### reading\n{\"type\": \"v5\", \"listed\": {\"Chain\": 1}}\n### Chain\n[{\"at\": [\"77e1\"]}]\n"}
 - {check: topology.nodes, host: a1, item: topology.nsdb, round: 1, at: "", expect: fail, says: "Chain 77e1 in NSDB is cut or malformed", text: "### reading\n{\"type\": \"v5\", \"listed\": {\"Chain\": 1}}\n### Chain\n[{\"malformed\": true, \"at\": [\"77e1\"]}]\n"}
-- {check: topology.nodes, host: a1, item: topology.nsdb, round: 1, at: "", expect: warn, text: "### reading\n{\"type\": \"v5\", \"listed\": {\"Pool\": 1}}\n### Pool\n[{\"malformed\": true, \"at\": [\"77e1\"]}]\n"}
+- {check: topology.nodes, host: a1, item: topology.nsdb, round: 1, at: "", expect: warn, text: "### reading\n{\"type\": \"v5\", \"listed\": {\"TraceRequest\": 1}}\n### TraceRequest\n[{\"malformed\": true, \"at\": [\"77e1\"]}]\n"}
 - {check: topology.nodes, host: a1, host_state: not_reached, at: "", expect: unknown}
 
 - {check: overlay.mtu.dhcp, host: a1, item: topology.subnets, at: c1, expect: fail, says: "an MTU of 1500", replace: ['"interfaceMTU":null', '"interfaceMTU": 1500'], and: [{host: c1, item: agent.packages, replace: ["midolman 5.2.2", "midolman 2:2015.06.1-1"]}]}

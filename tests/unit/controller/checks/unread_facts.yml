@@ -27,7 +27,7 @@ only compared with the peers of a host that is already suspected:
   - cassandra.exceptions
   - cassandra.heap_*_bytes
   - cassandra.native_versions
-  - cassandra.pools.*
+  - cassandra.pools
   - cassandra.ring.*
   - host.os_id
   - link_settings.*
@@ -65,13 +65,5 @@ for midonet_facts and the info modules only:
   - firewall.firewalld
   - memory.*_bytes
   - processors.boot_epoch_s
-  - topology.*.tenant
-  - topology.all_ports.bgp_sessions
-  - topology.all_ports.tunnel_key
-  - topology.bgp_peers.*
-  - topology.interfaces.endpoint
-  - topology.leases.subnet
-  - topology.neutron.agents.agent_type
-  - topology.neutron*.ports.port_security
   - zookeeper.tree.children
   - zookeeper.zxid

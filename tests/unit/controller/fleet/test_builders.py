@@ -15,12 +15,13 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller im
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.builders import BUILDERS, Builder, fleet_fact, run
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.entry import about
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.index import Fleet
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 
 
 def facts_from(wanted: Iterable[str], **functions: Callable[..., Any]) -> Iterator[tuple[str, Any]]:
     """Run these builders. A name that ends in "_" is an intermediate result."""
     builders = {name: Builder(name, function, is_fact=not name.endswith("_")) for name, function in functions.items()}
-    return ((name, list(value)) for name, value, _about in run(builders, Fleet([]), wanted))
+    return ((name, list(value)) for name, value, _about in run(builders, Fleet([], Topology()), wanted))
 
 
 def test_only_what_is_needed_is_built_and_only_facts_are_yielded() -> None:

@@ -7,6 +7,7 @@ import ipaddress
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.hosts import read_host
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.index import Fleet
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.routing import Networks
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 from hypothesis import given
 from hypothesis import strategies as st
 from partial_facts import complete
@@ -48,6 +49,6 @@ def test_inside(addresses: list[list[str]], network: str) -> None:
     ]
     every = [(host.name, address) for host, own in zip(hosts, addresses, strict=True) for address in own]
     wanted = [(name, address) for name, address in every if ":" not in network and address != "?" and inside(address, network)]
-    found = Fleet(hosts).inside(network)
+    found = Fleet(hosts, Topology()).inside(network)
     assert [(host.name, address) for _number, host, address in found] == wanted
     assert found == sorted(found, key=lambda one: one[0])

@@ -29,7 +29,7 @@ def api(**lists: Any) -> Facts:
 
 
 def of(name: str, *hosts: Facts) -> list[Facts]:
-    sketch = next((one["topology"] for one in hosts if "topology" in one), {})
+    sketch = next((one.pop("topology") for one in hosts if "topology" in one), {})
     built: list[Facts] = fleet.build(map(complete, hosts), topology_sketch.built(sketch, is_whole=True))[name]
     return built
 

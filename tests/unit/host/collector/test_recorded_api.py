@@ -51,7 +51,7 @@ def test_every_list_is_whole(release, tmp_path):
         assert [one.id for one in getattr(topology, ours).all()] == [one["id"] for one in recorded(release, path)]
         assert [one.name for one in getattr(topology, ours).all()] == [one["name"] for one in recorded(release, path)]
     members = [
-        (zone.id, one["hostId"], one["ipAddress"])
+        (zone["id"], one["hostId"], one["ipAddress"])
         for zone in recorded(release, "/tunnel_zones")
         for one in recorded(release, f"/tunnel_zones/{zone['id']}/hosts")
     ]

@@ -25,16 +25,16 @@ PASSWORD = 'Canary9x7Q "quoted\\'
 TOKEN = "Canary9x7QToken"
 ROUTER = "5a7d6f1e-33c2-4d0e-90a2-17d1e0000001"
 LISTS = {
-    "/ports": "rest_ports/v5.2",
-    "/routers": "rest_routers/v5.2",
+    "/ports": "_rest/ports_v5.2",
+    "/routers": "_rest/routers_v5.2",
     "/hosts": "rest_hosts/v5.2",
-    "/tunnel_zones": "rest_tunnel_zones/v5.2",
-    "/chains": "rest_chains/v5",
-    "/bridges": "rest_bridges/v5",
+    "/tunnel_zones": "_rest/tunnel_zones_v5.2",
+    "/chains": "_rest/chains_v5",
+    "/bridges": "_rest/bridges_v5",
     "/system_state": "rest_system_state/v5.2",
-    f"/routers/{ROUTER}/bgp_peers": "rest_bgp/peers_v5.2",
-    f"/routers/{ROUTER}/bgp_networks": "rest_bgp/networks_v5.2",
-    f"/routers/{ROUTER}/routes": "rest_routers/routes_v5.2",
+    f"/routers/{ROUTER}/bgp_peers": "_rest/bgp_peers_v5.2",
+    f"/routers/{ROUTER}/bgp_networks": "_rest/bgp_networks_v5.2",
+    f"/routers/{ROUTER}/routes": "_rest/routers_routes_v5.2",
 }
 
 
@@ -119,10 +119,10 @@ def test_a_login_and_lists(api, tmp_path, shell, curl):
     assert parts["login"].split()[1] == "200"
     assert set(parts) == {"login", "/system_state", "/ports", "/bridges", "/chains", "/traces", "/routers", "/hosts", "/tunnel_zones"} | {
         f"/routers/{ROUTER}/{name}" for name in ("bgp_peers", "bgp_networks", "routes")
-    } | {f"/tunnel_zones/{one['id']}/hosts" for one in json.loads((FIXTURES / "rest_tunnel_zones" / "v5.2.txt").read_text())}
+    } | {f"/tunnel_zones/{one['id']}/hosts" for one in json.loads((FIXTURES / "_rest/tunnel_zones_v5.2.txt").read_text())}
     heads, body = parts["/ports"].split("\n\n", 1)
     assert [line.split(":")[0].split()[0] for line in heads.split("\n")] in (["HTTP/1.1", "Content-Type"], ["HTTP/1.0", "Content-Type"])
-    assert [one["id"] for one in json.loads(body)] == [one["id"] for one in json.loads((FIXTURES / "rest_ports" / "v5.2.txt").read_text())]
+    assert [one["id"] for one in json.loads(body)] == [one["id"] for one in json.loads((FIXTURES / "_rest/ports_v5.2.txt").read_text())]
     assert "http://" not in output.stdout
     assert parts["/traces"].split()[1] == "404"
     assert dict(api.asked)["/ports"] == "application/vnd.org.midonet.collection.Port-v3+json"
@@ -172,7 +172,7 @@ def test_an_address_that_is_none_is_not_used(tmp_path, url):
 
 
 def test_identities(tmp_path):
-    (tmp_path / "list.json").write_text((FIXTURES / "rest_ports" / "v5.2.txt").read_text())
+    (tmp_path / "list.json").write_text((FIXTURES / "_rest/ports_v5.2.txt").read_text())
     command = f"rest_ids hostId networkAddress <{tmp_path}/list.json; echo; rest_ids <{tmp_path}/list.json"
     found = Run([item("ids", command)]).outputs["ids"].stdout
     bound, every = (part.split() for part in found.split("\n\n"))

@@ -185,18 +185,18 @@ def test_a_rule_that_is_deleted_during_the_reading_is_not_broken(tree):
 
 def test_a_port_whose_filter_is_replaced_all_the_time_has_no_missing_chain(tree):
     healthy = recorded_nsdb.topology_of(tree)
-    port = next(port for port in healthy.ports.values() if port["in_filter"] and port["active"])
-    port_path = f"{MODELS}/Port/{port['id']}"
+    port = next(port for port in healthy.ports.values() if port.in_filter and port.active)
+    port_path = f"{MODELS}/Port/{port.id}"
     numbers = itertools.count(1)
 
     def replace_filter(path):
         if path == port_path:
             chain = str(uuid.UUID(int=next(numbers)))
             server.write(f"{MODELS}/Chain/{chain}", {**tree[path], "text": f"id {in_protobuf(chain)}"})
-            server.write(path, {**tree[path], "text": tree[path]["text"].replace(in_protobuf(port["in_filter"]), in_protobuf(chain))})
+            server.write(path, {**tree[path], "text": tree[path]["text"].replace(in_protobuf(port.in_filter), in_protobuf(chain))})
 
     with served(tree) as server:
         server.before = replace_filter
         topology = topology_from(read(server))
-    assert topology.ports[port["id"]]["in_filter"] not in topology.chains
+    assert topology.ports[port.id]["in_filter"] not in topology.chains
     assert [problem.text for problem in audit.problems(topology)] == [problem.text for problem in audit.problems(healthy)]

@@ -45,6 +45,7 @@ def test_every_parser_is_reached_from_a_command() -> None:
     files = TESTS.parent.glob("roles/*/commands.yml")
     collected = {command["id"] for file in files for command in yaml.load(file.read_text(), yaml.CSafeLoader)["commands"]}
     pending = [subsystem for subsystem in HOST.glob("facts/[!_]*.py") if commands_read_by(subsystem) & collected]
+    pending += (TESTS.parent / "plugins/plugin_utils/_controller/topology/sources").glob("*.py")
     reached: set[tuple[Path, str]] = set()
     while pending:
         new = names_used_by(pending.pop()) - reached

@@ -74,7 +74,7 @@ def build_traces(fleet: Fleet) -> Built[Iterable[Tracer] | None]:
     reason = fleet.topology.origin.reason or f"{fleet.topology.origin.source_name} was not asked for traces"
     shared = fleet.shared("topology.rest")
     if traces.was_read:
-        now = fleet.by_name[fleet.topology.origin.host].clock["epoch_s"]
+        now = fleet.readers_time_s
         tracers = [_tracer(trace, now) for trace in traces.values()]
         return tracers, about("known", reason, (), shared)
     # Traces are requested together with the ports, so an API that returned only the ports has no traces.

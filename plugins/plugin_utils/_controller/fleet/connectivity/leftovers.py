@@ -26,7 +26,7 @@ def build_test_networks(fleet: Fleet) -> Built[list[OwnNetwork] | None]:
     shared = fleet.shared("topology.rest")
     if not fleet.topology.chains.was_read:
         return None, about("not_applicable", f"{fleet.topology.origin.source_name} did not list its chains", shared=shared)
-    now_s = fleet.by_name[fleet.topology.origin.host].clock["epoch_s"]
+    now_s = fleet.readers_time_s
     names = (_CHAIN_NAME.fullmatch(chain.name or "") for chain in fleet.topology.test_chains)
     networks = [OwnNetwork(name=name[1], expired_s=_seconds_since(name[2], now_s)) for name in names if name]
     if fleet.test_hosts:  # the list is from before this run's test, which has dealt with the expired ones
