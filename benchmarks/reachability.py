@@ -37,13 +37,13 @@ LONGEST_READING_S = 1800
 # Prints the processor time that the facts took, the faults that were found, and the size of the matrix.
 WORK = """
 import gc, json, pickle, sys, time
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.matrix import matrix_csv, matrix_html
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import access, audit, index, promises
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import access, audit, loading, promises
 gc.disable()  # as in a run
 with open(sys.argv[1], "rb") as file:
     outputs = {(output.item, output.round): output for output in pickle.load(file)}
-listed = index.VirtualTopology(facts.build(outputs, {"name": "api1", "groups": ["api"], "state": "complete"})["topology"])
+listed = loading.load([(outputs, {"name": "api1", "groups": ["api"], "state": "complete"})])
+listed.all_broken()  # which decodes every rule
 del outputs
 facts_s = time.process_time()
 faults = [problem for problem in promises.problems(listed) if problem.kind is not audit.Kind.CHOICE]

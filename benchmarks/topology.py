@@ -71,11 +71,14 @@ def ask(action, task_vars, host, commands, round_number, params, options):
 # Prints how many chains' rules the facts of a record's host have.
 CHAINS_READ = """
 import sys
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import host_facts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 record, host = Record.open(sys.argv[1]), sys.argv[2]
-topology = facts.build(record.outputs(host), {"name": host, "groups": record.planned_groups(host), "state": "complete"})["topology"]
-print(sum(path.endswith("/rules") for path in (topology or {}).get("complete_lists") or ()))
+if hasattr(host_facts, "topology_of"):
+    print(sum(chain.rules.is_whole for chain in host_facts.topology_of(record).chains.values()))
+else:  # the earlier commit
+    topology = host_facts.facts_of(record, host)["topology"]
+    print(sum(path.endswith("/rules") for path in (topology or {}).get("complete_lists") or ()))
 """
 # Runs a command and prints what it used. The kernel counts a parent's memory in its child's peak, so the parent must be small.
 MEASURED = """

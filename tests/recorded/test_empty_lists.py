@@ -10,12 +10,14 @@ from __future__ import annotations
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
+from unittest import mock
 
 import yaml
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks, pipeline
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.host_facts import facts_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks, fleet, pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.host_facts import facts_of, topology_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from answers import fleet_facts
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.sources.nsdb import nsdb_nodes
 from real_records import real_records
 
 FieldPath = tuple[str, ...]
@@ -40,19 +42,31 @@ def emptied(value: Any, path: FieldPath) -> Any:
     return value
 
 
-def is_green(hosts: list[Any]) -> bool:
+def is_green(hosts: list[Any], topology: Topology) -> bool:
     all_checks = pipeline.collection_checks()
     needed = {check.id for check in all_checks if check.needed_for}
-    findings = checks.evaluate(all_checks, hosts, fleet_facts(hosts))
+    findings = checks.evaluate(all_checks, hosts, fleet.build(hosts, topology))
     assert [finding.reason for finding in findings if finding.status == "error"] == []
     return not any(finding.status == "fail" or (finding.status == "unknown" and finding.check in needed) for finding in findings)
+
+
+def without_each_kind(record: Record) -> Iterator[tuple[str, Topology]]:
+    """The topology as it would be if NSDB had no node of one kind."""
+    parsed = nsdb_nodes.parse(record.outputs(topology_of(record).origin.host)["topology.nsdb", 1].stdout)
+    tree = parsed.data
+    for kind in filter(tree.nodes.get, tree.nodes):
+        without = tree._replace(nodes={**tree.nodes, kind: []}, listed={**tree.listed, kind: 0})
+        with mock.patch.object(nsdb_nodes, "parse", return_value=type(parsed)(parsed.state, without)):
+            yield kind, topology_of(Record.open(record.path))
 
 
 def test_only_the_lists_that_a_cloud_can_do_without_may_be_empty(tmp_path: Path) -> None:
     record = Record.open(real_records()["cloud-healthy"].unpack(tmp_path))
     hosts = [facts_of(record, name) for name in record.hosts()]
-    assert is_green(hosts)
+    topology = topology_of(record)
+    assert is_green(hosts, topology)
     paths = {path for host in hosts for path in lists_in(host) if path[0] not in ("about", "host")}  # these describe the run
-    unnoticed = {".".join(path) for path in paths if is_green(emptied(hosts, path))}
+    unnoticed = {".".join(path) for path in paths if is_green(emptied(hosts, path), topology)}
+    unnoticed |= {f"nsdb:{kind}" for kind, without in without_each_kind(record) if is_green(hosts, without)}
     by_reason = yaml.safe_load(Path(__file__).with_name("empty_lists.yml").read_text("utf-8"))
     assert unnoticed == {name for names in by_reason.values() for name in names}

@@ -132,9 +132,7 @@ def test_a_healthy_host_is_fully_judged(walk: Walk, host: str) -> None:
     if host == "cassandra1":  # whose nodetool knows status alone
         unknown.pop("cassandra", None)
     if host == "api1":  # to whose API nobody can log in
-        assert ".midonetrc cannot be read" in unknown.pop("api") and ".midonetrc cannot be read" in unknown.pop("topology")
-    elif "topology" in unknown:  # it tried NSDB, and this ZooKeeper only answers four-letter words
-        assert re.search("Python is not installed|it closed the connection", unknown.pop("topology"))
+        assert ".midonetrc cannot be read" in unknown.pop("api")
     # The daemons of these hosts are made of words, and write no log, and a secret stands in a line that bgpd does not have; which is
     # told, and no more than that.
     known = re.compile(r"(bgp|zookeeper)\.log: no log: .*|bgp\.config was only partly understood \(line \d+, column 1: 'snmp-server .*")

@@ -16,6 +16,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ac
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.errors import UserError
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.export import data_type
 from generate_info_modules import SAMPLE_ARGUMENTS, SAMPLE_HOSTS, document
 from topology_sketch import built
 
@@ -23,7 +25,7 @@ ROOT = Path(__file__).resolve().parents[4]
 COLLECTION = "ansible_collections.midonet.diagnostics.plugins"
 MODULES = sorted(info.QUERIES)
 RECORDS = [ROOT / "inventories" / name for name in ("demo-healthy", "demo-record")]
-SCHEMA = schema_of(facts.HostFacts)["properties"]
+SCHEMA = {**schema_of(facts.HostFacts)["properties"], "topology": schema_of(data_type(Topology | None))}
 KINDS = {"list": list, "dict": dict, "str": str, "int": int, "float": (int, float), "bool": bool}
 ACTION = SimpleNamespace(template=lambda value: value)
 
@@ -113,7 +115,7 @@ def test_what_the_facts_look_for_was_asked(name, monkeypatch):
 
 
 @pytest.mark.parametrize(
-    ("name", "programs"), [("ping_info", 0), ("host_bindings_info", 1), ("tunnel_zone_info", 2), ("zookeeper_info", 0)]
+    ("name", "programs"), [("ping_info", 0), ("host_bindings_info", 0), ("tunnel_zone_info", 0), ("zookeeper_info", 0)]
 )
 def test_slow_programs_are_started_only_where_they_are_needed(name, programs):
     ids = info.commands_of(info.QUERIES[name])

@@ -198,5 +198,5 @@ def test_a_port_whose_filter_is_replaced_all_the_time_has_no_missing_chain(tree)
     with served(tree) as server:
         server.before = replace_filter
         topology = topology_from(read(server))
-    assert topology.ports[port.id]["in_filter"] not in topology.chains
+    assert topology.ports[port.id].in_filter not in topology.chains
     assert [problem.text for problem in audit.problems(topology)] == [problem.text for problem in audit.problems(healthy)]
