@@ -74,6 +74,6 @@ def test_a_role_reads_nsdb_too(shop, cloud):
 
 @pytest.mark.parametrize(("host", "source"), [("zk1", "nsdb"), ("api1", "api")])
 def test_a_module_asks_the_api_only_if_nsdb_fails(shop, cloud, host, source):
-    module = ("-m", "midonet.diagnostics.topology_info", "-a", "query=topology.source")
+    module = ("-m", "midonet.diagnostics.topology_info", "-a", "query=topology.origin.source")
     ended = shop.run("ansible", host, *cloud, *module)
     assert f'"result": "{source}"' in ended.output and "about" not in ended.output, ended.output
