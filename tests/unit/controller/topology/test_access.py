@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Who can reach whom, and what a change does to it, held against a walk of every pair of VMs."""
+"""Who can reach whom, and what a change does to it, compared with a walk of every pair of VMs."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What the hosts saw is held against the simulation of a real cluster's topology."""
+"""What the hosts saw is compared with the simulation of a real cluster's topology."""
 
 from __future__ import annotations
 

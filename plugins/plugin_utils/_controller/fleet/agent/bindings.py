@@ -62,7 +62,7 @@ _ONE_SLIP = 0.9
 
 @fleet_fact("bindings")
 def build_bindings(fleet: Fleet) -> Built[Iterable[Binding] | None]:
-    """Virtual ports bound to interfaces of hosts of the inventory; null when the API returned nothing."""
+    """Virtual ports bound to interfaces of hosts of the inventory; null when no topology was read."""
     evidence = ("underlay.ip_link", "overlay.datapath")
     shared = fleet.shared("topology.rest")
     if not fleet.topology.bindings.was_read:
@@ -72,7 +72,7 @@ def build_bindings(fleet: Fleet) -> Built[Iterable[Binding] | None]:
 
 @fleet_fact("bound_ports")
 def build_bound_ports(fleet: Fleet) -> Built[Iterable[BoundPort] | None]:
-    """The same bindings, compared with those of the whole cloud; null when the API returned nothing."""
+    """The same bindings, compared with those of the whole cloud; null when no topology was read."""
     evidence = ("underlay.ip_link",)
     shared = fleet.shared("topology.rest")
     if not fleet.topology.bindings.was_read:

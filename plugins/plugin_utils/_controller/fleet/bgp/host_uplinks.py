@@ -49,7 +49,7 @@ _TRIAL_SERVICES = (("icmp", None), ("tcp", 22), ("tcp", 80), ("tcp", 443))
 
 @fleet_fact("host_uplinks")
 def build_host_uplinks(fleet: Fleet, router_bindings: list[Binding]) -> Built[Iterable[HostUplink] | None]:
-    """Uplinks whose next hop is their own host; null when the API returned nothing."""
+    """Uplinks whose next hop is their own host; null when no topology was read."""
     shared = fleet.shared("topology.rest")
     if not fleet.topology.ports.was_read or not fleet.topology.bindings.was_read:
         return None, about("unknown", fleet.topology.origin.reason, _EVIDENCE, shared)

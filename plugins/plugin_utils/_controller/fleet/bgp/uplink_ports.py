@@ -39,7 +39,7 @@ _NO_UPLINK = blank(UplinkPort)
 @fleet_fact("uplink_ports")
 def build_uplink_ports(fleet: Fleet, router_bindings: list[Binding]) -> Built[Iterable[UplinkPort]]:
     """Ports of virtual routers that the interfaces of gateways are bound to, and gateways with none; one entry with null leaves for each
-    gateway when the API returned nothing.
+    gateway when no topology was read.
     """
     shared = fleet.shared("topology.rest")
     return _uplink_ports(fleet, router_bindings), about(evidence=["bgp.addresses"], shared=shared)

@@ -136,7 +136,7 @@ def build_overlay(fleet: Fleet) -> Built[Overlay | None]:
 
 @fleet_fact("tunnel_endpoints")
 def build_tunnel_endpoints(fleet: Fleet, endpoints: list[Endpoint]) -> Built[Iterable[Endpoint] | None]:
-    """The tunnel end of every agent host in every overlay zone; one entry for each agent host when the API returned nothing: with null
+    """The tunnel end of every agent host in every overlay zone; one entry for each agent host when no topology was read: with null
     leaves, or with the interface towards the NSDB when its MTU is smaller than that of most in its network; null where no host runs
     MidoNet.
     """

@@ -195,7 +195,7 @@ class _Comparison:
         return _entry(label, uuid, "is in state ERROR in Neutron, so MidoNet has missed or refused an update of it", self._fixes.of([pair]))
 
     def _compare_mtus(self, networks: Iterable[NeutronObject]) -> Iterator[NeutronDifference]:
-        """Without an MTU of its own, a subnet gets the agent's, which the checks of the overlay hold against the tunnels."""
+        """Without an MTU of its own, a subnet gets the agent's, which the checks of the overlay compare with the tunnels."""
         subnets = group_by(self._topology.subnets.known, lambda subnet: subnet.bridge_id)
         for network in networks:
             given = {subnet.mtu for subnet in subnets.get(network.id, ()) if subnet.mtu and subnet.enabled is not False}

@@ -57,17 +57,20 @@ class Harm:
         named = [fault for fault in self._faults if not ids.isdisjoint((fault.subject.id, fault.suspect, *fault.nodes))]
         # A port's change shows in its subnet or its groups too.
         shared = [fault for fault in self._faults if drifted.id in fault.vms and fault.subject.kind in _SHARED_BY_PORTS]
-        return [*(vm for fault in (*named, *shared) for vm in fault.vms), *self._routed_differently(drift)]
+        return [*(vm for fault in (*named, *shared) for vm in fault.vms), *self._behind_changed_routing(drift)]
 
-    def _routed_differently(self, drift: Drift) -> list[str]:
-        """The VMs of a router, an interface or a route that only one side has. What was made of the copy cannot show whose these are."""
-        kind, in_neutron, in_midonet = drift
-        if in_neutron and in_midonet:
-            has_withdrawn_route = kind is kinds.ROUTERS and _has_withdrawn_route(in_neutron, in_midonet)
-            return self._on_networks_of(in_midonet.id) if has_withdrawn_route else []
-        if kind is kinds.ROUTERS:
-            return self._on_networks_of(drift.either.id)
-        return self._cloud.on(drift.either.network_id) if getattr(drift.either, "kind", None) == kinds.INTERFACE else []
+    def _behind_changed_routing(self, drift: Drift) -> list[str]:
+        """The VMs behind a router or an interface that only one side has, or behind a router whose route Neutron has withdrawn.
+
+        The promises cannot name them, because MidoNet's devices agree with its own, outdated copy.
+        """
+        drifted = drift.either
+        is_on_one_side = drift.in_neutron is None or drift.in_midonet is None
+        if drift.kind is kinds.ROUTERS:
+            changes_routing = is_on_one_side or _has_withdrawn_route(drift.in_neutron, drift.in_midonet)
+            return self._on_networks_of(drifted.id) if changes_routing else []
+        is_interface = drift.kind is kinds.PORTS and drifted.kind == kinds.INTERFACE
+        return self._cloud.on(drifted.network_id) if is_interface and is_on_one_side else []
 
     def _on_networks_of(self, router: str) -> list[str]:
         interfaces = [port for port in self._ports if (port.device_id, port.kind) == (router, kinds.INTERFACE)]

@@ -48,7 +48,7 @@ _TapBindings = list[tuple[str, str]]  # the port ID and the host ID of each bind
 @fleet_fact("taps")
 def build_taps(fleet: Fleet) -> Built[Iterable[Tap] | None]:
     """The taps of known virtual ports, each on the host where it is; one entry with null leaves for an agent host that did not list its
-    interfaces; null when the API returned nothing.
+    interfaces; null when no topology was read.
     """
     evidence = ("underlay.ip_link",)
     shared = fleet.shared("topology.rest")

@@ -51,13 +51,13 @@ class VirtualPort(TypedDict):
 
 @fleet_fact("virtual_routers")
 def build_virtual_routers(fleet: Fleet, router_bindings: list[Binding]) -> Built[Iterable[VirtualRouter] | None]:
-    """Virtual routers; null when the API returned nothing."""
+    """Virtual routers; null when no topology was read."""
     return _virtual_routers(fleet, _by_port(router_bindings)), _about_routers(fleet, "topology.rest")
 
 
 @fleet_fact("virtual_ports")
 def build_virtual_ports(fleet: Fleet, router_bindings: list[Binding]) -> Built[Iterable[VirtualPort] | None]:
-    """Ports of virtual routers; null when the API returned nothing."""
+    """Ports of virtual routers; null when no topology was read."""
     return _virtual_ports(fleet, _by_port(router_bindings)), _about_routers(fleet, "topology.rest")
 
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What Neutron's objects promise, held against what the simulation does. PRIVATE to the collection: may change without notice.
+"""What Neutron's objects promise, compared with what the simulation does. PRIVATE to the collection: may change without notice.
 
 problems(topology) is the audit's problems, graded by the simulation, and whatever else breaks a promise. VMs that are treated alike are
 simulated once. docs/reachability.md lists the promises.
