@@ -46,7 +46,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 topology:
-  description: The virtual topology. A list that was not read is null. Null if unavailable; RV(about) says why.
+  description: The virtual topology. A list that was not read in full is null. Null if unavailable; RV(about) says why.
   returned: when the host answered
   type: dict
   contains:

@@ -56,14 +56,20 @@ def _attempt(outputs: Outputs, host: Mapping[str, Any]) -> _Attempt:
     return _Attempt(host["name"], "api" in host["groups"], topology, about)
 
 
-def _worth(attempt: _Attempt) -> tuple[bool, ...]:
-    """Highest for all of NSDB, then for all that the API gives, then for less. Only one API host is asked for ports and rules."""
+def _worth(attempt: _Attempt) -> tuple[int, ...]:
+    """A key by which the most useful reading sorts last."""
     topology = attempt.topology
     if topology is None:
         return ()
-    is_whole = attempt.about["state"] == "known"
-    is_whole_nsdb = is_whole and topology.origin.source == "nsdb"
-    return topology.ports.was_read, is_whole, is_whole_nsdb, RULES in attempt.about["evidence"]
+    reading = topology.origin.reading
+    has_no_gap = attempt.about["state"] == "known"
+    return (
+        topology.ports.was_read,  # most API hosts are asked only for hosts and tunnel zones, and have no gap in those
+        has_no_gap,
+        has_no_gap and reading is not None,  # all of NSDB is more than all that the API gives
+        RULES in attempt.about["evidence"],  # the API host that stood in for NSDB
+        reading.nodes - reading.unread if reading else 0,
+    )
 
 
 def _add_from_other_hosts(topology: Topology, attempts: Sequence[_Attempt]) -> None:

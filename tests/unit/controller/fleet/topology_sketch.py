@@ -49,6 +49,8 @@ def built(sketch: Sketch | Topology, unread: Collection[str] = (), is_whole: boo
             getattr(topology, name).fill((_object(model_class, entry) for entry in sketch[name]), is_whole and name not in unread)
     topology.routers.fill(map(_router, sketch.get("routers", ())), is_whole)
     topology.link()
+    for bridge in topology.bridges.with_stubs():  # as if it came from the API
+        bridge.ports.location = bridge.router_ports.location = "/ports"
     if "neutron" in sketch:
         topology.neutron_answers.append(model.NeutronAnswer("api1", _neutron(sketch["neutron"]), topology.neutron))
     _add_owned_lists(topology, sketch)

@@ -12,11 +12,11 @@ from functools import cache
 import pytest
 import recorded_cloud
 import recorded_nsdb
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit, model
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit, loading, model
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import BrokenObject, NotRead, Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.export import as_data
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.gaps import gaps
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.sources.decoding import decode
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.sources.decoding import Malformed, decode
 from recorded_cloud import uuid
 
 TREES = ["5.6.0-every-kind", "2015.06-every-kind"]
@@ -127,3 +127,25 @@ def test_an_unknown_field_of_a_rule_is_kept_if_it_is_set():
     rule = recorded_cloud.rules(bodies, f"OS_SG_{uuid('sg:db')}_INGRESS")[0]
     rule.update(matchFutureField=True, unsetFutureField=None)
     assert recorded_cloud.topology_of(bodies).rules_by_id[rule["id"]].condition.unknown_fields == ("matchFutureField",)
+
+
+def test_a_router_whose_port_is_malformed_does_not_seem_to_have_fewer():
+    bodies, healthy = recorded_cloud.listings(), recorded_cloud.topology()
+    link = next(port for port in healthy.router_ports if port.device.name == "r-alpha" and port.peer)
+    next(port for port in bodies["/ports"] if port["id"] == link.id)["portMac"] = 7
+    topology = recorded_cloud.topology_of(bodies)
+    assert [router.name for router in topology.routers.values() if not router.ports.is_whole] == ["r-alpha"]
+    assert [bridge.id for bridge in topology.bridges.values() if not bridge.router_ports.is_whole] == [link.peer.device_id]
+
+
+def test_a_nat_target_has_only_real_ports():
+    with pytest.raises(Malformed):
+        decode(model.NatTarget, "api", {"addressFrom": "10.0.0.1", "portTo": 65536})
+
+
+def test_of_two_cut_readings_the_longer_one_is_used():
+    whole = reading(TREES[0])
+    cuts = {"api1": "### Network", "api2": "### Rule\n"}
+    outputs = {host: replace(whole, stdout=whole.stdout.partition(cut)[0], truncated=True) for host, cut in cuts.items()}
+    topology = loading.load(({(output.item, 1): output}, {"name": host, "groups": ["api"]}) for host, output in outputs.items())
+    assert (topology.origin.host, {chain["rules"] for chain in as_data(topology.chains) if chain["rules"] != []}) == ("api2", {None})

@@ -332,8 +332,8 @@ def test_details_by_rest() -> None:
     said += f'### /bridges/{bridge}/dhcp/10.1.0.0_24/hosts\n{OK_HEAD}[{{"macAddr":"fa:16:3e:00:00:01","ipAddr":"10.1.0.5"}}]\n'
     found = built("api", topology__rest_details=said)["topology"]
     assert [(one["name"], one["alive"]) for one in as_data(found.hosts)] == [("gateway1", True), ("compute1", True), ("compute2", False)]
-    assert [one["address"] for one in as_data(found.zone_members)] == ["172.16.0.11", "172.16.0.12", "172.16.0.13"]
-    assert (as_data(found.leases), len(found.hosts.resolve("x").interfaces.all())) == (
+    assert [one["address"] for one in as_data(found.zone_members.known)] == ["172.16.0.11", "172.16.0.12", "172.16.0.13"]
+    assert (as_data(found.leases.known), len(found.hosts.resolve("x").interfaces.all())) == (
         [{"mac": "fa:16:3e:00:00:01", "address": "10.1.0.5", "name": None, "options": []}],
         3,
     )

@@ -26,7 +26,7 @@ def build_vteps(fleet: Fleet) -> Built[Iterable[VtepEntry] | None]:
     vteps = fleet.topology.vteps
     if vteps.was_read:
         host = fleet.topology.origin.vteps_host
-        return as_data(vteps), about(shared=[{"host": host, "item": "topology.rest"}] if host else shared)
+        return as_data(vteps.known), about(shared=[{"host": host, "item": "topology.rest"}] if host else shared)
     zones = fleet.topology.zones
     if not zones.was_read:
         return None, about("unknown", fleet.topology.origin.reason, shared=shared)

@@ -165,6 +165,8 @@ class Cloud:
         if not self.neutron_ports_on(bridge) or not bound <= topology.neutron.ports.keys():
             return ""
         holders = [port for port in self.neutron_ports_on(bridge) if port.may_use(address)]
+        if topology.ports.malformed.intersection(port.id for port in holders):
+            return ""
         if not holders:
             return "which no port has"
         if any(port.id in bound or self._is_linked(port.id) or port.kind == "network:remote_site" for port in holders):

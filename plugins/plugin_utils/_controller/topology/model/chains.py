@@ -26,6 +26,12 @@ def _unsigned_short(number: int) -> int:
     return number & 0xFFFF
 
 
+def _port_number(number: int) -> int:
+    if not 0 <= number <= 0xFFFF:
+        raise ValueError(f"{number} is no port")
+    return number
+
+
 def _port_range(bounds: dict[str, Any]) -> list[int | None] | None:
     first, last = dict.get(bounds, "start"), dict.get(bounds, "end")
     return None if first is None and last is None else [first, last]
@@ -173,8 +179,8 @@ class NatTarget:
 
     first_address: Annotated[str, "First address.", Keys("nw_start", "nwStart", "addressFrom", ip_address)]
     last_address: Annotated[str | None, "Last address.", Keys("nw_end", "nwEnd", "addressTo", ip_address)] = None
-    first_port: Annotated[int, "First port, or 0.", Keys("tp_start", "tpStart", "portFrom")] = 0
-    last_port: Annotated[int, "Last port, or 0.", Keys("tp_end", "tpEnd", "portTo")] = 0
+    first_port: Annotated[int, "First port, or 0.", Keys("tp_start", "tpStart", "portFrom", _port_number)] = 0
+    last_port: Annotated[int, "Last port, or 0.", Keys("tp_end", "tpEnd", "portTo", _port_number)] = 0
 
     @property
     def addresses(self) -> str:

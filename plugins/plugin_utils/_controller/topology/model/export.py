@@ -21,11 +21,11 @@ def declared_fields(model_class: Any) -> dict[str, tuple[Any, ...]]:
 
 
 def as_data(value: Any) -> Any:
-    """Any part of the model as dicts and lists. A list that was not read becomes None."""
+    """Any part of the model as dicts and lists. A list that was not read in full becomes None, lest it look shorter than it is."""
     if isinstance(value, Listing):
-        return as_data(value.known) if value.was_read else None
+        return as_data(value.known) if value.is_whole else None
     if isinstance(value, Catalog):
-        return as_data(list(value.values())) if value.was_read else None
+        return as_data(list(value.values())) if value.is_whole else None
     if isinstance(value, frozenset):
         return sorted(value)
     if isinstance(value, (list, tuple)):

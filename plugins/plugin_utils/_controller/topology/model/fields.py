@@ -56,7 +56,10 @@ def positive(number: int) -> int | None:
 
 
 def ip_address(text: str) -> str:
-    network(str.strip(text))
+    """Accepts an address with or without a prefix length."""
+    if not isinstance(text, str):
+        raise TypeError("an address that is no text")
+    network(text)
     return text
 
 

@@ -49,7 +49,7 @@ def _gaps_in_optional_lists(topology: Topology) -> Iterator[str]:
     """Not every release has these lists, so they count only if something needs them."""
     has_balancers = any(router.balancer_id for router in topology.routers.values())
     balancing = (topology.balancers, topology.pools, topology.vips, topology.pool_members)
-    if has_balancers and not all(objects.is_whole for objects in balancing):
+    if has_balancers and not all(objects.is_intact for objects in balancing):
         yield topology.balancers.label
     has_containers = any(port.container_id for port in topology.ports.values())
     if has_containers and not topology.containers.is_whole:

@@ -25,7 +25,7 @@ _BALANCING = "the lists of load balancers"
 
 @dataclass(eq=False)
 class Topology:
-    """The virtual topology. A list that was not read is null."""
+    """The virtual topology. A list that was not read in full is null."""
 
     origin: Annotated[Origin, "Where it comes from."] = field(default_factory=Origin)
     hosts: Annotated[OwnerCatalog[Host], "The hosts of agents."] = catalog("the list of hosts", Host)

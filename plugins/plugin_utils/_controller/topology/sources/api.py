@@ -44,6 +44,7 @@ from ..model import (
     ZoneMember,
 )
 from ..model.listing import OwnerCatalog, concatenate
+from . import malformed_ports
 from .decoding import Malformed, Raw, checked, decode, is_test_object
 from .rules import RuleDecoder
 
@@ -101,7 +102,13 @@ class ApiSource:
         self._read_groups()
         self._read_services()
         topology.link()
+        self._mark_owners_of_malformed_ports()
         _note_locations(topology)
+
+    def _mark_owners_of_malformed_ports(self) -> None:
+        routers_by_port = {route.port_id: route.router_id for route in self._topology.routes.known}
+        for uuid in self._topology.ports.malformed:
+            malformed_ports.mark_owners(self._topology, uuid, routers_by_port.get(uuid), has_routes=uuid in routers_by_port)
 
     def read_vteps(self) -> None:
         self._fill(self._topology.vteps, "/vteps", "Vtep", _decoder(Vtep))
@@ -129,7 +136,7 @@ class ApiSource:
         for port_id, path in self._responses.paths_like("/ports/{}/bgps").items():
             lists.append(Listing(label))
             self._fill(lists[-1], path, "BgpPeer", _decoder(BgpPeer, port_id=port_id))
-        self._topology.port_bgp_peers = concatenate(label, lists, is_whole=False)
+        self._topology.port_bgp_peers = concatenate(label, lists, all(peers.is_whole for peers in lists))
         for peer in self._topology.port_bgp_peers.known:
             self._fill(peer.bgp_networks, f"/bgps/{peer.id}/ad_routes", "BgpNetwork", _decoder(BgpNetwork))
 

@@ -69,7 +69,9 @@ def checked(expected: type[T], value: object) -> T:
 
 def list_in(raw: Raw, key: str, element_type: type[T]) -> list[T]:
     """A list that is no field of the model; empty if it is not set. Raises Malformed."""
-    return [checked(element_type, element) for element in checked(list, raw.get(key) or [])]
+    if raw.get(key) is None:
+        return []
+    return [checked(element_type, element) for element in checked(list, raw[key])]
 
 
 def is_test_object(entry: object) -> bool:

@@ -123,28 +123,6 @@ class NodeSource:
             self.topology.broken += [BrokenObject(owner_kind, owner, uuid) for uuid in lacking if self.is_absent(kind, uuid)]
         return None
 
-    # Malformed ports
-
-    def mark_router_port_lost(self, router_id: str | None) -> None:
-        """A router lacks one of its ports. None: it may be any router."""
-        routers = self.topology.routers
-        for router in [routers.resolve(router_id)] if router_id else routers.values():
-            router.ports.mark_incomplete()
-
-    def mark_link_lost(self, port_id: str, bridge_id: str | None) -> None:
-        """If a malformed port is an end of a link, the bridge on that link lacks a router.
-
-        bridge_id  the malformed port's own bridge, if it is known to have one
-        """
-        bridges = self.topology.bridges
-        other_end = next((port for port in self.topology.ports.values() if port.peer_id == port_id), None)
-        if other_end is None:
-            return
-        if other_end.kind == "bridge":
-            bridge_id = other_end.device_id
-        for bridge in [bridges.resolve(bridge_id)] if bridge_id else bridges.values():
-            bridge.router_ports.mark_incomplete()
-
     # Chains
 
     def chain(self, node: Node) -> Chain:

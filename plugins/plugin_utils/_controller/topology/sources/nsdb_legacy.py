@@ -39,6 +39,7 @@ from ..model import (
     ZoneMember,
     group_by,
 )
+from . import malformed_ports
 from .decoding import checked, decode, list_in
 from .nodes import NodeSource, fill_with_admitted, path_part, uuid_of
 from .rules import RuleDecoder, matches_of_node
@@ -85,12 +86,10 @@ class LegacySource(NodeSource):
         return self.decoded(Port, node, active=uuid_of(node) in self.by_uuid("PortActive"))
 
     def _mark_owners_of_malformed_ports(self) -> None:
-        """The routes through a port tell its router. Nothing tells its bridge."""
+        """Devices do not list their ports here. But a route names both its port and its router."""
         routers_by_port = {get_str(route, "nextHopPort"): get_str(route, "routerId") for route in self.nodes("Route")}
         for uuid in self.topology.ports.malformed:
-            if uuid in routers_by_port:
-                self.mark_router_port_lost(routers_by_port[uuid])
-            self.mark_link_lost(uuid, bridge_id=None)
+            malformed_ports.mark_owners(self.topology, uuid, routers_by_port.get(uuid), has_routes=uuid in routers_by_port)
 
     def _fill_routes(self) -> None:
         """The configured routes, and then those that BGP has learned. A router's routing table has the configured ones too."""

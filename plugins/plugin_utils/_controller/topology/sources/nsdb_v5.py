@@ -47,7 +47,7 @@ from ..model import (
     ZoneMember,
     group_by,
 )
-from . import neutron
+from . import malformed_ports, neutron
 from .decoding import Malformed, checked, decode, list_in
 from .nodes import NodeSource, fill_with_admitted, path_part, uuid_of
 from .rules import RuleDecoder, matches_of_node
@@ -147,13 +147,10 @@ class V5Source(NodeSource):
             bridge.router_ports.fill(bridge.router_ports.known)
 
     def _mark_owners_of_malformed_ports(self) -> None:
-        """A VM's port matters only to that VM. But a router's port has routes, and a bridge finds its routers through its links."""
-        next_hop_ports = {get_str(route, "next_hop_port_id") for route in self.nodes("Route")}
+        ports_with_routes = {get_str(route, "next_hop_port_id") for route in self.nodes("Route")}
         for uuid in self.topology.ports.malformed:
-            router = self._listing_owner("Router", "port_ids", uuid)
-            if router or uuid in next_hop_ports:
-                self.mark_router_port_lost(router)
-            self.mark_link_lost(uuid, self._listing_owner("Network", "port_ids", uuid))
+            device = self._listing_owner("Router", "port_ids", uuid) or self._listing_owner("Network", "port_ids", uuid)
+            malformed_ports.mark_owners(self.topology, uuid, device, has_routes=uuid in ports_with_routes)
 
     # Routes
 
@@ -209,7 +206,7 @@ class V5Source(NodeSource):
     def rule(self, node: Node, chain_id: str, position: int) -> Rule:
         matches = matches_of_node(node, _RULE_KEYS)
         for key, value in checked(dict, node.get("transform_rule_data", {})).items():
-            matches[_TRANSFORM_KEYS.get(key, key)] = value
+            matches[_TRANSFORM_KEYS.get(key) or key] = value
         return self._rules.rule(node, _rule_type(node), matches, id=uuid_of(node), chain_id=chain_id, position=position)
 
     # Services
@@ -221,6 +218,7 @@ class V5Source(NodeSource):
         self.fill_catalog(topology.pools, "Pool", partial(self.decoded, Pool))
         self.fill_catalog(topology.vips, "Vip", partial(self.decoded, Vip))
         self.fill_catalog(topology.pool_members, "PoolMember", partial(self._pool_member, monitored), also_needs=["MemberStatus"])
+        topology.pool_members.malformed.update(member for member, status in monitored.items() if status is None)
         self.fill_catalog(topology.containers, "ServiceContainer", self._container, also_needs=("ContainerStatus", "Port"))
         self.fill_catalog(topology.traces, "TraceRequest", self._trace_request)
 
@@ -234,10 +232,10 @@ class V5Source(NodeSource):
 
     def _container(self, node: Node) -> Container:
         """Only the host of a container's port reports its status (ServiceContainerResource.setStatus)."""
-        if "port_id" not in node:
+        port = self.topology.ports.get(get_str(node, "port_id") or "")
+        if port is None:
             return self.decoded(Container, node)
-        port = self.topology.ports.get(checked(str, node["port_id"]))
-        host_id = port.host_id if port else None
+        host_id = port.host_id
         state = self._state("ContainerStatus", host_id, uuid_of(node)) or {"status_code": "STOPPED"}
         return self.decoded(Container, {**state, **node}, host_id=host_id)
 
@@ -309,7 +307,7 @@ def _learned_route(router_id: str, node: Node) -> Route:
 
 
 def _subnet(node: Node) -> Subnet:
-    subnet = decode(Subnet, "v5", node, bridge_id=checked(str, node.get("network_id", "")))
+    subnet = decode(Subnet, "v5", node, bridge_id=checked(str, node.get("network_id")))
     subnet.leases.fill(decode(Lease, "v5", host, bridge_id=subnet.bridge_id) for host in list_in(node, "hosts", dict))
     return subnet
 
