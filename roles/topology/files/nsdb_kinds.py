@@ -332,13 +332,14 @@ def describe(kind, key, data):
 def texts_in(value, *names):
     """The texts of the fields with these names, at any depth of a decoded node or of a list of them."""
     if isinstance(value, list):
-        return [text for element in value for text in texts_in(element, *names)]
+        return [text for element in value if isinstance(element, dict) for text in texts_in(element, *names)]
     texts = []
     for name, field in value.items() if isinstance(value, dict) else ():
-        elements = field if isinstance(field, list) else [field]
         if name in names:
+            elements = field if isinstance(field, list) else [field]
             texts += [element for element in elements if hasattr(element, "lower")]  # Python 2 has two types of text
-        texts += texts_in(elements, *names)
+        elif isinstance(field, (dict, list)):
+            texts += texts_in(field, *names)
     return texts
 
 

@@ -6,11 +6,13 @@ It follows routes and tables for the ends' addresses, and ignores filters, so it
 the controller's simulation notices, and the whole is read.
 """
 
-from nsdb_kinds import V5_BY_NAME, texts_in
+from nsdb_kinds import V5_BY_NAME, is_uuid, texts_in
 from nsdb_objects import Objects
 from nsdb_search import IPV4, Search, covers, names_in
 
-WHOLE_KINDS = ("Host", "HostAlive", "HostState", "TunnelZone", "TraceRequest")
+WHOLE_KINDS = ("Host", "HostAlive", "TunnelZone", "TraceRequest")
+# By kind, the kinds that are read whole if the part has one of it.
+SERVICES = {"LoadBalancer": ("LoadBalancer", "Pool", "Vip", "PoolMember", "MemberStatus"), "ServiceContainer": ("ContainerStatus",)}
 # Of a bridge with more ports, only the next hops are read.
 MOST_OPENED_PORTS = 100
 # A name that fits more ports is ambiguous, and their paths are of no use.
@@ -29,6 +31,7 @@ class PartReading(object):
         self.bridges = {}  # that packets may enter, by UUID
         self.routers = {}
         self.opened = set()
+        self.whole = []
         self.is_finished = False
 
     def summary(self):
@@ -36,7 +39,7 @@ class PartReading(object):
         part = {"whole": [], "absent": [], "opened": [], "question": [{"name": name} for name in sorted(self.names)]}
         if not self.is_finished:
             return {"listed": {}, "changing": [], "part": part}
-        part.update(whole=WHOLE_KINDS, absent=sorted(self.objects.absent()), opened=sorted(self.opened))
+        part.update(whole=self.whole, absent=sorted(self.objects.absent()), opened=sorted(self.opened))
         listed = {name: len(nodes) for name, nodes in self.objects.printed.items()}
         return {"listed": listed, "changing": sorted(self.objects.changing), "part": part}
 
@@ -51,22 +54,32 @@ class PartReading(object):
         objects = self.objects
         search = Search(tree)
         search.run(self.names)
-        listings = {}
-        for kind_name in WHOLE_KINDS:
-            objects.print_listed(kind_name, listings=listings)
+        self.print_whole(WHOLE_KINDS)
         ends = self.print_candidates(search.found)
+        self.print_interfaces(ends)
         if len(ends) <= MOST_PORTS_PER_NAME * len(self.names):
             bound_ports = set(texts_in(list(objects.printed["Host"].values()), "port_ids"))
             uplinks = objects.get("Port", search.uplinks(bound_ports))
             self.follow_paths(ends, uplinks)
+            self.print_interfaces(uplinks)
             # The checks of these hosts compare their taps with their bindings.
             hosts = objects.get("Host", texts_in(ends + uplinks, "host_id"))
             objects.get("Port", texts_in(hosts, "port_ids"))
         objects.print_states(objects.printed["Port"].values())
-        for kind_name, state in (("PoolMember", "MemberStatus"), ("ServiceContainer", "ContainerStatus")):
+        for kind_name, related in SERVICES.items():
             if objects.printed[kind_name]:
-                objects.print_listed(state)
+                self.print_whole(related)
         self.is_finished = True
+
+    def print_whole(self, kind_names):
+        listings = {}
+        for kind_name in kind_names:
+            self.objects.print_listed(kind_name, listings=listings)
+        self.whole += kind_names
+
+    def print_interfaces(self, ports):
+        """Of the hosts of these ports. Those of all hosts would include every tap of the cloud."""
+        self.objects.print_nodes("HostState", [host + "/" + host for host in texts_in(ports, "host_id") if is_uuid(host)])
 
     def print_candidates(self, found):
         """Print what the search has found. Returns the ports that the names may mean."""

@@ -15,15 +15,18 @@ from __future__ import annotations
 
 import base64
 import json
+import re
 import zlib
 from collections import defaultdict
 from collections.abc import Iterator
 from dataclasses import replace
+from typing import Any
 
 from .command import Output
 
 MOST_BYTES = 1_000_000_000  # unpacked; a host must not be able to fill the controller's memory
 _PER_LINE = 100
+_HEADER = re.compile(r"### reading\n(.*)")
 
 
 def unpack(output: Output) -> Output:
@@ -39,15 +42,20 @@ def unpack(output: Output) -> Output:
     lines = []
     if header:
         lines = ["### reading\n", f"{header}\n"]
-        for name in dict.fromkeys([*_listed(header), *sections, "changes"]):
+        for name in dict.fromkeys([*_listed(_decoded(header)), *sections, "changes"]):
             lines += _section_lines(name, sections.pop(name, {}))
     return replace(output, stdout="".join(lines), truncated=output.truncated or is_cut)
 
 
+def header_of(unpacked: Output) -> dict[str, Any]:
+    """Empty if it is missing or malformed."""
+    match = _HEADER.match(unpacked.stdout)
+    return _decoded(match[1]) if match else {}
+
+
 def count_listed(unpacked: Output) -> int:
-    """How many nodes the header announces; 0 without a header."""
-    lines = unpacked.stdout.split("\n", 2)
-    return sum(_listed(lines[1]).values()) if len(lines) > 1 else 0
+    """How many nodes the header announces."""
+    return sum(_listed(header_of(unpacked)).values())
 
 
 def _entries(journal: str) -> Iterator[list[str]]:
@@ -62,12 +70,17 @@ def _entries(journal: str) -> Iterator[list[str]]:
         yield from (entry.split("\t") for entry in block.decode("utf-8").split("\n"))
 
 
-def _listed(header: str) -> dict[str, int]:
-    """The number of nodes by kind; empty if the header is malformed."""
+def _decoded(header: str) -> dict[str, Any]:
     try:
-        return {kind: count for kind, count in json.loads(header)["listed"].items() if isinstance(count, int)}
-    except (ValueError, LookupError, TypeError, AttributeError, RecursionError):
+        return dict(json.loads(header))
+    except (ValueError, TypeError, RecursionError):
         return {}
+
+
+def _listed(header: dict[str, Any]) -> dict[str, int]:
+    """The number of nodes by kind."""
+    counts = header.get("listed")
+    return {kind: count for kind, count in counts.items() if isinstance(count, int)} if isinstance(counts, dict) else {}
 
 
 def _section_lines(name: str, by_key: dict[str, str]) -> Iterator[str]:

@@ -17,7 +17,7 @@ from __future__ import annotations
 import json
 from typing import Any, Dict, NamedTuple
 
-from ._json import get_int, get_object, get_str, get_strings
+from ._json import get_int, get_object, get_objects, get_str, get_strings
 from ._lines import outcome
 from ._parsed import Parsed, Unread
 from ._sections import Section, sections
@@ -31,6 +31,7 @@ class Part(NamedTuple):
     whole: frozenset[str]  # the kinds of which it has every node
     absent: frozenset[str]  # IDs that it asked for, and that do not exist
     opened: frozenset[str]  # IDs of the bridges and routers of which it has every port
+    names: frozenset[str]  # those that it searched for, in lower case
 
 
 class Tree(NamedTuple):
@@ -71,7 +72,9 @@ def parse(text: str) -> Parsed[Tree]:
 
 
 def _part(about: Node) -> Part:
-    return Part(*(frozenset(get_strings(about, name)) for name in Part._fields))
+    whole, absent, opened = (frozenset(get_strings(about, key)) for key in ("whole", "absent", "opened"))
+    names = (get_str(end, "name") for end in get_objects(about, "question"))
+    return Part(whole, absent, opened, frozenset(filter(None, names)))
 
 
 def _nodes(section: Section, unread: list[Unread]) -> list[Node]:

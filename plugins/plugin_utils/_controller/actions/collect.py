@@ -23,16 +23,17 @@ from ....module_utils._host.facts._rest import RETIRED, RULES
 from ....module_utils._host.facts.watch import COMMAND as WATCH_COMMAND
 from ....module_utils._host.facts.watch import TUNNEL_COMMAND
 from ....module_utils._host.redaction.outputs import TOO_MUCH, Pseudonymiser
-from .. import pipeline
+from .. import pipeline, trace
 from ..analysis.prepared import prepare
 from ..commands import CommandError, select
+from ..host_facts import topology_of
 from ..record.names import safe_name
 from ..record.record import AnswerState, Record, RecordError
 from ..report.plain import plain
 from ..speed.garbage import freeze_before_forking
 from ..speed.packed import LARGE_FLEET
 from ..texts import t
-from . import common, display, layers, nsdb_call, readers, watch
+from . import common, display, layers, nsdb_call, nsdb_part, readers, watch
 from . import options as public
 from .base import BaseAction, HostAction
 from .current_run import current_run
@@ -170,7 +171,7 @@ class ActionModule(HostAction):
             return {"done": True}
         host = str(task_vars["inventory_hostname"])
         if source == "nsdb":
-            outputs = self._add_to_round_1(record, groups, readers.with_time_to_read(options), [readers.NSDB_COMMAND], task_vars)
+            outputs = self._read_nsdb(record, groups, readers.with_time_to_read(options), task_vars)
             progress.add(source, outputs, succeeded=readers.has_read_nsdb(outputs))
         else:
             earlier = _usable_outputs(record, host, is_outdated=host in progress.outdated)
@@ -179,18 +180,29 @@ class ActionModule(HostAction):
                 return {"done": False}
             in_full = earlier.keys() - {readers.LISTING_COMMAND}
             missing = [command_id for command_id in _api_commands(current_run().kind) if command_id not in in_full]
-            outputs = self._add_to_round_1(record, groups, options, missing, task_vars)
+            outputs = self._add_to_round_1(record, groups, options, _commands_named(missing, options), task_vars)
             has_listed = any(output.item == readers.LISTING_COMMAND and output.state == "ok" for output in outputs)
             progress.add(source, outputs, succeeded=has_listed)
         progress.save(record)
         return {"done": not progress.wants(source)}
 
+    def _read_nsdb(self, record: Record, groups: list[str], options: Mapping[str, Any], task_vars: Mapping[str, Any]) -> tuple[Output, ...]:
+        """Read and save the part that the run's question needs, and the whole if there is no question or that is not enough."""
+        whole = _commands_named([readers.NSDB_COMMAND], options)
+        kind = current_run().kind
+        if kind in ("locate", "trace"):
+            inquiries = [nsdb_part.inquiry_of(kind, public.read(task_vars, self.template, nsdb_part.OPTIONS))]
+            part = [nsdb_part.narrowed(command, inquiries) for command in whole]
+            outputs = self._add_to_round_1(record, groups, options, part, task_vars)
+            if not nsdb_part.has_part(outputs) or not trace.needs_whole(topology_of(Record.open(record.path)), inquiries):
+                return outputs
+        return self._add_to_round_1(record, groups, options, whole, task_vars)
+
     def _add_to_round_1(
-        self, record: Record, groups: list[str], options: Mapping[str, Any], command_ids: list[str], task_vars: Mapping[str, Any]
+        self, record: Record, groups: list[str], options: Mapping[str, Any], commands: list[Command], task_vars: Mapping[str, Any]
     ) -> tuple[Output, ...]:
         """Run commands and save their output. A host that has answered before keeps its state, because another may stand in for it."""
         host = str(task_vars["inventory_hostname"])
-        commands = [command for command in common.commands_of_run(options) if command.id in command_ids]
         if not commands:
             return ()
         answer = redact(ask(self, task_vars, host, commands, 1, {}, options), commands, options)
@@ -255,6 +267,10 @@ class ActionModule(HostAction):
         if not options["replay"]:  # which costs the API nothing, and older records have these on every API host
             commands = readers.without_api_details(commands)
         return adapt_to_playbook(commands, kind)
+
+
+def _commands_named(command_ids: list[str], options: Mapping[str, Any]) -> list[Command]:
+    return [command for command in common.commands_of_run(options) if command.id in command_ids]
 
 
 def _api_commands(kind: str) -> list[str]:

@@ -28,7 +28,8 @@ from ..speed.garbage import without_garbage_collection
 from ..topology import sources
 from ..topology.model import Host, Topology, ZoneMember
 from ..topology.model.export import as_data
-from . import collect, common, layers, readers
+from ..trace import Inquiry
+from . import collect, common, layers, nsdb_part, readers
 from . import options as public
 from .base import BaseAction, InfoAction
 from .errors import UserError, internal_error_result, one_line
@@ -71,6 +72,7 @@ class InfoQuery:
     arguments     options of the module, as an Ansible argument spec
     second_round  parameters for a second call, from the facts of the first and the arguments; see `needs` of a command
     learns_from   commands that are run only for second_round
+    inquiries     if there are any, only their part of NSDB is read
     """
 
     subsystems: tuple[str, ...]
@@ -79,6 +81,7 @@ class InfoQuery:
     arguments: Mapping[str, Any] = field(default_factory=dict)
     second_round: Callable[[HostFacts, Mapping[str, Any]], dict[str, Any]] | None = None
     learns_from: tuple[str, ...] = ()
+    inquiries: tuple[Inquiry, ...] = ()
 
 
 def _bindings_view(facts: QueryFacts) -> dict[str, Any]:
@@ -358,7 +361,7 @@ class QueryRun:
         self._pseudonymiser = Pseudonymiser(collect.key_of(self._options["pseudonym_key"]))
         self._outputs: dict[tuple[str, int], Output] = {}
         self._instead_of_nsdb = _commands_instead_of_nsdb(query)
-        commands = _read_only_commands(query, self._options)
+        commands = [nsdb_part.narrowed(command, query.inquiries) for command in _read_only_commands(query, self._options)]
         if named:
             self._groups = _groups_asked(self._host_groups, commands)
             self._commands = commands

@@ -28,7 +28,7 @@ _NEEDS_MORE_TIME = 76  # the reader's exit code
 # The reader expects 500 objects a second at worst, and gets three quarters of the command's time.
 _OBJECTS_PER_S = 375
 _MOST_OBJECTS = 5_000_000  # more would not fit into a record
-_USUAL_BYTES_PER_OBJECT = 85  # as they are sent
+_USUAL_BYTES_PER_OBJECT = 105  # as they are sent
 _MOST_BYTES_PER_OBJECT = 300
 _REDACTED_BYTES_PER_S = 1_000_000  # on a slow controller
 _PROGRESS_S = 10
@@ -45,9 +45,9 @@ def run(call: Call, commands: Sequence[Command], deadline_s: float, say: Callabl
     reader = next(command for command in commands if command.id == NSDB_COMMAND)
     patient = replace(reader, timeout_s=reader.timeout_s + more_s, cap_bytes=reader.cap_bytes + objects * _MOST_BYTES_PER_OBJECT)
     with _showing_progress(objects, say):
-        reading = _unpacked(call([patient], deadline_s + more_s))
+        reading = call([patient], deadline_s + more_s)
     others = [output for output in answer.outputs if output is not count]
-    return replace(answer if reading.complete else reading, outputs=[*others, *reading.outputs])
+    return replace(answer if reading.complete else reading, outputs=[*others, *_unpacked(reading).outputs])
 
 
 def time_to_redact_s(outputs: Iterable[Output], deadline_s: float) -> float:

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -21,7 +22,7 @@ from ..trace.expected import Traffic, build_question
 from . import options as public
 from .base import BaseAction, InfoAction
 from .errors import UserError, internal_error_result
-from .info import InfoQuery, host_facts_of, validated
+from .info import InfoQuery, QueryFacts, host_facts_of, validated
 from .query import Query, documented
 
 ARGUMENTS = {
@@ -64,7 +65,7 @@ class ActionModule(InfoAction):
 
 def answer(action: BaseAction, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
     """Result of the module. Raises UserError for an unknown end or service, and if no virtual ports could be read."""
-    facts = host_facts_of(action, task_vars, InfoQuery(("topology",), leaves_out=_UNNEEDED), arguments)
+    facts = _read_topology(action, arguments, task_vars)
     if isinstance(facts, str):
         return internal_error_result(facts)
     topology = facts["topology"]
@@ -75,6 +76,18 @@ def answer(action: BaseAction, arguments: Mapping[str, Any], task_vars: Mapping[
     asked = [_Asked(given, _questions(topology, given)) for given in arguments["questions"]]
     decider = Decider(topology)
     return {"questions": [_answered(topology, decider, entry) for entry in asked]}
+
+
+def _read_topology(action: BaseAction, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> QueryFacts | str:
+    """As host_facts_of(), with only the questions' part of the topology if that is enough."""
+    whole = InfoQuery(("topology",), leaves_out=_UNNEEDED)
+    questions = arguments["questions"]
+    if questions and all(given["from"] != _ALL for given in questions):
+        inquiries = tuple(trace.Inquiry((given["from"], given["to"]), Service(*public.service(given["service"]))) for given in questions)
+        facts = host_facts_of(action, task_vars, replace(whole, inquiries=inquiries), arguments)
+        if isinstance(facts, str) or facts["topology"] is None or not trace.needs_whole(facts["topology"], inquiries):
+            return facts
+    return host_facts_of(action, task_vars, whole, arguments)
 
 
 @without_garbage_collection()

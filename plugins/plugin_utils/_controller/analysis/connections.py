@@ -28,7 +28,7 @@ _MOST_NAMED = 4
 
 
 class _Reading(NamedTuple):
-    """A record's topology; None if it lacks the rules. cut: what else it lacks. is_expected: the run was meant to have one."""
+    """A record's topology; None if it lacks the rules or is a part. cut: what else it lacks. is_expected: the run was meant to have one."""
 
     topology: Topology | None
     cut: str | None
@@ -59,7 +59,7 @@ def connection_changes(before: Record, after: Record) -> ConnectionChanges:
 
 def _reading_of(record: Record) -> _Reading:
     fleet = LoadedFacts(record).indexed()
-    if not fleet.topology.ports.was_read or not fleet.topology.rules.was_read:
+    if fleet.topology.is_part or not fleet.topology.ports.was_read or not fleet.topology.rules.was_read:
         has_midonet = bool(fleet.agents or fleet.in_group("api"))
         return _Reading(None, None, is_expected=has_midonet and "topology" in roles_of(record))
     return _Reading(fleet.topology, coverage_of(fleet.topology)["reason"], is_expected=True)

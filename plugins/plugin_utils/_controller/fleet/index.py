@@ -107,13 +107,19 @@ class Fleet:
             return _NSDB_COMMAND not in cut
         return set(command_ids).isdisjoint(cut)
 
+    def knows_hosts(self, *command_ids: str) -> bool:
+        """Like is_complete(), for what a part has too: hosts, zones, uplinks, and the ports of the hosts that its run asks."""
+        return self.is_complete(*command_ids) or self.topology.is_finished_part
+
     def knows_zones(self, *command_ids: str) -> bool:
-        """Like is_complete(), and no tunnel zone or member of one is malformed."""
+        """Like knows_hosts(), and no tunnel zone or member of one is malformed."""
         has_malformed = any(broken.kind in ("TunnelZone", "ZoneMember") for broken in self.topology.broken)
-        return self.is_complete(*command_ids) and not has_malformed
+        return self.knows_hosts(*command_ids) and not has_malformed
 
     def knows_routers(self, *command_ids: str) -> bool:
         """Like is_complete(), and no router or port of one is malformed."""
+        if self.topology.is_finished_part:  # it has every router with an uplink
+            return not self.topology.broken
         routers = self.topology.routers
         return self.is_complete(*command_ids) and not routers.malformed and all(router.ports.is_whole for router in routers.values())
 

@@ -9,6 +9,7 @@ expected   what the virtual topology should do with the traffic
 observe    what flows, counters, captures and mm-trace show
 localize   from those measurements to the point of a loss and its reason
 conclude   the outcome, its comparison with the topology, its causes, and its wording
+inquiry    whether a part of the topology is enough for a question
 
 A path is one direction between one tap or uplink and another, and Measurements holds what is known of it. A Trace is the Observations
 along one path, and a PacketTrace follows a single captured packet.
@@ -32,6 +33,7 @@ from .endpoints.resolve import (
     resolve_endpoint,
 )
 from .expected import simulate_basic_needs
+from .inquiry import Inquiry, needs_whole
 from .localize.loss_reason import AGENT_CHECKS, LossReason
 from .observe.attachment import Attachment, find_attachments
 from .observe.probes import can_probe
@@ -42,6 +44,7 @@ __all__ = [
     "AGENT_CHECKS",
     "Attachment",
     "EndpointNotFound",
+    "Inquiry",
     "LossReason",
     "RenderedResult",
     "ResolvedEndpoint",
@@ -57,6 +60,7 @@ __all__ = [
     "has_attachment",
     "labels_by_id",
     "match_causes",
+    "needs_whole",
     "plan_tools",
     "read_tool_results",
     "render_expectation",

@@ -132,7 +132,7 @@ def _registration(fleet: Fleet, host: Host, alive_by_id: Mapping[str, bool | Non
     if host_id in alive_by_id:
         registration["registered"] = True
         registration["alive"] = alive_by_id[host_id]
-    elif fleet.topology.hosts.lacks(host_id) and fleet.is_complete("topology.rest"):
+    elif fleet.topology.hosts.lacks(host_id) and fleet.knows_hosts("topology.rest"):
         registration["registered"] = False
         registration["alive"] = False
     return registration

@@ -24,6 +24,8 @@ class OwnNetwork(TypedDict):
 def build_test_networks(fleet: Fleet) -> Built[list[OwnNetwork] | None]:
     """The virtual networks of other connectivity tests, running or killed; null if the API did not list its chains."""
     shared = fleet.shared("topology.rest")
+    if fleet.topology.is_part:
+        return None, about("unknown", fleet.topology.origin.reason, shared=shared)
     if not fleet.topology.chains.was_read:
         return None, about("not_applicable", f"{fleet.topology.origin.source_name} did not list its chains", shared=shared)
     now_s = fleet.readers_time_s

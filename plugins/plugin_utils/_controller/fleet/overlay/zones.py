@@ -127,7 +127,7 @@ def _unreachable_peers(fleet: Fleet, zones_by_host: dict[str, _Zones]) -> tuple[
     for host in fleet.agents:
         if host.is_in("gateway"):
             unreachable.setdefault(host.name, set()).update(_unreachable_computes(fleet, host, zones_by_host))
-    return unreachable, is_complete and fleet.topology.ports.was_read
+    return unreachable, is_complete and fleet.topology.ports.was_read and not fleet.topology.is_part
 
 
 def _hosts_on_bridges(fleet: Fleet, zones_by_host: dict[str, _Zones]) -> Iterable[dict[_Zones, set[str]]]:

@@ -212,7 +212,7 @@ class _Comparison:
         """Ports of running VMs that NSDB lacks, or that Neutron binds elsewhere. NSDB against the hosts is in taps.py."""
         fleet = self._fleet
         nsdb_ports = fleet.topology.ports
-        if not nsdb_ports.was_read or not fleet.is_complete("topology.rest"):
+        if not nsdb_ports.was_read or not fleet.knows_hosts("topology.rest"):
             return
         bound_to = {port.id: fleet.member(port.host_id or "") for port in nsdb_ports.values()}
         outside_inventory = _hosts_outside_inventory(fleet)

@@ -57,7 +57,7 @@ _RECENT_S = 3600
 @fleet_fact("topology_problems")
 def build_topology_problems(fleet: Fleet) -> Built[Iterable[TopologyProblem] | None]:
     """One entry for each problem, and one for each kind that has none; null when the API returned no ports."""
-    if not fleet.topology.ports.was_read:
+    if not fleet.topology.ports.was_read or fleet.topology.is_part:
         return None, _about_missing_ports(fleet)
     return _entries(fleet.topology), about(shared=_shared_evidence(fleet))
 
@@ -80,6 +80,8 @@ def build_broken_nodes(fleet: Fleet) -> Built[Iterable[BrokenNode] | None]:
     if not topology.origin.host:
         return None, _about_missing_ports(fleet)
     entries = [_broken_node(topology, broken) for broken in topology.all_broken()]
+    if not entries and topology.is_part:
+        return None, _about_missing_ports(fleet)
     if not entries and not fleet.has_read_nsdb:
         return None, about("not_applicable", "the topology was not read from NSDB")
     return entries or [BrokenNode(kind="", key="", name="", missing=None)], about(shared=fleet.shared(_RULES))
@@ -158,6 +160,8 @@ def _why_incomplete(topology: Topology) -> str | None:
     reading = origin.reading
     if reading and reading.unread:
         return f"{reading.unread:,} of NSDB's {reading.nodes:,} nodes could not be read"
+    if topology.is_part:
+        return "only the part that one question needs was read"
     if missing := gaps(topology):
         where = "" if reading else " through the API, and no host could read NSDB"
         return f"{names.listing(missing, len(missing))} could not be read{where}"

@@ -125,7 +125,7 @@ def _has_default_route(fleet: Fleet, router: Router) -> bool | None:
         return None
     if any(route.destination == "0.0.0.0/0" and route.type == "normal" for route in routes):
         return True
-    return False if router.routes.is_whole and fleet.is_complete("topology.rest", "topology.rest_details") else None
+    return False if router.routes.is_whole and fleet.knows_hosts("topology.rest", "topology.rest_details") else None
 
 
 def _virtual_ports(fleet: Fleet, binding_by_port: Mapping[str, Binding]) -> list[VirtualPort] | None:

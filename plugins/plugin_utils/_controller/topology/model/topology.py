@@ -55,9 +55,16 @@ class Topology:
     broken: Annotated[list[BrokenObject], "Objects that are malformed, or list one that does not exist."] = field(default_factory=list)
     test_chains: list[Chain] = field(default_factory=list)  # one for each connectivity test; no other list has a test's objects
     is_part: bool = False  # only what one question needs was read
+    searched_names: Collection[str] = ()  # the ends of that question, in lower case
 
     _missing_chains: dict[str, list[str]] = field(default_factory=dict, init=False, repr=False)
     _missing_groups: dict[str, list[str]] = field(default_factory=dict, init=False, repr=False)
+
+    @property
+    def is_finished_part(self) -> bool:
+        """Whether it is a part that has arrived in full: with all hosts, zones and uplinks, and the ports of the hosts on the path."""
+        reading = self.origin.reading
+        return self.is_part and self.ports.was_read and reading is not None and not reading.unread
 
     # Building
 

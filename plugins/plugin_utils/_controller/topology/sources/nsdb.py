@@ -43,6 +43,7 @@ def read(evidence: Evidence) -> Topology | None:
     if reading.unread or tree.part:
         evidence.truncated.add(COMMAND)
     topology = Topology(Origin("nsdb", reading), changes=list(_changes(tree)), changing=frozenset(tree.changing), is_part=bool(tree.part))
+    topology.searched_names = tree.part.names if tree.part else ()
     topology.broken += _undecodable(tree)
     _SOURCES[tree.generation](tree, topology).read_all()
     return topology

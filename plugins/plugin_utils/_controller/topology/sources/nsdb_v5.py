@@ -118,7 +118,10 @@ class V5Source(NodeSource):
     def _host(self, node: Node) -> Host:
         uuid = uuid_of(node)
         host = self.decoded(Host, node, alive=bool(self._state("HostAlive", uuid, uuid)))
-        interfaces = self.admit("HostState", self._state("HostState", uuid, uuid), _interfaces)
+        state = self._state("HostState", uuid, uuid)
+        if not state and not self.covers_all("HostState"):
+            return host
+        interfaces = self.admit("HostState", state, _interfaces)
         if interfaces is not None:
             host.interfaces.fill(interfaces)
             host.addresses = [address for interface in interfaces for address in interface.addresses]

@@ -71,6 +71,8 @@ def resolve_endpoint(topology: Topology, asked: str) -> ResolvedEndpoint:
     text = asked.strip().lower()
     if text in _KEYWORDS:
         return _endpoint_without_port(asked, _KEYWORDS[text], [])
+    if topology.is_part and text not in topology.searched_names:
+        raise EndpointNotFound(t("locate.not_in_part", vm=asked, names=", ".join(sorted(topology.searched_names))))
     vms = _VmIndex(topology)
     found = [vms.describe(port) for port in vms.ports if text in vms.names_of(port)]
     if len(found) == 1:
@@ -84,6 +86,17 @@ def resolve_endpoint(topology: Topology, asked: str) -> ResolvedEndpoint:
     for reason in _explain_near_misses(topology, asked, text):
         raise EndpointNotFound(reason)
     return _endpoint_without_port(asked, "outside", [_parse_outside_address(topology, asked, knows_vms=bool(vms.ports))])
+
+
+def may_lie_beyond(part: Topology, asked: str) -> bool:
+    """Whether a name may mean something that a part lacks. The reader knows neither Neutron's own lists nor IPv6."""
+    text = asked.strip().lower()
+    if text not in part.searched_names or is_in_network("::/0", text):
+        return True
+    neutron = _neutron_objects(part)
+    meant = [port.id for port in neutron.ports.values() if text in _names_in_neutron(port) and _should_exist_in_midonet(part, port)]
+    meant += [floating.port_id for floating in neutron.floating_ips.values() if floating.address == text and floating.port_id]
+    return not all(port_id in part.ports for port_id in meant)
 
 
 def all_port_endpoints(topology: Topology) -> list[ResolvedEndpoint]:
@@ -128,12 +141,16 @@ def _explain_near_misses(topology: Topology, asked: str, text: str) -> Iterator[
         if floating.address == text and not floating.port_id:
             yield t("locate.not_attached", vm=asked)
     for port in neutron.ports.values():
-        if text in _lowercase_set([port.id, port.mac, port.name, *(port.addresses or ())]):
+        if text in _names_in_neutron(port):
             key = "locate.only_neutron" if _should_exist_in_midonet(topology, port) else "locate.no_vm"
             yield t(key, vm=asked, port=port.id, owner=port.kind)
     for lease in topology.leases.known:
         if text in _lowercase_set([lease.address, lease.mac, lease.name]):
             yield t("locate.only_lease", vm=asked, mac=lease.mac)
+
+
+def _names_in_neutron(port: NeutronPort) -> set[str]:
+    return _lowercase_set([port.id, port.mac, port.name, *(port.addresses or ())])
 
 
 def _should_exist_in_midonet(topology: Topology, port: NeutronPort) -> bool:

@@ -1,0 +1,39 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Make the reader of NSDB start from the ends of a question. trace.needs_whole() then says whether that was enough."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from dataclasses import replace
+from typing import Any
+
+from ....module_utils._host.collector import nsdb_journal
+from ....module_utils._host.collector.command import Command, Output
+from ..network.service import Service
+from ..trace import Inquiry
+from .readers import NSDB_COMMAND
+
+OPTIONS = ("midonet_vm", "midonet_from", "midonet_to", "midonet_service")
+# The names must fit into a command line. The part for more would be much of the cloud anyway.
+_LONGEST_QUESTION = 4000
+
+
+def inquiry_of(kind: str, options: Mapping[str, Any]) -> Inquiry:
+    """The question of a run of locate or trace."""
+    names = (options["vm"],) if kind == "locate" else (options["from"], options["to"])
+    return Inquiry(names, Service(*(options["service"] or ())))
+
+
+def narrowed(command: Command, inquiries: Iterable[Inquiry]) -> Command:
+    """The reader of NSDB for these questions only. Any other command, or one without questions, stays as it is."""
+    names = {name for inquiry in inquiries for name in inquiry.names if name}
+    question = " ".join(name.encode("utf-8", "replace").hex() for name in sorted(names))
+    if command.id != NSDB_COMMAND or not 0 < len(question) <= _LONGEST_QUESTION:
+        return command
+    return replace(command, commands={generation: f"nsdb_question='{question}'\n{text}" for generation, text in command.commands.items()})
+
+
+def has_part(outputs: Iterable[Output]) -> bool:
+    """Whether the reader printed a part. An old release or a replay gives the whole, which would take seconds to load."""
+    return any("part" in nsdb_journal.header_of(output) for output in outputs if output.item == NSDB_COMMAND)

@@ -1,0 +1,62 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Whether the part of the topology that was read for a question answers it as the whole would (docs/nsdb.md)."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable
+from typing import NamedTuple
+
+from ..network.service import Service
+from ..topology import audit, promises
+from ..topology.model import Topology
+from ..topology.reachability import Decider, Reachability, RoundTrip, ask
+from .endpoints.resolve import EndpointNotFound, ResolvedEndpoint, may_lie_beyond, resolve_endpoint
+from .expected import Traffic, build_question, simulate_basic_needs
+
+_FAULTS = (audit.Kind.MISSING_CHAIN, audit.Kind.NOT_MADE, audit.Kind.TOO_OPEN, audit.Kind.BROKEN)
+
+
+class Inquiry(NamedTuple):
+    """A question in the user's words. names: one VM to locate, or the two ends of a connection."""
+
+    names: tuple[str, ...]
+    service: Service
+
+
+def needs_whole(topology: Topology, inquiries: Iterable[Inquiry]) -> bool:
+    """Whether only a part was read, and a packet leaves it or a fault shows in it. The explanation of a fault draws on the whole cloud."""
+    if not topology.is_part:
+        return False
+    if not topology.is_finished_part:
+        return True
+    decider = Decider(topology)
+    return not all(_is_answered(topology, inquiry, decider) for inquiry in inquiries)
+
+
+def _is_answered(part: Topology, inquiry: Inquiry, decider: Decider) -> bool:
+    if any(may_lie_beyond(part, name) for name in inquiry.names):
+        return False
+    try:
+        ends = [resolve_endpoint(part, name) for name in inquiry.names]
+    except EndpointNotFound:
+        return True  # the reader has searched the whole cloud for these names
+    if len(ends) == 1:
+        answers = [expectation.answer for expectation in simulate_basic_needs(part, ends[0])]
+        problems = promises.problems(part)
+    else:
+        answers = [ask(part, build_question(part, ends[0], ends[1], Traffic(inquiry.service)), decider=decider)]
+        problems = decider.problems
+    is_settled = all(_is_settled(round_trip) for answer in answers for round_trip in answer.round_trips)
+    return is_settled and not any(_has_fault(end, problems) for end in ends)
+
+
+def _is_settled(round_trip: RoundTrip) -> bool:
+    is_fault = round_trip.decision is not None and round_trip.decision.is_fault
+    return round_trip.verdict is not Reachability.UNKNOWN and not is_fault
+
+
+def _has_fault(end: ResolvedEndpoint, problems: Collection[audit.Problem]) -> bool:
+    """Even one that the simulated packet does not meet, because a trace goes on to simulate the traffic that it sees."""
+    hurting = [problem for problem in problems if end["port"] in problem.vms]
+    return bool(end["troubles"]) or any(problem.kind in _FAULTS or problem.subject.id == end["port"] for problem in hurting)

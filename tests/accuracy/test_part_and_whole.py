@@ -1,0 +1,110 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Random questions to a varied cloud: where a part is taken to be enough, it gives the answer of the whole. Run with -s for the counts."""
+
+from __future__ import annotations
+
+import base64
+import random
+import re
+from collections import Counter
+from functools import cache
+
+import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import trace
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
+from part_and_whole import answer, read
+from recorded_nsdb import MODELS, in_protobuf
+from simulator import generate, topology
+from simulator.printers import nsdb
+
+PORTS = 1000
+QUESTIONS = 200
+SERVICES = [Service(1), Service(6, 22), Service(6, 80), Service(6, 443), Service(6, 5432), Service(17, 53)]
+DAMAGED = {"Rule": 60, "Route": 15, "Chain": 4, "Port": 6, "IPAddrGroup": 3, "Dhcp": 3, "Router": 2, "NeutronPort": 4, "FloatingIp": 3}
+LARGE_BRIDGE = 100  # ports
+
+
+@cache
+def healthy_tree() -> nsdb.Tree:
+    world, _expected = generate.fleet(30, "v5", 1, laid=(), ports=PORTS)
+    return nsdb.tree(topology.api(world).things)
+
+
+def limit_of_a_part(whole: Topology) -> set[str]:
+    """The chains and groups whose loss stops a whole large bridge. A part shows that only to those who use them (docs/nsdb.md)."""
+    ports = [port for port in whole.ports.values() if len(port.device.ports.known) > LARGE_BRIDGE]
+    chains = whole.reachable_chains(chain for port in ports for chain in port.filters)
+    return {*chains, *(group for rule in whole.rules_reached(chains) for group in rule.condition.groups)}
+
+
+def damaged_tree(chance: random.Random) -> nsdb.Tree:
+    """Objects are cut, deleted, or deleted and unlisted as the API would do it. Some entries of tables and states are gone too."""
+    tree = dict(healthy_tree())
+    spared = limit_of_a_part(read(tree))
+    unlisted = []
+    for kind, count in DAMAGED.items():
+        for path in chance.sample([path for path in tree if path.startswith(f"{MODELS}/{kind}/") and path[-36:] not in spared], count):
+            node = tree.pop(path)
+            damage = chance.choice(["cut", "deleted", "unlisted", "unlisted"])
+            if damage == "cut":
+                tree[path] = {**node, "text": "id {\n  msb"}
+            elif damage == "unlisted":
+                unlisted.append(re.escape(in_protobuf(path[-36:])))
+    reference = re.compile(rf"(?m)^\w+_ids (?:{'|'.join(unlisted)})")
+    for path, node in tree.items():
+        if path.startswith(MODELS) and "text" not in node:
+            tree[path] = {**node, "text": reference.sub("", base64.b64decode(node["base64"]).decode())}
+    for path in chance.sample([path for path in tree if "," in path or path.endswith("/active")], 40):
+        del tree[path]
+    return tree
+
+
+def names_of(vm: trace.ResolvedEndpoint) -> list[str]:
+    return list(filter(None, [vm["port"], vm["mac"], vm["interface"], *vm["names"], *vm["addresses"], *vm["floating"]]))
+
+
+def questions(whole: Topology, chance: random.Random) -> tuple[list[trace.Inquiry], list[trace.Inquiry]]:
+    """Those that get an answer, and some that are refused."""
+    ends = trace.all_port_endpoints(whole)
+    uses = Counter(name for end in ends for name in names_of(end))
+    vms = [end for end in ends if end["kind"] == "vm" and whole.ports[end["port"]].server]
+
+    def name(candidates: list[trace.ResolvedEndpoint]) -> str:
+        return chance.choice([name for name in names_of(chance.choice(candidates)) if uses[name] == 1])
+
+    def pair() -> tuple[str, ...]:
+        vm = chance.choice(vms)
+        others = [other for other in vms if other is not vm]
+        colleagues = [other for other in others if whole.ports[other["port"]].project == whole.ports[vm["port"]].project]
+        public = [other for other in others if other["floating"]]
+        goals = [name(others), name(colleagues or others), name(public), chance.choice(["external", "8.8.8.8", "dhcp", "metadata"])]
+        return chance.choice([*((name([vm]), goal) for goal in goals), ("external", name([vm])), (name([vm]),)])
+
+    refused = [*chance.sample([name for name, count in uses.items() if count > 1], 8), "nobody", "172.20.255.200"]
+    answered = [trace.Inquiry(pair(), chance.choice(SERVICES)) for _number in range(QUESTIONS)]
+    return answered, [trace.Inquiry((name(vms), goal), SERVICES[0]) for goal in refused]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("state", "most_read_whole"), [("healthy", 10), ("damaged", 100)])
+def test_the_part_gives_the_answer_of_the_whole(state: str, most_read_whole: int) -> None:
+    chance = random.Random(1)
+    tree = healthy_tree() if state == "healthy" else damaged_tree(chance)
+    whole = read(tree)
+    answered, refused = questions(whole, chance)
+    read_whole = 0
+    for inquiry in answered + refused:
+        part = read(tree, inquiry.names)
+        assert part.is_part
+        if trace.needs_whole(part, [inquiry]):
+            read_whole += 1
+            continue
+        # A part dates all its objects, and the whole only its newest.
+        part.last_changes = {uuid: change for uuid, change in part.last_changes.items() if uuid in whole.last_changes}
+        expected = answer(whole, inquiry)
+        assert isinstance(expected, str) == (inquiry in refused), inquiry
+        assert answer(part, inquiry) == expected, inquiry
+    print(f"\n{state}: {read_whole} of {len(answered + refused)} questions fell back to the whole")
+    assert read_whole <= most_read_whole

@@ -1,0 +1,36 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Put one question to a part of a tree and to all of it, without Ansible or a server."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+import recorded_cloud
+import recorded_nsdb
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import trace
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import PathSimulator, Traffic
+from simulator.printers import nsdb
+
+
+def read(tree: nsdb.Tree, names: Iterable[str] = ()) -> Topology:
+    """The part for these names, or else the whole."""
+    stdout, stderr, exit_code = nsdb.reading(tree, names=names)
+    assert exit_code == 0, stderr
+    return recorded_cloud.from_outputs(recorded_nsdb.redacted(Output("topology.nsdb", exit_code=0, stdout=stdout)))
+
+
+def answer(topology: Topology, inquiry: trace.Inquiry) -> object:
+    """All that the screen takes from the topology, or the message with which the question is refused."""
+    try:
+        ends = [trace.resolve_endpoint(topology, name) for name in inquiry.names]
+    except trace.EndpointNotFound as error:
+        return str(error)
+    if len(ends) == 1:
+        expectations = trace.simulate_basic_needs(topology, ends[0])
+    else:
+        expectations = [PathSimulator(topology, *ends).simulate(Traffic(inquiry.service))]
+    attachments = [found for end in ends for found in trace.find_attachments(topology, {}, end, None)]
+    return [*map(trace.render_expectation, expectations), *ends, *((found.endpoint, found.tunnel_addresses) for found in attachments)]

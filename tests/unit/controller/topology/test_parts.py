@@ -1,0 +1,70 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A part of a real tree gives the answer of the whole, or asks for the whole. It never passes for the cloud."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline, trace
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.connections import connection_changes
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import NeutronAnswer
+from part_and_whole import answer, read
+from recorded_nsdb import MODELS, recording
+from simulator.printers import nsdb
+
+PING = Service(1)
+OUTWARDS = trace.Inquiry(("10.0.0.11", "external"), PING)
+
+
+@pytest.fixture
+def tree():
+    return recording("5.6.0-agents")["tree"]
+
+
+@pytest.mark.parametrize("name", ["5.6.0-agents", "5.6.0-neutron-tree"])
+def test_a_part_gives_the_answer_of_the_whole(name):
+    recorded = recording(name)
+    tree = recorded.get("tree", recorded)
+    whole = read(tree)
+    vms = [end for end in trace.all_port_endpoints(whole) if end["kind"] == "vm" and end["floating"]]
+    first, last = vms[0], vms[-1]
+    goals = ["external", "8.8.8.8", "dhcp", "nobody", last["mac"], last["interface"], *last["addresses"], *last["floating"]]
+    for names in [(first["port"],), *((first["port"], goal) for goal in goals if goal)]:
+        inquiry = trace.Inquiry(names, PING)
+        assert answer(read(tree, names), inquiry) == answer(whole, inquiry), names
+
+
+def test_a_fault_on_the_path_needs_the_whole(tree):
+    part = read(tree, OUTWARDS.names)
+    assert part.is_part and not trace.needs_whole(part, [OUTWARDS])
+    port = part.ports[trace.resolve_endpoint(part, "10.0.0.11")["port"]]
+    del tree[f"{MODELS}/Chain/{port.in_filter}"]
+    assert trace.needs_whole(read(tree, OUTWARDS.names), [OUTWARDS])
+
+
+def test_a_namesake_that_only_neutron_knows_needs_the_whole(tree):
+    part = read(tree, OUTWARDS.names)
+    own = read(tree).neutron
+    own.ports["other"] = replace(own.ports[trace.resolve_endpoint(part, "10.0.0.11")["port"]], id="other")
+    part.neutron_answers.append(NeutronAnswer("api1", own, part.neutron))
+    assert trace.needs_whole(part, [OUTWARDS])
+
+
+def test_a_part_refuses_other_names(tree):
+    with pytest.raises(trace.EndpointNotFound, match="only the part of the topology"):
+        trace.resolve_endpoint(read(tree, OUTWARDS.names), "192.168.7.7")
+
+
+def test_a_record_of_a_part_passes_no_check_of_the_whole_cloud(tree, tmp_path):
+    record = Record.create(tmp_path / "record", {"hosts": {"api1": {"groups": ["api"]}}})
+    output = Output("topology.nsdb", exit_code=0, stdout=nsdb.reading(tree, names=OUTWARDS.names)[0])
+    record.write_answer("api1", ["api"], 1, "complete", "", [output])
+    counts = pipeline.evaluate(record, "topology").counts
+    of_the_cloud = ("sg.chains", "translation", "promises", "disabled", "dead_ends", "coverage", "nodes", "test.left")
+    assert {check: set(counts[f"topology.{check}"]) for check in of_the_cloud} == {check: {"unknown"} for check in of_the_cloud}
+    assert connection_changes(record, record)["not_compared"]
