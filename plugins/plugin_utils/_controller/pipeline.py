@@ -183,11 +183,11 @@ def _build_diagnosis(record: Record) -> dict[str, Any]:
 
 @without_garbage_collection()
 def diagnose_for_trace(record: Record) -> tuple[dict[str, Any], CheckResults]:
-    """The diagnosis and the underlay's results, without simulating the whole cloud. Another playbook's record keeps its own diagnosis."""
+    """The diagnosis and the underlay's results, without simulating the whole cloud. A record of an earlier run keeps its own diagnosis."""
     rules = Rules.of(record)
     own_roles = roles_of(record)
     needed_roles = list(dict.fromkeys([*own_roles, "underlay"]))
-    if record.manifest.get("kind") == "trace":
+    if record.manifest.get("kind") == "trace" and not (record.path / "diagnosis.json").exists():
         results = results_by_role(record, needed_roles, rules)
         return diagnose(record), results["underlay"]
     results = results_for_trace(record, needed_roles, rules)

@@ -19,6 +19,7 @@ from ..record.record import Record, RecordError, evidence_file_of
 from ..report.html import path_html
 from ..report.path_screen import machine_screen, path_screen
 from ..report.plain import plain
+from ..speed.garbage import without_garbage_collection
 from ..texts import t
 from ..topology.model import Topology
 from . import common, display, readers
@@ -39,6 +40,7 @@ _OUTCOME_OF_PATH = {"works": "healthy", "broken": "faults", "unknown": "incomple
 class ActionModule(FleetAction):
     """Two steps: find after the topology was read, and show after the hosts of the VMs were asked."""
 
+    @without_garbage_collection()
     def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         options = public.read(task_vars, self.template, (*_OPTIONS, *(public.PREFIX + name for name in _TOOLS)))
         record = common.open_record(arguments.get("record"))
@@ -124,7 +126,6 @@ class ActionModule(FleetAction):
     ) -> dict[str, Any]:
         """Show each hop, where packets end, and the causes on the hosts where they do."""
         facts = {host: facts_of(record, host) for host in record.hosts() if _has_told_of_itself(record, host)}
-        diagnosis, underlay = common.as_user_error(lambda: pipeline.diagnose_for_trace(record))
         start, goal = endpoints_with_hosts
         endpoints = [endpoint for endpoint, _host in endpoints_with_hosts]
         source, destination = endpoints
@@ -135,6 +136,7 @@ class ActionModule(FleetAction):
         verdict = trace.diagnose_trace(topology, facts, start, goal, service, tool_results, link_rule)
         if record.manifest.get("probe") and not trace.can_probe(source, destination, service):
             verdict = trace.downgrade_silence_without_probes(verdict)
+        diagnosis, underlay = common.as_user_error(lambda: pipeline.diagnose_for_trace(record))
         verdict, causes = trace.match_causes(verdict, endpoints, diagnosis["causes"])
         firewall_is_a_cause = any(finding["check"] == _FIREWALL_CHECK for finding in _findings_of(causes))
         if not firewall_is_a_cause:

@@ -12,6 +12,7 @@ from pathlib import Path
 from .. import causes, fleet
 from ..checks import Check, evaluate_lazily
 from ..checks.counting import Wanted, evaluate_counting
+from ..host_facts import topology_of
 from ..model import QUIET, Cause, Finding, Quiet, Subject, crash_text
 from ..record import findings as findings_file
 from ..record.findings import CheckResults, ResultsBuilder
@@ -21,6 +22,7 @@ from ..speed.garbage import without_garbage_collection
 from .facts import LoadedFacts
 from .rules import Rules, checks_of_trace, roles_of
 
+_FACTS_OF_EVERY_RULE = frozenset({"broken_nodes", "topology_coverage"})
 _UNDECIDED = frozenset({"unknown", "error"})
 
 
@@ -45,7 +47,13 @@ def results_by_role(
 def results_for_trace(record: Record, roles: Sequence[str], rules: Rules) -> dict[str, CheckResults]:
     """By role, the stored results, or else those of a trace's checks alone. These are not kept, because another playbook needs all."""
     stored = _stored_results(record, roles, rules, every=False)
-    return stored or _evaluate_roles(record, roles, replace(rules, checks=checks_of_trace(rules.checks)), every=False, prepared=None)
+    if stored:
+        return stored
+    checks = checks_of_trace(rules.checks)
+    # The trace has decoded the rules that its packets depend on. Unless something is broken, the other hundred thousand add nothing.
+    if not topology_of(record).broken:
+        checks = [check for check in checks if _FACTS_OF_EVERY_RULE.isdisjoint(_fleet_facts_read_by([check]))]
+    return _evaluate_roles(record, roles, replace(rules, checks=checks), every=False, prepared=None)
 
 
 def checks_needing_quiet_subjects(statuses_by_check: Mapping[str, Collection[str]], rules: Rules) -> set[str]:

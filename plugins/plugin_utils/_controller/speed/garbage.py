@@ -16,7 +16,7 @@ def freeze_before_forking() -> None:
 
 @contextmanager
 def without_garbage_collection() -> Iterator[None]:
-    """Facts and findings hold no cycles, and looking for some takes an eighth of the time."""
+    """Only the topology holds cycles, and it lives as long as its task. Looking for some takes an eighth of the time."""
     was_enabled = gc.isenabled()
     gc.disable()
     try:
