@@ -85,6 +85,10 @@ def protobuf(data, kind):
 
 
 def protobuf_value(high, low, address, length, value):
+    """One field's value, from the groups of FIELD: the halves of a UUID, an address with its prefix length, or any other text.
+
+    If all are empty, the field opens a nested message, and the result is the empty dict that the caller then fills.
+    """
     if high:
         digits = "%016x%016x" % (int(high), int(low))
         return "%s-%s-%s-%s-%s" % (digits[:8], digits[8:12], digits[12:16], digits[16:20], digits[20:])
@@ -313,7 +317,9 @@ LEGACY.append(
 
 def place_of(kind, key):
     """A node's "at": the steps of its path that tell it from others of its kind. The key has them with slashes between."""
-    place = [int(step) if step.isdigit() else step.replace("_", "/") for step in key.split("/")]
+    steps = key.split("/")
+    # Below its owner, a step may be a VLAN, or a network such as 10.0.0.0_24.
+    place = steps[:1] + [int(step) if step.isdigit() else step.replace("_", "/") for step in steps[1:]]
     # These names hold a whole entry, or are repeated in the data.
     if kind.decode in (table_entry, learned_route, named_route, interface):
         place.pop()

@@ -39,7 +39,7 @@ class PartReading(object):
         part = {"whole": [], "absent": [], "opened": [], "question": [{"name": name} for name in sorted(self.names)]}
         if not self.is_finished:
             return {"listed": {}, "changing": [], "part": part}
-        part.update(whole=self.whole, absent=sorted(self.objects.absent()), opened=sorted(self.opened))
+        part.update(whole=[{"type": name} for name in self.whole], absent=sorted(self.objects.absent()), opened=sorted(self.opened))
         listed = {name: len(nodes) for name, nodes in self.objects.printed.items()}
         return {"listed": listed, "changing": sorted(self.objects.changing), "part": part}
 

@@ -16,7 +16,7 @@ KEYWORDS = ("external", "dhcp", "metadata")
 IPV4 = re.compile(r"\d+\.\d+\.\d+\.\d+\Z")
 MAC = re.compile(r"[0-9a-f]{2}(?::[0-9a-f]{2}){5}\Z")
 NAMING_FIELDS = {
-    "NeutronPort": ("name", "mac_address", "ip_address", "device_id"),
+    "NeutronPort": ("name", "mac_address", "ip_address"),
     "Dhcp": ("name", "mac", "ip_address"),
     "FloatingIp": ("floating_ip_address",),
     "Port": ("interface_name", "port_address"),
@@ -48,17 +48,23 @@ class Search(object):
 
     def run(self, names):
         """names: a set, in lower case."""
-        ports = self.tree.nodes(V5_BY_NAME["Port"], filter(is_uuid, names))
-        self.found["Port"].update(uuid for uuid, node in ports if node)
-        names = names.difference(KEYWORDS, self.found["Port"])
-        self.found["NeutronPort"].update(filter(is_uuid, names))
+        uuids = set(filter(is_uuid, names))
+        port_uuids = {uuid for uuid, node in self.tree.nodes(V5_BY_NAME["Port"], uuids) if node}
+        self.found["Port"].update(port_uuids)
+        # Any other UUID may be that of a port that only Neutron has. The part looks it up, and does not mind if it is not there.
+        self.found["NeutronPort"].update(uuids - port_uuids)
+        self.scan_for(names.difference(KEYWORDS, port_uuids))
+
+    def scan_for(self, names):
+        """Search for the names that cannot be looked up."""
         addresses = set(filter(IPV4.match, names))
-        of_vms = self.find_named("NeutronPort", names) | self.find_named("Dhcp", names) | self.find_named("FloatingIp", addresses)
-        # An interface may have any name, but hardly that of a VM's address.
-        self.find_named("Port", names - (addresses & of_vms))
+        vm_names = self.find_named("NeutronPort", names) | self.find_named("Dhcp", names) | self.find_named("FloatingIp", addresses)
+        unclaimed_addresses = addresses - vm_names
+        # A port has the name of an interface, which may be anything but an address, and the address of a router.
+        self.find_named("Port", (names - addresses) | unclaimed_addresses)
         self.find_learned(set(filter(MAC.match, names)))
         for kind_name in PREFIX_FIELDS:
-            self.find_covering(kind_name, addresses - of_vms)
+            self.find_covering(kind_name, unclaimed_addresses)
 
     def scan(self, kind_name, may_fit=bool):
         """Yield the UUID and fields of each object of a kind for whose data may_fit() holds."""

@@ -72,9 +72,13 @@ def parse(text: str) -> Parsed[Tree]:
 
 
 def _part(about: Node) -> Part:
-    whole, absent, opened = (frozenset(get_strings(about, key)) for key in ("whole", "absent", "opened"))
-    names = (get_str(end, "name") for end in get_objects(about, "question"))
-    return Part(whole, absent, opened, frozenset(filter(None, names)))
+    """Words stand in objects, such as {"type": "Host"}, because redaction keeps a word only under a key that it knows."""
+
+    def words(list_key: str, word_key: str) -> frozenset[str]:
+        return frozenset(filter(None, (get_str(entry, word_key) for entry in get_objects(about, list_key))))
+
+    absent, opened = (frozenset(get_strings(about, key)) for key in ("absent", "opened"))
+    return Part(words("whole", "type"), absent, opened, words("question", "name"))
 
 
 def _nodes(section: Section, unread: list[Unread]) -> list[Node]:

@@ -42,7 +42,7 @@ def test_a_part_has_some_of_the_nodes_of_the_whole(tree):
     _header, whole = printed(tree)
     header, part = printed(tree, port["at"][0], "external")
     assert all(node in whole[kind] for kind, nodes in part.items() for node in nodes)
-    assert all(part[kind] == whole[kind] for kind in header["part"]["whole"])
+    assert all(part[kind["type"]] == whole[kind["type"]] for kind in header["part"]["whole"])
     assert 0 < len(part["Rule"]) == header["listed"]["Rule"] < len(whole["Rule"])
     assert port["network_id"] in header["part"]["opened"] and header["part"]["absent"] == []
     opened = [port for port in whole["Port"] if port.get("network_id", port.get("router_id")) in header["part"]["opened"]]
