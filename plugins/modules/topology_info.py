@@ -234,11 +234,11 @@ topology:
           elements: dict
           contains: &id003
             id: {description: UUID., type: str}
+            address: {description: The peer's address., type: str}
             router_id: {description: UUID of its router (5.x)., type: str}
             port_id: {description: UUID of its port (2015.06)., type: str}
             local_as: {description: Local AS number (2015.06; in 5.x it is the router's)., type: int}
             remote_as: {description: The peer's AS number., type: int}
-            address: {description: The peer's address., type: str}
             keepalive_s: {description: 'Keepalive interval, in seconds; null: the default.', type: int}
             hold_time_s: {description: 'Hold time, in seconds; null: the default.', type: int}
             connect_retry_s: {description: 'Seconds between attempts; null: the default.', type: int}
@@ -630,9 +630,9 @@ topology:
           - {type: local, destination: 203.0.113.32/32, source: 0.0.0.0/0, id: 59b26e76-0000-5c77-931b-addfbeb8e794, gateway: null,
             port_id: 59b26e76-6443-5c77-931b-addfbeb8e794, weight: 0, learned: false}
         bgp_peers:
-          - {id: fc115f92-9ab7-54e8-8358-ea835c7d5a65, router_id: 2eeccce9-c77e-56ef-bb96-3414788c985f, port_id: null,
-            local_as: null, remote_as: 64512, address: 203.0.113.2, keepalive_s: 3, hold_time_s: 9, connect_retry_s: 10,
-            password: false, status: null, bgp_networks: null}
+          - {id: fc115f92-9ab7-54e8-8358-ea835c7d5a65, address: 203.0.113.2, router_id: 2eeccce9-c77e-56ef-bb96-3414788c985f,
+            port_id: null, local_as: null, remote_as: 64512, keepalive_s: 3, hold_time_s: 9, connect_retry_s: 10, password: false,
+            status: null, bgp_networks: null}
         bgp_networks:
           - {id: 1187cf33-b450-5c59-9efd-350b32a3f174, network: 198.51.100.0/24}
     chains:

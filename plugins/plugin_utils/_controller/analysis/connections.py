@@ -18,6 +18,7 @@ from ..texts import t
 from ..topology import access
 from ..topology.access.changes import End
 from ..topology.alike import ANYWHERE
+from ..topology.explain import names
 from ..topology.model import Topology
 from .facts import LoadedFacts
 from .rules import Rules, roles_of
@@ -62,7 +63,13 @@ def _reading_of(record: Record) -> _Reading:
     if fleet.topology.is_part or not fleet.topology.ports.was_read or not fleet.topology.rules.was_read:
         has_midonet = bool(fleet.agents or fleet.in_group("api"))
         return _Reading(None, None, is_expected=has_midonet and "topology" in roles_of(record))
-    return _Reading(fleet.topology, coverage_of(fleet.topology)["reason"], is_expected=True)
+    return _Reading(fleet.topology, _what_is_left_out(fleet.topology), is_expected=True)
+
+
+def _what_is_left_out(topology: Topology) -> str | None:
+    """The connections of a malformed object are in neither matrix, which must not pass for "no change"."""
+    broken = names.listing(f"{entry.kind} {entry.id}" for entry in topology.all_broken())
+    return coverage_of(topology)["reason"] or (f"{broken} could not be decoded" if broken else None)
 
 
 def _gaps(earlier: _Reading, later: _Reading, matrices: Iterable[access.Matrix]) -> Iterator[str]:

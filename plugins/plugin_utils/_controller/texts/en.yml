@@ -747,6 +747,7 @@ locate:
   candidate: port {port} in network {network}
   ambiguous: '{vm} matches {n} VMs; specify one by its port: {ports}'
   not_in_part: 'this record has only the part of the topology for {names}; for {vm}, ask the cloud or use a record of troubleshoot'
+  malformed: '{vm} is port {port}, which is cut or malformed in MidoNet; run troubleshoot'
   only_neutron: '{vm} is port {port} in Neutron, but MidoNet has no such port'
   no_vm: '{vm} is port {port} of Neutron, which belongs to no VM ({owner})'
   role_address: an address of {device}

@@ -12,6 +12,7 @@ from functools import cache
 import pytest
 import recorded_cloud
 import recorded_nsdb
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import trace
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit, loading, model
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import BrokenObject, NotRead, Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.export import as_data
@@ -109,7 +110,7 @@ def test_a_port_has_its_links_its_project_and_its_server():
         (model.Port, {"id": "p", "type": "ExteriorRouter", "deviceId": "r"}, {}, {"kind": "router", "active": None}),
         (model.Port, {"id": "p", "type": "Bridge", "deviceId": "b", "insertionIds": ["i"], "rtrPortVni": 0}, {}, {"redirects": True}),
         (model.Interface, {"name": "eth0", "status": 1, "addresses": ["/10.0.0.1"]}, {}, {"link": False, "addresses": ["10.0.0.1"]}),
-        (model.BgpPeer, {"id": "p", "password": "secret"}, {}, {"password": True}),
+        (model.BgpPeer, {"id": "p", "address": "192.0.2.1", "password": "secret"}, {}, {"password": True}),
         (model.Subnet, {"subnetPrefix": "10.2.0.0", "subnetLength": 24, "interfaceMTU": 0}, {"bridge_id": "b"}, {"mtu": None}),
         (model.Lease, {"macAddr": "FA:16:3E:00:00:01"}, {"bridge_id": "b"}, {"mac": "fa:16:3e:00:00:01"}),
         (model.Condition, {"dlType": -31011, "nwProto": -124}, {}, {"ether_type": 0x86DD, "protocol": 132}),
@@ -149,3 +150,38 @@ def test_of_two_cut_readings_the_longer_one_is_used():
     outputs = {host: replace(whole, stdout=whole.stdout.partition(cut)[0], truncated=True) for host, cut in cuts.items()}
     topology = loading.load(({(output.item, 1): output}, {"name": host, "groups": ["api"]}) for host, output in outputs.items())
     assert (topology.origin.host, {chain["rules"] for chain in as_data(topology.chains) if chain["rules"] != []}) == ("api2", {None})
+
+
+@pytest.mark.parametrize(
+    ("kind", "key", "value"),
+    [
+        ("Port", "port_mac", "zz"),
+        ("Route", "dst_subnet", None),
+        ("BgpPeer", "address", None),
+        ("Rule", "jump_rule_data", None),
+        ("Rule", "nat_rule_data", {}),
+        ("NeutronPort", "fixed_ips", [{"ip_address": "10.0.3"}]),
+        ("TunnelZone", "hosts", [{"host_id": "h", "ip": "nope"}]),
+        ("Dhcp", "hosts", [{"mac": "fa:16:3e:00:00:01", "ip_address": "10.0.3.0/24"}]),
+        ("ArpEntry", "entry", ["10.9.9.9", "junk"]),
+    ],
+)
+def test_a_value_that_agents_cannot_use_is_malformed(kind, key, value):
+    [(number, nodes)] = [(number, nodes) for other, number, nodes in each_kind(TREES[0]) if other == kind]
+    node = next(node for node in nodes if key in node)
+    node[key] = value
+    assert with_line(TREES[0], number, nodes).all_broken() == [BrokenObject(kind, node["at"][0])]
+
+
+@pytest.mark.parametrize("name", ["web1", uuid("port:web1")])
+def test_a_vm_with_a_malformed_port_is_not_said_to_have_none(name):
+    bodies = recorded_cloud.listings()
+    del next(port for port in bodies["/ports"] if port["id"] == uuid("port:web1"))["deviceId"]
+    with pytest.raises(trace.EndpointNotFound, match="cut or malformed"):
+        trace.resolve_endpoint(recorded_cloud.topology_of(bodies), name)
+
+
+def test_a_redacted_part_still_knows_what_it_has_in_full():
+    with recorded_nsdb.served(recorded_nsdb.recording("5.6.0-agents")["tree"]) as server:
+        part = recorded_cloud.from_outputs(recorded_nsdb.redacted(recorded_nsdb.read(server, names=["web1"])))
+    assert (part.hosts.is_whole, part.zones.is_whole, part.ports.is_whole) == (True, True, False)

@@ -90,7 +90,7 @@ def build_bgp_routers(fleet: Fleet) -> Built[Iterable[BgpRouter]]:
 def _routers(fleet: Fleet) -> list[BgpRouter]:
     port_numbers = _as_numbers_by_port_address(fleet)
     nsdb_peers = fleet.topology.bgp_peers
-    nsdb_peer_numbers = {peer.address or "": peer.remote_as for peer in nsdb_peers.known} if nsdb_peers.was_read else None
+    nsdb_peer_numbers = {peer.address: peer.remote_as for peer in nsdb_peers.known} if nsdb_peers.was_read else None
     all_announcements = announcements.of_agents(fleet)
     uplinks = _uplinks_by_address(fleet)
     routers: list[BgpRouter] = []

@@ -117,7 +117,7 @@ def changes(before: Matrix, after: Matrix) -> Changes:
         _group, member = members[0][key]
         if host := _failed_host(after.topology, member.port):
             stranded[host].add(End(key, member.name))
-        elif member.port not in after.population.unaddressed:
+        elif member.port not in after.population.unaddressed and member.port not in after.topology.ports.malformed:
             went.add(member.name)
     found = comparison.changes()
     return Changes(_merged(found), came, sorted(went), dict(sorted(stranded.items())), comparison.not_simulated)

@@ -10,7 +10,7 @@ from typing import Annotated
 
 from .....module_utils._host.parsers import vtysh_neighbors
 from ...network.prefixes import network
-from .fields import ADMIN_STATE, PROJECT, Keys, ip_address, ip_prefix, lower, named, positive
+from .fields import ADMIN_STATE, PROJECT, Keys, ip_address, ip_prefix, lower, mac_address, named, positive
 from .listing import Listing, unread
 
 _IN_FILTER = Keys("inbound_filter_id", "inboundFilter", "inboundFilterId")
@@ -69,11 +69,11 @@ class BgpPeer:
     """A BGP peer. It belongs to a router in 5.x, and to a port up to 2015.06."""
 
     id: Annotated[str, "UUID.", named("id")]
+    address: Annotated[str, "The peer's address.", Keys("address", "peerAddr", "address|peerAddr", ip_address)]
     router_id: Annotated[str | None, "UUID of its router (5.x).", Keys("router_id")] = None
     port_id: Annotated[str | None, "UUID of its port (2015.06).", Keys(legacy="portId")] = None
     local_as: Annotated[int | None, "Local AS number (2015.06; in 5.x it is the router's).", named("localAS")] = None
     remote_as: Annotated[int | None, "The peer's AS number.", Keys("as_number", "peerAS", "asNumber|peerAS")] = None
-    address: Annotated[str | None, "The peer's address.", Keys("address", "peerAddr", "address|peerAddr")] = None
     keepalive_s: Annotated[int | None, "Keepalive interval, in seconds; null: the default.", Keys("keep_alive", "", "keepAlive")] = None
     hold_time_s: Annotated[int | None, "Hold time, in seconds; null: the default.", Keys("hold_time", "", "holdTime")] = None
     connect_retry_s: Annotated[int | None, "Seconds between attempts; null: the default.", Keys("connect_retry", "", "connectRetry")] = None
@@ -97,7 +97,7 @@ class Port:
     server: Annotated[str | None, "UUID of the server that Neutron has attached it to."] = None
     admin_up: Annotated[bool, "It is enabled.", ADMIN_STATE] = True
     active: Annotated[bool | None, "Its agent has plugged it in; null if not reported.", Keys(api="active")] = None
-    mac: Annotated[str | None, "MAC address of a router's port.", Keys("port_mac", "hwAddr", "portMac", lower)] = None
+    mac: Annotated[str | None, "MAC address of a router's port.", Keys("port_mac", "hwAddr", "portMac", mac_address)] = None
     address: Annotated[str | None, "IP address of a router's port.", Keys("port_address", "portAddr", "portAddress", ip_address)] = None
     network: Annotated[str | None, "Its network.", Keys("", "nwAddr/nwLength", "networkAddress/networkLength", ip_prefix)] = None
     vlan: Annotated[int | None, "VLAN of a bridge's port.", Keys("vlan_id", "vlanId", "vlanId", positive)] = None
@@ -228,8 +228,8 @@ class Lease:
     """A VM's DHCP entry."""
 
     bridge_id: str
-    mac: Annotated[str, "The VM's MAC address.", Keys("mac", "mac", "macAddr", lower)]
-    address: Annotated[str | None, "Its address.", Keys("ip_address", "ip", "ipAddr")] = None
+    mac: Annotated[str, "The VM's MAC address.", Keys("mac", "mac", "macAddr", mac_address)]
+    address: Annotated[str | None, "Its address.", Keys("ip_address", "ip", "ipAddr", ip_address)] = None
     name: Annotated[str | None, "Its name.", named("name")] = None
     options: Annotated[list[DhcpOption], "Its extra options.", Keys("extra_dhcp_opts", "extraDhcpOpts", "extraDhcpOpts")] = field(
         default_factory=list
@@ -263,7 +263,7 @@ class MacEntry:
     """An entry in a bridge's MAC table."""
 
     bridge_id: str
-    mac: Annotated[str, "MAC address.", Keys("key", "key", "macAddr", lower)]
+    mac: Annotated[str, "MAC address.", Keys("key", "key", "macAddr", mac_address)]
     port_id: Annotated[str, "UUID of the port that it is behind.", Keys("value", "value", "portId")]
     vlan: Annotated[int | None, "VLAN; null if it is untagged.", Keys("vlan", "vlan", "vlanId", positive)] = None
 
@@ -273,8 +273,8 @@ class ArpEntry:
     """An entry in a bridge's ARP table."""
 
     bridge_id: str
-    address: Annotated[str, "IP address.", Keys("key", "key", "ip")]
-    mac: Annotated[str, "MAC address.", Keys("value", "value", "mac", lower)]
+    address: Annotated[str, "IP address.", Keys("key", "key", "ip", ip_address)]
+    mac: Annotated[str, "MAC address.", Keys("value", "value", "mac", mac_address)]
 
 
 @dataclass(eq=False)

@@ -11,6 +11,8 @@ The functions here normalise a value, and raise ValueError or TypeError if it is
 from __future__ import annotations
 
 import ipaddress
+import re
+import socket
 from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any, Literal
@@ -18,6 +20,8 @@ from typing import Any, Literal
 from ...network.prefixes import network
 
 Dialect = Literal["v5", "legacy", "api"]
+
+_MAC = re.compile(r"[0-9a-f]{1,2}(?::[0-9a-f]{1,2}){5}")
 
 
 @dataclass(frozen=True)
@@ -55,11 +59,20 @@ def positive(number: int) -> int | None:
     return number if number > 0 else None
 
 
+def mac_address(text: str) -> str:
+    """In lower case."""
+    mac = str.lower(text)
+    if not _MAC.fullmatch(mac):
+        raise ValueError("not a MAC address")
+    return mac
+
+
 def ip_address(text: str) -> str:
-    """Accepts an address with or without a prefix length."""
-    if not isinstance(text, str):
-        raise TypeError("an address that is no text")
-    network(text)
+    """One address of either version, unchanged. A cloud has so many that the module ipaddress would take seconds."""
+    try:
+        socket.inet_pton(socket.AF_INET6 if ":" in text else socket.AF_INET, text)
+    except OSError:
+        raise ValueError("not an IP address") from None
     return text
 
 
@@ -67,9 +80,11 @@ def ip_prefix(text: str) -> str:
     """As the API writes it, which never abbreviates. Protobuf leaves out a length of 0."""
     address, _slash, length = str.partition(text, "/")
     in_full = "0:0:0:0:0:0:0:0" if address == "::" else address
-    return ip_address(f"{in_full}/{length or 0}")
+    prefix = f"{in_full}/{length or 0}"
+    network(prefix)  # which raises if it is malformed
+    return prefix
 
 
 def shortest_address(text: str) -> str:
     """As Neutron writes it. MidoNet's copy has IPv6 addresses in full."""
-    return str(ipaddress.IPv6Address(text)) if ":" in text else text
+    return str(ipaddress.IPv6Address(text)) if ":" in text else ip_address(text)

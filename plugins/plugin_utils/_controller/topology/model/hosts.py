@@ -7,7 +7,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import Annotated, Any
 
-from .fields import Keys, lower, named
+from .fields import Keys, ip_address, lower, named
 from .listing import Listing, unread
 
 _STATUS_UP = 0x1
@@ -78,7 +78,7 @@ class ZoneMember:
 
     zone_id: str
     host_id: Annotated[str, "UUID of the host.", Keys("host_id", "", "hostId")]
-    address: Annotated[str | None, "Its tunnel address.", Keys("ip", "ip", "ipAddress")] = None
+    address: Annotated[str | None, "Its tunnel address.", Keys("ip", "ip", "ipAddress", ip_address)] = None
 
 
 @dataclass(eq=False, slots=True)

@@ -59,7 +59,6 @@ _RULE_KEYS = frozenset(("at", "type", "action", "condition", "jump_rule_data", "
 _RULE_TYPES = {"JUMP_RULE": "jump", "TRACE_RULE": "trace", "L2TRANSFORM_RULE": "l2_transform"}
 # These are not modelled. They go by the names that an operator sees in the API.
 _TRANSFORM_KEYS = {"pop_vlan": "popVlan", "push_vlan": "pushVlan", "target_port_id": "targetPortId", "fail_open": "failOpen"}
-_ROUTE_DEFAULTS = {"next_hop": "PORT", "dst_subnet": "0.0.0.0/0"}
 _TRACED_DEVICES = {"port_id": "port", "network_id": "bridge", "router_id": "router"}
 _NEUTRON_PORT_DEFAULTS = {"admin_state_up": False, "port_security_enabled": True, "security_groups": [], "fixed_ips": []}
 _DEVICE_OWNERS = {
@@ -152,7 +151,9 @@ class V5Source(NodeSource):
     def _mark_owners_of_malformed_ports(self) -> None:
         ports_with_routes = {get_str(route, "next_hop_port_id") for route in self.nodes("Route")}
         for uuid in self.topology.ports.malformed:
-            device = self._listing_owner("Router", "port_ids", uuid) or self._listing_owner("Network", "port_ids", uuid)
+            node = self.by_uuid("Port")[uuid]
+            named = get_str(node, "router_id") or get_str(node, "network_id")
+            device = named or self._listing_owner("Router", "port_ids", uuid) or self._listing_owner("Network", "port_ids", uuid)
             malformed_ports.mark_owners(self.topology, uuid, device, has_routes=uuid in ports_with_routes)
 
     # Routes
@@ -299,14 +300,14 @@ def _port_network(node: Node) -> str | None:
 
 def _configured_route(router_id: str, node: Node) -> Route:
     """A node that is cut between two fields can still be decoded. An agent fails on a route that leads to no port."""
-    route = decode(Route, "v5", {**_ROUTE_DEFAULTS, **node}, id=uuid_of(node), router_id=router_id, learned=False)
+    route = decode(Route, "v5", {"next_hop": "PORT", **node}, id=uuid_of(node), router_id=router_id, learned=False)
     if route.type == "normal" and route.port_id is None:
         raise Malformed("a route that leads to no port")
     return route
 
 
 def _learned_route(router_id: str, node: Node) -> Route:
-    return decode(Route, "v5", {**_ROUTE_DEFAULTS, **node}, router_id=router_id, port_id=path_part(node, 1), learned=True)
+    return decode(Route, "v5", {"next_hop": "PORT", **node}, router_id=router_id, port_id=path_part(node, 1), learned=True)
 
 
 def _subnet(node: Node) -> Subnet:

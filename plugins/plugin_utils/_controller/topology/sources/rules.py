@@ -10,7 +10,7 @@ from ..model import Condition, Rule
 from ..model.chains import INVERTS_ALL, MAC_MASKS
 from ..model.export import declared_fields
 from ..model.fields import Dialect, InvertedBy
-from .decoding import Raw, checked, decode, readers_by_key
+from .decoding import Malformed, Raw, checked, decode, readers_by_key
 
 _WHOLE_MAC = 2**48 - 1
 _NO_MASK = (None, "", -1)
@@ -34,7 +34,16 @@ class RuleDecoder:
         # The first version of the API's media type leaves flowAction empty.
         action = raw.get("flowAction") or raw.get("action")
         after_nat = checked(str, action).lower() if action and kind.endswith("nat") else None
-        return decode(Rule, self._dialect, raw, type=kind, action=after_nat, condition=self._shared_condition(matches), **given)
+        rule = decode(Rule, self._dialect, raw, type=kind, action=after_nat, condition=self._shared_condition(matches), **given)
+        if self._lacks_target(rule):
+            raise Malformed(f"a {kind} rule without a target")
+        return rule
+
+    def _lacks_target(self, rule: Rule) -> bool:
+        """Only NSDB can tell that of NAT, because the API of 2015.06 hides targets."""
+        if rule.type in ("dnat", "snat"):
+            return not rule.nat_targets and self._dialect != "api"
+        return rule.type == "jump" and rule.jump_chain is None
 
     def _shared_condition(self, matches: Raw) -> Condition:
         text = repr(matches)

@@ -136,6 +136,8 @@ def _security_group_names(topology: Topology, vm: ResolvedEndpoint) -> list[str]
 
 def _explain_near_misses(topology: Topology, asked: str, text: str) -> Iterator[str]:
     """For each object that has this name and is no VM, a sentence that says so. `text` is the name in lower case."""
+    if text in topology.ports.malformed:
+        yield t("locate.malformed", vm=asked, port=text)
     neutron = _neutron_objects(topology)
     for floating in neutron.floating_ips.values():
         if floating.address == text and not floating.port_id:
@@ -143,7 +145,7 @@ def _explain_near_misses(topology: Topology, asked: str, text: str) -> Iterator[
     for port in neutron.ports.values():
         if text in _names_in_neutron(port):
             key = "locate.only_neutron" if _should_exist_in_midonet(topology, port) else "locate.no_vm"
-            yield t(key, vm=asked, port=port.id, owner=port.kind)
+            yield t("locate.malformed" if port.id in topology.ports.malformed else key, vm=asked, port=port.id, owner=port.kind)
     for lease in topology.leases.known:
         if text in _lowercase_set([lease.address, lease.mac, lease.name]):
             yield t("locate.only_lease", vm=asked, mac=lease.mac)
