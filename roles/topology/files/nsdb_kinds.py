@@ -316,11 +316,11 @@ LEGACY.append(
 
 
 def place_of(kind, key):
-    """A node's "at": the steps of its path that tell it from others of its kind. The key has them with slashes between."""
+    """A node's "at": the steps of its key, such as [UUID] for an object, or [bridge, VLAN] for an entry of a MAC table."""
     steps = key.split("/")
     # Below its owner, a step may be a VLAN, or a network such as 10.0.0.0_24.
     place = steps[:1] + [int(step) if step.isdigit() else step.replace("_", "/") for step in steps[1:]]
-    # These names hold a whole entry, or are repeated in the data.
+    # For these kinds the last step says nothing that the node's decoded fields do not.
     if kind.decode in (table_entry, learned_route, named_route, interface):
         place.pop()
     return place

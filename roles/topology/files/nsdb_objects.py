@@ -36,6 +36,15 @@ MAY_COME_WITH = {
     "FloatingIp": {"NeutronPort": "port_id"},
 }
 
+# Objects to print. is_needed: another object depends on them, so one that does not exist is reported as absent.
+Batch = collections.namedtuple("Batch", "kind_name uuids is_needed")
+
+
+def batches_named_by(objects, fields_by_kind, is_needed):
+    """A batch for each kind that these objects refer to. fields_by_kind: an entry of COMES_WITH or MAY_COME_WITH."""
+    for kind_name, fields in fields_by_kind.items():
+        yield Batch(kind_name, set(filter(is_uuid, texts_in(objects, *fields.split()))), is_needed)
+
 
 class Objects(object):
     """The nodes that were printed. Each is requested once."""
@@ -56,13 +65,14 @@ class Objects(object):
     def get(self, kind_name, uuids, is_needed=True):
         """Print these objects and what comes with them. Returns the fields of those that exist."""
         uuids = set(filter(is_uuid, uuids))
-        pending = collections.deque([(kind_name, uuids, is_needed)])
+        pending = collections.deque([Batch(kind_name, uuids, is_needed)])
         while pending:
-            pending.extend(self.print_objects(*pending.popleft()))
+            pending.extend(self.print_batch(pending.popleft()))
         return [self.printed[kind_name][uuid] for uuid in sorted(uuids) if uuid in self.printed[kind_name]]
 
-    def print_objects(self, kind_name, uuids, is_needed):
-        """Returns the arguments for the objects that come with them."""
+    def print_batch(self, batch):
+        """Print its objects. Returns the batches to print next: those that the newly printed objects refer to."""
+        kind_name, uuids, is_needed = batch
         if is_needed:
             self.needed.update((kind_name, uuid) for uuid in uuids)
         new = self.print_nodes(kind_name, uuids)
@@ -70,11 +80,9 @@ class Objects(object):
             return []
         if kind_name == "Network":
             self.print_tables(texts_in(new, "at"))
-        return [
-            (other_kind, set(filter(is_uuid, texts_in(new, *fields.split()))), table is COMES_WITH)
-            for table in (COMES_WITH, MAY_COME_WITH)
-            for other_kind, fields in table.get(kind_name, {}).items()
-        ]
+        needed = batches_named_by(new, COMES_WITH.get(kind_name, {}), is_needed=True)
+        optional = batches_named_by(new, MAY_COME_WITH.get(kind_name, {}), is_needed=False)
+        return list(needed) + list(optional)
 
     def print_nodes(self, kind_name, keys):
         """Returns the fields of those that exist, and were not printed before."""

@@ -43,7 +43,11 @@ class Tree(object):
             yield key_of(kind, path)
 
     def descend(self, folders, step, listings):
-        """The paths below these folders that match one step of a pattern."""
+        """The paths below these folders that match one step of a pattern.
+
+        step      "*" is every child, "NAME" a child that is taken to exist, and "?NAME" a child that most folders lack
+        listings  replies by folder. Several kinds look for a "?NAME" in the same small folders; the replies for "*" are too large to keep
+        """
         if step == "*":
             return (folder + "/" + child for folder, body in self.zookeeper.each(GET_CHILDREN, folders) for child in each_child(body))
         if not step.startswith("?"):

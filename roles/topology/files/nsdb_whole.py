@@ -99,6 +99,7 @@ class WholeReading(object):
         half_time = time.time() + left_s / 2
         start_zxid = self.first_zxid
         for number in range(MOST_PASSES):
+            # All kinds are listed before any is read. Otherwise a rule could vanish unnoticed after its chain was read.
             self.list_nodes(tree)
             self.read_nodes(tree)
             # The first pass cannot tell what was created after it had listed.
@@ -112,7 +113,7 @@ class WholeReading(object):
             self.changing, self.named_by_changing = set(), set()
 
     def list_nodes(self, tree):
-        """All kinds are listed before any is read. Otherwise a rule could vanish unnoticed after its chain was read."""
+        """List every kind anew. Withdraw the nodes that have gone since the last pass, and queue the new ones for reading."""
         listings = {}
         for kind in tree.kinds:
             keys = KeySet(tree.keys(kind, listings=listings))
@@ -121,7 +122,8 @@ class WholeReading(object):
             for key in earlier:
                 if key not in keys:
                     self.note_deleted(kind, key)
-            if kind.name in self.stale:
+            was_read_before = kind.name in self.stale  # otherwise all of it is read anyway
+            if was_read_before:
                 self.stale[kind.name].update(key for key in keys if key not in earlier)
 
     def read_nodes(self, tree):

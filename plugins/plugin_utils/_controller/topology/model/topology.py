@@ -287,14 +287,16 @@ class Topology:
         return self.reachable_chains(filters)
 
     def _missing_group_chains(self, port: Port) -> list[str]:
-        """Names of the chains of a port's security groups that are gone, for those of its filters whose rules were not read.
+        """Infer missing chains where the rules of a port's filter were not read, so that its jumps cannot be seen.
 
-        Such a filter must jump to the chain of each group, because deleting a chain leaves the jumps to it.
+        The filter jumps to one chain for each of the port's security groups. Returns the names of those that are not listed.
+        An unbound port is passed over, because it may be half deleted.
         """
         neutron_port = self.neutron.ports.get(port.id)
         if neutron_port is None or not self.chains.is_intact or not port.is_bound:
             return []
         names = []
+        # What enters the port leaves the VM.
         for chain, direction in ((port.in_filter, "EGRESS"), (port.out_filter, "INGRESS")):
             if not chain or self.rules_of(chain).is_whole:
                 continue

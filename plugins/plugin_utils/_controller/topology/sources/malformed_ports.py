@@ -11,7 +11,9 @@ from ..model import Topology
 
 
 def mark_owners(topology: Topology, port_id: str, device_id: str | None, has_routes: bool) -> None:
-    """Call this after Topology.link(). Where the owner cannot be told, every router or bridge is marked.
+    """Call this after Topology.link(). A port that no router, route or link points to is taken for a VM's.
+
+    For any other whose owner cannot be told, every router or bridge is marked.
 
     device_id   the port's bridge or router, if the source can still tell
     has_routes  a route leads through the port, so it is a router's

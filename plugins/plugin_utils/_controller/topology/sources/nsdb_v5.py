@@ -115,10 +115,12 @@ class V5Source(NodeSource):
     # Hosts
 
     def _host(self, node: Node) -> Host:
+        """A host writes its own state. A dead one has none, and then has no interfaces; a part reads only the state of some hosts."""
         uuid = uuid_of(node)
-        host = self.decoded(Host, node, alive=bool(self._state("HostAlive", uuid, uuid)))
-        state = self._state("HostState", uuid, uuid)
-        if not state and not self.covers_all("HostState"):
+        host = self.decoded(Host, node, alive=bool(self._state("HostAlive", host_id=uuid, uuid=uuid)))
+        state = self._state("HostState", host_id=uuid, uuid=uuid)
+        is_state_known = bool(state) or self.covers_all("HostState")
+        if not is_state_known:
             return host
         interfaces = self.admit("HostState", state, _interfaces)
         if interfaces is not None:
