@@ -1,0 +1,7 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What MidoNet does with sets of connections. PRIVATE to the collection: may change without notice."""
+
+from __future__ import annotations
+
+

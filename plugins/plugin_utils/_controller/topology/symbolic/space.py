@@ -1,0 +1,213 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The header space: the fields of a connection as its client sends it, and of the chances that it meets."""
+
+from __future__ import annotations
+
+
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import contextmanager
+from typing import TYPE_CHECKING, Literal, NamedTuple
+
+from ...network.endpoint import outside
+from ...network.packet import ECHO_REPLY, ECHO_REQUEST, ICMP, SCTP, TCP, UDP
+from ...network.service import Service
+from ..model import Topology
+from ..simulation import dhcp
+from ..simulation.values import Prefix
+from .sets import AddressVariable, Connections, NameVariable, Variable, unite
+
+if TYPE_CHECKING:
+    from oxidd.bcdd import BCDDManager
+
+FRAGMENTS: Sequence[Literal["first", "later"] | None] = (None, "first", "later")  # by the value of Space.fragment
+_MOST_CHOICES = 8  # on one round trip
+_CHOICE_BITS = 10
+# The capacity is only reserved. A node takes about 25 bytes once it is used.
+_NODES_FOR_ANY_CLOUD = 1 << 24
+_NODES_PER_PORT = 2000
+_CACHE_ENTRIES_PER_PORT = 64
+_LEAST_CACHE_ENTRIES = 1 << 16
+_LEAST_GARBAGE = 1 << 21  # nodes
+_FAMILIAR_PORTS = (443, 80, 22, 53)
+_EPHEMERAL_PORTS = (range(49152, 65536), range(32768, 49152), range(1024, 32768))
+
+
+class NotComputed(Exception):
+    """No set can be computed. The message is one line for the operator."""
+
+
+class Example(NamedTuple):
+    """One connection of a set. A field that the set does not mention has an ordinary value.
+
+    snat_port  the port that SNAT must pick (World.snat_port); None if that makes no difference
+    """
+
+    client: str
+    server: str
+    service: Service
+    snat_port: int | None = None
+
+
+@contextmanager
+def header_space(*topologies: Topology) -> Iterator[Space]:
+    """A space that is large enough for these topologies. It does not survive a fork.
+
+    Raises NotComputed if oxidd is missing, and if the body of the `with` statement uses up the space's memory.
+    """
+    try:
+        from oxidd.bcdd import BCDDManager  # noqa: PLC0415  # all other checks work without it
+        from oxidd.util import DDMemoryError  # noqa: PLC0415
+    except ImportError:
+        raise NotComputed("reachability needs the Python package oxidd on the controller: pip install oxidd") from None
+    ports = sum(len(topology.ports) for topology in topologies)
+    routers = sum(len(topology.routers) for topology in topologies)
+    capacity = _NODES_FOR_ANY_CLOUD + _NODES_PER_PORT * ports
+    cache_entries = max(_LEAST_CACHE_ENTRIES, _CACHE_ENTRIES_PER_PORT * ports)
+    try:
+        yield Space(BCDDManager(capacity, cache_entries, 1), receivers=ports + routers + 1)
+    except DDMemoryError:
+        raise NotComputed(f"reachability was not computed: its sets need more than the {capacity:,} nodes that were reserved") from None
+
+
+class Space:
+    """The variables, and the sets that everybody needs. Sets of different spaces cannot be combined.
+
+    server        the address that the client dials
+    remote_ipv6   the far end, where only a port's filter is computed
+    receiver      where a request arrives; only Row.labelled() sets it
+    server_port   of ICMP, its two bytes are icmp_type and icmp_code. No set mentions the ports of a packet that has none
+    snat_port, choices, agent_restarted
+                  chance: what the client cannot choose. choices[n] decides the n-th pick among uplinks, routes, members or targets
+    valid         leaves out port 0, protocol 0, and DHCP, which agents take before any rule
+    one_way       what gets no reply of its own: fragments, and ICMP other than pings. An ICMP error belongs to no known connection
+    translatable  what dynamic NAT can carry, if it is not a fragment
+    """
+
+    def __init__(self, manager: BCDDManager, receivers: int) -> None:
+        self._manager = manager
+        self._live_nodes = 0
+        self.everything = Connections(manager.true())
+        self.nothing = Connections(manager.false())
+
+        # With the client on top, one sender's share of a common set is a subtree of it, and costs no memory.
+        self.client = AddressVariable(manager, manager.add_vars(32))
+        self.server = AddressVariable(manager, manager.add_vars(32))
+        self.remote_ipv6 = AddressVariable(manager, manager.add_vars(128))
+        self.receiver = NameVariable(manager, manager.add_vars(receivers.bit_length()))
+        self.fragment = Variable(manager, manager.add_vars(2))
+        self.protocol = Variable(manager, manager.add_vars(8))
+        self.server_port = Variable(manager, manager.add_vars(16))
+        self.icmp_type = Variable(manager, self.server_port.levels[:8])
+        self.icmp_code = Variable(manager, self.server_port.levels[8:])
+        self.client_port = Variable(manager, manager.add_vars(16))
+        self.snat_port = Variable(manager, manager.add_vars(16))
+        self.choices = [Variable(manager, manager.add_vars(_CHOICE_BITS)) for _ in range(_MOST_CHOICES)]
+        self.agent_restarted = Variable(manager, manager.add_vars(1)).equal_to(1)
+        self._chance = Variable(manager, range(self.snat_port.levels.start, manager.num_vars()))
+
+        self.unfragmented = self.fragment.equal_to(0)
+        self.first_fragments = self.fragment.equal_to(1)
+        self.later_fragments = ~(self.unfragmented | self.first_fragments)
+        self.icmp = self.protocol.equal_to(ICMP)
+        self.with_ports = self.protocol.within(frozenset([TCP, UDP, SCTP])) - self.later_fragments
+        self.with_icmp_header = self.icmp - self.later_fragments
+        self.pings = self.with_icmp_header & self.icmp_type.equal_to(ECHO_REQUEST) & self.icmp_code.equal_to(0)
+        self.trackable = self.protocol.within(frozenset([TCP, UDP, ICMP]))
+        self.one_way = ~self.unfragmented | (self.icmp - self.pings)
+        other_than_echo = self.with_icmp_header - self.icmp_type.within(frozenset([ECHO_REQUEST, ECHO_REPLY]))
+        self.translatable = self.trackable - other_than_echo
+        self.valid = ~self._invalid()
+
+    def _invalid(self) -> Connections:
+        port_zero = self.server_port.equal_to(0) | self.client_port.equal_to(0)
+        dhcp_ports = frozenset([dhcp.CLIENT_PORT, dhcp.SERVER_PORT])
+        is_dhcp = self.protocol.equal_to(UDP) & self.server_port.within(dhcp_ports) & self.client_port.within(dhcp_ports)
+        return self.protocol.equal_to(0) | (self.with_ports & (port_zero | is_dhcp))
+
+    def all_if(self, condition: bool) -> Connections:
+        return self.everything if condition else self.nothing
+
+    def union(self, sets: Iterable[Connections]) -> Connections:
+        """Fastest if the sets are sorted by address."""
+        return unite(self._manager, sets)
+
+    def possibly(self, connections: Connections) -> Connections:
+        """Those that are in the set by some chance."""
+        return self._chance.forget(connections)
+
+    def certainly(self, connections: Connections) -> Connections:
+        """Those that are in the set whatever the chance. Forget the receiver first, unless it must be the same each time."""
+        return ~self.possibly(~connections)
+
+    def of_service(self, service: Service) -> Connections:
+        """All connections of a service. A port that is None stands for any, and ICMP without a type for pings."""
+        protocol = service.protocol or ICMP
+        connections = self.protocol.equal_to(protocol)
+        if service.fragment == "later":
+            return connections & self.later_fragments
+        connections &= self.first_fragments if service.fragment else self.unfragmented
+        if protocol == ICMP:
+            icmp_type, icmp_code = service.icmp or (ECHO_REQUEST, 0)
+            return connections & self.icmp_type.equal_to(icmp_type) & self.icmp_code.equal_to(icmp_code)
+        if service.port:
+            connections &= self.server_port.equal_to(service.port)
+        if service.client_port:
+            connections &= self.client_port.equal_to(service.client_port)
+        return connections
+
+    def collect_garbage(self) -> None:
+        """Free unused nodes, once there are enough to pay for it. oxidd itself waits until its capacity is nearly used up."""
+        garbage_limit = max(_LEAST_GARBAGE, self._live_nodes // 2)
+        if self._manager.approx_num_inner_nodes() > self._live_nodes + garbage_limit:
+            self._manager.gc()
+            self._live_nodes = self._manager.approx_num_inner_nodes()
+
+    # Examples
+
+    def example(self, connections: Connections) -> Example:
+        """The most ordinary connection of a set. Raises ValueError if the set has no valid one."""
+        connections &= self.valid
+        if not connections:
+            raise ValueError("an empty set has no example")
+        connections = _prefer(connections, [self.unfragmented, self.first_fragments])
+        connections = _prefer(connections, [self.protocol.equal_to(TCP), self.protocol.equal_to(UDP), self.pings])
+        client = self._ordinary_address(self.client, connections)
+        connections = self.client.given(connections, client)
+        server = self._ordinary_address(self.server, connections)
+        connections = self.server.given(connections, server)
+        service = self._ordinary_service(connections)
+        connections &= self.of_service(service)
+        if self.snat_port.forget(connections) == connections:
+            return Example(client, server, service)
+        return Example(client, server, service, _ephemeral_port(self.snat_port, connections))
+
+    def _ordinary_address(self, variable: AddressVariable, connections: Connections) -> str:
+        usual = variable.equal_to(outside().address)
+        connections = _prefer(connections, [usual, ~variable.within(Prefix("0.0.0.0/8"))])
+        lowest = variable.lowest(connections)
+        # The first address of a network is rarely a host's.
+        starts_network = lowest % 4 == 0 and bool(connections & variable.equal_to(variable.text(lowest + 1)))
+        return variable.text(lowest + 1 if starts_network else lowest)
+
+    def _ordinary_service(self, connections: Connections) -> Service:
+        """Of a set with one kind of fragment."""
+        fragment = FRAGMENTS[self.fragment.lowest(connections)]
+        protocol = self.protocol.lowest(connections)
+        connections &= self.protocol.equal_to(protocol)
+        if connections & self.with_ports:
+            port = self.server_port.lowest(_prefer(connections, map(self.server_port.equal_to, _FAMILIAR_PORTS)))
+            connections &= self.server_port.equal_to(port)
+            return Service(protocol, port, _ephemeral_port(self.client_port, connections), fragment=fragment)
+        if connections & self.with_icmp_header - self.pings:
+            return Service(ICMP, icmp=divmod(self.server_port.lowest(connections), 256), fragment=fragment)
+        return Service(protocol, fragment=fragment)
+
+
+def _ephemeral_port(variable: Variable, connections: Connections) -> int:
+    return variable.lowest(_prefer(connections, map(variable.within, _EPHEMERAL_PORTS)))
+
+
+def _prefer(connections: Connections, preferences: Iterable[Connections]) -> Connections:
+    """The part of a set that lies in the first preference that it overlaps; all of it if there is none."""
+    return next(filter(None, (connections & preferred for preferred in preferences)), connections)
