@@ -10,7 +10,6 @@ from typing import Any
 
 from ....module_utils._host.collector import nsdb_journal
 from ....module_utils._host.collector.command import Command, Output
-from ..network.service import Service
 from ..trace import Inquiry
 from .readers import NSDB_COMMAND
 
@@ -22,7 +21,7 @@ _LONGEST_QUESTION = 4000
 def inquiry_of(kind: str, options: Mapping[str, Any]) -> Inquiry:
     """The question of a run of locate or trace."""
     names = (options["vm"],) if kind == "locate" else (options["from"], options["to"])
-    return Inquiry(names, Service(*(options["service"] or ())))
+    return Inquiry(names, options["service"])
 
 
 def narrowed(command: Command, inquiries: Iterable[Inquiry]) -> Command:

@@ -19,12 +19,11 @@ from typing import Any
 
 from ..model import FUNCTIONS
 from ..network.addresses import is_ipv4
+from ..network.service import ANY, Service, parse_service
 from .errors import UserError
 from .layers import GROUPS, LAYERS, ROLES
 
 PREFIX = "midonet_"
-
-_IP_PROTOCOLS = {"icmp": 1, "tcp": 6, "udp": 17, "sctp": 132}
 
 
 class _InvalidValue(ValueError):
@@ -141,21 +140,18 @@ def _word(value: Any) -> str:
     return _text(value).strip().lower()
 
 
-def _service(value: Any) -> tuple[int, int | None] | None:
-    """ "icmp", "udp", "tcp/22": the number of the protocol and the port."""
+def _service(value: Any) -> Service:
     text = _text(value).strip().lower()
-    if not text:
-        return None
-    protocol, _slash, port = text.partition("/")
-    if protocol not in _IP_PROTOCOLS or (port and not _is_port(port)):
-        raise _InvalidValue("a protocol such as icmp, or a port such as tcp/22")
-    return _IP_PROTOCOLS[protocol], int(port) if port else None
+    try:
+        return parse_service(text) if text else ANY
+    except ValueError:
+        raise _InvalidValue("a protocol such as icmp, or a port such as tcp/22") from None
 
 
-def service(text: str) -> tuple[int, int | None]:
+def service(text: str) -> Service:
     """A module's option in the form of midonet_service. Raises UserError."""
     try:
-        return _service(text) or (_IP_PROTOCOLS["icmp"], None)
+        return _service(text.strip() or "icmp")
     except _InvalidValue as error:
         raise UserError(f"service must be {error}, not {text!r}") from None
 
@@ -235,7 +231,7 @@ OPTIONS: dict[str, Option] = {
         Option("midonet_vm", _text, "", "The VM to locate, by address, port, MAC address, tap or name."),
         Option("midonet_from", _text, "", "The source VM of a trace, or external."),
         Option("midonet_to", _text, "", "The destination VM of a trace (see midonet_vm), external, dhcp or metadata."),
-        Option("midonet_service", _service, None, "The protocol or port that trace follows, such as tcp/22; all when empty."),
+        Option("midonet_service", _service, ANY, "The protocol or port that trace follows, such as tcp/22; all when empty."),
         Option("midonet_probe", _switch, False, "Let trace send test packets between the two VMs, and between their hosts."),
         Option("midonet_capture", _switch, False, "Let trace run tcpdump along the path."),
         Option("midonet_mm_trace", _switch, False, "Let trace add a tracer to the sender's agent, and explain its log."),

@@ -14,7 +14,6 @@ from ....module_utils._host.collector.command import is_word
 from .. import pipeline, trace
 from ..fleet.underlay.packet_filter import host_rule, link_rule
 from ..host_facts import facts_of, topology_of
-from ..network.service import Service
 from ..record.record import Record, RecordError, evidence_file_of
 from ..report.html import path_html
 from ..report.path_screen import machine_screen, path_screen
@@ -76,7 +75,7 @@ class ActionModule(FleetAction):
     def _plan_tools(self, attachments: Sequence[Sequence[trace.Attachment]], options: Mapping[str, Any]) -> dict[str, Any]:
         """Announce the opt-in tools. Returns their commands and parameters by host; none in check mode."""
         try:
-            steps = trace.plan_tools(attachments, _service(options), options)
+            steps = trace.plan_tools(attachments, options["service"], options)
         except ValueError as error:
             raise UserError(str(error)) from None
         by_host: dict[str, Any] = {}
@@ -129,7 +128,7 @@ class ActionModule(FleetAction):
         start, goal = endpoints_with_hosts
         endpoints = [endpoint for endpoint, _host in endpoints_with_hosts]
         source, destination = endpoints
-        service = _service(options)
+        service = options["service"]
         names = trace.labels_by_id(topology)
         tool_results = {host: trace.read_tool_results(record.outputs(host), endpoints, names) for host in facts}
 
@@ -172,11 +171,6 @@ def refuse_unused_tools(kind: str, options: Mapping[str, Any], extra_vars: Colle
     for name, kinds in _TOOLS.items():
         if options[name] and public.PREFIX + name in extra_vars and kind not in kinds:
             raise UserError(f"{public.PREFIX}{name} works only with {' or '.join(kinds)}, and not on a record")
-
-
-def _service(options: Mapping[str, Any]) -> Service:
-    """The protocol and port to follow; all traffic if midonet_service is not set."""
-    return Service(*(options["service"] or ()))
 
 
 def _resolve_endpoints(topology: Topology, names: Sequence[str]) -> list[trace.ResolvedEndpoint]:

@@ -11,7 +11,6 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from .. import trace
-from ..network.service import Service
 from ..report.matrix import matrix_csv, matrix_html
 from ..speed.garbage import without_garbage_collection
 from ..topology import access, reachability
@@ -83,7 +82,7 @@ def _read_topology(action: BaseAction, arguments: Mapping[str, Any], task_vars: 
     whole = InfoQuery(("topology",), leaves_out=_UNNEEDED)
     questions = arguments["questions"]
     if questions and all(given["from"] != _ALL for given in questions):
-        inquiries = tuple(trace.Inquiry((given["from"], given["to"]), Service(*public.service(given["service"]))) for given in questions)
+        inquiries = tuple(trace.Inquiry((given["from"], given["to"]), public.service(given["service"])) for given in questions)
         facts = host_facts_of(action, task_vars, replace(whole, inquiries=inquiries), arguments)
         if isinstance(facts, str) or facts["topology"] is None or not trace.needs_whole(facts["topology"], inquiries):
             return facts
@@ -107,7 +106,7 @@ def _whole_matrix(topology: Topology, dest: str | None) -> access.Description:
 
 
 def _questions(topology: Topology, given: Mapping[str, str]) -> list[Question]:
-    traffic = Traffic(Service(*public.service(given["service"])))
+    traffic = Traffic(public.service(given["service"]))
     if traffic.is_assumed:
         raise UserError(f"service {given['service']} needs a port, such as {traffic.simulated}")
     destination = _find(topology, given["to"])

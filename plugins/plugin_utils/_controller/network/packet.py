@@ -5,9 +5,12 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, replace
-from typing import Literal, NamedTuple
+from typing import TYPE_CHECKING, Literal, NamedTuple
 
 from .prefixes import MalformedAddress
+
+if TYPE_CHECKING:
+    from .service import Service
 
 IPV4 = 0x0800
 ARP = 0x0806
@@ -17,6 +20,7 @@ ICMP = 1
 TCP = 6
 UDP = 17
 SCTP = 132
+PROTOCOLS_WITH_PORTS = (TCP, UDP, SCTP)
 
 ARP_REQUEST = 1
 ARP_REPLY = 2
@@ -130,11 +134,15 @@ class Packet:
         return replace(self.reply(), source_mac=mac, ether_type=ARP, protocol=ARP_REPLY)
 
 
-def first_packet(source_mac: str, destination_mac: str, source: str, destination: str, service: tuple[int | None, int | None]) -> Packet:
-    """The packet with which a client opens a connection to a Service: a ping unless that has a protocol."""
-    protocol, port = service[0] or ICMP, service[1] or 0
-    ports = {ICMP: (ECHO_REQUEST, 0), TCP: (_CLIENT_PORT, port), UDP: (_CLIENT_PORT, port)}.get(protocol, (0, 0))
-    return Packet(source_mac, destination_mac, source, destination, protocol, *ports, icmp_id=1)
+def first_packet(source_mac: str, destination_mac: str, source: str, destination: str, service: Service) -> Packet:
+    """The packet with which a client opens a connection to a service: a ping unless that has a protocol."""
+    protocol = ICMP if service.protocol is None else service.protocol
+    ports = (0, 0)
+    if service.has_ports:
+        ports = (_CLIENT_PORT if service.client_port is None else service.client_port, service.port or 0)
+    elif protocol == ICMP and service.fragment != "later":
+        ports = service.icmp or (ECHO_REQUEST, 0)
+    return Packet(source_mac, destination_mac, source, destination, protocol, *ports, fragment=service.fragment, icmp_id=1)
 
 
 def is_multicast_mac(mac: str) -> bool:

@@ -30,8 +30,11 @@ class Traffic(NamedTuple):
     @property
     def simulated(self) -> Service:
         """The service that is simulated: a ping stands in for an unknown protocol, and a usual port for an unknown port."""
-        protocol = self.service.protocol or ICMP
-        return Service(protocol, self.service.port or _USUAL_PORTS.get(protocol))
+        if self.service.protocol is None:
+            return self.service._replace(protocol=ICMP)
+        if self.service.has_ports and self.service.port is None:
+            return self.service._replace(port=_USUAL_PORTS.get(self.service.protocol))
+        return self.service
 
     @property
     def is_assumed(self) -> bool:

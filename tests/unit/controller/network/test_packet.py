@@ -10,7 +10,7 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network import endpoint
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import Packet, is_multicast_mac, mac_number
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.prefixes import MalformedAddress
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service, parse_service
 
 A, B = "fa:16:3e:00:00:0a", "fa:16:3e:00:00:0b"
 SEGMENT = Packet(A, B, "10.0.0.1", "10.0.0.2", 6, 40000, 80)
@@ -96,3 +96,14 @@ def test_the_outside_has_a_documentation_address_unless_one_is_named():
 
 def test_a_plain_address_is_its_own_label():
     assert endpoint.address("10.0.0.50") == endpoint.Endpoint("address", "10.0.0.50", "10.0.0.50")
+
+
+@pytest.mark.parametrize("text", ["icmp", "icmp/3/4", "0", "47,fragment=later", "tcp/0", "udp,sport=0", "sctp/9,sport=5,fragment=first"])
+def test_a_service_is_written_as_it_is_read(text):
+    assert str(parse_service(text)) == text
+
+
+@pytest.mark.parametrize("text", ["ssh", "256", "tcp/65536", "tcp/1/2", "47/1", "icmp/256", "icmp,sport=1", "udp/53,fragment=later"])
+def test_a_service_that_no_packet_has_is_refused(text):
+    with pytest.raises(ValueError, match=r"\w"):
+        parse_service(text)

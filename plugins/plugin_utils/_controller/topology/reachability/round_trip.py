@@ -39,7 +39,7 @@ class RoundTrip:
     """One possible course of a request and its reply.
 
     request    the ARP request instead, if the round trip ends there; None if nothing could be sent
-    reply      None if the request does not arrive
+    reply      None if the request does not arrive, or if only its delivery counts (Service.is_one_way)
     arrival    where the request leaves the virtual topology, with its last headers
     decision   why it is blocked or unknown
     """
@@ -113,8 +113,7 @@ def _summary(question: Question, verdict: Reachability, shown: RoundTrip) -> str
     source, destination, service = question
     goal = destination.label
     if destination.kind not in ("dhcp", "metadata"):
-        protocol = names.protocol(service.protocol or ICMP)
-        goal += f" on {protocol}/{service.port}" if service.port else f" with {protocol}"
+        goal += f" {_traffic(service)}"
     if shown.decision is None:
         return f"the virtual topology lets {source.label} reach {goal}"
     if verdict is Reachability.UNKNOWN:
@@ -123,6 +122,12 @@ def _summary(question: Question, verdict: Reachability, shown: RoundTrip) -> str
     if verdict is Reachability.DEPENDS:
         return f"{source.label} cannot reach {goal} if {' and '.join(shown.conditions)}: {leg}{shown.decision.text}"
     return f"{source.label} cannot reach {goal}: {leg}{shown.decision.text}"
+
+
+def _traffic(service: Service) -> str:
+    if service == Service(service.protocol):
+        return f"with {names.protocol(ICMP if service.protocol is None else service.protocol)}"
+    return f"on {service}" if service.has_ports else f"with {service}"
 
 
 @dataclass(frozen=True)
@@ -257,9 +262,12 @@ class _Conversation:
             if conditions is None:
                 continue
             arrival = self._arrival(request, self.question.destination)
+            is_for_router = request.disposition is Disposition.ANSWERED and self.question.destination.kind != "vm"
             if request.disposition is Disposition.ANSWERED and request.answer is None:  # the agent's own metadata proxy
                 yield RoundTrip(Reachability.REACHES, request, conditions=conditions)
-            elif request.disposition is Disposition.ANSWERED and request.answer and self.question.destination.kind != "vm":
+            elif self.question.service.is_one_way and (arrival or is_for_router):
+                yield self._check_delivery(request, arrival, conditions)
+            elif is_for_router and request.answer:
                 yield self._check_reply(request, request.answer, None, conditions)
             elif arrival is None:
                 yield self._conclude_failure(request, None, conditions)
@@ -295,9 +303,16 @@ class _Conversation:
             return False
         return packet.destination_mac not in (neutron_port.mac, UNKNOWN_MAC, BROADCAST_MAC)
 
+    def _check_delivery(self, request: Outcome, arrival: Ending | None, conditions: tuple[str, ...]) -> RoundTrip:
+        """The end of a packet that gets no reply."""
+        inactive = self._why_inactive(self.topology.port(arrival.port)) if arrival else None
+        if inactive:
+            return RoundTrip(Reachability.BLOCKED, request, None, arrival, inactive, conditions)
+        return self._check_way_in(RoundTrip(Reachability.REACHES, request, None, arrival, None, conditions))
+
     def _send_reply(self, request: Outcome, arrival: Ending, before: Sequence[str]) -> Iterator[RoundTrip]:
         port = self.topology.port(arrival.port)
-        decision = self._why_silent(port, arrival.packet)
+        decision = self._why_inactive(port) or self._why_silent(port, arrival.packet)
         if decision:
             yield RoundTrip(Reachability.BLOCKED, request, None, arrival, decision, tuple(before))
             return
@@ -306,12 +321,15 @@ class _Conversation:
             if conditions is not None:
                 yield self._check_reply(request, reply, arrival, conditions)
 
+    def _why_inactive(self, port: Port) -> Decision | None:
+        if port.active is not False:
+            return None
+        named = names.port(self.topology, port.id)
+        host = names.host(self.topology, port.host_id)
+        return Decision(named, f"{named} is not active on {host}", "Check that its VM runs, and the agent on that host.")
+
     def _why_silent(self, port: Port, request: Packet) -> Decision | None:
         """Why the receiver cannot send its reply."""
-        if port.active is False:
-            named = names.port(self.topology, port.id)
-            host = names.host(self.topology, port.host_id)
-            return Decision(named, f"{named} is not active on {host}", "Check that its VM runs, and the agent on that host.")
         neighbour = None if port.kind == "router" else self._next_hop_back(port, request)
         if neighbour in (None, request.source) or self._router_mac(port, neighbour):
             return None

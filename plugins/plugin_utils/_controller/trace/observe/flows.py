@@ -97,7 +97,7 @@ def can_carry_service(flow: PathFlow, service: Service, direction: Direction) ->
 
 def narrow_service(service: Service, flow: PathFlow, direction: Direction = Direction.FORWARD) -> Service:
     """The part of a service that a flow carries."""
-    return Service(flow["protocol"] or service.protocol, _server_port(flow, direction) or service.port)
+    return service._replace(protocol=flow["protocol"] or service.protocol, port=_server_port(flow, direction) or service.port)
 
 
 def _server_port(flow: PathFlow, direction: Direction) -> int | None:

@@ -335,3 +335,22 @@ def test_the_outside_replies_with_its_own_mac():
 def test_a_service_without_protocol_or_port_is_a_ping_or_port_zero():
     packets = [NeutronCloud().ask("web", "db", service).round_trip.arrival.packet for service in (Service(), Service(TCP))]
     assert [(one.protocol, one.destination_port) for one in packets] == [(ICMP, 0), (TCP, 0)]
+
+
+def test_the_request_has_the_client_port_type_and_fragment_of_its_service():
+    for service, expected in (
+        (Service(132, 9, client_port=0), (0, 9, None)),
+        (Service(ICMP, icmp=(3, 4)), (3, 4, None)),
+        (Service(UDP, 53, fragment="first"), (49152, 53, "first")),
+        (Service(ICMP, fragment="later"), (0, 0, "later")),
+    ):
+        packet = NeutronCloud().ask("web", "db", service).round_trip.arrival.packet
+        assert (packet.source_port, packet.destination_port, packet.fragment) == expected
+
+
+def test_only_delivery_counts_for_fragments_and_icmp_other_than_pings():
+    cloud = NeutronCloud()
+    cloud.filter_in("db", rule("drop"))
+    for service in (Service(ICMP, icmp=(3, 4)), Service(UDP, fragment="later")):
+        assert (cloud.verdict("web", "db", service), cloud.verdict("db", "web", service)) == ("reaches", "blocked")
+    assert cloud.verdict("web", "db", Service(ICMP, icmp=(8, 0))) == "blocked"
