@@ -28,7 +28,7 @@ ARP_REPLY = 2
 ECHO_REPLY = 0
 ECHO_REQUEST = 8
 _ICMP_ERRORS = (3, 11, 12)
-_CLIENT_PORT = 49152
+CLIENT_PORT = 49152
 
 BROADCAST_MAC = "ff:ff:ff:ff:ff:ff"
 BROADCAST_ADDRESS = "255.255.255.255"
@@ -139,7 +139,7 @@ def first_packet(source_mac: str, destination_mac: str, source: str, destination
     protocol = ICMP if service.protocol is None else service.protocol
     ports = (0, 0)
     if service.has_ports:
-        ports = (_CLIENT_PORT if service.client_port is None else service.client_port, service.port or 0)
+        ports = (CLIENT_PORT if service.client_port is None else service.client_port, service.port or 0)
     elif protocol == ICMP and service.fragment != "later":
         ports = service.icmp or (ECHO_REQUEST, 0)
     return Packet(source_mac, destination_mac, source, destination, protocol, *ports, fragment=service.fragment, icmp_id=1)

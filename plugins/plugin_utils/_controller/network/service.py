@@ -7,13 +7,14 @@ from __future__ import annotations
 import re
 from typing import Literal, NamedTuple, cast
 
-from .packet import ECHO_REQUEST, ICMP, PROTOCOLS_WITH_PORTS, SCTP, TCP, UDP
+from .packet import CLIENT_PORT, ECHO_REQUEST, ICMP, PROTOCOLS_WITH_PORTS, SCTP, TCP, UDP
 
 Fragment = Literal["first", "later"]
 
 PROTOCOL_NAMES: dict[int | None, str] = {ICMP: "icmp", TCP: "tcp", UDP: "udp", SCTP: "sctp"}
 _PROTOCOL_NUMBERS = {name: number for number, name in PROTOCOL_NAMES.items()}
 _ANSWERED_PORTS = (53, 123, 161)  # DNS, NTP and SNMP
+_PING = (ECHO_REQUEST, 0)
 _BYTES = range(256)
 _PORTS = range(65536)
 _SPELLING = re.compile(r"(\w+)(?:/(\d+))?(?:/(\d+))?(?:,sport=(\d+))?(?:,fragment=(first|later))?", re.ASCII)
@@ -22,7 +23,7 @@ _SPELLING = re.compile(r"(\w+)(?:/(\d+))?(?:/(\d+))?(?:,sport=(\d+))?(?:,fragmen
 class Service(NamedTuple):
     """All traffic, or one protocol (its number), or one port of the receiver.
 
-    client_port  None: an ephemeral one
+    client_port  None: an ephemeral one, CLIENT_PORT
     icmp         type and code; None: a ping
     fragment     None: a whole packet. A later fragment has neither ports nor a type
     """
@@ -34,13 +35,13 @@ class Service(NamedTuple):
     fragment: Fragment | None = None
 
     def __str__(self) -> str:
-        """As parse_service() reads it."""
+        """As parse_service() reads it, without what is the default."""
         text = PROTOCOL_NAMES.get(self.protocol, str(self.protocol))
         if self.has_ports and self.port is not None:
             text += f"/{self.port}"
-        if self.has_ports and self.client_port is not None:
+        if self.has_ports and self.client_port not in (None, CLIENT_PORT):
             text += f",sport={self.client_port}"
-        if self.icmp and self.fragment != "later":
+        if self.icmp and self.icmp != _PING and self.fragment != "later":
             text += "/{}/{}".format(*self.icmp)
         return f"{text},fragment={self.fragment}" if self.fragment else text
 
@@ -51,7 +52,7 @@ class Service(NamedTuple):
     @property
     def is_one_way(self) -> bool:
         """Whether only delivery counts: nothing replies to a single fragment, or to ICMP other than a ping."""
-        return self.fragment is not None or self.icmp not in (None, (ECHO_REQUEST, 0))
+        return self.fragment is not None or self.icmp not in (None, _PING)
 
     @property
     def may_be_one_way(self) -> bool:
