@@ -18,6 +18,7 @@ from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
+from .. import progress
 from ..speed.bytecode import cached_bytecode
 from ..texts import t
 from . import display as terminal
@@ -53,7 +54,8 @@ class BaseAction(ActionBase):  # type: ignore[misc]  # Ansible has no types
             except AnsibleError as error:  # asynchronous use
                 raise errors.UserError(str(error)) from error
             result.update(changed=False)
-            result.update(self.act(dict(self._task.args), variables))
+            with progress.shown_by(self.say):
+                result.update(self.act(dict(self._task.args), variables))
             return result
         except errors.UserError as error:
             display.vvv(errors.full_text(error))

@@ -12,6 +12,10 @@ from .packet import METADATA_ADDRESS
 # Stands for any address outside. It is reserved for documentation, so no cloud should have a route or rule for it.
 _ANY_OUTSIDE = "192.0.2.200"
 
+# The places in ADDRESS@PLACE that are no VM: beyond the uplinks, and wherever the source's packets to that address go.
+EXTERNAL = "external"
+ANYWHERE = "any"
+
 EndpointKind = Literal["vm", "outside", "address", "dhcp", "metadata"]
 
 

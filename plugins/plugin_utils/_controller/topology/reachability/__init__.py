@@ -12,12 +12,14 @@ round_trip does what the two endpoints would do (ARP, request, reply); each outc
 next_hop   the routes that a VM is presumed to have
 decision   names the deciding object
 narration  the steps as sentences
+command    the command line that traces a question
 """
 
 from __future__ import annotations
 
 from ...network.endpoint import DHCP, METADATA, Endpoint, address, outside
 from ...network.service import PING, Service
+from .command import trace_command
 from .decision import Decider, Decision, Undecided
 from .narration import Line, Narration, narrate
 from .question import Question, vm
@@ -43,6 +45,7 @@ __all__ = [
     "narrate",
     "outside",
     "round_trips",
+    "trace_command",
     "verdict_of",
     "vm",
     "worst",

@@ -1,0 +1,34 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The command with which an operator traces a question."""
+
+from __future__ import annotations
+
+import re
+
+from ...network.endpoint import ANYWHERE, EXTERNAL, Endpoint, outside
+from .question import Question
+
+# Ansible splits the value of -e at spaces and evaluates templates in it, so quoting for the shell would not be enough.
+_UNSAFE = re.compile(r"[^\w.:@-]", re.ASCII)
+
+
+def trace_command(question: Question) -> str:
+    """One line for a shell, to which the operator adds an inventory or a record.
+
+    Tenants share names and private addresses, so each end is written as ADDRESS@PLACE (docs/trace.md).
+    """
+    source, destination, service = question
+    options = {"from": _spelled(source, source.address), "to": _spelled(destination, destination.dialled)}
+    if service.protocol is not None and destination.kind not in ("dhcp", "metadata"):
+        options["service"] = str(service)
+    return "ansible-playbook midonet.diagnostics.trace " + " ".join(f"-e midonet_{name}={value}" for name, value in options.items())
+
+
+def _spelled(end: Endpoint, address_of_vm: str | None) -> str:
+    by_kind = {
+        "vm": f"{address_of_vm}@{end.port}" if address_of_vm else str(end.port),
+        "outside": EXTERNAL if end == outside() else f"{end.address}@{EXTERNAL}",
+        "address": f"{end.address}@{ANYWHERE}",
+    }
+    return _UNSAFE.sub("_", by_kind.get(end.kind, end.kind))

@@ -1,0 +1,212 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Sets of connections in short words. The words are exact for all valid connections (Space.valid)."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from ipaddress import ip_address, summarize_address_range
+from typing import NamedTuple
+
+from ...network.packet import ICMP, PROTOCOLS_WITH_PORTS, SCTP, TCP, UDP
+from ...network.service import PROTOCOL_NAMES
+from ..simulation import dhcp
+from .sets import AddressVariable, Connections, Variable
+from .space import Space
+
+ALL = "all"
+_PORTS = range(1, 65536)
+_PROTOCOLS = range(1, 256)
+_ICMP_VALUES = range(256)
+
+
+class Addresses(NamedTuple):
+    """The addresses in `prefixes` that are not in `excepted`. A prefix is in CIDR notation, or one address, or "all"."""
+
+    prefixes: tuple[str, ...]
+    excepted: tuple[str, ...] = ()
+
+    def __str__(self) -> str:
+        included = ", ".join(self.prefixes)
+        return f"{included} but {', '.join(self.excepted)}" if self.excepted else included
+
+
+EVERY_ADDRESS = Addresses((ALL,))
+
+
+class Block(NamedTuple):
+    """Each of these clients with each of these servers and services."""
+
+    clients: Addresses
+    servers: Addresses
+    services: tuple[str, ...]
+
+    def __str__(self) -> str:
+        source = "" if self.clients == EVERY_ADDRESS else f" from {self.clients}"
+        destination = "" if self.servers == EVERY_ADDRESS else f" to {self.servers}"
+        return ", ".join(self.services) + source + destination
+
+
+class Wording:
+    """Words for the sets of one space. It remembers them, because a cloud has few distinct sets of services.
+
+    A set must not mention the receiver. Of one that mentions chance, the words tell what is possible.
+    """
+
+    def __init__(self, space: Space) -> None:
+        self._space = space
+        self._services: dict[Connections, tuple[str, ...]] = {}
+        self._addresses: dict[tuple[AddressVariable, tuple[range, ...], Connections | None], Addresses] = {}
+        self._ports: dict[tuple[int, Connections], list[str]] = {}
+        self._nonzero_ports = space.server_port.within(_PORTS) & space.client_port.within(_PORTS)
+
+    def blocks(self, connections: Connections, clients: Connections | None = None, servers: Connections | None = None) -> list[Block]:
+        """A set as disjoint blocks, by ascending address.
+
+        clients, servers  see `among` of addresses()
+        """
+        space = self._space
+        blocks = []
+        for of_clients, client_ranges in space.client.partition(space.possibly(connections) & space.valid).items():
+            senders = self.addresses(space.client, client_ranges, clients)
+            for services, server_ranges in space.server.partition(of_clients).items():
+                blocks.append(Block(senders, self.addresses(space.server, server_ranges, servers), self.services(services)))
+        return blocks
+
+    # Addresses
+
+    def addresses(self, variable: AddressVariable, ranges: Sequence[range], among: Connections | None = None) -> Addresses:
+        """One equivalence class of variable.partition(): its prefixes, or one prefix with exceptions if that is shorter.
+
+        among  the addresses that the reader has in mind, such as those outside the cloud. No others are listed as exceptions
+        """
+        key = (variable, tuple(ranges), among)
+        if key not in self._addresses:
+            self._addresses[key] = self._shortest_addresses(variable, ranges, among or self._space.everything)
+        return self._addresses[key]
+
+    def _shortest_addresses(self, variable: AddressVariable, ranges: Sequence[range], among: Connections) -> Addresses:
+        listed = _prefixes(variable, ranges)
+        if len(listed) <= 1:
+            return Addresses(listed)
+        supernet = _supernet(ranges)
+        missing = (variable.within(supernet) & among) - self._space.union(map(variable.within, ranges))
+        excepted = _prefixes(variable, _values(variable, missing))
+        return Addresses(_prefixes(variable, [supernet]), excepted) if len(excepted) + 1 < len(listed) else Addresses(listed)
+
+    # Services
+
+    def services(self, connections: Connections) -> tuple[str, ...]:
+        """Such as ("icmp", "icmp/3/4", "tcp/22", "udp from port 53", "protocol 47", "their first fragments"), or ("all",).
+
+        "icmp" stands for pings, and "icmp/any" for all types. Words that do not mention fragments are about whole packets.
+
+        Raises ValueError if the set mentions an address.
+        """
+        if connections not in self._services:
+            self._services[connections] = tuple(self._by_fragment(self._space.possibly(connections) & self._space.valid))
+        return self._services[connections]
+
+    def _by_fragment(self, connections: Connections) -> Iterator[str]:
+        space = self._space
+        kinds = (space.unfragmented, space.first_fragments, space.later_fragments)
+        whole, first, later = (space.fragment.forget(connections & kind) for kind in kinds)
+        yield from self._by_protocol(whole)
+        has_its_first = bool(whole) and first == whole
+        has_its_later = later == space.server_port.forget(space.client_port.forget(whole))
+        if has_its_first and has_its_later:
+            yield "their fragments"
+            return
+        if has_its_first:
+            yield "their first fragments"
+        else:
+            yield from (f"first fragments of {word}" for word in self._by_protocol(first))
+        yield from (f"later fragments of {word}" for word in self._by_protocol(later))
+
+    def _by_protocol(self, connections: Connections) -> list[str]:
+        """Of one kind of fragment, which the set no longer mentions."""
+        space = self._space
+        if not (space.valid & space.unfragmented) - connections:
+            return [ALL]
+        words = self._icmp_words(space.protocol.given(connections, ICMP))
+        for protocol in (TCP, UDP):
+            words += self._port_words(protocol, connections)
+        numbers = {number for values in _values(space.protocol, connections) for number in values}
+        return words + _other_protocols(numbers, self._port_words(SCTP, connections))
+
+    def _icmp_words(self, headers: Connections) -> list[str]:
+        if headers == self._space.everything:
+            return ["icmp/any"]
+        present, absent = self._icmp_types(headers), self._icmp_types(~headers)
+        if 0 < len(absent) < len(present):
+            return [f"icmp/any but {' and '.join(absent)}"]
+        return [f"icmp/{word}".removesuffix("/8/0") for word in present]
+
+    def _icmp_types(self, headers: Connections) -> list[str]:
+        """Such as ["0-2", "3/4"]."""
+        words = []
+        for types, rest in _ascending(self._space.icmp_type, headers):
+            for codes in _values(self._space.icmp_code, rest):
+                words.append(_span(types) if codes == _ICMP_VALUES else f"{_span(types)}/{_span(codes)}")  # noqa: PERF401
+        return words
+
+    def _port_words(self, protocol: int, connections: Connections) -> list[str]:
+        key = (protocol, self._space.protocol.given(connections, protocol))
+        if key not in self._ports:
+            self._ports[key] = list(self._port_ranges(*key))
+        return self._ports[key]
+
+    def _port_ranges(self, protocol: int, ports: Connections) -> Iterator[str]:
+        space = self._space
+        # DHCP is in no set. It is counted with the next client port, so that it splits no range.
+        invalid = space.protocol.given(space.fragment.given(~space.valid, 0), protocol)
+        ports |= invalid & space.client_port.given(ports, dhcp.CLIENT_PORT + 1)
+        name = PROTOCOL_NAMES[protocol]
+        for server_ports, rest in _ascending(space.server_port, ports & self._nonzero_ports):
+            word = name if server_ports == _PORTS else f"{name}/{_span(server_ports)}"
+            client_ports = _values(space.client_port, rest)
+            yield word if client_ports == [_PORTS] else f"{word} from port {' or '.join(map(_span, client_ports))}"
+
+
+def _other_protocols(numbers: set[int], sctp_words: list[str]) -> list[str]:
+    """Words for all but ICMP, TCP and UDP. numbers: the protocols of which a set has anything."""
+    portless = set(_PROTOCOLS) - {ICMP, *PROTOCOLS_WITH_PORTS}
+    present, absent = sorted(portless & numbers), sorted(portless - numbers)
+    if len(present) <= len(absent):
+        return [*sctp_words, *(f"protocol {number}" for number in present)]
+    exceptions = list(map(str, absent))
+    if sctp_words != ["sctp"]:
+        return [*sctp_words, f"other protocols but {' and '.join([*exceptions, 'sctp'])}"]
+    return [f"other protocols but {' and '.join(exceptions)}" if exceptions else "other protocols"]
+
+
+def _ascending(variable: Variable, connections: Connections) -> list[tuple[range, Connections]]:
+    """Each range of a set's top field, with what the set has for it."""
+    pairs = [(values, rest) for rest, ranges in variable.partition(connections).items() for values in ranges]
+    return sorted(pairs, key=lambda pair: pair[0].start)
+
+
+def _values(variable: Variable, connections: Connections) -> list[range]:
+    return [values for values, _rest in _ascending(variable, connections)]
+
+
+def _span(values: range) -> str:
+    return str(values[0]) if len(values) == 1 else f"{values[0]}-{values[-1]}"
+
+
+def _supernet(ranges: Sequence[range]) -> range:
+    """The smallest prefix that holds these ascending ranges."""
+    first, last = ranges[0][0], ranges[-1][-1]
+    size = 1 << (first ^ last).bit_length()
+    start = first - first % size
+    return range(start, start + size)
+
+
+def _prefixes(variable: AddressVariable, ranges: Iterable[range]) -> tuple[str, ...]:
+    prefixes = []
+    for values in ranges:
+        if values == range(variable.size):
+            return (ALL,)
+        networks = summarize_address_range(ip_address(variable.text(values[0])), ip_address(variable.text(values[-1])))
+        prefixes += [str(network).removesuffix(f"/{network.max_prefixlen}") for network in networks]
+    return tuple(prefixes)

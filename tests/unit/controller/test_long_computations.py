@@ -1,0 +1,18 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The progress of long computations."""
+
+from __future__ import annotations
+
+from itertools import count
+
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.progress import shown_by, tracked
+
+
+def test_progress_is_shown_every_five_seconds_and_only_while_somebody_listens():
+    lines = []
+    with shown_by(lines.append, clock=count().__next__):
+        assert list(tracked("abcd", "short")) == list("abcd")
+        list(tracked(range(7), "long"))
+    list(tracked(range(20), "afterwards"))
+    assert lines == ["long: 0 of 7", "long: 5 of 7"]

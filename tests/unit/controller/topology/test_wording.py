@@ -1,0 +1,71 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Sets of connections in words."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import parse_service
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation.values import Prefix
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic.space import header_space
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic.wording import Wording
+
+
+@pytest.fixture(scope="module", name="space")
+def _space():
+    with header_space() as opened:
+        yield opened
+
+
+def services(space, text):
+    return space.union(space.of_service(parse_service(word)) for word in text.split())
+
+
+@pytest.mark.parametrize(
+    ("present", "words"),
+    [
+        ("", ""),
+        ("47 udp tcp/81 tcp/80 tcp/22 icmp sctp/9", "icmp, tcp/22, tcp/80-81, udp, sctp/9, protocol 47"),
+        ("icmp/3/4 udp/67", "icmp/3/4, udp/67"),
+        ("tcp,sport=20 udp/53,sport=5 udp/53,sport=7", "tcp from port 20, udp/53 from port 5 or 7"),
+        ("tcp/22 tcp/22,fragment=first", "tcp/22, their first fragments"),
+        ("tcp/22 tcp/22,fragment=first tcp,fragment=later", "tcp/22, their fragments"),
+        ("tcp/22 udp/53,fragment=first udp,fragment=later", "tcp/22, first fragments of udp/53, later fragments of udp"),
+    ],
+)
+def test_few_services(space, present, words):
+    assert ", ".join(Wording(space).services(services(space, present))) == words
+
+
+@pytest.mark.parametrize(
+    ("absent", "words"),
+    [
+        ("", "all"),
+        ("tcp/25", "icmp/any, tcp/1-24, tcp/26-65535, udp, other protocols"),
+        ("icmp/3/4 47", "icmp/any but 3/4, tcp, udp, other protocols but 47"),
+        ("sctp/1", "icmp/any, tcp, udp, sctp/2-65535, other protocols but sctp"),
+    ],
+)
+def test_most_services(space, absent, words):
+    assert ", ".join(Wording(space).services(space.unfragmented - services(space, absent))) == words
+
+
+def test_a_set_is_split_by_client_and_server(space):
+    office = space.client.within(Prefix("198.51.100.0/24")) - space.client.equal_to("198.51.100.7")
+    ssh = office & services(space, "tcp/22") & space.server.within(frozenset(["10.0.0.1", "10.0.0.9"]))
+    web = services(space, "tcp/80") - space.client.within(Prefix("198.0.0.0/8"))
+    assert list(map(str, Wording(space).blocks(ssh | web))) == [
+        "tcp/80 from all but 198.0.0.0/8",
+        "tcp/22 from 198.51.100.0/24 but 198.51.100.7 to 10.0.0.1, 10.0.0.9",
+    ]
+
+
+def test_addresses_that_are_not_in_question_are_no_exceptions(space):
+    outside = ~space.server.within(Prefix("10.0.0.0/8"))
+    half = outside & space.server.within(Prefix("0.0.0.0/1"))
+    assert list(map(str, Wording(space).blocks(half, servers=outside))) == ["all, their fragments to 0.0.0.0/1"]
+
+
+def test_ipv6_addresses(space):
+    (ranges,) = space.remote_ipv6.partition(~space.remote_ipv6.within(Prefix("2001:db8::/32"))).values()
+    assert str(Wording(space).addresses(space.remote_ipv6, ranges)) == "all but 2001:db8::/32"
