@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-
 from collections import defaultdict
 from functools import cached_property
 from typing import NamedTuple

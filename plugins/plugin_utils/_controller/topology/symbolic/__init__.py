@@ -3,5 +3,3 @@
 """What MidoNet does with sets of connections. PRIVATE to the collection: may change without notice."""
 
 from __future__ import annotations
-
-

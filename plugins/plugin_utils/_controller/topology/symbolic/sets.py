@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from ipaddress import IPv4Address, IPv6Address
