@@ -24,8 +24,15 @@ class Announcements:
         announced = self.networks.get(edge)
         if announced is None or any(contains(prefix, address) for prefix in announced):
             return False
-        # Only Neutron tells which addresses are meant to be public. But nobody wants none of them to be.
-        return not announced or self.public_network(address) is not None
+        return any(contains(prefix, address) for prefix in self.expected(edge))
+
+    def expected(self, edge: str) -> list[str]:
+        """What an edge must announce. Only Neutron tells which addresses are meant to be public. But nobody wants none of them to be."""
+        if not self.networks.get(edge):
+            return ["0.0.0.0/0"]
+        neutron = self._topology.neutron
+        subnets = (subnet for network in neutron.external_networks for subnet in neutron.subnets_by_network.get(network or "", ()))
+        return [subnet.prefix for subnet in subnets if is_ipv4(subnet.prefix)]
 
     def public_network(self, address: str) -> str | None:
         """The subnet of an external network that holds an address."""

@@ -20,9 +20,9 @@ from ..audit.cloud import Cloud
 from ..explain import names
 from ..links import floating_ips, shared_filters
 from ..model import NotSimulated, Port, Topology, group_by
-from ..simulation.conditions import is_mac
 from ..simulation.dhcp import settings_for
 from ..simulation.nat import is_static
+from ..simulation.values import MaskedMac
 from .mentions import Mentions, Own, shape
 from .realms import Realms
 
@@ -276,7 +276,7 @@ class Population:
         addresses = [(near, member.address), *((self.everywhere, floating) for floating in member.floating)]
         said = tuple((self.describe(mentions, one), mentions.personal(one, own)) for mentions, one in addresses)
         named = frozenset({member.port, member.mac} & self.everywhere.values)
-        masks = frozenset(mask for mask in near.mac_masks if is_mac(mask, member.mac))
+        masks = frozenset(mask for mask in near.mac_masks if member.mac in MaskedMac(mask))
         return said, named, masks, frozenset(self._groups_with.get(member.port, ()))
 
 

@@ -11,7 +11,7 @@ from typing import Annotated
 from .....module_utils._host.parsers import vtysh_neighbors
 from ...network.prefixes import network
 from .fields import ADMIN_STATE, PROJECT, Keys, ip_address, ip_prefix, lower, mac_address, named, positive
-from .listing import Listing, unread
+from .listing import Listing, group_by, unread
 
 _IN_FILTER = Keys("inbound_filter_id", "inboundFilter", "inboundFilterId")
 _OUT_FILTER = Keys("outbound_filter_id", "outboundFilter", "outboundFilterId")
@@ -301,6 +301,12 @@ class Bridge(Device):
     def router_port_with(self, address: str | None) -> Port | None:
         """The first linked router port that has this IP or MAC address. Raises NotRead."""
         return self._router_ports_by_address.get(address)
+
+    @cached_property
+    def leases_by_port(self) -> dict[str, list[Lease]]:
+        """The DHCP entries by the port that the MAC table has for them, as far as both were read."""
+        ports = {entry.mac: entry.port_id for entry in self.mac_table.known}
+        return group_by((lease for subnet in self.subnets.known for lease in subnet.leases.known), lambda lease: ports.get(lease.mac))
 
     @cached_property
     def _ports_by_mac(self) -> dict[str, str]:

@@ -13,24 +13,27 @@ from ..links import device_of
 from ..model import NotSimulated, Topology
 from ..simulation.dhcp import settings_for
 
-_ON_LINK = "0.0.0.0"
+ON_LINK = "0.0.0.0"
 _Routes = list[tuple[str | None, str | None]]  # destination and next hop
 
 
 def next_hop(topology: Topology, vm: Endpoint, destination: str) -> str | None:
     """The address that a VM asks for by ARP to reach a destination; None if it has no route. Raises NotSimulated or MalformedAddress."""
+    gateway = next((gateway for prefix, gateway in routes_of(topology, vm) if contains(prefix, destination)), None)
+    return destination if gateway == ON_LINK else gateway
+
+
+def routes_of(topology: Topology, vm: Endpoint) -> list[tuple[str, str]]:
+    """Each destination with its gateway or ON_LINK, the longest prefix first. Raises NotSimulated or MalformedAddress."""
     bridge = str(device_of(topology, vm))
     tables = (source(topology, bridge, vm) for source in (_from_lease, _from_dhcp_subnet, _from_neutron, _from_routers))
-    routes = next(filter(None, tables), None)
-    fitting = [(str(prefix), hop) for prefix, hop in routes or [("0.0.0.0/0", _ON_LINK)] if hop and contains(str(prefix), destination)]
-    if not fitting:
-        return None
-    _prefix, hop = max(fitting, key=lambda route: network(route[0]).prefixlen)
-    return destination if hop == _ON_LINK else hop
+    table = next(filter(None, tables), None) or [("0.0.0.0/0", ON_LINK)]
+    routes = [(str(prefix), gateway) for prefix, gateway in table if gateway]
+    return sorted(routes, key=lambda route: -network(route[0]).prefixlen)
 
 
 def _table(prefix: str | None, gateway: str | None, others: Iterable[tuple[str | None, str | None]] = ()) -> _Routes:
-    return [(prefix, _ON_LINK), *others, ("0.0.0.0/0", gateway)]
+    return [(prefix, ON_LINK), *others, ("0.0.0.0/0", gateway)]
 
 
 def _from_lease(topology: Topology, bridge: str, vm: Endpoint) -> _Routes:

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from ...network.packet import ARP, ARP_REQUEST, BROADCAST_MAC, is_multicast_mac
-from ..model import Bridge, NotSimulated, Port
+from ..model import Bridge, Device, NeutronPort, NotSimulated, Port, Topology
 from .chains import run_filters
 from .outcome import DropReason, StepKind
 from .walk import Walk
@@ -36,6 +36,25 @@ def known_mac(walk: Walk, bridge: Bridge, address: str) -> str | None:
     if router_port:
         return router_port.mac
     return walk.state.addresses.get((bridge.id, address)) or bridge.mac_of_address(address)
+
+
+def arp_listeners(bridge: Device) -> list[Port]:
+    """The ports behind which somebody hears a flooded request. Raises NotSimulated."""
+    return [port for port in bridge.ports.all() if port.is_active and port.admin_up is not False]
+
+
+def claimed_addresses(topology: Topology, port: Port) -> list[tuple[str, str]]:
+    """Each address or prefix for which the VM on a port is taken to answer ARP, with its MAC address. Without Neutron, DHCP tells."""
+    neutron_port = topology.neutron.ports.get(port.id)
+    if neutron_port is None:
+        leases = topology.bridges.resolve(port.device_id).leases_by_port.get(port.id, [])
+        return [(lease.address, lease.mac) for lease in leases if lease.address]
+    prefixes = [*(neutron_port.addresses or ()), *(neutron_port.address_pairs or ())]
+    return [(prefix, neutron_port.mac) for prefix in prefixes if neutron_port.mac]
+
+
+def may_have_other_macs(port: NeutronPort) -> bool:
+    return bool(port.address_pairs) or port.port_security is False
 
 
 def _filter(walk: Walk, chain: str | None) -> None:

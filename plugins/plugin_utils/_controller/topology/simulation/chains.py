@@ -6,14 +6,14 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from ..model import NotSimulated, Rule
+from ..model import NotSimulated, Rule, Topology
 from . import nat
 from .conditions import matches
 from .outcome import StepKind
 from .walk import Walk
 
 _VERDICTS = ("accept", "drop", "reject")
-_PLAIN_TYPES = (*_VERDICTS, "return", "jump", "continue")
+PLAIN_TYPES = (*_VERDICTS, "return", "jump", "continue")
 _DEEPEST_JUMP = 100  # far beyond any real topology, and well within Python's stack
 
 
@@ -33,13 +33,10 @@ def run_filters(walk: Walk, chains: Iterable[str | None]) -> Rule | None:
 
 def _run(walk: Walk, chain: str, entered: set[str], depth: int) -> Rule | None:
     """The rule that ends the filter; None if the chain returns or runs out."""
-    if walk.topology.is_missing_chain(chain):
-        raise NotSimulated(f"chain {chain} was deleted, and the copy that running agents keep cannot be read")
-    if depth > _DEEPEST_JUMP:
-        raise NotSimulated(f"jumps are nested more than {_DEEPEST_JUMP} deep")
+    rules = rules_to_run(walk.topology, chain)
     entered.add(chain)
     walk.chains.add(chain)
-    for rule in walk.topology.rules_of(chain).all():
+    for rule in rules:
         action = _apply(walk, rule)
         if action in _VERDICTS:
             return rule
@@ -54,9 +51,7 @@ def _run(walk: Walk, chain: str, entered: set[str], depth: int) -> Rule | None:
 
 def _jump(walk: Walk, rule: Rule, entered: set[str], depth: int) -> Rule | None:
     """A filter enters each chain once, so a loop of jumps ends by itself (Chain.jump)."""
-    target = rule.jump_chain
-    if target is None:
-        raise NotSimulated(f"rule {rule.id} jumps to no chain")
+    target = jump_target(rule, depth)
     if target in entered:
         return None
     return _run(walk, target, entered, depth + 1)
@@ -66,12 +61,34 @@ def _apply(walk: Walk, rule: Rule) -> str:
     """What follows a rule: its action, or "continue" if it does not match or its NAT cannot be applied (Rule.process; case healthy/44)."""
     if rule.type == "trace" or not matches(rule, walk):
         return "continue"
-    if rule.type in _PLAIN_TYPES:
+    if rule.type in PLAIN_TYPES:
         walk.note(StepKind.RULE, rule)
         return rule.type
-    if rule.type not in nat.TYPES or rule.action not in ("accept", "continue", "return"):
-        raise NotSimulated(f"rule {rule.id} of type {rule.type} is not modelled")
+    action = nat_action(rule)
     if not nat.apply(walk, rule):
         return "continue"
     walk.note(StepKind.RULE, rule)
+    return action
+
+
+def rules_to_run(topology: Topology, chain: str) -> list[Rule]:
+    """Raises NotSimulated."""
+    if topology.is_missing_chain(chain):
+        raise NotSimulated(f"chain {chain} was deleted, and the copy that running agents keep cannot be read")
+    return topology.rules_of(chain).all()
+
+
+def jump_target(rule: Rule, depth: int) -> str:
+    """depth: the jumps that led to this one. Raises NotSimulated."""
+    if rule.jump_chain is None:
+        raise NotSimulated(f"rule {rule.id} jumps to no chain")
+    if depth >= _DEEPEST_JUMP:
+        raise NotSimulated(f"jumps are nested more than {_DEEPEST_JUMP} deep")
+    return rule.jump_chain
+
+
+def nat_action(rule: Rule) -> str:
+    """What follows a NAT rule. Raises NotSimulated for any other rule."""
+    if rule.type not in nat.TYPES or rule.action not in ("accept", "continue", "return"):
+        raise NotSimulated(f"rule {rule.id} of type {rule.type} is not modelled")
     return rule.action

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Whether a rule matches a packet. Source: Condition.
+"""What a rule matches. Source: Condition. compile_condition() declares it for the simulator and for the symbolic engine alike.
 
 The ports of ICMP are its type and code (case chains-by-hand/5), and the protocol of ARP is its opcode (chains-by-hand/6).
 """
@@ -8,17 +8,16 @@ The ports of ICMP are its type and code (case chains-by-hand/5), and the protoco
 from __future__ import annotations
 
 from collections.abc import Callable
-from functools import lru_cache
+from functools import lru_cache, partial
 from typing import Any, NamedTuple
 
-from ...network.packet import mac_number
-from ...network.prefixes import contains
-from ..model import Condition, NotSimulated, Port, Rule
+from ..model import Condition, NotSimulated, Rule, Topology
+from .values import MaskedMac, PathsThrough, Prefix, Values
 from .walk import Walk
 
 _HIGHEST_PORT = 65535
 # By fragment policy, the values of Packet.fragment that it admits.
-_FRAGMENTS = {
+FRAGMENT_POLICIES = {
     "any": (None, "first", "later"),
     "header": (None, "first"),
     "nonheader": ("later",),
@@ -26,67 +25,42 @@ _FRAGMENTS = {
 }
 
 
-class _Compiled(NamedTuple):
-    """tests: for each field that is set, its test, its value, and whether it is inverted."""
+class GroupReference(NamedTuple):
+    """It is looked up only when a packet gets as far as its test, because the group may be unread or gone."""
+
+    id: str
+    holds_ports: bool = False
+
+
+class Test(NamedTuple):
+    """An attribute of the packet or of its path must have one of some values; if the test is inverted, none of them."""
+
+    attribute: str
+    wanted: Values | GroupReference
+    is_inverted: bool
+
+    def values(self, topology: Topology) -> Values:
+        """Raises NotSimulated."""
+        wanted = self.wanted
+        if not isinstance(wanted, GroupReference):
+            return wanted
+        return topology.port_groups.resolve(wanted.id).member_set if wanted.holds_ports else topology.addresses_in(wanted.id)
+
+
+class Match(NamedTuple):
+    """A rule matches if its fragment policy admits the packet, and all tests hold; if the match is inverted, if one fails.
+
+    Inversions do not affect the policy, and the inversion of an empty field means nothing (Condition.matches; case chains-by-hand/4).
+    """
 
     fragment_policy: str
-    tests: list[tuple[Callable[[Any, Walk], bool], Any, bool]]
+    tests: tuple[Test, ...]
+    is_inverted: bool
 
 
-def matches(rule: Rule, walk: Walk) -> bool:
-    """A rule matches if its fragment policy admits the packet, and all fields that are set match. Inversions do not affect the policy,
-    and the inversion of an empty field means nothing (Condition.matches; case chains-by-hand/4).
-
-    Raises NotSimulated if the answer depends on a field that is not modelled or a group that was not read, and MalformedAddress.
-    """
-    policy, tests = _compiled(rule.condition)
-    if policy not in _FRAGMENTS:
-        raise NotSimulated(f"rule {rule.id} has the fragment policy {policy}, which is not modelled")
-    if walk.packet.fragment not in _FRAGMENTS[policy]:
-        return False
-    is_inverted = "all" in rule.condition.inverted
-    for test, value, must_fail in tests:
-        if test(value, walk) == must_fail:
-            return is_inverted
-    if rule.condition.unknown_fields:
-        raise NotSimulated(f"rule {rule.id} uses {', '.join(rule.condition.unknown_fields)}, which is not modelled")
-    return not is_inverted
-
-
-def set_fields(condition: Condition) -> dict[str, Any]:
-    """The fields by which a rule matches, in the order in which the agent tests them. Zero is a value."""
-    values = {name: getattr(condition, name) for name in _TESTS}
-    return {name: value for name, value in values.items() if _is_set(value)}
-
-
-@lru_cache(maxsize=65536)
-def _compiled(condition: Condition) -> _Compiled:
-    """It is kept, because to work it out is a third of a simulation."""
-    tests = [(_TESTS[name], value, name in condition.inverted) for name, value in set_fields(condition).items()]
-    # No policy is stored both for a rule without a condition and for a condition with the default policy.
-    # Neutron's SNAT rule is one of the latter, so fragments miss it (case healthy/45).
-    default_policy = "unfragmented" if tests else "any"
-    return _Compiled(condition.fragments or default_policy, tests)
-
-
-def _is_set(value: object) -> bool:
-    return bool(value) or (value == 0 and value is not False)
-
-
-def _is_return(walk: Walk) -> bool:
-    """Asking is what makes the agent track the connection, even if the rule then fails to match (ConnTrackState.isForwardFlow)."""
-    walk.direction_was_asked = True
-    return walk.is_return
-
-
-def _port_id(port: Port | None) -> str | None:
-    return port.id if port else None
-
-
-def is_mac(masked_mac: str, mac: str) -> bool:
-    """Raises MalformedAddress."""
-    wanted, _slash, mask = masked_mac.partition("/")
-    return (mac_number(wanted) ^ mac_number(mac)) & mac_number(mask or "ffff.ffff.ffff") == 0
+@lru_cache(maxsize=1024)
+def _only(value: object) -> Values:
+    return frozenset([value])
 
 
 def port_range(bounds: list[int | None]) -> range:
@@ -94,9 +68,92 @@ def port_range(bounds: list[int | None]) -> range:
     return range(first or 0, (_HIGHEST_PORT if last is None else last) + 1)
 
 
-def _has_source_port(bounds: list[int | None], walk: Walk) -> bool:
-    wanted = port_range(bounds)
-    possible = walk.any_ports or [walk.packet.source_port]
+_port_group = partial(GroupReference, holds_ports=True)
+
+# By field of a Condition, in the order in which the agent tests them: the attribute, and how the field gives its values.
+_FIELDS: dict[str, tuple[str, Callable[[Any], Values | GroupReference]]] = {
+    "forward_flow": ("is_return", lambda _is_set: _only(False)),
+    "return_flow": ("is_return", _only),
+    "untagged": ("vlan", lambda _is_set: _only(None)),
+    "vlan": ("vlan", _only),
+    "port_group": ("first_port", _port_group),
+    "in_port_group": ("in_port", _port_group),
+    "out_port_group": ("out_port", _port_group),
+    "in_ports": ("in_port", frozenset),
+    "out_ports": ("out_port", frozenset),
+    "ether_type": ("ether_type", _only),
+    "source_mac": ("source_mac", MaskedMac),
+    "destination_mac": ("destination_mac", MaskedMac),
+    "tos": ("tos", _only),
+    "protocol": ("protocol", _only),
+    "source": ("source", Prefix),
+    "destination": ("destination", Prefix),
+    "source_ports": ("source_port", port_range),
+    "destination_ports": ("destination_port", port_range),
+    "source_group": ("source", GroupReference),
+    "destination_group": ("destination", GroupReference),
+    "traversed_device": ("passed", PathsThrough),
+    "quoted_source": ("quoted_source", Prefix),
+    "quoted_destination": ("quoted_destination", Prefix),
+    "destination_rewritten": ("destination_rewritten", _only),
+}
+
+
+def set_fields(condition: Condition) -> dict[str, Any]:
+    """The fields by which a rule matches, in the order in which the agent tests them. Zero is a value."""
+    values = {name: getattr(condition, name) for name in _FIELDS}
+    return {name: value for name, value in values.items() if value or type(value) is int}
+
+
+@lru_cache(maxsize=65536)
+def compile_condition(condition: Condition) -> Match:
+    """The result is kept, because to work it out is a third of a simulation."""
+    tests = []
+    for name, value in set_fields(condition).items():
+        attribute, values_from = _FIELDS[name]
+        tests.append(Test(attribute, values_from(value), name in condition.inverted))
+    # No policy is stored both for a rule without a condition and for a condition with the default policy.
+    # Neutron's SNAT rule is one of the latter, so fragments miss it (case healthy/45).
+    default_policy = "unfragmented" if tests else "any"
+    return Match(condition.fragments or default_policy, tuple(tests), "all" in condition.inverted)
+
+
+def unknown_policy(rule: Rule) -> NotSimulated:
+    return NotSimulated(f"rule {rule.id} has the fragment policy {rule.condition.fragments}, which is not modelled")
+
+
+def unknown_fields(rule: Rule) -> NotSimulated:
+    return NotSimulated(f"rule {rule.id} uses {', '.join(rule.condition.unknown_fields)}, which is not modelled")
+
+
+# One packet
+
+
+def matches(rule: Rule, walk: Walk) -> bool:
+    """Raises NotSimulated if the answer depends on a field that is not modelled or a group that was not read, and MalformedAddress."""
+    match = compile_condition(rule.condition)
+    if match.fragment_policy not in FRAGMENT_POLICIES:
+        raise unknown_policy(rule)
+    if walk.packet.fragment not in FRAGMENT_POLICIES[match.fragment_policy]:
+        return False
+    for test in match.tests:
+        if _has_value(walk, test) == test.is_inverted:
+            return match.is_inverted
+    if rule.condition.unknown_fields:
+        raise unknown_fields(rule)
+    return not match.is_inverted
+
+
+def _has_value(walk: Walk, test: Test) -> bool:
+    values = test.values(walk.topology)
+    if test.attribute == "source_port" and walk.any_ports and isinstance(values, range):
+        return _snat_picks(walk, walk.any_ports, values)
+    of_path = _PATH_ATTRIBUTES.get(test.attribute)
+    value = of_path(walk) if of_path else getattr(walk.packet, test.attribute)
+    return value in values
+
+
+def _snat_picks(walk: Walk, possible: range, wanted: range) -> bool:
     if possible[0] in wanted and possible[-1] in wanted:
         return True
     if possible[-1] < wanted.start or possible[0] >= wanted.stop:
@@ -105,37 +162,20 @@ def _has_source_port(bounds: list[int | None], walk: Walk) -> bool:
     return walk.either(f"SNAT picks a source port from {ports}", f"SNAT picks a source port outside {ports}")
 
 
-def _quotes_source(prefix: str, walk: Walk) -> bool:
-    return walk.packet.quoted is not None and contains(prefix, walk.packet.quoted.source)
+def _is_return(walk: Walk) -> bool:
+    """Asking is what makes the agent track the connection, even if the rule then fails to match (ConnTrackState.isForwardFlow)."""
+    walk.direction_was_asked = True
+    return walk.is_return
 
 
-def _quotes_destination(prefix: str, walk: Walk) -> bool:
-    return walk.packet.quoted is not None and contains(prefix, walk.packet.quoted.destination)
-
-
-_TESTS: dict[str, Callable[[Any, Walk], bool]] = {
-    "forward_flow": lambda _wanted, walk: not _is_return(walk),
-    "return_flow": lambda _wanted, walk: _is_return(walk),
-    "untagged": lambda _wanted, walk: walk.packet.vlan is None,
-    "vlan": lambda vlan, walk: walk.packet.vlan == vlan,
-    "port_group": lambda group, walk: _port_id(walk.first_port) in walk.topology.port_groups.resolve(group).member_set,
-    "in_port_group": lambda group, walk: _port_id(walk.in_port) in walk.topology.port_groups.resolve(group).member_set,
-    "out_port_group": lambda group, walk: _port_id(walk.out_port) in walk.topology.port_groups.resolve(group).member_set,
-    "in_ports": lambda ports, walk: _port_id(walk.in_port) in ports,
-    "out_ports": lambda ports, walk: _port_id(walk.out_port) in ports,
-    "ether_type": lambda ether_type, walk: walk.packet.ether_type == ether_type,
-    "source_mac": lambda mac, walk: is_mac(mac, walk.packet.source_mac),
-    "destination_mac": lambda mac, walk: is_mac(mac, walk.packet.destination_mac),
-    "tos": lambda tos, walk: walk.packet.tos == tos,
-    "protocol": lambda protocol, walk: walk.packet.protocol == protocol,
-    "source": lambda prefix, walk: contains(prefix, walk.packet.source),
-    "destination": lambda prefix, walk: contains(prefix, walk.packet.destination),
-    "source_ports": _has_source_port,
-    "destination_ports": lambda bounds, walk: walk.packet.destination_port in port_range(bounds),
-    "source_group": lambda group, walk: walk.packet.source in walk.topology.addresses_in(group),
-    "destination_group": lambda group, walk: walk.packet.destination in walk.topology.addresses_in(group),
-    "traversed_device": lambda device, walk: device in walk.passed,
-    "quoted_source": _quotes_source,
-    "quoted_destination": _quotes_destination,
-    "destination_rewritten": lambda _wanted, walk: walk.destination_rewritten,
+# All other attributes are fields of Packet.
+_PATH_ATTRIBUTES: dict[str, Callable[[Walk], object]] = {
+    "is_return": _is_return,
+    "first_port": lambda walk: walk.first_port and walk.first_port.id,
+    "in_port": lambda walk: walk.in_port and walk.in_port.id,
+    "out_port": lambda walk: walk.out_port and walk.out_port.id,
+    "passed": lambda walk: walk.passed,
+    "quoted_source": lambda walk: walk.packet.quoted and walk.packet.quoted.source,
+    "quoted_destination": lambda walk: walk.packet.quoted and walk.packet.quoted.destination,
+    "destination_rewritten": lambda walk: walk.destination_rewritten,
 }

@@ -11,7 +11,7 @@ from dataclasses import replace
 
 from ...network.packet import ECHO_REPLY, ECHO_REQUEST, Packet
 from ...network.prefixes import contains
-from ..model import NotSimulated, Rule
+from ..model import NatTarget, NotSimulated, Rule
 from .outcome import Binding, NatKey
 from .walk import Walk
 
@@ -31,8 +31,7 @@ def apply(walk: Walk, rule: Rule) -> bool:
         return reverse_snat(walk)
     if rule.type == "rev_dnat":
         return reverse_dnat(walk, walk.device)
-    if not rule.nat_targets:  # the API of 2015.06 shows none for any DNAT rule (RuleDataConverter.fromData)
-        raise NotSimulated(f"the API shows no target for NAT rule {rule.id}")
+    require_targets(rule)
     if is_static(rule):
         rewrite = _apply_static_dnat if rule.type == "dnat" else _apply_static_snat
         rewrite(walk, rule, rule.nat_targets[0].first_address)
@@ -47,11 +46,21 @@ def apply(walk: Walk, rule: Rule) -> bool:
     return True
 
 
+def require_targets(rule: Rule) -> None:
+    """Raises NotSimulated without one. The API of 2015.06 shows none for any DNAT rule (RuleDataConverter.fromData)."""
+    if not rule.nat_targets:
+        raise NotSimulated(f"the API shows no target for NAT rule {rule.id}")
+
+
+def ports_of(target: NatTarget) -> range:
+    return range(target.first_port, max(target.first_port, target.last_port) + 1)
+
+
 def _choose_target(walk: Walk, rule: Rule) -> tuple[str, range]:
     target = walk.choose(rule.nat_targets, lambda target: f"NAT picks {target.addresses}")
     if target.addresses != target.first_address:
         walk.assume(f"NAT picks the first address of {target.addresses}")
-    return target.first_address, range(target.first_port, max(target.first_port, target.last_port) + 1)
+    return target.first_address, ports_of(target)
 
 
 def _supports_dynamic_nat(packet: Packet) -> bool:

@@ -9,13 +9,13 @@ from functools import partial
 
 from ...network.packet import IPV6, PROHIBITED
 from ...network.prefixes import MalformedAddress
-from ..model import NotSimulated, Port
+from ..model import Bridge, NotSimulated, Port, Router, Topology
 from . import bridge, router
 from .chains import run_filters
 from .outcome import Disposition, DropReason, Ending, StepKind
 from .walk import Stop, Walk
 
-_MOST_DEVICES = 12  # Simulator.MaxDevicesTraversed. A packet can enter the twelfth device, but not leave it (Port).
+MOST_DEVICES = 12  # Simulator.MaxDevicesTraversed. A packet can enter the twelfth device, but not leave it (Port).
 
 
 def run_to_end(walk: Walk, go: Callable[[], list[Ending]]) -> list[Ending]:
@@ -24,10 +24,15 @@ def run_to_end(walk: Walk, go: Callable[[], list[Ending]]) -> list[Ending]:
         return go()
     except Stop as stop:
         return [stop.ending]
-    except NotSimulated as error:
-        return [walk.ending(Disposition.NOT_SIMULATED, detail=str(error))]
-    except MalformedAddress as error:
-        return [walk.ending(Disposition.NOT_SIMULATED, detail=f"a listing has {str(error)[:60]!r} in place of an address")]
+    except (NotSimulated, MalformedAddress) as error:
+        return [walk.ending(Disposition.NOT_SIMULATED, detail=why_not_simulated(error))]
+
+
+def why_not_simulated(error: Exception) -> str:
+    """NotSimulated or MalformedAddress as a clause."""
+    if isinstance(error, MalformedAddress):
+        return f"a listing has {str(error)[:60]!r} in place of an address"
+    return str(error)
 
 
 def enter(walk: Walk, port: Port) -> list[Ending]:
@@ -74,8 +79,13 @@ def _arrive(walk: Walk, port: Port, kind: StepKind) -> None:
     walk.passing = port.id
     walk.passed.add(port.id)
     walk.note(kind)
-    if walk.devices_entered >= _MOST_DEVICES:
+    if walk.devices_entered >= MOST_DEVICES:
         walk.drop(DropReason.TOO_MANY_DEVICES)
+    require_modelled(port)
+
+
+def require_modelled(port: Port) -> None:
+    """Raises NotSimulated."""
     if port.redirects or (port.vlan and port.peer_id):
         raise NotSimulated(f"port {port.id} has a VLAN, a service insertion or a peered router, which are not modelled")
 
@@ -99,12 +109,18 @@ def _reject(walk: Walk, port: Port) -> None:
 
 
 def _forward(walk: Walk, port: Port) -> list[Port]:
-    topology = walk.topology
-    if walk.device in topology.routers:
-        return [router.forward(walk, topology.routers[walk.device], port)]
-    if walk.device in topology.bridges:
-        return bridge.forward(walk, topology.bridges[walk.device], port)
-    raise NotSimulated(f"device {walk.device} is not in the lists of bridges and routers")
+    device = listed_device(walk.topology, walk.device)
+    if isinstance(device, Router):
+        return [router.forward(walk, device, port)]
+    return bridge.forward(walk, device, port)
+
+
+def listed_device(topology: Topology, device_id: str) -> Bridge | Router:
+    """Raises NotSimulated if only ports name it."""
+    device = topology.routers.get(device_id) or topology.bridges.get(device_id)
+    if device is None:
+        raise NotSimulated(f"device {device_id} is not in the lists of bridges and routers")
+    return device
 
 
 def _track_connection(walk: Walk) -> None:

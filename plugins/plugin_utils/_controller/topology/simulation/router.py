@@ -160,7 +160,7 @@ def _is_in_table(walk: Walk, route: Route) -> bool:
 
 def _follow_route(walk: Walk, route: Route, in_port: Port) -> Port:
     """Raises Stop unless the route forwards."""
-    if _is_local(walk.topology, route):
+    if is_local(walk.topology, route):
         _receive(walk, in_port)
     if route.type == "blackhole":
         walk.drop(DropReason.BLACKHOLE_ROUTE)
@@ -172,7 +172,7 @@ def _follow_route(walk: Walk, route: Route, in_port: Port) -> Port:
     return walk.topology.port(route.port_id)
 
 
-def _is_local(topology: Topology, route: Route) -> bool:
+def is_local(topology: Topology, route: Route) -> bool:
     """The API of 2015.06 shows the route to a port's own address as a normal one (RouteDataConverter of that release)."""
     if route.type != "normal":
         return route.type == "local"
@@ -240,7 +240,7 @@ def _mac_outside(walk: Walk, next_hop: str, port: Port) -> str | None:
 
 def _ask_on_bridge(walk: Walk, next_hop: str, bridge_id: str) -> str | None:
     """The request is flooded, so only somebody behind an active port can answer. The bridge learns from the answer where that is."""
-    listeners = [port for port in walk.topology.device(bridge_id).ports.all() if port.is_active and port.admin_up is not False]
+    listeners = bridge.arp_listeners(walk.topology.device(bridge_id))
     for port in listeners:
         mac = _answer_from(walk, port, next_hop)
         if mac:
@@ -257,8 +257,8 @@ def _ask_on_bridge(walk: Walk, next_hop: str, bridge_id: str) -> str | None:
 def _answer_from(walk: Walk, port: Port, address: str) -> str | None:
     if walk.world.arp_answers is not None:
         return walk.world.arp_answers.get(port.id, {}).get(address)
-    neutron_port = walk.topology.neutron.ports.get(port.id)
-    if neutron_port is None or not neutron_port.may_use(address):
-        return None
-    walk.assume(f"{address} answers ARP")
-    return neutron_port.mac
+    for prefix, mac in bridge.claimed_addresses(walk.topology, port):
+        if contains(prefix, address):
+            walk.assume(f"{address} answers ARP")
+            return mac
+    return None

@@ -59,19 +59,11 @@ def unite(manager: BCDDManager, sets: Iterable[Connections]) -> Connections:
     return Connections(diagrams[0])
 
 
-class Variable:
-    """A header field that is an unsigned number. levels: its bits in the diagrams, the most significant first."""
+class Expression:
+    """A header field whose value differs among the connections of a set."""
 
-    def __init__(self, manager: BCDDManager, levels: range) -> None:
-        self._manager = manager
-        self.levels = levels
-        self.bits = [manager.var(level) for level in levels]
-        self.size = 1 << len(levels)
-        self._literals = [(~bit, bit) for bit in self.bits]
-        self._all_bits = self._starting_with(self.size - 1, len(levels)).diagram
+    def __init__(self) -> None:
         self._sets: dict[Values, Connections] = {}
-
-    # Building sets
 
     def within(self, values: Values) -> Connections:
         """The connections in which this field has one of the values. Raises MalformedAddress."""
@@ -82,6 +74,24 @@ class Variable:
 
     def equal_to(self, value: Any) -> Connections:
         return self.within(range(value, value + 1))
+
+    def _build(self, values: Values) -> Connections:
+        raise NotImplementedError
+
+
+class Variable(Expression):
+    """A header field that is an unsigned number. levels: its bits in the diagrams, the most significant first."""
+
+    def __init__(self, manager: BCDDManager, levels: range) -> None:
+        super().__init__()
+        self._manager = manager
+        self.levels = levels
+        self.bits = [manager.var(level) for level in levels]
+        self.size = 1 << len(levels)
+        self._literals = [(~bit, bit) for bit in self.bits]
+        self._all_bits = self._starting_with(self.size - 1, len(levels)).diagram
+
+    # Building sets
 
     def _build(self, values: Values) -> Connections:
         if isinstance(values, range):

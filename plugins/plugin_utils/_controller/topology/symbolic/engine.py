@@ -1,0 +1,196 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The rows of senders."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from functools import cache, cached_property, partial
+
+from ...network.packet import IPV6
+from ...network.prefixes import is_ipv4
+from ..guests import Guest
+from ..model import Bridge, Port, Router, Topology
+from ..simulation.ports import MOST_DEVICES
+from ..simulation.router import is_plugged
+from . import hosts
+from .chains import Filter
+from .context import Context
+from .expressions import PickedPort, Piecewise
+from .flow import Flow, Socket, State
+from .neighbours import ResolvedMac
+from .round_trip import ReplyLeg, RequestLeg
+from .rows import OUTSIDE, Fate, Row, Shared, Term, share_of
+from .sets import AddressVariable, Connections
+from .space import Space
+from .summaries import Summary, as_reply_to, summarise
+
+_NEVER_OUTSIDE = ("0.0.0.0/8", "127.0.0.0/8", "169.254.0.0/16", "224.0.0.0/3")
+_REMOTE_MAC = "02:00:00:00:00:01"
+
+
+class Engine:
+    """Computes the connections of one topology, as the simulator would with World(agent_metadata=False).
+
+    routed_upstream  the upstream routers are assumed to have a route to every address, whatever BGP announces
+    No method raises for a broken topology: what cannot be computed has the fate UNKNOWN.
+    """
+
+    def __init__(self, topology: Topology, space: Space, routed_upstream: bool = False) -> None:
+        self.topology = topology
+        self.space = space
+        self._context = Context(topology, space, routed_upstream)
+        self._summary = cache(partial(summarise, self._context))
+
+    def row(self, guest: Guest, among: Connections | None = None) -> Row:
+        """All that a VM can send from one address, or only some of it. The sets do not mention Space.client."""
+        self.space.collect_garbage()
+        request = self._context.request(guest.address, self.space.server, source_mac=guest.mac, first_port=guest.port_id)
+        requests = _Requests(self._context, request, guest.port_id, self._summary)
+        flow = Flow(self.space.everything if among is None else among, request)
+        requests.attempt(partial(hosts.send_from_vm, requests), guest, flow)
+        return requests.row()
+
+    def row_from_outside(self, edge: str) -> Row:
+        """All that enters by the active uplinks of a router, from any of outside_addresses. Chance picks the uplink."""
+        request = self._context.request(self.space.client, self.space.server)
+        requests = _Requests(self._context, request, OUTSIDE, self._summary)
+        uplinks = sorted(filter(is_plugged, self.topology.uplinks.get(edge, [])), key=lambda port: port.id)
+        requests.attempt(requests.enter_by_one_of, uplinks, Flow(self.outside_addresses, request))
+        return requests.row()
+
+    def port_filter(self, port: Port, is_inbound: bool, local: str | AddressVariable, mac: str) -> Filter:
+        """What one filter of a VM's port does with the first packets of connections.
+
+        is_inbound  they go from the VM into its network. Then the far end is Space.server, and otherwise Space.client
+        local       the VM's address. If it is an IPv6 address, the far end is Space.remote_ipv6
+        """
+        space, request = self.space, self._context.request
+        remote = space.server if is_inbound else space.client
+        if isinstance(local, str) and not is_ipv4(local):
+            remote, request = space.remote_ipv6, partial(request, ether_type=IPV6)
+        if is_inbound:
+            state = request(local, remote, source_mac=mac, destination_mac=_REMOTE_MAC, first_port=port.id, in_port=port.id)
+        else:
+            state = request(remote, local, source_mac=_REMOTE_MAC, destination_mac=mac, out_port=port.id)
+        chain = port.in_filter if is_inbound else port.out_filter
+        return Filter(self._context, port.device_id, chain, Flow(space.everything, state))
+
+    @cached_property
+    def outside_addresses(self) -> Connections:
+        """The connections whose client may be outside."""
+        return self.outside(self.space.client)
+
+    def outside(self, address: AddressVariable) -> Connections:
+        """Where an address is neither reserved nor one of the cloud's public ones. A tenant's private addresses may exist outside too."""
+        return ~self._context.within_any(address, self._never_outside)
+
+    @cached_property
+    def _never_outside(self) -> list[str]:
+        topology, neutron = self.topology, self.topology.neutron
+        prefixes: list[str | None] = [*_NEVER_OUTSIDE]
+        prefixes += [subnet.prefix for subnet in neutron.subnets.values() if subnet.network_id in neutron.external_networks]
+        # NAT64 takes its addresses from a network that is routed nowhere else.
+        prefixes += [route.destination for route in topology.routes.known if route.type == "fip64"]
+        for edge in topology.uplinks:
+            prefixes += _addresses_behind(topology.routers.resolve(edge))
+        return [str(prefix) for prefix in prefixes if is_ipv4(prefix)]
+
+
+def _addresses_behind(edge: Router) -> list[str | None]:
+    """An edge's own addresses, the networks of its links, and the single addresses that it routes inwards."""
+    links = {port.id: port.network for port in edge.ports.known if port.peer_id}
+    host_routes = [route.destination for route in edge.routes.known if route.port_id in links and route.destination.endswith("/32")]
+    return [*(port.address for port in edge.ports.known), *links.values(), *host_routes]
+
+
+class _Requests(RequestLeg):
+    """The requests of one sender, which is the UUID of a port or OUTSIDE."""
+
+    def __init__(self, context: Context, request: State, sender: str, summary: Callable[[Bridge | Router, State], Summary]) -> None:
+        super().__init__(context, request)
+        self.sender = sender
+        self._summary = summary
+        self._terms: dict[tuple[Fate, str, Shared | None, str | None], Connections] = {}
+
+    def row(self) -> Row:
+        terms = (Term(fate, connections, end, shared, client) for (fate, end, shared, client), connections in self._terms.items())
+        return Row(self.space, terms)
+
+    def record(self, fate: Fate, connections: Connections, end: str, shared: Shared | None = None, client: str | None = None) -> None:
+        if connections:
+            key = fate, end, shared, client
+            self._terms[key] = self._terms.get(key, connections) | connections
+
+    def replies_from(self, receiver: str, request: State) -> ReplyLeg:
+        return _Replies(self, receiver)
+
+    def enter_by_one_of(self, uplinks: list[Port], flow: Flow) -> None:
+        for uplink, chosen in self.context.choose(flow, uplinks):
+            self.attempt(partial(hosts.send_from_outside, self), uplink, chosen)
+
+    def cross(self, device: Bridge | Router, flow: Flow) -> None:
+        state = flow.state
+        if isinstance(state.destination_mac, ResolvedMac):
+            # A bridge sends nothing back through the port that it came by, which a summary does not know.
+            flow = flow.without(state.destination_mac.forwarded_to(self.topology.port(state.in_port)))
+        fans_out = isinstance(state.destination_mac, ResolvedMac) or device.id in self.topology.uplinks
+        if flow and fans_out and not isinstance(state.source, Piecewise):
+            flow = self._cross_by_summary(device, flow)
+        if flow:
+            super().cross(device, flow)
+
+    def _cross_by_summary(self, device: Bridge | Router, flow: Flow) -> Flow:
+        """Returns the part of the flow that the summary does not settle."""
+        state = flow.state
+        summary = self._summary(device, self._of_any_client(device, flow))
+        if state.devices_entered + summary.depth >= MOST_DEVICES:
+            return flow
+        client = state.source if isinstance(state.source, str) else None
+        astray = flow.only(share_of(self.space, client, _seen_by(state, summary.astray).united))
+        settled = flow.connections - astray.connections
+        for fate, shared in summary.fates.items():
+            self.record(fate, settled, "", _seen_by(state, shared), client)
+        for reply, shared in summary.returning.items():
+            returning = _seen_by(state, shared)
+            if share_of(self.space, client, returning.united):
+                replies = _Replies(self, "", returning, client)
+                resumed = Flow(settled - self.space.one_way, as_reply_to(self.context, state, reply))
+                replies.attempt(partial(replies.resume, state), device, resumed)
+        return astray
+
+    def _of_any_client(self, device: Bridge | Router, flow: Flow) -> State:
+        any_client = self.context.with_source(flow, Socket(self.space.client, self.space.client_port))
+        return self.context.generalise(device, any_client.state._replace(bindings=(), devices_entered=0))
+
+
+def _seen_by(state: State, shared: Shared) -> Shared:
+    port = state.source_port.port
+    return shared.behind_snat(port) if isinstance(port, PickedPort) else shared
+
+
+class _Replies(ReplyLeg):
+    """The replies of one receiver, or those that a summary has brought back."""
+
+    def __init__(self, requests: _Requests, receiver: str, shared: Shared | None = None, client: str | None = None) -> None:
+        super().__init__(requests)
+        self._requests = requests
+        self._receiver = receiver
+        self._shared = shared
+        self._client = client
+
+    def record(self, fate: Fate, connections: Connections, end: str) -> None:
+        self._requests.record(fate, connections, end, self._shared, self._client)
+
+    def resume(self, request: State, device: Bridge | Router, flow: Flow) -> None:
+        """Fill in the MAC address that the summary had to leave open, and go on."""
+        mac = flow.state.destination_mac
+        if isinstance(mac, ResolvedMac):
+            flow = self.resolve(device.id, flow.state.destination, flow)
+        elif mac is None and isinstance(device, Bridge):
+            flow = flow.rewrite(destination_mac=request.source_mac)
+        self.attempt(self.cross, device, flow)
+
+    def deliver(self, port: Port, flow: Flow) -> None:
+        if hosts.receiver_at(self.topology, port, flow.state) == self._requests.sender:
+            self.record(Fate.ANSWERED, self.expected(flow), self._receiver)

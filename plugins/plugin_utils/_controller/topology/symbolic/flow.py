@@ -1,0 +1,110 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A set of connections whose packets have come the same way."""
+
+from __future__ import annotations
+
+from typing import Any, NamedTuple
+
+from ...network.packet import IPV4
+from .expressions import Address, PortNumber, TransportField, where_equal
+from .neighbours import ResolvedMac
+from .sets import Connections, Expression
+from .space import Space
+
+
+class Socket(NamedTuple):
+    address: Address
+    port: PortNumber
+
+    def where_equal(self, space: Space, other: Socket) -> Connections:
+        if self == other:
+            return space.everything
+        same_port = where_equal(space, self.port, other.port) | ~space.with_ports
+        return where_equal(space, self.address, other.address) & same_port
+
+
+class Binding(NamedTuple):
+    """What dynamic NAT remembers.
+
+    kind                 the type of rule that undoes it: rev_snat or rev_dnat
+    source, destination  of the request after the translation
+    """
+
+    kind: str
+    device: str
+    source: Socket
+    destination: Socket
+    original: Socket
+
+
+class State(NamedTuple):
+    """The counterpart of the simulator's Walk. It has every attribute that simulation/conditions.py names.
+
+    choices  how many of Space.choices are used up
+    """
+
+    source: Address
+    destination: Address
+    source_port: TransportField
+    destination_port: TransportField
+    protocol: int | Expression
+    source_mac: str | None = None
+    destination_mac: str | ResolvedMac | None = None
+    ether_type: int = IPV4
+    is_return: bool | Expression = False
+    first_port: str | None = None
+    in_port: str | None = None
+    out_port: str | None = None
+    passed: frozenset[str] = frozenset()
+    destination_rewritten: bool = False
+    direction_was_asked: bool = False
+    is_made_by_router: bool = False
+    bindings: tuple[Binding, ...] = ()
+    devices_entered: int = 0
+    choices: int = 0
+    vlan: None = None
+    tos: int = 0
+    quoted_source: None = None
+    quoted_destination: None = None
+
+    @property
+    def source_socket(self) -> Socket:
+        return Socket(self.source, self.source_port.port)
+
+    @property
+    def destination_socket(self) -> Socket:
+        return Socket(self.destination, self.destination_port.port)
+
+    def where_reply_to(self, space: Space, source: Socket, destination: Socket) -> Connections:
+        """The connections in which these headers are the mirror image of a request's."""
+        return self.source_socket.where_equal(space, destination) & self.destination_socket.where_equal(space, source)
+
+
+class Flow(NamedTuple):
+    """It is false if it has no connections."""
+
+    connections: Connections
+    state: State
+
+    def __bool__(self) -> bool:
+        return self.connections.diagram.satisfiable()
+
+    def only(self, connections: Connections) -> Flow:
+        return Flow(self.connections & connections, self.state)
+
+    def without(self, connections: Connections) -> Flow:
+        return Flow(self.connections - connections, self.state)
+
+    def rewrite(self, **fields: Any) -> Flow:
+        return Flow(self.connections, self.state._replace(**fields))
+
+
+def merge(flows: list[Flow]) -> list[Flow]:
+    """One flow for each state."""
+    if len(flows) < 2:
+        return flows
+    by_state: dict[State, Connections] = {}
+    for connections, state in flows:
+        by_state[state] = by_state.get(state, connections) | connections
+    return [Flow(connections, state) for state, connections in by_state.items()]

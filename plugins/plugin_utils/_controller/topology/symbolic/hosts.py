@@ -1,0 +1,116 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What VMs and the hosts outside do: route, ask by ARP, take a frame, reply. reachability/round_trip.py does that for one packet."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from functools import partial
+
+from ...network.endpoint import Endpoint
+from ...network.packet import ARP, ARP_REQUEST, BROADCAST_MAC
+from ...network.prefixes import network
+from ..guests import Guest
+from ..model import Port, Topology
+from ..reachability.next_hop import ON_LINK, routes_of
+from ..simulation.bridge import may_have_other_macs
+from ..simulation.values import Prefix
+from .expressions import having
+from .flow import Flow, State, merge
+from .leg import Leg
+from .rows import OUTSIDE
+from .sets import Connections
+
+_OUTSIDE_MAC = "02:00:00:00:00:01"
+
+
+def send_from_vm(leg: Leg, guest: Guest, flow: Flow) -> None:
+    """Raises NotSimulated or MalformedAddress."""
+    port = leg.topology.port(guest.port_id)
+    for gateway, routed in _route(leg, guest.endpoint(), flow).items():
+        leg.attempt(partial(_send_via, leg, gateway), port, Flow(routed, flow.state))
+
+
+def _route(leg: Leg, vm: Endpoint, flow: Flow) -> dict[str, Connections]:
+    """By gateway, or ON_LINK."""
+    unrouted = flow.connections
+    by_gateway: dict[str, Connections] = {}
+    for prefix, gateway in routes_of(leg.topology, vm):
+        fitting = unrouted & having(leg.space, flow.state.destination, Prefix(prefix))
+        unrouted -= fitting
+        by_gateway[gateway] = by_gateway.get(gateway, fitting) | fitting
+    return by_gateway
+
+
+def _send_via(leg: Leg, gateway: str, port: Port, flow: Flow) -> None:
+    next_hop = flow.state.destination if gateway == ON_LINK else gateway
+    no_port = leg.context.transport_field(0, 0)
+    arp = flow.rewrite(
+        ether_type=ARP,
+        protocol=ARP_REQUEST,
+        destination=next_hop,
+        destination_mac=BROADCAST_MAC,
+        source_port=no_port,
+        destination_port=no_port,
+    )
+    admitted = leg.admit(port, arp)
+    asked = [request.connections for part in admitted for request in leg.run_filters(port.device_id, [port.device.in_filter], part)]
+    leg.attempt(leg.enter, port, leg.resolve(port.device_id, next_hop, flow.only(leg.space.union(asked))))
+
+
+def send_from_outside(leg: Leg, port: Port, flow: Flow) -> None:
+    """Into a bound router port. Upstream routers send only what they have a route for. Raises NotSimulated or MalformedAddress."""
+    if port.is_uplink:
+        destination = flow.state.destination
+        for_port = leg.context.within_any(destination, [port.address] if port.address else [])
+        flow = flow.without(leg.context.unannounced(port.device_id, destination) - for_port)
+    leg.attempt(leg.enter, port, flow.rewrite(first_port=port.id, source_mac=_OUTSIDE_MAC, destination_mac=port.mac))
+
+
+def receiver_at(topology: Topology, port: Port, state: State) -> str | None:
+    """Who takes a frame that has left a bound port: the port's UUID, OUTSIDE, or None if nobody does."""
+    if port.active is False:
+        return None
+    if port.kind == "router":
+        return OUTSIDE if port.is_uplink else port.id
+    neutron_port = topology.neutron.ports.get(port.id)
+    if neutron_port is None:
+        # A neighbour's own address has become a constant. The rest is for a router on a physical network.
+        return port.id if isinstance(state.destination, str) else OUTSIDE
+    takes_frame = state.destination_mac == neutron_port.mac or may_have_other_macs(neutron_port)
+    return port.id if takes_frame else None
+
+
+def send_reply(leg: Leg, port: Port, request: Flow) -> None:
+    """A VM replies through its own gateway, and else to the MAC address that the request came from.
+
+    Raises NotSimulated or MalformedAddress.
+    """
+    reply = Flow(request.connections, leg.context.reply_to(request.state))
+    if port.kind == "router":
+        send_from_outside(leg, port, reply)
+        return
+    reply = reply.rewrite(first_port=port.id, source_mac=request.state.destination_mac, destination_mac=request.state.source_mac)
+    routed = merge(list(_through_routers(leg, port, reply)))
+    direct = reply.without(leg.space.union(flow.connections for flow in routed))
+    for flow in (*routed, direct):
+        leg.attempt(leg.enter, port, flow)
+
+
+def _through_routers(leg: Leg, port: Port, reply: Flow) -> Iterator[Flow]:
+    bridge = leg.topology.bridges.resolve(port.device_id)
+    for address, part in _split_by_subnet(leg, port, reply):
+        for gateway, routed in _route(leg, Endpoint("vm", "", address, port.id), part).items():
+            router_port = bridge.router_port_with(gateway)
+            if router_port and routed:
+                yield Flow(routed, reply.state._replace(destination_mac=router_port.mac))
+
+
+def _split_by_subnet(leg: Leg, port: Port, reply: Flow) -> list[tuple[str, Flow]]:
+    """A VM's routes are those of the subnet that it replies from. Each part comes with an address of its subnet."""
+    source = reply.state.source
+    if isinstance(source, str):
+        return [(source, reply)]
+    router_ports = leg.topology.bridges.resolve(port.device_id).router_ports.all()
+    subnets = dict.fromkeys(network(router_port.network) for router_port in router_ports if router_port.network)
+    return [(str(subnet.network_address), reply.only(source.within(Prefix(str(subnet))))) for subnet in subnets]

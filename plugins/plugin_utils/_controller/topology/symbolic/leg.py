@@ -1,0 +1,115 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""One direction of a round trip through ports and devices. simulation/ports.py says what agents do."""
+
+from __future__ import annotations
+
+from abc import ABC, abstractmethod
+from collections.abc import Callable, Iterable
+from typing import TypeVar
+
+from ...network.prefixes import MalformedAddress
+from ..model import Bridge, NotSimulated, Port, Router
+from ..simulation.ports import MOST_DEVICES, listed_device, require_modelled, why_not_simulated
+from .chains import Filter
+from .context import Context
+from .expressions import Address
+from .flow import Flow, merge
+from .rows import Fate
+from .sets import Connections
+
+Place = TypeVar("Place")
+
+
+class Leg(ABC):
+    """Passes flows from port to port. Subclasses say what happens inside devices, and at the end."""
+
+    def __init__(self, context: Context) -> None:
+        self.context = context
+        self.space = context.space
+        self.topology = context.topology
+
+    @abstractmethod
+    def record(self, fate: Fate, connections: Connections, end: str) -> None:
+        """Note what has become of some connections."""
+
+    @abstractmethod
+    def cross(self, device: Bridge | Router, flow: Flow) -> None:
+        """Go on with a flow that a device has admitted."""
+
+    @abstractmethod
+    def deliver(self, port: Port, flow: Flow) -> None:
+        """Go on with a flow that has left a bound port."""
+
+    @abstractmethod
+    def deliver_to_router(self, router: Router, flow: Flow) -> None:
+        """Go on with a flow for one of a router's own addresses."""
+
+    def attempt(self, step: Callable[[Place, Flow], None], place: Place, flow: Flow) -> None:
+        """Take a step unless the flow is empty. If the step cannot be computed, the flow's fate is unknown."""
+        try:
+            if flow:
+                step(place, flow)
+        except (NotSimulated, MalformedAddress) as error:
+            self.record(Fate.UNKNOWN, flow.connections, why_not_simulated(error))
+
+    def enter(self, port: Port, flow: Flow) -> None:
+        """Into a port, and on through its device. Raises NotSimulated or MalformedAddress."""
+        for admitted in self.admit(port, flow):
+            self.attempt(self.cross, listed_device(self.topology, port.device_id), admitted)
+
+    def admit(self, port: Port, flow: Flow) -> list[Flow]:
+        """What gets through a port into its device. Raises NotSimulated."""
+        state = flow.state
+        is_for_other_mac = port.kind == "router" and state.destination_mac != port.mac
+        if not _can_pass(port, flow) or is_for_other_mac or port.device.admin_up is False:
+            return []
+        flow = flow.rewrite(devices_entered=state.devices_entered + 1, in_port=port.id, out_port=None, destination_rewritten=False)
+        if self.topology.missing_chains(port.device_id) or self.topology.missing_groups(port.device_id):
+            flow = flow.without(self.space.agent_restarted)
+        accepted = self.run_filters(port.device_id, [port.in_filter], self._past(port.id, flow))
+        return [self._past(port.device_id, part) for part in accepted]
+
+    def leave(self, port: Port, flow: Flow) -> None:
+        """Out of a port: to its host, or into its peer. Raises NotSimulated."""
+        if not _can_pass(port, flow):
+            return
+        for accepted in self.run_filters(port.device_id, [port.out_filter], self._past(port.id, flow)):
+            if port.is_bound:
+                self.attempt(self.deliver, port, accepted)
+            elif port.peer_id:
+                self.attempt(self.enter, self.topology.port(port.peer_id), accepted)
+
+    def run_filters(self, device: str, chains: Iterable[str | None], flow: Flow) -> list[Flow]:
+        """What each of the filters accepts."""
+        flows = [flow]
+        for chain in filter(None, chains):
+            flows = merge([accepted for part in flows for accepted in self._run_filter(device, chain, part)])
+        return flows
+
+    def _run_filter(self, device: str, chain: str, flow: Flow) -> list[Flow]:
+        result = Filter(self.context, device, chain, flow)
+        for reason, connections in result.unknown.items():
+            self.record(Fate.UNKNOWN, connections, reason)
+        for rule, connections in result.decided.items():
+            if rule and rule.type in ("drop", "reject") and not self.context.is_fixed_drop(rule):
+                self.record(Fate.FILTERED, connections, rule.id)
+        return result.passed
+
+    def resolve(self, bridge: str, next_hop: Address, flow: Flow) -> Flow:
+        """The part of a flow whose next hop answers ARP, addressed to it. Raises NotSimulated or MalformedAddress."""
+        table = self.context.neighbour_table(self.topology.bridges.resolve(bridge))
+        answered, mac = table.resolve(next_hop)
+        if not table.is_complete:
+            self.record(Fate.UNKNOWN, flow.connections - answered, "the topology does not tell who answers ARP for the address")
+        return flow.only(answered).rewrite(destination_mac=mac)
+
+    def _past(self, place: str, flow: Flow) -> Flow:
+        return flow.rewrite(passed=flow.state.passed | {place}) if place in self.context.named_devices else flow
+
+
+def _can_pass(port: Port, flow: Flow) -> bool:
+    if flow.state.devices_entered >= MOST_DEVICES:
+        return False
+    require_modelled(port)
+    return port.admin_up is not False

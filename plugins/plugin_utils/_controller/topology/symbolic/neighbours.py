@@ -1,0 +1,123 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Who has which address on a bridge: the outcome of ARP, for all addresses at once."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator
+from functools import cached_property
+
+from ...network.prefixes import contains, is_ipv4, network
+from ..model import Bridge, NotSimulated, Port, Topology
+from ..simulation.bridge import arp_listeners, claimed_addresses
+from ..simulation.values import Prefix, Values
+from .expressions import Address, Piecewise
+from .sets import AddressVariable, Connections, Expression
+from .space import Space
+
+
+class NeighbourTable:
+    """The addresses of one bridge. Raises NotSimulated if its ports or its ARP table were not read, and MalformedAddress.
+
+    is_complete  nobody else answers ARP, because Neutron knows all who hear it
+    """
+
+    def __init__(self, topology: Topology, space: Space, bridge: Bridge) -> None:
+        self._topology = topology
+        self.space = space
+        self.bridge = bridge
+        self._resolved: dict[Address, ResolvedMac] = {}
+        # The bridge answers for its routers and from its table. Otherwise the first VM that may use an address answers.
+        self._by_address = {entry.address: entry.mac for entry in bridge.arp_table.all()}
+        self._by_address.update((port.address, port.mac) for port in reversed(bridge.router_ports.all()) if port.address and port.mac)
+        self._by_prefix: dict[str, str] = {}
+        listeners = arp_listeners(bridge)
+        for port in listeners:
+            for prefix, mac in claimed_addresses(topology, port):
+                self._add_claim(prefix, mac)
+        self.is_complete = all(port.id in topology.neutron.ports for port in listeners)
+
+    def _add_claim(self, prefix: str, mac: str) -> None:
+        if not is_ipv4(prefix):
+            return
+        if network(prefix).num_addresses > 1:
+            self._by_prefix.setdefault(prefix, mac)
+            return
+        address = prefix.removesuffix("/32")
+        self._by_address[address] = self.mac_of(address) or mac
+
+    def mac_of(self, address: str) -> str | None:
+        in_prefixes = (mac for prefix, mac in self._by_prefix.items() if contains(prefix, address))
+        return self._by_address.get(address) or next(in_prefixes, None)
+
+    def resolve(self, address: Address) -> tuple[Connections, str | ResolvedMac | None]:
+        """The connections for whose address somebody answers, and the MAC address in that answer."""
+        if isinstance(address, str):
+            mac = self.mac_of(address)
+            return self.space.all_if(mac is not None), mac
+        if address not in self._resolved:
+            self._resolved[address] = ResolvedMac(self, address)
+        return self._resolved[address].answered, self._resolved[address]
+
+    def neighbours(self, address: AddressVariable | Piecewise) -> Iterator[tuple[Connections, Address, str]]:
+        """For each neighbour: the connections that are addressed to it, their address (a constant if it is one), and its MAC address."""
+        candidates = address.pieces if isinstance(address, Piecewise) else self._by_address
+        listed = sorted(filter(self._by_address.__contains__, candidates))
+        for constant in listed:
+            yield address.equal_to(constant), constant, self._by_address[constant]
+        taken = self.space.union(map(address.equal_to, listed))
+        for prefix, mac in self._by_prefix.items():
+            yield address.within(Prefix(prefix)) - taken, address, mac
+            taken |= address.within(Prefix(prefix))
+
+    def port_of(self, mac: str) -> Port | None:
+        """The port that frames for a MAC address are forwarded to; None if they are flooded. Raises NotSimulated."""
+        router_port = self.bridge.router_port_with(mac)
+        if router_port:
+            return router_port.peer
+        listed = self.bridge.port_of_mac(mac)
+        return self._topology.port(listed) if listed else None
+
+    def flooded_ports(self) -> list[Port]:
+        """Raises NotSimulated unless Neutron tells which of them takes a frame."""
+        ports = self.bridge.ports.all()
+        if not self.is_complete or any(port.peer and port.peer.kind == "bridge" for port in ports):
+            raise NotSimulated("a frame is flooded, and the topology does not tell who has its MAC address")
+        return [port for port in ports if port.is_active]
+
+    @cached_property
+    def owners(self) -> dict[str | None, Port]:
+        """The bound ports by the MAC address that Neutron gave them."""
+        neutron_ports = self._topology.neutron.ports
+        return {neutron_ports[port.id].mac: port for port in self.bridge.ports.all() if port.is_bound and port.id in neutron_ports}
+
+
+class ResolvedMac(Expression):
+    """The destination MAC address of packets that go straight to their destination, which differs among them."""
+
+    def __init__(self, table: NeighbourTable, address: AddressVariable | Piecewise) -> None:
+        super().__init__()
+        self.table = table
+        self.address = address
+        self._by_mac: dict[str, Connections] = defaultdict(lambda: table.space.nothing)
+        for connections, _address, mac in table.neighbours(address):
+            self._by_mac[mac] |= connections
+        self.answered = table.space.union(self._by_mac.values())
+
+    def equal_to(self, value: object) -> Connections:
+        return self._by_mac.get(str(value), self.table.space.nothing)
+
+    def _build(self, values: Values) -> Connections:
+        return self.table.space.union(connections for mac, connections in self._by_mac.items() if mac in values)
+
+    def forwarded_to(self, port: Port) -> Connections:
+        """Raises NotSimulated."""
+        return self.table.space.union(self._by_port.get(port, ()))
+
+    @cached_property
+    def _by_port(self) -> dict[Port | None, list[Connections]]:
+        by_port = defaultdict(list)
+        for mac, connections in self._by_mac.items():
+            by_port[self.table.port_of(mac) or self.table.owners.get(mac)].append(connections)
+        return by_port

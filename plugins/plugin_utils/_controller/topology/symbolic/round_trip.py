@@ -1,0 +1,78 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The two legs of a round trip: requests go until they are delivered, and there their replies begin."""
+
+from __future__ import annotations
+
+from abc import abstractmethod
+from functools import partial
+
+from ..model import Bridge, Port, Router
+from . import bridge, hosts, router
+from .context import Context
+from .flow import Flow, State
+from .leg import Leg
+from .neighbours import ResolvedMac
+from .rows import Fate
+from .sets import Connections
+
+
+class RequestLeg(Leg):
+    """request: the state in which the requests begin."""
+
+    def __init__(self, context: Context, request: State) -> None:
+        super().__init__(context)
+        self.request = request
+
+    @abstractmethod
+    def replies_from(self, receiver: str, request: State) -> ReplyLeg:
+        """The leg for the replies to requests that have arrived in this state."""
+
+    def cross(self, device: Bridge | Router, flow: Flow) -> None:
+        if isinstance(device, Router):
+            router.forward(self, device, flow)
+        else:
+            bridge.forward(self, device, flow, learned={})
+
+    def deliver(self, port: Port, flow: Flow) -> None:
+        receiver = hosts.receiver_at(self.topology, port, flow.state)
+        if receiver is None:
+            return
+        self.record(Fate.ARRIVED, flow.connections, receiver)
+        replies = self.replies_from(receiver, flow.state)
+        replies.attempt(partial(hosts.send_reply, replies), port, flow.without(self.space.one_way))
+
+    def deliver_to_router(self, router: Router, flow: Flow) -> None:
+        """A router answers pings, and its reply counts as return traffic."""
+        pings = flow.connections & self.space.pings & self.space.unfragmented
+        self.record(Fate.ARRIVED, pings, router.id)
+        reply = self.context.reply_to(flow.state)._replace(is_made_by_router=True, is_return=self.context.if_trackable)
+        replies = self.replies_from(router.id, flow.state)
+        replies.attempt(replies.cross, router, Flow(pings, reply))
+
+
+class ReplyLeg(Leg):
+    """The replies to the requests of one RequestLeg."""
+
+    def __init__(self, requests: RequestLeg) -> None:
+        super().__init__(requests.context)
+        self.request = requests.request
+
+    def expected(self, flow: Flow) -> Connections:
+        """A client accepts a reply only from the address and port that it sent to."""
+        return flow.connections & flow.state.where_reply_to(self.space, self.request.source_socket, self.request.destination_socket)
+
+    def cross(self, device: Bridge | Router, flow: Flow) -> None:
+        if isinstance(device, Router):
+            router.forward(self, device, flow)
+        # A VM's address is a constant. So a reply that fans out is for a client from elsewhere, whose address somebody here has too.
+        elif not isinstance(flow.state.destination_mac, ResolvedMac):
+            bridge.forward(self, device, flow, self._learned_by(device))
+
+    def deliver_to_router(self, router: Router, flow: Flow) -> None:
+        """It is lost."""
+
+    def _learned_by(self, device: Bridge) -> dict[str | None, Port]:
+        """The sender's bridge has seen where the request came from."""
+        port = self.topology.ports.get(self.request.first_port or "")
+        return {self.request.source_mac: port} if port and port.device is device else {}

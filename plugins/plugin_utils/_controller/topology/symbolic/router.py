@@ -1,0 +1,121 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A router and its load balancer on sets. simulation/router.py says what agents do."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from functools import partial
+
+from ...network.packet import TCP
+from ..model import NotSimulated, Port, Router
+from ..simulation.router import UNKNOWN_MAC, own_addresses
+from ..simulation.values import Prefix
+from . import nat
+from .expressions import having
+from .flow import Flow, Socket, merge
+from .leg import Leg
+from .neighbours import ResolvedMac
+from .sets import Connections
+from .tables import Candidate, NextHop
+
+
+def forward(leg: Leg, router: Router, flow: Flow) -> None:
+    """Inbound chains, route, outbound chains, next hop. Raises NotSimulated or MalformedAddress."""
+    for accepted in _before_routing(leg, router, flow):
+        for next_hop, routed in _look_up(leg, router, accepted):
+            leg.attempt(partial(_follow_route, leg, router), next_hop, routed)
+
+
+def _before_routing(leg: Leg, router: Router, flow: Flow) -> list[Flow]:
+    """The router's own packets, and those for a VIP, skip the inbound chains."""
+    if flow.state.is_made_by_router:
+        return [flow.rewrite(is_made_by_router=False)]
+    balanced, others = _balance(leg, router.balancer_id, flow) if router.balancer_id else ([], flow)
+    return balanced + leg.run_filters(router.id, router.in_filters, others)
+
+
+def _balance(leg: Leg, balancer: str, flow: Flow) -> tuple[list[Flow], Flow]:
+    """The flows to members, and what is for no VIP."""
+    context, space, state = leg.context, leg.space, flow.state
+    balanced = []
+    for vip in context.vips(balancer):
+        to_address = having(space, state.destination, Prefix(str(vip.address)))
+        to_vip = flow.only(to_address & space.protocol.equal_to(TCP) & state.destination_port.equal_to(vip.port))
+        flow = flow.without(to_vip.connections)
+        members = sorted(context.members(str(vip.pool_id)), key=lambda member: member.id) if to_vip else []
+        for member, chosen in context.choose(to_vip, members):
+            balanced.append(nat.apply_dynamic_dnat(context, balancer, chosen, Socket(str(member.address), member.port)))
+    return balanced, flow
+
+
+def _look_up(leg: Leg, router: Router, flow: Flow) -> list[tuple[NextHop, Flow]]:
+    """Each next hop, with what is routed to it."""
+    unrouted, state = flow
+    by_next_hop: dict[NextHop, list[Flow]] = defaultdict(list)
+    for routes in leg.context.routing_table(router).routes_for(state.destination):
+        fitting = unrouted & having(leg.space, state.destination, routes.destination)
+        if not fitting:
+            continue
+        for next_hops, connections in _split_by_usable_routes(leg, routes.candidates, Flow(fitting, state)):
+            unrouted -= connections
+            for next_hop, chosen in leg.context.choose(Flow(connections, state), sorted(next_hops)):
+                by_next_hop[next_hop].append(chosen)
+    return [(next_hop, routed) for next_hop, flows in by_next_hop.items() for routed in merge(flows)]
+
+
+def _split_by_usable_routes(leg: Leg, candidates: list[Candidate], flow: Flow) -> list[tuple[set[NextHop], Connections]]:
+    """Equal routes may be for different sources. Each class of connections comes with the next hops that it can take."""
+    classes: list[tuple[set[NextHop], Connections]] = [(set(), flow.connections)]
+    for candidate in candidates:
+        usable = having(leg.space, flow.state.source, candidate.source)
+        if candidate.is_stale:
+            usable -= leg.space.agent_restarted
+        with_route = [(next_hops | {candidate.next_hop}, connections & usable) for next_hops, connections in classes]
+        without_route = [(next_hops, connections - usable) for next_hops, connections in classes]
+        classes = [(next_hops, connections) for next_hops, connections in with_route + without_route if connections]
+    return [(next_hops, connections) for next_hops, connections in classes if next_hops]
+
+
+def _follow_route(leg: Leg, router: Router, next_hop: NextHop, flow: Flow) -> None:
+    if next_hop.type == "local":
+        leg.deliver_to_router(router, flow)
+        return
+    if next_hop.type in ("blackhole", "reject"):
+        return
+    if next_hop.type != "normal":
+        raise NotSimulated(f"a route of type {next_hop.type} is not modelled")
+    port = leg.topology.port(next_hop.port_id)
+    for address in filter(None, own_addresses(leg.topology, port)):
+        flow = flow.without(having(leg.space, flow.state.destination, Prefix(address)))
+    for accepted in _after_routing(leg, router, flow.rewrite(out_port=port.id)):
+        _send(leg, port, _address_to_next_hop(leg, port, next_hop, accepted.rewrite(source_mac=port.mac)))
+
+
+def _after_routing(leg: Leg, router: Router, flow: Flow) -> list[Flow]:
+    """The replies of a load balancer's members skip the outbound chains."""
+    from_members = nat.reverse(leg.context, "rev_dnat", router.balancer_id, flow) if router.balancer_id else []
+    for restored in from_members:
+        flow = flow.without(restored.connections)
+    return from_members + leg.run_filters(router.id, router.out_filters, flow)
+
+
+def _address_to_next_hop(leg: Leg, port: Port, next_hop: NextHop, flow: Flow) -> Flow:
+    """Beyond a bound port, every next hop in the port's subnet is taken to answer ARP."""
+    address = next_hop.gateway or flow.state.destination
+    if not port.peer_id:
+        on_link = having(leg.space, address, Prefix(str(port.network)))
+        return flow.only(on_link).rewrite(destination_mac=UNKNOWN_MAC)
+    peer = leg.topology.port(port.peer_id)
+    if peer.kind == "router":
+        return flow.rewrite(destination_mac=peer.mac)
+    return leg.resolve(peer.device_id, address, flow)
+
+
+def _send(leg: Leg, port: Port, flow: Flow) -> None:
+    """A router port takes back the frames for its own MAC address."""
+    mac = flow.state.destination_mac
+    for_own_port = flow.only(mac.equal_to(port.mac) if isinstance(mac, ResolvedMac) else leg.space.all_if(mac == port.mac))
+    if for_own_port:
+        leg.attempt(leg.enter, port, for_own_port.rewrite(destination_mac=port.mac))
+    leg.attempt(leg.leave, port, flow.without(for_own_port.connections))

@@ -1,0 +1,122 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What happens beyond a place where paths fan out, computed once for any client.
+
+Walking from each sender to each destination would be quadratic. So requests are followed from such a place with a free client, and
+their replies as far as back to that place. Each sender then only has to get there, and to resume the replies with its own NAT bindings.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from typing import NamedTuple
+
+from ..model import Bridge, Port, Router
+from .context import Context
+from .flow import Flow, State
+from .neighbours import ResolvedMac
+from .round_trip import ReplyLeg, RequestLeg
+from .rows import Fate, Shared
+from .sets import Connections
+
+
+class Summary(NamedTuple):
+    """All connections that enter a device in one state.
+
+    fates      all but ANSWERED
+    returning  by the state in which their replies are back at the device
+    astray     those whose replies take another way, which only their sender can follow
+    depth      the most devices that a delivered request enters from here
+    """
+
+    fates: dict[Fate, Shared]
+    returning: dict[State, Shared]
+    astray: Shared
+    depth: int
+
+
+def summarise(context: Context, device: Bridge | Router, entry: State) -> Summary:
+    """entry: with Space.client as its source. Never raises."""
+    space = context.space
+    requests = _Requests(context, device, entry)
+    requests.attempt(requests.cross, device, Flow(space.everything, entry))
+
+    def shared(found: _ByEnd) -> Shared:
+        return Shared(space, {end: space.union(sets) for end, sets in found.items()})
+
+    return Summary(
+        fates={fate: shared(found) for fate, found in requests.fates.items()},
+        returning={state: shared(found) for state, found in requests.returning.items()},
+        astray=shared(requests.astray),
+        depth=requests.depth,
+    )
+
+
+class _ByEnd(dict[str, list[Connections]]):
+    def add(self, end: str, connections: Connections) -> None:
+        self.setdefault(end, []).append(connections)
+
+
+class _Requests(RequestLeg):
+    def __init__(self, context: Context, device: Bridge | Router, entry: State) -> None:
+        super().__init__(context, entry)
+        self.device = device
+        self.fates: dict[Fate, _ByEnd] = defaultdict(_ByEnd)
+        self.returning: dict[State, _ByEnd] = defaultdict(_ByEnd)
+        self.astray = _ByEnd()
+        self.depth = 0
+
+    def record(self, fate: Fate, connections: Connections, end: str) -> None:
+        if connections:
+            self.fates[fate].add(end, connections)
+
+    def replies_from(self, receiver: str, request: State) -> ReplyLeg:
+        self.depth = max(self.depth, request.devices_entered)
+        self.space.collect_garbage()
+        return _Replies(self, receiver)
+
+
+class _Replies(ReplyLeg):
+    def __init__(self, requests: _Requests, receiver: str) -> None:
+        super().__init__(requests)
+        self._requests = requests
+        self._receiver = receiver
+
+    def record(self, fate: Fate, connections: Connections, end: str) -> None:
+        self._requests.record(fate, connections, end)
+
+    def cross(self, device: Bridge | Router, flow: Flow) -> None:
+        if device is self._requests.device:
+            flow = self._suspend(flow)
+        elif isinstance(flow.state.destination_mac, ResolvedMac):
+            self._note_astray(flow)
+        if flow:
+            super().cross(device, flow)
+
+    def deliver(self, port: Port, flow: Flow) -> None:
+        self._note_astray(flow)
+
+    def _suspend(self, flow: Flow) -> Flow:
+        """Keep the replies that the client expects. Returns the others, which some router may still translate back."""
+        expected = self.expected(flow)
+        if expected:
+            state = self.context.generalise(self._requests.device, as_reply_to(self.context, self.request, flow.state))
+            self._requests.returning[state].add(self._receiver, expected)
+        return flow.without(expected)
+
+    def _note_astray(self, flow: Flow) -> None:
+        expected = self.expected(flow)
+        if expected:
+            self._requests.astray.add(self._receiver, expected)
+
+
+def as_reply_to(context: Context, request: State, reply: State) -> State:
+    """A reply's state, with its addresses, ports and NAT bindings taken from the request."""
+    mirrored = context.reply_to(request)
+    return reply._replace(
+        source=mirrored.source,
+        destination=mirrored.destination,
+        source_port=mirrored.source_port,
+        destination_port=mirrored.destination_port,
+        bindings=request.bindings,
+    )
