@@ -44,11 +44,11 @@ class RequestLeg(Leg):
 
     def deliver_to_router(self, router: Router, flow: Flow) -> None:
         """A router answers pings, and its reply counts as return traffic."""
-        pings = flow.connections & self.space.pings & self.space.unfragmented
+        pings = flow.connections & self.space.pings
         self.record(Fate.ARRIVED, pings, router.id)
         reply = self.context.reply_to(flow.state)._replace(is_made_by_router=True, is_return=self.context.if_trackable)
         replies = self.replies_from(router.id, flow.state)
-        replies.attempt(replies.cross, router, Flow(pings, reply))
+        replies.attempt(replies.cross, router, Flow(pings - self.space.one_way, reply))
 
 
 class ReplyLeg(Leg):

@@ -1,0 +1,179 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The sets against the simulator, on random clouds and packets, and against the packets of a real cloud."""
+
+from __future__ import annotations
+
+import json
+import lzma
+import os
+import tarfile
+from collections import Counter
+from dataclasses import fields
+from functools import cache
+from random import Random
+
+import pytest
+import real_neutron
+import recorded_cloud
+import recorded_nsdb
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import host_facts
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import parse_service
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.guests import Guests
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Condition
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import (
+    Question,
+    Reachability,
+    Undecided,
+    address,
+    outside,
+    round_trips,
+)
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation import World
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic import OUTSIDE, Engine, Fate, header_space
+
+from ..reachability.support import NeutronCloud
+from .random_clouds import FAR_ADDRESSES, Saboteur, random_service
+
+SEEDS = int(os.environ.get("RANDOM_CLOUDS", "9"))  # for each of CLOUDS
+WHOLE_CLOUD = recorded_cloud.RECORDED.parent / "whole-cloud"
+
+
+def loader(outputs_of):
+    """Each call gives a new topology, from outputs that are made once."""
+    outputs = cache(outputs_of)
+    return lambda: recorded_cloud.from_outputs(outputs())
+
+
+CLOUDS = {
+    "by hand": lambda: NeutronCloud().topology(),
+    "5.6.0": loader(lambda: recorded_cloud.outputs_of(recorded_cloud.listings())),
+    "real Neutron": loader(lambda: recorded_cloud.outputs_of(real_neutron.cloud()[0])),
+    "2015.06": loader(lambda: recorded_nsdb.redacted(recorded_nsdb.output_of(recorded_nsdb.recording("2015.06-agents")["tree"]))),
+}
+
+
+def computed(space, row, packet, is_one_way):
+    """Who receives a packet, and whether somebody always does; None if that is unknown."""
+    if row.connections(Fate.UNKNOWN, packet):
+        return None
+    by_receiver = row.by_end(Fate.ARRIVED if is_one_way else Fate.ANSWERED, packet)
+    return set(by_receiver), space.union(by_receiver.values()) == packet
+
+
+def simulated(topology, source, server, service, snat_port):
+    """The same from the simulator, which must be told whether the outside may have the address."""
+    world = World(agent_metadata=False, snat_port=snat_port)
+    inside, beyond = (
+        round_trips(topology, Question(source, end(server), service), Undecided(topology), world) for end in (address, outside)
+    )
+    if any(trip.verdict is Reachability.UNKNOWN for trip in (*inside, *beyond)):
+        return None
+    leaving = [trip for trip in beyond if trip.arrival and topology.ports[trip.arrival.port].is_uplink]
+    trips = leaving + [trip for trip in inside if trip.request not in [other.request for other in leaving]]
+    reaching = [trip for trip in trips if trip.verdict is Reachability.REACHES]
+    return {receiver_of(topology, trip) for trip in reaching}, len(reaching) == len(trips)
+
+
+def receiver_of(topology, trip):
+    if trip.arrival is None:
+        return trip.request.endings[0].device
+    return OUTSIDE if topology.ports[trip.arrival.port].is_uplink else trip.arrival.port
+
+
+def probes(space, row, addresses, random):
+    """Random packets, most of which are lost, and some that arrive."""
+    for _ in range(6):
+        yield random.choice(addresses), random_service(random)
+    known = space.server.within(frozenset(addresses)) & space.valid
+    for _ in range(3):
+        service = random_service(random)
+        for arriving in row.by_end(Fate.ARRIVED, known & space.of_service(service)).values():
+            yield random.choice([server for server in addresses if arriving & space.server.equal_to(server)]), service
+
+
+def compare(topology, addresses, random, tally):
+    with header_space(topology) as space:
+        engine = Engine(topology, space)
+        guests = Guests(topology).running
+        rows = [(guest.endpoint(), engine.row(guest)) for guest in random.sample(guests, min(3, len(guests)))]
+        rows += [(outside(random.choice(FAR_ADDRESSES)), engine.row_from_outside(edge)) for edge in topology.uplinks]
+        for source, row in rows:
+            client = space.client.equal_to(source.address)
+            if source.kind == "outside" and not client & engine.outside_addresses:
+                continue
+            for server, service in probes(space, row, [other for other in addresses if other != source.address], random):
+                snat_port = random.choice([1025, 45000, 60000])
+                packet = client & space.server.equal_to(server) & space.of_service(service) & space.snat_port.equal_to(snat_port)
+                by_sets = computed(space, row, packet, service.is_one_way)
+                by_simulator = simulated(topology, source, server, service, snat_port)
+                if by_sets is None or by_simulator is None:
+                    tally["unknown"] += 1
+                    continue
+                tally["passes" if by_sets[0] else "lost"] += 1
+                if by_sets != by_simulator:
+                    yield source, server, service, snat_port, by_sets, by_simulator
+
+
+def random_cloud(name, original, seed):
+    random = Random(seed)
+    saboteur = Saboteur(CLOUDS[name](), original, random)
+    for _ in range(seed % 9):
+        saboteur.change()
+    return saboteur.topology, saboteur.addresses, random
+
+
+@pytest.mark.parametrize("name", CLOUDS)
+def test_the_sets_agree_with_the_simulator(name):
+    original, tally = CLOUDS[name](), Counter()
+    for seed in range(SEEDS):
+        assert list(compare(*random_cloud(name, original, seed), tally)) == [], f"seed {seed}"
+    print(name, dict(tally))
+    assert min(tally["passes"], tally["lost"]) > tally["unknown"]
+
+
+def test_random_rules_have_every_condition():
+    topology = CLOUDS["by hand"]()
+    made = {*Saboteur(topology, topology, Random(0)).field_values(), "fragments", "inverted", "unknown_fields"}
+    assert made == {field.name for field in fields(Condition)}
+
+
+def whole_cloud(name, folder):
+    with tarfile.open(WHOLE_CLOUD / f"records/cloud-{name}.tar.xz") as archive:
+        archive.extractall(folder, filter="data")
+    return host_facts.topology_of(Record.open(next(folder.rglob("hosts")).parent))
+
+
+@pytest.mark.parametrize("name", ["healthy", "changed-1", "changed-2"])
+def test_the_sets_have_each_real_connection_and_no_other(name, tmp_path):
+    answers = json.loads(lzma.decompress((WHOLE_CLOUD / "packets.json.xz").read_bytes()))[name]
+    topology = whole_cloud(name, tmp_path)
+    [edge] = topology.uplinks
+    guests = Guests(topology).running
+    names = {guest.port_id: guest.name for guest in guests}
+    assert len(answers) == 390
+    with header_space(topology) as space:
+        engine = Engine(topology, space)
+        rows = {guest.name: (guest.address, engine.row(guest)) for guest in guests}
+        rows |= {"outside": ("100.64.9.9", engine.row_from_outside(edge)), "office": ("100.64.7.7", engine.row_from_outside(edge))}
+        for connection, answer in answers.items():
+            sender, server, service = connection.split()
+            client, row = rows[sender]
+            packet = space.client.equal_to(client) & space.server.equal_to(server) & space.of_service(parse_service(service)) & space.valid
+            receivers, always = computed(space, row, packet, is_one_way=False)
+            # Another tenant's private address falls to the default route. Outside, only two hosts existed.
+            found = [names.get(receiver, receiver) for receiver in receivers if receiver != OUTSIDE or server.startswith("100.64.")]
+            assert bool(found) == bool(answer), connection
+            assert not answer or (always and (answer == "pong" or found == answer.split()[:1])), connection
+
+
+@pytest.mark.parametrize("name", ["5.6.0", "real Neutron", "2015.06", "whole"])
+def test_nothing_between_the_vms_of_a_real_cloud_is_unknown(name, tmp_path):
+    topology = CLOUDS[name]() if name in CLOUDS else whole_cloud("healthy", tmp_path)
+    guests = Guests(topology).running
+    addresses = frozenset(end.address for end in (*guests, *topology.neutron.floating_ips.values()))
+    assert guests
+    with header_space(topology) as space:
+        engine = Engine(topology, space)
+        assert {reason for guest in guests for reason in engine.row(guest).by_end(Fate.UNKNOWN, space.server.within(addresses))} == set()
