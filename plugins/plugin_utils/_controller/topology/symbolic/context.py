@@ -80,13 +80,9 @@ class Context:
         if len(options) < 2:
             return [(option, flow) for option in options]
         used = flow.state.choices
-        if used == len(self.space.choices) or len(options) > self.space.choices[used].size:
+        if used == len(self.space.choices):
             raise NotSimulated("too many choices on the path are left to chance")
-        choice = self.space.choices[used]
-        last = len(options) - 1
-        picks = [*map(choice.equal_to, range(last)), choice.within(range(last, choice.size))]
-        flow = flow.rewrite(choices=used + 1)
-        return list(zip(options, map(flow.only, picks), strict=True))
+        return flow.rewrite(choices=used + 1).split_by(self.space.choices[used], options)
 
     def unannounced(self, edge: str, address: Address) -> Connections:
         """The connections for whose address the upstream routers have no route to an edge. Raises MalformedAddress."""

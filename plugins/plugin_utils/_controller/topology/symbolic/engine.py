@@ -126,7 +126,7 @@ class _Requests(RequestLeg):
         return _Replies(self, receiver)
 
     def enter_by_one_of(self, uplinks: list[Port], flow: Flow) -> None:
-        for uplink, chosen in self.context.choose(flow, uplinks):
+        for uplink, chosen in flow.split_by(self.space.uplink, uplinks):
             self.attempt(partial(hosts.send_from_outside, self), uplink, chosen)
 
     def cross(self, device: Bridge | Router, flow: Flow) -> None:
@@ -147,8 +147,8 @@ class _Requests(RequestLeg):
         if state.devices_entered + summary.depth >= MOST_DEVICES:
             return flow
         client = state.source if isinstance(state.source, str) else None
-        astray = flow.only(share_of(self.space, client, _seen_by(state, summary.astray).united))
-        settled = flow.connections - astray.connections
+        unsettled = flow.only(share_of(self.space, client, _seen_by(state, summary.unsettled).united))
+        settled = flow.connections - unsettled.connections
         for fate, shared in summary.fates.items():
             self.record(fate, settled, "", _seen_by(state, shared), client)
         for reply, shared in summary.returning.items():
@@ -157,7 +157,7 @@ class _Requests(RequestLeg):
                 replies = _Replies(self, "", returning, client)
                 resumed = Flow(settled - self.space.one_way, as_reply_to(self.context, state, reply))
                 replies.attempt(partial(replies.resume, state), device, resumed)
-        return astray
+        return unsettled
 
     def _of_any_client(self, device: Bridge | Router, flow: Flow) -> State:
         any_client = self.context.with_source(flow, Socket(self.space.client, self.space.client_port))

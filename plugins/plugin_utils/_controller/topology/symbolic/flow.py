@@ -4,13 +4,17 @@
 
 from __future__ import annotations
 
-from typing import Any, NamedTuple
+from collections.abc import Sequence
+from typing import Any, NamedTuple, TypeVar
 
 from ...network.packet import IPV4
+from ..model import NotSimulated
 from .expressions import Address, PortNumber, TransportField, where_equal
 from .neighbours import ResolvedMac
-from .sets import Connections, Expression
+from .sets import Connections, Expression, Variable
 from .space import Space
+
+T = TypeVar("T")
 
 
 class Socket(NamedTuple):
@@ -98,6 +102,14 @@ class Flow(NamedTuple):
 
     def rewrite(self, **fields: Any) -> Flow:
         return Flow(self.connections, self.state._replace(**fields))
+
+    def split_by(self, chance: Variable, options: Sequence[T]) -> list[tuple[T, Flow]]:
+        """Each option, with the part in which the variable has its index. The last gets all further values. Raises NotSimulated."""
+        if len(options) > chance.size:
+            raise NotSimulated(f"chance picks one of more than {chance.size} options")
+        last = len(options) - 1
+        picks = [*map(chance.equal_to, range(last)), chance.within(range(last, chance.size))]
+        return list(zip(options, map(self.only, picks), strict=False))
 
 
 def merge(flows: list[Flow]) -> list[Flow]:

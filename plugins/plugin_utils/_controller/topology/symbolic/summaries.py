@@ -25,13 +25,13 @@ class Summary(NamedTuple):
 
     fates      all but ANSWERED
     returning  by the state in which their replies are back at the device
-    astray     those whose replies take another way, which only their sender can follow
+    unsettled  those that the sender must follow itself: their replies take another way, or they fan out again at the next device
     depth      the most devices that a delivered request enters from here
     """
 
     fates: dict[Fate, Shared]
     returning: dict[State, Shared]
-    astray: Shared
+    unsettled: Shared
     depth: int
 
 
@@ -47,7 +47,7 @@ def summarise(context: Context, device: Bridge | Router, entry: State) -> Summar
     return Summary(
         fates={fate: shared(found) for fate, found in requests.fates.items()},
         returning={state: shared(found) for state, found in requests.returning.items()},
-        astray=shared(requests.astray),
+        unsettled=shared(requests.unsettled),
         depth=requests.depth,
     )
 
@@ -63,12 +63,20 @@ class _Requests(RequestLeg):
         self.device = device
         self.fates: dict[Fate, _ByEnd] = defaultdict(_ByEnd)
         self.returning: dict[State, _ByEnd] = defaultdict(_ByEnd)
-        self.astray = _ByEnd()
+        self.unsettled = _ByEnd()
         self.depth = 0
 
     def record(self, fate: Fate, connections: Connections, end: str) -> None:
         if connections:
             self.fates[fate].add(end, connections)
+
+    def cross(self, device: Bridge | Router, flow: Flow) -> None:
+        """An edge's external network has a summary of its own, which is as large as the cloud and not worth repeating."""
+        is_next_device = flow.state.devices_entered == 1
+        if is_next_device and isinstance(flow.state.destination_mac, ResolvedMac):
+            self.unsettled.add(device.id, flow.connections)
+        else:
+            super().cross(device, flow)
 
     def replies_from(self, receiver: str, request: State) -> ReplyLeg:
         self.depth = max(self.depth, request.devices_entered)
@@ -107,7 +115,7 @@ class _Replies(ReplyLeg):
     def _note_astray(self, flow: Flow) -> None:
         expected = self.expected(flow)
         if expected:
-            self._requests.astray.add(self._receiver, expected)
+            self._requests.unsettled.add(self._receiver, expected)
 
 
 def as_reply_to(context: Context, request: State, reply: State) -> State:
