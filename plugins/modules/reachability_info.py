@@ -32,10 +32,15 @@ options:
         description:
           - A VM or the outside as in O(questions[].from), the address of a router or load balancer, V(dhcp) or V(metadata).
           - A VM that is not named by an address is reached at its fixed address from behind its own router, and else at its floating IP.
+          - Failover, paired and elastic addresses name their VM. V(ADDRESS@VM) is that VM at one address, also as a source.
+            V(ADDRESS@external) is outside, and V(ADDRESS@any) is whatever the source reaches there.
         type: str
         required: true
       service:
-        description: V(icmp) for a ping, or a port such as V(tcp/5432) or V(udp/53).
+        description:
+          - V(icmp) for a ping, a port such as V(tcp/5432), a protocol such as V(47), or an ICMP type and code such as V(icmp/3/4).
+          - Append C(,sport=123) for the client's port, and then C(,fragment=first) or C(,fragment=later) for a fragment.
+          - For fragments and ICMP other than pings, only delivery counts.
         type: str
         default: icmp
   dest:

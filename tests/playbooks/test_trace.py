@@ -5,17 +5,22 @@
 from __future__ import annotations
 
 import json
+import shlex
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
+import edge_cloud
 import pytest
 import recorded_api
 import recorded_cloud
+from ansible.parsing.splitter import parse_kv
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import reachability
 from recorded_cloud import uuid
 
 from .in_process import InProcess
@@ -49,8 +54,12 @@ def screen(ended: Ended) -> str:
 
 def record_of(variant: str, directory: Path) -> dict[str, str]:
     """The variable that names a record in which only the API was asked."""
+    return record_with(recorded_cloud.listings(variant), directory)
+
+
+def record_with(listings: recorded_cloud.Listings, directory: Path) -> dict[str, str]:
     record = Record.create(directory / "record", {"hosts": {"api1": {"groups": ["api"]}}})
-    record.write_answer("api1", ["api"], 1, "complete", "", recorded_cloud.outputs_of(recorded_cloud.listings(variant)))
+    record.write_answer("api1", ["api"], 1, "complete", "", recorded_cloud.outputs_of(listings))
     return {"midonet_record": str(record.path)}
 
 
@@ -160,3 +169,35 @@ def test_without_neutron_and_the_first_api_host_the_tables_are_searched(shop: Sh
     with api(shop.path, bodies):
         ended = shop.play("trace", "-e", json.dumps(question("10.0.1.30 10.0.2.11 tcp/22")), COLUMNS="400")
     assert "The virtual topology stops this traffic" in screen(ended), ended.output
+
+
+def test_a_printed_command_traces_its_question(in_process: InProcess) -> None:
+    topology = recorded_cloud.topology()
+    record = record_of("healthy", in_process.path)
+    web1, web2 = (reachability.vm(topology, uuid(f"port:{name}")) for name in ("web1", "web2"))
+    for source, destination, service in (
+        (web2, replace(web1, dialled="10.0.1.11"), Service(6, 80, client_port=7)),  # another tenant has this address too
+        (web2, reachability.address("10.0.1.11"), Service(1, icmp=(3, 4))),
+        (web2, replace(web1, dialled="10.0.1.50"), Service(6, 80)),  # a VIP
+        (web1, replace(web1, dialled="203.0.113.21"), Service(6, 80)),
+        (reachability.outside("10.0.2.11"), replace(web1, dialled="203.0.113.21"), Service(132, 9)),
+        (web1, reachability.outside(), Service(17, fragment="later")),
+    ):
+        asked = reachability.Question(source, destination, service)
+        _program, playbook, *options = shlex.split(reachability.trace_command(asked))
+        ended = in_process.read_record(playbook.rpartition(".")[2], record | parse_kv(" ".join(options[1::2])))
+        narration = reachability.narrate(topology, reachability.ask(topology, asked).round_trip)
+        shown = screen(ended).split("trace.html")[-2].replace(" simulated", "")  # the output of earlier runs comes first
+        for line in narration.request + narration.reply:
+            assert f"{line.text} {line.headers}" in shown, ended.output
+
+
+@pytest.mark.newest_only
+@pytest.mark.parametrize(("announced", "words"), [(False, "gratuitous ARP reply"), (True, "holder of the failover address")])
+def test_the_floating_ip_of_a_failover_address(announced: bool, words: str, in_process: InProcess) -> None:
+    record = record_with(edge_cloud.listings(announced), in_process.path)
+    traced = in_process.read_record("trace", record | question("external 203.0.113.75 tcp/80"))
+    located = in_process.read_record("locate", record | {"midonet_vm": "203.0.113.75"})
+    assert ("The virtual topology delivers" in screen(traced)) == announced
+    assert words in screen(traced) and words in screen(located).partition("trace.html")[2]
+    assert "--bind-port" not in screen(located)

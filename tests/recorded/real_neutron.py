@@ -23,7 +23,7 @@ import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import trace
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import parse_service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import reachability
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
@@ -33,7 +33,6 @@ from recorded_cloud import Listings
 FOLDER = Path(__file__).resolve().parent / "neutron-real"
 TRUTH = json.loads((FOLDER / "truth.json").read_text())
 CONNECTIONS = json.loads((FOLDER / "connections.json").read_text())
-_PROTOCOLS = {"icmp": 1, "tcp": 6, "udp": 17}
 
 
 class Cloud(NamedTuple):
@@ -51,8 +50,7 @@ def cloud(case: str = "healthy") -> Cloud:
 
 def ask(topology: Topology, source: str, destination: str, service: str) -> reachability.Answer:
     """A question as a user writes it."""
-    protocol, _slash, port = service.partition("/")
-    traffic = Traffic(Service(_PROTOCOLS[protocol], int(port) if port else None))
+    traffic = Traffic(parse_service(service))
     ends = (trace.resolve_endpoint(topology, name) for name in (source, destination))
     return reachability.ask(topology, build_question(topology, *ends, traffic))
 

@@ -21,13 +21,23 @@ FILTERS = ("inbound_filter_id", "outbound_filter_id", "local_redirect_chain_id",
 METADATA_ADDRESS = "169.254.169.254"
 
 
+def name_to_search(name):
+    """Of ADDRESS@PLACE it is the place, unless that is "any"."""
+    address, _at, place = name.partition("@")
+    if not place or not IPV4.match(address):
+        return name
+    return address if place == "any" else place
+
+
 class PartReading(object):
     """It has the methods of WholeReading, but another server must begin again."""
 
     def __init__(self, journal, tree, names):
         self.objects = Objects(journal, tree)
-        self.names = {name.strip().lower() for name in names}
-        self.addresses = set(filter(IPV4.match, self.names)) | {METADATA_ADDRESS}  # where packets may be going
+        self.question = {name.strip().lower() for name in names}
+        self.names = set(map(name_to_search, self.question))
+        dialled = (name.partition("@")[0] for name in self.question)
+        self.addresses = set(filter(IPV4.match, dialled)) | {METADATA_ADDRESS}  # where packets may be going
         self.bridges = {}  # that packets may enter, by UUID
         self.routers = {}
         self.opened = set()
@@ -36,7 +46,7 @@ class PartReading(object):
 
     def summary(self):
         """Its part of the header. An unfinished part lists nothing, because its objects may lack what comes with them."""
-        part = {"whole": [], "absent": [], "opened": [], "question": [{"name": name} for name in sorted(self.names)]}
+        part = {"whole": [], "absent": [], "opened": [], "question": [{"name": name} for name in sorted(self.question)]}
         if not self.is_finished:
             return {"listed": {}, "changing": [], "part": part}
         part.update(whole=[{"type": name} for name in self.whole], absent=sorted(self.objects.absent()), opened=sorted(self.opened))

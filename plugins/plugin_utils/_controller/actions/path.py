@@ -184,11 +184,12 @@ def _resolve_endpoints(topology: Topology, names: Sequence[str]) -> list[trace.R
         raise UserError(f"{names[0]} can only be the far end of a trace: -e midonet_to={names[0]}")
     if len(endpoints) == 1:
         return endpoints
-    if source["role"]:
+    if source["kind"] == "address":
         raise UserError(f"{names[0]} is {source['role']}; a trace starts at a VM or outside the cloud")
     if source["outside"] and destination["kind"] in ("dhcp", "metadata"):
         raise UserError(f"only a VM can reach {names[1]}")
-    if (source["kind"], source["port"]) == (destination["kind"], destination["port"]):
+    dials_floating_ip = destination["asked"] in destination["floating"]
+    if (source["kind"], source["port"]) == (destination["kind"], destination["port"]) and not dials_floating_ip:
         problem = "both outside the cloud" if source["outside"] else "the same VM"
         raise UserError(f"{' and '.join(names)} are {problem}")
     return endpoints

@@ -7,6 +7,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Literal
 
+from .addresses import is_ipv4
 from .packet import METADATA_ADDRESS
 
 # Stands for any address outside. It is reserved for documentation, so no cloud should have a route or rule for it.
@@ -48,3 +49,9 @@ def outside(ip: str | None = None) -> Endpoint:
 def address(ip: str) -> Endpoint:
     """A destination that is no VM and may be inside the cloud: a VIP, a router, an address behind an extra route."""
     return Endpoint("address", ip, ip)
+
+
+def split_place(name: str) -> tuple[str, str]:
+    """The two parts of ADDRESS@PLACE. Any other name is a place without an address."""
+    ip, _at, place = name.partition("@")
+    return (ip, place) if place and is_ipv4(ip) else ("", name)

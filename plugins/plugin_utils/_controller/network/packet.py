@@ -103,6 +103,10 @@ class Packet:
     dhcp_answer: DhcpAnswer | None = None
 
     @property
+    def has_ports(self) -> bool:
+        return self.ether_type != ARP and self.protocol in PROTOCOLS_WITH_PORTS and self.fragment != "later"
+
+    @property
     def is_icmp(self) -> bool:
         return self.ether_type == IPV4 and self.protocol == ICMP
 

@@ -17,7 +17,7 @@ _ANSWERED_PORTS = (53, 123, 161)  # DNS, NTP and SNMP
 _PING = (ECHO_REQUEST, 0)
 _BYTES = range(256)
 _PORTS = range(65536)
-_SPELLING = re.compile(r"(\w+)(?:/(\d+))?(?:/(\d+))?(?:,sport=(\d+))?(?:,fragment=(first|later))?", re.ASCII)
+_SPELLING = re.compile(r"(\w+)(?:/(\d+))?(?:/(\d+))?(?:,sport=(\d+))?(?:,snat=(\d+))?(?:,fragment=(first|later))?", re.ASCII)
 
 
 class Service(NamedTuple):
@@ -26,6 +26,7 @@ class Service(NamedTuple):
     client_port  None: an ephemeral one, CLIENT_PORT
     icmp         type and code; None: a ping
     fragment     None: a whole packet. A later fragment has neither ports nor a type
+    snat_port    the source port that SNAT picks; None: any
     """
 
     protocol: int | None = None
@@ -33,6 +34,7 @@ class Service(NamedTuple):
     client_port: int | None = None
     icmp: tuple[int, int] | None = None
     fragment: Fragment | None = None
+    snat_port: int | None = None
 
     def __str__(self) -> str:
         """As parse_service() reads it, without what is the default."""
@@ -41,6 +43,8 @@ class Service(NamedTuple):
             text += f"/{self.port}"
         if self.has_ports and self.client_port not in (None, CLIENT_PORT):
             text += f",sport={self.client_port}"
+        if self.has_ports and self.snat_port:
+            text += f",snat={self.snat_port}"
         if self.icmp and self.icmp != _PING and self.fragment != "later":
             text += "/{}/{}".format(*self.icmp)
         return f"{text},fragment={self.fragment}" if self.fragment else text
@@ -48,6 +52,11 @@ class Service(NamedTuple):
     @property
     def has_ports(self) -> bool:
         return self.protocol in PROTOCOLS_WITH_PORTS and self.fragment != "later"
+
+    @property
+    def is_narrower_than_port(self) -> bool:
+        """Whether it names more than a protocol and the receiver's port."""
+        return self.is_one_way or self.client_port is not None or self.snat_port is not None
 
     @property
     def is_one_way(self) -> bool:
@@ -65,18 +74,19 @@ PING = Service(ICMP)
 
 
 def parse_service(text: str) -> Service:
-    """Read icmp, icmp/3/4 (type and code), udp, tcp/22, 47, tcp/22,sport=1024 or udp,fragment=later. Raises ValueError."""
+    """Read icmp, icmp/3/4 (type and code), udp, tcp/22, 47, tcp/22,sport=5,snat=1024 or udp,fragment=later. Raises ValueError."""
     match = _SPELLING.fullmatch(text)
     if match is None:
         raise ValueError(text)
-    name, port_or_type, code, client_port, fragment = match.groups()
+    name, port_or_type, code, client_port, snat_port, fragment = match.groups()
     service = Service(_PROTOCOL_NUMBERS.get(name) or _number(name, _BYTES), fragment=cast("Fragment | None", fragment))
-    if not port_or_type and not client_port:
+    names_source_port = bool(client_port or snat_port)
+    if not port_or_type and not names_source_port:
         return service
     if service.has_ports and not code:
-        return service._replace(port=_port(port_or_type), client_port=_port(client_port))
+        return service._replace(port=_port(port_or_type), client_port=_port(client_port), snat_port=_port(snat_port))
     has_type = service.protocol == ICMP and fragment != "later"
-    if has_type and not client_port:
+    if has_type and not names_source_port:
         return service._replace(icmp=(_number(port_or_type, _BYTES), _number(code or "0", _BYTES)))
     raise ValueError(text)
 

@@ -48,7 +48,7 @@ def machine_screen(
         lead, style = _MARKS[finding["status"]]
         page.put(lead, plain(finding["message"]), style, right=finding["check"])
         page.fix(finding["remedy"])
-    if end["role"]:
+    if end["role"] and end["kind"] != "vm":
         page.put("    ", plain(t("trace.no_vm", role=end["role"])))
     elif end["port"] and not has_host:
         page.put(" ?  ", t("trace.no_host"), "yellow")

@@ -489,6 +489,7 @@ trace_answer:
   only_dhcp: The virtual topology gives {a} its address by DHCP, but its tap on {x} could not be checked.
   only_metadata: The virtual topology lets {a} reach the metadata service. Whether the service answers was not tested.
   only_address: The virtual topology delivers {traffic} from {a} to {b}, and its replies. No traffic was followed, because {b} is no VM.
+  only_simulated: The virtual topology delivers {traffic} from {a} to {b}. No traffic was followed, because counters cannot single it out.
   agent_gone: The agent on {x} has no session with NSDB, so it neither answers nor forwards the packets of {a}.
   unbound: The port of {a} is not bound to any host.
   port_down: The port of {a} on {x} is administratively down, so the agent drops its packets.
@@ -752,6 +753,15 @@ locate:
   no_vm: '{vm} is port {port} of Neutron, which belongs to no VM ({owner})'
   role_address: an address of {device}
   role_routed: behind {gateway}, by an extra route of {device}
+  role_translated: an address that {device} translates
+  role_leading: an address that should lead to {port}
+  role_any: whatever has this address, as seen from the source
+  role_failover: the holder of the failover address that {port} reserves
+  role_announced: the holder of this address, by its network's ARP table
+  role_assumed: allowed to use this address, and assumed to hold it
+  role_reserved: a reserved address, such as one for failover
+  not_held: No VM that may use {address} has announced it. Its holder must send a gratuitous ARP reply, because MidoNet ignores such requests
+  no_place: '{place} is no VM; write ADDRESS@VM, ADDRESS@external or ADDRESS@any'
   only_lease: '{vm} has a DHCP entry ({mac}), but it is silent and no tap is known to have its MAC address; if it is running, name its tap or port'
   not_attached: the floating address {vm} is not attached to any port
   no_port: no virtual port has {vm} as its name, address, MAC address, tap or UUID

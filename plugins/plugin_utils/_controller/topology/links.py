@@ -78,3 +78,17 @@ def nearest_uplinks(topology: Topology, device: str | None) -> list[Port]:
         if reached in topology.uplinks:
             return topology.uplinks[reached]
     return [uplink for uplinks in topology.uplinks.values() for uplink in uplinks]
+
+
+def sharing_ports(topology: Topology, reserving_id: str, address: str) -> list[str]:
+    """The bound ports for which an unbound one reserves its address, as with VRRP.
+
+    They have an allowed address pair of exactly that address. If no server owns the port, a wider pair or no port security is enough.
+    """
+    of_neutron = topology.neutron.ports
+    bound = [of_neutron[port.id] for port in topology.ports[reserving_id].device.ports.known if port.is_bound and port.id in of_neutron]
+    exact = [port.id for port in bound if {address, f"{address}/32"}.intersection(port.address_pairs or ())]
+    reserving = of_neutron.get(reserving_id)
+    if exact or reserving is None or reserving.device_id or reserving.host:
+        return exact
+    return [port.id for port in bound if port.may_share(address)]

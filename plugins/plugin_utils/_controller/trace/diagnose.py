@@ -48,7 +48,8 @@ def diagnose_trace(
     context = TraceContext(topology, simulator, _host_names_by_id(topology, facts), tools or {}, link_rule)
     forward_paths = [Measurements(Direction.FORWARD, *pair, service, context) for pair in product(sources, destinations)]
     return_paths = [Measurements(Direction.RETURN, *pair, service, context) for pair in product(destinations, sources)]
-    if not has_attachment(destination[0]):
+    returns_to_sender = source[0]["port"] == destination[0]["port"]
+    if not has_attachment(destination[0]) or returns_to_sender or service.is_narrower_than_port:
         return diagnose_by_topology(forward_paths[0])
 
     measured_result = conclude(localize_loss(forward_paths, return_paths))

@@ -14,7 +14,7 @@ from ..network.service import Service
 from ..topology import reachability
 from ..topology.model import Topology
 from ..topology.reachability import Answer, Decider, Decision, Endpoint, Narration, Question, Reachability
-from .endpoints.resolve import ResolvedEndpoint, resolve_endpoint
+from .endpoints.resolve import ResolvedEndpoint, has_further_address, resolve_endpoint
 
 # The ports that are simulated if only the protocol is known.
 _USUAL_PORTS: dict[int | None, int] = {TCP: 80, UDP: 53}
@@ -107,8 +107,25 @@ class PathSimulator:
 def build_question(topology: Topology, source: ResolvedEndpoint, destination: ResolvedEndpoint, traffic: Traffic) -> Question:
     """The question for the simulation: does this traffic get from the source to the destination, and back?"""
     sender = _to_endpoint(topology, source, traffic.outside, dialled="")
+    if sender.kind == "vm" and source["kind"] == "address":  # it sends from an address that it may not use
+        sender = replace(sender, address=sender.dialled)
     receiver = _to_endpoint(topology, destination, traffic.outside, traffic.dialled)
+    if receiver.kind == "vm" and not receiver.dialled:
+        receiver = replace(receiver, dialled=_address_unknown_to_neutron(topology, source, destination))
     return Question(sender, receiver, traffic.simulated)
+
+
+def _address_unknown_to_neutron(topology: Topology, source: ResolvedEndpoint, vm: ResolvedEndpoint) -> str | None:
+    """What the source dials for a VM with a shared or an elastic address. None: the simulation chooses among Neutron's addresses."""
+    if not has_further_address(topology, vm):
+        return None
+    is_near = source["network"] == vm["network"] or bool(_routers_of(topology, source) & _routers_of(topology, vm))
+    return next(iter(vm["addresses"] if is_near else vm["floating"] + vm["addresses"]), None)
+
+
+def _routers_of(topology: Topology, end: ResolvedEndpoint) -> set[str]:
+    bridge = topology.bridges.get(end["network"])
+    return {port.device_id for port in bridge.router_ports.known} if bridge else set()
 
 
 def _to_endpoint(topology: Topology, endpoint: ResolvedEndpoint, outside: str, dialled: str) -> Endpoint:
@@ -125,9 +142,20 @@ def _to_endpoint(topology: Topology, endpoint: ResolvedEndpoint, outside: str, d
         return reachability.outside(next(iter(endpoint["addresses"]), outside))
     own = [*endpoint["addresses"], *endpoint["floating"]]
     named = next((address for address in (dialled, endpoint["asked"]) if address in own), None)
-    if endpoint["kind"] == "address":
-        return reachability.address(named or next(iter(own), endpoint["asked"]))
-    vm = reachability.vm(topology, endpoint["port"], named, endpoint["mac"], next(filter(is_ipv4, endpoint["addresses"]), None))
+    if endpoint["kind"] == "vm":
+        return _to_vm(topology, endpoint, named)
+    port = topology.ports.get(endpoint["port"])
+    should_lead_to_vm = port is not None and not port.peer_id
+    if should_lead_to_vm:
+        return reachability.vm(topology, endpoint["port"], named, endpoint["mac"])
+    return reachability.address(named or next(iter(own), endpoint["asked"]))
+
+
+def _to_vm(topology: Topology, endpoint: ResolvedEndpoint, named: str | None) -> Endpoint:
+    fixed = named if named in endpoint["addresses"] else next(filter(is_ipv4, endpoint["addresses"]), None)
+    vm = reachability.vm(topology, endpoint["port"], named, endpoint["mac"], fixed)
+    if endpoint["role"]:
+        vm = replace(vm, label=f"{vm.label} ({fixed})", address=fixed, mac=endpoint["mac"])
     # Without Neutron, a port is known only by its tap.
     return vm if endpoint["port"] in topology.neutron.ports else replace(vm, label=endpoint["asked"])
 
@@ -136,7 +164,9 @@ def _basic_destinations(topology: Topology, vm: ResolvedEndpoint) -> list[Resolv
     """What every VM is expected to reach."""
     if vm["kind"] != "vm":
         return []
-    return [resolve_endpoint(topology, name) for name in ("dhcp", "metadata", "external")]
+    is_at_shared_address = bool(vm["role"])
+    names = ("external",) if is_at_shared_address else ("dhcp", "metadata", "external")
+    return [resolve_endpoint(topology, name) for name in names]
 
 
 def simulate_basic_needs(topology: Topology, vm: ResolvedEndpoint) -> list[Expectation]:

@@ -7,11 +7,12 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable
 from typing import NamedTuple
 
+from ..network.addresses import is_ipv4
 from ..network.service import Service
 from ..topology import audit, promises
 from ..topology.model import Topology
 from ..topology.reachability import Decider, Reachability, RoundTrip, ask
-from .endpoints.resolve import EndpointNotFound, ResolvedEndpoint, may_lie_beyond, resolve_endpoint
+from .endpoints.resolve import AmbiguousName, EndpointNotFound, ResolvedEndpoint, has_further_address, may_lie_beyond, resolve_endpoint
 from .expected import Traffic, build_question, simulate_basic_needs
 
 _FAULTS = (audit.Kind.MISSING_CHAIN, audit.Kind.NOT_MADE, audit.Kind.TOO_OPEN, audit.Kind.BROKEN)
@@ -35,7 +36,7 @@ def needs_whole(topology: Topology, inquiries: Iterable[Inquiry]) -> bool:
 
 
 def _is_answered(part: Topology, inquiry: Inquiry, decider: Decider) -> bool:
-    if any(may_lie_beyond(part, name) for name in inquiry.names):
+    if any(may_lie_beyond(part, name) or _may_be_further_address(part, name) for name in inquiry.names):
         return False
     try:
         ends = [resolve_endpoint(part, name) for name in inquiry.names]
@@ -49,6 +50,18 @@ def _is_answered(part: Topology, inquiry: Inquiry, decider: Decider) -> bool:
         problems = decider.problems
     is_settled = all(_is_settled(round_trip) for answer in answers for round_trip in answer.round_trips)
     return is_settled and not any(_has_fault(end, problems) for end in ends)
+
+
+def _may_be_further_address(part: Topology, name: str) -> bool:
+    """The reader searches neither ARP tables, nor allowed address pairs, nor NAT rules."""
+    try:
+        end = resolve_endpoint(part, name)
+    except AmbiguousName:
+        return False
+    except EndpointNotFound:
+        return is_ipv4(name.strip())
+    may_be_elastic = end["outside"] and is_ipv4(name.strip()) and not part.neutron.ports
+    return may_be_elastic or has_further_address(part, end)
 
 
 def _is_settled(round_trip: RoundTrip) -> bool:

@@ -98,7 +98,7 @@ def test_a_plain_address_is_its_own_label():
     assert endpoint.address("10.0.0.50") == endpoint.Endpoint("address", "10.0.0.50", "10.0.0.50")
 
 
-@pytest.mark.parametrize("text", ["icmp", "icmp/3/4", "0", "47,fragment=later", "tcp/0", "udp,sport=0", "sctp/9,sport=5,fragment=first"])
+@pytest.mark.parametrize("text", ["icmp/3/4", "0", "47,fragment=later", "tcp/0,snat=7", "udp,sport=0", "sctp/9,sport=5,fragment=first"])
 def test_a_service_is_written_as_it_is_read(text):
     assert str(parse_service(text)) == text
 

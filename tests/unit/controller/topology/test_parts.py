@@ -68,3 +68,18 @@ def test_a_record_of_a_part_passes_no_check_of_the_whole_cloud(tree, tmp_path):
     of_the_cloud = ("sg.chains", "translation", "promises", "disabled", "dead_ends", "coverage", "nodes", "test.left")
     assert {check: set(counts[f"topology.{check}"]) for check in of_the_cloud} == {check: {"unknown"} for check in of_the_cloud}
     assert connection_changes(record, record)["not_compared"]
+
+
+def test_a_part_is_enough_for_addresses_with_their_places(tree):
+    whole = read(tree)
+    source, goal = (f"{address}@{trace.resolve_endpoint(whole, address)['port']}" for address in ("10.0.0.11", "10.0.0.12"))
+    for destination in (goal, "10.0.0.12@any", "8.8.8.8@external"):
+        inquiry = trace.Inquiry((source, destination), PING)
+        part = read(tree, inquiry.names)
+        assert not trace.needs_whole(part, [inquiry])
+        assert answer(part, inquiry) == answer(whole, inquiry)
+
+
+def test_an_address_that_no_port_has_may_be_shared_and_needs_the_whole(tree):
+    inquiries = [trace.Inquiry((name,), PING) for name in ("10.0.0.250", "nobody")]
+    assert [trace.needs_whole(read(tree, inquiry.names), [inquiry]) for inquiry in inquiries] == [True, False]

@@ -21,7 +21,7 @@ from .scenes import C3, FLOATING, HTTP, MAC_B, REMOTE, B, expectation, forward
 
 
 def end(**fields):
-    return forward().receiver.endpoint | fields
+    return forward().receiver.endpoint | {"role": ""} | fields
 
 
 def receiver(traffic=None, **fields):

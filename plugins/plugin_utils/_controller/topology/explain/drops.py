@@ -9,8 +9,8 @@ from dataclasses import dataclass
 
 from ...network.packet import ARP
 from ...network.prefixes import network as ip_network
-from ..links import external_network, has_static_uplinks
-from ..model import NeutronPort, Rule, Topology
+from ..links import external_network, has_static_uplinks, sharing_ports
+from ..model import Rule, Topology
 from ..simulation import DropReason, Ending, Step, StepKind
 from ..simulation.conditions import set_fields
 from . import admin_state, names, security_groups
@@ -85,18 +85,13 @@ def explain(topology: Topology, ending: Ending, steps: Sequence[Step]) -> Decisi
 def _unbound_port(topology: Topology, ending: Ending) -> Decision:
     """A port that only reserves an address for VMs to share, as with VRRP, is not meant to be bound."""
     port, address = names.port(topology, str(ending.port)), ending.packet.destination
-    neighbours = (topology.neutron.ports.get(other.id) for other in topology.device(ending.device).ports.all() if other.is_bound)
-    sharing = [names.port(topology, other.id).name for other in neighbours if other and address in _single_pairs(other)]
+    sharing = [names.port(topology, other).name for other in sharing_ports(topology, port.id, address)]
     if not sharing:
         text = f"packets for {address} go to {port}, which is not bound to any host"
         return Decision(port, text, remedy("Check its VM and binding: `openstack port show {}`.", port.id))
     text = f"{address} is shared by {names.listing(sharing)}, but the network's ARP table leads to {port}, which only reserves it"
     fix = f"Have the VM that holds {address} announce it with a gratuitous ARP reply: MidoNet ignores such requests. Do not bind {port}."
     return Decision(port, text, fix)
-
-
-def _single_pairs(port: NeutronPort) -> list[str]:
-    return [pair.removesuffix("/32") for pair in port.address_pairs or ()]
 
 
 def leads_nowhere(topology: Topology, ending: Ending) -> bool:

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from typing import Any, NamedTuple
 
-from ...network.packet import ARP, ICMP, IPV4, IPV6, TCP, UDP, Packet
+from ...network.packet import ARP, ECHO_REPLY, ECHO_REQUEST, ICMP, IPV4, IPV6, TCP, UDP, Packet
 from ...network.prefixes import MalformedAddress, network
 from ..model import Route, Rule, Topology
 from ..simulation.conditions import set_fields
@@ -84,19 +84,28 @@ def protocol(number: int) -> str:
 
 
 def service(packet: Packet) -> str:
-    """Such as tcp/80, icmp or ARP."""
+    """Such as tcp/80, icmp, icmp/3/4, "udp (later fragment)" or ARP."""
     if packet.ether_type == ARP:
         return "ARP"
-    if packet.protocol in (TCP, UDP):
-        return f"{protocol(packet.protocol)}/{packet.destination_port}"
-    return protocol(packet.protocol)
+    text = protocol(packet.protocol)
+    is_echo = packet.source_port in (ECHO_REQUEST, ECHO_REPLY) and packet.destination_port == 0
+    if packet.has_ports:
+        text += f"/{packet.destination_port}"
+    elif packet.is_icmp and not is_echo:
+        text += f"/{packet.source_port}/{packet.destination_port}"
+    return text + _fragment(packet)
 
 
 def headers(packet: Packet) -> str:
     """Such as "tcp 10.0.1.11:49152 > 10.0.2.11:5432"."""
-    if packet.ether_type != ARP and packet.protocol in (TCP, UDP):
-        return f"{protocol(packet.protocol)} {packet.source}:{packet.source_port} > {packet.destination}:{packet.destination_port}"
+    if packet.has_ports:
+        ends = f"{packet.source}:{packet.source_port} > {packet.destination}:{packet.destination_port}"
+        return f"{protocol(packet.protocol)}{_fragment(packet)} {ends}"
     return f"{service(packet)} {packet.source} > {packet.destination}"
+
+
+def _fragment(packet: Packet) -> str:
+    return f" ({packet.fragment} fragment)" if packet.fragment else ""
 
 
 def route(listed: Route) -> str:

@@ -115,14 +115,13 @@ def _port_options(rule: GroupRule) -> dict[str, str | None]:
 def rule_for(group: str, direction: str, packet: Packet) -> GroupRule:
     """The narrowest rule that would let a packet pass."""
     remote = packet.source if direction == "ingress" else packet.destination
-    has_ports = "/" in names.service(packet)
     return GroupRule(
         id="",
         group=group,
         direction=direction,
         ether_type="ipv4",
         protocol=names.protocol(packet.protocol).removeprefix("protocol "),
-        ports=str(packet.destination_port) if has_ports else None,
+        ports=str(packet.destination_port) if packet.has_ports else None,
         remote=f"{remote}/32",
         remote_group=None,
     )

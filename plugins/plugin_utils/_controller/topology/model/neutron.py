@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from functools import cached_property
 from typing import Annotated, Any
 
+from ...network.ip import is_in_network
 from ...network.prefixes import contains
 from .fields import Keys, lower, named, shortest_address
 from .listing import Catalog, catalog, group_by
@@ -100,6 +101,11 @@ class NeutronPort(NeutronObject):
     def may_use(self, address: str) -> bool:
         """Whether Neutron gave it this address, or allows it as a pair. Raises MalformedAddress."""
         return address in (self.addresses or ()) or any(contains(prefix, address) for prefix in self.address_pairs or ())
+
+    def may_share(self, address: str) -> bool:
+        """Whether it is a VM's, and may use an address that is not its own. A malformed pair allows nothing."""
+        has_pair = any(is_in_network(prefix, address) for prefix in self.address_pairs or ())
+        return not is_neutrons_own(self) and (has_pair or self.port_security is False)
 
 
 def is_neutrons_own(port: NeutronPort | None) -> bool:

@@ -13,15 +13,15 @@ from .question import Question
 _UNSAFE = re.compile(r"[^\w.:@-]", re.ASCII)
 
 
-def trace_command(question: Question) -> str:
-    """One line for a shell, to which the operator adds an inventory or a record.
+def trace_command(question: Question, snat_port: int | None = None) -> str:
+    """One line for a shell, to which the operator adds an inventory or a record. snat_port: the source port that SNAT must pick.
 
     Tenants share names and private addresses, so each end is written as ADDRESS@PLACE (docs/trace.md).
     """
     source, destination, service = question
     options = {"from": _spelled(source, source.address), "to": _spelled(destination, destination.dialled)}
     if service.protocol is not None and destination.kind not in ("dhcp", "metadata"):
-        options["service"] = str(service)
+        options["service"] = str(service._replace(snat_port=snat_port or service.snat_port))
     return "ansible-playbook midonet.diagnostics.trace " + " ".join(f"-e midonet_{name}={value}" for name, value in options.items())
 
 

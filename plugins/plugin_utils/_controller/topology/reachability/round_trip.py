@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from enum import Enum
+from functools import cached_property
 
 from ...network.endpoint import Endpoint
 from ...network.packet import ARP, ARP_REQUEST, BROADCAST_ADDRESS, BROADCAST_MAC, ICMP, TCP, UDP, Packet, first_packet
@@ -77,8 +78,11 @@ def ask(topology: Topology, question: Question, world: World | None = None, deci
 
 def round_trips(topology: Topology, question: Question, decider: Decider, world: World | None = None) -> tuple[RoundTrip, ...]:
     """Each course that a connection can take. Never empty, and never raises."""
+    world = world or World()
+    if question.service.snat_port:
+        world = replace(world, snat_port=question.service.snat_port)
     try:
-        return tuple(_Conversation(topology, question, world or World(), decider).round_trips())
+        return tuple(_Conversation(topology, question, world, decider).round_trips())
     except NotSimulated as error:
         return (_unknown(str(error)),)
     except MalformedAddress as error:
@@ -159,7 +163,20 @@ class _Conversation:
         return first_packet(source_mac, destination_mac, source, destination, service)
 
     def _simulate(self, port_id: str | None, packet: Packet, state: State | None = None) -> list[Outcome]:
-        return simulate(self.topology, str(port_id), packet, state, self.world)
+        return simulate(self.topology, str(port_id), packet, state or State(addresses=self._claims), self.world)
+
+    @cached_property
+    def _claims(self) -> dict[tuple[str, str], str]:
+        """ARP entries, by bridge and address, for the ends that are asked about at an address that neither Neutron nor a table has."""
+        claims = {}
+        for end in (self.question.source, self.question.destination):
+            neutron_port = self.topology.neutron.ports.get(end.port or "")
+            if neutron_port is None or end.address in (None, *(neutron_port.addresses or ())):
+                continue
+            bridge = self.topology.bridges.resolve(self.topology.port(end.port).device_id)
+            if bridge.mac_of_address(str(end.address)) is None:
+                claims[bridge.id, str(end.address)] = str(end.mac)
+        return claims
 
     # Sending
 
@@ -257,8 +274,9 @@ class _Conversation:
     # Arriving and replying
 
     def _send_request(self, port_id: str, packet: Packet, before: Sequence[str]) -> Iterator[RoundTrip]:
+        claimed = [f"{address} answers ARP" for _bridge, address in self._claims]
         for request in self._simulate(port_id, packet):
-            conditions = _joined(before, request.conditions)
+            conditions = _joined([*claimed, *before], request.conditions)
             if conditions is None:
                 continue
             arrival = self._arrival(request, self.question.destination)
@@ -285,9 +303,18 @@ class _Conversation:
             # A bridge port that is not Neutron's leads to a physical network.
             return port.is_uplink or (port.kind == "bridge" and port.id not in self.topology.neutron.ports)
         if port.is_uplink:
-            return goal.kind == "address" and not self._is_router_address(goal.address)
+            turns_back = self.question.source.kind == "outside"
+            return goal.kind == "address" and not turns_back and not self._is_router_address(goal.address)
+        return self._has_destination_mac(port, packet)
+
+    def _has_destination_mac(self, port: Port, packet: Packet) -> bool:
+        """Neutron's MAC address of the port, or a further one that the bridge has learned there, such as VRRP's virtual one."""
         neutron_port = self.topology.neutron.ports.get(port.id)
-        return neutron_port is None or neutron_port.mac == packet.destination_mac
+        if neutron_port is None or neutron_port.mac == packet.destination_mac:
+            return True
+        if self._is_for_other_mac(port, packet):
+            return False
+        return self.topology.bridges.resolve(port.device_id).port_of_mac(packet.destination_mac) == port.id
 
     def _is_router_address(self, address: str | None) -> bool:
         """A packet for a router, a load balancer or a floating IP that leaves the cloud has missed it."""

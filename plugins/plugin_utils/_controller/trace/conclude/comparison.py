@@ -153,7 +153,7 @@ def _add_disabled_port(result: TraceResult, forward: Measurements) -> TraceResul
 
 
 def diagnose_by_topology(forward: Measurements) -> TraceResult:
-    """The result for a destination without a tap or uplink, such as DHCP or a load balancer. Only the sender's host is checked."""
+    """The result for traffic that is not followed, such as that to DHCP or a load balancer. Only the sender's host is checked."""
     expected = forward.expected
     trace = _check_sender_tap_and_agent(forward)
     if trace.loss:
@@ -184,6 +184,8 @@ def _conclude_reachable_in_topology(trace: Trace) -> TraceResult:
     values = {"a": sender.name, "x": sender.host_label, "b": receiver.name, "traffic": str(expected.traffic.simulated)}
     if kind == "dhcp" and all_checked(trace.observations):
         return TraceResult("works", phrase("trace_answer.dhcp_works", **values), trace.observations, (sender.host_label,))
+    if kind in ("vm", "outside") or expected.traffic.service.is_one_way:
+        return unknown_result(phrase("trace_answer.only_simulated", **values), trace.observations)
     result = unknown_result(phrase(f"trace_answer.only_{kind}", **values), trace.observations)
     # The fix tells the user to check the destination, and a virtual router has nothing to check.
     router_answers_itself = kind == "address" and expected.is_answered_by_midonet

@@ -7,20 +7,19 @@ from __future__ import annotations
 import ipaddress
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
-from itertools import chain
+from itertools import chain, product
 from typing import Any, TypedDict
 
 from ...network.addresses import is_ipv4
-from ...network.endpoint import EndpointKind
+from ...network.endpoint import ANYWHERE, EXTERNAL, EndpointKind, split_place
 from ...network.ip import is_in_network
 from ...texts import t
 from ...topology.explain import names as object_names
+from ...topology.links import sharing_ports
 from ...topology.model import Host, Lease, NeutronObjects, NeutronPort, Port, Topology
 from . import vm_macs
+from .further_addresses import holder_of, likeliest_holder, may_share, translations
 from .subnets import subnets_of
-
-# Any address outside.
-EXTERNAL = "external"
 
 _KEYWORDS: dict[str, EndpointKind] = {EXTERNAL: "outside", "dhcp": "dhcp", "metadata": "metadata"}
 
@@ -33,7 +32,7 @@ class ResolvedEndpoint(TypedDict):
 
     asked: str  # as the person wrote it
     kind: EndpointKind  # "address": one of the cloud's that no VM has, such as a router's, a VIP, or one behind an extra route
-    role: str  # what an endpoint of the kind "address" is, such as "an address of router r1"
+    role: str  # what an endpoint of the kind "address" is, such as "an address of router r1"; of a VM, why it has a shared address
     outside: bool  # beyond the uplinks
     port: str  # UUID of the virtual port
     names: list[str]  # of the port in Neutron, of the VM in DHCP
@@ -60,11 +59,15 @@ class EndpointNotFound(Exception):
     """No endpoint has this name, or several do. The message is one line for the user."""
 
 
+class AmbiguousName(EndpointNotFound):
+    """Several endpoints have this name."""
+
+
 def resolve_endpoint(topology: Topology, asked: str) -> ResolvedEndpoint:
     """The VM, service or address that has this name.
 
     asked  an address, a floating address, a MAC address, the UUID of a port, a tap, a name; "external" for any address outside;
-           "dhcp" and "metadata" for these services
+           "dhcp" and "metadata" for these services; ADDRESS@VM, ADDRESS@external or ADDRESS@any (docs/trace.md)
 
     Raises EndpointNotFound.
     """
@@ -73,18 +76,72 @@ def resolve_endpoint(topology: Topology, asked: str) -> ResolvedEndpoint:
         return _endpoint_without_port(asked, _KEYWORDS[text], [])
     if topology.is_part and text not in topology.searched_names:
         raise EndpointNotFound(t("locate.not_in_part", vm=asked, names=", ".join(sorted(topology.searched_names))))
+    address, place = split_place(text)
+    if not address:
+        return _resolve_name(topology, asked)
+    if place == EXTERNAL:
+        return _endpoint_without_port(address, "outside", [address])
+    if place == ANYWHERE:
+        return _cloud_address(address, t("locate.role_any"))
+    return {**_at_address(topology, _resolve_name(topology, place), address), "asked": address}
+
+
+def _at_address(topology: Topology, vm: ResolvedEndpoint, address: str) -> ResolvedEndpoint:
+    """A VM at one of its own addresses, at a shared one, or behind one that a router should translate. Raises EndpointNotFound."""
+    if address in ipv4_addresses(vm):
+        return vm
+    if vm["kind"] != "vm":
+        raise EndpointNotFound(t("locate.no_place", place=vm["asked"]))
     vms = _VmIndex(topology)
-    found = [vms.describe(port) for port in vms.ports if text in vms.names_of(port)]
+    for held in chain(vms.named(address), vms.holding(address)):
+        if held["port"] == vm["port"]:
+            return {**held, "security_group_names": vm["security_group_names"]}
+    if may_share(topology, topology.ports[vm["port"]], address) and not _is_translated(topology, address):
+        return _with_shared_address(vm, address, t("locate.role_assumed"))
+    role = t("locate.role_leading", port=object_names.port(topology, vm["port"]))
+    return {**_cloud_address(address, role), "port": vm["port"], "mac": vm["mac"]}
+
+
+def _with_shared_address(vm: ResolvedEndpoint, address: str, role: str) -> ResolvedEndpoint:
+    return {**vm, "role": role, "addresses": [address], "floating": []}
+
+
+def _cloud_address(address: str, role: str) -> ResolvedEndpoint:
+    return {**_endpoint_without_port(address, "address", [address]), "role": role}
+
+
+def _is_translated(topology: Topology, address: str) -> bool:
+    return any(vip.address == address for vip in topology.vips.values()) or bool(_describe_translated(topology, address))
+
+
+def _describe_translated(topology: Topology, address: str) -> str:
+    """What an address is, if a router has a DNAT rule for it; else empty."""
+    for router in topology.routers.values():
+        if any(translation.public == address for translation in translations(topology, router)):
+            return t("locate.role_translated", device=object_names.device(topology, router.id))
+    return ""
+
+
+def _resolve_name(topology: Topology, asked: str) -> ResolvedEndpoint:
+    """Raises EndpointNotFound."""
+    text = asked.strip().lower()
+    vms = _VmIndex(topology)
+    role = _describe_cloud_address(topology, text)
+    found = vms.named(text)
+    if not found and not role and is_ipv4(text):
+        found = list(vms.holding(text))
     if len(found) == 1:
         return {**found[0], "asked": asked, "security_group_names": _security_group_names(topology, found[0])}
     if found:
-        raise EndpointNotFound(
+        raise AmbiguousName(
             t("locate.ambiguous", vm=asked, n=len(found), ports="; ".join(map(_describe_candidate, found[:_MAX_CANDIDATES])))
         )
-    if role := _describe_cloud_address(topology, text):
-        return {**_endpoint_without_port(asked, "address", [text]), "role": role}
+    if role:
+        return _cloud_address(text, role)
     for reason in _explain_near_misses(topology, asked, text):
         raise EndpointNotFound(reason)
+    if is_ipv4(text) and (role := _describe_translated(topology, text)):
+        return _cloud_address(text, role)
     return _endpoint_without_port(asked, "outside", [_parse_outside_address(topology, asked, knows_vms=bool(vms.ports))])
 
 
@@ -93,6 +150,7 @@ def may_lie_beyond(part: Topology, asked: str) -> bool:
     text = asked.strip().lower()
     if text not in part.searched_names or is_in_network("::/0", text):
         return True
+    _address, text = split_place(text)
     neutron = _neutron_objects(part)
     meant = [port.id for port in neutron.ports.values() if text in _names_in_neutron(port) and _should_exist_in_midonet(part, port)]
     meant += [floating.port_id for floating in neutron.floating_ips.values() if floating.address == text and floating.port_id]
@@ -103,6 +161,12 @@ def all_port_endpoints(topology: Topology) -> list[ResolvedEndpoint]:
     """An endpoint for each port that resolve_endpoint() can find."""
     vms = _VmIndex(topology)
     return list(map(vms.describe, vms.ports))
+
+
+def has_further_address(topology: Topology, endpoint: ResolvedEndpoint) -> bool:
+    """Whether it is a VM at a shared address, or with an elastic one."""
+    has_elastic = bool(endpoint["floating"]) and endpoint["port"] not in topology.neutron.ports
+    return endpoint["kind"] == "vm" and (bool(endpoint["role"]) or has_elastic)
 
 
 def has_attachment(endpoint: ResolvedEndpoint) -> bool:
@@ -261,11 +325,61 @@ class _VmIndex:
         self._leases = _leases_by_bridge_and_mac(topology)
         self._neutron_ports = _neutron_objects(topology).ports
         self._floating = _floating_addresses_by_port(topology)
+        self._elastic: dict[str, dict[str | None, list[str]]] = {}  # by router, then by private address
         self.ports = list(filter(self._is_endpoint, topology.ports.values()))
+
+    def named(self, text: str) -> list[ResolvedEndpoint]:
+        """The endpoints that have this name, which is in lower case."""
+        return [self._after_failover(self.describe(port), text) for port in self.ports if text in self.names_of(port)]
+
+    def _after_failover(self, reserving: ResolvedEndpoint, text: str) -> ResolvedEndpoint:
+        """The VM that has taken over the address of an unbound port, with that port's floating IPs; else the port itself."""
+        addresses = reserving["addresses"]
+        if reserving["host_id"] or reserving["role"] or not addresses:
+            return reserving
+        address = text if text in addresses else addresses[0]
+        role = t("locate.role_failover", port=object_names.port(self._topology, reserving["port"]))
+        holder = self._holder(reserving["network"], address, role)
+        if holder:
+            return {**holder, "floating": reserving["floating"]}
+        if sharing_ports(self._topology, reserving["port"], address):
+            return {**reserving, "kind": "address", "role": t("locate.role_reserved"), "troubles": [t("locate.not_held", address=address)]}
+        return reserving
+
+    def holding(self, address: str) -> Iterator[ResolvedEndpoint]:
+        """On each network, the VM that has announced an address, or else one that has an allowed address pair for it."""
+        for bridge in self._topology.bridges.values():
+            if holder := self._holder(bridge.id, address, t("locate.role_announced")):
+                yield holder
+            elif port := likeliest_holder(self._topology, bridge, address):
+                yield _with_shared_address(self.describe(port), address, t("locate.role_assumed"))
+
+    def _holder(self, bridge_id: str, address: str, role: str) -> ResolvedEndpoint | None:
+        holder = holder_of(self._topology, self._topology.bridges.resolve(bridge_id), address)
+        if holder is None:
+            return None
+        return {**_with_shared_address(self.describe(holder.port), address, role), "mac": holder.mac}
+
+    def _floating_of(self, port: Port) -> list[str]:
+        """Neutron's floating IPs of a port. Without Neutron: the elastic addresses on the routers of its network."""
+        if self._neutron_port(port) is not _NO_NEUTRON_PORT:
+            return self._floating.get(port.vif or port.id, [])
+        addresses = list(self._floating.get(port.vif or port.id, ()))
+        for lease, link in product(self._leases_of(port), self._topology.bridges.resolve(port.device_id).router_ports.known):
+            addresses += self._elastic_on(link.device_id).get(lease.address, ())
+        return _distinct_values(addresses)
+
+    def _elastic_on(self, router_id: str) -> dict[str | None, list[str]]:
+        if router_id not in self._elastic:
+            self._elastic[router_id] = {}
+            for translation in translations(self._topology, self._topology.routers.resolve(router_id)):
+                if translation.is_one_to_one:
+                    self._elastic[router_id].setdefault(translation.private, []).append(translation.public)
+        return self._elastic[router_id]
 
     def names_of(self, port: Port) -> set[str]:
         """Everything that a person may call the endpoint on a port, in lower case."""
-        return _lowercase_set([port.id, self._mac(port), *self.labels_of(port), *self._floating.get(port.vif or port.id, ())])
+        return _lowercase_set([port.id, self._mac(port), *self.labels_of(port), *self._floating_of(port)])
 
     def labels_of(self, port: Port) -> list[str | None]:
         """What the screen may call it, the best first: its fixed addresses, its names and its tap."""
@@ -293,7 +407,6 @@ class _VmIndex:
 
     def describe(self, port: Port) -> ResolvedEndpoint:
         """The endpoint on a port, from MidoNet's listings and Neutron's port."""
-        neutron_id = port.vif or port.id
         neutron_port = self._neutron_port(port)
         if not self._topology.neutrons_own.ports:
             neutron_port = replace(neutron_port, status=None)  # MidoNet does not keep its copy of that up to date
@@ -312,7 +425,7 @@ class _VmIndex:
             names=_distinct_values([neutron_port.name, *(lease.name for lease in leases)]),
             mac=mac,
             addresses=_distinct_values([*(neutron_port.addresses or ()), *leased]),
-            floating=self._floating.get(neutron_id, []),
+            floating=self._floating_of(port),
             interface=port.interface,
             host_id=port.host_id,
             host=host.name if host else None,

@@ -19,7 +19,10 @@ _TAP_NAME_LENGTH = 11  # characters of a port's UUID in the name that Nova gives
 
 def find_macs_by_port(topology: Topology) -> dict[str, str]:
     """MAC addresses by the UUID of their port. Ports whose VM cannot be told for certain are left out."""
-    learned = {entry.port_id: entry.mac for entry in topology.mac_entries.known}
+    # Of a port's several entries the last counts, so Neutron's goes behind the virtual ones of failover addresses.
+    of_neutron = {(port.id, port.mac) for port in topology.neutron.ports.values()}
+    entries = sorted(topology.mac_entries.known, key=lambda entry: (entry.port_id, entry.mac) in of_neutron)
+    learned = {entry.port_id: entry.mac for entry in entries}
     candidates = set(_candidate_pairs(topology, learned))
     macs_of_port = Counter(port for port, _mac in candidates)
     ports_of_mac = Counter(mac for _port, mac in candidates)

@@ -17,10 +17,11 @@ from .....module_utils._host.facts.links import Link
 from .....module_utils._host.facts.path_flows import Counters, PathFlow, PathFlows
 from .....module_utils._host.facts.routes import Route
 from ...commands import with_labels
+from ...network.endpoint import EXTERNAL
 from ...network.ip import is_in_network
 from ...texts import t
 from ...topology.model import Host, Port, Topology
-from ..endpoints.resolve import EXTERNAL, ResolvedEndpoint
+from ..endpoints.resolve import ResolvedEndpoint
 from ..phrases import Text, phrase
 from .flows import Flows, count_packets
 

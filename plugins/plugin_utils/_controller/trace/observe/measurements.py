@@ -252,7 +252,7 @@ class Measurements:
             return self._traffic_with_addresses(self.service, [self.lost_packets[0].source], [self.lost_packets[0].destination])
         flows = filter(self._may_carry_requests, self.sent_flows) if self.sent_flows else self.entering_flows
         busiest = max(flows, key=itemgetter("more"), default=None)
-        if busiest is None:
+        if busiest is None or self.service.is_narrower_than_port:
             return Traffic(self.service)
         service = narrow_service(self.service, busiest, self.direction)
         return self._traffic_with_addresses(service, busiest["sources"], busiest["destinations"])

@@ -29,6 +29,8 @@ def can_probe(source: ResolvedEndpoint, destination: ResolvedEndpoint, service: 
     for endpoint in (source, destination):
         if endpoint["kind"] != "vm" or endpoint["asked"] in endpoint["floating"]:
             return False
+    if service.is_narrower_than_port:
+        return False
     return service.protocol in (None, ICMP) or (service.protocol == TCP and bool(service.port))
 
 
