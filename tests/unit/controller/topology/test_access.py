@@ -124,7 +124,7 @@ def _delete_group_rule(bodies: Listings, chance: random.Random) -> None:
 
 def _add_rule(bodies: Listings, chance: random.Random) -> None:
     rule: dict[str, Any] = {"id": f"added-{chance.random()}", "position": 0, "type": chance.choice(["accept", "drop"]), "dlType": 2048}
-    protocol, port = chance.choice(SERVICES)
+    protocol, port, *_rest = chance.choice(SERVICES)
     rule.update(chance.choice([{}, {"nwProto": protocol}, {"nwProto": protocol, "tpDst": port and {"start": port, "end": port + 100}}]))
     side = chance.choice(["nwSrc", "nwDst"])
     address, length = chance.choice(

@@ -76,5 +76,5 @@ def test_the_api_of_2015_06_hides_the_targets_of_dnat():
 def test_a_floating_ip_that_lost_a_rule_is_still_named(version, kind):
     listings = recording(f"{version}-agents")["api"]
     for path in [path for path in listings if path.endswith("/rules")]:
-        listings[path] = [rule for rule in listings[path] if rule.type != kind or FLOATING_IP not in json.dumps(rule)]
+        listings[path] = [rule for rule in listings[path] if rule["type"] != kind or FLOATING_IP not in json.dumps(rule)]
     assert any(text.startswith(f"floating IP {FLOATING_IP} of port web1 has no {kind.upper()} rule") for text in problems(listings))
