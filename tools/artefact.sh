@@ -2,7 +2,7 @@
 # Build the release twice, which must give the same bytes; install the tarball as a user would, keep only what every installation has, and judge the demo's
 # record with it: what is shipped must work without this working tree.
 #
-# The environment holds ansible-core and nothing else, so that a package which only the tests bring is missed here.
+# The environment holds ansible-core, oxidd and nothing else, so that a package which only the tests bring is missed here.
 #
 # usage: artefact.sh INTERPRETER REQUIREMENTS_FILE
 set -eu
