@@ -272,6 +272,10 @@ bench-topology: .venv/.lint ## compare reading and judging 10,000 ports with an 
 bench-traces: .venv/.lint ## compare trace at 10,000 and 20,000 ports with an earlier commit (Java and Debian's zookeeper; ARGS="--pairs 5")
 	.venv/bin/python benchmarks/traces.py bdf7936b $(ARGS)
 
+.PHONY: bench-reachability
+bench-reachability: .venv/.lint ## time the matrix, compare and analyse of up to 50,000 ports against an earlier commit (ARGS="--only matrix")
+	.venv/bin/python benchmarks/reachability.py bdf7936b $(ARGS)
+
 .PHONY: bench-connectivity
 bench-connectivity: .venv/.lint ## the time that the connectivity test adds in a running lab, and a host's peers at 50 and 500 hosts (root)
 	PYTHONPATH=.build .venv/bin/python benchmarks/connectivity.py $(ARGS)
