@@ -114,10 +114,10 @@ def _describe(topology: Topology, change: Change) -> tuple[Named, str]:
     """The owner of the object that was written, and a name for the object."""
     identity, kind = change.id, change.kind
     if kind in ("Chain", "RuleList"):
-        return _chain(topology, identity)
+        return describe_chain(topology, identity)
     if kind == "Rule" and identity in topology.rules_by_id:
         rule = topology.rules_by_id[identity]
-        owner, chain = _chain(topology, rule.chain_id)
+        owner, chain = describe_chain(topology, rule.chain_id)
         return owner, f"rule {rule.position} of {chain}"
     if identity in topology.routes_by_id:
         route = topology.routes_by_id[identity]
@@ -132,7 +132,8 @@ def _describe(topology: Topology, change: Change) -> tuple[Named, str]:
     return owner, f"{_PARTS[kind]} of {owner}" if kind in _PARTS else str(owner)
 
 
-def _chain(topology: Topology, chain: str) -> tuple[Named, str]:
+def describe_chain(topology: Topology, chain: str) -> tuple[Named, str]:
+    """The object that a chain was made for, and a name for the chain."""
     role, owner_id = topology.chain_owner(chain)
     if role not in _CHAINS:
         named = names.chain(topology, chain)

@@ -186,6 +186,11 @@ class NeutronObjects:
         return group_by(self.floating_ips.values(), lambda floating: floating.port_id)
 
     @cached_property
+    def associated_floating_ips(self) -> dict[str, FloatingAddress]:
+        """By address."""
+        return {floating.address: floating for floating in self.floating_ips.values() if floating.port_id}
+
+    @cached_property
     def subnets_by_network(self) -> dict[str, list[NeutronSubnet]]:
         return group_by(self.subnets.values(), lambda subnet: subnet.network_id)
 

@@ -1,0 +1,163 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""How the ports, devices, routes, table entries, balancers and announcements that a packet used differ in the other version."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from dataclasses import asdict, replace
+
+from ....network.packet import Packet
+from ....network.prefixes import contains
+from ...announcements import Announcements
+from ...explain import names
+from ...links import subnet_of
+from ...model import Device, LoadBalancer, Pool, PoolMember, Port, Route, Topology, Vip
+from . import neutron
+from .versions import Edit, Versions
+
+_Part = LoadBalancer | Pool | PoolMember | Vip
+
+
+def presence_edits(versions: Versions, port_id: str) -> Iterator[Edit]:
+    """Whether a port exists, is linked, and is active."""
+    own, other = versions.own.ports[port_id], versions.other.ports.get(port_id)
+    name = _port_name(versions.own, own)
+    by_neutron = versions.differ(lambda topology: topology.neutron.ports.keys().isdisjoint((port_id, own.peer_id)))
+    if other is None:
+        yield Edit(port_id, f"{name} {versions.only_in_own}", by_neutron)
+    elif own.peer_id and own.peer_id != other.peer_id:
+        yield Edit(port_id, f"the link of {name} {versions.only_in_own}", by_neutron)
+    elif own.is_active != other.is_active:
+        is_active = versions.later.ports[port_id].is_active
+        was_started = is_active and port_id in versions.later.neutron.ports
+        yield Edit(port_id, f"{name} is {'now' if is_active else 'no longer'} active", was_started)
+
+
+def port_edits(versions: Versions, port_id: str) -> Iterator[Edit]:
+    yield from presence_edits(versions, port_id)
+    old, new = versions.read(lambda topology: topology.ports.get(port_id))
+    if old is None or new is None:
+        return
+    name = _port_name(versions.later, new)
+    if old.filters != new.filters:
+        yield from neutron.port_security_updates(versions, port_id)
+    yield from _setting_edits(versions, name, old, new)
+    if (old.address, old.network, old.mac) != (new.address, new.network, new.mac):
+        yield Edit(port_id, f"{name} has other addresses")
+
+
+def device_edits(versions: Versions, device_id: str) -> Iterator[Edit]:
+    name = names.device(versions.own, device_id)
+    old, new = versions.read(lambda topology: topology.routers.get(device_id) or topology.bridges.get(device_id))
+    if old and new:
+        yield from _setting_edits(versions, str(name), old, new)
+    elif old or new:
+        by_neutron = versions.differ(lambda topology: neutron.is_enabled(topology, device_id))
+        yield Edit(device_id, f"{name} {versions.only_in_own}", by_neutron)
+
+
+def route_edits(versions: Versions, route: Route) -> Iterator[Edit]:
+    """A route that both versions have is still out of use while its port is."""
+    others = [other for other in versions.other.routers.resolve(route.router_id).routes.known if other.destination == route.destination]
+    if route.port_id in versions.own.ports:
+        yield from presence_edits(versions, route.port_id)
+    if any(replace(other, id=route.id, learned=route.learned) == route for other in others):
+        return
+    is_altered = route.id is not None and route.id in versions.other.routes_by_id
+    noun = "route" if route.type == "normal" else f"{route.type} route"
+    name = f"the {noun} to {names.route(route)} of {names.device(versions.own, route.router_id)}"
+    text = f"{name} {'was altered' if is_altered else versions.only_in_own}"
+    yield Edit(route.id or route.router_id, text, neutron.accounts_for_route(versions, route), (route.destination, route.source))
+
+
+def table_edits(versions: Versions, bridge_id: str, packet: Packet, next_hop: str) -> Iterator[Edit]:
+    """The entries by which a bridge delivers a packet. Raises NotRead."""
+    network = names.device(versions.own, bridge_id)
+    macs = versions.read(lambda topology: topology.bridges.resolve(bridge_id).mac_of_address(next_hop))
+    if macs[0] != macs[1]:
+        yield from neutron.floating_ip_updates(versions, next_hop)
+        by_neutron = macs == versions.read(lambda topology: _neutrons_mac(topology, bridge_id, next_hop))
+        yield Edit(bridge_id, f"the ARP entry for {next_hop} of {network} {_entry_change(*macs)}", by_neutron, (next_hop,))
+    old, new = versions.read(lambda topology: topology.bridges.resolve(bridge_id).port_of_mac(packet.destination_mac))
+    if old != new:
+        change = _entry_change(old, new and str(names.port(versions.later, new)))
+        yield Edit(bridge_id, f"the MAC entry for {packet.destination_mac} of {network} {change}", prefixes=(next_hop,))
+
+
+def dhcp_edits(versions: Versions, bridge_id: str, address: str) -> Iterator[Edit]:
+    """The routes that DHCP gives to the VM with this address. Raises MalformedAddress."""
+
+    def routes(topology: Topology) -> list[object]:
+        subnets = topology.bridges.resolve(bridge_id).subnets.known
+        return [(subnet.network, subnet.gateway, subnet.routes) for subnet in subnets if contains(subnet.network, address)]
+
+    if versions.differ(routes):
+        by_neutron = versions.differ(lambda topology: subnet_of(topology, bridge_id, address))
+        yield Edit(bridge_id, f"DHCP of {names.device(versions.own, bridge_id)} gives another gateway or other routes", by_neutron)
+
+
+def balancer_edits(versions: Versions, router_id: str, packet: Packet) -> Iterator[Edit]:
+    """packet: as the balancer has sent it to a member."""
+    own, other = versions.own, versions.other
+    for member in own.pool_members.values():
+        is_picked = (member.address, member.port) == (packet.destination, packet.destination_port)
+        if not is_picked or own.pool_routers.get(member.pool_id) != router_id:
+            continue
+        pool = own.pools[str(member.pool_id)]
+        yield from _part_edits(versions, pool, f"load balancer {pool.balancer_id}", own.balancers[str(pool.balancer_id)], other.balancers)
+        yield from _part_edits(versions, pool, f"pool {pool.id}", pool, other.pools)
+        for vip in (vip for vip in own.vips.values() if vip.pool_id == pool.id):
+            yield from _part_edits(versions, pool, f"VIP {vip.address}:{vip.port}", vip, other.vips)
+        yield from _part_edits(versions, pool, f"member {member.address}:{member.port} of pool {pool.id}", member, other.pool_members)
+
+
+def announcement_edits(versions: Versions, edge_id: str, address: str) -> Iterator[Edit]:
+    """Raises MalformedAddress."""
+    if not Announcements(versions.other).is_missing(edge_id, address):
+        return
+    edge = names.device(versions.own, edge_id)
+    for prefix in Announcements(versions.own).networks.get(edge_id, ()):
+        if contains(prefix, address):
+            yield Edit(edge_id, f"{edge} {'now' if versions.own_is_later else 'no longer'} announces {prefix}", prefixes=(prefix,))
+
+
+def _setting_edits(versions: Versions, name: str, old: Port | Device, new: Port | Device) -> Iterator[Edit]:
+    if old.admin_up != new.admin_up:
+        by_neutron = versions.read(lambda topology: neutron.is_enabled(topology, new.id)) == (old.admin_up, new.admin_up)
+        yield Edit(new.id, f"{name} was {'enabled' if new.admin_up else 'disabled'}", by_neutron)
+    for chain in sorted(set(new.filters) - set(old.filters)):
+        yield Edit(new.id, f"{name} is now filtered by {names.chain(versions.later, chain)}")
+    for chain in sorted(set(old.filters) - set(new.filters)):
+        yield Edit(new.id, f"{name} is no longer filtered by {names.chain(versions.earlier, chain)}")
+
+
+def _part_edits(versions: Versions, pool: Pool, name: str, part: _Part, others: Mapping[str, _Part]) -> Iterator[Edit]:
+    """A deleted part leaves no writer, but its pool is written with it."""
+    other = others.get(part.id)
+    if other == part:
+        return
+    by_neutron = versions.was_written_by_neutron(part.id if other else pool.id)
+    if other is None:
+        yield Edit(part.id, f"{name} {versions.only_in_own}", by_neutron)
+        return
+    old, new = map(asdict, (other, part) if versions.own_is_later else (part, other))
+    changed = [field for field in new if new[field] != old[field]]
+    settings = ", ".join(f"{field} {str(new[field]).lower()}" for field in changed)
+    yield Edit(part.id, f"{name} now has {settings}", by_neutron and "status" not in changed)
+
+
+def _port_name(topology: Topology, port: Port) -> str:
+    name = names.port(topology, port.id)
+    return f"{name} of {names.device(topology, port.device_id)}" if port.kind == "router" else str(name)
+
+
+def _neutrons_mac(topology: Topology, network_id: str, address: str) -> str | None:
+    ports = (port for port in topology.neutron.ports.values() if port.network_id == network_id)
+    return next((port.mac for port in ports if address in (port.addresses or ())), None)
+
+
+def _entry_change(old: str | None, new: str | None) -> str:
+    if new is None:
+        return "is gone"
+    return "is new" if old is None else f"now leads to {new}"

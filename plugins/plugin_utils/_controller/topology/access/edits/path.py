@@ -1,0 +1,149 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The edit that makes a packet pass in one version and fail in the other.
+
+In a live cloud many objects differ. So only those count that the packet used, and first those where its two paths end or part.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, field
+from typing import NamedTuple
+
+from ....network.packet import Packet
+from ....network.prefixes import MalformedAddress
+from ...model import NotRead, Rule
+from ...simulation import Outcome, Step, StepKind
+from . import devices, rules
+from .versions import Edit, Versions
+
+
+class Place(NamedTuple):
+    """A port's filter in one direction, or the inside of a device, where `port` is None."""
+
+    device: str
+    port: str | None
+    is_reply: bool
+    is_inbound: bool = False
+
+
+@dataclass
+class _Hop:
+    """What happens to a packet at one place. packet: as it arrives. next_hop: the address that it was last routed to."""
+
+    packet: Packet
+    next_hop: str
+    steps: list[Step] = field(default_factory=list)
+
+    @property
+    def rules(self) -> list[Rule]:
+        return [step.rule for step in self.steps if step.rule]
+
+
+class Found(NamedTuple):
+    """applied: the rules that the packet matched at that place, in either version."""
+
+    edit: Edit
+    place: Place
+    applied: Sequence[Rule] = ()
+
+
+_Path = dict[Place, _Hop]
+
+
+def find_edit(versions: Versions, passing: Sequence[Outcome], failing: Sequence[Outcome]) -> Found | None:
+    """passing: the request and its reply in `versions.own`. failing: as far as they get in the other. None if nothing on them differs."""
+    good, bad = _path(passing), _path(failing)
+    for place in _suspects(good, bad):
+        # Another place may tell what this one cannot.
+        with suppress(NotRead, MalformedAddress):
+            for edit in _edits_at(versions, place, good, bad):
+                return Found(edit, place, [*_rules_at(good, place), *_rules_at(bad, place)])
+    return None
+
+
+def _path(outcomes: Sequence[Outcome]) -> _Path:
+    path: _Path = {}
+    for is_reply, outcome in zip((False, True), outcomes, strict=False):
+        path.update(_hops(outcome, is_reply))
+    return path
+
+
+def _hops(outcome: Outcome, is_reply: bool) -> _Path:
+    path: _Path = {}
+    gateway = None
+    is_inbound = True
+    for step in outcome.steps:
+        if step.route:
+            gateway = step.route.gateway
+        next_hop = gateway or step.packet.destination
+        if step.kind in (StepKind.INTO_PORT, StepKind.OUT_OF_PORT):
+            is_inbound = step.kind is StepKind.INTO_PORT
+        place = Place(step.device, step.port, is_reply, is_inbound and step.port is not None)
+        path.setdefault(place, _Hop(step.packet, next_hop)).steps.append(step)
+        if step.kind is StepKind.INTO_PORT:  # a bridge without rules notes no step of its own
+            path.setdefault(Place(step.device, None, is_reply), _Hop(step.packet, next_hop))
+    return path
+
+
+def _suspects(good: _Path, bad: _Path) -> list[Place]:
+    """All places, the likeliest first: that of the failing packet's last step, and then those from where the paths part."""
+    common = 0
+    for (place, hop), (other_place, other_hop) in zip(good.items(), bad.items(), strict=False):
+        if (place, hop.packet) != (other_place, other_hop.packet):
+            break
+        common += 1
+    fork = max(common - 1, 0)
+    places = list(good)
+    last = [place for place, hop in bad.items() if hop.steps][-1:]
+    return list(dict.fromkeys([*filter(good.__contains__, last), *places[fork:], *reversed(places[:fork]), *bad]))
+
+
+def _rules_at(path: _Path, place: Place) -> list[Rule]:
+    return path[place].rules if place in path else []
+
+
+def _edits_at(versions: Versions, place: Place, good: _Path, bad: _Path) -> Iterator[Edit]:
+    """The failing packet's last step comes early: a new rule that drops it matters more than the rule that it no longer gets to."""
+    sides = [(side, path[place]) for side, path in ((versions.swapped(), bad), (versions, good)) if place in path]
+    for side, _hop in sides:
+        yield from devices.port_edits(side, place.port) if place.port else devices.device_edits(side, place.device)
+    if place in bad:
+        yield from _step_edits(versions.swapped(), _effective(bad[place].steps)[-1:])
+    for side, hop in reversed(sides):
+        yield from _step_edits(side, _effective(hop.steps))
+        yield from _look_up_edits(side, place, hop)
+    for rule in _rules_at(good, place):
+        yield from rules.order_edits(versions, rule, _rules_at(bad, place))
+
+
+def _effective(steps: Sequence[Step]) -> list[Step]:
+    """Without the jumps to chains in which no rule applied."""
+    used = {None, *(step.rule.chain_id for step in steps if step.rule)}
+    return [step for step in steps if step.rule is None or step.rule.jump_chain in used]
+
+
+def _step_edits(versions: Versions, steps: Sequence[Step]) -> Iterator[Edit]:
+    for step in steps:
+        if step.rule:
+            yield from rules.rule_edits(versions, step.rule)
+            yield from rules.member_edits(versions, step.rule, step.packet)
+        elif step.route:
+            yield from devices.route_edits(versions, step.route)
+        elif step.kind is StepKind.BALANCE:
+            yield from devices.balancer_edits(versions, step.device, step.packet)
+
+
+def _look_up_edits(versions: Versions, place: Place, hop: _Hop) -> Iterator[Edit]:
+    """Of what decides a packet's way without a step of its own."""
+    if place.port is None and place.device in versions.own.bridges:
+        yield from devices.table_edits(versions, place.device, hop.packet, hop.next_hop)
+    if not place.is_inbound:
+        return
+    port = versions.own.port(place.port)
+    if port.is_uplink:
+        yield from devices.announcement_edits(versions, place.device, hop.packet.destination)
+    elif port.is_bound:
+        yield from devices.dhcp_edits(versions, place.device, hop.packet.source)

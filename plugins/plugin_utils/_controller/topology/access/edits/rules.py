@@ -1,0 +1,82 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Why a rule applies to a packet in one version only: it is new, gone, altered or moved, or a group has other members."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import fields
+from operator import attrgetter
+
+from ....network.packet import Packet
+from ...explain import names
+from ...explain.changes import describe_chain
+from ...model import Condition, Rule, Topology
+from . import neutron
+from .versions import Edit, Versions
+
+_CONDITION_FIELDS = attrgetter(*(field.name for field in fields(Condition)))
+
+
+def rule_edits(versions: Versions, rule: Rule) -> Iterator[Edit]:
+    """Nothing if the other version has an equal rule in the same chain."""
+    if _counterpart(versions.other, rule):
+        return
+    prefixes = (*filter(None, (rule.condition.source, rule.condition.destination)), *(target.first_address for target in rule.nat_targets))
+    for requested in neutron.requests_behind(versions, rule, prefixes):
+        yield requested._replace(prefixes=prefixes, rule=rule)
+    is_altered = any(other.id == rule.id for other in versions.other.rules_of(rule.chain_id).known)
+    text = f"{_name(versions.own, rule)} {'was altered' if is_altered else versions.only_in_own}"
+    yield Edit(rule.id, text, neutron.accounts_for_rule(versions, rule), prefixes, rule)
+
+
+def member_edits(versions: Versions, rule: Rule, packet: Packet) -> Iterator[Edit]:
+    """The groups that a rule names, and that the packet's addresses or a port have joined or left."""
+    condition = rule.condition
+    if condition.source_group:
+        yield from _address_edits(versions, rule, condition.source_group, packet.source)
+    if condition.destination_group:
+        yield from _address_edits(versions, rule, condition.destination_group, packet.destination)
+    for group in filter(None, (condition.port_group, condition.in_port_group, condition.out_port_group)):
+        if set(versions.own.port_groups.resolve(group).members.known) != set(versions.other.port_groups.resolve(group).members.known):
+            yield Edit(group, f"port group {group} has other members", rule=rule)
+
+
+def order_edits(versions: Versions, rule: Rule, rivals: Sequence[Rule]) -> Iterator[Edit]:
+    """rivals: the rules that applied to the packet in the other version."""
+    moved = _counterpart(versions.other, rule)
+    for rival in rivals:
+        own_rival = _counterpart(versions.own, rival)
+        if moved is None or own_rival is None or rival.chain_id != rule.chain_id:
+            continue
+        if rule.position < own_rival.position and moved.position > rival.position:
+            text = f"{_name(versions.own, rule)} now comes {'before' if versions.own_is_later else 'after'} rule {rival.id}"
+            yield Edit(rule.id, text, versions.was_written_by_neutron(rule.chain_id), rule=rule)
+
+
+def _address_edits(versions: Versions, rule: Rule, group: str, address: str) -> Iterator[Edit]:
+    was_member, is_member = versions.read(lambda topology: address in topology.address_groups.resolve(group).members.known)
+    if was_member == is_member:
+        return
+    in_neutron = versions.read(lambda topology: address in topology.neutron.addresses_by_group.get(group, ()))
+    name = names.group(versions.own, group) if group in versions.own.neutron.security_groups else f"address group {group}"
+    text = f"{address} {'joined' if is_member else 'left'} {name}"
+    yield Edit(group, text, in_neutron == (was_member, is_member), (address,), rule)
+
+
+def _counterpart(topology: Topology, rule: Rule) -> Rule | None:
+    """By content, because Neutron makes all rules of a port or firewall again, with new UUIDs, when it updates one."""
+    content = _content(rule)
+    return next((other for other in topology.rules_of(rule.chain_id).known if _content(other) == content), None)
+
+
+def _content(rule: Rule) -> tuple[object, ...]:
+    return rule.type, rule.action, rule.jump_chain, tuple(rule.nat_targets), _CONDITION_FIELDS(rule.condition)
+
+
+def _name(topology: Topology, rule: Rule) -> str:
+    """A security group's rules all accept, so only other rules are given their type."""
+    chain = names.chain(topology, rule.chain_id)
+    if chain.kind == "security group" and rule.type == "accept":
+        return f"rule {rule.id} of {chain}"
+    return f"{rule.type} rule {rule.id} of {describe_chain(topology, rule.chain_id)[1]}"

@@ -1,0 +1,64 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Two versions of one topology, and one difference between them."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import NamedTuple, TypeVar
+
+from ...model import Rule, Topology
+
+T = TypeVar("T")
+
+
+class Edit(NamedTuple):
+    """An object that differs between two versions.
+
+    text        a clause, such as "router edge was disabled"
+    by_neutron  Neutron's objects changed accordingly
+    prefixes    the addresses and networks that it is about; none if it concerns all that pass there
+    rule        the rule through which it takes effect
+    """
+
+    object_id: str
+    text: str
+    by_neutron: bool = False
+    prefixes: tuple[str, ...] = ()
+    rule: Rule | None = None
+
+
+class Versions(NamedTuple):
+    """own: the version in which a packet met an object. other: the version that it is compared with."""
+
+    own: Topology
+    other: Topology
+    own_is_later: bool
+
+    @property
+    def earlier(self) -> Topology:
+        return self.other if self.own_is_later else self.own
+
+    @property
+    def later(self) -> Topology:
+        return self.own if self.own_is_later else self.other
+
+    @property
+    def only_in_own(self) -> str:
+        """The predicate for an object that the other version lacks."""
+        return "is new" if self.own_is_later else "is gone"
+
+    def swapped(self) -> Versions:
+        return Versions(self.other, self.own, not self.own_is_later)
+
+    def read(self, look_up: Callable[[Topology], T]) -> tuple[T, T]:
+        """The earlier and the later value."""
+        return look_up(self.earlier), look_up(self.later)
+
+    def differ(self, look_up: Callable[[Topology], object]) -> bool:
+        return look_up(self.own) != look_up(self.other)
+
+    def was_written_by_neutron(self, object_id: str | None) -> bool:
+        """For firewalls and load balancers, whose Neutron objects are not read. Only 5.x notes the writer."""
+        change = self.later.last_changes.get(object_id)
+        return change is not None and change.writer == "neutron"
