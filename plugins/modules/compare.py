@@ -13,6 +13,8 @@ version_added: 1.0.0
 description:
   - Checks both records and prints the new, remaining and fixed causes, the values that changed, and the hosts that answered
     differently.
+  - Lists the connections that were lost or gained, each with the change that did it. With C(midonet_accept_neutron_changes), those that
+    Neutron's objects account for do not count.
   - A failure that can no longer be checked is not reported as fixed.
   - Writes C(comparison.json) and C(comparison.html) to the later record.
   - Findings never fail the task. RV(exceeded) shows whether anything new is at or above C(midonet_fail_on).

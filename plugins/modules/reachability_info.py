@@ -13,8 +13,8 @@ version_added: 1.0.0
 description:
   - Simulates each request and its reply through ports, networks, routers, security groups, firewalls, NAT and load balancers, and names
     the object that stops it. No traffic is sent, so tunnels and the VMs themselves are not tested.
-  - Without O(questions) it returns the whole matrix for IPv4, which is the groups of running VMs that the topology treats alike, the
-    outside, and the services that pass between them.
+  - Without O(questions) it returns the whole matrix for IPv4, which is each address that answers, with who reaches it and on which
+    services. That needs the Python package C(oxidd) on the controller.
   - Run it on one host that has Python and reaches ZooKeeper, such as an agent's. On an API host, the API stands in if that fails.
 options:
   questions:
@@ -83,11 +83,13 @@ EXAMPLES = r"""
   become: true
   register: result
 
-- name: Assert that only web traffic and pings come in from everywhere
+- name: Assert that the outside gets answers only to web traffic and pings
   ansible.builtin.assert:
-    that: >-
-      result.matrix.connections | selectattr('source', '==', '0.0.0.0/0') | map(attribute='services') | flatten
-      is subset(['icmp', 'tcp/80', 'tcp/443'])
+    that:
+      - result.matrix.not_simulated == []
+      - >-
+        result.matrix.destinations | map(attribute='from_outside') | flatten | selectattr('result', 'in', ['answered', 'on_some_paths'])
+        | map(attribute='services') | flatten is subset(['icmp', 'tcp/80', 'tcp/443'])
 """
 
 RETURN = r"""
@@ -139,62 +141,94 @@ matrix:
   returned: when the host answered, and there are no questions
   type: dict
   contains:
-    groups:
-      description: The running VMs that the topology treats alike, and each load balancer. A VM is listed once for each of its addresses.
+    vms:
+      description: The senders. A running VM is listed once for each of its fixed addresses.
       type: list
       elements: dict
       contains:
-        id: {description: 'Such as V(g1). It may be another in the next run.', type: str}
-        label: {description: Its first members., type: str}
-        network: {description: The name of their network., type: str}
-        realm: {description: The routers or networks within which their fixed addresses are used., type: str}
-        security_groups: {description: The names of their security groups., type: list, elements: str}
-        members:
-          description: Its members.
+        name: {description: 'The name of its port, followed by address and port if it is not unique.', type: str}
+        port: {description: UUID of the port., type: str}
+        address: {description: The fixed address., type: str}
+        network: {description: The name of its network., type: str}
+    destinations:
+      description:
+        - Each receiver at each address by which it is reached. Those that the outside reaches come first.
+        - Entries add up. What neither they nor RV(matrix.not_simulated) hold does not pass.
+      type: list
+      elements: dict
+      contains:
+        name: {description: The receiver's name., type: str}
+        kind: {description: 'V(vm), V(router), V(outside), or V(service) for a port of DHCP or of a service container.', type: str}
+        id: {description: 'UUID of the port or router, or V(outside).', type: str}
+        addresses: &dialled {description: 'What is sent to: addresses, networks in CIDR notation, or V(all).', type: list, elements: str}
+        excepted: &excepted {description: The parts of those networks for which it does not hold., type: list, elements: str}
+        from_outside:
+          description: What enters by the uplinks.
           type: list
           elements: dict
           contains:
-            name: {description: The name of the port or else its address., type: str}
-            port: {description: UUID of the port; empty for a load balancer., type: str}
-            address: {description: The fixed address., type: str}
-            floating_ips: {description: The floating IPs for that address., type: list, elements: str}
-    strangers:
-      description:
-        - Groups behind SNAT that look alike from beyond their routers.
-        - A connection from them holds for each of their groups that is in another realm than its destination.
-      type: list
-      elements: dict
-      contains:
-        id: {description: Such as V(s1)., type: str}
-        label: {description: Their first members., type: str}
-        groups: {description: The IDs of their groups., type: list, elements: str}
-    connections:
-      description: Those from the outside come first. Between ends that are not listed, nothing passes.
-      type: list
-      elements: dict
-      contains:
-        kind: {description: 'V(inward) from the outside, V(between) groups, or V(outward) to the outside.', type: str}
-        source:
-          description:
-            - The ID of a group or of strangers, or a network outside.
-            - The narrowest network that holds an address applies. V(0.0.0.0/0) is the internet.
-          type: str
-        destination: {description: 'The ID of a group, or a network outside.', type: str}
-        floating_ip: {description: Which of each member's floating IPs is sent to; null for the fixed address., type: int}
-        services:
-          description: What passes with its reply, such as V(icmp) for pings, V(tcp/22), V(udp/5000-5100), V(udp), V(protocol 47) or V(all).
+            addresses: {description: 'The addresses or networks of the clients, or V(all).', type: list, elements: str}
+            excepted: *excepted
+            result: &result
+              description:
+                - V(answered) if the request arrives and the reply comes back.
+                - V(on_some_paths) if that depends on the uplink, the route, the pool member or the port that SNAT picks.
+                - V(without_reply) if only the request arrives. This is listed for the outside only.
+                - V(one_way) for fragments, and ICMP other than pings, that arrive by at least one path. They expect no reply.
+              type: str
+            services: &services
+              description: Such as V(icmp) for pings, V(icmp/3/4), V(tcp/22), V(udp/5000-5100), V(udp from port 53) or V(protocol 47).
+              type: list
+              elements: str
+        from_vms:
+          description: What VMs send, other than through a transit.
           type: list
-          elements: str
-        on_some_paths: {description: 'What passes by some uplinks, routes or pool members only.', type: list, elements: str}
-        not_simulated: {description: What may pass or not., type: list, elements: str}
-        reason: {description: Why that was not simulated; else empty., type: str}
-    not_simulated:
-      description: What the matrix does not tell.
-      type: dict
+          elements: dict
+          contains:
+            vms: &senders {description: 'The senders, by RV(matrix.vms[].name).', type: list, elements: str}
+            result: *result
+            services: *services
+        from_transits:
+          description: What it takes from the senders of RV(matrix.transits).
+          type: list
+          elements: dict
+          contains:
+            transit: {description: The transit's ID., type: str}
+            addresses: {description: 'The addresses or networks that the senders have there, or V(all).', type: list, elements: str}
+            excepted: *excepted
+            result: *result
+            services: *services
+    transits:
+      description:
+        - The places where many senders meet many destinations, such as a public network. A small cloud has none.
+        - A connection through one passes if its sender has it here, and its destination takes it from this transit.
+      type: list
+      elements: dict
       contains:
-        connections: {description: The number of connections with services that were not simulated., type: int}
-        left_out: {description: 'The number of pairs of groups that are not listed, because there were too many to simulate.', type: int}
-        vms: {description: The running VMs for which the topology has no IPv4 address., type: list, elements: str}
+        id: {description: 'Such as V(t1). It may be another in the next run.', type: str}
+        senders:
+          description: What gets as far as the transit, and its reply from there back.
+          type: list
+          elements: dict
+          contains:
+            vms: *senders
+            seen_as: {description: 'The address that each of them has there, after any NAT.', type: list, elements: str}
+            addresses: *dialled
+            excepted: *excepted
+            result: *result
+            services: *services
+    not_simulated:
+      description: The connections that may pass or not.
+      type: list
+      elements: dict
+      contains:
+        sources: {description: 'Names of VMs, or V(the outside).', type: list, elements: str}
+        connections: {description: 'Services and addresses, in words.', type: list, elements: str}
+        reason: {description: Why they were not simulated., type: str}
+    unaddressed:
+      description: The running VMs that are no senders, because the topology has no IPv4 address for them.
+      type: list
+      elements: str
 """
 
 # The action plugin of the same name does the work.

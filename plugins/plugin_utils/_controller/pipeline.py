@@ -213,13 +213,14 @@ def render(record: Record, result: Mapping[str, Any], width: int = _SCREEN_WIDTH
 
 
 @without_garbage_collection()
-def compare(before: Record, after: Record, threshold: Threshold = "fail") -> dict[str, Any]:
+def compare(before: Record, after: Record, threshold: Threshold = "fail", accepts_neutron_changes: bool = False) -> dict[str, Any]:
     """What changed between two records, each evaluated by its own rules. It is kept in the later one, if that can be written.
 
     Raises RecordError and FileError as diagnose() does.
     """
     sides = _comparison_side(before), _comparison_side(after)
-    changes = comparison(*sides, threshold, connection_changes(before, after), bool(after.rules.get("accept_incomplete")))
+    connections = connection_changes(before, after, accepts_neutron_changes)
+    changes = comparison(*sides, threshold, connections, bool(after.rules.get("accept_incomplete")))
     result: dict[str, Any] = json.loads(json.dumps(changes))
     with contextlib.suppress(RecordError):
         after.write_json("comparison.json", result)

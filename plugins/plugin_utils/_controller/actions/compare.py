@@ -32,7 +32,7 @@ class ActionModule(BaseAction):
             record.manifest["judged_by"] = rules
             if note:
                 self.note(f"{display.short_path(record.path)}: {note}")
-        comparison = common.as_user_error(lambda: pipeline.compare(before, after, options["fail_on"]))
+        comparison = common.as_user_error(lambda: pipeline.compare(before, after, options["fail_on"], options["accept_neutron_changes"]))
         text = comparison_screen(comparison, display.width(), display.coloured(options["color"]))
         report_line = f"{t('word.report'):<7} {display.short_path(after.path / 'comparison.html')}\n"
         self.say(f"\n{text}\n{report_line}")

@@ -221,6 +221,7 @@ OPTIONS: dict[str, Option] = {
         Option("midonet_records", _paths, [], "The records to merge, as directories or tar archives."),
         Option("midonet_before", _path, "", "The earlier record to compare."),
         Option("midonet_after", _path, "", "The later record to compare."),
+        Option("midonet_accept_neutron_changes", _switch, False, "Let compare pass changed connections that Neutron accounts for."),
         Option("midonet_minutes", _minutes, None, "How long to watch; 10 for watch, and for recheck as long as its causes need."),
         Option(
             "midonet_wait", _optional_integer(0, 7200, "a number of seconds"), None, "How long smoke waits for the cloud to be healthy."

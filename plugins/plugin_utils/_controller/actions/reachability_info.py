@@ -17,6 +17,7 @@ from ..topology import access, reachability
 from ..topology.audit.cloud import Cloud
 from ..topology.model import Topology
 from ..topology.reachability import Decider, Question, Reachability
+from ..topology.symbolic import NotComputed
 from ..trace.expected import Traffic, build_question
 from . import options as public
 from .base import BaseAction, InfoAction
@@ -90,12 +91,15 @@ def _read_topology(action: BaseAction, arguments: Mapping[str, Any], task_vars: 
 
 
 @without_garbage_collection()
-def _whole_matrix(topology: Topology, dest: str | None) -> access.Description:
-    """Raises UserError if the files cannot be written."""
-    matrix = access.describe(access.Matrix(topology))
+def _whole_matrix(topology: Topology, dest: str | None) -> access.Matrix:
+    """Raises UserError if it cannot be computed, or the files cannot be written."""
+    try:
+        matrix = access.matrix(topology)
+    except NotComputed as error:
+        raise UserError(str(error)) from None
     if dest is None:
         return matrix
-    texts = {"matrix.json": json.dumps(matrix, indent=1), "matrix.csv": matrix_csv(matrix), "matrix.html": matrix_html(matrix)}
+    texts = {"matrix.json": json.dumps(matrix), "matrix.csv": matrix_csv(matrix), "matrix.html": matrix_html(matrix)}
     try:
         Path(dest).mkdir(mode=0o700, parents=True, exist_ok=True)
         for name, text in texts.items():

@@ -9,17 +9,17 @@ from typing import NamedTuple
 
 from ..fleet.topology.problems import coverage_of
 from ..model import Finding, Subject, Waiver
-from ..network.services import EVERY_SERVICE
 from ..record.record import Record
-from ..report.comparison import not_compared
+from ..report.comparison import not_compared, without_topology
 from ..report.plain import natural
 from ..report.types import ConnectionChange, ConnectionChanges, ConnectionEnd
 from ..texts import t
 from ..topology import access
-from ..topology.access.changes import End
-from ..topology.alike import ANYWHERE
+from ..topology.access import Cause, Edit, End
 from ..topology.explain import names
 from ..topology.model import Topology
+from ..topology.symbolic import NotComputed
+from ..topology.symbolic.wording import ALL, EVERY_ADDRESS
 from .facts import LoadedFacts
 from .rules import Rules, roles_of
 
@@ -36,25 +36,27 @@ class _Reading(NamedTuple):
     is_expected: bool
 
 
-def connection_changes(before: Record, after: Record) -> ConnectionChanges:
-    """By the waivers of the later record."""
+def connection_changes(before: Record, after: Record, accepts_neutron_changes: bool = False) -> ConnectionChanges:
+    """By the waivers of the later record. accepts_neutron_changes: those that Neutron's objects account for do not count."""
     earlier, later = _reading_of(before), _reading_of(after)
     if earlier.topology is None or later.topology is None:
-        return not_compared(earlier.topology is not None, later.topology is not None, earlier.is_expected or later.is_expected)
-    matrices = access.Matrix(earlier.topology), access.Matrix(later.topology)
-    found = access.changes(*matrices)
+        return without_topology(earlier.topology is not None, later.topology is not None, earlier.is_expected or later.is_expected)
+    try:
+        found = access.changes(earlier.topology, later.topology)
+    except NotComputed as error:
+        return not_compared(t("connections.not_computed", reason=str(error)), is_gap=True)
     rules = Rules.of(after)
     changes = [_stranded(host, vms, rules) for host, vms in found.stranded.items()]
-    changes += [_entry(change, rules) for change in found.changes]
+    changes += [_entry(change, rules, accepts_neutron_changes) for change in found.changes]
     return ConnectionChanges(
         not_compared="",
-        gaps=list(_gaps(earlier, later, matrices)),
+        gaps=list(_gaps(earlier, later, found)),
         changes=changes,
         came=found.came,
         went=found.went,
         not_simulated=found.not_simulated,
-        unaddressed=len({port for matrix in matrices for port in matrix.population.unaddressed}),
-        counts=any(change["kind"] in WAIVABLE and change["waiver"] is None for change in changes),
+        unaddressed=found.unaddressed,
+        counts=any(change["kind"] in WAIVABLE and not (change["waiver"] or change["accepted"]) for change in changes),
     )
 
 
@@ -67,50 +69,69 @@ def _reading_of(record: Record) -> _Reading:
 
 
 def _what_is_left_out(topology: Topology) -> str | None:
-    """The connections of a malformed object are in neither matrix, which must not pass for "no change"."""
+    """The connections of a malformed object are on neither side, which must not pass for "no change"."""
     broken = names.listing(f"{entry.kind} {entry.id}" for entry in topology.all_broken())
     return coverage_of(topology)["reason"] or (f"{broken} could not be decoded" if broken else None)
 
 
-def _gaps(earlier: _Reading, later: _Reading, matrices: Iterable[access.Matrix]) -> Iterator[str]:
+def _gaps(earlier: _Reading, later: _Reading, found: access.Changes) -> Iterator[str]:
     if earlier.cut:
         yield t("connections.cut_before", reason=earlier.cut)
     if later.cut:
         yield t("connections.cut_after", reason=later.cut)
-    if left_out := max(matrix.left_out for matrix in matrices):
-        yield t("connections.left_out", n=left_out)
+    if found.contradicted:
+        yield t("connections.contradicted", example=found.contradicted[0])
 
 
-def _stranded(host: str, vms: Iterable[End], rules: Rules) -> ConnectionChange:
+def _stranded(host: str, vms: list[End], rules: Rules) -> ConnectionChange:
     """The VMs of a failed host have not gone: they have lost everything."""
-    anywhere = End(ANYWHERE, "anywhere", is_outside=True)
+    anywhere = End.of_addresses(EVERY_ADDRESS, (ALL,), "anywhere")
     reason = t("connections.host_failed", host=host)
-    entry = _entry(access.Change("lost", frozenset(vms), frozenset([anywhere]), EVERY_SERVICE, reason), rules)
+    entry = _entry(access.Change("lost", vms, [anywhere], (ALL,), Cause(Edit("", reason), example="")), rules)
     return {**entry, "text": t("connections.all_lost", sources=_listed(end["name"] for end in entry["sources"]), reason=reason)}
 
 
-def _entry(change: access.Change, rules: Rules) -> ConnectionChange:
-    is_opened = change.kind == "gained" and change.is_from_outside
-    kind = "opened" if is_opened else change.kind
-    sources, destinations = (
-        sorted(ends, key=lambda end: (not end.is_outside, natural(str(end)))) for ends in (change.sources, change.destinations)
-    )
-    waiver = _waiver(WAIVABLE[kind], change, rules) if kind in WAIVABLE else None
-    words = {"sources": _listed(sources), "destinations": _listed(destinations), "services": _listed(change.services.words())}
+def _entry(change: access.Change, rules: Rules, accepts_neutron_changes: bool = False) -> ConnectionChange:
+    sources, destinations = _sorted(change.sources), _sorted(change.destinations)
+    edit = change.cause.edit
+    may_count = change.kind in WAIVABLE
+    waiver = _waiver(WAIVABLE[change.kind], change, rules) if may_count else None
+    ends = {"sources": _listed(end.label for end in sources), "destinations": _listed(end.label for end in destinations)}
     return ConnectionChange(
-        kind=kind,
-        text=t(f"connections.{kind}", **words, reason=change.reason),
+        kind=change.kind,
+        text=t(f"connections.{_sentence(change)}", **ends, services=_listed(change.services), reason=edit.text),
         sources=list(map(_end, sources)),
-        destinations=list(map(_end, destinations)),
-        excepted=list(change.excepted),
-        services=change.services.words(),
-        reason=change.reason,
+        destinations=[{**_end(end), "services": list(end.services)} for end in destinations],
+        services=list(change.services),
+        uniform=change.is_uniform,
+        on_some_paths=change.on_some_paths,
+        reason=edit.text,
+        object=edit.object_id,
+        by_neutron=edit.by_neutron,
+        example=change.cause.example,
+        command=change.cause.command,
         waiver={"reason": waiver.reason, "until": waiver.until} if waiver else None,
+        accepted=may_count and accepts_neutron_changes and edit.by_neutron,
     )
+
+
+def _sentence(change: access.Change) -> str:
+    """The key of its text."""
+    if change.kind == "unknown":
+        return "unknown"
+    verb = "lost" if change.kind == "lost" else "gained"
+    if change.on_some_paths:
+        return f"{verb}_paths"
+    return verb if change.is_uniform else f"{verb}_some"
+
+
+def _sorted(ends: Iterable[End]) -> list[End]:
+    """Networks first, and last the routers and VMs that only answer pings."""
+    return sorted(ends, key=lambda end: (bool(end.id), end.services == ("icmp",), natural(end.label), end.id))
 
 
 def _end(end: End) -> ConnectionEnd:
-    return ConnectionEnd(name=end.name, key=end.key, floating_ip=end.floating)
+    return ConnectionEnd(name=end.name, id=end.id, addresses=list(end.addresses.prefixes), excepted=list(end.addresses.excepted))
 
 
 def _listed(things: Iterable[object]) -> str:
@@ -133,7 +154,6 @@ def _waiver(check: str, change: access.Change, rules: Rules) -> Waiver | None:
 
 def _subjects(change: access.Change) -> Iterator[str]:
     """Such as "db1 tcp/5432": the VM that is connected to, or else the one that connects to the outside."""
-    vms = {end.name for end in change.destinations if not end.is_outside}
-    if any(end.is_outside for end in change.destinations):
-        vms.update(end.name for end in change.sources)
-    return (f"{vm} {service}" for vm in sorted(vms) for service in change.services.words())
+    for destination in change.destinations:
+        vms = [destination] if destination.id else change.sources
+        yield from (f"{vm.name} {service}" for vm in vms for service in destination.services)

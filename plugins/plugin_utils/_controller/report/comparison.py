@@ -63,7 +63,7 @@ def comparison(
     before: Side, after: Side, threshold: Threshold = "fail", connections: ConnectionChanges | None = None, accept_incomplete: bool = False
 ) -> dict[str, Any]:
     """The changes from `before` to `after`. New problems, lost or opened connections, and what was not compared decide the verdict."""
-    connections = connections or not_compared(has_earlier=False, has_later=False, is_expected=False)
+    connections = connections or without_topology(has_earlier=False, has_later=False, is_expected=False)
     details = CheckDetails(CheckDetails.of(before.diagnosis).own | CheckDetails.of(after.diagnosis).own)
     pairs = _pairs(before, after, details)
     findings = _finding_changes(before, after, pairs)
@@ -93,11 +93,14 @@ def comparison(
     }
 
 
-def not_compared(has_earlier: bool, has_later: bool, is_expected: bool) -> ConnectionChanges:
+def without_topology(has_earlier: bool, has_later: bool, is_expected: bool) -> ConnectionChanges:
     """If a side lacks the topology. That is a gap, unless the fleet has no MidoNet or the operator left that layer out."""
     lacking = "after" if has_earlier else "before"
-    reason = t(f"connections.no_topology_{lacking if has_earlier or has_later else 'at_all'}")
-    gaps = [reason] if is_expected else []
+    return not_compared(t(f"connections.no_topology_{lacking if has_earlier or has_later else 'at_all'}"), is_gap=is_expected)
+
+
+def not_compared(reason: str, is_gap: bool) -> ConnectionChanges:
+    gaps = [reason] if is_gap else []
     return ConnectionChanges(not_compared=reason, gaps=gaps, changes=[], came=[], went=[], not_simulated=0, unaddressed=0, counts=False)
 
 

@@ -56,15 +56,24 @@ class _Comparison(Page):
 
     def _connections(self, changes: Sequence[Mapping[str, Any]]) -> None:
         for kind, (lead, style) in _CONNECTIONS.items():
-            of_kind = sorted((change for change in changes if change["kind"] == kind), key=lambda change: bool(change["waiver"]))
+            of_kind = sorted(
+                _each_reason_first([change for change in changes if change["kind"] == kind]), key=lambda change: bool(_excuse(change))
+            )
             if of_kind:
                 self.blank()
             for change in of_kind[:_CAUSES]:
-                self.put(lead, plain(change["text"]), "dim" if change["waiver"] else style, most=4)
-                if change["waiver"]:
-                    self.put("    ", plain(t("connections.waived", **change["waiver"])), "dim", most=1)
+                self._connection(lead, change, style, is_first=change is of_kind[0])
             if len(of_kind) > _CAUSES:
                 self.put(lead, t("word.more", n=len(of_kind) - _CAUSES), style)
+
+    def _connection(self, lead: str, change: Mapping[str, Any], style: str, is_first: bool) -> None:
+        """The commands are long, so only the page has them all."""
+        excuse = _excuse(change)
+        self.put(lead, plain(change["text"]), "dim" if excuse else style, most=5)
+        if excuse:
+            self.put("    ", plain(excuse), "dim", most=1)
+        elif is_first and change["command"] and change["kind"] != "gained":
+            self.line("    ", change["command"], "dim")
 
     def _reach_of_connections(self, connections: Mapping[str, Any], is_green: bool) -> None:
         """What their comparison left out. It is of the virtual topology only, so beside other trouble it says nothing about VMs."""
@@ -167,6 +176,19 @@ class _Comparison(Page):
         names = hosts(change["host"] for change in changes)
         style = "" if state == "complete" else "yellow"
         self.put(" ~  ", t("compare.answer", state=t(f"answer.{state}"), hosts=names, reason=reason), style, most=2)
+
+
+def _each_reason_first(changes: Sequence[Mapping[str, Any]]) -> list[Mapping[str, Any]]:
+    """One edit makes up to three changes, which must not push another edit off the screen."""
+    firsts = {change["reason"]: change for change in reversed(changes)}
+    return sorted(changes, key=lambda change: change is not firsts[change["reason"]])
+
+
+def _excuse(change: Mapping[str, Any]) -> str:
+    """Why a changed connection does not count; empty if nothing excuses it."""
+    if change["waiver"]:
+        return t("connections.waived", **change["waiver"])
+    return t("connections.accepted") if change["accepted"] else ""
 
 
 def _change(name: str, change: Mapping[str, Any]) -> str:

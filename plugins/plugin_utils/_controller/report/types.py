@@ -482,9 +482,14 @@ class ValueChange(TypedDict):
 
 
 class ConnectionEnd(TypedDict):
-    name: Annotated[str, "The name of a VM's port or else its address, a load balancer, or a network outside."]
-    key: Annotated[str, "UUID of the port, followed by the address unless that is its first; or the network in CIDR notation."]
-    floating_ip: Annotated[str, "The floating IP that is sent to; empty for the fixed address."]
+    name: Annotated[str, "The name of a VM's port or else its address, a router, or networks."]
+    id: Annotated[str, "UUID of the port or router; empty for networks."]
+    addresses: Annotated[list[str], "Addresses, networks in CIDR notation, or all. Of a destination, those that are sent to."]
+    excepted: Annotated[list[str], "The parts of those networks for which it does not hold."]
+
+
+class ConnectionDestination(ConnectionEnd):
+    services: Annotated[list[str], "Those of the change that concern this destination."]
 
 
 class ConnectionChange(TypedDict):
@@ -492,25 +497,29 @@ class ConnectionChange(TypedDict):
         Literal["lost", "opened", "gained", "unknown"], "opened: gained from the outside; unknown: it can no longer be simulated."
     ]
     text: Annotated[str, "All of it in one sentence."]
-    sources: Annotated[list[ConnectionEnd], "It holds for each of these, towards each destination but itself."]
-    destinations: list[ConnectionEnd]
-    excepted: Annotated[
-        list[str], "The parts of its network outside that rules treat differently. Each has an entry of its own if it changed."
-    ]
-    services: Annotated[list[str], "Such as icmp, tcp/22 or udp/5000-5100."]
-    reason: Annotated[str, "What changed, or what stops the connection on the side where it does not work."]
+    sources: list[ConnectionEnd]
+    destinations: list[ConnectionDestination]
+    services: Annotated[list[str], "Such as icmp, tcp/22 or udp/5000-5100. Fragments and ICMP's types only if nothing else changed."]
+    uniform: Annotated[bool, "It holds for each source, each destination but itself, and each service. Otherwise for some of each."]
+    on_some_paths: Annotated[bool, "They pass in both records, but in one only by some uplinks, routes or pool members."]
+    reason: Annotated[str, "What changed, or else what stops the connection on the side where it does not work."]
+    object: Annotated[str, "UUID of the object that changed; empty if none was found."]
+    by_neutron: Annotated[bool, "Neutron's objects changed accordingly."]
+    example: Annotated[str, "One of the connections; empty for a failed host."]
+    command: Annotated[str, "The trace of that example; empty for IPv6."]
     waiver: Waiver | None
+    accepted: Annotated[bool, "It does not count, because of midonet_accept_neutron_changes."]
 
 
 class ConnectionChanges(TypedDict):
     not_compared: Annotated[str, "Why connections were not compared; empty if they were."]
-    gaps: Annotated[list[str], "What should have been compared and was not: a missing or cut topology, and pairs that were left out."]
+    gaps: Annotated[list[str], "What should have been compared and was not, such as a missing or cut topology."]
     changes: Annotated[list[ConnectionChange], "Lost ones first."]
-    came: Annotated[list[str], "VMs that run only in the later record. Their connections are no change."]
+    came: Annotated[list[str], "VMs that run only in the later record. Only what the outside reaches of them is a change."]
     went: Annotated[list[str], "VMs that run only in the earlier record. Those of a failed host are among the changes."]
-    not_simulated: Annotated[int, "Pairs of groups with services that could not be simulated in one record or both."]
-    unaddressed: Annotated[int, "Running VMs that are left out, because the topology has no IPv4 address for them."]
-    counts: Annotated[bool, "A change other than gained is not waived."]
+    not_simulated: Annotated[int, "Senders (VMs, the outside) with connections that could not be simulated in one record or both."]
+    unaddressed: Annotated[int, "Running VMs that are left out as senders, because the topology has no IPv4 address for them."]
+    counts: Annotated[bool, "A change other than gained is neither waived nor accepted."]
 
 
 class ComparisonVerdict(TypedDict):

@@ -30,7 +30,7 @@ nouns:
   other: ["# other", "# others"]
   other kind: ["# other kind", "# other kinds"]
   other reason: ["# other reason", "# other reasons"]
-  pair of groups: ["# pair of groups", "# pairs of groups"]
+  sender: ["# sender", "# senders"]
   group: ["# group", "# groups"]
   packet: ["# packet", "# packets"]
   prefix: ["# prefix", "# prefixes"]
@@ -923,13 +923,19 @@ connections:
   title: Connections
   lost: "{sources} can no longer reach {destinations} on {services}: {reason}"
   gained: "{sources} can now reach {destinations} on {services}: {reason}"
-  opened: "{sources} can now reach {destinations} on {services}: {reason}"
+  lost_some: "{sources} lost connections to {destinations} on {services}: {reason}"
+  gained_some: "{sources} gained connections to {destinations} on {services}: {reason}"
+  lost_paths: "connections from {sources} to {destinations} on {services} now fail on some paths: {reason}"
+  gained_paths: "connections from {sources} to {destinations} on {services} now pass on all paths: {reason}"
   unknown: "whether {sources} can reach {destinations} on {services} can no longer be simulated: {reason}"
   and_more: ["{some} and {n} more", "{some}"]
   waived: "waived until {until}: {reason}"
   same: No VM has lost or gained a connection.
   same_as_far: In the virtual topology, none of the connections that were compared has changed.
-  left_out: "not compared: {n:pair of groups}, because there are too many to simulate them all"
+  accepted: "accepted: it was changed through Neutron"
+  example: "For example: {example}"
+  not_computed: "connections were not compared: {reason}"
+  contradicted: "not all connections were compared: two computations disagree about {example}; please report this as a bug"
   cut_before: "not all connections were compared: in the earlier run, {reason}"
   cut_after: "not all connections were compared: in the later run, {reason}"
   host_failed: the agent on {host} is no longer alive
@@ -938,7 +944,7 @@ connections:
   count: "{n:changed connection}"
   came: "VMs that run only in the later run: {vms}"
   went: "VMs that ran only in the earlier run: {vms}"
-  not_simulated: "not simulated, wholly or for some services: {n:pair of groups}"
+  not_simulated: "not simulated: some connections of {n:sender}; reachability_info lists them"
   unaddressed: "not simulated: {n:VM} without a known IPv4 address"
   no_topology_at_all: "connections were not compared: neither run read the rules of the virtual topology"
   no_topology_before: "connections were not compared: the earlier run did not read the rules of the virtual topology"
@@ -946,21 +952,19 @@ connections:
 
 matrix:
   title: Who can reach whom
-  size: "{vms:VM} in {groups:group} that the topology treats alike. Simulated for IPv4, each request with its reply."
+  size: "{vms:VM}. Computed for IPv4, each request with its reply. The files also have fragments and all types of ICMP:"
   open: Open to the outside
   closed: Nothing that was simulated is open to the outside.
-  inside: Behind each router
+  inside: From VMs
+  transits: Transits
+  transit: "transit {id}"
   legend: >-
-    Each cell has the services that pass from its row to its column. An empty cell means that nothing does.
-    What VMs behind other routers send to the outside is listed with their own router.
-  members: Members of these groups
-  anywhere: the outside
-  outside: "{network} outside"
-  floating: "{vms}, by floating IP"
-  strangers: "{n:VM} behind other routers, such as {first}"
-  search: Search VMs, addresses, routers, services
-  partly: "on some paths: {services}"
-  unknown: "not simulated: {services}"
+    A transit is a network or router that many VMs share. A connection through it passes if its sender has it here, and its destination
+    takes it from the address that follows the sender's name.
+  answered: "{services}"
+  on_some_paths: "on some paths: {services}"
+  without_reply: "arrives without a reply: {services}"
+  unknown: "not simulated: some connections of {sources}, because {reason}"
 
 changes:
   new: New causes

@@ -7,6 +7,7 @@ from __future__ import annotations
 import csv
 import io
 import json
+import sys
 from pathlib import Path
 from typing import Any
 
@@ -39,6 +40,7 @@ def test_a_deleted_rule_is_the_first_thing_on_the_screen_and_on_the_page(tmp_pat
     comparison = compared(tmp_path, {}, NO_POSTGRES)
     sentence = f"web1, web2 can no longer reach db1 on tcp/5432: rule {POSTGRES} of security group db is gone"
     assert comparison_screen(comparison, 200).splitlines()[2] == f" !  {sentence}"
+    assert comparison_screen(comparison).count(f"-e midonet_to=10.0.2.11@{uuid('port:db1')} -e midonet_service=tcp/5432") == 1
     assert "Nothing new" not in comparison_screen(comparison)
     assert sentence in (tmp_path / "after/comparison.html").read_text()
     assert comparison["verdict"]["exceeded"]
@@ -75,7 +77,7 @@ def test_a_vm_that_went_is_no_change(tmp_path):
     connections = compared(tmp_path, {}, WEB2_STOPPED)["connections"]
     assert connections["went"] == ["web2"]
     # It was a member of the load balancer's pool, and that is one.
-    assert {end["name"] for change in connections["changes"] for end in change["destinations"]} == {"load balancer 10.0.1.50"}
+    assert {(change["on_some_paths"], change["reason"]) for change in connections["changes"]} == {(True, "port web2 is no longer active")}
 
 
 def test_a_topology_that_can_no_longer_be_read_is_not_unchanged(tmp_path):
@@ -86,13 +88,27 @@ def test_a_topology_that_can_no_longer_be_read_is_not_unchanged(tmp_path):
     assert comparison["verdict"]["exceeded"]
 
 
-def test_pairs_that_were_left_out_do_not_pass(tmp_path, monkeypatch):
-    monkeypatch.setattr(access.matrix, "_WALKS_FOR_ANY_CLOUD", 0)
-    monkeypatch.setattr(access.matrix, "_WALKS_FOR_EACH_GROUP", 0)
+def test_without_oxidd_the_comparison_is_incomplete(tmp_path, monkeypatch):
+    monkeypatch.setitem(sys.modules, "oxidd.bcdd", None)
     comparison = compared(tmp_path, {}, {})
     screen = comparison_screen(comparison, 200)
     assert comparison["verdict"]["exceeded"]
-    assert "too many to simulate" in screen and " ok " not in screen
+    assert screen.count("pip install oxidd") == 1 and " ok " not in screen
+
+
+def test_a_difference_that_the_simulator_denies_is_a_gap_and_no_change(tmp_path, monkeypatch):
+    monkeypatch.setattr(access.witness, "round_trips", lambda *_arguments: ())
+    comparison = compared(tmp_path, {}, NO_POSTGRES)
+    assert comparison["connections"]["changes"] == []
+    assert comparison["verdict"]["exceeded"] and "disagree about tcp/5432" in comparison["verdict"]["gaps"][0]
+
+
+@pytest.mark.parametrize(("case", "counts"), [(NO_POSTGRES, False), ({"variant": "rule-missing"}, True)])
+def test_only_changes_through_neutron_can_be_accepted(case, counts, tmp_path):
+    records = cloud_cases.write_record({}, tmp_path / "before"), cloud_cases.write_record(case, tmp_path / "after")
+    comparison = pipeline.compare(*records, accepts_neutron_changes=True)
+    assert comparison["connections"]["counts"] is counts
+    assert ("accepted: it was changed through Neutron" in comparison_screen(comparison)) is not counts
 
 
 def test_the_vms_of_a_failed_host_have_lost_their_connections(tmp_path):
@@ -103,17 +119,17 @@ def test_the_vms_of_a_failed_host_have_lost_their_connections(tmp_path):
     assert connections["changes"][0]["text"].startswith("all connections of app2, db1, tool1, web2 are lost: the agent on")
 
 
-def described(**names: str) -> access.Description:
+def described(**names: str) -> access.Matrix:
     bodies = recorded_cloud.listings()
     for port in bodies["/neutron/ports"]:
         port["name"] = names.get(port["name"], port["name"])
-    return access.describe(access.Matrix(recorded_cloud.topology_of(bodies)))
+    return access.matrix(recorded_cloud.topology_of(bodies))
 
 
 def test_the_csv_file_begins_with_what_is_open_to_the_outside():
     rows = list(csv.DictReader(io.StringIO(matrix_csv(described()))))
-    assert (rows[0]["source"], rows[0]["destination_vms"], rows[0]["services"]) == ("0.0.0.0/0", "app1=203.0.113.31", "icmp, tcp/22")
-    assert any((row["source_vms"], row["destination_vms"]) == ("web1", "db1=10.0.2.11") and "tcp/5432" in row["services"] for row in rows)
+    assert list(rows[0].values()) == ["app1", uuid("port:app1"), "203.0.113.31", "outside", "all", "answered", "icmp, tcp/22"]
+    assert any(row["address"] == "10.0.2.11" and "web1" in row["sources"] and "tcp/5432" in row["services"] for row in rows)
 
 
 def test_a_tenants_name_is_neither_a_formula_nor_markup():
@@ -124,5 +140,5 @@ def test_a_tenants_name_is_neither_a_formula_nor_markup():
 
 
 def test_the_page_of_the_real_cloud_says_what_was_not_simulated():
-    page = matrix_html(access.describe(access.Matrix(recorded_cloud.topology_of(real_neutron.cloud().midonet))))
-    assert page.index("1 VM without a known IPv4 address: six1") < page.index("Open to the outside") < page.index("Behind each router")
+    page = matrix_html(access.matrix(recorded_cloud.topology_of(real_neutron.cloud().midonet)))
+    assert page.index("1 VM without a known IPv4 address: six1") < page.index("Open to the outside") < page.index("From VMs")

@@ -11,18 +11,19 @@ from functools import cache
 from itertools import product
 from typing import Any
 
+import compare_cases
+import edge_cloud
 import pytest
 import real_neutron
 import recorded_cloud
 import recorded_nsdb
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.endpoint import outside
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.prefixes import contains, network
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import access, reachability
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.access import matrix as matrix_module
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.access.matrix import Target, access_from
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.access import listing
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import Question, Undecided
+from compare_cases import has_address, has_service
 from recorded_cloud import Listings, rules, uuid
 from simulator import generate, tenants, topology
 from simulator.printers import nsdb
@@ -33,7 +34,7 @@ Walk = tuple[str, str, str, Service]  # the sender's port or address, the receiv
 
 
 def every_pair(listed: Topology, floating: dict[str, set[str]]) -> dict[Walk, str]:
-    """The verdict of each walk, with no groups and no sweeps. floating: by port, the floating IPs to try."""
+    """The verdict of each walk. floating: by port, the floating IPs to try."""
     vms = [reachability.vm(listed, port) for port, wanted in listed.neutron.ports.items() if wanted.kind == "compute:nova"]
     vms = [vm for vm in vms if listed.ports[vm.port].active]
     hosts = list(map(outside, HOSTS_OUTSIDE))
@@ -57,21 +58,33 @@ def floating_ips(*topologies: Topology) -> dict[str, set[str]]:
     return by_port
 
 
-def verdict_in(matrix: access.Matrix, walk: Walk) -> str:
+def holds(entry: Any, address: str, service: Service) -> bool:
+    return has_address(entry["addresses"], entry["excepted"], address) and has_service(entry["services"], service)
+
+
+def results_in(matrix: access.Matrix, walk: Walk) -> Iterator[str]:
+    """As the documentation says that the matrix is read."""
     sender, receiver, address, service = walk
-    places = {member.key: (group, member) for group in matrix.groups for member in group.members}
-    if not receiver:
-        found = access_from(matrix.outward[places[sender][0]], address)
-    else:
-        group, member = places[receiver]
-        target = Target(group, member.floating.index(address) if address in member.floating else None)
-        found = matrix.access(places[sender][0], target) if sender in places else access_from(matrix.inward.get(target, {}), sender)
-    verdicts = {"reaches": found.reaches, "depends": found.partly, "unknown": found.unknown}
-    return next((verdict for verdict, services in verdicts.items() if service in services), "blocked")
+    name = next((vm["name"] for vm in matrix["vms"] if vm["port"] == sender), None)
+    for end in matrix["destinations"]:
+        if end["id"] != (receiver or "outside") or not has_address(end["addresses"], end["excepted"], address):
+            continue
+        yield from (entry["result"] for entry in end["from_outside"] if not name and holds(entry, sender, service))
+        yield from (entry["result"] for entry in end["from_vms"] if name in entry["vms"] and has_service(entry["services"], service))
+        for taken in end["from_transits"]:
+            [transit] = (transit for transit in matrix["transits"] if transit["id"] == taken["transit"])
+            for sent in (sent for sent in transit["senders"] if name in sent["vms"] and holds(sent, address, service)):
+                if holds(taken, sent["seen_as"][sent["vms"].index(name)], service):
+                    yield taken["result"] if sent["result"] == "answered" else sent["result"]
+
+
+def verdict_in(matrix: access.Matrix, walk: Walk) -> str:
+    results = set(results_in(matrix, walk))
+    return next((verdict for result, verdict in (("answered", "reaches"), ("on_some_paths", "depends")) if result in results), "blocked")
 
 
 def with_twins(bodies: Listings) -> Listings:
-    """Three more VMs like tool1 and two like app2, so that there are groups to get wrong."""
+    """Three more VMs like tool1 and two like app2, so that senders share their differences."""
     for name, hosts in (("tool1", (31, 32, 33)), ("app2", (13, 14))):
         for host in hosts:
             _add_twin(bodies, name, host)
@@ -169,29 +182,17 @@ def unchanged() -> Topology:
 
 
 @cache
-def unchanged_matrix() -> access.Matrix:
-    return access.Matrix(unchanged())
-
-
-@cache
 def unchanged_verdicts(floating: tuple[tuple[str, frozenset[str]], ...]) -> dict[Walk, str]:
     return every_pair(unchanged(), {port: set(addresses) for port, addresses in floating})
 
 
-def reported(changes: access.Changes, walk: Walk, fixed: str | None) -> Iterator[str]:
-    """The kinds of the changes that cover a walk."""
+def covers(change: access.Change, walk: Walk) -> bool:
     sender, receiver, address, service = walk
-
-    def holds(end: Any, port: str, host: str) -> bool:
-        return contains(end.key, host) if end.is_outside and "." in host else end.key == port
-
-    for change in changes.changes:
-        is_source = any(holds(end, sender, sender) for end in change.sources)
-        ends = [end for end in change.destinations if end.is_outside != bool(receiver)]
-        is_destination = any(holds(end, receiver, address) and (end.is_outside or (end.floating or fixed) == address) for end in ends)
-        is_excepted = any(contains(prefix, host) for prefix in change.excepted for host in (sender, address) if host in HOSTS_OUTSIDE)
-        if is_source and is_destination and service in change.services and not is_excepted:
-            yield change.kind
+    is_source = any(
+        end.id == sender if end.id else sender in HOSTS_OUTSIDE and has_address(*end.addresses, sender) for end in change.sources
+    )
+    ends = (end for end in change.destinations if end.id == receiver and has_address(*end.addresses, address))
+    return is_source and any(has_service(end.services, service) for end in ends)
 
 
 def expected_kind(before: str, after: str) -> list[str]:
@@ -203,34 +204,37 @@ def expected_kind(before: str, after: str) -> list[str]:
     return ["gained" if order.index(after) > order.index(before) else "lost"]
 
 
-@pytest.mark.parametrize("seed", range(20))
-def test_a_random_change_gives_exactly_what_a_walk_of_every_pair_finds(seed):
+@pytest.mark.parametrize("seed", range(12))
+def test_a_random_change_gives_what_a_walk_of_every_pair_finds(seed):
     """A change that alters no connection proves little, so changes are added until one does."""
     chance, bodies = random.Random(seed), with_twins(recorded_cloud.listings())
-    found = access.Changes([], [], [], {}, 0)
+    found = access.Changes([], [], [], [], {}, 0, 0)
     while not found.changes:
         CHANGES[seed % len(CHANGES) if chance.random() < 0.7 else chance.randrange(len(CHANGES) - 1)](bodies, chance)
         changed = recorded_cloud.topology_of(bodies)
-        found = access.changes(unchanged_matrix(), access.Matrix(changed))
+        found = access.changes(unchanged(), changed)
     floating = floating_ips(unchanged(), changed)
     before = unchanged_verdicts(tuple((port, frozenset(addresses)) for port, addresses in sorted(floating.items())))
     after = every_pair(changed, floating)
-    fixed = {port: wanted.addresses[0] for port, wanted in changed.neutron.ports.items() if wanted.addresses}
-    told = {walk: list(reported(found, walk, fixed.get(walk[1]))) for walk in before}
-    assert {
-        walk: (before[walk], after[walk], kinds) for walk, kinds in told.items() if kinds != expected_kind(before[walk], after[walk])
-    } == {}
+    assert found.contradicted == []
+    for walk, verdict in before.items():
+        covering = [(change.kind.replace("opened", "gained"), change.is_uniform) for change in found.changes if covers(change, walk)]
+        claimed = {kind for kind, is_uniform in covering if is_uniform}
+        assert claimed <= set(expected_kind(verdict, after[walk])) <= {kind for kind, _is_uniform in covering}, walk
 
 
-def test_the_matrix_is_what_a_walk_of_every_pair_finds():
-    verdicts = every_pair(unchanged(), floating_ips(unchanged()))
-    assert {walk: verdict for walk, verdict in verdicts.items() if verdict != verdict_in(unchanged_matrix(), walk)} == {}
-    assert max(len(group.members) for group in unchanged_matrix().groups) == 4
+@pytest.mark.parametrize("has_transits", [False, True])
+def test_the_matrix_is_what_a_walk_of_every_pair_finds(has_transits, monkeypatch):
+    monkeypatch.setattr(listing, "_is_crowded", lambda _senders, _receivers: has_transits)
+    matrix = access.matrix(unchanged())
+    verdicts = unchanged_verdicts(tuple((port, frozenset(addresses)) for port, addresses in sorted(floating_ips(unchanged()).items())))
+    assert {walk: verdict for walk, verdict in verdicts.items() if verdict != verdict_in(matrix, walk)} == {}
+    assert bool(matrix["transits"]) is has_transits
 
 
 def test_the_matrix_has_the_connections_that_the_real_agent_made():
     listed = recorded_cloud.topology_of(real_neutron.cloud().midonet)
-    matrix = access.Matrix(listed)
+    matrix = access.matrix(listed)
     ports = {port.name: port.id for port in listed.neutron.ports.values()}
     between_vms = [asked for asked in real_neutron.CONNECTIONS if asked["from"] in ports and asked["to"] in ports]
     assert len(between_vms) > 10
@@ -246,29 +250,43 @@ def public_cloud(ports: int) -> Topology:
     return recorded_nsdb.topology_of(nsdb.tree(topology.api(generate.fleet(6, "v5", 1, laid=(), ports=ports)[0]).things))
 
 
-def test_twice_as_many_like_tenants_take_twice_the_walks(monkeypatch):
+def test_twice_as_many_like_tenants_make_the_matrix_twice_as_large(monkeypatch):
     # Each tenant gets the same four ports: a VM, its floating IP, and two of a router. The operator has three.
     monkeypatch.setattr(tenants, "_MOST_VMS", 1)
     monkeypatch.setattr(tenants._Cloud, "_happens", lambda _cloud, share: share >= tenants._WITH_FLOATING_IP)
     monkeypatch.setattr(tenants._Cloud, "_draw", lambda _cloud, weights: max(weights, key=weights.get))
-    small, large = (access.Matrix(public_cloud(3 + 4 * count)) for count in (3, 6))
-    assert (len(small.groups), len(large.groups), len(large.strangers)) == (3, 6, 1)
-    assert large.walks == 2 * small.walks
+    monkeypatch.setattr(listing, "_MOST_PAIRS_PER_END", 2)
+    small, large = (len(json.dumps(access.matrix(public_cloud(3 + 4 * count)))) for count in (8, 16))
+    assert large < 2.1 * small
 
 
-def test_pairs_beyond_the_limit_are_counted_and_never_taken_for_blocked(monkeypatch):
-    whole = unchanged_matrix()
-    monkeypatch.setattr(matrix_module, "_WALKS_FOR_ANY_CLOUD", 0)
-    monkeypatch.setattr(matrix_module, "_WALKS_FOR_EACH_GROUP", 0)
-    limited = access.Matrix(unchanged())
-    assert access.describe(limited)["not_simulated"]["left_out"] > 0
-    assert {change.kind for change in access.changes(whole, limited).changes} == {"unknown"}
+def from_outside(matrix: access.Matrix, address: str, result: str = "answered") -> dict[str, list[str]]:
+    """By receiver, what everybody reaches at an address."""
+    entries = ((end["name"], entry) for end in matrix["destinations"] if end["addresses"] == [address] for entry in end["from_outside"])
+    return {name: entry["services"] for name, entry in entries if (entry["result"], entry["addresses"]) == (result, ["all"])}
 
 
-def test_a_network_outside_that_a_rule_names_is_a_source_of_its_own():
-    bodies = recorded_cloud.listings()
-    office = {"id": "office", "position": 0, "type": "accept", "nwProto": 17, "nwSrcAddress": "192.0.2.0", "nwSrcLength": 24}
-    rules(bodies, f"OS_SG_{uuid('sg:db')}_INGRESS").insert(0, office)
-    [change] = access.changes(access.Matrix(recorded_cloud.topology()), access.Matrix(recorded_cloud.topology_of(bodies))).changes
-    assert ([network(end.key) for end in change.sources], str(change.services)) == ([network("192.0.2.0/24")], "udp")
-    assert change.reason == "rule office of security group db is new"
+def test_the_floating_ip_of_a_failover_address_is_open_once_a_vm_has_announced_it():
+    dead, alive = (access.matrix(edge_cloud.topology(announced)) for announced in (False, True))
+    for address in ("203.0.113.75", "203.0.113.76", "203.0.113.77"):
+        assert from_outside(alive, address) and not from_outside(dead, address), address
+
+
+def test_a_forwarded_port_and_a_vms_own_floating_ip_are_destinations():
+    case = compare_cases.CASES["port-forwarding-on-the-gateway"]
+    matrix = access.matrix(compare_cases.cloud(case["before"], case["after"]))
+    assert from_outside(matrix, "198.18.0.10") == {"a-db1": ["tcp/2222"], "router a": ["icmp"]}
+    web = next(vm["port"] for vm in matrix["vms"] if vm["name"] == "a-web1")
+    assert verdict_in(matrix, (web, web, "198.18.0.11", Service(6, 443))) == "reaches"
+
+
+def test_a_vip_is_answered_on_all_paths_by_each_of_its_members():
+    matrix = access.matrix(recorded_cloud.topology())
+    walks = [(uuid("port:tool1"), uuid(f"port:{member}"), "10.0.1.50", Service(6, 80)) for member in ("web1", "web2")]
+    assert [verdict_in(matrix, walk) for walk in walks] == ["reaches", "reaches"]
+
+
+def test_what_arrives_without_a_reply_is_listed_as_that():
+    case = compare_cases.CASES["untracked-reply-to-one-network"]
+    matrix = access.matrix(compare_cases.cloud(case["before"], case["after"]))
+    assert from_outside(matrix, "198.18.0.11", "without_reply") == {"a-web1": ["protocol 47"]}

@@ -2,17 +2,27 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Who can reach whom, and what a change did to that. PRIVATE to the collection: may change without notice.
 
-    matrix = Matrix(topology_of(record))
-    describe(matrix)            # as plain data
-    changes(earlier, matrix)    # the connections that were lost or gained
+    matrix(topology)            # by destination, as plain data
+    changes(earlier, later)     # the connections that were lost or gained, each with the edit that did it
 
-docs/reachability.md says what the matrix covers.
+Both raise NotComputed. docs/reachability.md says what they cover.
+
+snapshot, ends   one topology's senders with their rows, and names for the ends of connections
+listing          the matrix; description: its shape
+comparison       each sender's difference; ipv6: that of the ports' filters
+witness          one connection of a difference, walked by the simulator in both versions
+edits            the object that differs on its path
+attribution      which part of a difference goes back to which edit
+change           all that one edit did, in words
 """
 
 from __future__ import annotations
 
-from .changes import Change, Changes, changes
-from .description import Description, describe
-from .matrix import Matrix
+from .change import Change, End
+from .comparison import Changes, changes
+from .description import Matrix
+from .edits import Edit
+from .listing import matrix
+from .witness import Cause
 
-__all__ = ["Change", "Changes", "Description", "Matrix", "changes", "describe"]
+__all__ = ["Cause", "Change", "Changes", "Edit", "End", "Matrix", "changes", "matrix"]

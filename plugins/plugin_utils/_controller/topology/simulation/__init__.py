@@ -22,7 +22,7 @@ walk        the state of one packet on its path; outcome: what is returned
 from __future__ import annotations
 
 from .outcome import Disposition, DropReason, Ending, Outcome, State, Step, StepKind
-from .simulator import deciding_rule, simulate
+from .simulator import deciding_rule, filter_outcome, simulate
 from .walk import World
 
 __all__ = [
@@ -35,5 +35,6 @@ __all__ = [
     "StepKind",
     "World",
     "deciding_rule",
+    "filter_outcome",
     "simulate",
 ]

@@ -53,14 +53,22 @@ def deciding_rule(topology: Topology, port: Port, packet: Packet, is_inbound: bo
 
     Raises NotSimulated or MalformedAddress.
     """
+    outcome = filter_outcome(topology, port, packet, is_inbound)
+    accepting = (step.rule for step in outcome.steps if step.rule and step.rule.type == "accept")
+    return outcome.endings[0].rule or next(accepting, None)
+
+
+def filter_outcome(topology: Topology, port: Port, packet: Packet, is_inbound: bool) -> Outcome:
+    """The walk behind deciding_rule(). A packet that passes counts as delivered. Raises NotSimulated or MalformedAddress."""
     walk = Walk(topology, World(), Choices([]), State(), packet, device=port.device_id, passing=port.id)
     if is_inbound:
         walk.first_port = walk.in_port = port
     else:
         walk.out_port = port
     dropping = run_filters(walk, [port.in_filter if is_inbound else port.out_filter])
-    accepting = (step.rule for step in walk.steps if step.rule and step.rule.type == "accept")
-    return dropping or next(accepting, None)
+    if dropping:
+        return _finish(walk, [Ending(Disposition.DROPPED, packet, port.device_id, port.id, DropReason.RULE, dropping)])
+    return _finish(walk, [walk.ending(Disposition.DELIVERED)])
 
 
 def _simulate_from_host(walk: Walk, port_id: str) -> Outcome:

@@ -26,7 +26,7 @@ from .space import Space
 from .summaries import Summary, as_reply_to, summarise
 
 _NEVER_OUTSIDE = ("0.0.0.0/8", "127.0.0.0/8", "169.254.0.0/16", "224.0.0.0/3")
-_REMOTE_MAC = "02:00:00:00:00:01"
+REMOTE_MAC = "02:00:00:00:00:01"
 
 
 class Engine:
@@ -70,9 +70,9 @@ class Engine:
         if isinstance(local, str) and not is_ipv4(local):
             remote, request = space.remote_ipv6, partial(request, ether_type=IPV6)
         if is_inbound:
-            state = request(local, remote, source_mac=mac, destination_mac=_REMOTE_MAC, first_port=port.id, in_port=port.id)
+            state = request(local, remote, source_mac=mac, destination_mac=REMOTE_MAC, first_port=port.id, in_port=port.id)
         else:
-            state = request(remote, local, source_mac=_REMOTE_MAC, destination_mac=mac, out_port=port.id)
+            state = request(remote, local, source_mac=REMOTE_MAC, destination_mac=mac, out_port=port.id)
         chain = port.in_filter if is_inbound else port.out_filter
         return Filter(self._context, port.device_id, chain, Flow(space.everything, state))
 

@@ -60,8 +60,8 @@ def device_edits(versions: Versions, device_id: str) -> Iterator[Edit]:
 def route_edits(versions: Versions, route: Route) -> Iterator[Edit]:
     """A route that both versions have is still out of use while its port is."""
     others = [other for other in versions.other.routers.resolve(route.router_id).routes.known if other.destination == route.destination]
-    if route.port_id in versions.own.ports:
-        yield from presence_edits(versions, route.port_id)
+    if route.port_id and route.port_id in versions.own.ports:
+        yield from _state_edits(versions, route.port_id)
     if any(replace(other, id=route.id, learned=route.learned) == route for other in others):
         return
     is_altered = route.id is not None and route.id in versions.other.routes_by_id
@@ -120,6 +120,11 @@ def announcement_edits(versions: Versions, edge_id: str, address: str) -> Iterat
     for prefix in Announcements(versions.own).networks.get(edge_id, ()):
         if contains(prefix, address):
             yield Edit(edge_id, f"{edge} {'now' if versions.own_is_later else 'no longer'} announces {prefix}", prefixes=(prefix,))
+
+
+def _state_edits(versions: Versions, port_id: str) -> Iterator[Edit]:
+    is_enabled_in_one = versions.differ(lambda topology: port_id in topology.ports and topology.ports[port_id].admin_up)
+    return port_edits(versions, port_id) if is_enabled_in_one else presence_edits(versions, port_id)
 
 
 def _setting_edits(versions: Versions, name: str, old: Port | Device, new: Port | Device) -> Iterator[Edit]:

@@ -17,12 +17,12 @@ def requests_behind(versions: Versions, rule: Rule, prefixes: Sequence[str]) -> 
     role, owner = versions.own.chain_owner(rule.chain_id)
     if role.startswith("OS_PORT_"):
         yield from _port_updates(versions, owner, rule)
-    if rule.type not in nat.TYPES:
-        return
-    for prefix in prefixes:
+    is_nat = rule.type in nat.TYPES
+    for prefix in prefixes if is_nat else ():
         yield from floating_ip_updates(versions, _without_length(prefix))
-    if versions.differ(lambda topology: _gateway(topology, owner)):
-        yield Edit(owner, f"the gateway of {names.device(versions.own, owner)} was changed", by_neutron=True)
+    guards_gateway = bool(rule.condition.in_ports or rule.condition.out_ports)
+    if is_nat or guards_gateway:
+        yield from _gateway_updates(versions, owner)
 
 
 def accounts_for_rule(versions: Versions, rule: Rule) -> bool:
@@ -90,9 +90,15 @@ def _without_length(prefix: str) -> str:
     return prefix.removesuffix("/128" if ":" in prefix else "/32")
 
 
-def _gateway(topology: Topology, router_id: str) -> tuple[str | None, bool | None] | None:
-    router = topology.neutron.routers.get(router_id)
-    return (router.gateway_port_id, router.snat) if router else None
+def _gateway_updates(versions: Versions, router_id: str) -> Iterator[Edit]:
+    old, new = versions.read(lambda topology: topology.neutron.routers.get(router_id))
+    if old is None or new is None:
+        return
+    router = names.device(versions.later, router_id)
+    if old.gateway_port_id != new.gateway_port_id:
+        yield Edit(router_id, f"the gateway of {router} was {'set' if new.gateway_port_id else 'cleared'}", by_neutron=True)
+    elif old.snat != new.snat:
+        yield Edit(router_id, f"SNAT of {router} was switched {'on' if new.snat else 'off'}", by_neutron=True)
 
 
 def _extra_routes(topology: Topology, router_id: str) -> list[tuple[str, str | None]]:

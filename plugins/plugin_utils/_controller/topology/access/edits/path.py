@@ -43,10 +43,10 @@ class _Hop:
 
 
 class Found(NamedTuple):
-    """applied: the rules that the packet matched at that place, in either version."""
+    """place: None if it is not known. applied: the rules that the packet matched at that place, in either version."""
 
     edit: Edit
-    place: Place
+    place: Place | None = None
     applied: Sequence[Rule] = ()
 
 
@@ -89,7 +89,7 @@ def _hops(outcome: Outcome, is_reply: bool) -> _Path:
 
 
 def _suspects(good: _Path, bad: _Path) -> list[Place]:
-    """All places, the likeliest first: that of the failing packet's last step, and then those from where the paths part."""
+    """All places, the likeliest first: where the failing packet stops, and then those from where the paths part."""
     common = 0
     for (place, hop), (other_place, other_hop) in zip(good.items(), bad.items(), strict=False):
         if (place, hop.packet) != (other_place, other_hop.packet):
@@ -97,8 +97,17 @@ def _suspects(good: _Path, bad: _Path) -> list[Place]:
         common += 1
     fork = max(common - 1, 0)
     places = list(good)
-    last = [place for place, hop in bad.items() if hop.steps][-1:]
-    return list(dict.fromkeys([*filter(good.__contains__, last), *places[fork:], *reversed(places[:fork]), *bad]))
+    return list(dict.fromkeys([*_where_it_stops(places, bad), *places[fork:], *reversed(places[:fork]), *bad]))
+
+
+def _where_it_stops(places: list[Place], bad: _Path) -> list[Place]:
+    """The place of its last step. Unless a rule drops it there, also the next one: a missing route or announcement leaves no step."""
+    last = next((place for place, hop in reversed(bad.items()) if hop.steps), None)
+    if last is None or last not in places:
+        return []
+    if any(rule.type in ("drop", "reject") for rule in bad[last].rules):
+        return [last]
+    return places[places.index(last) :][:2]
 
 
 def _rules_at(path: _Path, place: Place) -> list[Rule]:

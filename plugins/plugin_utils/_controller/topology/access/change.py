@@ -1,0 +1,175 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""All that one edit did to connections, in an operator's words."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import chain
+from typing import Literal, NamedTuple
+
+from ..explain import names
+from ..guests import Guest
+from ..model import group_by
+from ..symbolic import OUTSIDE, Connections, Space
+from ..symbolic.wording import EVERY_ADDRESS, Addresses, Wording
+from .attribution import Part
+from .ends import THE_OUTSIDE, each_address, receiver_name
+from .snapshot import Snapshot
+from .witness import Cause
+
+Kind = Literal["lost", "opened", "gained", "unknown"]
+
+
+class End(NamedTuple):
+    """A source or destination.
+
+    id        UUID of the port or router; empty for addresses outside, or of no known owner
+    label     the name, with the address unless that is the VM's only fixed one
+    services  of a destination, those that changed
+    """
+
+    name: str
+    id: str
+    addresses: Addresses
+    label: str
+    services: tuple[str, ...] = ()
+
+    @classmethod
+    def of_guest(cls, guest: Guest) -> End:
+        return cls(guest.name, guest.port_id, Addresses((guest.address,)), guest.name)
+
+    @classmethod
+    def of_addresses(cls, addresses: Addresses, services: tuple[str, ...] = (), everywhere: str = THE_OUTSIDE) -> End:
+        name = everywhere if addresses.prefixes == EVERY_ADDRESS.prefixes else names.listing(addresses.prefixes)
+        return cls(name, "", addresses, f"{name} but {names.listing(addresses.excepted)}" if addresses.excepted else name, services)
+
+
+class Change(NamedTuple):
+    """Connections that changed in one way for one reason.
+
+    kind           opened: gained from the outside. unknown: they can no longer be computed
+    is_uniform     it holds for each source, each destination but the source itself, and each service. Otherwise for some of each
+    on_some_paths  they pass in both versions, but in one only by some uplinks, routes or pool members
+    """
+
+    kind: Kind
+    sources: Sequence[End]
+    destinations: Sequence[End]
+    services: tuple[str, ...]
+    cause: Cause
+    is_uniform: bool = True
+    on_some_paths: bool = False
+
+
+def plain_services(space: Space, wording: Wording, services: Connections) -> tuple[str, ...]:
+    """Fragments are named only if no whole packet is concerned, and ICMP's types only if pings are not."""
+    whole = services & space.unfragmented
+    first = services & space.first_fragments
+    if not whole and first and services & space.later_fragments:
+        return tuple(word.removeprefix("first ") for word in wording.services(first))
+    if not whole:
+        return wording.services(services)
+    if whole & space.pings:
+        whole |= space.icmp & space.unfragmented
+    return tuple(word.removesuffix("/any") for word in wording.services(whole))
+
+
+class Describer:
+    """Turns parts of differences into changes. snapshot: the version in which they pass."""
+
+    def __init__(self, snapshot: Snapshot, other: Snapshot) -> None:
+        self._snapshot = snapshot
+        self._space = snapshot.space
+        self._wording = Wording(snapshot.space)
+        # Each tenant's own networks are missing from its outside. To list them as exceptions would only confuse.
+        private = snapshot.routed_inside | other.routed_inside
+        self._clients, self._servers = (
+            (snapshot.outside(variable) & other.outside(variable)) - variable.within(private)
+            for variable in (self._space.client, self._space.server)
+        )
+        self._unhidden = self._servers | ~self._space.receiver.equal_to(OUTSIDE)
+
+    def changes(self, kind: Kind, parts: Iterable[Part]) -> Iterator[Change]:
+        """One for each edit and direction: from the outside, to it, or inside the cloud."""
+        by_edit = group_by(parts, lambda part: f"{part.cause.edit.object_id} {part.cause.edit.text}")
+        for of_edit in by_edit.values():
+            inward = [part for part in of_edit if part.senders[0].passing is None]
+            if inward:
+                yield self._change("opened" if kind == "gained" else kind, self._foremost(inward))
+            of_guests = [part for part in self._foremost(of_edit) if part.senders[0].passing]
+            for of_direction in group_by(of_guests, self._direction).values():
+                yield self._change(kind, of_direction)
+
+    def _direction(self, part: Part) -> str:
+        return "outward" if part.connections & self._space.receiver.equal_to(OUTSIDE) else "inside"
+
+    def unknown(self, cause: Cause, senders: Sequence[Guest | None], connections: Connections) -> Change:
+        """These have no known receiver."""
+        space = self._space
+        any_client = space.client.forget(connections)
+        destinations = [
+            End.of_addresses(self._wording.addresses(space.server, ranges), self._words(services), "any address")
+            for services, ranges in space.server.partition(any_client).items()
+        ]
+        sources = [End.of_guest(guest) if guest else End.of_addresses(EVERY_ADDRESS) for guest in senders]
+        return Change("unknown", sources, destinations, self._words(space.server.forget(any_client)), cause, is_uniform=False)
+
+    def _foremost(self, parts: list[Part]) -> list[Part]:
+        """Without the fragments and ICMP errors that go with a change, unless they are all of it."""
+        for kept in (~self._space.one_way, self._space.unfragmented):
+            narrowed = [part._replace(connections=part.connections & kept) for part in parts if part.connections & kept]
+            if narrowed:
+                return narrowed
+        return parts
+
+    def _change(self, kind: Kind, parts: Sequence[Part]) -> Change:
+        space = self._space
+        by_sender: dict[Guest | None, Connections] = defaultdict(lambda: space.nothing)
+        for part in parts:
+            possible = space.possibly(part.connections)
+            for sender in part.senders:
+                by_sender[sender.passing] |= possible
+        united = space.union(set(by_sender.values()))
+        any_client = space.client.forget(united)
+        destinations = list(self._destinations(any_client))
+        services = self._words(space.receiver.forget(space.server.forget(any_client)))
+        sources, have_all = self._outside_sources(united) if None in by_sender else self._guest_sources(by_sender, united)
+        is_uniform = have_all and all(end.services == services for end in destinations)
+        return Change(kind, sources, destinations, services, parts[0].cause, is_uniform)
+
+    def _outside_sources(self, connections: Connections) -> tuple[list[End], bool]:
+        """With whether each has all of the connections."""
+        client = self._space.client
+        classes = client.partition(connections)
+        ranges = sorted((values for ranges in classes.values() for values in ranges), key=lambda values: values.start)
+        have_all = len(client.partition((connections & self._clients) or connections)) == 1
+        return [End.of_addresses(self._wording.addresses(client, ranges, self._clients))], have_all
+
+    def _guest_sources(self, by_sender: dict[Guest | None, Connections], united: Connections) -> tuple[list[End], bool]:
+        """Likewise."""
+        guests = list(filter(None, by_sender))
+        expected = (united & self._unhidden) or united
+        lacking = (expected - by_sender[guest] - self._space.receiver.equal_to(guest.port_id) for guest in guests)
+        return list(map(End.of_guest, guests)), not any(lacking)
+
+    def _destinations(self, connections: Connections) -> Iterator[End]:
+        space = self._space
+        for at_addresses, addresses in space.server.partition(connections).items():
+            for services, numbers in space.receiver.partition(at_addresses).items():
+                for number in chain.from_iterable(numbers):
+                    yield from self._ends_of(space.receiver.names[number], addresses, self._words(services))
+
+    def _ends_of(self, receiver: str, ranges: Sequence[range], services: tuple[str, ...]) -> Iterator[End]:
+        if receiver == OUTSIDE:
+            yield End.of_addresses(self._wording.addresses(self._space.server, ranges, self._servers), services)
+            return
+        name = receiver_name(self._snapshot.topology, receiver)
+        fixed = tuple(guest.address for guest in self._snapshot.guests.by_port.get(receiver, ()))
+        for addresses in each_address(self._wording, self._space.server, ranges):
+            is_implied = addresses.prefixes == fixed or name.endswith(f" {addresses}")
+            yield End(name, receiver, addresses, name if is_implied else f"{name} at {names.listing(addresses.prefixes)}", services)
+
+    def _words(self, services: Connections) -> tuple[str, ...]:
+        return plain_services(self._space, self._wording, services)

@@ -1,0 +1,50 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Names for the ends of connections."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import Literal
+
+from ..explain import names
+from ..model import Topology, is_neutrons_own
+from ..symbolic import OUTSIDE
+from ..symbolic.sets import AddressVariable
+from ..symbolic.wording import Addresses, Wording
+
+ReceiverKind = Literal["vm", "router", "service", "outside"]
+THE_OUTSIDE = "the outside"
+_LONGEST_RUN = 8  # more consecutive addresses on one port are a network behind it
+
+
+def receiver_kind(topology: Topology, receiver: str) -> ReceiverKind:
+    """service: a port of DHCP, of a load balancer or of a service container."""
+    if receiver == OUTSIDE:
+        return "outside"
+    if receiver not in topology.ports:
+        return "router"
+    is_service = topology.ports[receiver].kind == "router" or is_neutrons_own(topology.neutron.ports.get(receiver))
+    return "service" if is_service else "vm"
+
+
+def receiver_name(topology: Topology, receiver: str) -> str:
+    kind = receiver_kind(topology, receiver)
+    if kind == "outside":
+        return THE_OUTSIDE
+    if kind == "router":
+        return str(names.device(topology, receiver))
+    port = names.port(topology, receiver)
+    return port.name if kind == "vm" else str(port)
+
+
+def each_address(wording: Wording, variable: AddressVariable, ranges: Sequence[range]) -> Iterator[Addresses]:
+    """The addresses of one receiver one by one, and then the networks that it routes."""
+    networks = []
+    for values in ranges:
+        if values.stop - values.start > _LONGEST_RUN:
+            networks.append(values)
+        else:
+            yield from (Addresses((variable.text(number),)) for number in values)
+    if networks:
+        yield wording.addresses(variable, networks)

@@ -1,0 +1,73 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""One version of a cloud, as its senders see it."""
+
+from __future__ import annotations
+
+from functools import cache, cached_property
+
+from ...network.prefixes import is_ipv4, is_within
+from ..guests import Guest, Guests
+from ..model import Topology
+from ..reachability import Undecided
+from ..symbolic import Connections, Engine, Fate, Row, Space
+from ..symbolic.sets import AddressVariable
+
+_PRIVATE = ("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16")
+
+
+class Snapshot:
+    """A topology with its guests and its engine."""
+
+    def __init__(self, topology: Topology, space: Space) -> None:
+        self.topology = topology
+        self.space = space
+        self.guests = Guests(topology)
+        self.engine = Engine(topology, space)
+        self.undecided = Undecided(topology)
+        self.linked_to = cache(self._linked_to)
+        self.outside = cache(self.engine.outside)
+
+    def row(self, sender: Guest | None) -> Row:
+        """None stands for the outside, which enters by any edge router."""
+        if sender:
+            return self.engine.row(sender)
+        return Row(self.space, (term for edge in self.topology.uplinks for term in self.engine.row_from_outside(edge).terms))
+
+    def unknown(self, row: Row) -> dict[str, Connections]:
+        """The connections that could not be computed on some path, by reason."""
+        return {reason: self.space.possibly(unknown) for reason, unknown in row.by_end(Fate.UNKNOWN, self.space.valid).items()}
+
+    def home_of(self, end: str) -> tuple[str, ...]:
+        """A port's network and then its routers; of a router, itself. The routers on an external network are other tenants'."""
+        device = self.topology.ports[end].device_id if end in self.topology.ports else end
+        is_private_network = device in self.topology.bridges and device not in self.topology.neutron.external_networks
+        return (device, *self.linked_to(device)) if is_private_network else (device,)
+
+    def outside_for(self, end: str, variable: AddressVariable) -> Connections:
+        """The addresses outside, without those that the private networks of a port's own routers hide."""
+        own = frozenset(prefix for router in self.home_of(end) for prefix in self._private_networks.get(router, ()))
+        return self.outside(variable) - variable.within(own)
+
+    @cached_property
+    def routed_inside(self) -> frozenset[str]:
+        """The private networks that some router is linked to, or sends to a next hop in the cloud."""
+        links = {port.id for port in self.topology.router_ports if port.peer_id}
+        routed = {route.destination for route in self.topology.routes.known if route.port_id in links}
+        return frozenset(filter(_is_private, routed)).union(*self._private_networks.values())
+
+    @cached_property
+    def _private_networks(self) -> dict[str, set[str]]:
+        """By router, those that it is linked to."""
+        networks: dict[str, set[str]] = {}
+        for port in self.topology.router_ports:
+            if port.peer_id and _is_private(port.network):
+                networks.setdefault(port.device_id, set()).add(str(port.network))
+        return networks
+
+    def _linked_to(self, device: str) -> list[str]:
+        return [port.peer.device_id for port in self.topology.device(device).ports.known if port.peer]
+
+
+def _is_private(prefix: str | None) -> bool:
+    return is_ipv4(prefix) and is_within(str(prefix), _PRIVATE)
