@@ -191,6 +191,10 @@ class NeutronObjects:
         return {floating.address: floating for floating in self.floating_ips.values() if floating.port_id}
 
     @cached_property
+    def port_macs(self) -> set[str | None]:
+        return {port.mac for port in self.ports.values()}
+
+    @cached_property
     def subnets_by_network(self) -> dict[str, list[NeutronSubnet]]:
         return group_by(self.subnets.values(), lambda subnet: subnet.network_id)
 

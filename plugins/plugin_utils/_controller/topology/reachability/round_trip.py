@@ -11,7 +11,7 @@ from functools import cached_property
 
 from ...network.endpoint import Endpoint
 from ...network.packet import ARP, ARP_REQUEST, BROADCAST_ADDRESS, BROADCAST_MAC, ICMP, TCP, UDP, Packet, first_packet
-from ...network.prefixes import MalformedAddress
+from ...network.prefixes import MalformedAddress, contains
 from ...network.service import Service
 from ..audit.networks import after_subnet_update, restore_leases
 from ..explain import changes, names
@@ -20,6 +20,7 @@ from ..explain.remedies import remedy
 from ..links import device_of, nearest_uplinks, subnet_of
 from ..model import NotSimulated, Port, Topology
 from ..simulation import Disposition, DropReason, Ending, Outcome, State, StepKind, World, dhcp, simulate
+from ..simulation.bridge import claimed_addresses, takes_frame
 from ..simulation.router import UNKNOWN_MAC, is_plugged, own_addresses
 from .decision import Decider, Decision
 from .next_hop import next_hop
@@ -209,26 +210,29 @@ class _Conversation:
             yield RoundTrip(Reachability.BLOCKED, decision=Decision(network, f"{network} gives its VMs no gateway", fix))
             return
         for arp in self._simulate(source.port, Packet(mac, BROADCAST_MAC, address, neighbour, ARP_REQUEST, ether_type=ARP)):
-            neighbour_mac = self._learned_mac(arp, neighbour)
+            neighbour_mac, holder = self._arp_answer(arp, neighbour)
             if neighbour_mac is None:
                 yield self._conclude_unanswered_arp(arp, neighbour)
-            else:
-                yield from self._send_request(str(source.port), replace(packet, destination_mac=neighbour_mac), arp.conditions)
+                continue
+            learned = {(holder.device_id, neighbour_mac): holder.id} if holder else {}
+            state = State(macs=learned, addresses=self._claims)
+            yield from self._send_request(str(source.port), replace(packet, destination_mac=neighbour_mac), arp.conditions, state)
 
-    def _learned_mac(self, arp: Outcome, neighbour: str) -> str | None:
-        """The MAC address that the sender learns: from MidoNet, or from the VM that has the address."""
+    def _arp_answer(self, arp: Outcome, neighbour: str) -> tuple[str | None, Port | None]:
+        """The MAC address that the sender learns, if any, and the port of the VM that answers, unless MidoNet does."""
         if arp.disposition is Disposition.ANSWERED:
-            return arp.answer.endings[0].packet.source_mac if arp.answer else UNKNOWN_MAC
+            return arp.answer.endings[0].packet.source_mac if arp.answer else UNKNOWN_MAC, None
         goal = self.question.destination
         for ending in arp.endings:
-            port = self.topology.neutron.ports.get(ending.port or "")
-            if ending.disposition is Disposition.DROPPED:
+            port = self.topology.ports.get(ending.port or "")
+            if port is None or ending.disposition is Disposition.DROPPED:
                 continue
-            if ending.port == goal.port and neighbour == goal.address:
-                return goal.mac
-            if port and port.may_use(neighbour):
-                return port.mac
-        return None
+            if port.id == goal.port and neighbour == goal.address:
+                return goal.mac, port
+            for prefix, mac in claimed_addresses(self.topology, port) if port.is_active else ():
+                if contains(prefix, neighbour):
+                    return mac, port
+        return None, None
 
     def _conclude_unanswered_arp(self, arp: Outcome, neighbour: str) -> RoundTrip:
         goal = self.question.destination
@@ -273,9 +277,9 @@ class _Conversation:
 
     # Arriving and replying
 
-    def _send_request(self, port_id: str, packet: Packet, before: Sequence[str]) -> Iterator[RoundTrip]:
+    def _send_request(self, port_id: str, packet: Packet, before: Sequence[str], state: State | None = None) -> Iterator[RoundTrip]:
         claimed = [f"{address} answers ARP" for _bridge, address in self._claims]
-        for request in self._simulate(port_id, packet):
+        for request in self._simulate(port_id, packet, state):
             conditions = _joined([*claimed, *before], request.conditions)
             if conditions is None:
                 continue
@@ -298,23 +302,14 @@ class _Conversation:
 
     def _is_at(self, port: Port, goal: Endpoint, packet: Packet) -> bool:
         if goal.kind == "vm":
-            return port.id == goal.port and not self._is_for_other_mac(port, packet)
+            return port.id == goal.port and takes_frame(self.topology, port, packet)
         if goal.kind == "outside":
             # A bridge port that is not Neutron's leads to a physical network.
             return port.is_uplink or (port.kind == "bridge" and port.id not in self.topology.neutron.ports)
         if port.is_uplink:
             turns_back = self.question.source.kind == "outside"
             return goal.kind == "address" and not turns_back and not self._is_router_address(goal.address)
-        return self._has_destination_mac(port, packet)
-
-    def _has_destination_mac(self, port: Port, packet: Packet) -> bool:
-        """Neutron's MAC address of the port, or a further one that the bridge has learned there, such as VRRP's virtual one."""
-        neutron_port = self.topology.neutron.ports.get(port.id)
-        if neutron_port is None or neutron_port.mac == packet.destination_mac:
-            return True
-        if self._is_for_other_mac(port, packet):
-            return False
-        return self.topology.bridges.resolve(port.device_id).port_of_mac(packet.destination_mac) == port.id
+        return takes_frame(self.topology, port, packet)
 
     def _is_router_address(self, address: str | None) -> bool:
         """A packet for a router, a load balancer or a floating IP that leaves the cloud has missed it."""
@@ -322,13 +317,6 @@ class _Conversation:
             return True
         router_ports = (port for port in self.topology.ports.values() if port.kind == "router")
         return any(address in own_addresses(self.topology, port) for port in router_ports)
-
-    def _is_for_other_mac(self, port: Port, packet: Packet) -> bool:
-        """A VM ignores such a frame, which reaches it by flooding. With allowed address pairs it may have further MAC addresses."""
-        neutron_port = self.topology.neutron.ports.get(port.id)
-        if neutron_port is None or neutron_port.address_pairs or neutron_port.port_security is False:
-            return False
-        return packet.destination_mac not in (neutron_port.mac, UNKNOWN_MAC, BROADCAST_MAC)
 
     def _check_delivery(self, request: Outcome, arrival: Ending | None, conditions: tuple[str, ...]) -> RoundTrip:
         """The end of a packet that gets no reply."""

@@ -4,8 +4,9 @@
 
 from __future__ import annotations
 
-from ...network.packet import ARP, ARP_REQUEST, BROADCAST_MAC, is_multicast_mac
-from ..model import Bridge, Device, NeutronPort, NotSimulated, Port, Topology
+from ...network.packet import ARP, ARP_REQUEST, BROADCAST_MAC, Packet, is_multicast_mac
+from ...network.prefixes import contains
+from ..model import Bridge, Device, NotSimulated, Port, Topology
 from .chains import run_filters
 from .outcome import DropReason, StepKind
 from .walk import Walk
@@ -53,8 +54,27 @@ def claimed_addresses(topology: Topology, port: Port) -> list[tuple[str, str]]:
     return [(prefix, neutron_port.mac) for prefix in prefixes if neutron_port.mac]
 
 
-def may_have_other_macs(port: NeutronPort) -> bool:
-    return bool(port.address_pairs) or port.port_security is False
+def takes_frame(topology: Topology, port: Port, packet: Packet) -> bool:
+    """Whether the VM on a port takes a frame that is delivered to it. Raises NotSimulated or MalformedAddress."""
+    prefixes = accepted_destinations(topology, port, packet.destination_mac)
+    return prefixes is None or any(contains(prefix, packet.destination) for prefix in prefixes)
+
+
+def accepted_destinations(topology: Topology, port: Port, mac: str) -> list[str] | None:
+    """The addresses for which the VM on a port takes frames to a MAC address; None: all. Raises NotSimulated.
+
+    With allowed pairs or without port security, a VM may have further MAC addresses, such as VRRP's virtual one.
+    """
+    neutron_port = topology.neutron.ports.get(port.id)
+    if neutron_port is None or port.kind != "bridge" or mac in (neutron_port.mac, BROADCAST_MAC):
+        return None
+    pairs = neutron_port.address_pairs or []
+    if not pairs and neutron_port.port_security is not False:
+        return []
+    was_learned_here = topology.bridges.resolve(port.device_id).port_of_mac(mac) == port.id
+    if mac in topology.neutron.port_macs:  # a pair may have that of the port that reserves its address
+        return pairs if was_learned_here else []
+    return None if was_learned_here else pairs
 
 
 def _filter(walk: Walk, chain: str | None) -> None:

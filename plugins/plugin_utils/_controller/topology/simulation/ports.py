@@ -50,9 +50,10 @@ def enter(walk: Walk, port: Port) -> list[Ending]:
     walk.passed.add(walk.device)
     endings = []
     out_ports = _forward(walk, port)
-    packet = walk.packet
+    packet, direction_was_asked = walk.packet, walk.direction_was_asked
     for out_port in out_ports:
-        walk.packet = packet
+        # A flood ends once the receiver has spoken, so no connection may rely on what the other copies meet.
+        walk.packet, walk.direction_was_asked = packet, direction_was_asked
         endings += run_to_end(walk, partial(leave, walk, out_port))
     return endings
 
@@ -67,7 +68,8 @@ def leave(walk: Walk, port: Port) -> list[Ending]:
     walk.out_port = port
     _filter(walk, port, port.out_filter)
     if port.is_bound:
-        _track_connection(walk)
+        if bridge.takes_frame(walk.topology, port, walk.packet):
+            _track_connection(walk)
         return [walk.ending(Disposition.DELIVERED)]
     if not port.peer_id:
         walk.drop(DropReason.PORT_UNPLUGGED)

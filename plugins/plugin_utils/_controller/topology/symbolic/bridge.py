@@ -8,7 +8,6 @@ from collections.abc import Mapping
 from functools import partial
 
 from ..model import Bridge, Port
-from ..simulation.bridge import claimed_addresses, may_have_other_macs
 from .flow import Flow
 from .leg import Leg
 from .neighbours import ResolvedMac
@@ -27,33 +26,19 @@ def _split_by_neighbour(flow: Flow) -> list[Flow]:
         return [flow]
     was_translated_since = resolved.address is not flow.state.destination
     flows = []
-    for connections, address, mac in resolved.table.neighbours(resolved.address):
+    for connections, address, (mac, holder) in resolved.table.neighbours(resolved.address):
         part = flow.only(connections)
         if part:
-            flows.append(part.rewrite(destination_mac=mac, destination=flow.state.destination if was_translated_since else address))
+            destination = flow.state.destination if was_translated_since else address
+            flows.append(part.rewrite(destination=destination, destination_mac=mac, learned_port=holder))
     return flows
 
 
 def _switch(leg: Leg, learned: Mapping[str | None, Port], bridge: Bridge, flow: Flow) -> None:
-    mac = str(flow.state.destination_mac)
-    port = learned.get(mac) or leg.context.neighbour_table(bridge).port_of(mac)
-    for accepted in leg.run_filters(bridge.id, [bridge.out_filter], flow.rewrite(out_port=port and port.id)):
-        deliveries = [(port, accepted)] if port else _flood(leg, bridge, accepted)
-        for out_port, part in deliveries:
-            if out_port.id != flow.state.in_port:
-                leg.attempt(leg.leave, out_port, part)
-
-
-def _flood(leg: Leg, bridge: Bridge, flow: Flow) -> list[tuple[Port, Flow]]:
-    """Only the copies that a VM takes: for its MAC address, or else for one of its allowed pairs, which may have another."""
     table = leg.context.neighbour_table(bridge)
-    owner = table.owners.get(str(flow.state.destination_mac))
-    if owner:
-        return [(owner, flow.rewrite(out_port=owner.id))]
-    copies = []
-    for port in table.flooded_ports():
-        neutron_port = leg.topology.neutron.ports.get(port.id)
-        if neutron_port and may_have_other_macs(neutron_port):
-            addresses = [prefix for prefix, _mac in claimed_addresses(leg.topology, port)]
-            copies.append((port, flow.only(leg.context.within_any(flow.state.destination, addresses)).rewrite(out_port=port.id)))
-    return copies
+    mac = str(flow.state.destination_mac)
+    port = flow.state.learned_port or learned.get(mac) or table.port_of(mac)
+    for accepted in leg.run_filters(bridge.id, [bridge.out_filter], flow.rewrite(out_port=port and port.id, learned_port=None)):
+        for out_port in [port] if port else table.flooded_ports(mac):
+            if out_port.id != flow.state.in_port:
+                leg.attempt(leg.leave, out_port, accepted if port else accepted.rewrite(out_port=out_port.id))

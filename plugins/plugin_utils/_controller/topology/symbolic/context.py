@@ -8,7 +8,7 @@ from collections.abc import Iterator, Sequence
 from functools import cache, cached_property, partial
 from typing import Any, TypeVar
 
-from ...network.packet import ECHO_REPLY
+from ...network.packet import ARP, ECHO_REPLY
 from ..announcements import Announcements
 from ..explain import drops
 from ..model import Device, NotSimulated, Router, Rule, Topology
@@ -40,6 +40,8 @@ class Context:
         self.vips = cache(partial(balancer.enabled_vips, topology))
         self.members = cache(partial(balancer.members_up, topology))
         self.is_fixed_drop = cache(partial(_is_fixed_drop, topology))
+        self.filters_arp = cache(partial(_filters_arp, topology))
+        self.snat_addresses = cache(partial(_snat_addresses, topology))
         # States are compared by the identity of their expressions, so there must be one of each.
         self.transport_field = cache(partial(TransportField, space))
         self.picked_port = cache(partial(PickedPort, space))
@@ -150,3 +152,16 @@ def _is_fixed_drop(topology: Topology, rule: Rule) -> bool:
     """Whether Neutron's translation gives every port or router this drop, so that nobody chose it."""
     role, _owner = topology.chain_owner(rule.chain_id)
     return role == "OS_PORT_ANTI_SPOOF" or drops.is_default_deny(topology, rule) or drops.guards_snat(topology, rule)
+
+
+def _filters_arp(topology: Topology, bridge: Device) -> bool:
+    """Whether a rule may drop a flooded ARP request. If none can, nobody needs to follow one from each VM to each other."""
+    rules = topology.rules_reached([bridge.out_filter, *(port.out_filter for port in bridge.ports.known)])
+    dropping = (rule.condition for rule in rules if rule.type in ("drop", "reject"))
+    return any((condition.ether_type, condition.inverted) != (ARP, ["ether_type"]) for condition in dropping)
+
+
+def _snat_addresses(topology: Topology, device: Device) -> frozenset[str]:
+    """The source addresses that a router and its ports give to packets."""
+    chains = [*device.filters, *(chain for port in device.ports.known for chain in port.filters)]
+    return frozenset(target.first_address for rule in topology.rules_reached(chains) if rule.type == "snat" for target in rule.nat_targets)

@@ -186,7 +186,7 @@ class _Replies(ReplyLeg):
         """Fill in the MAC address that the summary had to leave open, and go on."""
         mac = flow.state.destination_mac
         if isinstance(mac, ResolvedMac):
-            flow = self.resolve(device.id, flow.state.destination, flow)
+            flow = self.resolve(mac.table, flow.state.destination, flow)
         elif mac is None and isinstance(device, Bridge):
             flow = flow.rewrite(destination_mac=request.source_mac)
         self.attempt(self.cross, device, flow)

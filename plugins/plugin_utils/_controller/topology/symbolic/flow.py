@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from typing import Any, NamedTuple, TypeVar
 
 from ...network.packet import IPV4
-from ..model import NotSimulated
+from ..model import NotSimulated, Port
 from .expressions import Address, PortNumber, TransportField, where_equal
 from .neighbours import ResolvedMac
 from .sets import Connections, Expression, Variable
@@ -45,7 +45,8 @@ class Binding(NamedTuple):
 class State(NamedTuple):
     """The counterpart of the simulator's Walk. It has every attribute that simulation/conditions.py names.
 
-    choices  how many of Space.choices are used up
+    learned_port  where the answer to ARP for destination_mac came from; the bridge prefers that to its MAC table
+    choices       how many of Space.choices are used up
     """
 
     source: Address
@@ -55,6 +56,7 @@ class State(NamedTuple):
     protocol: int | Expression
     source_mac: str | None = None
     destination_mac: str | ResolvedMac | None = None
+    learned_port: Port | None = None
     ether_type: int = IPV4
     is_return: bool | Expression = False
     first_port: str | None = None

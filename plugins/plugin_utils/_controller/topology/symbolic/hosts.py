@@ -13,11 +13,11 @@ from ...network.prefixes import network
 from ..guests import Guest
 from ..model import Port, Topology
 from ..reachability.next_hop import ON_LINK, routes_of
-from ..simulation.bridge import may_have_other_macs
 from ..simulation.values import Prefix
 from .expressions import having
 from .flow import Flow, State, merge
 from .leg import Leg
+from .neighbours import NeighbourTable
 from .rows import OUTSIDE
 from .sets import Connections
 
@@ -53,9 +53,24 @@ def _send_via(leg: Leg, gateway: str, port: Port, flow: Flow) -> None:
         source_port=no_port,
         destination_port=no_port,
     )
-    admitted = leg.admit(port, arp)
-    asked = [request.connections for part in admitted for request in leg.run_filters(port.device_id, [port.device.in_filter], part)]
-    leg.attempt(leg.enter, port, leg.resolve(port.device_id, next_hop, flow.only(leg.space.union(asked))))
+    bridge = leg.topology.bridges.resolve(port.device_id)
+    table = leg.context.neighbour_table(bridge)
+    if table.shadows_others(port):
+        table = leg.context.neighbour_table(bridge, port)
+    requests = [request for admitted in leg.admit(port, arp) for request in leg.run_filters(bridge.id, [bridge.in_filter], admitted)]
+    heard = leg.space.union(request.connections - _unheard(leg, table, request) for request in requests)
+    leg.attempt(leg.enter, port, leg.resolve(table, next_hop, flow.only(heard)))
+
+
+def _unheard(leg: Leg, table: NeighbourTable, arp: Flow) -> Connections:
+    """The connections whose ARP request is flooded, and then dropped on its way to the VM that would answer."""
+    unheard = leg.space.nothing
+    bridge = table.bridge
+    for connections, holder in table.holders(arp.state.destination) if leg.context.filters_arp(bridge) else ():
+        flooded = leg.run_filters(bridge.id, [bridge.out_filter], arp.only(connections))
+        heard = [copy for part in flooded for copy in leg.run_filters(bridge.id, [holder.out_filter], part.rewrite(out_port=holder.id))]
+        unheard |= connections - leg.space.union(copy.connections for copy in heard)
+    return unheard
 
 
 def send_from_outside(leg: Leg, port: Port, flow: Flow) -> None:
@@ -67,18 +82,12 @@ def send_from_outside(leg: Leg, port: Port, flow: Flow) -> None:
     leg.attempt(leg.enter, port, flow.rewrite(first_port=port.id, source_mac=_OUTSIDE_MAC, destination_mac=port.mac))
 
 
-def receiver_at(topology: Topology, port: Port, state: State) -> str | None:
-    """Who takes a frame that has left a bound port: the port's UUID, OUTSIDE, or None if nobody does."""
-    if port.active is False:
-        return None
-    if port.kind == "router":
-        return OUTSIDE if port.is_uplink else port.id
-    neutron_port = topology.neutron.ports.get(port.id)
-    if neutron_port is None:
-        # A neighbour's own address has become a constant. The rest is for a router on a physical network.
-        return port.id if isinstance(state.destination, str) else OUTSIDE
-    takes_frame = state.destination_mac == neutron_port.mac or may_have_other_macs(neutron_port)
-    return port.id if takes_frame else None
+def receiver_at(topology: Topology, port: Port, state: State) -> str:
+    """Who gets a frame that has left a bound port: the port's UUID, or OUTSIDE."""
+    is_physical_network = port.kind == "bridge" and port.id not in topology.neutron.ports
+    # A neighbour's own address has become a constant. All else goes through a router there.
+    is_routed_on = is_physical_network and not isinstance(state.destination, str)
+    return OUTSIDE if port.is_uplink or is_routed_on else port.id
 
 
 def send_reply(leg: Leg, port: Port, request: Flow) -> None:

@@ -10,11 +10,13 @@ from typing import TypeVar
 
 from ...network.prefixes import MalformedAddress
 from ..model import Bridge, NotSimulated, Port, Router
+from ..simulation.bridge import accepted_destinations
 from ..simulation.ports import MOST_DEVICES, listed_device, require_modelled, why_not_simulated
 from .chains import Filter
 from .context import Context
 from .expressions import Address
 from .flow import Flow, merge
+from .neighbours import NeighbourTable
 from .rows import Fate
 from .sets import Connections
 
@@ -76,9 +78,14 @@ class Leg(ABC):
             return
         for accepted in self.run_filters(port.device_id, [port.out_filter], self._past(port.id, flow)):
             if port.is_bound:
-                self.attempt(self.deliver, port, accepted)
+                self.attempt(self.deliver, port, self._taken_at(port, accepted))
             elif port.peer_id:
                 self.attempt(self.enter, self.topology.port(port.peer_id), accepted)
+
+    def _taken_at(self, port: Port, flow: Flow) -> Flow:
+        """Without the frames that the host behind a bound port ignores."""
+        prefixes = accepted_destinations(self.topology, port, str(flow.state.destination_mac)) if port.is_active else []
+        return flow if prefixes is None else flow.only(self.context.within_any(flow.state.destination, prefixes))
 
     def run_filters(self, device: str, chains: Iterable[str | None], flow: Flow) -> list[Flow]:
         """What each of the filters accepts."""
@@ -96,13 +103,17 @@ class Leg(ABC):
                 self.record(Fate.FILTERED, connections, rule.id)
         return result.passed
 
-    def resolve(self, bridge: str, next_hop: Address, flow: Flow) -> Flow:
+    def resolve(self, table: NeighbourTable, next_hop: Address, flow: Flow) -> Flow:
         """The part of a flow whose next hop answers ARP, addressed to it. Raises NotSimulated or MalformedAddress."""
-        table = self.context.neighbour_table(self.topology.bridges.resolve(bridge))
-        answered, mac = table.resolve(next_hop)
+        if isinstance(next_hop, str):
+            mac, holder = table.find(next_hop) or (None, None)
+            answered = flow.only(self.space.all_if(mac is not None)).rewrite(destination_mac=mac, learned_port=holder)
+        else:
+            resolved = table.resolve(next_hop)
+            answered = flow.only(resolved.answered).rewrite(destination_mac=resolved)
         if not table.is_complete:
-            self.record(Fate.UNKNOWN, flow.connections - answered, "the topology does not tell who answers ARP for the address")
-        return flow.only(answered).rewrite(destination_mac=mac)
+            self.record(Fate.UNKNOWN, flow.connections - answered.connections, "the topology does not tell who answers ARP for the address")
+        return answered
 
     def _past(self, place: str, flow: Flow) -> Flow:
         return flow.rewrite(passed=flow.state.passed | {place}) if place in self.context.named_devices else flow

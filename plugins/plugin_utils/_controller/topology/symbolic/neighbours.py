@@ -7,69 +7,99 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator
 from functools import cached_property
+from typing import NamedTuple
 
 from ...network.prefixes import contains, is_ipv4, network
 from ..model import Bridge, NotSimulated, Port, Topology
-from ..simulation.bridge import arp_listeners, claimed_addresses
+from ..simulation.bridge import accepted_destinations, arp_listeners, claimed_addresses
 from ..simulation.values import Prefix, Values
 from .expressions import Address, Piecewise
 from .sets import AddressVariable, Connections, Expression
 from .space import Space
 
 
+class Neighbour(NamedTuple):
+    """An answer to ARP. holder: the port of the VM that gives it, which the bridge learns from that; None if the bridge answers."""
+
+    mac: str
+    holder: Port | None = None
+
+
 class NeighbourTable:
     """The addresses of one bridge. Raises NotSimulated if its ports or its ARP table were not read, and MalformedAddress.
 
+    asker        a port that does not answer, because the requests are its own
     is_complete  nobody else answers ARP, because Neutron knows all who hear it
     """
 
-    def __init__(self, topology: Topology, space: Space, bridge: Bridge) -> None:
+    def __init__(self, topology: Topology, space: Space, bridge: Bridge, asker: Port | None = None) -> None:
         self._topology = topology
         self.space = space
         self.bridge = bridge
         self._resolved: dict[Address, ResolvedMac] = {}
         # The bridge answers for its routers and from its table. Otherwise the first VM that may use an address answers.
-        self._by_address = {entry.address: entry.mac for entry in bridge.arp_table.all()}
-        self._by_address.update((port.address, port.mac) for port in reversed(bridge.router_ports.all()) if port.address and port.mac)
-        self._by_prefix: dict[str, str] = {}
-        listeners = arp_listeners(bridge)
+        self._by_address = {entry.address: Neighbour(entry.mac) for entry in bridge.arp_table.all()}
+        for port in reversed(bridge.router_ports.all()):
+            if port.address and port.mac:
+                self._by_address[port.address] = Neighbour(port.mac)
+        self._by_prefix: dict[str, Neighbour] = {}
+        listeners = [port for port in arp_listeners(bridge) if port is not asker]
         for port in listeners:
             for prefix, mac in claimed_addresses(topology, port):
-                self._add_claim(prefix, mac)
+                self._add_claim(prefix, Neighbour(mac, port))
         self.is_complete = all(port.id in topology.neutron.ports for port in listeners)
 
-    def _add_claim(self, prefix: str, mac: str) -> None:
+    def _add_claim(self, prefix: str, neighbour: Neighbour) -> None:
         if not is_ipv4(prefix):
             return
         if network(prefix).num_addresses > 1:
-            self._by_prefix.setdefault(prefix, mac)
+            self._by_prefix.setdefault(prefix, neighbour)
             return
         address = prefix.removesuffix("/32")
-        self._by_address[address] = self.mac_of(address) or mac
+        self._by_address[address] = self.find(address) or neighbour
 
-    def mac_of(self, address: str) -> str | None:
-        in_prefixes = (mac for prefix, mac in self._by_prefix.items() if contains(prefix, address))
+    def find(self, address: str) -> Neighbour | None:
+        in_prefixes = (neighbour for prefix, neighbour in self._by_prefix.items() if contains(prefix, address))
         return self._by_address.get(address) or next(in_prefixes, None)
 
-    def resolve(self, address: Address) -> tuple[Connections, str | ResolvedMac | None]:
-        """The connections for whose address somebody answers, and the MAC address in that answer."""
-        if isinstance(address, str):
-            mac = self.mac_of(address)
-            return self.space.all_if(mac is not None), mac
+    def resolve(self, address: AddressVariable | Piecewise) -> ResolvedMac:
         if address not in self._resolved:
             self._resolved[address] = ResolvedMac(self, address)
-        return self._resolved[address].answered, self._resolved[address]
+        return self._resolved[address]
 
-    def neighbours(self, address: AddressVariable | Piecewise) -> Iterator[tuple[Connections, Address, str]]:
-        """For each neighbour: the connections that are addressed to it, their address (a constant if it is one), and its MAC address."""
+    def neighbours(self, address: AddressVariable | Piecewise) -> Iterator[tuple[Connections, Address, Neighbour]]:
+        """Each neighbour, with the connections that are addressed to it, and their address: a constant if there is only one."""
         candidates = address.pieces if isinstance(address, Piecewise) else self._by_address
         listed = sorted(filter(self._by_address.__contains__, candidates))
         for constant in listed:
             yield address.equal_to(constant), constant, self._by_address[constant]
         taken = self.space.union(map(address.equal_to, listed))
-        for prefix, mac in self._by_prefix.items():
-            yield address.within(Prefix(prefix)) - taken, address, mac
+        for prefix, neighbour in self._by_prefix.items():
+            yield address.within(Prefix(prefix)) - taken, address, neighbour
             taken |= address.within(Prefix(prefix))
+
+    def shadows_others(self, port: Port) -> bool:
+        """Whether a VM answers for addresses that another VM may use too, and would answer for if the first one asked."""
+        own = self._shared_prefixes.get(port, [])
+        others = (prefixes for other, prefixes in self._shared_prefixes.items() if other is not port)
+        return bool(own) and any(network(one).overlaps(network(theirs)) for prefixes in others for theirs in prefixes for one in own)
+
+    @cached_property
+    def _shared_prefixes(self) -> dict[Port, list[str]]:
+        """The allowed pairs that the ARP table does not settle."""
+        shared = defaultdict(list)
+        for port in self.owners.values():
+            for pair in self._topology.neutron.ports[port.id].address_pairs or ():
+                if is_ipv4(pair) and not self.bridge.mac_of_address(pair.removesuffix("/32")):
+                    shared[port].append(pair)
+        return shared
+
+    def holders(self, address: Address) -> list[tuple[Connections, Port]]:
+        """The ports of the VMs that must answer ARP themselves, each with the connections that are addressed to it."""
+        if isinstance(address, str):
+            neighbour = self.find(address)
+            return [(self.space.everything, neighbour.holder)] if neighbour and neighbour.holder else []
+        return self.resolve(address).holders
 
     def port_of(self, mac: str) -> Port | None:
         """The port that frames for a MAC address are forwarded to; None if they are flooded. Raises NotSimulated."""
@@ -79,12 +109,14 @@ class NeighbourTable:
         listed = self.bridge.port_of_mac(mac)
         return self._topology.port(listed) if listed else None
 
-    def flooded_ports(self) -> list[Port]:
-        """Raises NotSimulated unless Neutron tells which of them takes a frame."""
+    def flooded_ports(self, mac: str) -> list[Port]:
+        """Those whose VMs take a flooded frame. Raises NotSimulated unless Neutron tells which they are."""
+        if mac in self.owners:
+            return [self.owners[mac]]
         ports = self.bridge.ports.all()
         if not self.is_complete or any(port.peer and port.peer.kind == "bridge" for port in ports):
             raise NotSimulated("a frame is flooded, and the topology does not tell who has its MAC address")
-        return [port for port in ports if port.is_active]
+        return [port for port in ports if port.is_active and accepted_destinations(self._topology, port, mac)]
 
     @cached_property
     def owners(self) -> dict[str | None, Port]:
@@ -100,9 +132,12 @@ class ResolvedMac(Expression):
         super().__init__()
         self.table = table
         self.address = address
+        self.holders: list[tuple[Connections, Port]] = []
         self._by_mac: dict[str, Connections] = defaultdict(lambda: table.space.nothing)
-        for connections, _address, mac in table.neighbours(address):
-            self._by_mac[mac] |= connections
+        for connections, _address, neighbour in table.neighbours(address):
+            self._by_mac[neighbour.mac] |= connections
+            if neighbour.holder:
+                self.holders.append((connections, neighbour.holder))
         self.answered = table.space.union(self._by_mac.values())
 
     def equal_to(self, value: object) -> Connections:
@@ -118,6 +153,6 @@ class ResolvedMac(Expression):
     @cached_property
     def _by_port(self) -> dict[Port | None, list[Connections]]:
         by_port = defaultdict(list)
-        for mac, connections in self._by_mac.items():
-            by_port[self.table.port_of(mac) or self.table.owners.get(mac)].append(connections)
+        for connections, _address, (mac, holder) in self.table.neighbours(self.address):
+            by_port[holder or self.table.port_of(mac) or self.table.owners.get(mac)].append(connections)
         return by_port

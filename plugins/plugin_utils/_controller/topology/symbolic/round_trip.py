@@ -36,8 +36,6 @@ class RequestLeg(Leg):
 
     def deliver(self, port: Port, flow: Flow) -> None:
         receiver = hosts.receiver_at(self.topology, port, flow.state)
-        if receiver is None:
-            return
         self.record(Fate.ARRIVED, flow.connections, receiver)
         replies = self.replies_from(receiver, flow.state)
         replies.attempt(partial(hosts.send_reply, replies), port, flow.without(self.space.one_way))

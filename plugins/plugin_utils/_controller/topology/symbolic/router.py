@@ -109,7 +109,7 @@ def _address_to_next_hop(leg: Leg, port: Port, next_hop: NextHop, flow: Flow) ->
     peer = leg.topology.port(port.peer_id)
     if peer.kind == "router":
         return flow.rewrite(destination_mac=peer.mac)
-    return leg.resolve(peer.device_id, address, flow)
+    return leg.resolve(leg.context.neighbour_table(peer.device), address, flow)
 
 
 def _send(leg: Leg, port: Port, flow: Flow) -> None:

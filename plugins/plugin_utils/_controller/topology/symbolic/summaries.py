@@ -13,6 +13,7 @@ from typing import NamedTuple
 
 from ..model import Bridge, Port, Router
 from .context import Context
+from .expressions import having
 from .flow import Flow, State
 from .neighbours import ResolvedMac
 from .round_trip import ReplyLeg, RequestLeg
@@ -98,6 +99,8 @@ class _Replies(ReplyLeg):
             flow = self._suspend(flow)
         elif isinstance(flow.state.destination_mac, ResolvedMac):
             self._note_astray(flow)
+        elif isinstance(device, Router):  # it may be the sender's, whose bindings are not known here
+            self._note_astray(flow.only(having(self.space, flow.state.destination, self.context.snat_addresses(device))))
         if flow:
             super().cross(device, flow)
 

@@ -53,6 +53,7 @@ class Saboteur:
         self.routers = list(topology.routers.values())
         self.devices = [*topology.bridges.values(), *self.routers]
         self.added = 0
+        vars(topology).pop("rules", None)  # loading has cached them
 
     def change(self) -> None:
         changes = [self.add_filter] * 4 + [self.add_nat, self.add_route] * 2 + [self.delete] * 3 + [self.redirect_entry, self.disable]

@@ -13,6 +13,7 @@ from dataclasses import fields
 from functools import cache
 from random import Random
 
+import edge_cloud
 import pytest
 import real_neutron
 import recorded_cloud
@@ -50,6 +51,7 @@ CLOUDS = {
     "by hand": lambda: NeutronCloud().topology(),
     "5.6.0": loader(lambda: recorded_cloud.outputs_of(recorded_cloud.listings())),
     "real Neutron": loader(lambda: recorded_cloud.outputs_of(real_neutron.cloud()[0])),
+    "5.4.6 with failover addresses": lambda: edge_cloud.topology.__wrapped__(announced=True),
     "2015.06": loader(lambda: recorded_nsdb.redacted(recorded_nsdb.output_of(recorded_nsdb.recording("2015.06-agents")["tree"]))),
 }
 
