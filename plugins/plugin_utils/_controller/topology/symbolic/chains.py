@@ -36,24 +36,23 @@ class Filter:
         self.decided: dict[Rule | None, Connections] = {}
         self.unknown: dict[str, Connections] = {}
         undecided = self._enter(chain, flow, depth=0) if chain else [flow]
-        for returned in undecided:
-            self._decide(None, "accept", returned)
+        self._decide(None, "accept", list(filter(None, undecided)))
         self.passed = merge(self.passed)
 
     def _enter(self, chain: str, flow: Flow, depth: int) -> list[Flow]:
         """What returns from a chain, or runs out of it. A packet enters each chain once, and skips it after that."""
-        before = self._entered.get(chain, self._nothing)
-        self._entered[chain] = before | flow.connections
-        returned = []
-        if before and flow.only(before):
-            returned.append(flow.only(before))
-            flow = flow.without(before)
+        before = self._entered.get(chain)
+        skipping = []
+        if before is None:
+            self._entered[chain] = flow.connections
+        else:
+            self._entered[chain] |= flow.connections
+            skipping, flow = [flow.only(before)], flow.without(before)
         try:
-            instructions = self._context.chain(chain)
-        except (NotSimulated, MalformedAddress) as error:
-            self._give_up(flow.connections, error)
-            return returned
-        return returned + self._run(instructions, flow, depth)
+            return skipping + self._run(self._context.chain(chain), flow, depth)
+        except NotSimulated as error:
+            self._give_up(flow, flow.connections, error)
+            return skipping
 
     def _run(self, instructions: Sequence[Instruction], flow: Flow, depth: int) -> list[Flow]:
         returned: list[Flow] = []
@@ -61,6 +60,8 @@ class Filter:
         for instruction in instructions:
             if not remaining:
                 break
+            if instruction.asks_for_direction:
+                remaining = [part if part.state.direction_was_asked else part.rewrite(direction_was_asked=True) for part in remaining]
             continuing = []
             for part in remaining:
                 continuing += self._execute(instruction, part, returned, depth)
@@ -69,50 +70,50 @@ class Filter:
 
     def _execute(self, instruction: Instruction, flow: Flow, returned: list[Flow], depth: int) -> list[Flow]:
         """What goes on to the next rule. What returns from the chain is added to `returned`."""
-        if not flow.state.direction_was_asked and _asks_for_direction(instruction):
-            flow = flow.rewrite(direction_was_asked=True)
-        matching, unknown = self._match(instruction, flow)
-        if not matching and not unknown:
+        matching, flow = self._match(instruction, flow)
+        if not matching:
             return [flow]
-        rest = flow.connections - unknown
-        continuing = []
         try:
-            for action, result in self._apply(instruction, Flow(matching, flow.state)) if matching else ():
-                rest -= result.connections
-                if action == "jump":
-                    continuing += self._enter(jump_target(instruction.rule, depth), result, depth + 1)
-                elif action == "continue":
-                    continuing.append(result)
-                elif action == "return":
-                    returned.append(result)
-                else:
-                    self._decide(instruction.rule, action, result)
+            action, results = self._apply(instruction, Flow(matching, flow.state))
+            continuing = self._act(instruction.rule, action, results, depth)
         except NotSimulated as error:
-            self._give_up(matching, error)
-            rest -= matching
-        return [*continuing, Flow(rest, flow.state)] if rest else continuing
+            return [self._give_up(flow, matching, error)]
+        if action == "return":
+            returned += results
+        for result in results:
+            flow = flow.without(result.connections)
+        return [*continuing, flow] if flow else continuing
 
-    def _apply(self, instruction: Instruction, flow: Flow) -> list[tuple[str, Flow]]:
-        """Each part of a matching flow that the rule applies to, with its action. Raises NotSimulated."""
+    def _apply(self, instruction: Instruction, flow: Flow) -> tuple[str, list[Flow]]:
+        """A rule's action, and the parts of a matching flow that it applies to. Raises NotSimulated."""
         rule = instruction.rule
         if rule.type in PLAIN_TYPES:
-            return [(rule.type, flow)]
-        action = nat_action(rule)
-        return [(action, translated) for translated in nat.apply(self._context, self._device, instruction, flow)]
+            return rule.type, [flow]
+        return nat_action(rule), nat.apply(self._context, self._device, instruction, flow)
 
-    def _match(self, instruction: Instruction, flow: Flow) -> tuple[Connections, Connections]:
-        """The connections that match, and those for which that cannot be told."""
-        rule, match, _table = instruction
+    def _act(self, rule: Rule, action: str, flows: list[Flow], depth: int) -> list[Flow]:
+        """Those of the flows that stay in the chain. Raises NotSimulated."""
+        if action == "continue":
+            return flows
+        if action == "jump":
+            return self._enter(jump_target(rule, depth), flows[0], depth + 1)
+        if action != "return":
+            self._decide(rule, action, flows)
+        return []
+
+    def _match(self, instruction: Instruction, flow: Flow) -> tuple[Connections | None, Flow]:
+        """The connections that match, and the flow without those for which that cannot be told."""
+        match = instruction.match
         admitted = self._context.admitted_by_policy.get(match.fragment_policy)
         if admitted is None:
-            return self._nothing, self._give_up(flow.connections, conditions.unknown_policy(rule))
+            return None, self._give_up(flow, flow.connections, conditions.unknown_policy(instruction.rule))
         if flow.state.ether_type == ARP:  # it is whole, even if it is sent for a fragment
             admitted = self._context.space.all_if(match.fragment_policy != "nonheader")
         passing, error = self._test(instruction, flow, admitted)
-        unknown = self._give_up(flow.connections & passing, error) if error else self._nothing
-        if match.is_inverted:
-            return flow.connections & (admitted - passing), unknown
-        return self._nothing if error else flow.connections & passing, unknown
+        if error:
+            flow = self._give_up(flow, flow.connections & passing, error)
+        wanted = admitted - passing if match.is_inverted else passing
+        return None if wanted is self._nothing else flow.connections & wanted, flow
 
     def _test(self, instruction: Instruction, flow: Flow, passing: Connections) -> tuple[Connections, Exception | None]:
         """What passes all tests; with an error, what gets as far as the test that cannot be made."""
@@ -130,19 +131,15 @@ class Filter:
             return passing, conditions.unknown_fields(instruction.rule)
         return passing, None
 
-    def _decide(self, rule: Rule | None, action: str, flow: Flow) -> None:
-        self.decided[rule] = self.decided.get(rule, self._nothing) | flow.connections
+    def _decide(self, rule: Rule | None, action: str, flows: list[Flow]) -> None:
+        for connections, _state in flows:
+            self.decided[rule] = self.decided[rule] | connections if rule in self.decided else connections
         if action == "accept":
-            self.passed.append(flow)
+            self.passed += flows
 
-    def _give_up(self, connections: Connections, error: Exception) -> Connections:
+    def _give_up(self, flow: Flow, connections: Connections, error: Exception) -> Flow:
+        """Note a part of a flow as unknown. Returns the rest."""
         if connections:
             reason = why_not_simulated(error)
             self.unknown[reason] = self.unknown.get(reason, self._nothing) | connections
-        return connections
-
-
-def _asks_for_direction(instruction: Instruction) -> bool:
-    """It matters only for whole packets, since fragments get no reply."""
-    condition = instruction.rule.condition
-    return (condition.forward_flow or condition.return_flow) and instruction.match.fragment_policy != "nonheader"
+        return flow.without(connections)

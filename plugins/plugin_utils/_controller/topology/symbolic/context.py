@@ -13,7 +13,6 @@ from ..announcements import Announcements
 from ..explain import drops
 from ..model import Device, NotSimulated, Router, Rule, Topology
 from ..simulation import balancer
-from ..simulation.chains import rules_to_run
 from ..simulation.conditions import FRAGMENT_POLICIES
 from ..simulation.values import MaskedMac, Prefix
 from .expressions import Address, PickedPort, Piecewise, TransportField, having
@@ -34,7 +33,7 @@ class Context:
         self.space = space
         self._routed_upstream = routed_upstream
         self._announcements = Announcements(topology)
-        self.chain = cache(lambda chain_id: compile_chain(space, rules_to_run(topology, chain_id)))
+        self.chain = cache(partial(compile_chain, topology, space))
         self.routing_table = cache(partial(RoutingTable, topology))
         self.neighbour_table = cache(partial(NeighbourTable, topology, space))
         self.vips = cache(partial(balancer.enabled_vips, topology))

@@ -92,16 +92,17 @@ class Engine:
         prefixes += [subnet.prefix for subnet in neutron.subnets.values() if subnet.network_id in neutron.external_networks]
         # NAT64 takes its addresses from a network that is routed nowhere else.
         prefixes += [route.destination for route in topology.routes.known if route.type == "fip64"]
+        translated = {address for router in topology.routers.values() for address in self._context.snat_addresses(router)}
         for edge in topology.uplinks:
-            prefixes += _addresses_behind(topology.routers.resolve(edge))
+            prefixes += _addresses_behind(topology.routers.resolve(edge), translated)
         return [str(prefix) for prefix in prefixes if is_ipv4(prefix)]
 
 
-def _addresses_behind(edge: Router) -> list[str | None]:
-    """An edge's own addresses, the networks of its links, and the single addresses that it routes inwards."""
-    links = {port.id: port.network for port in edge.ports.known if port.peer_id}
-    host_routes = [route.destination for route in edge.routes.known if route.port_id in links and route.destination.endswith("/32")]
-    return [*(port.address for port in edge.ports.known), *links.values(), *host_routes]
+def _addresses_behind(edge: Router, translated: set[str]) -> list[str | None]:
+    """An edge's own addresses, the networks of its links, and those addresses of SNAT that it has a host route for."""
+    routed = {route.destination.removesuffix("/32") for route in edge.routes.known}
+    networks = [port.network for port in edge.ports.known if port.peer_id]
+    return [*(port.address for port in edge.ports.known), *networks, *sorted(routed & translated)]
 
 
 class _Requests(RequestLeg):
@@ -156,7 +157,7 @@ class _Requests(RequestLeg):
             if share_of(self.space, client, returning.united):
                 replies = _Replies(self, "", returning, client)
                 resumed = Flow(settled - self.space.one_way, as_reply_to(self.context, state, reply))
-                replies.attempt(partial(replies.resume, state), device, resumed)
+                replies.attempt(partial(replies.resume, state), device, resumed.rewrite(devices_entered=summary.depth + 1))
         return unsettled
 
     def _of_any_client(self, device: Bridge | Router, flow: Flow) -> State:

@@ -27,7 +27,7 @@ class Summary(NamedTuple):
     fates      all but ANSWERED
     returning  by the state in which their replies are back at the device
     unsettled  those that the sender must follow itself: their replies take another way, or they fan out again at the next device
-    depth      the most devices that a delivered request enters from here
+    depth      the most devices beyond this one that a delivered request or a returning reply enters
     """
 
     fates: dict[Fate, Shared]
@@ -112,7 +112,8 @@ class _Replies(ReplyLeg):
         expected = self.expected(flow)
         if expected:
             state = self.context.generalise(self._requests.device, as_reply_to(self.context, self.request, flow.state))
-            self._requests.returning[state].add(self._receiver, expected)
+            self._requests.depth = max(self._requests.depth, state.devices_entered - 1)
+            self._requests.returning[state._replace(devices_entered=0)].add(self._receiver, expected)
         return flow.without(expected)
 
     def _note_astray(self, flow: Flow) -> None:

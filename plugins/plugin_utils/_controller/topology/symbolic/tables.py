@@ -5,11 +5,11 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable
 from typing import NamedTuple
 
 from ...network.prefixes import is_ipv4, network
 from ..model import Route, Router, Rule, Topology
+from ..simulation.chains import rules_to_run
 from ..simulation.conditions import Match, Test, compile_condition
 from ..simulation.nat import is_static
 from ..simulation.router import is_local, is_plugged
@@ -28,14 +28,20 @@ class Instruction(NamedTuple):
     match: Match
     table: NatTable | None = None
 
+    @property
+    def asks_for_direction(self) -> bool:
+        """It matters only for whole packets, since fragments get no reply."""
+        condition = self.rule.condition
+        return (condition.forward_flow or condition.return_flow) and condition.fragments != "nonheader"
 
-def compile_chain(space: Space, rules: Iterable[Rule]) -> list[Instruction]:
-    """Neutron repeats some rules for each floating IP. Only the first of them can match, so the others are left out."""
+
+def compile_chain(topology: Topology, space: Space, chain: str) -> list[Instruction]:
+    """Without repeats: Neutron adds some rules once for each floating IP, and only the first can match. Raises NotSimulated."""
     instructions: list[Instruction] = []
     ending_matches: set[Match] = set()
-    for rule in rules:
+    for rule in rules_to_run(topology, chain):
         match = compile_condition(rule.condition)
-        if rule.type == "trace" or match in ending_matches or _needs_quoted_packet(rule):
+        if match in ending_matches or _has_no_effect(topology, rule):
             continue
         if rule.type in _ENDING_TYPES:
             ending_matches.add(match)
@@ -46,9 +52,13 @@ def compile_chain(space: Space, rules: Iterable[Rule]) -> list[Instruction]:
     return instructions
 
 
-def _needs_quoted_packet(rule: Rule) -> bool:
+def _has_no_effect(topology: Topology, rule: Rule) -> bool:
     condition = rule.condition
-    return bool(condition.quoted_source or condition.quoted_destination) and not condition.inverted
+    if rule.jump_chain and not compile_condition(condition).tests:
+        target = topology.rules_of(rule.jump_chain)
+        return rule.type == "jump" and target.is_whole and not target.known
+    needs_quoted_packet = bool(condition.quoted_source or condition.quoted_destination) and not condition.inverted
+    return needs_quoted_packet or rule.type == "trace"
 
 
 def _append(space: Space, instructions: list[Instruction], instruction: Instruction) -> None:
