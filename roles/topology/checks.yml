@@ -216,14 +216,16 @@ checks:
   - id: topology.promises
     label: broken promises of the topology
     asserts: >-
-      In the simulation, running VMs reach their neighbours, metadata and the outside as their security groups allow, and each floating IP is
-      announced and reached from each uplink.
+      Running VMs reach their neighbours, floating IPs and the outside as their security groups allow, each public address is announced and
+      reached from each uplink, and the tables of a network agree.
     not_in_trace: true
+    needed_for: [connections, outside]
     breaks: *its_function
     keeps: [key]
     subjects: fleet.topology_problems
     subject: {kind: object, name: name, key: key}
-    where: kind in ['broken', 'not_simulated']
+    where: kind in ['broken', 'not_simulated', 'not_computed']
+    unknown_when: kind == 'not_computed'
     fails_when: problem != '' and kind == 'broken'
     info_when: problem != ''
     message: *with_vms

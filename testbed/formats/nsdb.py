@@ -59,7 +59,8 @@ port_inbound_ids:id port_outbound_ids:id jump_rule_ids:id
     "Rule": "id:id type:enum chain_id:id action:enum condition:Condition fip_port_id:id jump_rule_data:Jump nat_rule_data:Nat",
     "Condition": """
 conjunction_inv=condInvert:flag match_forward_flow:flag match_return_flow:flag in_port_ids=inPorts:id out_port_ids=outPorts:id
-ip_addr_group_id_src=ipAddrGroupSrc:id ip_addr_group_id_dst=ipAddrGroupDst:id dl_type inv_dl_type:flag dl_src nw_proto
+ip_addr_group_id_src=ipAddrGroupSrc:id ip_addr_group_id_dst=ipAddrGroupDst:id dl_type inv_dl_type:flag dl_src inv_dl_src:flag
+dl_dst inv_dl_dst:flag nw_proto
 nw_proto_inv=invNwProto:flag nw_src_ip:net nw_dst_ip:net tp_src:Range tp_dst:Range nw_src_inv=invNwSrc:flag nw_dst_inv=invNwDst:flag
 fragment_policy:enum in_port_group_id=inPortGroup:id inv_in_port_group:flag out_port_group_id=outPortGroup:id inv_out_port_group:flag
 match_nw_dst_rewritten:flag

@@ -50,4 +50,5 @@ def advice(listings: Cloud, asked: Sequence[Any] | None, folder: Path) -> list[t
 
 
 def commands(fix: str) -> list[str]:
-    return re.findall(r"`([^`]+)`", fix)
+    """Without the trace of an example, which repairs nothing."""
+    return [command for command in re.findall(r"`([^`]+)`", fix) if "midonet.diagnostics.trace" not in command]

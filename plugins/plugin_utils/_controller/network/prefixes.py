@@ -11,6 +11,18 @@ from functools import lru_cache
 
 from . import ip
 
+# Not routed on the internet (RFC 6890). The ranges for documentation and benchmarks are left out, because labs use them as public ones.
+PRIVATE_NETWORKS = (
+    "0.0.0.0/8",
+    "10.0.0.0/8",
+    "100.64.0.0/10",
+    "127.0.0.0/8",
+    "169.254.0.0/16",
+    "172.16.0.0/12",
+    "192.168.0.0/16",
+    "224.0.0.0/3",
+)
+
 
 class MalformedAddress(ValueError):
     """A listing has something else where an address or network belongs."""
@@ -29,6 +41,11 @@ def network(text: str) -> ipaddress.IPv4Network | ipaddress.IPv6Network:
 def contains(prefix: str, address: str) -> bool:
     """Whether an address is in a network of its own IP version. Raises MalformedAddress."""
     return network(address).network_address in network(prefix)
+
+
+def is_private(address: str) -> bool:
+    """Raises MalformedAddress."""
+    return any(contains(prefix, address) for prefix in PRIVATE_NETWORKS)
 
 
 def is_ipv4(text: str | None) -> bool:

@@ -5,12 +5,12 @@
 from __future__ import annotations
 
 from collections import deque
-from collections.abc import Iterator
+from collections.abc import Iterable
 from contextlib import suppress
 
 from ..network.endpoint import Endpoint
-from ..network.prefixes import MalformedAddress, contains
-from .model import FloatingAddress, NeutronSubnet, Port, Topology
+from ..network.prefixes import MalformedAddress, contains, network
+from .model import FloatingAddress, NeutronRoute, NeutronSubnet, Port, Route, Rule, Topology
 
 
 def floating_ips(topology: Topology, port_id: str | None) -> list[FloatingAddress]:
@@ -47,17 +47,37 @@ def shared_filters(topology: Topology, device: str) -> list[str]:
     return [*topology.device(device).filters, *(chain for port in ports for chain in port.filters)]
 
 
-def _nearest_first(topology: Topology, start: str) -> Iterator[str]:
-    """`start`, and each device that links lead to from there. Raises NotSimulated."""
-    seen = {start}
-    pending = deque([start])
+def nat_rules(topology: Topology, router: str) -> list[Rule]:
+    """Of a router and its ports, without those that only rewrite the packet in an ICMP error."""
+    rules = (rule for rule in topology.rules_reached(shared_filters(topology, router)) if rule.type.endswith("nat"))
+    return [rule for rule in rules if not rule.condition.quoted_source and not rule.condition.quoted_destination]
+
+
+def translated_prefixes(topology: Topology, rule: Rule) -> list[str]:
+    """The networks or addresses that a NAT rule is limited to, in the field that it rewrites. Raises NotSimulated."""
+    field = "source" if rule.type in ("snat", "rev_dnat") else "destination"
+    prefix, group = getattr(rule.condition, field), getattr(rule.condition, f"{field}_group")
+    if group and f"{field}_group" not in rule.condition.inverted:
+        return sorted(topology.addresses_in(group))
+    return [prefix] if prefix and field not in rule.condition.inverted else ["0.0.0.0/0"]
+
+
+def is_default_route(route: Route | NeutronRoute) -> bool:
+    """Also one of the two halves that are used to outrank it. Raises MalformedAddress."""
+    return network(route.destination).prefixlen <= 1
+
+
+def distances_from(topology: Topology, starts: Iterable[str]) -> dict[str, int]:
+    """By device, the number of links to the nearest of these; the nearest first. Raises NotSimulated."""
+    distances = dict.fromkeys(starts, 0)
+    pending = deque(distances)
     while pending:
         device = pending.popleft()
-        yield device
         for neighbour in neighbours(topology, device):
-            if neighbour not in seen:
-                seen.add(neighbour)
+            if neighbour not in distances:
+                distances[neighbour] = distances[device] + 1
                 pending.append(neighbour)
+    return distances
 
 
 def has_static_uplinks(topology: Topology, router: str) -> bool:
@@ -74,7 +94,7 @@ def has_static_uplinks(topology: Topology, router: str) -> bool:
 def nearest_uplinks(topology: Topology, device: str | None) -> list[Port]:
     """The uplinks of the nearest router that has any; all uplinks if no link leads to one. Raises NotSimulated."""
     # With one such router there is nothing to search for.
-    for reached in _nearest_first(topology, device or "") if len(topology.uplinks) > 1 else ():
+    for reached in distances_from(topology, [device or ""]) if len(topology.uplinks) > 1 else ():
         if reached in topology.uplinks:
             return topology.uplinks[reached]
     return [uplink for uplinks in topology.uplinks.values() for uplink in uplinks]

@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from ..network.addresses import is_ipv4
 from ..network.service import Service
-from ..topology import audit, promises
+from ..topology import audit, intent
 from ..topology.model import Topology
 from ..topology.reachability import Decider, Reachability, RoundTrip, ask
 from .endpoints.resolve import AmbiguousName, EndpointNotFound, ResolvedEndpoint, has_further_address, may_lie_beyond, resolve_endpoint
@@ -44,7 +44,7 @@ def _is_answered(part: Topology, inquiry: Inquiry, decider: Decider) -> bool:
         return True  # the reader has searched the whole cloud for these names
     if len(ends) == 1:
         answers = [expectation.answer for expectation in simulate_basic_needs(part, ends[0])]
-        problems = promises.problems(part)
+        problems = intent.problems(part)
     else:
         answers = [ask(part, build_question(part, ends[0], ends[1], Traffic(inquiry.service)), decider=decider)]
         problems = decider.problems

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import pytest
 import recorded_cloud
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import promises
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import intent
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.audit import Kind
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import names
 from recorded_cloud import rules, uuid
@@ -19,7 +19,7 @@ NETWORK = uuid("net:alpha-web")
 
 def found(topology) -> list[tuple[Kind, str, list[str]]]:
     """All but the notes."""
-    problems = [problem for problem in promises.problems(topology) if problem.kind not in (Kind.CHOICE, Kind.NOT_SIMULATED)]
+    problems = [problem for problem in intent.problems(topology) if problem.kind not in (Kind.CHOICE, Kind.NOT_SIMULATED)]
     return [(problem.kind, problem.text, sorted(names.port(topology, vm).name for vm in problem.vms)) for problem in problems]
 
 

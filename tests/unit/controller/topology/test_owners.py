@@ -12,7 +12,7 @@ import real_fixes
 import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import promises
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import intent
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import admin_state
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Change
 from topology_sketch import built
@@ -72,5 +72,5 @@ def rules_in(listing):
 def test_a_rule_that_is_as_midonet_translated_it_is_not_sent_again(is_unedited, words):
     topology = recorded_cloud.topology_of(real_fixes.cloud("rule-wider", "drifts").midonet)
     topology.changes = [Change(rule.id, "Rule", 9, is_unedited, "neutron") for rule in topology.rules.known]
-    [fix] = {problem.fix for problem in promises.problems(topology) if "is wider" in problem.text}
+    [fix] = {problem.fix for problem in intent.problems(topology) if "is wider" in problem.text}
     assert words in fix

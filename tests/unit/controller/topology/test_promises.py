@@ -4,15 +4,20 @@
 
 from __future__ import annotations
 
+import sys
+from pathlib import Path
 from typing import Any
 
 import cloud_cases
+import edge_cloud
 import pytest
+import real_neutron
 import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import promises
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import intent
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.audit import Kind
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import names
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic import Engine, Row
 from recorded_cloud import Listings, rules, uuid
 
 EDGE_IN = f"OS_PRE_ROUTING_{uuid('router:edge')}"
@@ -29,9 +34,13 @@ POSTGRES = "a43b3343-db98-4e99-ab2b-09df544dfe7d"
 
 
 def found(bodies: Listings) -> list[tuple[Kind, str, list[str]]]:
-    """Without the note that the healthy cloud has."""
+    """Without the notes that the healthy cloud has."""
     topology = recorded_cloud.topology_of(bodies)
-    problems = [problem for problem in promises.problems(topology) if "subnet public" not in problem.text]
+    problems = [
+        problem
+        for problem in intent.problems(topology)
+        if problem.subject.name not in ("public", "web-vip") or problem.kind is not Kind.CHOICE
+    ]
     return [(problem.kind, problem.text, sorted(names.port(topology, vm).name for vm in problem.vms)) for problem in problems]
 
 
@@ -118,7 +127,7 @@ def test_a_breach_is_one_problem_with_its_vms(breach):
 def test_a_static_route_of_neutrons_edge_is_added_in_neutron():
     bodies = recorded_cloud.listings()
     without_a_default_route(bodies)
-    [fix] = [problem.fix for problem in promises.problems(recorded_cloud.topology_of(bodies)) if problem.kind is Kind.BROKEN]
+    [fix] = [problem.fix for problem in intent.problems(recorded_cloud.topology_of(bodies)) if problem.kind is Kind.BROKEN]
     assert "openstack router set --route destination=0.0.0.0/0" in fix
 
 
@@ -144,11 +153,69 @@ def test_a_rule_on_several_ports_is_not_always_the_operators(rule, vms, kinds):
     assert {kind for kind, _text, _vms in found(bodies)} == kinds
 
 
-def test_what_cannot_be_simulated_is_said():
+def diagnosis_with_edge_rule(path: Path, **rule: Any) -> dict[str, Any]:
     bodies = recorded_cloud.listings()
-    first(EDGE_IN, type="drop", somethingNew=True)(bodies)
+    first(EDGE_IN, **rule)(bodies)
+    return pipeline.diagnose(real_neutron.write_record(real_neutron.Cloud(bodies, {}), path))
+
+
+def gaps_of(diagnosis: dict[str, Any]) -> list[str]:
+    return [gap["text"] for gap in diagnosis["verdict"]["not_checked"]]
+
+
+def test_an_unknown_part_is_a_note():
+    bodies = recorded_cloud.listings()
+    first(EDGE_IN, type="drop", somethingNew=True, nwDstAddress="198.18.0.0", nwDstLength=24)(bodies)
     [(kind, text, vms)] = found(bodies)
     assert (kind, "somethingNew" in text, vms) == (Kind.NOT_SIMULATED, True, EVERY_VM)
+
+
+def test_a_whole_unknown_promise_makes_the_run_incomplete(tmp_path):
+    diagnosis = diagnosis_with_edge_rule(tmp_path, type="drop", somethingNew=True)
+    assert not diagnosis["causes"]
+    assert any("somethingNew" in gap for gap in gaps_of(diagnosis))
+
+
+def test_without_oxidd_the_run_is_incomplete_and_the_audit_works(tmp_path, monkeypatch):
+    monkeypatch.setitem(sys.modules, "oxidd.bcdd", None)
+    diagnosis = pipeline.diagnose(cloud_cases.write_record({"variant": "rule-missing"}, tmp_path))
+    [cause] = diagnosis["causes"]
+    assert "MidoNet lacks Neutron's rule" in cause["title"]
+    assert sum("oxidd" in gap for gap in gaps_of(diagnosis)) == 1
+
+
+def test_a_loss_that_the_simulator_does_not_confirm_is_no_finding(monkeypatch):
+    monkeypatch.setattr(Engine, "row_from_outside", lambda engine, _edge: Row(engine.space, []))
+    [(kind, text, _vms)] = found(recorded_cloud.listings())
+    assert (kind, text.startswith("internal error")) == (Kind.NOT_COMPUTED, True)
+
+
+@pytest.mark.parametrize(
+    "rule",
+    [ports(49152), ports(80), {"nwProto": 17}, {"nwSrcAddress": "192.0.2.0", "nwSrcLength": 24}],
+    ids=["a client's port", "a port that tenants have opened", "a protocol", "a block list"],
+)
+def test_a_filter_of_the_edge_breaks_no_promise(rule):
+    bodies = recorded_cloud.listings()
+    first(EDGE_IN, type="drop", **rule)(bodies)
+    assert [kind for kind, _text, _vms in found(bodies)] == [Kind.CHOICE]
+
+
+@pytest.mark.parametrize("next_hop", ["203.0.113.77", "203.0.113.50", "203.0.113.11", None], ids=["nobody", "a VM", "a router", "none"])
+def test_a_wrong_next_hop_is_one_cause_at_its_route(next_hop):
+    bodies = recorded_cloud.listings()
+    [route] = [route for route in bodies[f"/routers/{uuid('router:r-alpha')}/routes"] if route["dstNetworkLength"] == 0]
+    route["nextHopGateway"] = next_hop
+    [problem] = [problem for problem in intent.problems(recorded_cloud.topology_of(bodies)) if problem.kind is not Kind.CHOICE]
+    assert (problem.kind in (Kind.BROKEN, Kind.NOT_MADE), problem.subject.id) == (True, route["id"])
+    assert "gw 203.0.113.1 " in problem.fix
+    assert "midonet.diagnostics.trace" in problem.example
+
+
+@pytest.mark.parametrize(("announced", "dead"), [(False, {"vip-pair"}), (True, set())])
+def test_a_failover_address_that_nobody_has_announced_is_a_warning(announced, dead):
+    problems = [problem for problem in intent.problems(edge_cloud.topology(announced)) if problem.kind is not Kind.CHOICE]
+    assert {(problem.subject.name, problem.kind) for problem in problems} == {(name, Kind.DEAD_END) for name in dead}
 
 
 def change_in_neutron(list_name: str, identity: str, **fields: Any) -> dict[str, Any]:

@@ -11,7 +11,7 @@ from functools import cached_property
 from typing import NamedTuple
 
 from ...network.prefixes import is_ipv4
-from ...topology import promises
+from ...topology import intent
 from ...topology.audit import Kind, Problem
 from ...topology.audit.cloud import Cloud
 from ...topology.model import NeutronObjects, Topology
@@ -43,9 +43,9 @@ class Harm:
         self._faults: list[Problem] = []
         if drifts:
             wanted = replace(topology, neutron=_without_drift(topology.neutron, drifts))
-            self._faults = [problem for problem in promises.differences(wanted) if problem.kind in _FAULTS and problem.vms]
+            self._faults = [problem for problem in intent.differences(wanted) if problem.kind in _FAULTS and problem.vms]
         if self._faults:
-            known = {problem.text for problem in promises.differences(topology)}
+            known = {problem.text for problem in intent.differences(topology)}
             self._faults = [fault for fault in self._faults if fault.text not in known]
 
     def vms_hurt_by(self, drift: Drift) -> list[str]:

@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Annotated, Literal, TypedDict
 
-from ...topology import audit, promises
+from ...topology import audit, intent
 from ...topology.explain import changes, names
 from ...topology.model import BrokenObject, Topology
 from ...topology.model.gaps import gaps
@@ -15,14 +15,17 @@ from ..builders import fleet_fact
 from ..entry import Built, Entry, about
 from ..index import Fleet
 
-Kind = Literal["missing_chain", "not_made", "too_open", "drift", "broken", "disabled", "dead_end", "choice", "not_simulated"]
+Kind = Literal[
+    "missing_chain", "not_made", "too_open", "drift", "broken", "disabled", "dead_end", "choice", "not_simulated", "not_computed"
+]
 
 
 class TopologyProblem(TypedDict):
     kind: Annotated[
         Kind,
         "not_made: MidoNet lacks what Neutron asked for; too_open: it lets more pass; drift: it differs, which hurts no VM; "
-        "broken: something else stops what Neutron promised; choice: a tenant's or the operator's own.",
+        "broken: something else stops what Neutron promised; choice: a tenant's or the operator's own; "
+        "not_computed: a whole promise could not be checked.",
     ]
     name: Annotated[str, "The kind of object and its name."]
     key: Annotated[str, "UUID of the object; empty in the entry that stands for a kind without problems."]
@@ -107,9 +110,12 @@ def _about_missing_ports(fleet: Fleet) -> Entry:
 
 
 def _entries(topology: Topology) -> list[TopologyProblem]:
-    problems = promises.problems(topology)
+    problems = intent.problems(topology)
     entries = [_entry(topology, problem) for problem in problems]
-    clear = set(audit.Kind) - {audit.Kind.NOT_SIMULATED} - {problem.kind for problem in problems}
+    found = {problem.kind for problem in problems}
+    clear = set(audit.Kind) - {audit.Kind.NOT_SIMULATED, audit.Kind.NOT_COMPUTED} - found
+    if audit.Kind.NOT_COMPUTED in found:
+        clear -= {audit.Kind.BROKEN}
     if not topology.neutron.ports and topology.ports.is_whole:
         clear -= {audit.Kind.NOT_MADE, audit.Kind.TOO_OPEN, audit.Kind.DRIFT}  # there is nothing to compare with
     reason = _why_unknown(topology)
@@ -131,7 +137,7 @@ def _entry(topology: Topology, problem: audit.Problem) -> TopologyProblem:
         key=problem.subject.id,
         problem=problem.text,
         function="" if problem.kind is audit.Kind.TOO_OPEN else problem.function,
-        fix=problem.fix,
+        fix=f"{problem.fix} To trace an example, run `{problem.example}`.".lstrip() if problem.example else problem.fix,
         cli_query=list(problem.cli_query),
         vm_ports=vms,
         vms=names.listing((names.port(topology, vm).name for vm in vms), _MOST_NAMED_VMS),

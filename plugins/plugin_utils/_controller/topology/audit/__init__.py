@@ -15,13 +15,18 @@ from typing import Any
 from ...model import Function
 from ...network.prefixes import MalformedAddress
 from ..model import NotSimulated, Topology
-from . import groups, leftovers, networks, routers
+from . import groups, leftovers, networks, routers, tables
 from .cloud import Cloud, Kind, Problem
 
 __all__ = ["Kind", "Problem", "problems"]
 
 # The problems of all other inspections concern connections.
-_FUNCTIONS: dict[object, Function] = {networks.dhcp: "dhcp", routers.gateway: "outside", routers.floating_ip: "outside"}
+_FUNCTIONS: dict[object, Function] = {
+    networks.dhcp: "dhcp",
+    routers.gateway: "outside",
+    routers.default_next_hop: "outside",
+    routers.floating_ip: "outside",
+}
 
 
 def problems(topology: Topology) -> list[Problem]:
@@ -43,10 +48,13 @@ def problems(topology: Topology) -> list[Problem]:
         (networks.dhcp, neutron.subnets.values()),
         (networks.dhcp_dead_ends, topology.bridges),
         (networks.address_entries, cloud.running),
+        (tables.arp_against_dhcp, topology.bridges.values()),
+        (tables.against_anti_spoofing, cloud.running),
         (routers.disabled, topology.routers.values()),
         (routers.disabled_firewall, topology.routers.values()),
         (routers.interfaces, topology.neutron.ports.values()),
         (routers.gateway, neutron.routers.values()),
+        (routers.default_next_hop, neutron.routers.values()),
         (routers.extra_routes, neutron.routers.values()),
         (routers.floating_ip, associated),
         (leftovers.translations, neutron.routers.values()),

@@ -27,6 +27,7 @@ class Kind(Enum):
     DEAD_END = "dead_end"
     CHOICE = "choice"  # a tenant's
     NOT_SIMULATED = "not_simulated"
+    NOT_COMPUTED = "not_computed"  # a whole promise, or all of them
 
 
 @dataclass(frozen=True)
@@ -43,6 +44,7 @@ class Problem:
     suspect    UUID of the rule, group or port, if it is a fault only where it changes what passes a VM's filter
     function   what its VMs lose, if they lose anything
     far_side   for a broken link, UUID of the device at its other end, where packets meet it too
+    example    the command that traces one connection which it concerns; may be empty
     """
 
     kind: Kind
@@ -57,6 +59,7 @@ class Problem:
     suspect: str | None = None
     function: Function = "connections"
     far_side: str = ""
+    example: str = ""
 
     def is_met_at(self, places: Collection[str | None]) -> bool:
         """Tenants use the same private addresses, so `prefixes` alone do not tell whose packets it concerns."""

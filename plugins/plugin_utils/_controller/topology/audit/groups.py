@@ -13,7 +13,7 @@ from ..explain.changes import listed_in
 from ..explain.names import Named
 from ..explain.remedies import delete_rules, midonet_cli, remedy, resend, rules_query
 from ..links import floating_ips
-from ..model import GroupRule, Port, Rule, Topology
+from ..model import Port, Rule, Topology
 from .cloud import Cloud, Kind, Problem
 
 _DIRECTIONS = ("ingress", "egress")
@@ -133,14 +133,9 @@ def missing_rules(cloud: Cloud, group: str) -> Iterator[Problem]:
         text = f"MidoNet lacks Neutron's rule {rule.id} of {names.group(topology, group)} ({wanted})"
         subject = Named("security group rule", rule.id, rule.id)
         fix = restore_rule(topology, rule.id)
-        suspect = None if rule.ether_type == "ipv6" or not _is_simulated(rule) else rule.id
+        suspect = None if rule.ether_type == "ipv6" or not security_groups.is_understood(rule) else rule.id
         vms = _members(cloud, group)
         yield Problem(Kind.NOT_MADE, subject, text, fix, vms, cli_query=rules_query(chain), nodes=[chain], suspect=suspect)
-
-
-def _is_simulated(rule: GroupRule) -> bool:
-    """Of ICMP only pings are."""
-    return bool(security_groups.services_of(rule))
 
 
 def restore_rule(topology: Topology, rule: str) -> str:
@@ -262,7 +257,7 @@ def _has_groups(topology: Topology, port_id: str) -> bool:
 
 def lost_reply_rule(topology: Topology, port_id: str, chain: str) -> Problem | None:
     """The problem of a Neutron port's filter that does not accept replies. Raises NotSimulated if the chain was not read."""
-    if any(rule.type == "accept" and rule.condition.return_flow for rule in topology.rules_of(chain).all()):
+    if any(map(drops.accepts_replies, topology.rules_of(chain).all())):
         return None
     return _lost_port_rule(topology, port_id, chain, Kind.NOT_MADE, "accepts replies")
 

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Mapping
 
 from ...network.prefixes import is_ipv4
 from ..explain import admin_state, api_repairs, names
@@ -31,11 +31,12 @@ def translations(cloud: Cloud, wanted: NeutronRouter) -> Iterator[Problem]:
             yield _stale_translation(cloud, router, of_pair)
 
 
-def _is_accounted_for(floating: FloatingAddress | None, router: str, fixed: str, pairs: Collection[str]) -> bool:
+def _is_accounted_for(floating: FloatingAddress | None, router: str, fixed: str, pairs: Mapping[str, list[Rule]]) -> bool:
     """Neutron wants this translation, or wants another one in its place, whose lack routers.floating_ip() reports."""
     if floating is None or not floating.fixed_address or floating.router_id not in (None, router):
         return False
-    return floating.fixed_address == fixed or f"{floating.address} {floating.fixed_address}" not in pairs
+    made = {rule.type for rule in pairs.get(f"{floating.address} {floating.fixed_address}", ())}
+    return floating.fixed_address == fixed or made != {"dnat", "snat"}
 
 
 def _translation(rule: Rule) -> tuple[str, str]:

@@ -15,7 +15,8 @@ from ..explain.api_repairs import rebuild
 from ..explain.changes import listed_in
 from ..explain.names import Named
 from ..explain.remedies import Command, add_route, associate_again, delete_rules, midonet_cli, remedy, routes_query, rules_query
-from ..links import subnet_of
+from ..explain.wrong_routes import replace_route
+from ..links import is_default_route, subnet_of
 from ..model import FloatingAddress, NeutronPort, NeutronRouter, Port, Route, Router, Rule, Topology
 from ..simulation import balancer
 from ..simulation.nat import is_static
@@ -120,6 +121,27 @@ def gateway(cloud: Cloud, wanted: NeutronRouter) -> Iterator[Problem]:
     problem = _gateway_problem(cloud, wanted, port)
     if problem:
         yield problem
+
+
+def default_next_hop(cloud: Cloud, wanted: NeutronRouter) -> Iterator[Problem]:
+    """The default route must not lead through another tenant's router, whose firewall would hide the loss.
+
+    Raises NotSimulated or MalformedAddress.
+    """
+    topology = cloud.topology
+    port = _router_side(topology, wanted.gateway_port_id, wanted.id)
+    upstream = port and cloud.upstream_address(port)
+    if port is None or port.peer is None or not upstream:
+        return
+    intended = {None, upstream, *(extra.gateway for extra in wanted.routes or ())}
+    for route in topology.routers.resolve(wanted.id).routes.all():
+        if route.destination != _ANYWHERE or route.port_id != port.id or route.gateway in intended:
+            continue
+        other = topology.bridges.resolve(port.peer.device_id).router_port_with(route.gateway)
+        if other and other.device_id not in topology.uplinks:
+            text = f"{names.device(topology, wanted.id)} routes {names.route(route)} instead of the external subnet's gateway {upstream}"
+            fix, vms = replace_route(route, port, upstream), cloud.behind(wanted.id)
+            yield Problem(Kind.NOT_MADE, names.of_route(route), text, fix, vms, wanted.id, [_ANYWHERE], routes_query(wanted.id), [route.id])
 
 
 def _gateway_problem(cloud: Cloud, wanted: NeutronRouter, port: Port | None) -> Problem | None:
@@ -257,7 +279,8 @@ def floating_ip(cloud: Cloud, floating: FloatingAddress) -> Iterator[Problem]:
         fix = associate_again(subject.id, floating.port_id, floating.fixed_address)
         # Packets miss a NAT rule on the router itself, but an ARP entry before they get there.
         place, prefixes = (router, [address, floating.fixed_address]) if chains else ("", [address])
-        yield Problem(Kind.NOT_MADE, subject, f"{about} {lack}", fix, vms, place, prefixes, nodes=chains)
+        query = rules_query(chains[-1]) if chains else ()
+        yield Problem(Kind.NOT_MADE, subject, f"{about} {lack}", fix, vms, place, prefixes, query, nodes=chains)
     elif not _is_attached(topology, router, str(floating.fixed_address)):
         text = f"{about} leads nowhere: {names.device(topology, router)} has no interface on the network of {floating.fixed_address}"
         fix = remedy("See whether Neutron has that interface, which MidoNet has then lost: `openstack port list --router {}`.", router)
@@ -326,13 +349,32 @@ def dead_ends(cloud: Cloud, router: str) -> Iterator[Problem]:
         fix = remedy("If it is not wanted, delete it: `midonet-cli -e router {} delete route {}` on an API host.", router, route.id)
         if route.type in ("blackhole", "reject"):
             text = f"{subject} has a {route.type} route for {names.route(route)}"
-            yield Problem(Kind.CHOICE, subject, text, fix, cloud.behind(router), router, [route.destination], nodes=[route.id])
+            yield Problem(
+                Kind.CHOICE, names.of_route(route), text, fix, cloud.behind(router), router, [route.destination], nodes=[route.id]
+            )
             continue
         why = _why_dead(cloud, route)
         if why:
             text = f"{subject} routes {names.route(route)}, {why}"
-            fix = remedy("Bring the next hop back, or correct the route: `openstack router show -c routes {}`.", router)
-            yield Problem(Kind.DEAD_END, subject, text, fix, cloud.behind(router), router, [route.destination], nodes=[route.id])
+            fix = _revive(cloud, route)
+            yield Problem(
+                Kind.DEAD_END, names.of_route(route), text, fix, cloud.behind(router), router, [route.destination], nodes=[route.id]
+            )
+
+
+def _revive(cloud: Cloud, route: Route) -> str:
+    """Neutron can correct only its extra routes."""
+    wanted = cloud.topology.neutron.routers.get(route.router_id)
+    if wanted and any(extra.gateway == route.gateway for extra in wanted.routes or ()):
+        return remedy("Bring the next hop back, or correct the route: `openstack router show -c routes {}`.", wanted.id)
+    port = cloud.topology.port(route.port_id)
+    if port.network and network(port.network) == network(route.destination):
+        return replace_route(route, port, None)
+    upstream = cloud.upstream_address(port)
+    if is_default_route(route) and upstream not in (None, route.gateway, port.address):
+        return replace_route(route, port, upstream)
+    deletion = midonet_cli(("router", route.router_id, "delete", "route", route.id))
+    return remedy("Bring the next hop back. If the route is not wanted, delete it: `{}` on an API host.", deletion)
 
 
 def _leads_inwards(topology: Topology, route: Route) -> bool:

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from ...network.packet import ARP
 from ...network.prefixes import network as ip_network
 from ..links import external_network, has_static_uplinks, sharing_ports
-from ..model import Rule, Topology
+from ..model import NeutronPort, Port, Rule, Topology
 from ..simulation import DropReason, Ending, Step, StepKind
 from ..simulation.conditions import set_fields
 from . import admin_state, names, security_groups
@@ -85,11 +85,17 @@ def explain(topology: Topology, ending: Ending, steps: Sequence[Step]) -> Decisi
 def _unbound_port(topology: Topology, ending: Ending) -> Decision:
     """A port that only reserves an address for VMs to share, as with VRRP, is not meant to be bound."""
     port, address = names.port(topology, str(ending.port)), ending.packet.destination
-    sharing = [names.port(topology, other).name for other in sharing_ports(topology, port.id, address)]
-    if not sharing:
-        text = f"packets for {address} go to {port}, which is not bound to any host"
-        return Decision(port, text, remedy("Check its VM and binding: `openstack port show {}`.", port.id))
-    text = f"{address} is shared by {names.listing(sharing)}, but the network's ARP table leads to {port}, which only reserves it"
+    if holders := sharing_ports(topology, port.id, address):
+        return unclaimed_address(topology, port.id, address, holders)
+    text = f"packets for {address} go to {port}, which is not bound to any host"
+    return Decision(port, text, remedy("Check its VM and binding: `openstack port show {}`.", port.id))
+
+
+def unclaimed_address(topology: Topology, reserving: str, address: str, holders: Sequence[str]) -> Decision:
+    """Why a failover address is dead. reserving, holders: UUIDs of ports."""
+    port = names.port(topology, reserving)
+    listed = names.listing(names.port(topology, holder).name for holder in holders)
+    text = f"{address} is shared by {listed}, but the network's ARP table leads to {port}, which only reserves it"
     fix = f"Have the VM that holds {address} announce it with a gratuitous ARP reply: MidoNet ignores such requests. Do not bind {port}."
     return Decision(port, text, fix)
 
@@ -113,7 +119,7 @@ def _route(topology: Topology, ending: Ending, steps: Sequence[Step]) -> Decisio
         if has_static_uplinks(topology, ending.device):
             return _no_static_route(topology, ending)
         return Decision(router, f"{router} has no route to {ending.packet.destination}", fix)
-    subject = Named("route", str(route.id), names.route(route))
+    subject = names.of_route(route)
     fix = remedy("If it is not wanted, delete it: `midonet-cli -e router {} delete route {}` on an API host.", ending.device, route.id)
     return Decision(subject, f"{router} has a {route.type} route for {subject.name} (route {route.id})", fix, nodes=[subject.id])
 
@@ -189,6 +195,9 @@ def disabled_firewall(topology: Topology, chain: str, router: str) -> Decision:
 
 def _rule(topology: Topology, ending: Ending, rule: Rule) -> Decision:
     role, owner = topology.chain_owner(rule.chain_id)
+    neutron_port = topology.neutron.ports.get(owner)
+    if neutron_port and neutron_port.kind in ("network:router_interface", "network:router_gateway"):
+        return _filtered_interface(topology, neutron_port)
     if role == "OS_PORT_ANTI_SPOOF":
         return _anti_spoofing(topology, ending, owner)
     if is_default_deny(topology, rule):
@@ -202,6 +211,34 @@ def _rule(topology: Topology, ending: Ending, rule: Rule) -> Decision:
     text = f"rule {rule.position} of {chain} on {place} {rule.type}s {names.conditions(topology, rule)} (rule {rule.id})"
     fix = remedy("If it is not wanted, delete it: `midonet-cli -e chain {} delete rule {}` on an API host.", rule.chain_id, rule.id)
     return Decision(Named("rule", rule.id, rule.id), text, fix, cli_query=rules_query(rule.chain_id), nodes=[rule.id])
+
+
+def _filtered_interface(topology: Topology, interface: NeutronPort) -> Decision:
+    """MidoNet has left the chains on a VM's port that became a router's interface."""
+    port = names.port(topology, interface.id)
+    router, network = names.device(topology, str(interface.device_id)), names.device(topology, str(interface.network_id))
+    text = f"{port} of {router} on {network} has the filters of a VM's port, which drop routed traffic"
+    command = midonet_cli(("port", port.id, "clear", "infilter"), ("port", port.id, "clear", "outfilter"))
+    fix = remedy("Detach them: `{}` on an API host.", command)
+    return Decision(port, text, fix, is_fault=True, cli_query=("port", port.id, "show"), nodes=[port.id])
+
+
+def lost_tracking(topology: Topology, port: Port) -> Decision | None:
+    """One filter of a port accepts replies, and the other does not. Without both rules, agents do not track its connections.
+
+    Raises NotSimulated.
+    """
+    lacking = [chain for chain in port.filters if not any(map(accepts_replies, topology.rules_reached([chain])))]
+    if len(lacking) != 1 or lacking == port.filters:
+        return None
+    subject = names.port(topology, port.id)
+    text = f"{names.chain(topology, lacking[0])} of {subject} has no rule that accepts replies"
+    fix = "Add a rule that accepts return flow to that chain, behind its anti-spoofing and in front of its other drops."
+    return Decision(subject, text, fix, cli_query=rules_query(lacking[0]), nodes=lacking)
+
+
+def accepts_replies(rule: Rule) -> bool:
+    return rule.type == "accept" and rule.condition.return_flow
 
 
 def _beside_snat(topology: Topology, ending: Ending, role: str) -> Decision:

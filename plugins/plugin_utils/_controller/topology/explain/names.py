@@ -114,6 +114,11 @@ def route(listed: Route) -> str:
     return f"{_without_host_bits(listed.destination)}{source}{via}"
 
 
+def of_route(listed: Route) -> Named:
+    """A learned route has no UUID, so its router's stands in."""
+    return Named("route", listed.id or listed.router_id, route(listed))
+
+
 def _without_host_bits(prefix: str) -> str:
     """Neutron's translation writes a subnet's route with the router's own address: 10.0.1.1/24."""
     with suppress(MalformedAddress):

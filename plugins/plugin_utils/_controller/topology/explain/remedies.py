@@ -39,10 +39,10 @@ def add_route(router: str, destination: str, port: str, next_hop: str | None = N
     return remedy("Add the route: `{}` on an API host.", midonet_cli(route_addition(router, destination, port, next_hop)))
 
 
-def route_addition(router: str, destination: str, port: str, next_hop: str | None = None) -> tuple[object, ...]:
+def route_addition(router: str, destination: str, port: str, next_hop: str | None = None, source: str = "0.0.0.0/0") -> tuple[object, ...]:
     """The words with which midonet-cli adds a route."""
     via = ("gw", next_hop) if next_hop else ()
-    route = ("type", "normal", "src", "0.0.0.0/0", "dst", destination, *via, "port", port, "weight", _ROUTE_WEIGHT)
+    route = ("type", "normal", "src", source, "dst", destination, *via, "port", port, "weight", _ROUTE_WEIGHT)
     return ("router", router, "add", "route", *route)
 
 

@@ -4,10 +4,9 @@
 
 from __future__ import annotations
 
-from ...network.packet import ECHO_REQUEST, ICMP, TCP, UDP, Packet
+from ...network.packet import ICMP, SCTP, TCP, UDP, Packet
 from ...network.prefixes import contains
-from ...network.services import EVERY_SERVICE, NO_SERVICE, Services, services
-from ..model import GroupRule, NotSimulated, Topology
+from ..model import GroupRule, Topology
 from . import names
 from .remedies import Command
 
@@ -52,21 +51,16 @@ def protocol_name(rule: GroupRule) -> str | None:
     return rule.protocol if number is None else names.protocol(number).removeprefix("protocol ")
 
 
-def services_of(rule: GroupRule) -> Services:
-    """Raises NotSimulated for a protocol whose name is not known."""
-    protocol, bounds = protocol_number(rule), _bounds(rule)
-    if rule.protocol in (None, "0"):
-        return EVERY_SERVICE
+def is_understood(rule: GroupRule) -> bool:
+    """Whether its protocol is known, and has ports or types if the rule names any."""
+    protocol = protocol_number(rule)
     if protocol is None:
-        raise NotSimulated(f"the protocol {rule.protocol} of rule {rule.id} is not known")
-    if protocol in (TCP, UDP) and bounds:
-        return services(protocol, bounds[0], bounds[-1])
-    # Other protocols are simulated as pings, or without ports.
-    simulated = [ECHO_REQUEST, 0] if protocol == ICMP else []
-    return services(protocol) if bounds == simulated[: len(bounds)] else NO_SERVICE
+        return rule.protocol is None
+    return protocol in (TCP, UDP, SCTP, ICMP) or not bounds_of(rule)
 
 
-def _bounds(rule: GroupRule) -> list[int]:
+def bounds_of(rule: GroupRule) -> list[int]:
+    """The first and last port, or ICMP's type and code, as far as the rule has them."""
     return [int(bound) for bound in (rule.ports or "").split(":") if bound.isdecimal()]
 
 
@@ -75,7 +69,7 @@ def _is_for_service(rule: GroupRule, packet: Packet) -> bool:
         return True
     if protocol_number(rule) != packet.protocol:
         return False
-    bounds = _bounds(rule)
+    bounds = bounds_of(rule)
     if packet.protocol == ICMP:  # type and code
         return bounds == [packet.source_port, packet.destination_port][: len(bounds)]
     return not bounds or bounds[0] <= packet.destination_port <= bounds[-1]

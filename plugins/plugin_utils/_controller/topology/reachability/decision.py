@@ -14,11 +14,11 @@ from .. import audit
 from ..announcements import Announcements
 from ..audit import Kind, Problem
 from ..audit.groups import correct_rule, lost_chain, lost_group, lost_reply_rule
-from ..explain import drops, names, security_groups
+from ..explain import drops, names, security_groups, wrong_nat, wrong_routes
 from ..explain.drops import Decision
-from ..explain.remedies import Command, add_route, midonet_cli, remedy
+from ..explain.remedies import Command, midonet_cli, remedy
 from ..links import device_of, external_network, floating_ips, neighbours, subnet_of
-from ..model import GroupRule, Topology
+from ..model import GroupRule, Rule, Topology
 from ..simulation import DropReason, Ending, Outcome, Step, StepKind
 
 __all__ = ["Decider", "Decision", "Undecided"]
@@ -29,12 +29,13 @@ _INDIRECT = (
     DropReason.TOO_MANY_DEVICES,
     DropReason.TTL,
     DropReason.NO_ARP_ANSWER,
+    DropReason.NEXT_HOP_OFF_LINK,
     DropReason.FOR_ROUTER,
     DropReason.SAME_PORT,
     DropReason.WRONG_MAC,
     DropReason.NO_OTHER_PORT,
 )
-_FAULTS = (Kind.NOT_MADE, Kind.MISSING_CHAIN)
+_FAULTS = (Kind.NOT_MADE, Kind.MISSING_CHAIN, Kind.BROKEN)
 
 
 class Decider:
@@ -76,14 +77,47 @@ class Decider:
         lost = self._lost_object(ending, plain, is_reply=len(outcomes) > 1)
         if lost:
             return lost
-        if drops.leads_nowhere(topology, ending):
-            return self.find_problem_on_path(outcomes) or plain
-        if ending.rule is not None and drops.is_default_deny(topology, ending.rule):
-            return self._explain_default_deny(ending, outcomes, goal) or plain
-        if ending.reason in _INDIRECT or (ending.rule is not None and drops.guards_snat(topology, ending.rule)):
-            explained = self.find_problem_on_path(outcomes) or self._no_floating_ip(outcomes, goal)
-            return explained or self._unrouted_public(outcomes[-1]) or plain
-        return plain
+        if self._is_off_course(ending, outcomes, goal):
+            return self._first_turn(outcomes, goal) or plain
+        if ending.rule is None:
+            return plain
+        untracked = self._untracked_reply(ending, ending.rule) if outcomes[1:] and not plain.is_fault else None
+        if drops.is_default_deny(topology, ending.rule):
+            return self._wrong_translation(outcomes, goal) or untracked or self._unenforced_rule(ending) or plain
+        return self._contradiction_at(ending) or untracked or plain
+
+    def _is_off_course(self, ending: Ending, outcomes: Sequence[Outcome], goal: Endpoint) -> bool:
+        """Whether a drop may be the mere effect of something earlier on the path."""
+        topology = self._topology
+        if ending.reason in _INDIRECT or drops.leads_nowhere(topology, ending):
+            return True
+        if ending.rule is None:
+            return False
+        port = topology.ports.get(ending.port or "")
+        is_at_vm = (port is not None and port.kind == "bridge" and port.is_bound) or drops.is_default_deny(topology, ending.rule)
+        is_at_end = ending.port in (goal.port, outcomes[-1].steps[0].port) or goal.kind == "address"
+        return (is_at_vm and not is_at_end) or drops.guards_snat(topology, ending.rule)
+
+    def _first_turn(self, outcomes: Sequence[Outcome], goal: Endpoint) -> Decision | None:
+        """The object that first turns a packet from its way. Neutron's terms come first, because their fixes last."""
+        return (
+            self.find_problem_on_path(outcomes)
+            or self._no_floating_ip(outcomes, goal)
+            or wrong_nat.find(self._topology, outcomes, goal)
+            or self._unrouted_public(outcomes[-1])
+            or wrong_routes.find(self._topology, outcomes, goal)
+        )
+
+    def _wrong_translation(self, outcomes: Sequence[Outcome], goal: Endpoint) -> Decision | None:
+        """A security group rightly drops what reaches it with other addresses than it should."""
+        wrong = wrong_nat.find(self._topology, outcomes, goal)
+        return wrong and (self.find_problem_on_path(outcomes) or wrong)
+
+    def _contradiction_at(self, ending: Ending) -> Decision | None:
+        """Anti-spoofing rightly drops an address that the bridge's tables have wrong."""
+        addresses = {ending.packet.source, ending.packet.destination}
+        contradictions = (problem for problem in self.problems if problem.kind is Kind.BROKEN and problem.place == ending.device)
+        return next((_as_decision(problem) for problem in contradictions if _concerns(problem, addresses)), None)
 
     def _lost_object(self, ending: Ending, plain: Decision, is_reply: bool) -> Decision | None:
         """The drops that show by themselves that MidoNet has lost something."""
@@ -104,9 +138,7 @@ class Decider:
 
         Raises NotSimulated or MalformedAddress.
         """
-        explained = self.find_problem_on_path(outcomes) or self._no_floating_ip(outcomes, goal)
-        explained = explained or self._unrouted_public(outcomes[-1])
-        return explained or self._detached(outcomes[-1], goal, what_happens) or what_happens
+        return self._first_turn(outcomes, goal) or self._detached(outcomes[-1], goal, what_happens) or what_happens
 
     def find_problem_on_path(self, outcomes: Sequence[Outcome]) -> Decision | None:
         """The problem of the topology that these packets met: a fault before a choice, and the most specific first."""
@@ -114,6 +146,7 @@ class Decider:
         places = {*(step.device for step in steps), *(step.port for step in steps)}
         addresses = {address for step in steps for address in (step.packet.source, step.packet.destination)}
         met = [problem for problem in self.problems if problem.prefixes and problem.is_met_at(places) and _concerns(problem, addresses)]
+        met = [problem for problem in met if problem.kind in _FAULTS or _was_used(problem, steps)]
         met.sort(key=lambda problem: (problem.kind not in _FAULTS, "0.0.0.0/0" in problem.prefixes))
         return _as_decision(met[0]) if met else None
 
@@ -122,14 +155,16 @@ class Decider:
         faults = (problem for problem in self.problems if problem.kind in _FAULTS and port_id in problem.vms)
         return next((_as_decision(fault) for fault in faults if fault.subject.kind == "subnet" and next_hop in fault.prefixes), None)
 
-    def _explain_default_deny(self, ending: Ending, outcomes: Sequence[Outcome], goal: Endpoint) -> Decision | None:
-        """The fault by which a packet falls through to the last drop of a port's filter."""
-        is_at_end = ending.port in (goal.port, outcomes[-1].steps[0].port) or goal.kind == "address"
-        if not is_at_end:
-            return self.find_problem_on_path(outcomes)
-        is_reply = len(outcomes) > 1  # which needs no rule of a security group
-        lost = lost_reply_rule(self._topology, str(ending.port), ending.rule.chain_id) if is_reply and ending.rule else None
-        return _as_decision(lost) if lost else self._unenforced_rule(ending)
+    def _untracked_reply(self, ending: Ending, rule: Rule) -> Decision | None:
+        """A reply needs no rule of a security group, as long as both filters of the port accept return flow."""
+        topology = self._topology
+        port = topology.ports.get(ending.port or "")
+        if port is None or rule.chain_id not in port.filters:
+            return None
+        if not topology.chain_owner(rule.chain_id)[0].startswith("OS_PORT_"):
+            return drops.lost_tracking(topology, port)
+        lost = (lost_reply_rule(topology, port.id, chain) for chain in (rule.chain_id, *port.filters))
+        return next(map(_as_decision, filter(None, lost)), None)
 
     def _unenforced_rule(self, ending: Ending) -> Decision | None:
         """Neutron has a rule for this packet, so the fault is in the rule, in its remote group, or in the port's jump to it."""
@@ -146,7 +181,7 @@ class Decider:
                     return _as_decision(found[0])
                 subject = names.group(topology, group)
                 text = f"rule {rule.id} of {subject} ({security_groups.describe(topology, rule)}) has no effect in MidoNet"
-                return Decision(subject, text, correct_rule(topology, rule.id), is_fault=True)
+                return Decision(names.Named("security group rule", rule.id, rule.id), text, correct_rule(topology, rule.id), is_fault=True)
         return None
 
     def _no_floating_ip(self, outcomes: Sequence[Outcome], goal: Endpoint) -> Decision | None:
@@ -181,7 +216,7 @@ class Decider:
         return Decision(router, text, remedy("Give it one: `openstack router add subnet {} {}`.", router.id, subnet.id))
 
     def _detached(self, outcome: Outcome, goal: Endpoint, what_happens: Decision) -> Decision | None:
-        """The first router has no interface on the goal's network, or no route through it, so it uses its default route."""
+        """The first router has no interface on the goal's network, so it uses its default route."""
         topology = self._topology
         bridge = device_of(topology, goal)
         routed = next((step for step in outcome.steps if step.kind is StepKind.ROUTE), None)
@@ -189,24 +224,11 @@ class Decider:
             return None
         router = names.device(topology, routed.device)
         if bridge in neighbours(topology, routed.device):
-            return self._unrouted(routed, bridge, what_happens)
+            return None
         text = f"{router} has no interface on {names.device(topology, bridge)}, so {what_happens.text}"
         subnet = subnet_of(topology, bridge, goal.address)
         fix = remedy("To connect them, run `openstack router add subnet {} {}`.", router.id, subnet.id) if subnet else ""
         return Decision(router, text, fix)
-
-    def _unrouted(self, routed: Step, bridge: str, what_happens: Decision) -> Decision | None:
-        """A router has a port on the goal's network, and no route to the goal through that port."""
-        topology, destination = self._topology, routed.packet.destination
-        ports = [port.id for port in topology.bridges.resolve(bridge).router_ports.all() if port.device_id == routed.device]
-        if any(
-            route.port_id in ports and contains(route.destination, destination)
-            for route in topology.routers.resolve(routed.device).routes.all()
-        ):
-            return None
-        router = names.device(topology, routed.device)
-        text = f"{router} has no route to {destination} on {names.device(topology, bridge)}, so {what_happens.text}"
-        return Decision(router, text, add_route(routed.device, str(topology.port(ports[0]).network or "SUBNET"), ports[0]))
 
 
 class Undecided(Decider):
@@ -229,6 +251,13 @@ def _admits(topology: Topology, rule: GroupRule, ending: Ending) -> bool:
     with suppress(MalformedAddress):
         return security_groups.admits(topology, rule, ending.packet)
     return False
+
+
+def _was_used(problem: Problem, steps: Sequence[Step]) -> bool:
+    """A route matters only to packets that take it, and a router's lack of SNAT only to those that it leaves as they are."""
+    if problem.subject.kind == "route":
+        return any(step.route and step.route.id in problem.nodes for step in steps)
+    return not any(step.device == problem.place and step.rule and step.rule.type == "snat" for step in steps)
 
 
 def _concerns(problem: Problem, addresses: set[str]) -> bool:

@@ -20,7 +20,7 @@ from ..explain.remedies import remedy
 from ..links import device_of, nearest_uplinks, subnet_of
 from ..model import NotSimulated, Port, Topology
 from ..simulation import Disposition, DropReason, Ending, Outcome, State, StepKind, World, dhcp, simulate
-from ..simulation.bridge import claimed_addresses, takes_frame
+from ..simulation.bridge import claimed_addresses, fixed_addresses, takes_frame
 from ..simulation.router import UNKNOWN_MAC, is_plugged, own_addresses
 from .decision import Decider, Decision
 from .next_hop import next_hop
@@ -223,7 +223,7 @@ class _Conversation:
         if arp.disposition is Disposition.ANSWERED:
             return arp.answer.endings[0].packet.source_mac if arp.answer else UNKNOWN_MAC, None
         goal = self.question.destination
-        for ending in arp.endings:
+        for ending in sorted(arp.endings, key=lambda ending: neighbour not in fixed_addresses(self.topology, ending.port)):
             port = self.topology.ports.get(ending.port or "")
             if port is None or ending.disposition is Disposition.DROPPED:
                 continue

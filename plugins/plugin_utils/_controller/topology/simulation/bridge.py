@@ -44,6 +44,12 @@ def arp_listeners(bridge: Device) -> list[Port]:
     return [port for port in bridge.ports.all() if port.is_active and port.admin_up is not False]
 
 
+def fixed_addresses(topology: Topology, port_id: str | None) -> list[str]:
+    """The owner of an address is taken to answer ARP before a VM that is merely allowed to use it."""
+    neutron_port = topology.neutron.ports.get(port_id or "")
+    return (neutron_port and neutron_port.addresses) or []
+
+
 def claimed_addresses(topology: Topology, port: Port) -> list[tuple[str, str]]:
     """Each address or prefix for which the VM on a port is taken to answer ARP, with its MAC address. Without Neutron, DHCP tells."""
     neutron_port = topology.neutron.ports.get(port.id)

@@ -241,7 +241,7 @@ def _mac_outside(walk: Walk, next_hop: str, port: Port) -> str | None:
 def _ask_on_bridge(walk: Walk, next_hop: str, bridge_id: str) -> str | None:
     """The request is flooded, so only somebody behind an active port can answer. The bridge learns from the answer where that is."""
     listeners = bridge.arp_listeners(walk.topology.device(bridge_id))
-    for port in listeners:
+    for port in sorted(listeners, key=lambda port: next_hop not in bridge.fixed_addresses(walk.topology, port.id)):
         mac = _answer_from(walk, port, next_hop)
         if mac:
             walk.remember(macs={**walk.state.macs, (bridge_id, mac): port.id})

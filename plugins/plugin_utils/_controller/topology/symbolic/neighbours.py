@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 from ...network.prefixes import contains, is_ipv4, network
 from ..model import Bridge, NotSimulated, Port, Topology
-from ..simulation.bridge import accepted_destinations, arp_listeners, claimed_addresses
+from ..simulation.bridge import accepted_destinations, arp_listeners, claimed_addresses, fixed_addresses
 from ..simulation.values import Prefix, Values
 from .expressions import Address, Piecewise
 from .sets import AddressVariable, Connections, Expression
@@ -37,16 +37,17 @@ class NeighbourTable:
         self.space = space
         self.bridge = bridge
         self._resolved: dict[Address, ResolvedMac] = {}
-        # The bridge answers for its routers and from its table. Otherwise the first VM that may use an address answers.
+        # The bridge answers for its routers and from its table. Otherwise the owner answers, or else the first VM that may.
         self._by_address = {entry.address: Neighbour(entry.mac) for entry in bridge.arp_table.all()}
         for port in reversed(bridge.router_ports.all()):
             if port.address and port.mac:
                 self._by_address[port.address] = Neighbour(port.mac)
         self._by_prefix: dict[str, Neighbour] = {}
         listeners = [port for port in arp_listeners(bridge) if port is not asker]
-        for port in listeners:
-            for prefix, mac in claimed_addresses(topology, port):
-                self._add_claim(prefix, Neighbour(mac, port))
+        claims = [(port, prefix, mac) for port in listeners for prefix, mac in claimed_addresses(topology, port)]
+        owned = [(port, prefix, mac) for port, prefix, mac in claims if prefix in fixed_addresses(topology, port.id)]
+        for port, prefix, mac in (*owned, *claims):
+            self._add_claim(prefix, Neighbour(mac, port))
         self.is_complete = all(port.id in topology.neutron.ports for port in listeners)
 
     def _add_claim(self, prefix: str, neighbour: Neighbour) -> None:

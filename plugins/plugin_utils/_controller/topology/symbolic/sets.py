@@ -45,6 +45,12 @@ class Connections:
     def __eq__(self, other: object) -> bool:
         return isinstance(other, Connections) and self.diagram == other.diagram
 
+    @property
+    def share(self) -> float:
+        """Of all connections, from 0 to 1."""
+        bits = self.diagram.manager.num_vars()
+        return float(self.diagram.sat_count_float(bits) / 2**bits)
+
     def __hash__(self) -> int:
         return hash(self.diagram)
 

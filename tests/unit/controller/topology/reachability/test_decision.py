@@ -138,13 +138,13 @@ def test_a_private_address_is_not_reached_from_outside():
     cloud.add_floating_ip("hidden", "10.0.9.9")
     assert "private" not in cloud.why(OUTSIDE, "hidden")
     assert cloud.why(OUTSIDE, vm(cloud.topology(), "hidden", "10.0.9.9")) == f"10.0.9.9 is private: from outside, port hidden is {FLOATING}"
-    assert without_route("0.0.0.0/0", "10.0.2.0/24").why(OUTSIDE, "db") == f"router r has no route to {DB}"
+    assert without_route("0.0.0.0/0", "10.0.2.0/24").why(OUTSIDE, "db") == "router r has no route to 10.0.2.0/24"
 
 
 def test_a_router_that_takes_its_default_route_lacks_an_interface_or_a_route():
     cloud = without_route("10.0.2.0/24")
     decision = cloud.ask("web", "db").round_trip.decision
-    assert decision.text.startswith(f"router r has no route to {DB} on network back, so ")
+    assert decision.text == "router r has no route to 10.0.2.0/24"
     assert "10.0.2.0/24" in decision.fix
     del cloud.ports["r-back"], cloud.ports["r-back-peer"]
     cloud.add_subnet("back", "10.0.2.0/24")
@@ -161,7 +161,7 @@ def test_a_router_that_takes_its_default_route_lacks_an_interface_or_a_route():
 def test_a_router_that_has_the_route_is_not_said_to_lack_it():
     cloud = NeutronCloud()
     cloud.add_route(f"{DB}/32", port="uplink", gateway="203.0.113.254")
-    assert cloud.why("web", "db").startswith("the packet (")
+    assert cloud.why("web", "db") == f"router r routes {DB}/32 via 203.0.113.254, which leads away from db"
 
 
 def test_only_a_fault_explains_a_next_hop():

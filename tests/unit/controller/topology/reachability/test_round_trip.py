@@ -223,13 +223,13 @@ def test_the_reply_takes_the_receivers_own_next_hop():
     cloud.add_router("other")
     cloud.add_router_port("other-back", "other", "10.0.2.2", bridge="back")
     cloud.add_subnet("back", "10.0.2.0/24", "10.0.2.2")
-    assert cloud.why("web", "db") == f"router other has no route to {WEB}"
+    assert cloud.why("web", "db") == "router other has no route to 10.0.1.0/24"
 
 
 def test_a_reply_must_come_from_the_address_that_was_dialled():
     cloud = NeutronCloud()
     cloud.filter_out("r", nat("snat", "10.0.2.50", source=f"{DB}/32"))
-    assert cloud.why("web", "db").endswith("which web does not expect")
+    assert cloud.why("web", "db").startswith(f"router r translates {DB} to 10.0.2.50 in traffic that must keep its addresses")
 
 
 def test_the_narration_follows_the_packet_and_stops_on_the_leg_that_fails():
@@ -309,7 +309,7 @@ def test_of_a_flood_the_copy_for_the_goal_decides():
 def test_a_lost_reply_is_explained_with_the_sender_as_its_goal():
     cloud = NeutronCloud()
     cloud.routes = [route for route in cloud.routes if route["destination"] != "10.0.1.0/24"]
-    assert cloud.why("web", "db").startswith(f"router r has no route to {WEB} on network front")
+    assert cloud.why("web", "db") == "router r has no route to 10.0.1.0/24"
 
 
 def test_a_flood_on_another_network_does_not_blame_an_unbound_port():

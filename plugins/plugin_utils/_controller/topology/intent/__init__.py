@@ -1,0 +1,71 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What the cloud promises, compared with what it does. PRIVATE to the collection: may change without notice.
+
+Promises detect, and the audit's differences explain. docs/reachability.md lists the promises.
+
+grants       what security groups allow, as sets of connections
+promises     the connections that Neutron's objects promise; implied: those that MidoNet's own objects do
+paths        the violations of these promises; exemptions, deliberate: the losses that are none
+filters      the violations of security groups and anti-spoofing
+ends         pool members, failover addresses, service containers and announcements
+violations   their record, and their join with the differences
+"""
+
+from __future__ import annotations
+
+from .. import audit
+from ..audit import Problem
+from ..audit.cloud import Cloud
+from ..guests import Guests
+from ..model import Topology
+from ..reachability import Decider
+from ..symbolic import Engine, NotComputed, header_space
+from . import ends
+from .filters import Filters
+from .grants import Grants
+from .implied import ImpliedPromises
+from .paths import Paths
+from .promises import NeutronPromises
+from .violations import Violation, join, not_computed
+
+__all__ = ["differences", "problems"]
+
+
+def problems(topology: Topology) -> list[Problem]:
+    """All problems, in a stable order. Never raises: without sets, there are the audit's, and one of the kind NOT_COMPUTED."""
+    guests, decider = Guests(topology), Decider(topology)
+    try:
+        violations, verified = _verify(topology, guests, decider)
+    except NotComputed as error:
+        violations, verified = [not_computed(str(error))], set()
+    violations += map(Violation, ends.problems(Cloud(topology), guests, decider))
+    return _settled(topology, join(violations, decider.problems, verified))
+
+
+def differences(topology: Topology) -> list[Problem]:
+    """What was made differently from Neutron's objects, as far as that is shown to matter. It follows no path, which saves time."""
+    guests, audited = Guests(topology), audit.problems(topology)
+    try:
+        with header_space(topology) as space:
+            violations, _verified = Filters(Engine(topology, space), Grants(topology.neutron, space, guests), guests).verify()
+    except NotComputed:
+        return audited
+    return _settled(topology, join(violations, audited, guests.by_port.keys()))
+
+
+def _verify(topology: Topology, guests: Guests, decider: Decider) -> tuple[list[Violation], set[str]]:
+    """The violations, and the UUIDs of the ports whose filters were verified. Raises NotComputed."""
+    if not guests.running:
+        return [], set()
+    with header_space(topology) as space:
+        engine = Engine(topology, space, routed_upstream=True)  # ends.py checks the announcements
+        grants = Grants(topology.neutron, space, guests)
+        of_filters, verified = Filters(engine, grants, guests).verify()
+        neutron = NeutronPromises(topology.neutron, grants, guests)
+        implied = ImpliedPromises(topology, grants, guests, neutron)
+        return [*of_filters, *Paths(engine, grants, guests, decider).verify(neutron, implied)], verified
+
+
+def _settled(topology: Topology, found: list[Problem]) -> list[Problem]:
+    return [problem for problem in found if problem.subject.id not in topology.changing]

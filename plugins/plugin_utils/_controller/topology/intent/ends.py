@@ -1,0 +1,170 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What the topology leads to is alive: pool members, failover addresses, service containers, and the way in from upstream."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator
+from contextlib import suppress
+from dataclasses import replace
+from itertools import product
+
+from ...network.endpoint import outside
+from ...network.packet import TCP, first_packet
+from ...network.prefixes import MalformedAddress, contains, is_ipv4
+from ...network.service import Service
+from ..audit import Kind, Problem
+from ..audit.cloud import Cloud
+from ..explain import drops, names
+from ..explain.remedies import remedy
+from ..guests import Guests
+from ..links import floating_ips, nearest_uplinks, sharing_ports
+from ..model import NeutronPort, NotSimulated, Port, Router, Topology, Vip
+from ..reachability import Decider
+from ..simulation import Disposition, DropReason, Ending, Outcome, StepKind, balancer, simulate
+
+# By service type: what it is for, and what happens without it.
+_CONTAINERS = {
+    "haproxy": ("the health monitors", "the states of the members are frozen"),
+    "ipsec": ("the VPN", "its tunnels are down"),
+    "quagga": ("the BGP speaker", "nothing is announced"),
+}
+_CLIENT_MAC = "02:00:00:00:00:01"
+
+
+def problems(cloud: Cloud, guests: Guests, decider: Decider) -> list[Problem]:
+    """Never raises."""
+    topology = cloud.topology
+    inspections = [_dead_members(cloud, router) for router in topology.routers.values() if router.balancer_id]
+    inspections += [_dead_failover(cloud, port) for port in topology.ports.values() if not port.is_bound and not port.peer_id]
+    inspections += [_unannounced(cloud, guests, decider), _stopped_containers(cloud)]
+    found: list[Problem] = []
+    for inspection in inspections:
+        with suppress(NotSimulated, MalformedAddress):
+            found += inspection
+    return found
+
+
+def _dead_failover(cloud: Cloud, port: Port) -> Iterator[Problem]:
+    """A port reserves an address for VMs to share, and none has claimed it. It is in use if it has a floating IP and a standby VM."""
+    topology = cloud.topology
+    reserving = topology.neutron.ports.get(port.id)
+    if reserving is None:
+        return
+    bridge = topology.bridges.resolve(port.device_id)
+    for address in filter(is_ipv4, reserving.addresses or ()):
+        is_unclaimed = bridge.port_of_mac(str(bridge.mac_of_address(address))) == port.id
+        sharing = cloud.among(sharing_ports(topology, port.id, address)) if is_unclaimed else []
+        sharing = [vm for vm in sharing if _is_pair_of(topology.neutron.ports[vm], address)]
+        if not sharing:
+            continue
+        problem = Problem.of(drops.unclaimed_address(topology, port.id, address, sharing), sharing, Kind.CHOICE)
+        public = [floating.address for floating in floating_ips(topology, port.id) if floating.fixed_address == address]
+        kind = Kind.DEAD_END if len(sharing) > 1 else Kind.CHOICE
+        yield replace(problem, kind=kind, text=f"floating IP {public[0]} is dead: {problem.text}") if public else problem
+
+
+def _is_pair_of(port: NeutronPort, address: str) -> bool:
+    """A pair that covers the port's own address is for routing, as is a port without security. Spare ports lie beside such VMs too."""
+    covering = (pair for pair in port.address_pairs or () if contains(pair, address))
+    return any(not contains(pair, own) for pair in covering for own in filter(is_ipv4, port.addresses or ()))
+
+
+def _dead_members(cloud: Cloud, router: Router) -> Iterator[Problem]:
+    """Each member that gets connections must be there to take them. Raises NotSimulated or MalformedAddress."""
+    topology = cloud.topology
+    entry = next((port for port in router.ports.all() if port.peer_id), None)
+    if entry is None:
+        return
+    for vip in filter(lambda vip: is_ipv4(vip.address), balancer.enabled_vips(topology, str(router.balancer_id))):
+        packet = first_packet(_CLIENT_MAC, str(entry.mac), str(outside().address), str(vip.address), Service(TCP, vip.port))
+        for outcome in simulate(topology, entry.id, packet):
+            member = next((step.packet for step in outcome.steps if step.kind is StepKind.BALANCE), None)
+            why = _why_lost(topology, outcome) if member else ""
+            if member and why:
+                yield _dead_member(cloud, router, vip, member.destination, why)
+
+
+def _why_lost(topology: Topology, outcome: Outcome) -> str:
+    """Why a packet for a member does not reach a running VM, as a clause; empty if it does, or may."""
+    ending = outcome.endings[0]
+    if outcome.disposition is Disposition.DELIVERED:
+        stopped = all(topology.port(delivery.port).active is False for delivery in outcome.deliveries)
+        return f"{names.port(topology, str(ending.port))} is not active" if stopped else ""
+    depends_on_client = ending.rule is not None and ending.packet.source == outside().address
+    if outcome.disposition is not Disposition.DROPPED or depends_on_client or ending.reason is DropReason.PORT_DOWN:
+        return ""
+    return drops.explain(topology, ending, outcome.steps).text if is_at_member(topology, ending) else ""
+
+
+def is_at_member(topology: Topology, ending: Ending) -> bool:
+    """Whether a balanced packet was lost at its member, and not on the way there."""
+    port = topology.ports.get(ending.port or "")
+    if port:
+        return port.kind == "bridge" and not port.peer_id
+    return ending.reason is DropReason.NO_ARP_ANSWER and ending.detail == ending.packet.destination
+
+
+def _dead_member(cloud: Cloud, router: Router, vip: Vip, address: str, why: str) -> Problem:
+    pool = str(vip.pool_id)
+    member = next(part for part in balancer.members_up(cloud.topology, pool) if part.address == address)
+    text = f"the connections to {vip.address}:{vip.port} that go to member {address} are lost: {why}"
+    fix = remedy("Bring the member back, or take it out of the pool: see `neutron lbaas-member-list {}`.", pool)
+    subject = names.Named("pool member", member.id, address)
+    return Problem(Kind.DEAD_END, subject, text, fix, cloud.behind(router.id), nodes=[member.id])
+
+
+def _stopped_containers(cloud: Cloud) -> Iterator[Problem]:
+    topology = cloud.topology
+    for container in topology.containers.values():
+        port = topology.ports.get(container.port_id or "")
+        if port is None or container.status not in ("stopped", "error"):
+            continue
+        purpose, effect = _CONTAINERS.get(str(container.kind), (str(container.kind), "its service is down"))
+        device = names.device(topology, port.device_id)
+        host = container.host_id and names.host(topology, container.host_id)
+        state = f"is in state {str(container.status).upper()} on {host}" if host else "runs on no host"
+        said = f" ({container.message.splitlines()[0]})" if container.message and container.message.strip() else ""
+        text = f"the container for {purpose} of {device} {state}{said}, so {effect}"
+        fix = f"Search the agent's log on {host} for it." if host else "Check that a host with a container weight above 0 is alive."
+        with suppress(NotSimulated):
+            yield Problem(
+                Kind.DEAD_END,
+                names.Named("container", container.id, container.id),
+                text,
+                fix,
+                cloud.behind(port.device_id),
+            )
+
+
+def _unannounced(cloud: Cloud, guests: Guests, decider: Decider) -> Iterator[Problem]:
+    """Raises NotSimulated or MalformedAddress."""
+    topology, announcements = cloud.topology, decider.announcements
+    for edge, announced in announcements.networks.items():
+        missing: dict[str | None, list[str]] = defaultdict(list)
+        for address, vm in _public_addresses(cloud, guests):
+            network = announcements.public_network(address)
+            if network and announcements.is_missing(edge, address) and _edge_of(topology, vm) == edge:
+                missing[network].append(vm)
+        if not announced and not missing:
+            missing[None] = cloud.behind(edge)
+        for network, vms in missing.items():
+            yield replace(Problem.of(decider.explain_unannounced(edge, network), vms), kind=Kind.BROKEN, function="outside")
+
+
+def _edge_of(topology: Topology, vm: str) -> str:
+    return nearest_uplinks(topology, topology.ports[vm].device_id)[0].device_id
+
+
+def _public_addresses(cloud: Cloud, guests: Guests) -> Iterator[tuple[str, str]]:
+    """Each address that a VM may leave with, and the VM's port."""
+    neutron = cloud.topology.neutron
+    for guest in guests.running:
+        yield from ((one.address, guest.port_id) for one in floating_ips(cloud.topology, guest.port_id) if is_ipv4(one.address))
+        if cloud.topology.ports[guest.port_id].device_id in neutron.external_networks:
+            yield guest.address, guest.port_id
+    for router in neutron.routers.values():
+        gateway = neutron.ports.get(str(router.gateway_port_id))
+        if gateway and router.snat is not False:
+            yield from product(filter(is_ipv4, gateway.addresses or ()), cloud.using_snat(router.id))

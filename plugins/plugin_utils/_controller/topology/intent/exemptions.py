@@ -1,0 +1,119 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The losses that break no promise: what somebody has chosen, and what the checks of hosts report together with the host."""
+
+from __future__ import annotations
+
+from ...network.endpoint import Endpoint
+from ..explain import drops, wrong_nat
+from ..links import device_of, has_static_uplinks, is_default_route, subnet_of
+from ..model import Route, Topology
+from ..reachability import Decision, Question, RoundTrip
+from ..reachability.next_hop import next_hop
+from ..simulation import DropReason, StepKind
+from .ends import is_at_member
+from .grants import Grants
+from .promises import Promise
+
+_ROUTE_DROPS = (DropReason.NO_ROUTE, DropReason.BLACKHOLE_ROUTE, DropReason.REJECT_ROUTE)
+
+
+class Loss:
+    """A blocked round trip in which a packet was sent. Its methods raise NotSimulated or MalformedAddress."""
+
+    def __init__(self, topology: Topology, question: Question, round_trip: RoundTrip, decision: Decision) -> None:
+        self.decision = decision
+        self._topology = topology
+        self.question = question
+        self.round_trip = round_trip
+        self._request = round_trip.outcomes[0]
+        self._last = round_trip.outcomes[-1]
+        self._goal = question.source if round_trip.reply else question.destination
+        self.ending = next((ending for ending in self._last.endings if ending.port == self._goal.port), self._last.endings[0])
+        self._routes = [step.route for step in self._last.steps if step.route]
+
+    @property
+    def effect(self) -> str:
+        """Such as "web1 gets no reply from db1 on tcp/5432"."""
+        source, destination, service = self.question
+        verb = "gets no reply from" if self.round_trip.reply else "cannot reach"
+        dialled = "" if destination.dialled in (None, destination.address) else f" at {destination.dialled}"
+        return f"{source.label} {verb} {destination.label}{dialled} on {service}"
+
+    @property
+    def detour(self) -> Route | None:
+        """The route that took a packet for the outside off the default way."""
+        specific = (route for route in self._routes if not is_default_route(route))
+        return next(specific, None) if self._goal.kind == "outside" else None
+
+    def is_exempt(self, promise: Promise, grants: Grants) -> bool:
+        return (
+            self._is_disabled_on_a_host()
+            or self._edge_has_no_way_out()
+            or self._misses_member()
+            or self._takes_tenants_route()
+            or self._is_denied_by_unknown_groups(grants)
+            or (promise.is_implied and not promise.ends and self._is_kept_private())
+        )
+
+    def _is_disabled_on_a_host(self) -> bool:
+        """topology.port.admin, topology.port.vm_admin and topology.router.state name these."""
+        if self.ending.reason is DropReason.PORT_DOWN:
+            return self._topology.port(self.ending.port).is_bound
+        return self.ending.reason is DropReason.ROUTER_DOWN and self.ending.device in self._topology.uplinks
+
+    def _edge_has_no_way_out(self) -> bool:
+        """The checks of uplinks and BGP know why. A static edge with next hops for some networks is meant to reach only those."""
+        topology, edge = self._topology, self.ending.device
+        if self.ending.reason is not DropReason.NO_ROUTE or self._goal.kind != "outside" or edge not in topology.uplinks:
+            return False
+        uplinks = {uplink.id for uplink in topology.uplinks[edge]}
+        outward = [route for route in topology.routers.resolve(edge).routes.all() if route.port_id in uplinks and route.gateway]
+        routes_a_part_only = bool(outward) and not any(map(is_default_route, outward))
+        return routes_a_part_only or not has_static_uplinks(topology, edge)
+
+    def _misses_member(self) -> bool:
+        """ends.py names the members that are dead, and the audit a pool whose members are all down."""
+        ending = self.ending
+        was_balanced = any(step.kind is StepKind.BALANCE for step in self._request.steps)
+        return ending.reason is DropReason.NO_POOL_MEMBER or (
+            was_balanced and self.round_trip.reply is None and is_at_member(self._topology, ending)
+        )
+
+    def _takes_tenants_route(self) -> bool:
+        """Whether an appliance decides, to which a router's route or a VM's own one leads."""
+        sender = self.question.destination if self.round_trip.reply else self.question.source
+        return self._is_handed_to_appliance() or (self._goal.kind != "metadata" and self._bypasses_gateway(sender))
+
+    def _is_handed_to_appliance(self) -> bool:
+        route = self._routes[-1] if self._routes else None
+        if route is None or route.gateway is None:
+            return False
+        neutron = self._topology.neutron
+        wanted = neutron.routers.get(route.router_id)
+        if wanted and all(extra.gateway != route.gateway for extra in wanted.routes or ()) and not self.detour:
+            return False
+        reached = filter(None, (self._topology.ports.get(str(ending.port)) for ending in self._last.endings))
+        return any(port.kind == "bridge" and port.is_active and port.id != self._goal.port for port in reached)
+
+    def _bypasses_gateway(self, sender: Endpoint) -> bool:
+        """The audit compares what DHCP announces with Neutron, and looks for its next hops."""
+        subnet = subnet_of(self._topology, device_of(self._topology, sender), sender.address)
+        if subnet is None:
+            return False
+        far_end = self._last.steps[0].packet.destination if self.round_trip.reply else str(self._goal.dialled or self._goal.address)
+        return next_hop(self._topology, sender, far_end) not in (far_end, subnet.gateway)
+
+    def _is_denied_by_unknown_groups(self, grants: Grants) -> bool:
+        rule = self.ending.rule
+        if rule is None or not drops.is_default_deny(self._topology, rule):
+            return False
+        return self._topology.port(self.ending.port).is_bound and not grants.is_known(str(self.ending.port))
+
+    def _is_kept_private(self) -> bool:
+        """A VM without a route or a public address is its tenant's choice."""
+        if self.round_trip.reply:
+            is_untranslated = self._last.steps[0].packet.destination == self.question.source.address
+            return is_untranslated and wrong_nat.find(self._topology, self.round_trip.outcomes, self._goal) is None
+        is_at_first_router = all(route.router_id == self.ending.device for route in self._routes)
+        return self.ending.reason in _ROUTE_DROPS and is_at_first_router and self.ending.device not in self._topology.uplinks

@@ -1,0 +1,266 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What a security group's rule allows passes a VM's filters, and what no rule allows does not."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from functools import cached_property
+from typing import NamedTuple
+
+from ...network.endpoint import Endpoint, address, outside
+from ...network.packet import ARP, ARP_REQUEST, Packet, first_packet
+from ...network.prefixes import MalformedAddress, is_ipv4, network
+from ...progress import tracked
+from ..audit import Kind, Problem
+from ..audit.groups import correct_rule
+from ..explain import drops, names, security_groups
+from ..explain.drops import Decision
+from ..explain.remedies import delete_rules, midonet_cli, remedy, resend, rules_query
+from ..guests import Guest, Guests
+from ..model import GroupRule, NotSimulated, Port, Rule
+from ..reachability import Question, trace_command
+from ..simulation import Disposition, Ending, deciding_rule, dhcp
+from ..symbolic import Connections, Engine
+from ..symbolic.wording import Wording
+from .deliberate import essentials
+from .grants import Direction, Grants
+from .promises import within_any
+from .violations import Disagreement, Violation, not_simulated
+
+_REMOTE_MAC = "02:00:00:00:00:01"
+_MOST_SERVICES = 4
+
+
+class _Part(NamedTuple):
+    """Connections that one rule of a VM's filter decides. rule: None if they pass without one."""
+
+    guest: Guest
+    port: Port
+    direction: Direction
+    rule: Rule | None
+    connections: Connections
+
+    @property
+    def chain(self) -> str | None:
+        return self.port.in_filter if self.direction == "egress" else self.port.out_filter
+
+    def only(self, connections: Connections) -> _Part:
+        return self._replace(connections=self.connections & connections)
+
+
+class _Witness(NamedTuple):
+    """One connection of a part. traffic: all of the part with this far end, such as "tcp/22 in from 192.0.2.1"."""
+
+    packet: Packet
+    remote: str
+    traffic: str
+    command: str
+
+
+class Filters:
+    """Compares whole packets. The promises of paths cover fragments."""
+
+    def __init__(self, engine: Engine, grants: Grants, guests: Guests) -> None:
+        space = self._space = engine.space
+        self._topology = engine.topology
+        self._engine = engine
+        self._grants = grants
+        self._guests = guests
+        self._wording = Wording(space)
+        self._compared = space.valid & space.unfragmented
+        # Anti-spoofing exempts DHCP's ports in every protocol, and ICMP's type and code count as ports.
+        self._spoofable = self._compared & (space.pings | ~(space.icmp | (space.with_ports & space.server_port.equal_to(dhcp.SERVER_PORT))))
+
+    def verify(self) -> tuple[list[Violation], set[str]]:
+        """The violations, and the UUIDs of the ports that were compared in full. Never raises for a broken topology."""
+        violations: list[Violation] = []
+        verified = set()
+        known = [guest for guest in self._guests.running if self._grants.is_known(guest.port_id) and self._topology.chains.is_whole]
+        for guest in tracked(known, "checking the filters of VMs"):
+            self._space.collect_garbage()
+            port = self._topology.ports[guest.port_id]
+            try:
+                violations += self._check(guest, port, "ingress")
+                violations += self._check(guest, port, "egress")
+                violations += self._check_own_addresses(guest, port)
+                violations += self._check_spoofing(guest, port)
+                verified.add(port.id)
+            except Disagreement as error:
+                violations.append(error.violation)
+            except (NotSimulated, MalformedAddress) as error:
+                violations.append(not_simulated(error, [port.id]))
+        return violations, verified
+
+    def _check(self, guest: Guest, port: Port, direction: Direction) -> Iterator[Violation]:
+        grant = self._grants.of_port(port.id, direction)
+        made = self._engine.port_filter(port, direction == "egress", guest.address, guest.mac)
+        for rule, connections in made.decided.items():
+            if rule is None or rule.type == "accept":
+                wrong, explain = connections - grant.permitted, self._too_open
+            else:
+                wrong, explain = connections & grant.required, self._too_closed
+            if wrong & self._compared:
+                yield from explain(_Part(guest, port, direction, rule, wrong & self._compared))
+        if made.unknown:
+            raise NotSimulated(next(iter(made.unknown)))
+
+    def _witness(self, part: _Part) -> _Witness:
+        """Raises Disagreement unless the simulator finds the same rule."""
+        space, guest = self._space, part.guest
+        client, server, service, _snat_port = space.example(part.connections)
+        if part.direction == "egress":
+            remote, way = server, "out to"
+            packet = first_packet(guest.mac, _REMOTE_MAC, guest.address, server, service)
+            question = Question(guest.endpoint(), address(server), service)
+        else:
+            remote, way = client, "in from"
+            packet = first_packet(_REMOTE_MAC, guest.mac, client, guest.address, service)
+            question = Question(self._sender(part.port, client), replace(guest.endpoint(), dialled=None), service)
+        if deciding_rule(self._topology, part.port, packet, is_inbound=part.direction == "egress") is not part.rule:
+            raise Disagreement(question)
+        services = self._wording.services(space.server.given(space.client.given(part.connections, client), server))
+        return _Witness(packet, remote, f"{names.listing(services, _MOST_SERVICES)} {way} {remote}", trace_command(question))
+
+    def _sender(self, receiver: Port, client: str) -> Endpoint:
+        guest = self._by_project_and_address.get((receiver.project, client))
+        return guest.endpoint() if guest else outside(client)
+
+    @cached_property
+    def _by_project_and_address(self) -> dict[tuple[str | None, str], Guest]:
+        return {(self._topology.ports[guest.port_id].project, guest.address): guest for guest in self._guests.running}
+
+    # Too closed
+
+    def _too_closed(self, part: _Part) -> Iterator[Violation]:
+        topology, port_id = self._topology, part.port.id
+        if part.rule and not drops.is_default_deny(topology, part.rule):
+            yield self._dropped(part)
+            return
+        if not self._grants.is_filtered(port_id):
+            subject = names.port(topology, port_id)
+            text = f"{subject} has no port security in Neutron, but MidoNet filters its traffic"
+            decision = Decision(subject, text, resend("port", [port_id]), nodes=[part.chain])
+            yield _violation(decision, Kind.NOT_MADE, part, self._witness(part))
+        for rule in self._grants.rules(port_id, part.direction):
+            lost = part.only(self._grants.of_rule(rule).required)
+            if lost.connections:
+                witness = self._witness(lost)
+                decision = self._differs(rule, f"narrower in MidoNet than in Neutron: it does not let {witness.traffic}")
+                yield _violation(decision, Kind.NOT_MADE, part, witness, [rule.remote_group, port_id])
+
+    def _differs(self, rule: GroupRule, how: str) -> Decision:
+        topology = self._topology
+        text = f"rule {rule.id} of {names.group(topology, str(rule.group))} ({security_groups.describe(topology, rule)}) is {how}"
+        return Decision(names.Named("security group rule", rule.id, rule.id), text, correct_rule(topology, rule.id), nodes=[rule.id])
+
+    def _dropped(self, part: _Part) -> Violation:
+        """A fault if it takes all that a tenant asked for with one rule. Operators close single ports, such as mail, on purpose."""
+        witness = self._witness(part)
+        ending = Ending(Disposition.DROPPED, witness.packet, part.port.device_id, part.port.id, rule=part.rule)
+        decision = drops.explain(self._topology, ending, ())
+        wanted = self._topology.neutron.security_group_rules.get(decision.subject.id)
+        if wanted:
+            return _violation(self._differs(wanted, "a drop in MidoNet"), Kind.NOT_MADE, part, witness)
+        takes_all = any(asked and not asked - part.connections for asked in essentials(self._grants, part.port.id, part.direction))
+        return _violation(decision, Kind.BROKEN if takes_all else Kind.CHOICE, part, witness)
+
+    # Too open
+
+    def _too_open(self, part: _Part) -> Iterator[Violation]:
+        rule = part.rule
+        if rule and rule.chain_id == part.chain and self._is_operators_own(rule):
+            return
+        witness = self._witness(part)
+        if rule is None:
+            vm = names.port(self._topology, part.port.id)
+            text = f"the {part.direction} filter of {vm} lets {witness.traffic}, which no security group allows"
+            decision = Decision(vm, text, resend("port", [vm.id]), cli_query=rules_query(part.chain), nodes=[part.chain])
+        else:
+            why = self._why_accepted(part, rule, witness.remote)
+            decision = replace(why, text=f"{why.text}, which lets {witness.traffic}", cli_query=rules_query(rule.chain_id))
+        yield _violation(decision, Kind.TOO_OPEN, part, witness)
+
+    def _why_accepted(self, part: _Part, accepting: Rule, remote: str) -> Decision:
+        topology = self._topology
+        vm = names.port(topology, part.port.id)
+        role, owner = topology.chain_owner(accepting.chain_id)
+        if role.startswith("OS_SG_") and owner not in security_groups.groups_of(topology, vm.id):
+            text = f"{vm} is not in {names.group(topology, owner)}, but MidoNet still applies that group to it"
+            return Decision(vm, text, resend("port", [vm.id]), nodes=[part.chain])
+        wanted = next((rule for rule in self._grants.rules(vm.id, part.direction) if rule.id == accepting.id), None)
+        if wanted is None:
+            text = f"{vm} has a rule that Neutron does not know, in {names.chain(topology, accepting.chain_id)} (rule {accepting.id})"
+            fix = delete_rules([accepting], "Unless it was added on purpose, delete it")
+            return Decision(names.Named("rule", accepting.id, accepting.id), text, fix, nodes=[accepting.id])
+        listed = accepting.condition.source_group if part.direction == "ingress" else accepting.condition.destination_group
+        if listed and listed == wanted.remote_group and not security_groups.admits_remote(topology, wanted, remote):
+            return self._former_members(listed)
+        return self._differs(wanted, "wider in MidoNet than in Neutron")
+
+    def _former_members(self, group: str) -> Decision:
+        topology = self._topology
+        extra = sorted(
+            set(topology.address_groups.resolve(group).known_ipv4_addresses) - topology.neutron.addresses_by_group.get(group, set())
+        )
+        subject = names.group(topology, group)
+        text = f"MidoNet's address list of {subject} has {names.listing(extra)} although no port of the group does"
+        deletions = [("ip-address-group", group, "delete", "ip", "address", address) for address in extra]
+        return Decision(subject, text, remedy("Delete what is left over: `{}` on an API host.", midonet_cli(*deletions)), nodes=[group])
+
+    def _is_operators_own(self, rule: Rule) -> bool:
+        """Whether the operator's build of MidoNet adds this accepting rule to the filters of ports, whatever their security groups.
+
+        MidoNet writes a port's filters only when the port changes, so older ports may lack it. That excuses only a rule for some addresses.
+        """
+        having = self._groups_by_rule.get((rule.type, names.conditions(self._topology, rule)), set())
+        in_use = {groups for of_rule in self._groups_by_rule.values() for groups in of_rule if groups}
+        is_for_some_addresses = not {rule.condition.source, rule.condition.destination} <= {None, "0.0.0.0/0"}
+        return len(having) > 1 and (is_for_some_addresses or in_use <= having)
+
+    @cached_property
+    def _groups_by_rule(self) -> dict[tuple[str, str], set[frozenset[str]]]:
+        topology = self._topology
+        groups = defaultdict(set)
+        for port in map(topology.port, self._guests.by_port):
+            for rule in (rule for chain in port.filters for rule in topology.rules_of(chain).known):
+                groups[rule.type, names.conditions(topology, rule)].add(frozenset(security_groups.groups_of(topology, port.id)))
+        return groups
+
+    # Anti-spoofing
+
+    def _check_own_addresses(self, guest: Guest, port: Port) -> Iterator[Violation]:
+        """A VM may answer ARP for its own address and its allowed pairs."""
+        topology = self._topology
+        pairs = [str(network(prefix).network_address) for prefix in topology.neutron.ports[port.id].address_pairs or () if is_ipv4(prefix)]
+        for own in (guest.address, *pairs):
+            packet = Packet(guest.mac, guest.mac, own, own, ARP_REQUEST, ether_type=ARP)
+            rule = deciding_rule(topology, port, packet, is_inbound=True)
+            if rule and rule.type != "accept":
+                ending = Ending(Disposition.DROPPED, packet, port.device_id, port.id, rule=rule)
+                yield Violation(Problem.of(drops.explain(topology, ending, ()), [port.id], Kind.BROKEN))
+
+    def _check_spoofing(self, guest: Guest, port: Port) -> Iterator[Violation]:
+        """It may send from no other."""
+        topology, space = self._topology, self._space
+        chain = topology.chain_for("OS_PORT_ANTI_SPOOF", port.id)
+        if chain is None or not self._grants.is_filtered(port.id):
+            return
+        wanted = topology.neutron.ports[port.id]
+        own = within_any(space, space.client, [*(wanted.addresses or ()), *(wanted.address_pairs or ())])
+        for rule, connections in self._engine.port_filter(port, True, space.client, guest.mac).decided.items():
+            is_accepted_by_group = rule is not None and rule.type == "accept" and rule.chain_id != port.in_filter
+            spoofed = (connections - own) & self._spoofable if is_accepted_by_group else None
+            if spoofed:
+                source = space.example(spoofed).client
+                self._witness(_Part(guest._replace(address=source), port, "egress", rule, space.client.given(spoofed, source)))
+                subject = names.port(topology, port.id)
+                text = f"anti-spoofing of {subject} lets it send from {source}, which Neutron does not allow it"
+                fix = resend("port", [port.id])
+                yield Violation(Problem(Kind.TOO_OPEN, subject, text, fix, [port.id], cli_query=rules_query(chain), nodes=[chain]))
+
+
+def _violation(decision: Decision, kind: Kind, part: _Part, witness: _Witness, suspects: Sequence[str | None] = ()) -> Violation:
+    return Violation(replace(Problem.of(decision, [part.port.id], kind), example=witness.command), suspects)

@@ -1,0 +1,235 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Promised connections, compared with those that pass. Sets decide, and the simulator explains one example of each loss."""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Iterator
+from dataclasses import replace
+from functools import cache, cached_property
+from itertools import chain
+
+from ...model import Function
+from ...network.endpoint import Endpoint, outside
+from ...network.prefixes import MalformedAddress, is_ipv4
+from ...progress import tracked
+from ..audit import Kind, Problem
+from ..audit.cloud import Cloud
+from ..guests import Guests
+from ..links import distances_from, is_default_route, nearest_uplinks
+from ..model import NotSimulated, Topology
+from ..model.gaps import gaps
+from ..reachability import Decider, Question, Reachability, round_trips, trace_command, worst
+from ..simulation import World
+from ..simulation.values import Prefix
+from ..symbolic import Connections, Engine, Fate, Row
+from .deliberate import DeliberateFilters
+from .exemptions import Loss
+from .grants import Grants
+from .promises import Promise, Promises, two_way, within_any
+from .violations import Disagreement, Violation, not_computed, not_simulated
+
+# The reasons of this kind are about hosts that MidoNet does not manage, as on a physical network. No reading could settle them.
+_UNMANAGED = "the topology does not tell who"
+_TEST_BY_HAND = "Test these connections with real packets."
+_WITNESSES = 2  # senders that must fail at a destination before it is taken to be broken for all
+
+
+class Paths:
+    """Verifies the promises of one topology, once."""
+
+    def __init__(self, engine: Engine, grants: Grants, guests: Guests, decider: Decider) -> None:
+        space = self._space = engine.space
+        self._topology = engine.topology
+        self._engine = engine
+        self._grants = grants
+        self._guests = guests
+        self._decider = decider
+        self._filters = DeliberateFilters(self._topology, grants, guests)
+        self._two_way = two_way(space)
+        elsewhere = list(_not_beyond_uplinks(self._topology))
+        self._to_outside = engine.outside(space.server) - within_any(space, space.server, elsewhere)
+        self._from_outside = engine.outside(space.client) - within_any(space, space.client, elsewhere)
+        self._row_from_outside = cache(engine.row_from_outside)
+        self._of_rule: dict[tuple[str, Kind], Violation] = {}
+        self._witnesses: Counter[tuple[Endpoint, str]] = Counter()  # by destination and culprit
+        self._explained: dict[int, Connections] = defaultdict(lambda: space.nothing)  # destinations, by the identity of Promise.ends
+
+    def verify(self, *sources: Promises) -> list[Violation]:
+        """Never raises for a broken topology."""
+        found: list[Violation] = []
+        for guest in tracked(self._guests.running, "checking the connections of VMs"):
+            row = self._engine.row(guest)
+            for source in sources:
+                found += self._guarded(chain.from_iterable(self._verify(one, row) for one in source.of_guest(guest)), [guest.port_id])
+        for source in sources:
+            found += self._guarded(chain.from_iterable(map(self._verify_from_outside, source.of_outside())), [])
+        return found
+
+    def _guarded(self, violations: Iterable[Violation], vms: list[str]) -> Iterator[Violation]:
+        try:
+            yield from violations
+        except (NotSimulated, MalformedAddress) as error:
+            yield not_simulated(error, vms)
+        except Disagreement as error:
+            yield error.violation
+
+    def _verify_from_outside(self, promise: Promise) -> Iterator[Violation]:
+        """An external network without a link to an edge router is a physical one."""
+        self._space.collect_garbage()
+        is_unlinked = promise.device in self._topology.bridges and promise.device not in self._behind_edges
+        if self._topology.uplinks and not is_unlinked:
+            edge = nearest_uplinks(self._topology, promise.device)[0].device_id
+            yield from self._guarded(self._verify(promise, self._row_from_outside(edge)), self._vms_of(promise))
+
+    @cached_property
+    def _behind_edges(self) -> dict[str, int]:
+        return distances_from(self._topology, self._topology.uplinks)
+
+    # The sets
+
+    def _verify(self, promise: Promise, row: Row) -> Iterator[Violation]:
+        promised = promise.connections & self._space.valid
+        if promise.is_with_outside:
+            promised &= self._to_outside if promise.source else self._from_outside
+        promise = replace(promise, connections=promised)
+        missing = self._missing(promise, row)
+        if not missing:
+            return
+        unknown = row.connections(Fate.UNKNOWN, missing)
+        filtered = row.connections(Fate.FILTERED, missing)
+        if unknown:
+            yield from self._count_unknown(promise, row, unknown)
+        if filtered:
+            yield from self._explain_filtered(promise, row, filtered)
+        yield from self._explain_lost(promise, missing - unknown - filtered)
+
+    def _missing(self, promise: Promise, row: Row) -> Connections:
+        """With the chances by which they fail. A single VM must get them itself."""
+        missing = self._space.nothing
+        receiver = promise.only_end.port if promise.only_end else None
+        for fate, wanted in ((Fate.ANSWERED, promise.connections & self._two_way), (Fate.ARRIVED, promise.connections - self._two_way)):
+            if wanted:
+                missing |= wanted - (row.to(fate, receiver) if receiver else row.connections(fate, wanted))
+        return missing
+
+    def _count_unknown(self, promise: Promise, row: Row, unknown: Connections) -> Iterator[Violation]:
+        reasons = row.by_end(Fate.UNKNOWN, unknown)
+        yield not_simulated(next(iter(reasons)), self._vms_of(promise))
+        unmodelled = [reason for reason in reasons if _UNMANAGED not in reason]
+        essential = promise.connections & self._two_way
+        known = essential - unknown
+        is_whole = essential and not known - row.connections(Fate.FILTERED, known)
+        if is_whole and unmodelled and promise.kind is Kind.BROKEN and self._was_read_completely:
+            yield not_computed(f"some promised connections could not be checked at all, because {unmodelled[0]}", _TEST_BY_HAND)
+
+    @cached_property
+    def _was_read_completely(self) -> bool:
+        """Otherwise topology.coverage or topology.nodes tells what is missing."""
+        return not gaps(self._topology) and not self._topology.all_broken()
+
+    # The examples
+
+    def _explain_filtered(self, promise: Promise, row: Row, filtered: Connections) -> Iterator[Violation]:
+        """One example serves for all the VMs behind a rule."""
+        for rule, kind, dropped in self._filters.grade(promise, row, filtered):
+            question, world = self._example(promise, dropped)
+            if (rule.id, kind) not in self._of_rule:
+                losses = sorted(self._losses(question, world), key=lambda loss: loss.ending.rule is not rule)
+                if not losses or losses[0].is_exempt(promise, self._grants):
+                    continue
+                self._of_rule[rule.id, kind] = self._violation(promise, losses[0], world, kind)
+            problem, suspects = self._of_rule[rule.id, kind]
+            yield Violation(replace(problem, vms=self._vms_of(promise, question.destination)), suspects)
+
+    def _explain_lost(self, promise: Promise, lost: Connections) -> Iterator[Violation]:
+        """One destination after the other, until a culprit repeats itself: it is then on the sender's side."""
+        is_shared = len(promise.ends) > 1
+        if is_shared:
+            lost -= self._explained[id(promise.ends)]
+        culprits: set[str] = set()
+        while lost:
+            question, world = self._example(promise, lost)
+            losses = self._losses(question, world)
+            if not losses:
+                return
+            breaches = [loss for loss in losses if not loss.is_exempt(promise, self._grants)]
+            loss = (breaches or losses)[0]
+            violation = self._violation(promise, loss, world, _kind_of(promise, loss))
+            if breaches:
+                yield violation
+            culprit = violation.problem.subject.id
+            if culprit in culprits:
+                return
+            culprits.add(culprit)
+            same_way = self._same_way(promise, loss)
+            lost -= same_way
+            self._witnesses[question.destination, culprit] += 1
+            if is_shared and self._witnesses[question.destination, culprit] >= _WITNESSES:
+                self._explained[id(promise.ends)] |= same_way
+
+    def _same_way(self, promise: Promise, loss: Loss) -> Connections:
+        """The connections that an example stands for."""
+        if not promise.is_with_outside:
+            end = loss.question.destination
+            return self._space.server.equal_to(end.dialled or end.address)
+        far_end = self._space.server if promise.source else self._space.client
+        return far_end.within(Prefix(loss.detour.destination)) if loss.detour else self._space.everything
+
+    def _example(self, promise: Promise, connections: Connections) -> tuple[Question, World]:
+        example = self._space.example(connections)
+        source = promise.source.endpoint() if promise.source else _outside(example.client)
+        destination = promise.ends.get(example.server) or _outside(example.server)
+        world = World(agent_metadata=False, snat_port=example.snat_port, routed_upstream=True)
+        return Question(source, destination, example.service), world
+
+    def _losses(self, question: Question, world: World) -> list[Loss]:
+        """Empty if nothing can be sent, for lack of a gateway or an active uplink. Raises NotSimulated or Disagreement."""
+        possible = round_trips(self._topology, question, self._decider, world)
+        shown = worst(possible)
+        if shown.decision is None:
+            raise Disagreement(question)
+        if shown.verdict is Reachability.UNKNOWN:
+            raise NotSimulated(shown.decision.text)
+        blocked = (one for one in possible if one.verdict is Reachability.BLOCKED and one.request)
+        return [Loss(self._topology, question, one, one.decision) for one in blocked if one.decision]
+
+    def _violation(self, promise: Promise, loss: Loss, world: World, kind: Kind) -> Violation:
+        problem = Problem.of(loss.decision, self._vms_of(promise, loss.question.destination))
+        text = f"{problem.text}, so {loss.effect}"
+        function: Function = "outside" if promise.is_with_outside else "connections"
+        # The audit names one end of a disabled link.
+        port = self._topology.ports.get(problem.subject.id)
+        return Violation(
+            replace(problem, kind=kind, text=text, function=function, example=trace_command(loss.question, world.snat_port)),
+            [port and port.peer_id],
+        )
+
+    def _vms_of(self, promise: Promise, destination: Endpoint | None = None) -> list[str]:
+        """The receiver, or else the sender, or else the VMs behind a load balancer."""
+        end = destination or promise.only_end
+        if end and end.port:
+            return [end.port]
+        return [promise.source.port_id] if promise.source else self._cloud.behind(promise.device)
+
+    @cached_property
+    def _cloud(self) -> Cloud:
+        return Cloud(self._topology)
+
+
+def _outside(address: str) -> Endpoint:
+    return outside() if address == outside().address else outside(address)
+
+
+def _kind_of(promise: Promise, loss: Loss) -> Kind:
+    """Lost fragments, and a lost part of the internet, are only a warning."""
+    return Kind.DEAD_END if loss.question.service.fragment or loss.detour else promise.kind
+
+
+def _not_beyond_uplinks(topology: Topology) -> Iterator[str | None]:
+    """The networks of routers' own ports, and the block lists among their routes."""
+    yield from (port.network for port in topology.router_ports if not str(port.network).endswith("/0"))
+    for route in topology.routes.known:
+        if route.type in ("blackhole", "reject") and is_ipv4(route.destination) and not is_default_route(route):
+            yield route.destination

@@ -1,0 +1,239 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The connections that Neutron's objects promise. Of MidoNet, they depend only on which VMs run."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from functools import cache, reduce
+from operator import and_
+from typing import Protocol
+
+from ...network.endpoint import Endpoint
+from ...network.packet import UDP
+from ...network.prefixes import PRIVATE_NETWORKS, contains, is_ipv4
+from ..audit import Kind
+from ..guests import Guest, Guests
+from ..links import is_default_route
+from ..model import FloatingAddress, NeutronObjects, NeutronPort, NeutronRoute, NeutronRouter, NeutronSubnet
+from ..simulation.values import Prefix
+from ..symbolic import Connections, Space
+from ..symbolic.sets import AddressVariable
+from .grants import Grants
+
+
+@dataclass(frozen=True)
+class Promise:
+    """Connections that must arrive. Whole TCP and UDP packets and pings must also get their replies.
+
+    source      None: the outside
+    ends        by the address that is dialled; empty: the outside
+    device      for the outside as source, UUID of the device from which the nearest edge router is sought
+    is_implied  MidoNet's objects promise it, not Neutron's
+    kind        of the problem if it is broken
+    """
+
+    source: Guest | None
+    connections: Connections
+    ends: Mapping[str, Endpoint] = field(default_factory=dict)
+    device: str = ""
+    is_implied: bool = False
+    kind: Kind = Kind.BROKEN
+
+    @property
+    def only_end(self) -> Endpoint | None:
+        return next(iter(self.ends.values())) if len(self.ends) == 1 else None
+
+    @property
+    def is_with_outside(self) -> bool:
+        return self.source is None or not self.ends
+
+
+class Promises(Protocol):
+    """Both methods may raise NotSimulated or MalformedAddress."""
+
+    def of_guest(self, guest: Guest) -> Iterator[Promise]: ...
+
+    def of_outside(self) -> Iterator[Promise]: ...
+
+
+def within_any(space: Space, address: AddressVariable, prefixes: Iterable[str | None]) -> Connections:
+    """Whatever is no IPv4 prefix is left out."""
+    return space.union(address.within(Prefix(prefix)) for prefix in sorted(set(map(str, prefixes))) if is_ipv4(prefix))
+
+
+def two_way(space: Space) -> Connections:
+    """What agents track, so that its reply needs no rule. Dynamic NAT carries nothing else."""
+    return space.trackable - space.one_way
+
+
+class _Destinations:
+    """Addresses that many VMs may send to. Their grants are united once, so that no pair of VMs is visited."""
+
+    def __init__(self, grants: Grants, guests: Iterable[tuple[str, Guest]]) -> None:
+        space = self._space = grants.space
+        self.ends = {address: guest.endpoint(address) for address, guest in sorted(guests)}
+        self.addresses = space.server.within(frozenset(self.ends))
+        granted = (grants.of_port(str(end.port), "ingress").required & space.server.equal_to(address) for address, end in self.ends.items())
+        self._granted = space.union(granted)
+
+    def granted_to(self, *clients: str) -> Connections:
+        """What a sender may open, whichever of these addresses it arrives with."""
+        first, *others = (self._space.client.given(self._granted, client) for client in clients)
+        return reduce(and_, others, first)
+
+
+class NeutronPromises:
+    """to_internet, from_internet: the connections whose far end is neither private nor in a subnet of the cloud."""
+
+    def __init__(self, neutron: NeutronObjects, grants: Grants, guests: Guests) -> None:
+        space = self._space = grants.space
+        self._neutron = neutron
+        self._grants = grants
+        inside = [*PRIVATE_NETWORKS, *(subnet.prefix for subnet in neutron.subnets.values())]
+        self.to_internet = ~within_any(space, space.server, inside)
+        self.from_internet = ~within_any(space, space.client, inside)
+        self._two_way = two_way(space)
+        self._carried = space.unfragmented | space.protocol.equal_to(UDP)  # only UDP depends on fragments
+        self._ports = {(port.network_id, address): port for port in neutron.ports.values() for address in port.addresses or ()}
+        self._on_uplinks = {port.device_id for port in neutron.ports.values() if self._is_uplink(port)}
+        self._subnets = {guest: subnet for guest in guests.running if (subnet := self._subnet_of_guest(guest))}
+        # By the UUID of a subnet or router, the addresses by which its VMs are called.
+        self._fixed: dict[str, list[tuple[str, Guest]]] = defaultdict(list)
+        self._public: dict[str, list[tuple[str, Guest]]] = defaultdict(list)
+        for guest, subnet in self._subnets.items():
+            self._register(guest, subnet)
+        self._fixed_destinations = cache(lambda uuid: _Destinations(grants, self._fixed[uuid]))
+        self._public_destinations = cache(lambda uuid: _Destinations(grants, self._public[uuid]))
+
+    def _register(self, guest: Guest, subnet: NeutronSubnet) -> None:
+        router = self.router_of(guest)
+        self._fixed[subnet.id].append((guest.address, guest))
+        if subnet.network_id in self._neutron.external_networks:
+            self._public[subnet.id].append((guest.address, guest))
+        if router is None:
+            return
+        self._fixed[router.id].append((guest.address, guest))
+        for address, external in self._floating_ips(guest, router).items():
+            self._public[external.id].append((address, guest))
+            self._public[router.id].append((address, guest))
+
+    # Who is where
+
+    def _is_uplink(self, port: NeutronPort) -> bool:
+        network = self._neutron.networks.get(str(port.network_id))
+        return network is not None and str(network.kind).lower() == "uplink"
+
+    def _subnet_with(self, network: str | None, address: str) -> NeutronSubnet | None:
+        subnets = self._neutron.subnets_by_network.get(str(network), ()) if is_ipv4(address) else ()
+        return next((subnet for subnet in subnets if is_ipv4(subnet.prefix) and contains(subnet.prefix, address)), None)
+
+    def _subnet_of_guest(self, guest: Guest) -> NeutronSubnet | None:
+        port = self._neutron.ports.get(guest.port_id)
+        return self._subnet_with(port.network_id, guest.address) if port and port.admin_up is not False else None
+
+    def router_of(self, guest: Guest) -> NeutronRouter | None:
+        """The router that has the gateway address of a VM's subnet."""
+        subnet = self._subnets.get(guest)
+        port = self._ports.get((subnet.network_id, str(subnet.gateway))) if subnet else None
+        return self._neutron.routers.get(str(port.device_id)) if port else None
+
+    def _gateway_of(self, router: NeutronRouter) -> NeutronPort | None:
+        return self._neutron.ports.get(str(router.gateway_port_id))
+
+    def _associated(self, guest: Guest) -> list[FloatingAddress]:
+        of_port = self._neutron.floating_ips_by_port.get(guest.port_id, ())
+        return [floating for floating in of_port if floating.fixed_address == guest.address and is_ipv4(floating.address)]
+
+    def _floating_ips(self, guest: Guest, router: NeutronRouter) -> dict[str, NeutronSubnet]:
+        """With their subnets. One from a network on a router's interface gets its traffic over that network, and is left out."""
+        return self._on_gateway(router, (one.address for one in self._associated(guest) if one.router_id in (None, router.id)))
+
+    def _on_gateway(self, router: NeutronRouter, addresses: Iterable[str]) -> dict[str, NeutronSubnet]:
+        gateway = self._gateway_of(router)
+        subnets = {address: self._subnet_with(gateway and gateway.network_id, address) for address in addresses}
+        return {address: subnet for address, subnet in subnets.items() if subnet}
+
+    def _is_routed(self, guest: Guest) -> bool:
+        """Whether the outside knows a VM by its fixed address."""
+        router = self.router_of(guest)
+        is_on_edge = router is not None and router.id in self._on_uplinks
+        is_external = self._subnets[guest].network_id in self._neutron.external_networks
+        return bool(self._subnets[guest].gateway) and (is_external or is_on_edge) and not self._associated(guest)
+
+    def _diverted(self, routes: Sequence[NeutronRoute] | None, address: AddressVariable) -> Connections:
+        """A tenant's own routes lead to its own appliances."""
+        specific = (route.destination for route in routes or () if is_ipv4(route.destination) and not is_default_route(route))
+        return within_any(self._space, address, specific)
+
+    def _leaves_as(self, guest: Guest, router: NeutronRouter) -> dict[str, NeutronSubnet]:
+        """The addresses that a router translates a VM's to, with their subnets."""
+        gateway = self._gateway_of(router)
+        if gateway and router.snat is not False and not self._associated(guest):
+            return self._on_gateway(router, gateway.addresses or ())
+        return self._floating_ips(guest, router)
+
+    def is_public(self, floating: FloatingAddress) -> bool:
+        """Whether it is on the network of its router's gateway."""
+        router = self._neutron.routers.get(str(floating.router_id))
+        return router is not None and bool(self._on_gateway(router, [floating.address]))
+
+    def decides_way_out(self, guest: Guest) -> bool:
+        """Whether Neutron tells if a VM reaches the outside. Without NAT at a gateway, that depends on routes beyond it."""
+        router = self.router_of(guest)
+        if guest in self._subnets and self._is_routed(guest):
+            return True
+        return router is not None and bool(self._associated(guest) or self._leaves_as(guest, router))
+
+    # The promises
+
+    def of_outside(self) -> Iterator[Promise]:
+        for guest, subnet in self._subnets.items():
+            router = self.router_of(guest)
+            public = self._floating_ips(guest, router) if router else {}
+            if self._is_routed(guest):
+                public = {guest.address: subnet}
+            for address, external in public.items():
+                granted = self._grants.of_port(guest.port_id, "ingress").required & self._carried
+                connections = granted & self._space.server.equal_to(address) & self.from_internet
+                connections -= self._diverted(subnet.routes, self._space.client)
+                yield Promise(None, connections, {address: guest.endpoint(address)}, external.network_id)
+
+    def of_guest(self, guest: Guest) -> Iterator[Promise]:
+        subnet, router = self._subnets.get(guest), self.router_of(guest)
+        if subnet is None:
+            return
+        sendable = self._grants.of_port(guest.port_id, "egress").required & self._carried
+        sendable -= self._diverted(subnet.routes, self._space.server)
+        if self._is_routed(guest):
+            yield Promise(guest, sendable & self.to_internet)
+        elif router:
+            yield from self._through_gateway(guest, router, sendable)
+        if self._public[subnet.id]:
+            yield self._to_others(guest, self._public_destinations(subnet.id), sendable)
+        yield self._to_others(guest, self._fixed_destinations(router.id if router else subnet.id), sendable)
+
+    def _to_others(self, guest: Guest, destinations: _Destinations, sendable: Connections) -> Promise:
+        granted = destinations.granted_to(guest.address) & sendable
+        itself = within_any(self._space, self._space.server, self._neutron.ports[guest.port_id].addresses or ())
+        return Promise(guest, granted - itself, destinations.ends)
+
+    def _through_gateway(self, guest: Guest, router: NeutronRouter, sendable: Connections) -> Iterator[Promise]:
+        """The outside, and the public addresses beside its own."""
+        own = self._leaves_as(guest, router)
+        if not own:
+            return
+        if not self._associated(guest):
+            sendable &= self._two_way
+        external = next(iter(own.values()))
+        if external.gateway:
+            yield Promise(guest, sendable & self.to_internet)
+        sendable &= self._two_way
+        near, far = self._public_destinations(router.id), self._public_destinations(external.id)
+        yield Promise(guest, (far.granted_to(*own) & sendable) - near.addresses, far.ends)
+        if near.ends:
+            # Releases differ in the source that they give a packet for a floating IP of the same router.
+            sources = (*own, guest.address, str(self._subnets[guest].gateway))
+            yield Promise(guest, near.granted_to(*sources) & sendable, near.ends)

@@ -1,0 +1,97 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A broken promise, and its join with the differences from Neutron by the IDs of objects."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Sequence, Set
+from dataclasses import replace
+from typing import NamedTuple
+
+from ...network.prefixes import MalformedAddress
+from ..audit import Kind, Problem
+from ..explain.names import Named
+from ..model import NotSimulated
+from ..reachability import Question, trace_command
+
+_SIMULATION = Named("simulation", "simulation", "of the topology")
+# Somebody may have meant to disable an object, so the promises that this breaks do not make it worse.
+_SEVERITY = {Kind.NOT_SIMULATED: 0, Kind.CHOICE: 1, Kind.DRIFT: 2, Kind.DEAD_END: 2}
+_FAULT = 3
+
+
+class Violation(NamedTuple):
+    """problem: as it is reported unless a difference explains it. suspects: UUIDs of further objects whose difference would."""
+
+    problem: Problem
+    suspects: Sequence[str | None] = ()
+
+
+def not_computed(why: str, fix: str = "") -> Violation:
+    """Makes the run incomplete."""
+    return Violation(Problem(Kind.NOT_COMPUTED, _SIMULATION, why, fix, []))
+
+
+def not_simulated(why: str | NotSimulated | MalformedAddress, vms: Sequence[str]) -> Violation:
+    """A note. The join makes one of all, which counts their VMs."""
+    reason = f"{str(why)[:60]!r} is not an address" if isinstance(why, MalformedAddress) else why
+    return Violation(Problem(Kind.NOT_SIMULATED, _SIMULATION, f"some paths were not simulated, for example because {reason}", "", vms))
+
+
+class Disagreement(Exception):
+    """The simulator does not confirm the example of a set. That is an error of this program, never a finding."""
+
+    def __init__(self, question: Question) -> None:
+        super().__init__(f"internal error: the sets and the simulator disagree on {trace_command(question)}")
+        self.violation = not_computed(str(self), "Please report this as a bug, with the record.")
+
+
+def join(violations: Iterable[Violation], differences: Sequence[Problem], verified: Set[str]) -> list[Problem]:
+    """One problem for each object and repair. A violation is left out only for a difference of its object that is at least as severe.
+
+    verified  UUIDs of the ports whose filters were compared. A suspected difference in these that explains nothing is only drift
+    """
+    by_object = defaultdict(list)
+    for index, difference in enumerate(differences):
+        by_object[difference.subject.id].append(index)
+        by_object[difference.suspect or ""].append(index)
+    examples: dict[int, str] = {}
+    superseded: set[int] = set()
+    unexplained = []
+    for problem, suspects in violations:
+        related = [index for uuid in filter(None, (problem.subject.id, *suspects)) for index in by_object.get(uuid, ())]
+        explaining = [index for index in related if _explains(differences[index], problem)]
+        for index in explaining:
+            examples.setdefault(index, problem.example)
+        if not explaining:
+            unexplained.append(problem)
+            superseded.update(index for index in related if differences[index].fix == problem.fix)
+    kept = (_graded(one, examples.get(index), verified) for index, one in enumerate(differences) if index not in superseded)
+    return [*kept, *_merged(unexplained)]
+
+
+def _severity(problem: Problem) -> int:
+    return _SEVERITY.get(problem.kind, _FAULT)
+
+
+def _explains(difference: Problem, violation: Problem) -> bool:
+    is_same_direction = (difference.kind is Kind.TOO_OPEN) == (violation.kind is Kind.TOO_OPEN)
+    is_shown = bool(difference.vms)
+    return is_same_direction and is_shown and _severity(difference) >= _severity(violation)
+
+
+def _graded(difference: Problem, example: str | None, verified: Set[str]) -> Problem:
+    """example: of a violation that it explains; None without one."""
+    if example is not None:
+        return replace(difference, example=example)
+    is_harmless = difference.suspect and difference.vms and set(difference.vms) <= verified
+    return replace(difference, kind=Kind.DRIFT) if is_harmless else difference
+
+
+def _merged(problems: Iterable[Problem]) -> list[Problem]:
+    """In the words of the most severe, with the VMs of all."""
+    by_repair = defaultdict(list)
+    for problem in sorted(problems, key=_severity, reverse=True):
+        by_repair[problem.subject.id, problem.fix].append(problem)
+    return [replace(same[0], vms=list(dict.fromkeys(vm for problem in same for vm in problem.vms))) for same in by_repair.values()]

@@ -1,0 +1,176 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Each route, rule and table entry of a healthy cloud, deleted or altered in turn. The simulator tells which connections that loses."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from functools import cache, cached_property
+from ipaddress import IPv4Address
+from itertools import product
+from typing import Any, NamedTuple
+
+import recorded_cloud
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import TCP, UDP
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import intent, reachability
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.audit import Kind, Problem
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.guests import Guests
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import (
+    PING,
+    Question,
+    Reachability,
+    RoundTrip,
+    Service,
+)
+from recorded_cloud import Listings
+
+VARIANTS = {"neutron": "healthy", "eucalyptus": "../../../cases/field-3/eucalyptus"}
+_LISTS = ("routes", "rules", "arp_table", "mac_table", "hosts", "ip_addrs")
+_SERVICES = (PING, Service(TCP, 22), Service(TCP, 80), Service(TCP, 443), Service(TCP, 5432), Service(UDP, 53), Service(UDP, 16384))
+_PUBLIC = ("203.0.113.21", "203.0.113.22", "203.0.113.23", "203.0.113.31")
+_CAUSES = (Kind.MISSING_CHAIN, Kind.NOT_MADE, Kind.TOO_OPEN, Kind.BROKEN)
+_WARNINGS = (Kind.DEAD_END, Kind.DISABLED, Kind.DRIFT)
+_STRANGE_MAC = "02:00:00:12:34:56"
+
+
+class Mutation(NamedTuple):
+    """fields: the new values of the entry at `index` of the API's list `path`; none if it is deleted."""
+
+    path: str
+    index: int
+    fields: dict[str, Any]
+
+
+class Result(NamedTuple):
+    """Of a mutation that loses a connection.
+
+    is_tenants  a tenant decides on such entries, and nothing tells what it wants
+    reported    the causes, or else the warnings
+    """
+
+    description: str
+    is_tenants: bool
+    reported: list[Problem]
+    names_the_object: bool
+
+
+class MutatedCloud:
+    def __init__(self, name: str) -> None:
+        self._bodies = recorded_cloud.listings(VARIANTS[name])
+        self._healthy = _topology_of(self._bodies)
+
+    def mutations(self) -> Iterator[Mutation]:
+        for path, entries in self._bodies.items():
+            is_mutated = path.count("/") > 2 and path.endswith(_LISTS)
+            for index, entry in enumerate(entries if is_mutated else ()):
+                yield from (Mutation(path, index, fields) for fields in ({}, *self._alterations(entry)))
+
+    def _alterations(self, entry: dict[str, Any]) -> Iterator[dict[str, Any]]:
+        for field in ("nextHopGateway", "ipAddr"):
+            if entry.get(field):
+                yield {field: _shifted(entry[field], 70)}
+        for field, length in (("dstNetworkAddr", "dstNetworkLength"), ("nwSrcAddress", "nwSrcLength"), ("nwDstAddress", "nwDstLength")):
+            if entry.get(length):
+                yield {field: _shifted(entry[field], 1 << 17)}
+        for field in ("nextHopPort", "portId"):
+            if entry.get(field):
+                yield {field: self._other_port(entry[field])}
+        if entry.get("nextHopGateway"):
+            yield {"nextHopGateway": None}
+        if entry.get("mac"):
+            yield {"mac": _STRANGE_MAC}
+        if entry.get("type") in ("accept", "return"):
+            yield {"type": "drop"}
+        for target in entry.get("natTargets") or ():
+            address = _shifted(target["addressFrom"], 70)
+            yield {"natTargets": [target | {"addressFrom": address, "addressTo": address}]}
+
+    def _other_port(self, port_id: str) -> str:
+        ports = [port.id for port in self._healthy.ports[port_id].device.ports.all()]
+        return ports[ports.index(port_id) - 1]
+
+    def result_of(self, mutation: Mutation) -> Result | None:
+        """None if it loses no connection."""
+        entries = list(self._bodies[mutation.path])
+        entry = entries.pop(mutation.index)
+        if mutation.fields:
+            entries.insert(mutation.index, entry | mutation.fields)
+        topology = _topology_of(self._bodies | {mutation.path: entries})
+        owner = mutation.path.split("/")[2]
+        concerned = (question for question, met in self._working.items() if owner in met or owner in self._healthy.address_groups)
+        lost = next((question for question in concerned if _is_lost(topology, question)), None)
+        if lost is None:
+            return None
+        problems = [problem for problem in intent.problems(topology) if problem.vms]
+        reported = [one for one in problems if one.kind in _CAUSES] or [one for one in problems if one.kind in _WARNINGS]
+        names_it = len(reported) == 1 and any(
+            word in _all_of(reported[0]) for word in self._names_of(owner, entry | mutation.fields, entry)
+        )
+        change = f"{self._label(owner)} {mutation.path.rpartition('/')[2]}[{mutation.index}] {mutation.fields or 'deleted'}"
+        loss = f"{lost.source.label} > {lost.destination.dialled or lost.destination.label} {lost.service}"
+        return Result(f"{change} loses {loss}", self._is_tenants(owner, entry), reported, names_it)
+
+    def _is_tenants(self, owner: str, entry: dict[str, Any]) -> bool:
+        """A firewall's rule. In Eucalyptus: an instance's filters and their groups, and the default route of a subnet."""
+        if self._healthy.neutron.ports:
+            return self._label(owner).startswith("OS_FW_")
+        return self._label(owner).startswith(("sg_", "ic_")) or owner in self._healthy.address_groups or bool(entry.get("srcNetworkLength"))
+
+    def _label(self, owner: str) -> str:
+        named = self._healthy.chains.get(owner) or self._healthy.device(owner)
+        return named.name or owner
+
+    def _names_of(self, owner: str, *versions: dict[str, Any]) -> list[str]:
+        """An entry is named by its UUID or its address. A rule also by its chain, or by the port, group or router of that chain."""
+        fields = ("id", "ip", "ipAddr", "macAddr", "addr", "dstNetworkAddr")
+        words = [entry.get(field) for entry in versions for field in fields]
+        if owner in self._healthy.chains:
+            words += [owner, self._healthy.chain_owner(owner)[1]]
+        return list(filter(None, words))
+
+    @cached_property
+    def _working(self) -> dict[Question, set[str]]:
+        """The connections of the healthy cloud, each with the devices and chains that it meets."""
+        guests = Guests(self._healthy).running
+        sources = [reachability.outside(), *(guest.endpoint() for guest in guests)]
+        destinations = [*sources, *(guest.endpoint(public) for guest in guests for public in _PUBLIC)]
+        destinations += [reachability.address(str(vip.address)) for vip in self._healthy.vips.values()]
+        working = {}
+        for question in map(Question._make, product(sources, destinations, _SERVICES)):
+            possible = _round_trips(self._healthy, question)
+            if question.source != question.destination and reachability.verdict_of(possible) is Reachability.REACHES:
+                outcomes = [outcome for round_trip in possible for outcome in round_trip.outcomes]
+                working[question] = {met for one in outcomes for met in (*one.chains, *(step.device for step in one.steps))}
+        return working
+
+
+@cache
+def cloud(name: str) -> MutatedCloud:
+    return MutatedCloud(name)
+
+
+def _topology_of(bodies: Listings) -> Topology:
+    """Without the redaction, which would take most of the time."""
+    copy = {path: body for path, body in bodies.items() if path.startswith("/neutron/")}
+    rest = {path: body for path, body in bodies.items() if path not in copy}
+    parts = {"topology.rest": rest, "topology.neutron_copy": copy}
+    return recorded_cloud.from_outputs([Output(item, exit_code=0, stdout=recorded_cloud.as_output(part)) for item, part in parts.items()])
+
+
+def _shifted(address: str, by: int) -> str:
+    return str(IPv4Address(address) + by)
+
+
+def _round_trips(topology: Topology, question: Question) -> Sequence[RoundTrip]:
+    return reachability.round_trips(topology, question, reachability.Undecided(topology))
+
+
+def _is_lost(topology: Topology, question: Question) -> bool:
+    return any(round_trip.verdict is Reachability.BLOCKED for round_trip in _round_trips(topology, question))
+
+
+def _all_of(problem: Problem) -> str:
+    """Without the example connection, whose addresses prove nothing."""
+    return " ".join([problem.subject.id, problem.text.partition(", so ")[0], problem.fix, *problem.cli_query])
