@@ -227,7 +227,9 @@ def _route(row):
 
 def _learned_route(row):
     """No recording has one. This is the form of RoutingTableStorage.serialize in MidoNet's sources."""
-    destination, source, gateway = (ipaddress.ip_address(row[name]).packed for name in ("dstNetworkAddr", "srcNetworkAddr", "nextHopGateway"))
+    destination, source, gateway = (
+        ipaddress.ip_address(row[name]).packed for name in ("dstNetworkAddr", "srcNetworkAddr", "nextHopGateway")
+    )
     route = struct.pack("!4sB4sB4si", destination, row["dstNetworkLength"], source, row.get("srcNetworkLength", 0), gateway, row["weight"])
     return (route + uuid.UUID(row["routerId"]).bytes + uuid.UUID(row["nextHopPort"]).bytes).hex()
 
@@ -301,7 +303,15 @@ class _Cloud(Things):
             "router_if_port_id": _ids(self.having("ports", "dhcp_id", identity)),
             "gateway_route_ids": _ids(self.having("routes", "gateway_dhcp_id", identity)),
         }
-        return {"enabled": True, **subnet, **references, "id": identity, "subnet_address": network, "hosts": leases, "opt121_routes": routes}
+        return {
+            "enabled": True,
+            **subnet,
+            **references,
+            "id": identity,
+            "subnet_address": network,
+            "hosts": leases,
+            "opt121_routes": routes,
+        }
 
     def _router(self, router):
         identity = router["id"]

@@ -58,23 +58,3 @@ def is_ipv4(text: str | None) -> bool:
 def is_within(prefix: str, others: Iterable[str]) -> bool:
     """Whether a network is one of the others, or a part of one. Raises MalformedAddress."""
     return any(contains(other, prefix) and network(other).prefixlen <= network(prefix).prefixlen for other in others)
-
-
-def free_address(prefix: str, others: Iterable[str], start: str | None = None) -> str | None:
-    """An address of an IPv4 network that lies in none of the narrower ones among `others`; None if they fill it.
-
-    start  the address to try first, if the network holds it
-
-    Raises MalformedAddress.
-    """
-    whole = network(prefix)
-    narrower = sorted(other for other in map(network, filter(is_ipv4, others)) if other.prefixlen > whole.prefixlen)
-    second = int(whole.network_address) + (whole.num_addresses > 2)
-    starts = [int(network(start).network_address)] if start and contains(prefix, start) else []
-    for number in (*starts, second):
-        for other in narrower:
-            if int(other.network_address) <= number <= int(other.broadcast_address):
-                number = int(other.broadcast_address) + 1  # noqa: PLW2901
-        if number <= int(whole.broadcast_address):
-            return str(ipaddress.IPv4Address(number))
-    return None

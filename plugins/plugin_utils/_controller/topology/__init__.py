@@ -11,7 +11,6 @@ simulation    what MidoNet does with one packet
 explain       names for its objects, explanations of drops, and the commands that fix them
 audit         Neutron's intent compared with MidoNet's objects, for the whole cloud
 reachability  round trips between two endpoints, and the object that decides them
-alike         VMs, services and addresses outside that the topology treats alike
 intent        what the cloud's objects promise, compared with what passes
 access        who can reach whom, and what a change did to that
 """

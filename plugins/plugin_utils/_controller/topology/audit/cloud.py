@@ -172,10 +172,10 @@ class Cloud:
             return ""
         if not holders:
             return "which no port has"
-        if any(port.id in bound or self._is_linked(port.id) or port.kind == "network:remote_site" for port in holders):
+        if any(map(self._is_present, holders)):
             return ""
         return f"whose port {holders[0].name or holders[0].id} is not active"
 
-    def _is_linked(self, port_id: str) -> bool:
-        port = self.topology.ports.get(port_id)
-        return bool(port and port.peer_id)
+    def _is_present(self, holder: NeutronPort) -> bool:
+        port = self.topology.ports.get(holder.id)
+        return holder.kind == "network:remote_site" or bool(port and (port.is_active or port.peer_id))

@@ -86,7 +86,8 @@ class Grants:
         running = far_end.within(frozenset(guest.address for port in ports for guest in self._guests.by_port.get(port.id, ())))
         if not self._neutron.ports.is_intact:
             return Grant(running, self.space.everything)
-        return Grant(running, far_end.within(frozenset(filter(is_ipv4, self._neutron.addresses_by_group.get(group, ())))))
+        addresses = self._neutron.addresses_by_group.get(group, set())
+        return Grant(running, far_end.within(frozenset(address for address in addresses if is_ipv4(address))))
 
     def _services(self, rule: GroupRule) -> Grant:
         """Later fragments have no ports, so they pass with their protocol."""

@@ -201,10 +201,8 @@ class Paths:
         function: Function = "outside" if promise.is_with_outside else "connections"
         # The audit names one end of a disabled link.
         port = self._topology.ports.get(problem.subject.id)
-        return Violation(
-            replace(problem, kind=kind, text=text, function=function, example=trace_command(loss.question, world.snat_port)),
-            [port and port.peer_id],
-        )
+        example = trace_command(loss.question, world.snat_port)
+        return Violation(replace(problem, kind=kind, text=text, function=function, example=example), [port.peer_id] if port else [])
 
     def _vms_of(self, promise: Promise, destination: Endpoint | None = None) -> list[str]:
         """The receiver, or else the sender, or else the VMs behind a load balancer."""

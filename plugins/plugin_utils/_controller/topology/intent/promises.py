@@ -153,7 +153,7 @@ class NeutronPromises:
 
     def _on_gateway(self, router: NeutronRouter, addresses: Iterable[str]) -> dict[str, NeutronSubnet]:
         gateway = self._gateway_of(router)
-        subnets = {address: self._subnet_with(gateway and gateway.network_id, address) for address in addresses}
+        subnets = {address: self._subnet_with(gateway.network_id, address) for address in addresses} if gateway else {}
         return {address: subnet for address, subnet in subnets.items() if subnet}
 
     def _is_routed(self, guest: Guest) -> bool:
