@@ -24,14 +24,15 @@ from ..reachability import Decider, Question, Reachability, round_trips, trace_c
 from ..simulation import World
 from ..simulation.values import Prefix
 from ..symbolic import Connections, Engine, Fate, Row
+from ..symbolic.neighbours import UNKNOWN_ARP_ANSWER, UNKNOWN_MAC_OWNER
 from .deliberate import DeliberateFilters
 from .exemptions import Loss
 from .grants import Grants
 from .promises import Promise, Promises, two_way, within_any
 from .violations import Disagreement, Violation, not_computed, not_simulated
 
-# The reasons of this kind are about hosts that MidoNet does not manage, as on a physical network. No reading could settle them.
-_UNMANAGED = "the topology does not tell who"
+# These reasons are about hosts that MidoNet does not manage, as on a physical network. No reading could settle them.
+_UNMANAGED = (UNKNOWN_ARP_ANSWER, UNKNOWN_MAC_OWNER)
 _TEST_BY_HAND = "Test these connections with real packets."
 _WITNESSES = 2  # senders that must fail at a destination before it is taken to be broken for all
 
@@ -117,7 +118,7 @@ class Paths:
     def _count_unknown(self, promise: Promise, row: Row, unknown: Connections) -> Iterator[Violation]:
         reasons = row.by_end(Fate.UNKNOWN, unknown)
         yield not_simulated(next(iter(reasons)), self._vms_of(promise))
-        unmodelled = [reason for reason in reasons if _UNMANAGED not in reason]
+        unmodelled = [reason for reason in reasons if reason not in _UNMANAGED]
         essential = promise.connections & self._two_way
         known = essential - unknown
         is_whole = essential and not known - row.connections(Fate.FILTERED, known)

@@ -16,7 +16,7 @@ from .chains import Filter
 from .context import Context
 from .expressions import Address
 from .flow import Flow, merge
-from .neighbours import NeighbourTable
+from .neighbours import UNKNOWN_ARP_ANSWER, NeighbourTable
 from .rows import Fate
 from .sets import Connections
 
@@ -112,7 +112,7 @@ class Leg(ABC):
             resolved = table.resolve(next_hop)
             answered = flow.only(resolved.answered).rewrite(destination_mac=resolved)
         if not table.is_complete:
-            self.record(Fate.UNKNOWN, flow.connections - answered.connections, "the topology does not tell who answers ARP for the address")
+            self.record(Fate.UNKNOWN, flow.connections - answered.connections, UNKNOWN_ARP_ANSWER)
         return answered
 
     def _past(self, place: str, flow: Flow) -> Flow:

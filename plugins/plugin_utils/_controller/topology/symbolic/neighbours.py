@@ -17,6 +17,9 @@ from .expressions import Address, Piecewise
 from .sets import AddressVariable, Connections, Expression
 from .space import Space
 
+UNKNOWN_ARP_ANSWER = "the topology does not tell who answers ARP for the address"
+UNKNOWN_MAC_OWNER = "a frame is flooded, and the topology does not tell who has its MAC address"
+
 
 class Neighbour(NamedTuple):
     """An answer to ARP. holder: the port of the VM that gives it, which the bridge learns from that; None if the bridge answers."""
@@ -116,7 +119,7 @@ class NeighbourTable:
             return [self.owners[mac]]
         ports = self.bridge.ports.all()
         if not self.is_complete or any(port.peer and port.peer.kind == "bridge" for port in ports):
-            raise NotSimulated("a frame is flooded, and the topology does not tell who has its MAC address")
+            raise NotSimulated(UNKNOWN_MAC_OWNER)
         return [port for port in ports if port.is_active and accepted_destinations(self._topology, port, mac)]
 
     @cached_property
