@@ -1,0 +1,91 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The engine's work grows with the VMs and not with their pairs, in each usual shape of a cloud. Steps are counted, not timed."""
+
+from __future__ import annotations
+
+from unittest import mock
+
+import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.guests import Guests
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic import Engine, Fate, header_space
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic.leg import Leg
+
+from ..reachability.support import NeutronCloud, nat
+from ..simulation.support import BACK_GATEWAY
+
+
+def add_vm(cloud, name, bridge, address):
+    mac = f"fa:16:3e:01:00:{len(cloud.neutron_ports):02x}"
+    cloud.add_port(name, bridge, host_id="compute1", interface=f"tap-{name}", active=True)
+    cloud.table_entries += [{"bridge": bridge, "mac": mac, "port": name}, {"bridge": bridge, "mac": mac, "address": address}]
+    cloud.add_neutron_port(name, address, mac=mac)
+
+
+def add_tenant(cloud, number, subnet):
+    """A router with one network and one VM. Returns the router."""
+    router = f"r{number}"
+    cloud.add_router(router)
+    cloud.add_bridge(f"net{number}")
+    cloud.add_router_port(f"{router}-inner", router, f"{subnet}.1", bridge=f"net{number}")
+    add_vm(cloud, f"vm{number}", f"net{number}", f"{subnet}.5")
+    return router
+
+
+def translate(cloud, router, fixed_by_public):
+    cloud.filter_in(router, *(nat("dnat", fixed, destination=f"{public}/32") for public, fixed in fixed_by_public.items()))
+    cloud.filter_out(router, *(nat("snat", public, source=f"{fixed}/32") for public, fixed in fixed_by_public.items()))
+
+
+def attach(cloud, router, address):
+    cloud.add_router_port(f"{router}-outer", router, address, bridge="back")
+    cloud.add_route("0.0.0.0/0", router=router, port=f"{router}-outer", gateway=BACK_GATEWAY)
+
+
+def external_network(cloud, size):
+    for number in range(size):
+        router = add_tenant(cloud, number, "192.168.0")
+        attach(cloud, router, f"10.0.2.{100 + number}")
+        translate(cloud, router, {f"10.0.2.{100 + number}": "192.168.0.5"})
+
+
+def provider_router(cloud, size):
+    for number in range(size):
+        router = add_tenant(cloud, number, "192.168.0")
+        cloud.add_router_port(f"{router}-outer", router, "169.254.255.2")
+        cloud.add_port(f"to-{router}", "r", mac=f"ac:ca:ba:01:00:{number:02x}", address="169.254.255.1", network="169.254.255.0/30")
+        cloud.link(f"{router}-outer", f"to-{router}")
+        cloud.add_route("0.0.0.0/0", router=router, port=f"{router}-outer")
+        cloud.add_route(f"198.18.0.{number}/32", port=f"to-{router}")
+        translate(cloud, router, {f"198.18.0.{number}": "192.168.0.5"})
+
+
+def routed_tenants(cloud, size):
+    for number in range(size):
+        attach(cloud, add_tenant(cloud, number, f"192.168.{number}"), f"10.0.2.{100 + number}")
+        cloud.add_route(f"192.168.{number}.0/24", port="r-back", gateway=f"10.0.2.{100 + number}")
+
+
+def one_large_tenant(cloud, size):
+    router = add_tenant(cloud, 0, "192.168.0")
+    attach(cloud, router, "10.0.2.100")
+    for number in range(1, size):
+        add_vm(cloud, f"vm{number}", "net0", f"192.168.0.{5 + number}")
+    translate(cloud, router, {f"10.0.2.{101 + number}": f"192.168.0.{5 + number}" for number in range(size)})
+
+
+def steps(shape, size):
+    cloud = NeutronCloud()
+    shape(cloud, size)
+    topology = cloud.topology()
+    with header_space(topology) as space, mock.patch.object(Leg, "attempt", autospec=True, side_effect=Leg.attempt) as attempt:
+        engine = Engine(topology, space)
+        rows = {guest.name: engine.row(guest) for guest in Guests(topology).running}
+        engine.row_from_outside("r")
+        assert rows["vm0"].to(Fate.ANSWERED, f"vm{size - 1}")
+    return attempt.call_count
+
+
+@pytest.mark.parametrize("shape", [external_network, provider_router, routed_tenants, one_large_tenant])
+def test_twice_the_vms_take_twice_the_steps(shape):
+    assert steps(shape, 24) <= 2.05 * steps(shape, 12)
