@@ -40,7 +40,6 @@ class Context:
         self.members = cache(partial(balancer.members_up, topology))
         self.is_fixed_drop = cache(partial(_is_fixed_drop, topology))
         self.filters_arp = cache(partial(_filters_arp, topology))
-        self.snat_addresses = cache(partial(_snat_addresses, topology))
         # States are compared by the identity of their expressions, so there must be one of each.
         self.transport_field = cache(partial(TransportField, space))
         self.picked_port = cache(partial(PickedPort, space))
@@ -158,9 +157,3 @@ def _filters_arp(topology: Topology, bridge: Device) -> bool:
     rules = topology.rules_reached([bridge.out_filter, *(port.out_filter for port in bridge.ports.known)])
     dropping = (rule.condition for rule in rules if rule.type in ("drop", "reject"))
     return any((condition.ether_type, condition.inverted) != (ARP, ["ether_type"]) for condition in dropping)
-
-
-def _snat_addresses(topology: Topology, device: Device) -> frozenset[str]:
-    """The source addresses that a router and its ports give to packets."""
-    chains = [*device.filters, *(chain for port in device.ports.known for chain in port.filters)]
-    return frozenset(target.first_address for rule in topology.rules_reached(chains) if rule.type == "snat" for target in rule.nat_targets)

@@ -92,7 +92,7 @@ class Engine:
         prefixes += [subnet.prefix for subnet in neutron.subnets.values() if subnet.network_id in neutron.external_networks]
         # NAT64 takes its addresses from a network that is routed nowhere else.
         prefixes += [route.destination for route in topology.routes.known if route.type == "fip64"]
-        translated = {address for router in topology.routers.values() for address in self._context.snat_addresses(router)}
+        translated = {target.first_address for rule in topology.rules.known if rule.type == "snat" for target in rule.nat_targets}
         for edge in topology.uplinks:
             prefixes += _addresses_behind(topology.routers.resolve(edge), translated)
         return [str(prefix) for prefix in prefixes if is_ipv4(prefix)]
@@ -157,7 +157,7 @@ class _Requests(RequestLeg):
             if share_of(self.space, client, returning.united):
                 replies = _Replies(self, "", returning, client)
                 resumed = Flow(settled - self.space.one_way, as_reply_to(self.context, state, reply))
-                replies.attempt(partial(replies.resume, state), device, resumed.rewrite(devices_entered=summary.depth + 1))
+                replies.attempt(partial(replies.resume, state), device, resumed)
         return unsettled
 
     def _of_any_client(self, device: Bridge | Router, flow: Flow) -> State:

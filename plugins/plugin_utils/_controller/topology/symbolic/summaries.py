@@ -13,7 +13,6 @@ from typing import NamedTuple
 
 from ..model import Bridge, Port, Router
 from .context import Context
-from .expressions import having
 from .flow import Flow, State
 from .neighbours import ResolvedMac
 from .round_trip import ReplyLeg, RequestLeg
@@ -27,7 +26,7 @@ class Summary(NamedTuple):
     fates      all but ANSWERED
     returning  by the state in which their replies are back at the device
     unsettled  those that the sender must follow itself: their replies take another way, or they fan out again at the next device
-    depth      the most devices beyond this one that a delivered request or a returning reply enters
+    depth      the most devices beyond this one that a delivered request enters
     """
 
     fates: dict[Fate, Shared]
@@ -66,6 +65,7 @@ class _Requests(RequestLeg):
         self.returning: dict[State, _ByEnd] = defaultdict(_ByEnd)
         self.unsettled = _ByEnd()
         self.depth = 0
+        self.path: list[Bridge | Router] = []  # of the requests whose replies are being followed
 
     def record(self, fate: Fate, connections: Connections, end: str) -> None:
         if connections:
@@ -76,8 +76,10 @@ class _Requests(RequestLeg):
         is_next_device = flow.state.devices_entered == 1
         if is_next_device and isinstance(flow.state.destination_mac, ResolvedMac):
             self.unsettled.add(device.id, flow.connections)
-        else:
-            super().cross(device, flow)
+            return
+        self.path.append(device)
+        self.attempt(super().cross, device, flow)
+        self.path.pop()
 
     def replies_from(self, receiver: str, request: State) -> ReplyLeg:
         self.depth = max(self.depth, request.devices_entered)
@@ -99,8 +101,10 @@ class _Replies(ReplyLeg):
             flow = self._suspend(flow)
         elif isinstance(flow.state.destination_mac, ResolvedMac):
             self._note_astray(flow)
-        elif isinstance(device, Router):  # it may be the sender's, whose bindings are not known here
-            self._note_astray(flow.only(having(self.space, flow.state.destination, self.context.snat_addresses(device))))
+        elif isinstance(device, Router) and device not in self._requests.path:
+            # It may be the sender's router, whose NAT bindings are not known here.
+            self._requests.unsettled.add(self._receiver, flow.connections)
+            return
         if flow:
             super().cross(device, flow)
 
@@ -112,8 +116,7 @@ class _Replies(ReplyLeg):
         expected = self.expected(flow)
         if expected:
             state = self.context.generalise(self._requests.device, as_reply_to(self.context, self.request, flow.state))
-            self._requests.depth = max(self._requests.depth, state.devices_entered - 1)
-            self._requests.returning[state._replace(devices_entered=0)].add(self._receiver, expected)
+            self._requests.returning[state].add(self._receiver, expected)
         return flow.without(expected)
 
     def _note_astray(self, flow: Flow) -> None:
