@@ -74,6 +74,9 @@ class _Direction:
         new_or_gone = {*passing.topology.ports, *passing.topology.routers} - {*failing.topology.ports, *failing.topology.routers}
         vms = passing.guests.by_port.keys() - failing.guests.by_port.keys()
         self._absent = self._space.union(map(receiver.equal_to, sorted(new_or_gone | vms)))
+        for port in passing.topology.router_ports:
+            if port.address and port.id in new_or_gone:
+                self._absent |= receiver.equal_to(port.device_id) & self._space.server.equal_to(port.address)
         self._absent_for_outside = self._absent - receiver.within(frozenset(vms)) if kind == "gained" else self._absent
         # Senders by their difference: of those that fail on all paths, and on some.
         self._entirely: dict[Connections, list[Sender]] = defaultdict(list)

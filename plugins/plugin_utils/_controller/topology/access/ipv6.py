@@ -16,6 +16,7 @@ from ...progress import tracked
 from ..explain import names
 from ..model import group_by
 from ..simulation import Disposition, filter_outcome
+from ..simulation.values import Prefix
 from ..symbolic import Connections
 from ..symbolic.engine import REMOTE_MAC
 from ..symbolic.wording import Addresses, Wording
@@ -25,6 +26,8 @@ from .edits import Edit, Found, Versions, find_edit
 from .ends import each_address
 from .snapshot import Snapshot
 from .witness import Cause
+
+_GLOBAL_UNICAST = Prefix("2000::/3")
 
 
 class _Filter(NamedTuple):
@@ -63,6 +66,9 @@ class _FilterComparison:
         self._by_network = group_by((one for one in self._filters if one.is_inbound), self._network_of)
         came_or_went = frozenset(_addresses(before) ^ _addresses(after))
         self._remotes = ~space.remote_ipv6.within(came_or_went)
+        subnets = (subnet.prefix for subnet in after.topology.neutron.subnets.values())
+        inside = frozenset(filter(_is_ipv6, subnets)) | _addresses(after)
+        self._outside = space.remote_ipv6.within(_GLOBAL_UNICAST) - space.remote_ipv6.within(inside)
 
     def changes(self) -> list[Change]:
         """Filters with the same difference for the same reason are one change."""
@@ -115,7 +121,10 @@ class _FilterComparison:
         remote = [*others, *neighbours] or local
         sources, destinations = (local, remote) if filters[0].is_inbound else (remote, local)
         destinations = [end._replace(services=services) for end in destinations]
-        return Change(difference.kind, sources, destinations, services, difference.cause, is_uniform=len(classes) == 1)
+        is_opened = difference.kind == "gained" and not filters[0].is_inbound and bool(connections & self._outside)
+        return Change(
+            "opened" if is_opened else difference.kind, sources, destinations, services, difference.cause, is_uniform=len(classes) == 1
+        )
 
     def _neighbours(self, filters: list[_Filter], connections: Connections) -> list[End]:
         """The VMs on the filters' networks that are at the far end. A single VM is not its own neighbour."""

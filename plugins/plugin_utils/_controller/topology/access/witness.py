@@ -85,9 +85,10 @@ class Examiner:
     def examine(self, sender: Sender, witness: Witness) -> Found | None:
         """The edit that makes the difference; None if the simulator sees no difference."""
         world = World(agent_metadata=False, snat_port=witness.example.snat_port)
-        passed = _walk(self.passing, self.question(sender.passing, witness), world, Reachability.REACHES)
+        passed = [trip for trip in _walk(self.passing, self.question(sender.passing, witness), world) if _reaches(trip, witness.receiver)]
         question = self.question(sender.failing, witness)
-        failed = _walk(self.failing, question, world, Reachability.BLOCKED)
+        known = (trip for trip in _walk(self.failing, question, world) if trip.verdict is not Reachability.UNKNOWN)
+        failed = [trip for trip in known if not _reaches(trip, witness.receiver)]
         if not passed or not failed:
             return None
         found = self._receiver_edit(witness.receiver) or self._path_edit(passed, failed)
@@ -126,5 +127,13 @@ class Examiner:
         return Decider(self.failing.topology)
 
 
-def _walk(snapshot: Snapshot, question: Question, world: World, verdict: Reachability) -> list[RoundTrip]:
-    return [trip for trip in round_trips(snapshot.topology, question, snapshot.undecided, world) if trip.verdict is verdict]
+def _walk(snapshot: Snapshot, question: Question, world: World) -> tuple[RoundTrip, ...]:
+    return round_trips(snapshot.topology, question, snapshot.undecided, world)
+
+
+def _reaches(trip: RoundTrip, receiver: str) -> bool:
+    """A router is asked for by an address, which somebody else may answer for in the other version."""
+    if trip.verdict is not Reachability.REACHES:
+        return False
+    reached = trip.arrival.port if trip.arrival else trip.outcomes[0].endings[0].device
+    return receiver in (reached, OUTSIDE)

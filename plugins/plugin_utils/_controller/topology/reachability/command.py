@@ -7,6 +7,7 @@ from __future__ import annotations
 import re
 
 from ...network.endpoint import ANYWHERE, EXTERNAL, Endpoint, outside
+from ...network.packet import CLIENT_PORT
 from .question import Question
 
 # Ansible splits the value of -e at spaces and evaluates templates in it, so quoting for the shell would not be enough.
@@ -20,7 +21,8 @@ def trace_command(question: Question, snat_port: int | None = None) -> str:
     """
     source, destination, service = question
     options = {"from": _spelled(source, source.address), "to": _spelled(destination, destination.dialled)}
-    if service.protocol is not None and destination.kind not in ("dhcp", "metadata"):
+    is_implied = destination.kind in ("dhcp", "metadata") and service.client_port in (None, CLIENT_PORT)
+    if service.protocol is not None and not is_implied:
         options["service"] = str(service._replace(snat_port=snat_port or service.snat_port))
     return "ansible-playbook midonet.diagnostics.trace " + " ".join(f"-e midonet_{name}={value}" for name, value in options.items())
 

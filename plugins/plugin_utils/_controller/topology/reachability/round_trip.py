@@ -159,8 +159,9 @@ class _Conversation:
         destination = destination_address(self.topology, self.question)
         if destination is None:
             raise NotSimulated(f"the topology does not tell an IPv4 address of {self.question.destination.label}")
-        is_metadata = self.question.destination.kind == "metadata"
-        service = Service(TCP, dhcp.METADATA_PORT) if is_metadata else self.question.service
+        service = self.question.service
+        if self.question.destination.kind == "metadata":
+            service = Service(TCP, dhcp.METADATA_PORT, service.client_port)
         return first_packet(source_mac, destination_mac, source, destination, service)
 
     def _simulate(self, port_id: str | None, packet: Packet, state: State | None = None) -> list[Outcome]:

@@ -23,7 +23,7 @@ class World:
     arp_answers     port → IP address → MAC address of all who answer a router's ARP request. None: the holders of Neutron's ports and
                     the neighbours of uplinks are assumed to answer, and the outcome names that as a condition.
     agent_metadata  the agent serves metadata itself (agent.openstack.metadata.enabled); None: unknown
-    snat_port       the port that dynamic SNAT picks; None: any
+    snat_port       the port that dynamic SNAT picks if its rule allows that, and else it picks its first; None: any
     routed_upstream the upstream routers are assumed to have a route to every address, whatever BGP announces
     """
 

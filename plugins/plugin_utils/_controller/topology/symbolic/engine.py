@@ -132,18 +132,26 @@ class _Requests(RequestLeg):
 
     def cross(self, device: Bridge | Router, flow: Flow) -> None:
         state = flow.state
-        if isinstance(state.destination_mac, ResolvedMac):
-            # A bridge sends nothing back through the port that it came by, which a summary does not know.
-            flow = flow.without(state.destination_mac.forwarded_to(self.topology.port(state.in_port)))
         fans_out = isinstance(state.destination_mac, ResolvedMac) or device.id in self.topology.uplinks
-        if flow and fans_out and not isinstance(state.source, Piecewise):
+        if fans_out and not isinstance(state.source, Piecewise) and not self._corrects_mac_table:
             flow = self._cross_by_summary(device, flow)
         if flow:
             super().cross(device, flow)
 
+    @cached_property
+    def _corrects_mac_table(self) -> bool:
+        """Whether the sender's bridge has its MAC address on another port until it speaks. Summaries know only the table."""
+        port = self.topology.ports.get(self.sender)
+        if port is None:
+            return False
+        return self.topology.bridges.resolve(port.device_id).port_of_mac(str(self.request.source_mac)) not in (None, port.id)
+
     def _cross_by_summary(self, device: Bridge | Router, flow: Flow) -> Flow:
         """Returns the part of the flow that the summary does not settle."""
         state = flow.state
+        if isinstance(state.destination_mac, ResolvedMac):
+            # A bridge sends nothing back through the port that it came by, which a summary does not know.
+            flow = flow.without(state.destination_mac.forwarded_to(self.topology.port(state.in_port)))
         summary = self._summary(device, self._of_any_client(device, flow))
         if state.devices_entered + summary.depth >= MOST_DEVICES:
             return flow
@@ -154,9 +162,10 @@ class _Requests(RequestLeg):
             self.record(fate, settled, "", _seen_by(state, shared), client)
         for reply, shared in summary.returning.items():
             returning = _seen_by(state, shared)
-            if share_of(self.space, client, returning.united):
+            of_clients = settled & share_of(self.space, client, returning.clients)
+            if of_clients:
                 replies = _Replies(self, "", returning, client)
-                resumed = Flow(settled - self.space.one_way, as_reply_to(self.context, state, reply))
+                resumed = Flow(of_clients - self.space.one_way, as_reply_to(self.context, state, reply))
                 replies.attempt(partial(replies.resume, state), device, resumed)
         return unsettled
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 from abc import abstractmethod
 from functools import partial
 
-from ..model import Bridge, Port, Router
+from ..model import Bridge, Port, Router, Topology
 from . import bridge, hosts, router
 from .context import Context
 from .flow import Flow, State
@@ -32,7 +32,7 @@ class RequestLeg(Leg):
         if isinstance(device, Router):
             router.forward(self, device, flow)
         else:
-            bridge.forward(self, device, flow, learned={})
+            bridge.forward(self, device, flow, _learned(self.topology, device, self.request))
 
     def deliver(self, port: Port, flow: Flow) -> None:
         receiver = hosts.receiver_at(self.topology, port, flow.state)
@@ -65,12 +65,13 @@ class ReplyLeg(Leg):
             router.forward(self, device, flow)
         # A VM's address is a constant. So a reply that fans out is for a client from elsewhere, whose address somebody here has too.
         elif not isinstance(flow.state.destination_mac, ResolvedMac):
-            bridge.forward(self, device, flow, self._learned_by(device))
+            bridge.forward(self, device, flow, _learned(self.topology, device, self.request))
 
     def deliver_to_router(self, router: Router, flow: Flow) -> None:
         """It is lost."""
 
-    def _learned_by(self, device: Bridge) -> dict[str | None, Port]:
-        """The sender's bridge has seen where the request came from."""
-        port = self.topology.ports.get(self.request.first_port or "")
-        return {self.request.source_mac: port} if port and port.device is device else {}
+
+def _learned(topology: Topology, device: Bridge, request: State) -> dict[str | None, Port]:
+    """The sender's bridge has seen where the request came from."""
+    port = topology.ports.get(request.first_port or "")
+    return {request.source_mac: port} if port and port.device is device else {}

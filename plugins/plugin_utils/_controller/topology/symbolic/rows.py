@@ -39,6 +39,10 @@ class Shared:
         return self._space.union(self.by_end.values())
 
     @cached_property
+    def clients(self) -> Connections:
+        return self._space.union(map(self._space.clients_of, self.by_end.values()))
+
+    @cached_property
     def labelled(self) -> Connections:
         """With each end as the value of Space.receiver."""
         return self._space.union(connections & self._space.receiver.equal_to(end) for end, connections in self.by_end.items())

@@ -105,6 +105,7 @@ class Space:
         self.choices = [Variable(manager, manager.add_vars(_CHOICE_BITS)) for _ in range(_MOST_CHOICES)]
         self.agent_restarted = Variable(manager, manager.add_vars(1)).equal_to(1)
         self._chance = Variable(manager, range(self.snat_port.levels.start, manager.num_vars()))
+        self._below_client = Variable(manager, range(self.client.levels.stop, manager.num_vars()))
 
         self.unfragmented = self.fragment.equal_to(0)
         self.first_fragments = self.fragment.equal_to(1)
@@ -139,6 +140,10 @@ class Space:
     def certainly(self, connections: Connections) -> Connections:
         """Those that are in the set whatever the chance. Forget the receiver first, unless it must be the same each time."""
         return ~self.possibly(~connections)
+
+    def clients_of(self, connections: Connections) -> Connections:
+        """All connections of the clients that have any in the set."""
+        return self._below_client.forget(connections)
 
     def of_service(self, service: Service) -> Connections:
         """All connections of a service. A port that is None stands for any, and ICMP without a type for pings."""

@@ -13,6 +13,7 @@ from dataclasses import fields
 from functools import cache
 from random import Random
 
+import cloud_cases
 import edge_cloud
 import pytest
 import real_neutron
@@ -21,6 +22,7 @@ import recorded_nsdb
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import host_facts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import parse_service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import access, intent
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.guests import Guests
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Condition
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import (
@@ -38,6 +40,7 @@ from ..reachability.support import NeutronCloud
 from .random_clouds import FAR_ADDRESSES, Saboteur, random_service
 
 SEEDS = int(os.environ.get("RANDOM_CLOUDS", "9"))  # for each of CLOUDS
+EUCALYPTUS = json.loads((recorded_cloud.RECORDED.parents[1] / "cases/field-3/eucalyptus-vpc/case.json").read_text())
 WHOLE_CLOUD = recorded_cloud.RECORDED.parent / "whole-cloud"
 
 
@@ -52,6 +55,7 @@ CLOUDS = {
     "5.6.0": loader(lambda: recorded_cloud.outputs_of(recorded_cloud.listings())),
     "real Neutron": loader(lambda: recorded_cloud.outputs_of(real_neutron.cloud()[0])),
     "5.4.6 with failover addresses": lambda: edge_cloud.topology.__wrapped__(announced=True),
+    "Eucalyptus": loader(lambda: recorded_cloud.outputs_of(cloud_cases.listings(EUCALYPTUS))),
     "2015.06": loader(lambda: recorded_nsdb.redacted(recorded_nsdb.output_of(recorded_nsdb.recording("2015.06-agents")["tree"]))),
 }
 
@@ -133,6 +137,18 @@ def test_the_sets_agree_with_the_simulator(name):
         assert list(compare(*random_cloud(name, original, seed), tally)) == [], f"seed {seed}"
     print(name, dict(tally))
     assert min(tally["passes"], tally["lost"]) > tally["unknown"]
+
+
+@pytest.mark.parametrize("name", ["5.6.0", "2015.06", "Eucalyptus"])
+def test_the_simulator_confirms_each_example_of_compare_and_of_the_promises(name):
+    original = CLOUDS[name]()
+    for seed in range(1, SEEDS // 2):
+        assert contradictions(original, random_cloud(name, original, seed)[0]) == [], f"seed {seed}"
+
+
+def contradictions(original, changed):
+    of_promises = [problem.text for problem in intent.problems(changed) if "internal error" in problem.text]
+    return of_promises + access.changes(original, changed).contradicted
 
 
 def test_random_rules_have_every_condition():

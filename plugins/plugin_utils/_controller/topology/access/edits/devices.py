@@ -148,7 +148,7 @@ def _part_edits(versions: Versions, pool: Pool, name: str, part: _Part, others: 
         return
     old, new = map(asdict, (other, part) if versions.own_is_later else (part, other))
     changed = [field for field in new if new[field] != old[field]]
-    settings = ", ".join(f"{field} {str(new[field]).lower()}" for field in changed)
+    settings = ", ".join(f"{field} {new[field]} instead of {old[field]}".lower() for field in changed)
     yield Edit(part.id, f"{name} now has {settings}", by_neutron and "status" not in changed)
 
 

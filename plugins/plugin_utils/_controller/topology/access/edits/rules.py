@@ -25,8 +25,11 @@ def rule_edits(versions: Versions, rule: Rule) -> Iterator[Edit]:
     prefixes = (*filter(None, (rule.condition.source, rule.condition.destination)), *(target.first_address for target in rule.nat_targets))
     for requested in neutron.requests_behind(versions, rule, prefixes):
         yield requested._replace(prefixes=prefixes, rule=rule)
-    is_altered = any(other.id == rule.id for other in versions.other.rules_of(rule.chain_id).known)
-    text = f"{_name(versions.own, rule)} {'was altered' if is_altered else versions.only_in_own}"
+    text = f"{_name(versions.own, rule)} {versions.only_in_own}"
+    for other in versions.other.rules_of(rule.chain_id).known:
+        if other.id == rule.id:
+            later = rule if versions.own_is_later else other
+            text = f"{_name(versions.later, later)} was altered to: {_effect(versions.later, later)}"
     yield Edit(rule.id, text, neutron.accounts_for_rule(versions, rule), prefixes, rule)
 
 
@@ -38,8 +41,11 @@ def member_edits(versions: Versions, rule: Rule, packet: Packet) -> Iterator[Edi
     if condition.destination_group:
         yield from _address_edits(versions, rule, condition.destination_group, packet.destination)
     for group in filter(None, (condition.port_group, condition.in_port_group, condition.out_port_group)):
-        if set(versions.own.port_groups.resolve(group).members.known) != set(versions.other.port_groups.resolve(group).members.known):
-            yield Edit(group, f"port group {group} has other members", rule=rule)
+        old, new = (set(topology.port_groups.resolve(group).members.known) for topology in (versions.earlier, versions.later))
+        for topology, ports, verb in ((versions.earlier, old - new, "left"), (versions.later, new - old, "joined")):
+            if ports:
+                listed = names.listing(names.port(topology, port) for port in sorted(ports))
+                yield Edit(group, f"{listed} {verb} port group {group}", rule=rule)
 
 
 def order_edits(versions: Versions, rule: Rule, rivals: Sequence[Rule]) -> Iterator[Edit]:
@@ -80,3 +86,10 @@ def _name(topology: Topology, rule: Rule) -> str:
     if chain.kind == "security group" and rule.type == "accept":
         return f"rule {rule.id} of {chain}"
     return f"{rule.type} rule {rule.id} of {describe_chain(topology, rule.chain_id)[1]}"
+
+
+def _effect(topology: Topology, rule: Rule) -> str:
+    """Such as "snat from 10.0.0.5/32, as 203.0.113.5"."""
+    ports = (f":{target.first_port}-{target.last_port}" if target.last_port else "" for target in rule.nat_targets)
+    targets = "".join(f", as {addresses}{of_target}" for addresses, of_target in zip(rule.targets, ports, strict=True))
+    return f"{rule.type} {names.conditions(topology, rule)}{targets}"
