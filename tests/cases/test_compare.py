@@ -4,9 +4,11 @@
 
 from __future__ import annotations
 
+import json
 from pathlib import Path
 from typing import Any
 
+import cloud_cases
 import pytest
 import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.host_facts import topology_of
@@ -153,3 +155,24 @@ def test_a_lost_member_is_named_and_is_not_neutrons_doing(ending, field, reason)
         bodies[path] = [entry for entry in bodies[path] if entry[field] != "10.0.1.12"]
     edits = [change.cause.edit for change in changes(recorded_cloud.listings(), bodies).changes]
     assert edits and all(edit.text.startswith(reason) and not edit.by_neutron for edit in edits), edits
+
+
+@pytest.mark.parametrize(
+    ("name", "reason"),
+    [
+        ("interface-only-in-neutron", "is gone"),
+        ("second-floating-range", "port 192.0.2.129 of router edge is new"),
+        ("metadata-by-the-old-dhcp-address", "10.0.1.2"),
+        ("floating-ip-answered-by-another-router", "the ARP entry for 203.0.113.31 of network public now leads to"),
+        ("router-peering", "port 192.168.0.1 of router r-alpha is new, and"),
+    ],
+)
+def test_an_address_that_changes_hands(name, reason):
+    case = json.loads((Path(__file__).parent / "topology" / name / "case.json").read_text())
+    assert any(reason in text for text in reasons(changes(recorded_cloud.listings(), cloud_cases.listings(case))))
+
+
+def test_a_lost_rule_that_only_made_the_agent_track_the_connection_is_named():
+    before, after = (json.loads((Path(__file__).parent / "field-3/eucalyptus.json").read_text()) for _side in range(2))
+    lost = rules(after, "ic_i-55ee66ff_postchain").pop(5)
+    assert {change.cause.edit.object_id for change in changes(before, after).changes} == {lost["id"]}

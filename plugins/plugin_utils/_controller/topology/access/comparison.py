@@ -8,20 +8,17 @@ from collections import defaultdict
 from collections.abc import Iterator
 from typing import NamedTuple, get_args
 
-from ...network.endpoint import address
 from ...progress import tracked
 from ..explain import names
 from ..guests import Guest
 from ..model import Topology
-from ..reachability import Question
 from ..symbolic import OUTSIDE, Connections, Fate, Row, header_space
 from ..symbolic.sets import AddressVariable
 from .attribution import CONTRADICTED, Attribution
 from .change import Change, Describer, End, Kind
-from .edits import Edit
 from .ipv6 import filter_changes
 from .snapshot import Snapshot
-from .witness import Cause, Examiner, Sender, source_of
+from .witness import Examiner, Sender, explain_unknown
 
 
 class Changes(NamedTuple):
@@ -161,9 +158,7 @@ class _Comparison:
     def _unknown_changes(self) -> Iterator[Change]:
         for reason, by_sender in self._newly_unknown.items():
             sender, connections = next(iter(by_sender.items()))
-            example = self._space.example(connections)
-            question = Question(source_of(sender, example), address(example.server), example.service)
-            cause = Cause.shown_by(Edit("", reason), question, example)
+            cause = explain_unknown(self._before, self._after, sender, self._space.example(connections), reason)
             yield self._describer.unknown(cause, list(by_sender), self._space.union(by_sender.values()))
 
 

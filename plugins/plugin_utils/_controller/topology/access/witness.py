@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 from ...network.endpoint import Endpoint, address, outside
 from ..guests import Guest
-from ..reachability import Decider, Question, Reachability, RoundTrip, ask, round_trips, trace_command, vm
+from ..reachability import Decider, Question, Reachability, RoundTrip, ask, round_trips, trace_command, vm, worst
 from ..simulation import World
 from ..symbolic import OUTSIDE, Connections, Example, Space
 from .edits import Edit, Found, Place, Versions, find_edit, presence_edits
@@ -54,8 +54,22 @@ def pick_witness(space: Space, labelled: Connections) -> Witness:
     return Witness(example, receiver, connection & space.receiver.equal_to(receiver))
 
 
-def source_of(guest: Guest | None, example: Example) -> Endpoint:
+def _source(guest: Guest | None, example: Example) -> Endpoint:
     return guest.endpoint() if guest else outside(example.client)
+
+
+def explain_unknown(before: Snapshot, after: Snapshot, sender: Guest | None, example: Example, reason: str) -> Cause:
+    """The reason for which a connection is no longer computed, with any edit on its path."""
+    question = Question(_source(sender, example), address(example.server), example.service)
+    old, new = (worst(round_trips(side.topology, question, side.undecided, _world(example))) for side in (before, after))
+    found = find_edit(Versions(before.topology, after.topology, own_is_later=False), old.outcomes, new.outcomes)
+    edit = Edit(found.edit.object_id, f"{found.edit.text}, and {reason}") if found else Edit("", reason)
+    return Cause.shown_by(edit, question, example)
+
+
+def _world(example: Example) -> World:
+    """What the engine assumes."""
+    return World(agent_metadata=False, snat_port=example.snat_port)
 
 
 class Examiner:
@@ -66,12 +80,9 @@ class Examiner:
         self.failing = failing
         self.versions = Versions(passing.topology, failing.topology, passing_is_later)
 
-    def question(self, guest: Guest | None, witness: Witness) -> Question:
-        return Question(source_of(guest, witness.example), self._destination(witness), witness.example.service)
-
     def cause(self, edit: Edit, guest: Guest | None, witness: Witness) -> Cause:
         """A trace to one member of a pool would fail whenever the balancer picks another, so a VIP is traced as such."""
-        question = self.question(guest, witness)
+        question = _question(self.passing, guest, witness)
         if witness.example.server in self._vip_addresses:
             question = question._replace(destination=address(witness.example.server))
         return Cause.shown_by(edit, question, witness.example)
@@ -84,24 +95,12 @@ class Examiner:
 
     def examine(self, sender: Sender, witness: Witness) -> Found | None:
         """The edit that makes the difference; None if the simulator sees no difference."""
-        world = World(agent_metadata=False, snat_port=witness.example.snat_port)
-        passed = [trip for trip in _walk(self.passing, self.question(sender.passing, witness), world) if _reaches(trip, witness.receiver)]
-        question = self.question(sender.failing, witness)
-        known = (trip for trip in _walk(self.failing, question, world) if trip.verdict is not Reachability.UNKNOWN)
-        failed = [trip for trip in known if not _reaches(trip, witness.receiver)]
+        passed = [trip for trip in _walk(self.passing, sender.passing, witness) if _reaches(trip, witness.receiver)]
+        failed = [trip for trip in _walk(self.failing, sender.failing, witness) if not _reaches(trip, witness.receiver)]
         if not passed or not failed:
             return None
         found = self._receiver_edit(witness.receiver) or self._path_edit(passed, failed)
-        return found or Found(self._obstacle(question, world))
-
-    def _destination(self, witness: Witness) -> Endpoint:
-        dialled = witness.example.server
-        if witness.receiver == OUTSIDE:
-            return outside(dialled)
-        guests = self.passing.guests.by_port.get(witness.receiver)
-        if guests:
-            return next((guest for guest in guests if guest.address == dialled), guests[0]).endpoint(dialled)
-        return vm(self.passing.topology, witness.receiver, dialled) if witness.receiver in self.passing.topology.ports else address(dialled)
+        return found or Found(self._obstacle(_question(self.failing, sender.failing, witness), _world(witness.example)))
 
     def _receiver_edit(self, receiver: str) -> Found | None:
         """All on the way to a new VM is new, but the VM is the news."""
@@ -119,7 +118,7 @@ class Examiner:
     def _obstacle(self, question: Question, world: World) -> Edit:
         """What stops the connection, for want of an object that differs."""
         decision = ask(self.failing.topology, question, world, self._decider).round_trip.decision
-        text = decision.text if decision else "it is dropped"
+        text = decision.text if decision else "somebody else answers"
         return Edit("", f"until now, {text}" if self.versions.own_is_later else text)
 
     @cached_property
@@ -127,13 +126,30 @@ class Examiner:
         return Decider(self.failing.topology)
 
 
-def _walk(snapshot: Snapshot, question: Question, world: World) -> tuple[RoundTrip, ...]:
-    return round_trips(snapshot.topology, question, snapshot.undecided, world)
+def _question(snapshot: Snapshot, guest: Guest | None, witness: Witness) -> Question:
+    return Question(_source(guest, witness.example), _destination(snapshot, witness), witness.example.service)
+
+
+def _destination(snapshot: Snapshot, witness: Witness) -> Endpoint:
+    dialled = witness.example.server
+    if witness.receiver == OUTSIDE:
+        return outside(dialled)
+    guests = snapshot.guests.by_port.get(witness.receiver)
+    if guests:
+        return next((guest for guest in guests if guest.address == dialled), guests[0]).endpoint(dialled)
+    return address(dialled) if witness.receiver in snapshot.topology.routers else vm(snapshot.topology, witness.receiver, dialled)
+
+
+def _walk(snapshot: Snapshot, guest: Guest | None, witness: Witness) -> list[RoundTrip]:
+    """The round trips that could be simulated."""
+    trips = round_trips(snapshot.topology, _question(snapshot, guest, witness), snapshot.undecided, _world(witness.example))
+    return [trip for trip in trips if trip.verdict is not Reachability.UNKNOWN]
 
 
 def _reaches(trip: RoundTrip, receiver: str) -> bool:
-    """A router is asked for by an address, which somebody else may answer for in the other version."""
-    if trip.verdict is not Reachability.REACHES:
+    """A router is asked for by its address, for which somebody else may answer."""
+    if trip.verdict is not Reachability.REACHES or trip.request is None:
         return False
-    reached = trip.arrival.port if trip.arrival else trip.outcomes[0].endings[0].device
-    return receiver in (reached, OUTSIDE)
+    if trip.arrival:
+        return receiver in (OUTSIDE, trip.arrival.port)
+    return trip.request.endings[0].device == receiver

@@ -80,9 +80,11 @@ def table_edits(versions: Versions, bridge_id: str, packet: Packet, next_hop: st
         by_neutron = macs == versions.read(lambda topology: _neutrons_mac(topology, bridge_id, next_hop))
         yield Edit(bridge_id, f"the ARP entry for {next_hop} of {network} {_entry_change(*macs)}", by_neutron, (next_hop,))
     old, new = versions.read(lambda topology: topology.bridges.resolve(bridge_id).port_of_mac(packet.destination_mac))
-    if old != new:
+    is_routers = versions.own.bridges.resolve(bridge_id).router_port_with(packet.destination_mac)  # found without the table
+    if old != new and not is_routers:
+        prefixes = (next_hop,) if packet.destination_mac in macs else ()
         change = _entry_change(old, new and str(names.port(versions.later, new)))
-        yield Edit(bridge_id, f"the MAC entry for {packet.destination_mac} of {network} {change}", prefixes=(next_hop,))
+        yield Edit(bridge_id, f"the MAC entry for {packet.destination_mac} of {network} {change}", prefixes=prefixes)
 
 
 def dhcp_edits(versions: Versions, bridge_id: str, address: str) -> Iterator[Edit]:

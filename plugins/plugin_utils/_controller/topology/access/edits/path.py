@@ -10,9 +10,10 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
+from itertools import chain, pairwise
 from typing import NamedTuple
 
-from ....network.packet import Packet
+from ....network.packet import ARP, Packet
 from ....network.prefixes import MalformedAddress
 from ...model import NotRead, Rule
 from ...simulation import Outcome, Step, StepKind
@@ -61,7 +62,18 @@ def find_edit(versions: Versions, passing: Sequence[Outcome], failing: Sequence[
         with suppress(NotRead, MalformedAddress):
             for edit in _edits_at(versions, place, good, bad):
                 return Found(edit, place, [*_rules_at(good, place), *_rules_at(bad, place)])
-    return None
+    unmatched = chain(_unmatched_rule_edits(versions, passing), _unmatched_rule_edits(versions.swapped(), failing))
+    return next(map(Found, unmatched), None)
+
+
+def _unmatched_rule_edits(versions: Versions, outcomes: Sequence[Outcome]) -> Iterator[Edit]:
+    """A rule matters without matching the packet if it makes the agent track the connection, decides ARP, or cannot be loaded."""
+    for chain_id in sorted({chain_id for outcome in outcomes for chain_id in outcome.chains}):
+        for rule in versions.own.rules_of(chain_id).known:
+            condition = rule.condition
+            is_tracking = condition.forward_flow or condition.return_flow
+            if is_tracking or condition.ether_type == ARP or any(map(versions.own.is_missing_group, condition.groups)):
+                yield from rules.rule_edits(versions, rule)
 
 
 def _path(outcomes: Sequence[Outcome]) -> _Path:
@@ -75,14 +87,16 @@ def _hops(outcome: Outcome, is_reply: bool) -> _Path:
     path: _Path = {}
     gateway = None
     is_inbound = True
-    for step in outcome.steps:
+    for previous, step in pairwise((*outcome.steps[:1], *outcome.steps)):
         if step.route:
             gateway = step.route.gateway
         next_hop = gateway or step.packet.destination
         if step.kind in (StepKind.INTO_PORT, StepKind.OUT_OF_PORT):
             is_inbound = step.kind is StepKind.INTO_PORT
         place = Place(step.device, step.port, is_reply, is_inbound and step.port is not None)
-        path.setdefault(place, _Hop(step.packet, next_hop)).steps.append(step)
+        # A rule has matched the headers as they were before its NAT.
+        matched = step._replace(packet=previous.packet) if step.rule else step
+        path.setdefault(place, _Hop(step.packet, next_hop)).steps.append(matched)
         if step.kind is StepKind.INTO_PORT:  # a bridge without rules notes no step of its own
             path.setdefault(Place(step.device, None, is_reply), _Hop(step.packet, next_hop))
     return path

@@ -17,7 +17,8 @@ class Edit(NamedTuple):
 
     text        a clause, such as "router edge was disabled"
     by_neutron  Neutron's objects changed accordingly
-    prefixes    the addresses and networks that it is about; none if it concerns all that pass there
+    prefixes    the addresses and networks that it is about; none if it concerns all that pass there. They must stem from an object
+                and not just from the packet, or each address of the internet would get a walk of its own
     rule        the rule through which it takes effect
     """
 
