@@ -161,7 +161,7 @@ def test_a_lost_member_is_named_and_is_not_neutrons_doing(ending, field, reason)
     ("name", "reason"),
     [
         ("interface-only-in-neutron", "is gone"),
-        ("second-floating-range", "port 192.0.2.129 of router edge is new"),
+        ("second-floating-range", "floating IP 192.0.2.150 now belongs to port tool1"),
         ("metadata-by-the-old-dhcp-address", "10.0.1.2"),
         ("floating-ip-answered-by-another-router", "the ARP entry for 203.0.113.31 of network public now leads to"),
         ("router-peering", "port 192.168.0.1 of router r-alpha is new, and"),

@@ -82,12 +82,13 @@ class _Listing:
         if fate is Fate.ARRIVED:
             yield "one_way", possible & space.one_way
             return
-        uncertain = space.possibly(possible - to_any_receiver)
+        uncertain = space.possibly(possible - connections - to_any_receiver)
         yield "answered", possible - uncertain
         yield "on_some_paths", uncertain
 
     def _results_by_receiver(self, fate: Fate, by_end: Mapping[str, Connections]) -> Iterator[tuple[str, Result, Connections]]:
-        united = self._space.union(by_end.values())
+        # Only sets that depend on chance can complete each other, and they are few.
+        united = self._space.union(connections for connections in by_end.values() if connections != self._space.possibly(connections))
         for receiver, connections in by_end.items():
             self._space.collect_garbage()
             yield from ((receiver, result, part) for result, part in self._results(fate, connections, united) if part)

@@ -18,12 +18,9 @@ def requests_behind(versions: Versions, rule: Rule, prefixes: Sequence[str]) -> 
     if role.startswith("OS_PORT_"):
         yield from _port_updates(versions, owner, rule)
     is_nat = rule.type in nat.TYPES
-    for prefix in prefixes if is_nat else ():
-        yield from floating_ip_updates(versions, _without_length(prefix))
-    if role == "OS_SKIP_SNAT":
-        for floating in versions.own.neutron.associated_floating_ips.values():
-            if floating.router_id == owner and {floating.address, floating.fixed_address} & set(map(_without_length, prefixes)):
-                yield from floating_ip_updates(versions, floating.address)
+    if is_nat:
+        for prefix in prefixes:
+            yield from floating_ip_updates(versions, _without_length(prefix))
     guards_gateway = bool(rule.condition.in_ports or rule.condition.out_ports)
     if is_nat or guards_gateway:
         yield from _gateway_updates(versions, owner)
