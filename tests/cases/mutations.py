@@ -123,11 +123,13 @@ class MutatedCloud:
         return named.name or owner
 
     def _names_of(self, owner: str, *versions: dict[str, Any]) -> list[str]:
-        """An entry is named by its UUID or its address. A rule also by its chain, or by the port, group or router of that chain."""
+        """An entry is named by its UUID, its address or its address group. A rule also by its chain, or by that chain's owner."""
         fields = ("id", "ip", "ipAddr", "macAddr", "addr", "dstNetworkAddr")
         words = [entry.get(field) for entry in versions for field in fields]
         if owner in self._healthy.chains:
             words += [owner, self._healthy.chain_owner(owner)[1]]
+        if owner in self._healthy.address_groups:
+            words.append(owner)
         return list(filter(None, words))
 
     @cached_property

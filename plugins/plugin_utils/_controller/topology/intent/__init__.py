@@ -7,6 +7,7 @@ Promises detect, and the audit's differences explain. docs/reachability.md lists
 grants       what security groups allow, as sets of connections
 promises     the connections that Neutron's objects promise; implied: those that MidoNet's own objects do
 paths        the violations of these promises; exemptions, deliberate: the losses that are none
+experiments  the route or rule behind such a violation
 filters      the violations of security groups and anti-spoofing
 ends         pool members, failover addresses, service containers and announcements
 violations   their record, and their join with the differences

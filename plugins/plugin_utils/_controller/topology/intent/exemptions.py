@@ -5,9 +5,10 @@
 from __future__ import annotations
 
 from ...network.endpoint import Endpoint
+from ...network.prefixes import contains, is_private
 from ..explain import drops, wrong_nat
 from ..links import device_of, has_static_uplinks, is_default_route, subnet_of
-from ..model import Route, Topology
+from ..model import Port, Route, Topology
 from ..reachability import Decision, Question, RoundTrip
 from ..reachability.next_hop import next_hop
 from ..simulation import DropReason, StepKind
@@ -53,6 +54,7 @@ class Loss:
             or self._misses_member()
             or self._takes_tenants_route()
             or self._is_denied_by_unknown_groups(grants)
+            or (promise.is_implied and self._has_routes_to_a_part_only())
             or (promise.is_implied and not promise.ends and self._is_kept_private())
         )
 
@@ -91,10 +93,22 @@ class Loss:
             return False
         neutron = self._topology.neutron
         wanted = neutron.routers.get(route.router_id)
-        if wanted and all(extra.gateway != route.gateway for extra in wanted.routes or ()) and not self.detour:
-            return False
+        is_tenants = wanted is None or any(extra.gateway == route.gateway for extra in wanted.routes or ())
         reached = filter(None, (self._topology.ports.get(str(ending.port)) for ending in self._last.endings))
-        return any(port.kind == "bridge" and port.is_active and port.id != self._goal.port for port in reached)
+        vms = [port for port in reached if port.kind == "bridge" and port.is_active and port.id != self._goal.port]
+        return bool(vms) if is_tenants else self.detour is not None and any(map(self._may_forward, vms))
+
+    def _may_forward(self, port: Port) -> bool:
+        neutron_port = self._topology.neutron.ports.get(port.id)
+        return neutron_port is None or neutron_port.port_security is False or bool(neutron_port.address_pairs)
+
+    def _has_routes_to_a_part_only(self) -> bool:
+        """A tenant may route only some networks of the internet, such as its office."""
+        if self.ending.reason is not DropReason.NO_ROUTE or self._goal.kind != "outside" or self._routes:
+            return False
+        routes = self._topology.routers.resolve(self.ending.device).routes.all()
+        own = (route for route in routes if route.gateway and contains(route.source, self.ending.packet.source))
+        return any(not is_private(route.destination) and not is_default_route(route) for route in own)
 
     def _bypasses_gateway(self, sender: Endpoint) -> bool:
         """The audit compares what DHCP announces with Neutron, and looks for its next hops."""

@@ -12,12 +12,12 @@ from itertools import chain
 
 from ...model import Function
 from ...network.endpoint import Endpoint, outside
-from ...network.prefixes import MalformedAddress, is_ipv4
+from ...network.prefixes import MalformedAddress
 from ...progress import tracked
 from ..audit import Kind, Problem
 from ..audit.cloud import Cloud
 from ..guests import Guests
-from ..links import distances_from, is_default_route, nearest_uplinks
+from ..links import distances_from, nearest_uplinks
 from ..model import NotSimulated, Topology
 from ..model.gaps import gaps
 from ..reachability import Decider, Question, Reachability, round_trips, trace_command, worst
@@ -27,6 +27,7 @@ from ..symbolic import Connections, Engine, Fate, Row
 from ..symbolic.neighbours import UNKNOWN_ARP_ANSWER, UNKNOWN_MAC_OWNER
 from .deliberate import DeliberateFilters
 from .exemptions import Loss
+from .experiments import Experiments
 from .grants import Grants
 from .promises import Promise, Promises, two_way, within_any
 from .violations import Disagreement, Violation, not_computed, not_simulated
@@ -48,6 +49,7 @@ class Paths:
         self._guests = guests
         self._decider = decider
         self._filters = DeliberateFilters(self._topology, grants, guests)
+        self._experiments = Experiments(self._topology)
         self._two_way = two_way(space)
         elsewhere = list(_not_beyond_uplinks(self._topology))
         self._to_outside = engine.outside(space.server) - within_any(space, space.server, elsewhere)
@@ -157,6 +159,8 @@ class Paths:
                 return
             breaches = [loss for loss in losses if not loss.is_exempt(promise, self._grants)]
             loss = (breaches or losses)[0]
+            if breaches:
+                loss.decision = self._experiments.culprit_of(loss, world)
             violation = self._violation(promise, loss, world, _kind_of(promise, loss))
             if breaches:
                 yield violation
@@ -230,5 +234,5 @@ def _not_beyond_uplinks(topology: Topology) -> Iterator[str | None]:
     """The networks of routers' own ports, and the block lists among their routes."""
     yield from (port.network for port in topology.router_ports if not str(port.network).endswith("/0"))
     for route in topology.routes.known:
-        if route.type in ("blackhole", "reject") and is_ipv4(route.destination) and not is_default_route(route):
-            yield route.destination
+        if route.type in ("blackhole", "reject"):
+            yield from (prefix for prefix in (route.source, route.destination) if not prefix.endswith("/0"))

@@ -93,5 +93,6 @@ def _merged(problems: Iterable[Problem]) -> list[Problem]:
     """In the words of the most severe, with the VMs of all."""
     by_repair = defaultdict(list)
     for problem in sorted(problems, key=_severity, reverse=True):
-        by_repair[problem.subject.id, problem.fix].append(problem)
+        has_one_fault = problem.subject.kind in ("route", "rule")
+        by_repair[problem.subject.id, "" if has_one_fault else problem.fix].append(problem)
     return [replace(same[0], vms=list(dict.fromkeys(vm for problem in same for vm in problem.vms))) for same in by_repair.values()]

@@ -131,7 +131,7 @@ def unknown_fields(rule: Rule) -> NotSimulated:
 
 def matches(rule: Rule, walk: Walk) -> bool:
     """Raises NotSimulated if the answer depends on a field that is not modelled or a group that was not read, and MalformedAddress."""
-    match = compile_condition(rule.condition)
+    match = compile_condition(walk.world.conditions.get(rule, rule.condition))
     if match.fragment_policy not in FRAGMENT_POLICIES:
         raise unknown_policy(rule)
     if walk.packet.fragment not in FRAGMENT_POLICIES[match.fragment_policy]:

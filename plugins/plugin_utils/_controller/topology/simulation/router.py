@@ -123,7 +123,7 @@ def _look_up(walk: Walk, router: Router) -> Route:
     fitting = [
         route for route in router.routes.all() if contains(route.destination, packet.destination) and contains(route.source, packet.source)
     ]
-    usable = [route for route in fitting if _is_in_table(walk, route)]
+    usable = [route for route in fitting if route is not walk.world.ignored and _is_in_table(walk, route)]
     if not usable:
         walk.send_error(NETWORK_UNREACHABLE, walk.before_router)
         walk.drop(DropReason.NO_ROUTE)

@@ -10,7 +10,7 @@ from typing import Any, NamedTuple, NoReturn, TypeVar
 
 from ...network.packet import BROADCAST_ADDRESS, ICMP, IPV4, IcmpError, Packet, is_multicast_mac
 from ...network.prefixes import network
-from ..model import Port, Route, Rule, Topology
+from ..model import Condition, Port, Route, Rule, Topology
 from .outcome import Disposition, DropReason, Ending, State, Step, StepKind
 
 T = TypeVar("T")
@@ -25,12 +25,18 @@ class World:
     agent_metadata  the agent serves metadata itself (agent.openstack.metadata.enabled); None: unknown
     snat_port       the port that dynamic SNAT picks if its rule allows that, and else it picks its first; None: any
     routed_upstream the upstream routers are assumed to have a route to every address, whatever BGP announces
+
+    To ask what would happen after a change:
+    ignored         a rule or route that is taken to be gone
+    conditions      for some rules, what they are taken to match
     """
 
     arp_answers: Mapping[str, Mapping[str, str]] | None = None
     agent_metadata: bool | None = None
     snat_port: int | None = None
     routed_upstream: bool = False
+    ignored: Rule | Route | None = None
+    conditions: Mapping[Rule, Condition] = field(default_factory=dict)
 
 
 class Stop(Exception):

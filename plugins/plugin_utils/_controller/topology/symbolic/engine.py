@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from functools import cache, cached_property, partial
 
 from ...network.packet import IPV6
@@ -92,14 +92,25 @@ class Engine:
         prefixes += [subnet.prefix for subnet in neutron.subnets.values() if subnet.network_id in neutron.external_networks]
         # NAT64 takes its addresses from a network that is routed nowhere else.
         prefixes += [route.destination for route in topology.routes.known if route.type == "fip64"]
-        translated = {target.first_address for rule in topology.rules.known if rule.type == "snat" for target in rule.nat_targets}
+        translated = set(_nat_addresses(topology))
         for edge in topology.uplinks:
             prefixes += _addresses_behind(topology.routers.resolve(edge), translated)
         return [str(prefix) for prefix in prefixes if is_ipv4(prefix)]
 
 
+def _nat_addresses(topology: Topology) -> Iterator[str]:
+    """Those that SNAT gives to packets, and those that DNAT takes from them."""
+    for rule in topology.rules.known:
+        if rule.type == "snat":
+            yield from rule.targets
+        if rule.type == "dnat" and rule.condition.destination:
+            yield rule.condition.destination.removesuffix("/32")
+        if rule.type == "dnat" and rule.condition.destination_group:
+            yield from topology.address_groups.resolve(rule.condition.destination_group).members.known
+
+
 def _addresses_behind(edge: Router, translated: set[str]) -> list[str | None]:
-    """An edge's own addresses, the networks of its links, and those addresses of SNAT that it has a host route for."""
+    """An edge's own addresses, the networks of its links, and those addresses of NAT that it has a host route for."""
     routed = {route.destination.removesuffix("/32") for route in edge.routes.known}
     networks = [port.network for port in edge.ports.known if port.peer_id]
     return [*(port.address for port in edge.ports.known), *networks, *sorted(routed & translated)]

@@ -1,0 +1,131 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The route or rule behind a broken promise, found by experiment: the simulator walks the example again with one of them changed.
+
+The first change along the path after which the connection works names the culprit. That needs no knowledge of how a cloud is built,
+but it makes sense only for a connection that is known to be wanted. It cannot find what has been deleted without a trace.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+from functools import cache, partial
+from typing import NamedTuple
+
+from ...network.prefixes import contains
+from ..explain import drops, names
+from ..explain.remedies import delete_rules, midonet_cli, remedy, routes_query, rules_query
+from ..links import nat_rules, translated_prefixes
+from ..model import Condition, Route, Rule, Topology
+from ..reachability import Decision, Reachability, Undecided, round_trips, verdict_of
+from ..simulation import Step, World
+from ..simulation.conditions import set_fields
+from .exemptions import Loss
+
+# Without these, a rule would serve another purpose, and not more of its own.
+_DEFINING_FIELDS = ("forward_flow", "return_flow", "destination_rewritten", "out_ports")
+
+
+class _Experiment(NamedTuple):
+    """world: with the change. decision: what it shows if the connection then works."""
+
+    world: World
+    decision: Decision
+
+
+class Experiments:
+    """For the losses of one topology."""
+
+    def __init__(self, topology: Topology) -> None:
+        self._topology = topology
+        self._nat_rules = cache(partial(nat_rules, topology))
+        self._fruitless: set[tuple[str, str]] = set()
+        self._wrong_routes: dict[str | None, Decision] = {}
+
+    def culprit_of(self, loss: Loss, world: World) -> Decision:
+        """The loss's own decision, unless an experiment names a more exact one. Raises NotSimulated or MalformedAddress."""
+        taken = (step.route.id for outcome in loss.round_trip.outcomes for step in outcome.steps if step.route)
+        # Packets that one wrong route has sent astray end in many places.
+        decision = next(filter(None, map(self._wrong_routes.get, taken)), None) or self._search(loss, world)
+        if decision.subject.kind == "route":
+            self._wrong_routes[decision.subject.id] = decision
+        return decision
+
+    def _search(self, loss: Loss, world: World) -> Decision:
+        known = loss.decision
+        symptom = known.subject.id, known.text
+        if known.is_fault or known.subject.kind in ("route", "rule") or symptom in self._fruitless:
+            return known
+        for changed, decision in self._experiments(loss, world):
+            if verdict_of(round_trips(self._topology, loss.question, Undecided(self._topology), changed)) is Reachability.REACHES:
+                return decision
+        self._fruitless.add(symptom)
+        return known
+
+    def _experiments(self, loss: Loss, world: World) -> Iterator[_Experiment]:
+        """No route is added: a detour can lead around any fault, and so proves nothing."""
+        steps = [step for outcome in loss.round_trip.outcomes for step in outcome.steps if step.device in self._topology.routers]
+        addresses = {address for step in steps for address in (step.packet.source, step.packet.destination)}
+        for step in steps:
+            yield from self._removals(step, world)
+        for router in dict.fromkeys(step.device for step in steps):
+            for rule in self._nat_rules(router):
+                if self._concerns(rule, addresses):
+                    yield from self._relaxations(router, rule, world)
+
+    def _removals(self, step: Step, world: World) -> Iterator[_Experiment]:
+        route, rule = step.route, step.rule
+        if route and route.type == "normal" and route.gateway and not route.learned:
+            yield _Experiment(replace(world, ignored=route), self._stray_route(route))
+        if rule and rule.type == "dnat":
+            yield _Experiment(replace(world, ignored=rule), self._stray_translation(step.device, rule))
+        if rule and drops.guards_snat(self._topology, rule):
+            yield _Experiment(replace(world, ignored=rule), self._early_drop(step.device, rule))
+
+    def _concerns(self, rule: Rule, addresses: set[str]) -> bool:
+        """A router has rules for each floating IP. Only those for one of the connection's addresses can be meant for it."""
+        prefixes = [*translated_prefixes(self._topology, rule), *(target.first_address for target in rule.nat_targets)]
+        return not rule.nat_targets or any(contains(prefix, address) for prefix in prefixes for address in addresses)
+
+    def _relaxations(self, router: str, rule: Rule, world: World) -> Iterator[_Experiment]:
+        """The rule without one of its conditions."""
+        unset = Condition()
+        for field, value in set_fields(rule.condition).items():
+            if field not in _DEFINING_FIELDS:
+                relaxed = replace(rule.condition, **{field: getattr(unset, field)})
+                unmet = replace(unset, inverted=rule.condition.inverted, **{field: value})
+                yield _Experiment(replace(world, conditions={rule: relaxed}), self._narrow_rule(router, rule, unmet))
+
+    # The decisions
+
+    def _stray_route(self, route: Route) -> Decision:
+        command = midonet_cli(("router", route.router_id, "delete", "route", route.id))
+        fix = remedy("In the simulation it works without this route. If it is not wanted, delete it: `{}` on an API host.", command)
+        subject = names.of_route(route)
+        text = f"{names.device(self._topology, route.router_id)} routes {subject.name}, which sends packets the wrong way"
+        return Decision(subject, text, fix, cli_query=routes_query(route.router_id), nodes=[route.id])
+
+    def _stray_translation(self, router: str, rule: Rule) -> Decision:
+        what = f"diverts packets ({names.conditions(self._topology, rule)}) to {names.listing(rule.targets)}"
+        fix = delete_rules([rule], "In the simulation it works without this rule. If it is not wanted, delete it")
+        return self._of_rule(router, rule, what, fix)
+
+    def _early_drop(self, router: str, rule: Rule) -> Decision:
+        what = f"drops packets ({names.conditions(self._topology, rule)}) before NAT has translated them"
+        return self._of_rule(router, rule, what, delete_rules([rule], "Add the same rule behind the NAT rules, and then delete this one"))
+
+    def _narrow_rule(self, router: str, rule: Rule, unmet: Condition) -> Decision:
+        condition = names.conditions(self._topology, replace(rule, condition=unmet))
+        what = f"would translate the packet ({rule.type}), but matches only: {condition}"
+        fix = remedy(
+            "In the simulation it works without that condition. Correct it, or the group that it names, or add a rule for what it "
+            "leaves out. To see the rules, run `{}` on an API host.",
+            midonet_cli(rules_query(rule.chain_id)),
+        )
+        return self._of_rule(router, rule, what, fix)
+
+    def _of_rule(self, router: str, rule: Rule, what: str, fix: str) -> Decision:
+        place = f"{names.chain(self._topology, rule.chain_id)} on {names.device(self._topology, router)}"
+        text = f"rule {rule.position} of {place} {what} (rule {rule.id})"
+        return Decision(names.Named("rule", rule.id, rule.id), text, fix, cli_query=rules_query(rule.chain_id), nodes=[rule.id])
