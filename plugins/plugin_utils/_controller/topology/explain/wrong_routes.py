@@ -110,7 +110,8 @@ class _Leg:
             return True
         if route.port_id == right_port.id:
             return route.gateway not in (None, self._next_hop_behind(right_port)) and bool(entered)
-        return closest > here
+        is_private_at_edge = self._destination == self._goal.address and self._ending.device in self._topology.uplinks
+        return closest > here or (self._goal.kind == "vm" and is_private_at_edge)
 
     # The decisions
 

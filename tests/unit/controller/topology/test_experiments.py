@@ -1,0 +1,82 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Faults in the recorded Neutron cloud that only an experiment names, and routes that are somebody's choice."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+import recorded_cloud
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import intent
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.audit import Kind
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Condition, NatTarget, Route, Rule
+from recorded_cloud import uuid
+
+ALPHA, EDGE = uuid("router:r-alpha"), uuid("router:edge")
+
+
+def rules_of(topology, role):
+    return topology.rules_of(topology.chain_for(role, ALPHA)).all()
+
+
+def add_route(topology, router, destination, port_address, gateway):
+    [port] = [port for port in topology.routers[router].ports.all() if port.address == port_address]
+    topology.routers[router].routes.all().append(Route(router, "normal", destination, id="added", gateway=gateway, port_id=port.id))
+    return "added"
+
+
+def floating_ips_go_to_another_tenant(topology):
+    return add_route(topology, EDGE, "203.0.113.20/30", "203.0.113.1", "203.0.113.11")
+
+
+def a_part_of_the_internet_goes_to_a_database(topology):
+    return add_route(topology, ALPHA, "64.0.0.0/2", "10.0.2.1", "10.0.2.11")
+
+
+def one_port_is_diverted(topology):
+    rules = rules_of(topology, "OS_PRE_ROUTING")
+    condition = Condition(protocol=6, destination="10.0.2.11/32", destination_ports=[5432, 5432])
+    rules.insert(0, Rule("added", rules[0].chain_id, 1, "dnat", condition, nat_targets=[NatTarget("10.0.2.99")], action="accept"))
+    return "added"
+
+
+def the_drop_comes_before_reverse_snat(topology):
+    rules = rules_of(topology, "OS_PRE_ROUTING")
+    rules.sort(key=lambda rule: rule.type != "drop")
+    return rules[0].id
+
+
+def snat_is_only_for_tcp(topology):
+    rule = next(rule for rule in rules_of(topology, "OS_POST_ROUTING") if rule.type == "snat")
+    rule.condition = replace(rule.condition, protocol=6)
+    return rule.id
+
+
+def reported(topology):
+    return [problem for problem in intent.problems(topology) if problem.kind is not Kind.CHOICE]
+
+
+@pytest.mark.parametrize(
+    "fault",
+    [
+        floating_ips_go_to_another_tenant,
+        a_part_of_the_internet_goes_to_a_database,
+        one_port_is_diverted,
+        the_drop_comes_before_reverse_snat,
+        snat_is_only_for_tcp,
+    ],
+)
+def test_one_problem_names_the_object(fault):
+    topology = recorded_cloud.topology_of(recorded_cloud.listings())
+    changed = fault(topology)
+    [problem] = reported(topology)
+    assert problem.subject.id == changed
+    assert "midonet-cli" in problem.fix
+
+
+def test_a_black_hole_for_some_sources_is_a_block_list():
+    topology = recorded_cloud.topology_of(recorded_cloud.listings())
+    topology.routers[EDGE].routes.all().append(Route(EDGE, "blackhole", "203.0.113.0/24", source="185.1.0.0/16", id="added"))
+    vars(topology).pop("routes", None)
+    assert reported(topology) == []
