@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from functools import cached_property
+from functools import lru_cache, partial
 from math import inf
 
 from ...network.endpoint import Endpoint
@@ -18,12 +18,32 @@ from .changes import listed_in
 from .drops import Decision
 from .remedies import add_route, midonet_cli, remedy, route_addition, routes_query
 
+_KEPT_DISTANCES = 16
 _DEAD_HOPS = (DropReason.NO_ARP_ANSWER, DropReason.NEXT_HOP_OFF_LINK)
 
 
-def find(topology: Topology, outcomes: Sequence[Outcome], goal: Endpoint) -> Decision | None:
-    """Why routing loses the last packet of a round trip; None if no route is at fault. Raises NotSimulated or MalformedAddress."""
-    return _Leg(topology, outcomes, goal).wrong_route()
+class WrongRoutes:
+    """For the round trips of one topology. One wrong route can fail thousands, so it keeps the latest distances."""
+
+    def __init__(self, topology: Topology) -> None:
+        self._topology = topology
+        self._distances_from = lru_cache(_KEPT_DISTANCES)(partial(distances_from, topology))
+
+    def find(self, outcomes: Sequence[Outcome], goal: Endpoint) -> Decision | None:
+        """Why routing loses the last packet of a round trip; None if no route is at fault. Raises NotSimulated or MalformedAddress."""
+        distances = self._distances_from(self._target_devices(outcomes, goal))
+        return _Leg(self._topology, outcomes, goal, distances).wrong_route()
+
+    def _target_devices(self, outcomes: Sequence[Outcome], goal: Endpoint) -> tuple[str, ...]:
+        """A reply must first return to the device that gave its request this address."""
+        destination = outcomes[-1].endings[0].packet.destination
+        translated = (step for step in outcomes[0].steps if step.rule and step.rule.type == "snat")
+        owners = tuple(step.device for step in translated if step.packet.source == destination)
+        if outcomes[1:] and owners:
+            return owners
+        if goal.kind == "outside":
+            return tuple(self._topology.uplinks)
+        return tuple(filter(None, [device_of(self._topology, goal)]))
 
 
 def replace_route(route: Route, port: Port, next_hop: str | None) -> str:
@@ -36,10 +56,10 @@ def replace_route(route: Route, port: Port, next_hop: str | None) -> str:
 class _Leg:
     """The path of one packet, compared with the shortest one to the device that has its destination address."""
 
-    def __init__(self, topology: Topology, outcomes: Sequence[Outcome], goal: Endpoint) -> None:
+    def __init__(self, topology: Topology, outcomes: Sequence[Outcome], goal: Endpoint, distances: Mapping[str, int]) -> None:
         self._topology = topology
         self._goal = goal
-        self._request = outcomes[0]
+        self._distances = distances  # in links, by device
         self._is_reply = len(outcomes) > 1
         self._steps = outcomes[-1].steps
         self._ending = outcomes[-1].endings[0]
@@ -57,17 +77,6 @@ class _Leg:
         return None
 
     # The right way
-
-    @cached_property
-    def _distances(self) -> Mapping[str, int]:
-        """In links, by device. A reply must first return to the device that gave its request this address."""
-        translated = (step for step in self._request.steps if step.rule and step.rule.type == "snat")
-        owners = [step.device for step in translated if step.packet.source == self._destination]
-        if self._is_reply and owners:
-            return distances_from(self._topology, owners)
-        if self._goal.kind == "outside":
-            return distances_from(self._topology, self._topology.uplinks)
-        return distances_from(self._topology, filter(None, [device_of(self._topology, self._goal)]))
 
     def _distance(self, device: str) -> float:
         return self._distances.get(device, inf)
@@ -134,7 +143,7 @@ class _Leg:
             return self._wrong(route, f"but nobody has that next hop behind {names.port(self._topology, port.id)}")
         if self._is_on_link(port):
             return None
-        return self._wrong(route, f"without a next hop, although it is not the network of {names.port(self._topology, port.id)}")
+        return self._wrong(route, "but that route has no next hop")
 
     def _wrong(self, route: Route, why: str) -> Decision:
         router = names.device(self._topology, route.router_id)

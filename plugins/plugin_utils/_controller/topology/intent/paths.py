@@ -16,7 +16,7 @@ from ...network.prefixes import MalformedAddress
 from ...progress import tracked
 from ..audit import Kind, Problem
 from ..audit.cloud import Cloud
-from ..guests import Guests
+from ..guests import Guest, Guests
 from ..links import distances_from, nearest_uplinks
 from ..model import NotSimulated, Topology
 from ..model.gaps import gaps
@@ -63,12 +63,21 @@ class Paths:
         """Never raises for a broken topology."""
         found: list[Violation] = []
         for guest in tracked(self._guests.running, "checking the connections of VMs"):
-            row = self._engine.row(guest)
-            for source in sources:
-                found += self._guarded(chain.from_iterable(self._verify(one, row) for one in source.of_guest(guest)), [guest.port_id])
+            found += self._verify_guest(guest, sources)
         for source in sources:
             found += self._guarded(chain.from_iterable(map(self._verify_from_outside, source.of_outside())), [])
         return found
+
+    def _verify_guest(self, guest: Guest, sources: Iterable[Promises]) -> Iterator[Violation]:
+        promises: list[Promise] = []
+        for source in sources:
+            try:
+                promises += source.of_guest(guest)
+            except (NotSimulated, MalformedAddress) as error:
+                yield not_simulated(error, [guest.port_id])
+        row = self._engine.row(guest, self._space.union(promise.connections for promise in promises))
+        for promise in promises:
+            yield from self._guarded(self._verify(promise, row), [guest.port_id])
 
     def _guarded(self, violations: Iterable[Violation], vms: list[str]) -> Iterator[Violation]:
         try:

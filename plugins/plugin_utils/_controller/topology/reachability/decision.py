@@ -43,6 +43,7 @@ class Decider:
 
     def __init__(self, topology: Topology) -> None:
         self._topology = topology
+        self._wrong_routes = wrong_routes.WrongRoutes(topology)
 
     @cached_property
     def problems(self) -> list[Problem]:
@@ -105,7 +106,7 @@ class Decider:
             or self._no_floating_ip(outcomes, goal)
             or wrong_nat.find(self._topology, outcomes, goal)
             or self._unrouted_public(outcomes[-1])
-            or wrong_routes.find(self._topology, outcomes, goal)
+            or self._wrong_routes.find(outcomes, goal)
         )
 
     def _wrong_translation(self, outcomes: Sequence[Outcome], goal: Endpoint) -> Decision | None:
