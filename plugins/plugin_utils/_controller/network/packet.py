@@ -31,6 +31,7 @@ _ICMP_ERRORS = (3, 11, 12)
 CLIENT_PORT = 49152
 
 BROADCAST_MAC = "ff:ff:ff:ff:ff:ff"
+REMOTE_MAC = "02:00:00:00:00:01"  # stands for a host whose MAC address no listing has
 BROADCAST_ADDRESS = "255.255.255.255"
 METADATA_ADDRESS = "169.254.169.254"
 

@@ -10,7 +10,7 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from ...network import ip
-from ...network.packet import IPV6, Packet, first_packet
+from ...network.packet import IPV6, REMOTE_MAC, Packet, first_packet
 from ...network.service import Service
 from ...progress import tracked
 from ..explain import names
@@ -18,7 +18,6 @@ from ..model import group_by
 from ..simulation import Disposition, filter_outcome
 from ..simulation.values import Prefix
 from ..symbolic import Connections
-from ..symbolic.engine import REMOTE_MAC
 from ..symbolic.wording import Addresses, Wording
 from .attribution import CONTRADICTED, headers_in_scope
 from .change import Change, End, Kind, plain_services

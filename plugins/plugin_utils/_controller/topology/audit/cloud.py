@@ -13,8 +13,9 @@ from ...model import Function
 from ...network.prefixes import contains
 from ..explain.drops import Decision
 from ..explain.names import Named
+from ..guests import has_running_vm
 from ..links import subnet_of
-from ..model import NeutronPort, Port, Topology, group_by, is_neutrons_own
+from ..model import NeutronPort, Port, Topology, group_by
 
 
 class Kind(Enum):
@@ -77,15 +78,12 @@ class Cloud:
 
     def __init__(self, topology: Topology) -> None:
         self.topology = topology
-        self.running = [port for port in topology.ports.values() if self._has_running_vm(port)]
+        self.running = [port for port in topology.ports.values() if has_running_vm(topology, port)]
         self._running_ids = {port.id for port in self.running}
         self._on_bridge = group_by(self.running, lambda port: port.device_id)
         self.gateway_ports = {router.id: router.gateway_port_id for router in topology.neutron.routers.values()}
         self.floating_ips = {floating.address: floating for floating in topology.neutron.floating_ips.values()}
         self.static_nat: dict[str, set[tuple[str, str | None, str | None]]] = {}  # by router; a cache
-
-    def _has_running_vm(self, port: Port) -> bool:
-        return port.kind == "bridge" and port.is_active and not is_neutrons_own(self.topology.neutron.ports.get(port.id))
 
     def among(self, port_ids: Iterable[str | None]) -> list[str]:
         """Those of these ports that have a running VM."""

@@ -11,7 +11,7 @@ from dataclasses import replace
 from itertools import product
 
 from ...network.endpoint import outside
-from ...network.packet import TCP, first_packet
+from ...network.packet import REMOTE_MAC, TCP, first_packet
 from ...network.prefixes import MalformedAddress, contains, is_ipv4
 from ...network.service import Service
 from ..audit import Kind, Problem
@@ -30,7 +30,6 @@ _CONTAINERS = {
     "ipsec": ("the VPN", "its tunnels are down"),
     "quagga": ("the BGP speaker", "nothing is announced"),
 }
-_CLIENT_MAC = "02:00:00:00:00:01"
 
 
 def problems(cloud: Cloud, guests: Guests, decider: Decider) -> list[Problem]:
@@ -78,7 +77,7 @@ def _dead_members(cloud: Cloud, router: Router) -> Iterator[Problem]:
     if entry is None:
         return
     for vip in filter(lambda vip: is_ipv4(vip.address), balancer.enabled_vips(topology, str(router.balancer_id))):
-        packet = first_packet(_CLIENT_MAC, str(entry.mac), str(outside().address), str(vip.address), Service(TCP, vip.port))
+        packet = first_packet(REMOTE_MAC, str(entry.mac), str(outside().address), str(vip.address), Service(TCP, vip.port))
         for outcome in simulate(topology, entry.id, packet):
             member = next((step.packet for step in outcome.steps if step.kind is StepKind.BALANCE), None)
             why = _why_lost(topology, outcome) if member else ""

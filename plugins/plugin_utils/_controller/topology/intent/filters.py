@@ -11,7 +11,7 @@ from functools import cached_property
 from typing import NamedTuple
 
 from ...network.endpoint import Endpoint, address, outside
-from ...network.packet import ARP, ARP_REQUEST, Packet, first_packet
+from ...network.packet import ARP, ARP_REQUEST, REMOTE_MAC, Packet, first_packet
 from ...network.prefixes import MalformedAddress, is_ipv4, network
 from ...progress import tracked
 from ..audit import Kind, Problem
@@ -30,7 +30,6 @@ from .grants import Direction, Grants
 from .promises import within_any
 from .violations import Disagreement, Violation, not_simulated
 
-_REMOTE_MAC = "02:00:00:00:00:01"
 _MOST_SERVICES = 4
 
 
@@ -113,11 +112,11 @@ class Filters:
         client, server, service, _snat_port = space.example(part.connections)
         if part.direction == "egress":
             remote, way = server, "out to"
-            packet = first_packet(guest.mac, _REMOTE_MAC, guest.address, server, service)
+            packet = first_packet(guest.mac, REMOTE_MAC, guest.address, server, service)
             question = Question(guest.endpoint(), address(server), service)
         else:
             remote, way = client, "in from"
-            packet = first_packet(_REMOTE_MAC, guest.mac, client, guest.address, service)
+            packet = first_packet(REMOTE_MAC, guest.mac, client, guest.address, service)
             question = Question(self._sender(part.port, client), replace(guest.endpoint(), dialled=None), service)
         if deciding_rule(self._topology, part.port, packet, is_inbound=part.direction == "egress") is not part.rule:
             raise Disagreement(question)

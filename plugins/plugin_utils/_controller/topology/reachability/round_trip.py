@@ -10,7 +10,7 @@ from enum import Enum
 from functools import cached_property
 
 from ...network.endpoint import Endpoint
-from ...network.packet import ARP, ARP_REQUEST, BROADCAST_ADDRESS, BROADCAST_MAC, ICMP, TCP, UDP, Packet, first_packet
+from ...network.packet import ARP, ARP_REQUEST, BROADCAST_ADDRESS, BROADCAST_MAC, ICMP, REMOTE_MAC, TCP, UDP, Packet, first_packet
 from ...network.prefixes import MalformedAddress, contains
 from ...network.service import Service
 from ..audit.networks import after_subnet_update, restore_leases
@@ -25,8 +25,6 @@ from ..simulation.router import UNKNOWN_MAC, is_plugged, own_addresses
 from .decision import Decider, Decision
 from .next_hop import next_hop
 from .question import Question, destination_address
-
-_OUTSIDE_MAC = "02:00:00:00:00:01"
 
 
 class Reachability(Enum):
@@ -193,7 +191,7 @@ class _Conversation:
             decision = Decision(router, f"no uplink of {router} is active", "Check the agents on its gateways.")
             yield RoundTrip(Reachability.BLOCKED, decision=decision)
         for uplink in active:
-            packet = self._packet(_OUTSIDE_MAC, str(uplink.mac), str(source.address))
+            packet = self._packet(REMOTE_MAC, str(uplink.mac), str(source.address))
             entry = (f"it enters by {names.port(self.topology, uplink.id)}",) if len(active) > 1 else ()
             yield from self._send_request(uplink.id, packet, entry)
 
@@ -363,7 +361,7 @@ class _Conversation:
         """A VM replies through its own next hop, which need not be the router that the request came from."""
         reply = request.reply()
         if port.kind == "router":
-            return replace(reply, source_mac=_OUTSIDE_MAC)
+            return replace(reply, source_mac=REMOTE_MAC)
         router_mac = self._router_mac(port, self._next_hop_back(port, request))
         return replace(reply, destination_mac=router_mac or reply.destination_mac)
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from functools import cache, cached_property, partial
 
-from ...network.packet import IPV6
+from ...network.packet import IPV6, REMOTE_MAC
 from ...network.prefixes import is_ipv4
 from ..guests import Guest
 from ..model import Bridge, Port, Router, Topology
@@ -26,7 +26,6 @@ from .space import Space
 from .summaries import Summary, as_reply_to, summarise
 
 _NEVER_OUTSIDE = ("0.0.0.0/8", "127.0.0.0/8", "169.254.0.0/16", "224.0.0.0/3")
-REMOTE_MAC = "02:00:00:00:00:01"
 
 
 class Engine:

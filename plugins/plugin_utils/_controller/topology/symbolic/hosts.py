@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from functools import partial
 
 from ...network.endpoint import Endpoint
-from ...network.packet import ARP, ARP_REQUEST, BROADCAST_MAC
+from ...network.packet import ARP, ARP_REQUEST, BROADCAST_MAC, REMOTE_MAC
 from ...network.prefixes import network
 from ..guests import Guest
 from ..model import Port, Topology
@@ -20,8 +20,6 @@ from .leg import Leg
 from .neighbours import NeighbourTable
 from .rows import OUTSIDE
 from .sets import Connections
-
-_OUTSIDE_MAC = "02:00:00:00:00:01"
 
 
 def send_from_vm(leg: Leg, guest: Guest, flow: Flow) -> None:
@@ -79,7 +77,7 @@ def send_from_outside(leg: Leg, port: Port, flow: Flow) -> None:
         destination = flow.state.destination
         for_port = leg.context.within_any(destination, [port.address] if port.address else [])
         flow = flow.without(leg.context.unannounced(port.device_id, destination) - for_port)
-    leg.attempt(leg.enter, port, flow.rewrite(first_port=port.id, source_mac=_OUTSIDE_MAC, destination_mac=port.mac))
+    leg.attempt(leg.enter, port, flow.rewrite(first_port=port.id, source_mac=REMOTE_MAC, destination_mac=port.mac))
 
 
 def receiver_at(topology: Topology, port: Port, state: State) -> str:
