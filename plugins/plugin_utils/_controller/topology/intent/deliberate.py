@@ -65,7 +65,8 @@ class DeliberateFilters:
         """Of several rules that drop something essential between them, the one with the greater part is at fault."""
         space = self._space
         is_at_border = promise.is_with_outside and rule.chain_id in self._in_filters_of_edges
-        is_unasked = promise.is_with_outside and promise.is_implied  # no security group tells what its tenant needs
+        # No security group tells what its tenant needs. But a VM's own filters must pass the replies to what they have passed.
+        is_unasked = promise.is_with_outside and promise.is_implied and rule.chain_id not in self._in_filters_of_vms
         for essential in self._all_of_tcp(promise) if is_at_border or is_unasked else self._asked_for(promise, dropped):
             own_part = space.possibly(row.to(Fate.FILTERED, rule.id) & essential)
             if own_part.share > essential.share / 2 and not essential - self._not_passing(row, essential):
