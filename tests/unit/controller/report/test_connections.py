@@ -93,7 +93,7 @@ def test_without_oxidd_the_comparison_is_incomplete(tmp_path, monkeypatch):
     comparison = compared(tmp_path, {}, {})
     screen = comparison_screen(comparison, 200)
     assert comparison["verdict"]["exceeded"]
-    assert screen.count("pip install oxidd") == 1 and " ok " not in screen
+    assert screen.count("package oxidd") == 1 and " ok " not in screen
 
 
 def test_a_difference_that_the_simulator_denies_is_a_gap_and_no_change(tmp_path, monkeypatch):

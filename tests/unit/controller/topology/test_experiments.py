@@ -80,3 +80,13 @@ def test_a_black_hole_for_some_sources_is_a_block_list():
     topology.routers[EDGE].routes.all().append(Route(EDGE, "blackhole", "203.0.113.0/24", source="185.1.0.0/16", id="added"))
     vars(topology).pop("routes", None)
     assert reported(topology) == []
+
+
+def test_a_forwarded_port_within_the_range_of_snat_is_no_fault():
+    topology = recorded_cloud.topology_of(recorded_cloud.listings())
+    inbound, outbound = rules_of(topology, "OS_PRE_ROUTING"), rules_of(topology, "OS_POST_ROUTING")
+    condition = Condition(protocol=6, destination="203.0.113.10/32", destination_ports=[8080, 8080])
+    target = NatTarget("10.0.1.12", None, 80, 80)
+    inbound.insert(0, Rule("forward", inbound[0].chain_id, 1, "dnat", condition, nat_targets=[target], action="accept"))
+    outbound.insert(0, Rule("reverse", outbound[0].chain_id, 1, "rev_dnat", Condition(), action="accept"))
+    assert reported(topology) == []

@@ -17,7 +17,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller im
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import intent
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.audit import Kind
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import names
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic import Engine, Row
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic import Engine, Row, space
 from recorded_cloud import Listings, rules, uuid
 
 EDGE_IN = f"OS_PRE_ROUTING_{uuid('router:edge')}"
@@ -264,3 +264,10 @@ def test_a_difference_from_neutron_is_a_fault_only_if_a_vm_is_hurt(case, status,
 def test_the_diagnosis_says_if_neutron_was_not_fully_compared(case, said, tmp_path):
     unknown = pipeline.diagnose(cloud_cases.write_record(case, tmp_path))["unknown"]
     assert any("topology.sync" in group["checks"] for group in unknown) is said
+
+
+def test_a_lack_of_memory_is_said(monkeypatch):
+    monkeypatch.setattr(space, "_NODES_FOR_ANY_CLOUD", 3000)
+    monkeypatch.setattr(space, "_NODES_PER_PORT", 0)
+    [(kind, text, _vms)] = found(recorded_cloud.listings())
+    assert (kind, "3,000 nodes" in text) == (Kind.NOT_COMPUTED, True)

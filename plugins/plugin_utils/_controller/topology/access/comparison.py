@@ -13,6 +13,7 @@ from ..explain import names
 from ..guests import Guest
 from ..model import Topology
 from ..symbolic import OUTSIDE, Connections, Fate, Row, header_space
+from ..symbolic.neighbours import UNKNOWN_ARP_ANSWER
 from ..symbolic.sets import AddressVariable
 from .attribution import CONTRADICTED, Attribution
 from .change import Change, Describer, End, Kind
@@ -108,6 +109,7 @@ class _Comparison:
         self._lost = _Direction("lost", before, after, Describer(before, after))
         self._gained = _Direction("gained", after, before, self._describer)
         self._newly_unknown: dict[str, dict[Guest | None, Connections]] = defaultdict(dict)
+        self._vacated = frozenset(guest.address for guest in _only_in(before, after))
         self.not_simulated = 0
 
     def changes(self) -> list[Change]:
@@ -150,10 +152,18 @@ class _Comparison:
         before = self._space.union(self._before.unknown(old_row).values())
         by_reason = self._after.unknown(new_row)
         for reason, connections in by_reason.items():
-            if newly := connections - before:
+            if newly := connections - before - self._with_vacated_address(sender, reason):
                 self._newly_unknown[reason][sender] = newly
         self.not_simulated += bool(before or by_reason)
         return self._space.union([before, *by_reason.values()])
+
+    def _with_vacated_address(self, sender: Guest | None, reason: str) -> Connections:
+        """Without Neutron, nothing tells who has the address of a VM that went, as for every unused one."""
+        space = self._space
+        if reason != UNKNOWN_ARP_ANSWER:
+            return space.nothing
+        as_client = space.nothing if sender else space.client.within(self._vacated)
+        return space.server.within(self._vacated) | as_client
 
     def _unknown_changes(self) -> Iterator[Change]:
         for reason, by_sender in self._newly_unknown.items():

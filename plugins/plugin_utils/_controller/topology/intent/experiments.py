@@ -25,6 +25,7 @@ from .exemptions import Loss
 
 # Without these, a rule would serve another purpose, and not more of its own.
 _DEFINING_FIELDS = ("forward_flow", "return_flow", "destination_rewritten", "out_ports")
+_ADDRESS_FIELDS = ("source", "source_group", "destination", "destination_group")
 
 
 class _Experiment(NamedTuple):
@@ -91,11 +92,17 @@ class Experiments:
     def _relaxations(self, router: str, rule: Rule, world: World) -> Iterator[_Experiment]:
         """The rule without one of its conditions."""
         unset = Condition()
+        kept = (*_DEFINING_FIELDS, *_ADDRESS_FIELDS) if self._has_counterpart(router, rule) else _DEFINING_FIELDS
         for field, value in set_fields(rule.condition).items():
-            if field not in _DEFINING_FIELDS:
+            if field not in kept:
                 relaxed = replace(rule.condition, **{field: getattr(unset, field)})
                 unmet = replace(unset, inverted=rule.condition.inverted, **{field: value})
                 yield _Experiment(replace(world, conditions={rule: relaxed}), self._narrow_rule(router, rule, unmet))
+
+    def _has_counterpart(self, router: str, rule: Rule) -> bool:
+        """Whether another rule translates to the address that this one matches, which shows that address to be right."""
+        matched = {prefix.removesuffix("/32") for prefix in translated_prefixes(self._topology, rule)}
+        return any(matched.intersection(other.targets) for other in self._nat_rules(router) if other.type != rule.type)
 
     # The decisions
 

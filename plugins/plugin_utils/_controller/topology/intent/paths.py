@@ -32,7 +32,7 @@ from .grants import Grants
 from .promises import Promise, Promises, two_way, within_any
 from .violations import Disagreement, Violation, not_computed, not_simulated
 
-# These reasons are about hosts that MidoNet does not manage, as on a physical network. No reading could settle them.
+# With Neutron, these reasons are about hosts that MidoNet does not manage, as on a physical network. No reading settles them.
 _UNMANAGED = (UNKNOWN_ARP_ANSWER, UNKNOWN_MAC_OWNER)
 _TEST_BY_HAND = "Test these connections with real packets."
 _WITNESSES = 2  # senders that must fail at a destination before it is taken to be broken for all
@@ -115,7 +115,9 @@ class Paths:
             yield from self._count_unknown(promise, row, unknown)
         if filtered:
             yield from self._explain_filtered(promise, row, filtered)
-        yield from self._explain_lost(promise, missing - unknown - filtered)
+        # A forwarded port takes the replies for that one port of SNAT, which nobody notices.
+        by_every_snat_port = ~self._space.snat_port.forget(~missing)
+        yield from self._explain_lost(promise, by_every_snat_port - unknown - filtered)
 
     def _missing(self, promise: Promise, row: Row) -> Connections:
         """With the chances by which they fail. A single VM must get them itself."""
@@ -129,7 +131,7 @@ class Paths:
     def _count_unknown(self, promise: Promise, row: Row, unknown: Connections) -> Iterator[Violation]:
         reasons = row.by_end(Fate.UNKNOWN, unknown)
         yield not_simulated(next(iter(reasons)), self._vms_of(promise))
-        unmodelled = [reason for reason in reasons if reason not in _UNMANAGED]
+        unmodelled = [reason for reason in reasons if reason not in _UNMANAGED or not self._topology.neutron.ports]
         essential = promise.connections & self._two_way
         known = essential - unknown
         is_whole = essential and not known - row.connections(Fate.FILTERED, known)

@@ -83,7 +83,7 @@ def _step_line(topology: Topology, step: Step, device: Named) -> Iterator[Line]:
 def _nat(topology: Topology, step: Step, rule: Rule) -> str:
     packet = step.packet
     floating = {ip.address for ip in topology.neutron.floating_ips.values()}
-    dialled = str(rule.condition.destination).removesuffix("/32")
+    dialled = (rule.condition.destination or "the destination").removesuffix("/32")
     if rule.type == "dnat":
         kind = "floating IP" if dialled in floating else "DNAT of"
         return f"{kind} {dialled} becomes {packet.destination}"

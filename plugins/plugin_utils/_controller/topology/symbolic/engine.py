@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterator
 from functools import cache, cached_property, partial
 
 from ...network.packet import IPV6, REMOTE_MAC
-from ...network.prefixes import is_ipv4
+from ...network.prefixes import contains, is_ipv4, network
 from ..guests import Guest
 from ..model import Bridge, Port, Router, Topology
 from ..simulation.ports import MOST_DEVICES
@@ -25,6 +25,7 @@ from .sets import AddressVariable, Connections
 from .space import Space
 from .summaries import Summary, as_reply_to, summarise
 
+_SHORTEST_PUBLIC_PREFIX = 16  # a wider route into the cloud takes a part of the internet with it
 _NEVER_OUTSIDE = ("0.0.0.0/8", "127.0.0.0/8", "169.254.0.0/16", "224.0.0.0/3")
 
 
@@ -91,7 +92,7 @@ class Engine:
         prefixes += [subnet.prefix for subnet in neutron.subnets.values() if subnet.network_id in neutron.external_networks]
         # NAT64 takes its addresses from a network that is routed nowhere else.
         prefixes += [route.destination for route in topology.routes.known if route.type == "fip64"]
-        translated = set(_nat_addresses(topology))
+        translated = set(filter(is_ipv4, _nat_addresses(topology)))
         for edge in topology.uplinks:
             prefixes += _addresses_behind(topology.routers.resolve(edge), translated)
         return [str(prefix) for prefix in prefixes if is_ipv4(prefix)]
@@ -108,11 +109,16 @@ def _nat_addresses(topology: Topology) -> Iterator[str]:
             yield from topology.address_groups.resolve(rule.condition.destination_group).members.known
 
 
-def _addresses_behind(edge: Router, translated: set[str]) -> list[str | None]:
-    """An edge's own addresses, the networks of its links, and those addresses of NAT that it has a host route for."""
-    routed = {route.destination.removesuffix("/32") for route in edge.routes.known}
-    networks = [port.network for port in edge.ports.known if port.peer_id]
-    return [*(port.address for port in edge.ports.known), *networks, *sorted(routed & translated)]
+def _addresses_behind(edge: Router, translated: set[str]) -> Iterator[str | None]:
+    """An edge's own addresses, the networks of its links, and those that it routes inwards for the addresses of NAT."""
+    links = {port.id: port.network for port in edge.ports.known if port.peer_id}
+    yield from (port.address for port in edge.ports.known)
+    yield from links.values()
+    for route in edge.routes.known:
+        prefix = route.destination
+        may_be_public = route.port_id in links and is_ipv4(prefix) and network(prefix).prefixlen >= _SHORTEST_PUBLIC_PREFIX
+        if prefix.removesuffix("/32") in translated or (may_be_public and any(contains(prefix, address) for address in translated)):
+            yield prefix
 
 
 class _Requests(RequestLeg):

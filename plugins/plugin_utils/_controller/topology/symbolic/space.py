@@ -58,7 +58,7 @@ def header_space(*topologies: Topology) -> Iterator[Space]:
         from oxidd.bcdd import BCDDManager  # noqa: PLC0415  # all other checks work without it
         from oxidd.util import DDMemoryError  # noqa: PLC0415
     except ImportError:
-        raise NotComputed("reachability needs the Python package oxidd on the controller: pip install oxidd") from None
+        raise NotComputed("reachability needs the Python package oxidd on the controller: pip install 'oxidd>=0.13,<0.14'") from None
     ports = sum(len(topology.ports) for topology in topologies)
     routers = sum(len(topology.routers) for topology in topologies)
     capacity = _NODES_FOR_ANY_CLOUD + _NODES_PER_PORT * ports

@@ -92,4 +92,5 @@ def _effect(topology: Topology, rule: Rule) -> str:
     """Such as "snat from 10.0.0.5/32, as 203.0.113.5"."""
     ports = (f":{target.first_port}-{target.last_port}" if target.last_port else "" for target in rule.nat_targets)
     targets = "".join(f", as {addresses}{of_target}" for addresses, of_target in zip(rule.targets, ports, strict=True))
-    return f"{rule.type} {names.conditions(topology, rule)}{targets}"
+    whole_only = " (no fragments)" if rule.condition.fragments == "unfragmented" else ""
+    return f"{rule.type} {names.conditions(topology, rule)}{targets}{whole_only}"
