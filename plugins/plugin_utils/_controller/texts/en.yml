@@ -950,6 +950,30 @@ connections:
   no_topology_before: "connections were not compared: the earlier run did not read the rules of the virtual topology"
   no_topology_after: "connections were not compared: the later run did not read the rules of the virtual topology"
 
+drawing:
+  no_project: Without a project
+  partial: Only a part of the topology was read. The project may have more servers, networks and routers than are drawn.
+  network: network
+  router: router
+  balancer: load balancer
+  server: server
+  port: port without a server
+  floating: floating IP
+  fail: broken or affected
+  "off": disabled or not running
+  foreign: another project's, on the way out or shared
+  port_id: "port {id}"
+  interface: ["{address} on {device}", "link to {device}"]
+  vip: ["balances {address} to {members}", "balances {address} to no member"]
+  down: "{what} (down)"
+  also_on: "also on {network}"
+  disabled: disabled
+  inactive: port inactive
+  unbound: not bound to a host
+  agent_down: "agent on {host} is down"
+  unused_floating: "Floating IPs that are not associated: {addresses}"
+  more: ["and {n} more, {marked} of them marked", "and {n} more"]
+
 matrix:
   title: Who can reach whom
   size: "{vms:VM}. Computed for IPv4, each request with its reply. The files also have fragments and all types of ICMP:"
