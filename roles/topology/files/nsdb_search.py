@@ -16,7 +16,7 @@ KEYWORDS = ("external", "dhcp", "metadata")
 IPV4 = re.compile(r"\d+\.\d+\.\d+\.\d+\Z")
 MAC = re.compile(r"[0-9a-f]{2}(?::[0-9a-f]{2}){5}\Z")
 NAMING_FIELDS = {
-    "NeutronPort": ("name", "mac_address", "ip_address"),
+    "NeutronPort": ("name", "mac_address", "ip_address", "device_id"),
     "Dhcp": ("name", "mac", "ip_address"),
     "FloatingIp": ("floating_ip_address",),
     "Port": ("interface_name", "port_address"),
@@ -51,14 +51,17 @@ class Search(object):
         uuids = set(filter(is_uuid, names))
         port_uuids = {uuid for uuid, node in self.tree.nodes(V5_BY_NAME["Port"], uuids) if node}
         self.found["Port"].update(port_uuids)
-        # Any other UUID may be that of a port that only Neutron has. The part looks it up, and does not mind if it is not there.
+        # Any other UUID may be a port that only Neutron has. The part looks it up, and does not mind if it is missing.
         self.found["NeutronPort"].update(uuids - port_uuids)
         self.scan_for(names.difference(KEYWORDS, port_uuids))
 
     def scan_for(self, names):
         """Search for the names that cannot be looked up."""
         addresses = set(filter(IPV4.match, names))
-        vm_names = self.find_named("NeutronPort", names) | self.find_named("Dhcp", names) | self.find_named("FloatingIp", addresses)
+        vm_names = self.find_named("NeutronPort", names)
+        # Only Neutron's ports have the UUID of a server.
+        names = {name for name in names if not is_uuid(name)}
+        vm_names |= self.find_named("Dhcp", names) | self.find_named("FloatingIp", addresses)
         unclaimed_addresses = addresses - vm_names
         # A port has the name of an interface, which may be anything but an address, and the address of a router.
         self.find_named("Port", (names - addresses) | unclaimed_addresses)

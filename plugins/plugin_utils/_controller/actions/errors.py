@@ -21,6 +21,7 @@ ERRORS = "errors.log"
 
 _ENTRY_PREFIX = "==== "
 _MAX_LINE_LENGTH = 300
+_MAX_REFUSAL_LENGTH = 2500  # it may list the servers that share a name
 _MAX_LOG_BYTES = 16 * 1024 * 1024
 
 
@@ -28,11 +29,11 @@ class UserError(Exception):
     """An invalid option, inventory or file. The message is one line for the user."""
 
 
-def one_line(text: object) -> str:
+def one_line(text: object, longest: int = _MAX_LINE_LENGTH) -> str:
     """Any text as one readable line, without escape codes."""
     line = printable(" ".join(str(text).split()))
-    if len(line) > _MAX_LINE_LENGTH:
-        return line[: _MAX_LINE_LENGTH - 1] + "…"
+    if len(line) > longest:
+        return line[: longest - 1] + "…"
     return line
 
 
@@ -81,7 +82,7 @@ def as_failure(result: dict[str, Any]) -> dict[str, Any]:
 
 def refused(error: UserError) -> dict[str, Any]:
     """Task result for a user error."""
-    return internal_error_result(one_line(without_secrets(str(error))), midonet_error="refused")
+    return internal_error_result(one_line(without_secrets(str(error)), _MAX_REFUSAL_LENGTH), midonet_error="refused")
 
 
 def crashed(error: BaseException) -> dict[str, Any]:

@@ -46,7 +46,7 @@ class ActionModule(FleetAction):
         kind = "locate" if options["vm"] else "trace"
         names = vm_names(kind, options)
         topology = _topology(record)
-        endpoints = _resolve_endpoints(topology, names)
+        endpoints, choices = _resolve_endpoints(topology, names)
         addresses = {host: record.host(host).address for host in record.hosts()}
         if arguments.get("state", "find") == "find":
             # Traffic is only followed between taps and uplinks.
@@ -54,6 +54,8 @@ class ActionModule(FleetAction):
             attachments = [_attachments_in_inventory(topology, endpoint, addresses) for endpoint in followed]
             return _pass_on(record, **self._plan(record, followed, attachments, options))
         hosts = [trace.find_inventory_name(endpoint, topology, addresses) for endpoint in endpoints]
+        for choice in choices:
+            self.note(plain(choice))
         if kind == "locate":
             return self._locate(record, topology, endpoints[0], hosts[0], options)
         return self._trace(record, topology, list(zip(endpoints, hosts, strict=True)), options)
@@ -160,7 +162,7 @@ def vm_names(kind: str, options: Mapping[str, Any]) -> list[str]:
     required = ["vm"] if kind == "locate" else ["from", "to"]
     missing = [f"-e midonet_{name}=…" for name in required if not options[name]]
     if missing:
-        raise UserError(f"{' '.join(missing)} is missing: name a VM by address, port, MAC address, tap or name")
+        raise UserError(f"{' '.join(missing)} is missing: name a VM by PROJECT/NAME, name, UUID, address, MAC address or tap")
     if kind != "locate" and options["from"] == options["to"]:
         raise UserError(f"midonet_from and midonet_to are both {options['to']}")
     return [options[name] for name in required]
@@ -173,17 +175,20 @@ def refuse_unused_tools(kind: str, options: Mapping[str, Any], extra_vars: Colle
             raise UserError(f"{public.PREFIX}{name} works only with {' or '.join(kinds)}, and not on a record")
 
 
-def _resolve_endpoints(topology: Topology, names: Sequence[str]) -> list[trace.ResolvedEndpoint]:
-    """Look up the VMs. Raises UserError if one is unknown, or if both ends of a trace are the same."""
+def _resolve_endpoints(topology: Topology, names: Sequence[str]) -> tuple[list[trace.ResolvedEndpoint], list[str]]:
+    """All ports of one VM, or the two ends of a trace with notes on how they were chosen.
+
+    Raises UserError if a VM is unknown, or if both ends are the same.
+    """
     try:
-        endpoints = [trace.resolve_endpoint(topology, name) for name in names]
+        servers = [trace.resolve_server(topology, name) for name in names]
     except trace.EndpointNotFound as error:
         raise UserError(str(error)) from None
-    source, destination = endpoints[0], endpoints[-1]
-    if source["kind"] in ("dhcp", "metadata"):
+    if servers[0][0]["kind"] in ("dhcp", "metadata"):
         raise UserError(f"{names[0]} can only be the far end of a trace: -e midonet_to={names[0]}")
-    if len(endpoints) == 1:
-        return endpoints
+    if len(servers) == 1:
+        return servers[0], []
+    source, destination, choices = trace.choose_pair(topology, *servers)
     if source["kind"] == "address":
         raise UserError(f"{names[0]} is {source['role']}; a trace starts at a VM or outside the cloud")
     if source["outside"] and destination["kind"] in ("dhcp", "metadata"):
@@ -192,7 +197,7 @@ def _resolve_endpoints(topology: Topology, names: Sequence[str]) -> list[trace.R
     if (source["kind"], source["port"]) == (destination["kind"], destination["port"]) and not dials_floating_ip:
         problem = "both outside the cloud" if source["outside"] else "the same VM"
         raise UserError(f"{' and '.join(names)} are {problem}")
-    return endpoints
+    return [source, destination], choices
 
 
 def _messages(findings: Iterable[Mapping[str, Any]], status: str) -> list[str]:

@@ -4,10 +4,12 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import dataclass
 from typing import Literal
 
 from .addresses import is_ipv4
+from .ip import is_in_network
 from .packet import METADATA_ADDRESS
 
 # Stands for any address outside. It is reserved for documentation, so no cloud should have a route or rule for it.
@@ -18,6 +20,12 @@ EXTERNAL = "external"
 ANYWHERE = "any"
 
 EndpointKind = Literal["vm", "outside", "address", "dhcp", "metadata"]
+KEYWORDS: dict[str, EndpointKind] = {EXTERNAL: "outside", "dhcp": "dhcp", "metadata": "metadata"}
+
+_UUID = r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}"
+_MAC = r"[0-9a-f]{2}(:[0-9a-f]{2}){5}"
+_NOVAS_TAP = r"tap[0-9a-f]{8}-[0-9a-f]{2}"
+_IDENTIFIER = re.compile(f"{_UUID}|{_MAC}|{_NOVAS_TAP}")
 
 
 @dataclass(frozen=True)
@@ -55,3 +63,14 @@ def split_place(name: str) -> tuple[str, str]:
     """The two parts of ADDRESS@PLACE. Any other name is a place without an address."""
     ip, _at, place = name.partition("@")
     return (ip, place) if place and is_ipv4(ip) else ("", name)
+
+
+def free_name(asked: str) -> str:
+    """The name in what a user asked for, in lower case; empty for a keyword, an address, a UUID or a tap of Nova's.
+
+    A tenant can call a server 8.8.8.8, so what looks like one of these is never taken for a name.
+    """
+    ip, place = split_place(asked.strip().lower())
+    is_keyword = place in KEYWORDS or (bool(ip) and place == ANYWHERE)
+    is_address = is_ipv4(place) or is_in_network("::/0", place)
+    return "" if is_keyword or is_address or _IDENTIFIER.fullmatch(place) else place

@@ -139,6 +139,7 @@ def described(end: Mapping[str, Any]) -> dict[str, str]:
     """A VM's details, by label."""
     floating = [t("trace.floating", address=address) for address in end["floating"]]
     attributes = {
+        "owner": [end["owner"]],
         "address": [*end["addresses"], *floating],
         "role": [end["role"]],
         "MAC": [end["mac"]],

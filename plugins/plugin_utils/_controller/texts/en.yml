@@ -745,8 +745,18 @@ drop:
   foreign_mac: probably because it sends from the MAC address {mac}, which does not belong to its port
 
 locate:
-  candidate: port {port} in network {network}
-  ambiguous: '{vm} matches {n} VMs; specify one by its port: {ports}'
+  port: port {port} in network {network}
+  candidate: ['{port} of {owner}', '{port}']
+  candidate_server: ['{owner} is {uuid}', '{owner}']
+  ambiguous:
+    - '{vm} matches {n} VMs; specify one as PROJECT/NAME or by its UUID: {candidates}; and {more} more'
+    - '{vm} matches {n} VMs; specify one as PROJECT/NAME or by its UUID: {candidates}'
+  several_ports: '{vm} has {n} ports; specify one: {ports}'
+  chosen_port: '{vm} has {n} ports, and this is {port}. To follow another, give its UUID: {others}'
+  portless: '{server} has no port in MidoNet'
+  ask_for_uuid:
+    - ". No server is known by that name ({gaps}): give the server's UUID"
+    - ". No server is known by that name: give the server's UUID"
   not_in_part: 'this record has only the part of the topology for {names}; for {vm}, ask the cloud or use a record of troubleshoot'
   malformed: '{vm} is port {port}, which is cut or malformed in MidoNet; run troubleshoot'
   only_neutron: '{vm} is port {port} in Neutron, but MidoNet has no such port'
@@ -764,7 +774,7 @@ locate:
   no_place: '{place} is no VM; write ADDRESS@VM, ADDRESS@external or ADDRESS@any'
   only_lease: '{vm} has a DHCP entry ({mac}), but it is silent and no tap is known to have its MAC address; if it is running, name its tap or port'
   not_attached: the floating address {vm} is not attached to any port
-  no_port: no virtual port has {vm} as its name, address, MAC address, tap or UUID
+  no_port: no virtual port has {vm} as its name, address, MAC address, tap or UUID, or as its server
   no_address:
     - no VM has the address {vm} in {network}
     - no VM has the address {vm}

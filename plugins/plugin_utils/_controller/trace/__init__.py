@@ -23,6 +23,7 @@ from .conclude.firewall import add_firewall_rule
 from .conclude.rendering import RenderedResult, render_expectation, render_result
 from .conclude.result import TraceResult
 from .diagnose import diagnose_trace
+from .endpoints.pairs import choose_pair
 from .endpoints.resolve import (
     EndpointNotFound,
     ResolvedEndpoint,
@@ -31,6 +32,7 @@ from .endpoints.resolve import (
     has_attachment,
     labels_by_id,
     resolve_endpoint,
+    resolve_server,
 )
 from .expected import simulate_basic_needs
 from .inquiry import Inquiry, needs_whole
@@ -53,6 +55,7 @@ __all__ = [
     "add_firewall_rule",
     "all_port_endpoints",
     "can_probe",
+    "choose_pair",
     "diagnose_trace",
     "downgrade_silence_without_probes",
     "find_attachments",
@@ -66,5 +69,6 @@ __all__ = [
     "render_expectation",
     "render_result",
     "resolve_endpoint",
+    "resolve_server",
     "simulate_basic_needs",
 ]

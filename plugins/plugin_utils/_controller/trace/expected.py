@@ -14,6 +14,7 @@ from ..network.service import Service
 from ..topology import reachability
 from ..topology.model import Topology
 from ..topology.reachability import Answer, Decider, Decision, Endpoint, Narration, Question, Reachability
+from .endpoints.pairs import routers_of
 from .endpoints.resolve import ResolvedEndpoint, has_further_address, resolve_endpoint
 
 # The ports that are simulated if only the protocol is known.
@@ -119,13 +120,8 @@ def _address_unknown_to_neutron(topology: Topology, source: ResolvedEndpoint, vm
     """What the source dials for a VM with a shared or an elastic address. None: the simulation chooses among Neutron's addresses."""
     if not has_further_address(topology, vm):
         return None
-    is_near = source["network"] == vm["network"] or bool(_routers_of(topology, source) & _routers_of(topology, vm))
+    is_near = source["network"] == vm["network"] or bool(routers_of(topology, source) & routers_of(topology, vm))
     return next(iter(vm["addresses"] if is_near else vm["floating"] + vm["addresses"]), None)
-
-
-def _routers_of(topology: Topology, end: ResolvedEndpoint) -> set[str]:
-    bridge = topology.bridges.get(end["network"])
-    return {port.device_id for port in bridge.router_ports.known} if bridge else set()
 
 
 def _to_endpoint(topology: Topology, endpoint: ResolvedEndpoint, outside: str, dialled: str) -> Endpoint:

@@ -12,7 +12,8 @@ from ..network.service import Service
 from ..topology import audit, intent
 from ..topology.model import Topology
 from ..topology.reachability import Decider, Reachability, RoundTrip, ask
-from .endpoints.resolve import AmbiguousName, EndpointNotFound, ResolvedEndpoint, has_further_address, may_lie_beyond, resolve_endpoint
+from .endpoints.pairs import choose_pair
+from .endpoints.resolve import AmbiguousName, EndpointNotFound, ResolvedEndpoint, has_further_address, may_lie_beyond, resolve_server
 from .expected import Traffic, build_question, simulate_basic_needs
 
 _FAULTS = (audit.Kind.MISSING_CHAIN, audit.Kind.NOT_MADE, audit.Kind.TOO_OPEN, audit.Kind.BROKEN)
@@ -39,14 +40,17 @@ def _is_answered(part: Topology, inquiry: Inquiry, decider: Decider) -> bool:
     if any(may_lie_beyond(part, name) or _may_be_further_address(part, name) for name in inquiry.names):
         return False
     try:
-        ends = [resolve_endpoint(part, name) for name in inquiry.names]
+        servers = [resolve_server(part, name) for name in inquiry.names]
     except EndpointNotFound:
         return True  # the reader has searched the whole cloud for these names
-    if len(ends) == 1:
-        answers = [expectation.answer for expectation in simulate_basic_needs(part, ends[0])]
+    if len(servers) == 1:
+        ends = servers[0]
+        answers = [expectation.answer for end in ends for expectation in simulate_basic_needs(part, end)]
         problems = intent.problems(part)
     else:
-        answers = [ask(part, build_question(part, ends[0], ends[1], Traffic(inquiry.service)), decider=decider)]
+        source, destination, _notes = choose_pair(part, *servers)
+        ends = [source, destination]
+        answers = [ask(part, build_question(part, source, destination, Traffic(inquiry.service)), decider=decider)]
         problems = decider.problems
     is_settled = all(_is_settled(round_trip) for answer in answers for round_trip in answer.round_trips)
     return is_settled and not any(_has_fault(end, problems) for end in ends)
@@ -55,13 +59,13 @@ def _is_answered(part: Topology, inquiry: Inquiry, decider: Decider) -> bool:
 def _may_be_further_address(part: Topology, name: str) -> bool:
     """The reader searches neither ARP tables, nor allowed address pairs, nor NAT rules."""
     try:
-        end = resolve_endpoint(part, name)
+        ends = resolve_server(part, name)
     except AmbiguousName:
         return False
     except EndpointNotFound:
         return is_ipv4(name.strip())
-    may_be_elastic = end["outside"] and is_ipv4(name.strip()) and not part.neutron.ports
-    return may_be_elastic or has_further_address(part, end)
+    may_be_elastic = ends[0]["outside"] and is_ipv4(name.strip()) and not part.neutron.ports
+    return may_be_elastic or any(has_further_address(part, end) for end in ends)
 
 
 def _is_settled(round_trip: RoundTrip) -> bool:

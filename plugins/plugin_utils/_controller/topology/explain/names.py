@@ -10,13 +10,16 @@ from typing import Any, NamedTuple
 
 from ...network.packet import ARP, ECHO_REPLY, ECHO_REQUEST, ICMP, IPV4, IPV6, TCP, UDP, Packet
 from ...network.prefixes import MalformedAddress, network
-from ..model import Route, Rule, Topology
+from ..model import Owner, Route, Rule, Topology
 from ..simulation.conditions import set_fields
 
 PROTOCOL_NUMBERS = {"icmp": ICMP, "tcp": TCP, "udp": UDP, "gre": 47, "esp": 50, "ah": 51, "icmpv6": 58, "vrrp": 112, "sctp": 132}
 _PROTOCOL_NAMES = {number: name for name, number in PROTOCOL_NUMBERS.items()}
 _ETHER_TYPES = {IPV4: "IPv4", ARP: "ARP", IPV6: "IPv6"}
 _SHORT_ID = 8
+_LONGEST_NAME = 64
+# Backticks mark the commands in our texts.
+_ESCAPES = {'"': '\\"', "\\": "\\\\", "`": "\\x60"}
 
 
 class Named(NamedTuple):
@@ -53,6 +56,24 @@ def port(topology: Topology, port_id: str) -> Named:
     if virtual_port.kind == "router" and virtual_port.host_id and not virtual_port.container_id:
         return Named("uplink", port_id, f"{virtual_port.interface} on {host(topology, virtual_port.host_id)}")
     return Named("port", port_id, virtual_port.address or virtual_port.interface or port_id)
+
+
+def quoted(name: str) -> str:
+    """A tenant's free text as one short line in quotes, which it cannot close."""
+    shown = name if len(name) <= _LONGEST_NAME else name[: _LONGEST_NAME - 1] + "…"
+    escaped = (_ESCAPES.get(char, char) if char.isprintable() else ascii(char)[1:-1] for char in shown)
+    return '"' + "".join(escaped) + '"'
+
+
+def owner(whose: Owner, with_ids: bool = False) -> str:
+    """Such as: server "shop-1" of project "acme". An ID stands in for an unknown name. Empty if neither ID is known."""
+    words = []
+    for noun, identity, name in (("server", whose.server, whose.server_name), ("project", whose.project, whose.project_name)):
+        if identity and name:
+            words.append(f"{noun} {quoted(name)} ({identity})" if with_ids else f"{noun} {quoted(name)}")
+        elif identity:
+            words.append(f"{noun} {identity}")
+    return " of ".join(words)
 
 
 def host(topology: Topology, host_id: str | None) -> str:

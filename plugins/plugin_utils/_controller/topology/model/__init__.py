@@ -5,7 +5,7 @@
 listing   lists that know how much of them was read
 fields    how a field is declared, with its name in each source
 devices   bridges, routers and their ports; chains: rules and groups; hosts: agents and tunnel zones; services: balancers and containers
-neutron   what Neutron asked for
+neutron   what Neutron asked for; owners: the names of servers and projects
 origin    who read the topology, and what was wrong with it
 topology  all of these together; gaps: what was not read of it; export: the same as plain data
 """
@@ -46,6 +46,7 @@ from .neutron import (
     is_neutrons_own,
 )
 from .origin import BrokenObject, Change, Origin, Reading
+from .owners import Directory, Owner
 from .services import Container, LoadBalancer, Pool, PoolMember, TraceRequest, Vip
 from .topology import Topology
 
@@ -64,6 +65,7 @@ __all__ = [
     "Container",
     "Device",
     "DhcpOption",
+    "Directory",
     "FloatingAddress",
     "Group",
     "GroupRule",
@@ -86,6 +88,7 @@ __all__ = [
     "NotRead",
     "NotSimulated",
     "Origin",
+    "Owner",
     "Pool",
     "PoolMember",
     "Port",

@@ -16,6 +16,7 @@ from .hosts import Binding, Host, Vtep, Zone, ZoneMember
 from .listing import Catalog, Listing, NotRead, NotSimulated, OwnerCatalog, catalog, concatenate, group_by, unread
 from .neutron import NeutronAnswer, NeutronObjects, is_neutrons_own
 from .origin import BrokenObject, Change, Origin
+from .owners import Directory, Owner
 from .services import Container, LoadBalancer, Pool, PoolMember, TraceRequest, Vip
 
 # Neutron's translation names a chain after its object: OS_SG_<id>_INGRESS, OS_PRE_ROUTING_<id>.
@@ -56,6 +57,7 @@ class Topology:
     test_chains: list[Chain] = field(default_factory=list)  # one for each connectivity test; no other list has a test's objects
     is_part: bool = False  # only what one question needs was read
     searched_names: Collection[str] = ()  # the ends of that question, in lower case
+    directory: Directory = field(default_factory=Directory)
 
     _missing_chains: dict[str, list[str]] = field(default_factory=dict, init=False, repr=False)
     _missing_groups: dict[str, list[str]] = field(default_factory=dict, init=False, repr=False)
@@ -97,6 +99,19 @@ class Topology:
         if port_id is None or port_id not in self.ports:
             raise NotRead(f"port {port_id} is not in the list of ports")
         return self.ports[port_id]
+
+    def owner(self, port_id: str) -> Owner:
+        """The server and project of a port, even of one that only Neutron has. What is not known is None."""
+        port = self.ports.get(port_id)
+        if port and port.server:
+            return self.directory.owner(port.server, port.project)
+        neutron_id = (port and port.vif) or port_id
+        sides = (*(answer.objects for answer in self.neutron_answers), self.neutron)
+        neutron_port = next((side.ports[neutron_id] for side in sides if neutron_id in side.ports), None)
+        project = port.project if port else None
+        if neutron_port is None or is_neutrons_own(neutron_port):
+            return self.directory.owner(None, project)
+        return self.directory.owner(neutron_port.device_id, neutron_port.project or project)
 
     def device(self, uuid: str) -> Device:
         """A bridge or router. One that is neither listed nor named by a port has no ports, if all ports were read."""

@@ -11,19 +11,17 @@ from itertools import chain, product
 from typing import Any, TypedDict
 
 from ...network.addresses import is_ipv4
-from ...network.endpoint import ANYWHERE, EXTERNAL, EndpointKind, split_place
+from ...network.endpoint import ANYWHERE, EXTERNAL, KEYWORDS, EndpointKind, free_name, split_place
 from ...network.ip import is_in_network
 from ...texts import t
 from ...topology.explain import names as object_names
 from ...topology.links import sharing_ports
-from ...topology.model import Host, Lease, NeutronObjects, NeutronPort, Port, Topology
+from ...topology.model import Host, Lease, NeutronObjects, NeutronPort, Port, Topology, is_neutrons_own
 from . import vm_macs
 from .further_addresses import holder_of, likeliest_holder, may_share, translations
 from .subnets import subnets_of
 
-_KEYWORDS: dict[str, EndpointKind] = {EXTERNAL: "outside", "dhcp": "dhcp", "metadata": "metadata"}
-
-_MAX_CANDIDATES = 4  # that are listed for an ambiguous name
+_MAX_CANDIDATES = 10  # that are listed for an ambiguous name
 _NO_NEUTRON_PORT = NeutronPort(id="")
 
 
@@ -35,6 +33,11 @@ class ResolvedEndpoint(TypedDict):
     role: str  # what an endpoint of the kind "address" is, such as "an address of router r1"; of a VM, why it has a shared address
     outside: bool  # beyond the uplinks
     port: str  # UUID of the virtual port
+    server: str | None  # Nova's UUID
+    server_name: str | None  # a tenant's free text, as is project_name
+    project: str | None
+    project_name: str | None
+    owner: str  # these four, worded for a screen; empty if none is known
     names: list[str]  # of the port in Neutron, of the VM in DHCP
     mac: str | None
     addresses: list[str]  # those of the VM itself
@@ -63,27 +66,41 @@ class AmbiguousName(EndpointNotFound):
     """Several endpoints have this name."""
 
 
-def resolve_endpoint(topology: Topology, asked: str) -> ResolvedEndpoint:
-    """The VM, service or address that has this name.
+def resolve_server(topology: Topology, asked: str) -> list[ResolvedEndpoint]:
+    """An endpoint for each port of the server with this name or UUID. Anything else gives one endpoint.
 
-    asked  an address, a floating address, a MAC address, the UUID of a port, a tap, a name; "external" for any address outside;
-           "dhcp" and "metadata" for these services; ADDRESS@VM, ADDRESS@external or ADDRESS@any (docs/trace.md)
+    asked  a server's UUID, NAME or PROJECT/NAME; a port's address, floating address, MAC address, UUID, tap or name;
+           "external" for any address outside; "dhcp" and "metadata" for these services;
+           ADDRESS@VM, ADDRESS@external or ADDRESS@any (docs/trace.md)
 
     Raises EndpointNotFound.
     """
     text = asked.strip().lower()
-    if text in _KEYWORDS:
-        return _endpoint_without_port(asked, _KEYWORDS[text], [])
+    if text in KEYWORDS:
+        return [_endpoint_without_port(asked, KEYWORDS[text], [])]
     if topology.is_part and text not in topology.searched_names:
         raise EndpointNotFound(t("locate.not_in_part", vm=asked, names=", ".join(sorted(topology.searched_names))))
     address, place = split_place(text)
     if not address:
         return _resolve_name(topology, asked)
     if place == EXTERNAL:
-        return _endpoint_without_port(address, "outside", [address])
+        return [_endpoint_without_port(address, "outside", [address])]
     if place == ANYWHERE:
-        return _cloud_address(address, t("locate.role_any"))
-    return {**_at_address(topology, _resolve_name(topology, place), address), "asked": address}
+        return [_cloud_address(address, t("locate.role_any"))]
+    ports = _resolve_name(topology, place)
+    having_it = [port for port in ports if address in ipv4_addresses(port)]
+    return [{**_at_address(topology, _only_port(having_it or ports), address), "asked": address}]
+
+
+def resolve_endpoint(topology: Topology, asked: str) -> ResolvedEndpoint:
+    """As resolve_server(), for a name that must mean one port. Raises EndpointNotFound."""
+    return _only_port(resolve_server(topology, asked))
+
+
+def _only_port(ports: list[ResolvedEndpoint]) -> ResolvedEndpoint:
+    if len(ports) > 1:
+        raise AmbiguousName(t("locate.several_ports", vm=ports[0]["asked"], n=len(ports), ports="; ".join(map(describe_port, ports))))
+    return ports[0]
 
 
 def _at_address(topology: Topology, vm: ResolvedEndpoint, address: str) -> ResolvedEndpoint:
@@ -122,7 +139,7 @@ def _describe_translated(topology: Topology, address: str) -> str:
     return ""
 
 
-def _resolve_name(topology: Topology, asked: str) -> ResolvedEndpoint:
+def _resolve_name(topology: Topology, asked: str) -> list[ResolvedEndpoint]:
     """Raises EndpointNotFound."""
     text = asked.strip().lower()
     vms = _VmIndex(topology)
@@ -130,19 +147,20 @@ def _resolve_name(topology: Topology, asked: str) -> ResolvedEndpoint:
     found = vms.named(text)
     if not found and not role and is_ipv4(text):
         found = list(vms.holding(text))
-    if len(found) == 1:
-        return {**found[0], "asked": asked, "security_group_names": _security_group_names(topology, found[0])}
+    candidates = _describe_candidates(topology, found, _Name(topology, text).servers)
+    if len(candidates) > 1:
+        listed, left_out = candidates[:_MAX_CANDIDATES], candidates[_MAX_CANDIDATES:]
+        raise AmbiguousName(t("locate.ambiguous", vm=asked, n=len(candidates), candidates="; ".join(listed), more=len(left_out)))
     if found:
-        raise AmbiguousName(
-            t("locate.ambiguous", vm=asked, n=len(found), ports="; ".join(map(_describe_candidate, found[:_MAX_CANDIDATES])))
-        )
+        found.sort(key=lambda vm: (vm["addresses"], vm["port"]))
+        return [{**vm, "asked": asked, "security_group_names": _security_group_names(topology, vm)} for vm in found]
     if role:
-        return _cloud_address(text, role)
+        return [_cloud_address(text, role)]
     for reason in _explain_near_misses(topology, asked, text):
         raise EndpointNotFound(reason)
     if is_ipv4(text) and (role := _describe_translated(topology, text)):
-        return _cloud_address(text, role)
-    return _endpoint_without_port(asked, "outside", [_parse_outside_address(topology, asked, knows_vms=bool(vms.ports))])
+        return [_cloud_address(text, role)]
+    return [_endpoint_without_port(asked, "outside", [_parse_outside_address(topology, asked, knows_vms=bool(vms.ports))])]
 
 
 def may_lie_beyond(part: Topology, asked: str) -> bool:
@@ -151,8 +169,9 @@ def may_lie_beyond(part: Topology, asked: str) -> bool:
     if text not in part.searched_names or is_in_network("::/0", text):
         return True
     _address, text = split_place(text)
+    name = _Name(part, text)
     neutron = _neutron_objects(part)
-    meant = [port.id for port in neutron.ports.values() if text in _names_in_neutron(port) and _should_exist_in_midonet(part, port)]
+    meant = [port.id for port in neutron.ports.values() if name.fits_in_neutron(port) and _should_exist_in_midonet(part, port)]
     meant += [floating.port_id for floating in neutron.floating_ips.values() if floating.address == text and floating.port_id]
     return not all(port_id in part.ports for port_id in meant)
 
@@ -186,8 +205,25 @@ def _describe_cloud_address(topology: Topology, address: str) -> str:
     return ""
 
 
-def _describe_candidate(vm: ResolvedEndpoint) -> str:
-    return t("locate.candidate", port=vm["port"], network=vm["network_name"] or vm["network"])
+def _describe_candidates(topology: Topology, found: Iterable[ResolvedEndpoint], servers: Iterable[str]) -> list[str]:
+    """A phrase for each server that a name may mean, and for each port without a server."""
+    candidates = {server: _describe_portless(topology, server) for server in servers}
+    for vm in found:
+        owner = object_names.owner(topology.owner(vm["port"]))
+        if vm["server"]:
+            candidates[vm["server"]] = t("locate.candidate_server", owner=owner, uuid=vm["server_name"] and vm["server"])
+        else:
+            candidates[vm["port"]] = t("locate.candidate", port=describe_port(vm), owner=owner)
+    return sorted(candidates.values())
+
+
+def _describe_portless(topology: Topology, server: str) -> str:
+    return t("locate.portless", server=object_names.owner(topology.directory.owner(server), with_ids=True))
+
+
+def describe_port(vm: ResolvedEndpoint) -> str:
+    """Its UUID and network."""
+    return t("locate.port", port=vm["port"], network=vm["network_name"] or vm["network"])
 
 
 def _security_group_names(topology: Topology, vm: ResolvedEndpoint) -> list[str]:
@@ -206,17 +242,16 @@ def _explain_near_misses(topology: Topology, asked: str, text: str) -> Iterator[
     for floating in neutron.floating_ips.values():
         if floating.address == text and not floating.port_id:
             yield t("locate.not_attached", vm=asked)
+    name = _Name(topology, text)
     for port in neutron.ports.values():
-        if text in _names_in_neutron(port):
+        if name.fits_in_neutron(port):
             key = "locate.only_neutron" if _should_exist_in_midonet(topology, port) else "locate.no_vm"
             yield t("locate.malformed" if port.id in topology.ports.malformed else key, vm=asked, port=port.id, owner=port.kind)
     for lease in topology.leases.known:
-        if text in _lowercase_set([lease.address, lease.mac, lease.name]):
+        if name.fits(None, [lease.address, lease.mac], [lease.name]):
             yield t("locate.only_lease", vm=asked, mac=lease.mac)
-
-
-def _names_in_neutron(port: NeutronPort) -> set[str]:
-    return _lowercase_set([port.id, port.mac, port.name, *(port.addresses or ())])
+    for server in name.servers:
+        yield _describe_portless(topology, server) + _describe_unread_sources(topology)
 
 
 def _should_exist_in_midonet(topology: Topology, port: NeutronPort) -> bool:
@@ -231,7 +266,8 @@ def _parse_outside_address(topology: Topology, asked: str, knows_vms: bool) -> s
     try:
         address = str(ipaddress.ip_address(asked.strip()))
     except ValueError:
-        raise EndpointNotFound(t("locate.no_port", vm=asked) + _describe_unread_sources(topology)) from None
+        advice = t("locate.ask_for_uuid", gaps="; ".join(topology.directory.gaps)) if free_name(asked) else ""
+        raise EndpointNotFound(t("locate.no_port", vm=asked) + _describe_unread_sources(topology) + advice) from None
     inside = next((subnet.network for subnet in subnets_of(topology) if is_in_network(subnet.network, address)), None)
     if inside or not knows_vms or not _vm_addresses_were_read(topology):
         raise EndpointNotFound(t("locate.no_address", vm=asked, network=inside) + _describe_unread_sources(topology))
@@ -295,6 +331,11 @@ def _endpoint_without_port(asked: str, kind: EndpointKind, addresses: list[str])
         role="",
         outside=kind == "outside",
         port="",
+        server=None,
+        server_name=None,
+        project=None,
+        project_name=None,
+        owner="",
         names=[],
         mac=None,
         addresses=addresses,
@@ -316,6 +357,27 @@ def _endpoint_without_port(asked: str, kind: EndpointKind, addresses: list[str])
     )
 
 
+class _Name:
+    """What a user asked for, in lower case, with the UUIDs of the known servers that it means."""
+
+    def __init__(self, topology: Topology, text: str) -> None:
+        self._text = text
+        is_free = bool(free_name(text))
+        self.servers = topology.directory.servers_named(text) if is_free else list(topology.directory.servers.keys() & {text})
+        is_qualified = "/" in text and bool(self.servers)
+        self._may_name_port = is_free and not is_qualified
+
+    def fits(self, server: str | None, identifiers: Iterable[str | None], names: Iterable[str | None]) -> bool:
+        """Whether it means a port. identifiers: what the cloud gave that port; names: what a tenant calls it."""
+        if server in self.servers or self._text in _lowercase_set([server, *identifiers]):
+            return True
+        return self._may_name_port and self._text in _lowercase_set(names)
+
+    def fits_in_neutron(self, port: NeutronPort) -> bool:
+        server = None if is_neutrons_own(port) else port.device_id
+        return self.fits(server, [port.id, port.mac, *(port.addresses or ())], [port.name])
+
+
 class _VmIndex:
     """Joins what the listings say about each VM."""
 
@@ -330,12 +392,14 @@ class _VmIndex:
 
     def named(self, text: str) -> list[ResolvedEndpoint]:
         """The endpoints that have this name, which is in lower case."""
-        return [self._after_failover(self.describe(port), text) for port in self.ports if text in self.names_of(port)]
+        name = _Name(self._topology, text)
+        return [self._after_failover(self.describe(port), text) for port in self.ports if self._has_name(port, name)]
 
     def _after_failover(self, reserving: ResolvedEndpoint, text: str) -> ResolvedEndpoint:
         """The VM that has taken over the address of an unbound port, with that port's floating IPs; else the port itself."""
         addresses = reserving["addresses"]
-        if reserving["host_id"] or reserving["role"] or not addresses:
+        is_asked_as_server = bool(reserving["server"]) and not is_ipv4(text)
+        if reserving["host_id"] or reserving["role"] or is_asked_as_server or not addresses:
             return reserving
         address = text if text in addresses else addresses[0]
         role = t("locate.role_failover", port=object_names.port(self._topology, reserving["port"]))
@@ -377,9 +441,11 @@ class _VmIndex:
                     self._elastic[router_id].setdefault(translation.private, []).append(translation.public)
         return self._elastic[router_id]
 
-    def names_of(self, port: Port) -> set[str]:
-        """Everything that a person may call the endpoint on a port, in lower case."""
-        return _lowercase_set([port.id, self._mac(port), *self.labels_of(port), *self._floating_of(port)])
+    def _has_name(self, port: Port, name: _Name) -> bool:
+        neutron_port, leases = self._neutron_port(port), self._leases_of(port)
+        addresses = [*(neutron_port.addresses or ()), *(lease.address for lease in leases), *self._floating_of(port)]
+        identifiers = [port.id, self._mac(port), port.interface, *addresses]
+        return name.fits(self._topology.owner(port.id).server, identifiers, [neutron_port.name, *(lease.name for lease in leases)])
 
     def labels_of(self, port: Port) -> list[str | None]:
         """What the screen may call it, the best first: its fixed addresses, its names and its tap."""
@@ -416,12 +482,18 @@ class _VmIndex:
         leased = _distinct_values(lease.address for lease in leases)
         host = self._topology.hosts.get(port.host_id or "")
         role = self._describe_linked_device(port)
+        owner = self._topology.owner(port.id)
         return ResolvedEndpoint(
             asked="",
             kind="address" if role else "vm",
             role=role,
             outside=False,
             port=port.id,
+            server=owner.server,
+            server_name=owner.server_name,
+            project=owner.project,
+            project_name=owner.project_name,
+            owner=object_names.owner(owner, with_ids=True),
             names=_distinct_values([neutron_port.name, *(lease.name for lease in leases)]),
             mac=mac,
             addresses=_distinct_values([*(neutron_port.addresses or ()), *leased]),

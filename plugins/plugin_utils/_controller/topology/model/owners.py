@@ -1,0 +1,61 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The names of servers and projects. MidoNet has only their IDs, so the names come from Nova and Keystone, or from libvirt."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import dataclass, field
+from typing import NamedTuple
+
+
+class Owner(NamedTuple):
+    """Whose a port is. Names are a tenant's free text and may be out of date: explain/names.py words them for screens."""
+
+    server: str | None = None
+    server_name: str | None = None
+    project: str | None = None
+    project_name: str | None = None
+
+
+@dataclass
+class Directory:
+    """The servers and projects whose names are known.
+
+    servers   by UUID
+    projects  names by ID
+    resolved  by a name that the run looked up, in lower case, the UUIDs of the servers that had it then
+    gaps      why that search may have missed a server, as phrases
+    """
+
+    servers: dict[str, Owner] = field(default_factory=dict)
+    projects: dict[str, str] = field(default_factory=dict)
+    resolved: dict[str, list[str]] = field(default_factory=dict)
+    gaps: list[str] = field(default_factory=list)
+
+    def add(self, owners: Iterable[Owner]) -> None:
+        """The first name of an ID stays, so add the best source first."""
+        for owner in owners:
+            if owner.server and owner.server_name:
+                self.servers.setdefault(owner.server, owner)
+            if owner.project and owner.project_name:
+                self.projects.setdefault(owner.project, owner.project_name)
+
+    def owner(self, server: str | None, project: str | None = None) -> Owner:
+        """These IDs with their names. A server's own project wins, because an administrator may have made its port."""
+        known = self.servers.get(server or "", Owner())
+        project = known.project or project
+        return Owner(server or None, known.server_name, project or None, self.projects.get(project or ""))
+
+    def servers_named(self, text: str) -> list[str]:
+        """The UUIDs of the servers that NAME or PROJECT/NAME means. `text` is in lower case."""
+        if text in self.resolved:
+            return self.resolved[text]
+        return sorted(uuid for uuid, server in self.servers.items() if text in self._spellings(server))
+
+    def _spellings(self, server: Owner) -> list[str]:
+        name = str(server.server_name).strip().lower()
+        projects = filter(None, (server.project, server.project_name, self.projects.get(server.project or "")))
+        qualified = [f"{project.lower()}/{name}" for project in projects]
+        # With a slash in its name, a server could pose as one of another project.
+        return qualified if "/" in name else [name, *qualified]
