@@ -469,7 +469,7 @@ trace:
   dead: its agent is not alive
   floating: "{address} (floating)"
   unbound: not bound
-vm: {address: address, role: is, MAC: MAC, name: name, host: host, tap: tap, port: port, network: network, router: router, groups: groups}
+vm: {owner: owner, address: address, role: is, MAC: MAC, name: name, host: host, tap: tap, port: port, network: network, router: router, groups: groups}
 
 # In the answers and fixes of trace, {a} sends to {b}; {x} and {y} are their hosts.
 trace_answer:
