@@ -393,8 +393,8 @@ checks:
     subjects: fleet.bindings
     subject: {kind: port, name: interface, key: key}
     none_reason: no virtual port is bound to a host in the inventory
-    skip_when: not link_exists or not admin_up
-    skip_reason: the interface is missing or down
+    skip_when: not link_exists or not admin_up or guest_explains
+    skip_reason: the interface is missing, down or unused
     fails_when: not in_datapath
     message: "{interface} is bound to virtual port {key}, but is not in the datapath on {host}"
     remedy:

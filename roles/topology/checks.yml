@@ -167,7 +167,7 @@ checks:
       - checks: [vm.tap.datapath, agent.bindings.port_active]
         join: port
         because: The agent only activates ports that are bound to its own host.
-      - checks: [vm.tap.name]
+      - checks: [vm.tap.name, vm.guest.state]
         join: port
         because: The port is bound to a host that is not running its VM.
 

@@ -1,6 +1,34 @@
 ---
 # What ties a VM or a container to the virtual network: its interface, whatever that is called.
 checks:
+  - id: vm.guest.state
+    label: servers down or cut off
+    asserts: The guest of each bound port runs and holds its tap, unless it was stopped or paused.
+    subjects: fleet.guests
+    subject: {kind: port, name: interface, key: key}
+    none_reason: no bound port has a libvirt guest
+    fails_when: outcome == 'fail'
+    warns_when: outcome == 'warn'
+    info_when: outcome == 'info'
+    keeps: [condition]
+    breaks: {connections: {condition: [cut_off, link_down, not_attached, elsewhere]}}
+    message:
+      - when: party == 'operator'
+        text: "{server} {text}; this is for the operator to fix"
+      - when: party == 'tenant'
+        text: "{server} {text}; this is up to its tenant"
+      - "{server} {text}"
+    remedy: "{fix}"
+    proof:
+      run: virsh domstate --reason {domain}; virsh domif-getlink {domain} {name}; ip link show {name}
+      look_for: a state other than running, a link that is down, or a tap that is missing or has NO-CARRIER
+      output: vm.libvirt
+      line: '"{name}"'
+    explains:
+      - checks: [overlay.tunnel.destination]
+        join: pair
+        because: The destination host drops packets for a VM that cannot receive them.
+
   - id: vm.tap.name
     label: missing taps
     asserts: The interface of each bound port exists, and a tap has the usual name.
@@ -8,6 +36,8 @@ checks:
     subjects: fleet.bindings
     subject: {kind: port, name: interface, key: key}
     none_reason: no virtual port is bound to a host in the inventory
+    skip_when: guest_explains
+    skip_reason: its guest is not running here, or has lost the tap
     fails_when: not link_exists
     info_when: startswith(interface, 'tap') and interface != expected_tap
     message:
@@ -55,11 +85,11 @@ checks:
     subject: {kind: port, name: interface, key: key}
     where: purpose != 'uplink'
     none_reason: no tap is bound to a virtual port
-    skip_when: not link_exists
-    skip_reason: the tap does not exist
+    skip_when: not link_exists or (known(guest_explains) and guest_explains)
+    skip_reason: the tap does not exist, or its guest does not use it
     # A VM that is shut off may leave its tap behind, but a container that stops takes its veth pair with it.
     fails_when: not admin_up or (is_veth and not carrier)
-    warns_when: not carrier
+    warns_when: not carrier and not guest_explains
     message:
       fail:
         - when: not admin_up
@@ -97,8 +127,8 @@ checks:
     subject: {kind: port, name: interface, key: key}
     where: purpose != 'uplink'
     none_reason: no tap is bound to a virtual port
-    skip_when: not link_exists or not admin_up
-    skip_reason: the tap is missing or down
+    skip_when: not link_exists or not admin_up or guest_explains
+    skip_reason: the tap is missing, down or unused
     fails_when: not in_datapath
     message: "{interface} on {host} is not in the datapath: virtual port {key} gets no traffic"
     remedy:

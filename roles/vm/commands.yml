@@ -1,7 +1,17 @@
 ---
-# The checks of this role read the evidence of other roles. These commands are the opt-in tools of locate and trace (docs/trace.md):
+# All commands but the first are the opt-in tools of locate and trace (docs/trace.md):
 # each arms its own undo on the host before it changes anything.
 commands:
+  - id: vm.libvirt
+    label: the list of libvirt's guests
+    describes: Server, project, state and interfaces of each guest, from libvirt's files. Needs root, and does not ask the daemon.
+    groups: [compute]
+    script: libvirt.sh
+    lane: slow
+    timeout: 10
+    cap: 2097152
+    redact: fields
+
   - id: vm.debug
     label: the switch to debug logging
     describes: With midonet_debug_minutes only. Sets this agent's log level to DEBUG; a timer on the host restores it.

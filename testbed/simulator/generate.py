@@ -34,11 +34,14 @@ def fleet(
     oddity: str = "",
     *,
     ports: int = 0,
+    nameless: bool = False,
 ) -> tuple[World, inject.Expected]:
     """Build a fleet with traps and faults. Returns its simulated state and the expected diagnosis."""
     built: Fleet = layout.build(hosts, generation, seed)
     if ports:
         tenants.populate(built, ports)
+        if nameless:
+            tenants.drop_port_names(built)
     traps.lay(built, traps.TRAPS if laid is None else laid)
     if oddity:
         peculiar.lay(built, oddity)
@@ -57,6 +60,7 @@ def main(arguments: list[str] | None = None) -> int:
         help="legacy: up to 2015.06; v5: 5.x (default)",
     )
     parser.add_argument("--ports", type=int, default=0, help="so many of Neutron's ports, in a public cloud, instead of one network (v5)")
+    parser.add_argument("--nameless", action="store_true", help="with --ports: the VMs' ports have no names, as Nova leaves them")
     parser.add_argument("--seed", type=int, default=1, help="the same seed makes the same fleet")
     parser.add_argument("--fault", action="append", default=[], metavar="ID", help="a fault of testbed/faults; may be repeated")
     parser.add_argument("--traps", default="all", help="all, none, or names with commas between them")
@@ -80,7 +84,7 @@ def main(arguments: list[str] | None = None) -> int:
     if unknown:
         parser.error(f"no such trap: {', '.join(sorted(unknown))}")
     try:
-        made, expected = fleet(given.hosts, given.generation, given.seed, tuple(given.fault), laid, given.peculiar, ports=given.ports)
+        made, expected = fleet(given.hosts, given.generation, given.seed, tuple(given.fault), laid, given.peculiar, ports=given.ports, nameless=given.nameless)
         write(made, given.out, given.lose, given.heavy)
         if given.flows:
             write_flows(made.fleet, given.flows)

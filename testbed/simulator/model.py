@@ -262,6 +262,11 @@ class Vm:
     bound: bool = True
     port_admin_up: bool = True  # a port that is administratively down stays plugged in and active
     is_of_tenant: bool = False  # its port is in Fleet.neutron, and not in the fleet's one network
+    guest: str = ""  # its state (printers/libvirt.py); empty: running if its tap has a carrier, else unknown to libvirt
+    server: str = ""  # Nova's ID
+    server_name: str | None = None
+    project: str | None = None
+    project_name: str | None = None
 
     @property
     def is_plugged(self) -> bool:
@@ -394,6 +399,7 @@ class Host:
     agent: Agent | None = None
     datapath: Datapath | None = None
     vms: list[Vm] = field(default_factory=list)
+    libvirt_version: str = "7.0.0"
     conversations: list[Conversation] = field(default_factory=list)
     speakers: list[Speaker] = field(default_factory=list)
     zookeeper: ZooKeeper | None = None

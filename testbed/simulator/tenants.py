@@ -96,6 +96,12 @@ def vm_ports(fleet: Fleet) -> list[Row]:
     return [port for port in fleet.neutron["ports"] if port["device_owner"] == VM_OWNER]
 
 
+def drop_port_names(fleet: Fleet) -> None:
+    """Leave the VMs' ports nameless, as Nova does. Only libvirt then knows the server web1 of the project t7."""
+    for port in vm_ports(fleet):
+        port["name"] = ""
+
+
 def address_of(port: Row) -> str:
     """The first fixed address of one of Neutron's ports."""
     return str(port["fixed_ips"][0]["ip_address"])
@@ -109,7 +115,10 @@ def _place_vms(fleet: Fleet) -> None:
     for port, host in zip(vm_ports(fleet), itertools.cycle(hosts)):
         example = examples[host.name]
         tap = f"tap{port['id'][:11]}"
-        host.vms.append(Vm(port["id"], tap, address_of(port), rx=replace(example.rx), tx=replace(example.tx), is_of_tenant=True))
+        vm = Vm(port["id"], tap, address_of(port), rx=replace(example.rx), tx=replace(example.tx), is_of_tenant=True)
+        vm.server, vm.project = port["device_id"], port["tenant_id"]
+        vm.project_name, vm.server_name = port["name"].split("-", 1)
+        host.vms.append(vm)
 
 
 class _Tenant(NamedTuple):

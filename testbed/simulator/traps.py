@@ -331,6 +331,14 @@ def filtered_pings(fleet: Fleet, chance: random.Random) -> None:
             host.firewall.rules.append(Rule("-A INPUT -p icmp -j DROP", packets=240, stops="drop", protocol="icmp"))
 
 
+def idle_servers(fleet: Fleet, chance: random.Random) -> None:
+    """f33: servers that are stopped, with or without their taps, or paused. Each host's first VM is left for the faults."""
+    for number, host in enumerate(_some([host for host in fleet.of("compute") if len(host.vms) > 1], chance, 0.4)):
+        vm = host.vms[-1]
+        vm.guest, vm.exists, vm.carrier = (("stopped", False, False), ("paused", True, True), ("stopped", True, False))[number % 3]
+        vm.rx, vm.tx = Counters(), Counters()
+
+
 # In this order: a trap may look at what those before it did.
 TRAPS: dict[str, Trap] = {
     trap.__name__: trap
@@ -338,7 +346,7 @@ TRAPS: dict[str, Trap] = {
         observers, other_tunnel_type, lifetime_losses, very_many_flows, quiet_taps, unused_links, shut_session, either_daemon, ageing_neighbours,
         lost_poll, busy_moment, shared_device, unknown_shares, without_cassandra, decommissioned, hardware_zone, no_watchdog, modules, firewalls, jumbo, lone_lost_packet,
         one_way_traffic, counter_reset, zone_names, host_daemon, virtual_hosts, spare_taps, trace_logs, security_at_work,
-        other_namespaces, missing_tools, starting_machines, quiet_tunnels, filtered_pings,
+        other_namespaces, missing_tools, starting_machines, quiet_tunnels, filtered_pings, idle_servers,
     )
 }  # fmt: skip
 

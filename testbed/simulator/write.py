@@ -30,6 +30,7 @@ from simulator.printers import (
     files,
     flows,
     kernel,
+    libvirt,
     logs,
     midonet,
     network,
@@ -263,6 +264,8 @@ def _agent(world: World, host: Host, pids: dict[str, int]) -> Answers:
             ("agent.log", _ok(logs.agent(host))),
             ("agent.metrics", _ok(midonet.metrics(host, agent))),
         ]
+    if "compute" in host.groups:
+        said.append(("vm.libvirt", _ok(libvirt.domains(host))))
     return said
 
 

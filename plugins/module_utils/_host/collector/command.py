@@ -18,6 +18,7 @@ Redaction = Literal[
     "bgp_sessions",
     "config",
     "denials",
+    "fields",
     "firewall",
     "java_tool",
     "kernel_log",

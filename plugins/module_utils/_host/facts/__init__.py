@@ -44,6 +44,7 @@ from .host import Host
 from .ipsec import Policy
 from .kernel import Kernel
 from .kernel_log import KernelLog
+from .libvirt import Libvirt
 from .link_settings import LinkSettings
 from .links import Link
 from .memory import Memory
@@ -121,6 +122,7 @@ class HostFacts(TypedDict):
     processes: Annotated[list[Process] | None, "Processes of MidoNet, its dependencies and conflicting services."]
     agent: Agent | None
     metadata: Metadata | None
+    libvirt: Libvirt | None
     datapath: Datapath | None
     upcalls: Upcalls | None
     tunnels: Tunnels | None

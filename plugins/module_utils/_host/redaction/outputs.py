@@ -39,6 +39,7 @@ _TEXT_FILTERS: Mapping[Redaction, Callable[[str], str]] = {
     "bgp_sessions": free_text.sessions,
     "config": free_text.remarks,
     "denials": free_text.denials,
+    "fields": str,  # the host chose them, and a name that looks like a comment is none
     "firewall": free_text.firewall,
     "mounts": allowlists.without_logins,
     "processes": free_text.remarks,

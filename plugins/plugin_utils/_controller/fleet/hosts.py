@@ -45,7 +45,7 @@ from ..speed.sharing import shared, shared_by_key
 # Subsystems that are kept whole.
 _KEPT_SUBSYSTEMS = frozenset(
     "about host routes routing_rules neighbours filesystems clock firewall agent nsdb zookeeper cassandra api bgp probes "
-    "server_pings security link_settings kernel_log names metadata bonds ipsec queues connectivity watch".split()
+    "server_pings security link_settings kernel_log names metadata libvirt bonds ipsec queues connectivity watch".split()
 )
 _NEVER_PACKED = ("about", "flows", "has_nftables", "tunnel_seconds")
 _PER_HOST_FIELDS = ("name", "hostname", "address", "uptime_s")

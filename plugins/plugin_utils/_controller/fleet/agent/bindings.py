@@ -10,12 +10,14 @@ from collections.abc import Iterable, Iterator
 from typing import Annotated
 
 from .....module_utils._host.facts.links import Link
+from ...guest_state import GuestState
 from ..builders import fleet_fact, intermediate
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet, NsdbBinding
 from ..overlay.tunnels import is_in_datapath
 from .bound_interfaces import Purpose, Purposes
+from .guests import Guests, shows_all_guests
 
 
 class Binding(HostEntry):
@@ -27,6 +29,10 @@ class Binding(HostEntry):
     meant_tap: Annotated[str | None, "Where it has not: the host's unbound tap with the conventional name, or with nearly the bound one."]
     admin_up: Annotated[bool | None, "Whether the interface is administratively up."]
     carrier: Annotated[bool | None, "Whether it has a carrier; a tap has one when a VM is attached."]
+    guest_explains: Annotated[
+        bool | None,
+        "Whether it is missing or unattached because of its guest's state (see guests); null if libvirt could not show that.",
+    ]
     is_veth: Annotated[bool, "Whether it is one end of a veth pair, which has a carrier while the other end is up."]
     in_datapath: Annotated[bool | None, "Whether it is a port of the datapath."]
     taken_by: Annotated[str | None, "The other bridge that has the interface; empty when none has."]
@@ -61,13 +67,13 @@ _ONE_SLIP = 0.9
 
 
 @fleet_fact("bindings")
-def build_bindings(fleet: Fleet) -> Built[Iterable[Binding] | None]:
+def build_bindings(fleet: Fleet, guest_lookup: Guests) -> Built[Iterable[Binding] | None]:
     """Virtual ports bound to interfaces of hosts of the inventory; null when no topology was read."""
     evidence = ("underlay.ip_link", "overlay.datapath")
     shared = fleet.shared("topology.rest")
     if not fleet.topology.bindings.was_read:
         return None, about("unknown", fleet.topology.origin.reason, evidence, shared)
-    return _bindings(fleet), about("known", fleet.topology.origin.reason, evidence, shared)
+    return _bindings(fleet, guest_lookup), about("known", fleet.topology.origin.reason, evidence, shared)
 
 
 @fleet_fact("bound_ports")
@@ -93,11 +99,23 @@ def lists_all_links(host: Host) -> bool:
 # --- each binding against its host
 
 
-def _bindings(fleet: Fleet) -> Iterator[Binding]:
+def _bindings(fleet: Fleet, guests: Guests) -> Iterator[Binding]:
     purposes = Purposes(fleet)
-    for binding in fleet.bindings:
-        if binding.host:
-            yield _binding(fleet, binding, purposes.of(binding))
+    for bound in fleet.bindings:
+        if not bound.host:
+            continue
+        binding = _binding(fleet, bound, purposes.of(bound))
+        is_unattached = binding["link_exists"] is False or binding["carrier"] is False
+        is_guests = binding["purpose"] == "vm" and not binding["is_veth"] and not binding["meant_tap"]
+        yield _with_guest(binding, fleet.by_name[bound.host], guests.of(bound)) if is_unattached and is_guests else binding
+
+
+def _with_guest(binding: Binding, host: Host, guest: GuestState | None) -> Binding:
+    if guest is None:
+        return binding if shows_all_guests(host) else {**binding, "guest_explains": None, "reason": host.why("libvirt")}
+    if guest.condition == "unknown":
+        return {**binding, "guest_explains": None, "reason": f"a server {guest.text}"}
+    return {**binding, "guest_explains": guest.explains_tap}
 
 
 @intermediate("router_bindings")
@@ -129,6 +147,7 @@ def _binding(fleet: Fleet, bound: NsdbBinding, purpose: Purpose) -> Binding:
         "meant_tap": None,
         "admin_up": None,
         "carrier": None,
+        "guest_explains": False,
         "is_veth": False,
         "in_datapath": in_datapath,
         "taken_by": None,

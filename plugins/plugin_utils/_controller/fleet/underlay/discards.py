@@ -11,6 +11,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Annotated, Literal, NamedTuple
 
 from .....module_utils._host.parsers._parsed import blank
+from ..agent.guests import has_idle_guest
 from ..agent.processing import has_stopped
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
@@ -70,6 +71,7 @@ def build_discards(fleet: Fleet, link_uses: Mapping[str, LinkUses]) -> Built[Ite
 
 def _counters_of(host: Host, link_uses: LinkUses) -> list[DiscardCounter]:
     growths = [*_in_stack(host), *_in_queues(host, link_uses), *_towards_vms(host, link_uses), *_in_agent(host)]
+    growths = [growth for growth in growths if not has_idle_guest(host, growth.link)]
     if growths:
         return [_counter(host, growth) for growth in growths]
     quiet: DiscardCounter = {**_NO_COUNTER, "host": host.name, "counter": ""}

@@ -1,0 +1,145 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The guest behind each bound port, from libvirt on its host and from what the other hosts run."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from functools import cached_property
+from typing import Annotated
+
+from .....module_utils._host.parsers._parsed import blank
+from ...guest_state import GuestPort, GuestState, Outcome, Party, guest_state, has_ended, is_live
+from ...topology.explain import names
+from ..builders import fleet_fact, intermediate
+from ..entry import Built, HostEntry, about
+from ..hosts import Host
+from ..index import Fleet, NsdbBinding
+
+
+class Guest(HostEntry):
+    interface: Annotated[str, "Name of the tap."]
+    key: Annotated[str, "ID of the virtual port."]
+    server: Annotated[str | None, "The server's quoted name and its ID."]
+    domain: Annotated[str | None, "Its name in libvirt."]
+    condition: Annotated[str | None, "Its state in a word, such as running, stopped, paused, crashed, cut_off, link_down or refused."]
+    outcome: Annotated[Outcome | None, "What that means for the fleet: pass, info, warn or fail."]
+    party: Annotated[Party | None, "Whose matter it is: operator, tenant or guest; null if nobody has to act."]
+    text: Annotated[str | None, "Its state as a clause that follows the server's name."]
+    fix: Annotated[str | None, "What to do."]
+
+
+class Guests:
+    """Looks up the guests of a fleet's bindings."""
+
+    def __init__(self, fleet: Fleet) -> None:
+        self._fleet = fleet
+
+    def of(self, binding: NsdbBinding) -> GuestState | None:
+        """The guest of a binding on an inventory host; None if libvirt shows none."""
+        host = self._fleet.by_name[binding.host]
+        libvirt = host.facts["libvirt"]
+        if libvirt is None:
+            return None
+        port = self._port(host, binding)
+        state = guest_state(libvirt, port)
+        if state is None or not has_ended(state.domain):
+            return state
+        runs_on = {other for key in (state.domain["uuid"], port.tap) for other in self._running.get(key, ())}
+        unseen = [other for other in self._unseen if other != host.name]
+        return guest_state(libvirt, port._replace(runs_on=sorted(runs_on - {host.name}), unseen=unseen))
+
+    def _port(self, host: Host, binding: NsdbBinding) -> GuestPort:
+        port = GuestPort(host.name, binding.interface)
+        neutron_port = self._fleet.topology.neutron.ports.get(binding.port)
+        if neutron_port is not None:
+            port = port._replace(server_id=neutron_port.device_id, mac=neutron_port.mac)
+        link = host.link(port.tap)
+        if link is None:
+            return port._replace(tap_exists=False if host.lacks_link(port.tap) else None)
+        return port._replace(tap_exists=True, carrier=link["carrier"] if link["admin_up"] else None)
+
+    @cached_property
+    def _running(self) -> dict[str | None, list[str]]:
+        """The hosts that run a guest, by its UUID and by its tap. The tap shows it also where libvirt cannot be read."""
+        hosts: dict[str | None, list[str]] = {}
+        for host in self._fleet.agents:
+            libvirt = host.facts["libvirt"]
+            servers = [domain["uuid"] for domain in libvirt["domains"] if is_live(domain)] if libvirt else []
+            # Only a name from a port's ID is unique in the cloud: any host may have a tap0.
+            taps = [name for name, tap in host.facts["taps"].items() if tap["carrier"] and "-" in name]
+            for key in (*servers, *taps):
+                hosts.setdefault(key, []).append(host.name)
+        return hosts
+
+    @cached_property
+    def _unseen(self) -> list[str]:
+        """The compute hosts that did not show their guests, and the agents in use that the run did not ask."""
+        fleet = self._fleet
+        topology = fleet.topology
+        silent = [host.name for host in fleet.in_group("compute") if not shows_all_guests(host)]
+        with_taps = {binding.host_id for binding in fleet.bindings if binding.interface.startswith("tap")}
+        gateways = {uplink.host_id for uplinks in topology.uplinks.values() for uplink in uplinks}
+        alive = {host.id for host in topology.hosts.values() if host.alive is not False and host.id not in gateways}
+        unasked = (with_taps | alive) - fleet.by_id.keys()
+        return sorted({*silent, *(names.host(topology, host_id) for host_id in unasked)})
+
+
+def shows_all_guests(host: Host) -> bool:
+    """Whether the host listed all its domains, or is known to have no such list."""
+    return host.state("libvirt") in ("known", "not_applicable")
+
+
+def has_idle_guest(host: Host, tap: str | None) -> bool:
+    """Whether libvirt shows why nothing reads this tap, as when its guest is stopped or paused."""
+    state = guest_state(host.facts["libvirt"], GuestPort(host.name, tap)) if tap else None
+    return state is not None and state.condition not in ("running", "unknown")
+
+
+@intermediate("guest_lookup")
+def guest_lookup(fleet: Fleet) -> Guests:
+    """Shared, so that the fleet is indexed only once."""
+    return Guests(fleet)
+
+
+@fleet_fact("guests")
+def build_guests(fleet: Fleet, guest_lookup: Guests) -> Built[Iterable[Guest] | None]:
+    """The libvirt guest of each bound port that has one; null without libvirt or a topology."""
+    evidence = ("vm.libvirt",)
+    answered = [host for host in fleet.agents if host.links is not None or host.facts["libvirt"]]
+    if answered and all(host.state("libvirt") == "not_applicable" for host in answered):
+        return None, about("not_applicable", "no host showed libvirt")
+    if not fleet.topology.bindings.was_read:
+        return None, about("unknown", fleet.topology.origin.reason, evidence)
+    return _guests(fleet, guest_lookup), about(evidence=evidence)
+
+
+def _guests(fleet: Fleet, guests: Guests) -> Iterator[Guest]:
+    for binding in fleet.bindings:
+        host = fleet.by_name.get(binding.host)
+        if host is None:
+            continue
+        state = guests.of(binding)
+        if state is not None:
+            yield _guest(binding, state)
+        elif binding.interface.startswith("tap") and not shows_all_guests(host):
+            yield {**blank(Guest), "host": host.name, "interface": binding.interface, "key": binding.port, "reason": host.why("libvirt")}
+
+
+def _guest(binding: NsdbBinding, state: GuestState) -> Guest:
+    domain = state.domain
+    server = f'server "{domain["server_name"] or domain["name"]}" ({domain["uuid"]})'
+    is_unknown = state.outcome == "unknown"
+    return Guest(
+        host=binding.host,
+        interface=binding.interface,
+        key=binding.port,
+        server=server,
+        domain=domain["name"],
+        condition=state.condition,
+        outcome=None if is_unknown else state.outcome,
+        party=state.party,
+        text=state.text,
+        fix=state.remedy,
+        reason=f"a server {state.text}" if is_unknown else None,
+    )

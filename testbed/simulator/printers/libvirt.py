@@ -1,0 +1,38 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What vm.libvirt prints of a host's guests."""
+
+from __future__ import annotations
+
+import json
+
+from simulator.model import Host, Vm
+
+# By Vm.guest: the status file's state and reason, QEMU's process state, and the end in the log.
+_SIGNS = {
+    "running": ("running", "booted", "S", None),
+    "link_down": ("running", "booted", "S", None),
+    "frozen": ("running", "booted", "T", None),
+    "paused": ("paused", "user", "S", None),
+    "stopped": (None, None, "none", "shutdown"),
+    "crashed": (None, None, "none", "crashed"),
+    "failed": (None, None, "none", "failed early"),
+}
+
+
+def domains(host: Host) -> str:
+    rows = [_domain(vm) for vm in host.vms if vm.guest or (vm.exists and vm.carrier)]
+    rows.append({"installed": True, "version": host.libvirt_version})
+    return "".join(json.dumps(row, separators=(",", ":"), ensure_ascii=False) + "\n" for row in rows)
+
+
+def _domain(vm: Vm) -> dict[str, object]:
+    status, reason, process, ended = _SIGNS[vm.guest or "running"]
+    held = "yes" if vm.exists and vm.carrier else "no"
+    link = "down" if vm.guest == "link_down" else None
+    interface = {"mac": vm.mac, "tap": vm.tap, "type": "ethernet", "managed": None, "link": link, "held": held if status else None}
+    return {
+        "domain": f"instance-{vm.port[:8][::-1]}", "uuid": vm.server or vm.port[:8][::-1] + vm.port[8:], "defined": "yes",
+        "status": status, "reason": reason, "process": process, "ended": ended,
+        "name": vm.server_name, "project_id": vm.project, "project": vm.project_name, "interfaces": [interface],
+    }  # fmt: skip
