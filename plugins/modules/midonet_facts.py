@@ -832,6 +832,40 @@ ansible_facts:
                 `metadata`; null without that interface.', type: bool}
             nova_result: {description: 'The result of connecting to Nova, such as open, refused or timeout; null if not
                 tried.', type: str}
+        libvirt:
+          description: libvirt's guests. Only root can read them.
+          type: dict
+          contains:
+            version: {description: The installed daemon's version; null if it is not on the host's path., type: str}
+            domains:
+              description: The domains that run or are defined here.
+              type: list
+              elements: dict
+              contains:
+                name: {description: 'libvirt''s name, for virsh.', type: str}
+                uuid: {description: 'Its UUID, which is Nova''s server ID.', type: str}
+                server_name: {description: 'The server''s name in Nova: a tenant''s free text, which may be out of date.',
+                  type: str}
+                project_id: {description: ID of its project., type: str}
+                project_name: {description: The project's name when the server was created., type: str}
+                defined: {description: 'Whether it has a definition, and so outlasts its process.', type: bool}
+                state: {description: 'running, paused, frozen (QEMU is stopped by a signal), stopped, crashed, failed
+                    (to start) or unknown.', type: str}
+                reason: {description: 'libvirt''s reason, such as user, ioerror, shutdown, destroyed or saved. Or: stale
+                    (a status file without a process), killed (by another program), unrecorded (its log shows no end),
+                    failed early (before QEMU ran). For an unknown state, why.', type: str}
+                interfaces:
+                  description: Its network interfaces.
+                  type: list
+                  elements: dict
+                  contains:
+                    mac: {description: The guest's MAC address., type: str}
+                    tap: {description: Name of its interface on the host., type: str}
+                    managed: {description: Whether it is a plain tap (type ethernet) that libvirt creates and deletes.,
+                      type: bool}
+                    link_up: {description: False if its link was set down in libvirt., type: bool}
+                    held: {description: 'Whether QEMU holds the tap; null without a process, or if the kernel does not
+                        show it.', type: bool}
         datapath: {description: 'See RV(midonet.diagnostics.datapath_info#module:datapath).', type: dict}
         upcalls: {description: 'See RV(midonet.diagnostics.datapath_info#module:upcalls).', type: dict}
         tunnels: {description: 'See RV(midonet.diagnostics.datapath_info#module:tunnels).', type: dict}

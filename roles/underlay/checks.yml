@@ -1208,6 +1208,13 @@ checks:
         when:
           - {cause: log_read, in: [true]}
           - {cause: programs, contains_any: [vm]}
+      - checks: [vm.guest.state]
+        join: same
+        because: A VM was denied access to its interface.
+        when:
+          - {cause: log_read, in: [true]}
+          - {cause: programs, contains_any: [vm]}
+          - {effect: condition, in: [failed, refused, cut_off, not_attached]}
       - checks: [agent.process.midolman]
         join: same
         because: The agent was denied access that it needs.
@@ -1265,6 +1272,13 @@ checks:
         when:
           - {cause: log_read, in: [true]}
           - {cause: programs, contains_any: [vm]}
+      - checks: [vm.guest.state]
+        join: same
+        because: A VM was denied access to its interface.
+        when:
+          - {cause: log_read, in: [true]}
+          - {cause: programs, contains_any: [vm]}
+          - {effect: condition, in: [failed, refused, cut_off, not_attached]}
       - checks: [agent.process.midolman]
         join: same
         because: The agent was denied access that it needs.
@@ -1467,6 +1481,13 @@ checks:
         when:
           - {cause: log_read, in: [true]}
           - {cause: programs, contains_any: [vm]}
+      - checks: [vm.guest.state]
+        join: same
+        because: A virtual machine was killed for lack of memory.
+        when:
+          - {cause: log_read, in: [true]}
+          - {cause: programs, contains_any: [vm]}
+          - {effect: condition, in: [crashed, stale]}
       - through: [packet_loss, isolation, timeouts]
         because: The kernel is out of resources, or a CPU or NIC is stuck, so the host drops packets.
         when:
@@ -1592,7 +1613,7 @@ checks:
     skip_when: not sampled_twice
     skip_reason: needs a second sample of the counters
     fails_when: dropped >= limit('underlay_link_drop_least') and ratio >= limit('underlay_link_drop_fail_ratio') and victims == 'vms'
-    warns_when: dropped >= limit('underlay_link_drop_least') and ratio >= limit('underlay_discard_warn_ratio') and victims != 'strays'
+    warns_when: dropped >= limit('underlay_link_drop_least') and ratio >= limit('underlay_discard_warn_ratio') and victims in ['vms', 'maybe_vms']
     info_when: dropped >= limit('underlay_link_drop_least') and ratio >= limit('underlay_discard_warn_ratio')
     message:
       - when: place == 'checksum'

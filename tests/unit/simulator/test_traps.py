@@ -243,11 +243,12 @@ TRAPS: dict[int, Callable[[Said], bool]] = {
         for (_host, name, _round), (text, _error, _code) in one.outputs.items()
         if name == "underlay.ping_servers"
     ),
+    33: lambda one: any('"ended":"shutdown"' in text for text, _error, _code in one.outputs.values()),
 }
 
 
 def test_every_number_of_the_list_has_a_predicate() -> None:
-    assert sorted(TRAPS) == list(range(1, 33))
+    assert sorted(TRAPS) == list(range(1, 34))
     page = (ROOT / "testbed" / "simulator" / "README.md").read_text("utf-8")
     assert [int(number) for number in re.findall(r"^\| ([0-9]+) \|", page, re.MULTILINE)] == sorted(TRAPS)
 

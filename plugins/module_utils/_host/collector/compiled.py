@@ -90,6 +90,7 @@ COMMANDS: list[dict[str, Any]] = [
     {'id': 'underlay.names', 'timeout_s': 5, 'cap_bytes': 16384, 'redact': 'table', 'scrub': ()},
     {'id': 'underlay.activity', 'timeout_s': 5, 'cap_bytes': 524288, 'redact': 'table', 'scrub': ()},
     {'id': 'underlay.queues', 'timeout_s': 5, 'cap_bytes': 524288, 'redact': 'table', 'scrub': ()},
+    {'id': 'vm.libvirt', 'timeout_s': 10, 'cap_bytes': 2097152, 'redact': 'fields', 'scrub': ()},
     {'id': 'zookeeper.config',
      'timeout_s': 5,
      'cap_bytes': 65536,
@@ -110,7 +111,7 @@ COMMANDS: list[dict[str, Any]] = [
 
 # The script but for its beginning, which gives nonce, key, soft and token_key.
 SCRIPT: str = (
-    "\nbuffer=155341568\nopen='\x1e' close='\x1f'\n"
+    "\nbuffer=157458720\nopen='\x1e' close='\x1f'\n"
     'c_sed_config_secrets=\'x\n/./!b fresh\nG\n/\\n### /b ended\n/\\n[A-Za-z4][A-Za-z0-9_.-]* *= *[^=\\"\'\\\'\'[:space:]][^\\"\'\\\'\']*$/'
     'b ended\n/\\\\[[:cntrl:]]\\{0,1\\}\\n[[:blank:]]*[^[:cntrl:]]*[[:space:]]*$/b continued\n/\x12"[^"\\\\]*\\(\\\\.[^"\\\\]*\\)*\\n[[:bla'
     'nk:]]*[^[:cntrl:]]*[[:space:]]*$/b continued\n/\x12\'\\\'\'[^\'\\\'\']*\\n[[:blank:]]*[^[:cntrl:]]*[[:space:]]*$/b continued\n/\x12"""'
@@ -616,16 +617,66 @@ SCRIPT: str = (
     "c_51='grep -s -H -E '\\''^(cpu|btime|procs_|Ip:|Udp:|TcpExt:|Xfrm|[0-9])'\\'' /proc/stat /proc/net/snmp /proc/net/netstat /proc/net/xf"
     "rm_stat \\\n  /sys/class/net/*/carrier_changes /sys/class/net/*/bonding_slave/link_failure_count'\n"
     "c_52='! command -v tc >/dev/null || tc -s qdisc show | grep -E '\\''^qdisc|^ Sent'\\''\ntrue'\n"
-    "c_53='file=$(zookeeper_config)\ncase $file in /proc/*/root/*) root=${file%%/root/*}/root ;; *) root= ;; esac\n"
+    "c_53='root=$(service_root '\\''[l]ibvirtd\\|[v]irtqemud'\\'' /etc/libvirt/qemu)\ndefinitions=$root/etc/libvirt/qemu\nlogs=$root/var/lo"
+    'g/libvirt/qemu\nstatuses=$root/run/libvirt/qemu\n[ -d "$root/run/libvirt" ] || statuses=$root/var/run/libvirt/qemu\n'
+    'require_readable() {\n[ -e "$1" ] && [ ! -r "$1" ] || return 0\necho "$1: Permission denied" >&2\nexit 1\n}\nfor place in "${definitio'
+    'ns%/*}" "$definitions" "${statuses%/*}" "$statuses"; do\nrequire_readable "$place"\ndone\nif [ ! -d "$definitions" ] && [ ! -d "$statu'
+    'ses" ]; then\necho \'\\\'\'{"installed":false}\'\\\'\'\nexit 0\nfi\n'
+    'list_domains() {\nfor file in "$2"/*.xml; do\n[ ! -f "$file" ] || printf \'\\\'\'%s %s\\n\'\\\'\' "$1" "${file##*/}"\ndone\n}\nset --'
+    '\nfor file in "$statuses"/*.xml "$definitions"/*.xml; do\nrequire_readable "$file"\nname=${file##*/}\n[ -f "$statuses/$name" ] || [ ! '
+    '-f "$logs/${name%.xml}.log" ] || set -- "$@" "$logs/${name%.xml}.log"\ndone\n{\nlibvirtd --version || virtqemud --version\nlist_domain'
+    's status "$statuses"\nlist_domains definition "$definitions"\nps -e -ww -o pid= -o stat= -o args= || ps -o pid,stat,args\ngrep -H 1 /s'
+    'ys/class/net/tap*/carrier\ngrep -a -H -E \'\\\'\'^[0-9: .+-]*(starting up|shutting down)|: terminating on signal \'\\\'\' /dev/null "$'
+    '@"\n} 2>/dev/null | awk -v statuses="$statuses" -v definitions="$definitions" -v logs="$logs" \'\\\'\'function quoted(text) {\nif (tex'
+    't == "") return "null"\ngsub(/&lt;/, "<", text)\ngsub(/&gt;/, ">", text)\ngsub(/&quot;/, "\\"", text)\ngsub(/&apos;/, "\'\\\'\'\\\'\\'
+    '\'\'\'\\\'\'", text)\ngsub(/&amp;/, "\\\\&", text)\ngsub(/[\\001-\\037]/, " ", text)\ntext = substr(text, 1, 1024)\ngsub(/["\\\\]/, "'
+    '\\\\\\\\&", text)\nreturn "\\"" text "\\""\n}\nfunction field(key, text) {\nreturn ",\\"" key "\\":" quoted(text)\n}\nfunction content'
+    '() {\nreturn substr(tag, index(tag, ">") + 1)\n}\nfunction attribute(key,    start, rest) {\nstart = index(tag, " " key "=")\nif (!sta'
+    'rt || start > index(tag, ">")) return ""\nrest = substr(tag, start + length(key) + 2)\nreturn substr(rest, 2, index(substr(rest, 2), s'
+    'ubstr(rest, 1, 1)) - 1)\n}\nfunction read_metadata(file,    is_novas) {\nwhile ((getline tag < file) > 0 && tag !~ /^\\/metadata>/) {'
+    '\nif (tag ~ /^\\/?([a-z0-9]+:)?instance[ >]/) is_novas = index(tag, "openstack.org/xmlns/libvirt/nova/")\nif (!is_novas) continue\nif '
+    '(tag ~ /^([a-z0-9]+:)?name>/) domain["name"] = content()\nif (tag ~ /^([a-z0-9]+:)?project /) {\ndomain["project_id"] = attribute("uui'
+    'd")\ndomain["project"] = content()\n}\n}\n}\nfunction read_interface(file, number) {\ndomain[number, "type"] = attribute("type")\nwhil'
+    'e ((getline tag < file) > 0 && tag !~ /^\\/interface>/) {\nif (tag ~ /^mac /) domain[number, "mac"] = attribute("address")\nif (tag ~ '
+    '/^link /) domain[number, "link"] = attribute("state")\nif (tag ~ /^target /) {\ndomain[number, "tap"] = attribute("dev")\ndomain[numbe'
+    'r, "managed"] = attribute("managed")\n}\n}\n}\nfunction read_domain(file, root,    is_whole) {\nsplit("", domain)\nRS = "<"\nwhile ((g'
+    'etline tag < file) > 0) {\nif (!(substr(tag, 1, 4) in wanted)) continue\nif (tag ~ /^domstatus /) {\ndomain["status"] = attribute("sta'
+    'te")\ndomain["reason"] = attribute("reason")\n}\nif (tag ~ /^uuid>/ && domain["uuid"] == "") domain["uuid"] = content()\nif (tag ~ /^m'
+    'etadata[ >]/) read_metadata(file)\nif (tag ~ /^interface type=/) read_interface(file, ++domain["interfaces"])\nif (index(tag, "/" root'
+    ' ">") == 1) is_whole = 1\n}\nclose(file)\nRS = "\\n"\nreturn is_whole && domain["uuid"] != ""\n}\nfunction holds(pid, tap,    command,'
+    ' line, answer) {\nif (pid == "" || tap !~ /^tap/) return ""\nif (("/sys/class/net/" tap "/carrier:1") in carriers) return "yes"\ncomma'
+    'nd = "grep -rhs ^iff: /proc/" pid "/fdinfo"\nwhile ((command | getline line) > 0) {\nif (line == "iff:\\t" tap) answer = "yes"\nif (an'
+    'swer == "") answer = "no"\n}\nclose(command)\nreturn answer\n}\nfunction print_interface(number, pid) {\nprintf "%s{\\"mac\\":%s", (nu'
+    'mber > 1 ? "," : ""), quoted(domain[number, "mac"])\nprintf "%s", field("tap", domain[number, "tap"]) field("type", domain[number, "ty'
+    'pe"]) field("managed", domain[number, "managed"])\nprintf "%s}", field("link", domain[number, "link"]) field("held", holds(pid, domain'
+    '[number, "tap"]))\n}\nfunction print_domain(name,    has_status, is_whole, pid, process, number) {\nhas_status = ("status", name) in f'
+    'iles\nif (has_status) is_whole = read_domain(statuses "/" name ".xml", "domstatus")\nif (!is_whole && (("definition", name) in files))'
+    ' is_whole = read_domain(definitions "/" name ".xml", "domain") && !has_status\nif (!is_whole) domain["status"] = "broken"\npid = pids['
+    'domain["uuid"]]\nif (has_processes) process = (pid == "" ? "none" : states[pid])\nprintf "{\\"domain\\":%s%s", quoted(name), field("uu'
+    'id", domain["uuid"]) field("defined", (("definition", name) in files) ? "yes" : "no")\nprintf "%s", field("status", domain["status"]) '
+    'field("reason", domain["reason"]) field("process", process) field("ended", ends[name])\nprintf "%s", field("name", domain["name"]) fie'
+    'ld("project_id", domain["project_id"]) field("project", domain["project"])\nprintf ",\\"interfaces\\":["\nfor (number = 1; number <= d'
+    'omain["interfaces"] + 0; number++) print_interface(number, pid)\nprint "]}"\n}\nfunction end_after(before, line,    reason) {\nif (lin'
+    'e ~ /^[0-9: .+-]*starting up/) return "unrecorded"\nif (line ~ /terminating on signal/) return (line ~ /\\([^<)]/ && line !~ /libvirtd'
+    '|virtqemud/) ? "killed" : before\nif (match(line, /reason=[a-z]+/)) reason = substr(line, RSTART + 7, RLENGTH - 7)\nif (before == "kil'
+    'led" && reason == "shutdown") return before\nif (before != "unrecorded" && reason == "failed") return "failed early"\nreturn reason\n}'
+    '\nBEGIN {\nwanted["doms"] = wanted["uuid"] = wanted["meta"] = wanted["inte"] = wanted["/dom"] = 1\n}\n/^ *[0-9]+ / {\nhas_processes = '
+    '1\nstart = index($0, " -uuid ")\nif (start && ($3 ~ /qemu|kvm/)) {\npids[substr($0, start + 7, 36)] = $1\nstates[$1] = substr($2, 1, 1'
+    ')\n}\nnext\n}\n$1 == "status" || $1 == "definition" {\nname = substr($0, length($1) + 2)\nsub(/\\.xml$/, "", name)\nif (!(("status", n'
+    'ame) in files)) names[++count] = name\nfiles[$1, name] = 1\nnext\n}\nindex($0, logs "/") == 1 {\nrest = substr($0, length(logs) + 2)\n'
+    'name = substr(rest, 1, index(rest, ".log:") - 1)\nends[name] = end_after(ends[name], substr(rest, length(name ".log:") + 1))\nnext\n}'
+    '\n/\\/carrier:1$/ { carriers[$0] = 1 }\n$2 == "(libvirt)" { version = $3 }\nEND {\nfor (position = 1; position <= count; position++) p'
+    'rint_domain(names[position])\nprint "{\\"installed\\":true" field("version", version) "}"\n}\n\'\\\'\'\'\n'
+    "c_54='file=$(zookeeper_config)\ncase $file in /proc/*/root/*) root=${file%%/root/*}/root ;; *) root= ;; esac\n"
     'setting() { sed -n "s/^[[:space:]]*$1[[:space:]]*=[[:space:]]*//p" "$file" | tail -n 1; }\ncat "$file"\necho\nservers=$(setting dynami'
     'cConfigFile)\n[ -z "$servers" ] || cat "$root$servers"\necho\nsection myid\ncat "$root$(setting dataDir)/myid"\'\n'
-    "c_54='printf ruok | say $(zookeeper_at)'\n"
-    "c_55='printf srvr | say $(zookeeper_at)'\n"
-    "c_56='printf mntr | say $(zookeeper_at)'\n"
-    "c_57='printf isro | say $(zookeeper_at)'\n"
-    "c_58='printf cons | say $(zookeeper_at)'\n"
-    "c_59='printf conf | say $(zookeeper_at)'\n"
-    "c_60='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nlogs=$(service_root '\\''[Q]uorumPeerMain'\\'' /var/log/zookeeper)/var/log/zookeeper\nl"
+    "c_55='printf ruok | say $(zookeeper_at)'\n"
+    "c_56='printf srvr | say $(zookeeper_at)'\n"
+    "c_57='printf mntr | say $(zookeeper_at)'\n"
+    "c_58='printf isro | say $(zookeeper_at)'\n"
+    "c_59='printf cons | say $(zookeeper_at)'\n"
+    "c_60='printf conf | say $(zookeeper_at)'\n"
+    "c_61='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nlogs=$(service_root '\\''[Q]uorumPeerMain'\\'' /var/log/zookeeper)/var/log/zookeeper\nl"
     'og_records 40000 \'\\\'\'Refusing session\'\\\'\' "$logs"/zookeeper*.log "$logs"/zookeeper*.out\'\numask 077\nLC_ALL=C LANG=C LANGUAGE'
     '=C TERM=dumb PATH="${PATH:-/usr/bin:/bin}:/usr/local/sbin:/usr/sbin:/sbin"\nPYTHONIOENCODING=utf-8\nPYTHONDONTWRITEBYTECODE=1\nJAVA_AG'
     'ENT="$JAVA_AGENT -Duser.home=/dev/null -XX:TieredStopAtLevel=1"\nexport LC_ALL LANG LANGUAGE TERM PATH PYTHONIOENCODING PYTHONDONTWRIT'
@@ -944,14 +995,15 @@ SCRIPT: str = (
     ' "$c_sed_ini_secrets"\'\nc_run 12 500 65537\nc_run 13 500 262145\nc_run 14 500 262145\nc_run 15 500 65537\nc_run 21 500 262145 \'c_scr'
     'ub "$c_sed_config_secrets$nl$c_sed_process_arguments"\'\nc_run 22 500 65537\nc_run 26 500 131073\nc_run 28 1000 16385\nc_run 34 500 16'
     '385\nc_run 35 500 1048577\nc_run 36 500 524289\nc_run 37 500 262145\nc_run 38 500 262145\nc_run 40 500 131073\nc_run 43 500 1048577\nc'
-    '_run 44 500 262145\nc_run 45 500 524289\nc_run 46 500 524289\nc_run 51 500 524289\nc_run 52 500 524289\nc_run 53 500 65537 \'c_scrub "'
-    '$c_sed_config_secrets"\'\nc_run 54 500 4097\nc_run 55 500 65537\nc_run 56 500 131073\nc_run 57 500 4097\nc_run 58 500 1048577\nc_run 5'
-    '9 500 16385\n}\n'
+    '_run 44 500 262145\nc_run 45 500 524289\nc_run 46 500 524289\nc_run 51 500 524289\nc_run 52 500 524289\nc_run 54 500 65537 \'c_scrub "'
+    '$c_sed_config_secrets"\'\nc_run 55 500 4097\nc_run 56 500 65537\nc_run 57 500 131073\nc_run 58 500 4097\nc_run 59 500 1048577\nc_run 6'
+    '0 500 16385\n}\n'
     'c_slow() {\nc_low\nc_run 9 1400 65537\nc_ended 9 0 29 && c_run 29 2000 67108865\nc_ended 29 0 30 && c_run 30 1000 8388609\nc_ended 29 '
     '0 31 && c_run 31 1500 33554433\nc_ended 29 0 32 && c_run 32 1500 8388609\nc_ended 29 0 33 && c_run 33 2000 33554433\nc_run 3 1000 6553'
     '7 \'c_scrub "$c_sed_config_secrets"\'\nc_run 7 800 196609 \'c_scrub "$c_sed_ini_secrets"\'\nc_run 16 1000 262145\nc_run 17 1000 262145'
     ' \'c_scrub "$c_sed_quagga_secrets"\'\nc_run 18 1000 262145\nc_run 19 1500 262145\nc_run 20 800 98305 \'c_scrub "$c_sed_quagga_secrets"'
     '\'\nc_run 23 800 98305 \'c_scrub "$c_sed_ini_secrets"\'\nc_room 24 && c_run 24 1500 262145\nc_room 25 && c_run 25 2000 131073\nc_run 2'
     '7 2500 1048577\nc_run 39 500 65537\nc_run 42 500 16385\nc_run 47 500 262145\nc_run 48 500 262145\nc_run 49 500 131073\nc_run 50 500 16'
-    '385\nc_run 60 800 98305 \'c_scrub "$c_sed_ini_secrets"\'\n}\n{\nexec 3>&1 </dev/null 2>/dev/null\nc_main\nexit 0\n}\n'
+    '385\nc_run 53 1000 2097153\nc_run 61 800 98305 \'c_scrub "$c_sed_ini_secrets"\'\n}\n{\nexec 3>&1 </dev/null 2>/dev/null\nc_main\nexit '
+    '0\n}\n'
 )

@@ -683,6 +683,9 @@
 - {check: vm.tap.name, host: c1, item: underlay.ip_link, expect: fail, note: one slip, replace: [" tap11f2c21f-6b:", " tap11f2c21f_6b:"], fix: "tap11f2c21f_6b` on c1"}
 - {check: vm.tap.name, host: c1, item: underlay.ip_link, expect: unknown}
 
+- {check: vm.guest.state, host: c1, item: vm.libvirt, expect: fail, says: created again, fix: virsh destroy, replace: ['"held":"yes"', '"held":"no"']}
+- {check: vm.guest.state, host: c1, item: vm.libvirt, expect: unknown}
+
 - {check: vm.tap.up, host: c1, item: underlay.ip_link, expect: fail, replace: ["tap11f2c21f-6b: <BROADCAST,MULTICAST,UP,LOWER_UP>", "tap11f2c21f-6b: <BROADCAST,MULTICAST>"]}
 - {check: vm.tap.up, host: c1, item: underlay.ip_link, expect: warn, replace: ["tap11f2c21f-6b: <BROADCAST,MULTICAST,UP,LOWER_UP>", "tap11f2c21f-6b: <NO-CARRIER,BROADCAST,MULTICAST,UP>"]}
 - {check: vm.tap.up, host: c1, item: underlay.ip_link, expect: unknown}

@@ -90,10 +90,10 @@ def shows_all_guests(host: Host) -> bool:
     return host.state("libvirt") in ("known", "not_applicable")
 
 
-def has_idle_guest(host: Host, tap: str | None) -> bool:
-    """Whether libvirt shows why nothing reads this tap, as when its guest is stopped or paused."""
+def condition_behind(host: Host, tap: str | None) -> str:
+    """The condition of a tap's guest, as far as its own host shows it; "unknown" without one."""
     state = guest_state(host.facts["libvirt"], GuestPort(host.name, tap)) if tap else None
-    return state is not None and state.condition not in ("running", "unknown")
+    return state.condition if state else "unknown"
 
 
 @intermediate("guest_lookup")

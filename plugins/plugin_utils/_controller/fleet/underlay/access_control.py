@@ -9,7 +9,7 @@ from collections.abc import Iterable
 from typing import Annotated, Literal
 
 from .....module_utils._host.facts.security import Denial, Security
-from ...guest_state import GuestPort, guest_state
+from ..agent.guests import condition_behind
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
@@ -105,8 +105,7 @@ def _is_about_network(denial: Denial) -> bool:
 def _has_detached_tap(host: Host) -> bool:
     """Whether a tap is up without a VM behind it, and that VM was not simply stopped."""
     detached = (name for name, tap in host.facts["taps"].items() if tap["admin_up"] and tap["carrier"] is False)
-    guests = (guest_state(host.facts["libvirt"], GuestPort(host.name, name)) for name in detached)
-    return any(guest is None or guest.party != "tenant" for guest in guests)
+    return any(condition_behind(host, name) not in ("stopped", "suspended") for name in detached)
 
 
 def _was_enforced(denial: Denial, system_is_enforcing: bool) -> bool:

@@ -11,7 +11,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Annotated, Literal, NamedTuple
 
 from .....module_utils._host.parsers._parsed import blank
-from ..agent.guests import has_idle_guest
+from ..agent.guests import condition_behind
 from ..agent.processing import has_stopped
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
@@ -71,7 +71,8 @@ def build_discards(fleet: Fleet, link_uses: Mapping[str, LinkUses]) -> Built[Ite
 
 def _counters_of(host: Host, link_uses: LinkUses) -> list[DiscardCounter]:
     growths = [*_in_stack(host), *_in_queues(host, link_uses), *_towards_vms(host, link_uses), *_in_agent(host)]
-    growths = [growth for growth in growths if not has_idle_guest(host, growth.link)]
+    # The tap of a guest that does not run drops everything, and vm.guest.state says why.
+    growths = [growth for growth in growths if condition_behind(host, growth.link) in ("running", "unknown")]
     if growths:
         return [_counter(host, growth) for growth in growths]
     quiet: DiscardCounter = {**_NO_COUNTER, "host": host.name, "counter": ""}
@@ -136,6 +137,9 @@ def _towards_vms(host: Host, link_uses: LinkUses) -> Iterator[_Growth]:
         link = host.link(name)
         is_shut_off = link is not None and link["carrier"] is False
         victims: Victims = "maybe_vms" if is_shut_off else "vms"
+        # Its QEMU runs and takes nothing: the operating system has halted, or has its interface down.
+        if passed == 0 and condition_behind(host, name) == "running":
+            victims = "strays"
         yield _Growth(name, "vm", victims, dropped, passed, name, growth["seconds"])
 
 
