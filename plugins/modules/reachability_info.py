@@ -150,6 +150,11 @@ matrix:
         port: {description: UUID of the port., type: str}
         address: {description: The fixed address., type: str}
         network: {description: The name of its network., type: str}
+        routers: &routers {description: 'Its own routers among RV(matrix.private_networks).', type: list, elements: str}
+        server: &server {description: 'UUID of its server, or null.', type: str}
+        server_name: &server_name {description: "The server's name, or null if it is not known.", type: str}
+        project: &project {description: 'ID of its project, or null.', type: str}
+        project_name: &project_name {description: "The project's name, or null if it is not known.", type: str}
     destinations:
       description:
         - Each receiver at each address by which it is reached. Those that the outside reaches come first.
@@ -162,6 +167,11 @@ matrix:
         id: {description: 'UUID of the port or router, or V(outside).', type: str}
         addresses: &dialled {description: 'What is sent to: addresses, networks in CIDR notation, or V(all).', type: list, elements: str}
         excepted: &excepted {description: The parts of those networks for which it does not hold., type: list, elements: str}
+        routers: *routers
+        server: *server
+        server_name: *server_name
+        project: *project
+        project_name: *project_name
         from_outside:
           description: What enters by the uplinks.
           type: list
@@ -217,6 +227,13 @@ matrix:
             excepted: *excepted
             result: *result
             services: *services
+    not_outside:
+      description: The reserved networks and the cloud's public ones. What is said of the outside does not hold for them.
+      type: list
+      elements: str
+    private_networks:
+      description: By the UUID of a router, its private networks. For the VMs behind that router, they are not outside either.
+      type: dict
     not_simulated:
       description: The connections that may pass or not.
       type: list

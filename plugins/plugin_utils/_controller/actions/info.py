@@ -57,9 +57,10 @@ ALSO: dict[str, tuple[str, ...]] = {
 
 
 class QueryFacts(HostFacts):
-    """A host's own facts, and the topology as that host has read it."""
+    """A host's own facts, and the topology as that host has read it. started: when its first command did, in ISO 8601; may be empty."""
 
     topology: Topology | None
+    started: str
 
 
 @dataclass(frozen=True)
@@ -411,7 +412,8 @@ class QueryRun:
             # Report only the host's real groups, not those that were added for the query.
             facts["host"]["groups"] = [group for group in facts["host"]["groups"] if group in self._host_groups]
         topology, facts["about"]["topology"] = host_facts.build_subsystem(sources, self._outputs, host)
-        return {**facts, "topology": topology}
+        started = min((output.started for output in self._outputs.values() if output.started), default="")
+        return {**facts, "topology": topology, "started": started}
 
 
 def _read_only_commands(query: InfoQuery, options: Mapping[str, Any]) -> list[Command]:

@@ -11,7 +11,8 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from .. import trace
-from ..report.matrix import matrix_csv, matrix_html
+from ..report.matrix import matrix_csv
+from ..report.matrix_page import matrix_html
 from ..speed.garbage import without_garbage_collection
 from ..topology import access, reachability
 from ..topology.audit.cloud import Cloud
@@ -72,7 +73,7 @@ def answer(action: BaseAction, arguments: Mapping[str, Any], task_vars: Mapping[
     if topology is None or not topology.ports.was_read:
         raise UserError(f"no virtual ports could be read ({facts['about']['topology']['reason']})")
     if arguments["questions"] is None:
-        return {"matrix": _whole_matrix(topology, arguments["dest"])}
+        return {"matrix": _whole_matrix(topology, arguments["dest"], facts["started"])}
     asked = [_Asked(given, _questions(topology, given)) for given in arguments["questions"]]
     decider = Decider(topology)
     return {"questions": [_answered(topology, decider, entry) for entry in asked]}
@@ -91,7 +92,7 @@ def _read_topology(action: BaseAction, arguments: Mapping[str, Any], task_vars: 
 
 
 @without_garbage_collection()
-def _whole_matrix(topology: Topology, dest: str | None) -> access.Matrix:
+def _whole_matrix(topology: Topology, dest: str | None, date: str) -> access.Matrix:
     """Raises UserError if it cannot be computed, or the files cannot be written."""
     try:
         matrix = access.matrix(topology)
@@ -99,7 +100,7 @@ def _whole_matrix(topology: Topology, dest: str | None) -> access.Matrix:
         raise UserError(str(error)) from None
     if dest is None:
         return matrix
-    texts = {"matrix.json": json.dumps(matrix), "matrix.csv": matrix_csv(matrix), "matrix.html": matrix_html(matrix)}
+    texts = {"matrix.json": json.dumps(matrix), "matrix.csv": matrix_csv(matrix), "matrix.html": matrix_html(topology, matrix, date)}
     try:
         Path(dest).mkdir(mode=0o700, parents=True, exist_ok=True)
         for name, text in texts.items():

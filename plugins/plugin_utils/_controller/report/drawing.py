@@ -33,7 +33,8 @@ class Mark(NamedTuple):
 class Node(NamedTuple):
     """A device, or one port of a server.
 
-    details     lines below the name, such as addresses
+    addresses   a port's fixed addresses, or a network's subnets
+    details     further lines, such as a router's interfaces
     floating    its floating IPs
     is_foreign  it belongs to another project
     ports       of a network: the project's servers, and its ports without one
@@ -43,12 +44,17 @@ class Node(NamedTuple):
     kind: Kind
     id: str
     name: str
-    details: Sequence[str]
-    floating: Sequence[str]
     marks: Sequence[Mark]
+    addresses: Sequence[str] = ()
+    details: Sequence[str] = ()
+    floating: Sequence[str] = ()
     is_foreign: bool = False
     ports: Sequence[Node] = ()
     children: Sequence[Node] = ()
+
+    @property
+    def is_broken(self) -> bool:
+        return any(mark.status == "fail" for mark in self.marks)
 
 
 class Drawing(NamedTuple):
@@ -110,7 +116,7 @@ class Drawings:
         return Drawing(project, self._title(project), trees, sorted(unused, key=natural), self._is_partial())
 
     def _title(self, project: str) -> str:
-        return project or t("drawing.no_project")
+        return names.owner(self._topology.directory.owner(None, project)) or t("drawing.no_project")
 
     def _is_partial(self) -> bool:
         topology = self._topology
@@ -172,7 +178,7 @@ class Drawings:
     def _network(self, bridge: Bridge) -> Node:
         of_neutron = [subnet.prefix for subnet in self._topology.neutron.subnets_by_network.get(bridge.id, ())]
         prefixes = of_neutron or [subnet.network for subnet in bridge.subnets.known]
-        return Node("network", bridge.id, names.device(self._topology, bridge.id).name, sorted(prefixes), (), self._device_marks(bridge))
+        return Node("network", bridge.id, names.device(self._topology, bridge.id).name, self._device_marks(bridge), sorted(prefixes))
 
     def _router(self, router: Router, drawn: Collection[str]) -> Node:
         named = names.device(self._topology, router.id)
@@ -181,7 +187,7 @@ class Drawings:
         details = [*sorted(map(self._interface, ports), key=natural), *map(self._vip, vips)]
         marks = [*self._device_marks(router), *(mark for port in ports for mark in self._interface_marks(port))]
         kind: Kind = "balancer" if named.kind == "load balancer" else "router"
-        return Node(kind, router.id, router.name or router.balancer_id or router.id, details, self._floating_of_vips(router, vips), marks)
+        return Node(kind, router.id, named.name, marks, details=details, floating=self._floating_of_vips(router, vips))
 
     def _interface(self, port: Port) -> str:
         if port.peer is None:
@@ -205,14 +211,19 @@ class Drawings:
 
     def _port(self, port: Port) -> Node:
         topology = self._topology
-        name = names.port(topology, port.id).name
-        details = [address for address in self._addresses(port) if address != name]
         siblings = [other for other in self._ports_by_server[port.server] if other is not port] if port.server else []
-        details += sorted({t("drawing.also_on", network=names.device(topology, other.device_id).name) for other in siblings})
+        details = sorted({t("drawing.also_on", network=names.device(topology, other.device_id).name) for other in siblings})
         floating = topology.neutron.floating_ips_by_port.get(port.id, ())
         marks = [*self._faults(port.id, port.server, *(address.id for address in floating)), *self._port_state(port)]
         kind: Kind = "server" if port.server or port.is_bound else "port"
-        return Node(kind, port.id, name, details, [address.address for address in floating], marks)
+        return Node(kind, port.id, self._name(port), marks, self._addresses(port), details, [address.address for address in floating])
+
+    def _name(self, port: Port) -> str:
+        """Without the project, which the drawing's title has."""
+        neutron_port = self._topology.neutron.ports.get(port.id)
+        port_name = neutron_port.name if neutron_port else None
+        candidates = (self._topology.owner(port.id).server_name, port_name, *self._addresses(port), port.interface)
+        return next(filter(None, candidates), port.id)
 
     def _addresses(self, port: Port) -> list[str]:
         neutron_port = self._topology.neutron.ports.get(port.id)
@@ -268,4 +279,4 @@ def _member(member: PoolMember) -> str:
 
 def _by_name(nodes: Iterable[Node]) -> list[Node]:
     """What is broken comes first, because a long list is folded."""
-    return sorted(nodes, key=lambda node: (all(mark.status != "fail" for mark in node.marks), natural(node.name), node.id))
+    return sorted(nodes, key=lambda node: (not node.is_broken, natural(node.name), node.id))

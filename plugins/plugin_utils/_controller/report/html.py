@@ -125,8 +125,8 @@ def _boxes(steps: Iterable[Mapping[str, Any]], way: str, place: str) -> list[tup
     return [(name, list(together)) for name, together in groupby(of_way, key=itemgetter(place))]
 
 
-def render(name: str, details: CheckDetails, **values: Any) -> str:
-    """The template NAME.html.j2 as a complete document."""
+def render(name: str, details: CheckDetails, scripts: Sequence[str] = (), /, **values: Any) -> str:
+    """The template NAME.html.j2 as a complete document. scripts: the files that it needs besides report.js."""
     import jinja2  # noqa: PLC0415 (10 ms that only these reports take)
 
     environment = jinja2.Environment(
@@ -140,7 +140,7 @@ def render(name: str, details: CheckDetails, **values: Any) -> str:
     environment.filters.update(number=lambda value: f"{value:,}", hosts=lambda names, most=12: hosts(names, most))
     environment.globals.update(t=lambda key, **values: plain(t(key, **values)), count=count, most=_LIST, statuses=STATUSES)
     environment.globals.update(host_states=pictures.HOST_STATES, tunnel_states=pictures.TUNNEL_STATES, verdict=verdict, texts=catalogue())
-    script = (_TEMPLATES / "report.js").read_text("utf-8")
+    script = "\n".join((_TEMPLATES / file).read_text("utf-8") for file in ("report.js", *scripts))
     style = (_TEMPLATES / "report.css").read_text("utf-8")
     return environment.get_template(f"{name}.html.j2").render(
         **values, script=script, style=style, script_hash=_hash(script), style_hash=_hash(style)

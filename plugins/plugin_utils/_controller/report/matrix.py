@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Who can reach whom, as CSV and as a page. The input is a Matrix of topology/access. PRIVATE to the collection."""
+"""Who can reach whom, as CSV. The input is a Matrix of topology/access. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -10,10 +10,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple
 
 from ..texts import t
-from .check_details import CheckDetails
-from .html import render
 
-_LONGEST_TABLE = 2000  # rows on the page
 # A spreadsheet runs a cell that begins so, and names come from tenants.
 _FORMULA_STARTS = ("=", "+", "-", "@", "\t", "\r")
 
@@ -21,7 +18,7 @@ Entry = Mapping[str, Any]
 
 
 class _Row(NamedTuple):
-    """The columns of the CSV file. source_kind: outside, vms, or the ID of a transit."""
+    """The columns of the CSV file. source_kind: outside, vms, or the ID of a transit. Server and project are the destination's."""
 
     destination: str
     id: str
@@ -30,6 +27,8 @@ class _Row(NamedTuple):
     sources: str
     result: str
     services: str
+    server_id: str = ""
+    project_id: str = ""
 
 
 def matrix_csv(matrix: Entry) -> str:
@@ -42,25 +41,16 @@ def matrix_csv(matrix: Entry) -> str:
     return text.getvalue()
 
 
-def matrix_html(matrix: Entry) -> str:
-    """A complete HTML document, with what is open to the outside first. Fragments and ICMP errors are only in the files."""
-    tables: dict[str, list[_Row]] = {"open": [], "inside": []}
-    for row in filter(_is_on_page, _to_destinations(matrix)):
-        tables["open" if row.source_kind == "outside" else "inside"].append(row)
-    transits = list(filter(_is_on_page, _to_transits(matrix)))
-    vms = len({vm["port"] for vm in matrix["vms"]})
-    return render("matrix", CheckDetails(), d=matrix, vms=vms, **tables, transits=transits, longest=_LONGEST_TABLE)
-
-
 def _to_destinations(matrix: Entry) -> Iterator[_Row]:
     for destination in matrix["destinations"]:
         end = destination["name"], destination["id"], _addresses(destination)
+        owner = destination["server"] or "", destination["project"] or ""
         for entry in destination["from_outside"]:
-            yield _Row(*end, "outside", _addresses(entry), *_traffic(entry))
+            yield _Row(*end, "outside", _addresses(entry), *_traffic(entry), *owner)
         for entry in destination["from_vms"]:
-            yield _Row(*end, "vms", ", ".join(entry["vms"]), *_traffic(entry))
+            yield _Row(*end, "vms", ", ".join(entry["vms"]), *_traffic(entry), *owner)
         for entry in destination["from_transits"]:
-            yield _Row(*end, entry["transit"], _addresses(entry), *_traffic(entry))
+            yield _Row(*end, entry["transit"], _addresses(entry), *_traffic(entry), *owner)
 
 
 def _to_transits(matrix: Entry) -> Iterator[_Row]:
@@ -85,10 +75,6 @@ def _addresses(entry: Entry) -> str:
 
 def _traffic(entry: Entry) -> tuple[str, str]:
     return entry["result"], ", ".join(entry["services"])
-
-
-def _is_on_page(row: _Row) -> bool:
-    return row.result != "one_way"
 
 
 def _inert(cell: str) -> str:

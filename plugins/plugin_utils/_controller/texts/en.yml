@@ -30,6 +30,7 @@ nouns:
   other: ["# other", "# others"]
   other kind: ["# other kind", "# other kinds"]
   other reason: ["# other reason", "# other reasons"]
+  server: ["# server", "# servers"]
   sender: ["# sender", "# senders"]
   group: ["# group", "# groups"]
   packet: ["# packet", "# packets"]
@@ -415,7 +416,7 @@ page:
 
 column:
   {reason: reason, hosts: hosts, checks: checks, check: check, layer: layer, finding: finding, until: until, setting: setting, change: change,
-   source: from, destination: to, service: service, vms: VMs, function: function, state: state, detail: detail}
+   function: function, state: state, detail: detail}
 
 picture:
   hosts: Hosts
@@ -961,7 +962,7 @@ connections:
   no_topology_after: "connections were not compared: the later run did not read the rules of the virtual topology"
 
 drawing:
-  no_project: Without a project
+  no_project: without a project
   partial: Only a part of the topology was read. The project may have more servers, networks and routers than are drawn.
   network: network
   router: router
@@ -980,25 +981,50 @@ drawing:
   disabled: disabled
   inactive: port inactive
   unbound: not bound to a host
+  unloadable: a chain or group that it needs is missing
   agent_down: "agent on {host} is down"
   unused_floating: "Floating IPs that are not associated: {addresses}"
   more: ["and {n} more, {marked} of them marked", "and {n} more"]
 
 matrix:
   title: Who can reach whom
-  size: "{vms:VM}. Computed for IPv4, each request with its reply. The files also have fragments and all types of ICMP:"
-  open: Open to the outside
-  closed: Nothing that was simulated is open to the outside.
-  inside: From VMs
-  transits: Transits
+  date: "Topology of {date}"
+  find: Search for a project, server or address
+  loading: Loading. This page needs JavaScript; matrix.csv has the same connections.
+  scope: >-
+    Computed from the virtual topology for IPv4, each request with its reply. No packet was sent, and neither hosts nor guests were
+    checked: troubleshoot and locate do that. The files also have fragments and all types of ICMP.
   transit: "transit {id}"
-  legend: >-
-    A transit is a network or router that many VMs share. A connection through it passes if its sender has it here, and its destination
-    takes it from the address that follows the sender's name.
-  answered: "{services}"
-  on_some_paths: "on some paths: {services}"
-  without_reply: "arrives without a reply: {services}"
+  incomplete: Not everything could be simulated, so more may pass than is listed
+  unread: "not read in full: {lists}"
   unknown: "not simulated: some connections of {sources}, because {reason}"
+
+# For matrix.js, which fills in only {n}.
+matrix_view:
+  open: "Open to the internet ({n})"
+  incoming: "Who reaches it ({n})"
+  outgoing: "Whom it reaches ({n})"
+  projects: "Projects ({n})"
+  found: "Servers, networks and routers ({n})"
+  more: "and {n} more"
+  alike: "and {n} more with the same services"
+  unlike: "and {n} more that differ"
+  broken: "{n} broken"
+  nothing: None found.
+  filter: Filter by name, address or tcp/22
+  choose_service: Choose a service for its trace command, and add your inventory or record. A plain tcp or udp means all ports.
+  any_address: any address
+  on_some_paths: "on some paths:"
+  without_reply: "arrives without a reply:"
+  not_simulated: "Not simulated from here:"
+  no_sender: This port is not active or has no known IPv4 address, so what it reaches was not computed.
+  failed: "This view could not be shown; matrix.csv has the same connections."
+  owner: owner
+  server: server ID
+  port: port ID
+  other_port: other port
+  addresses: addresses
+  state: state
 
 changes:
   new: New causes

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Connections in the comparison of two records, and the matrix as CSV and as a page."""
+"""Connections in the comparison of two records, and the matrix as CSV."""
 
 from __future__ import annotations
 
@@ -13,12 +13,11 @@ from typing import Any
 
 import cloud_cases
 import pytest
-import real_neutron
 import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.comparison_screen import comparison_screen
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.matrix import matrix_csv, matrix_html
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.matrix import matrix_csv
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import access
 from recorded_cloud import uuid
 
@@ -128,17 +127,11 @@ def described(**names: str) -> access.Matrix:
 
 def test_the_csv_file_begins_with_what_is_open_to_the_outside():
     rows = list(csv.DictReader(io.StringIO(matrix_csv(described()))))
-    assert list(rows[0].values()) == ["app1", uuid("port:app1"), "203.0.113.31", "outside", "all", "answered", "icmp, tcp/22"]
+    assert list(rows[0].values())[:7] == ["app1", uuid("port:app1"), "203.0.113.31", "outside", "all", "answered", "icmp, tcp/22"]
+    assert (rows[0]["server_id"], rows[0]["project_id"]) == ("0c8776e7-287f-4d78-b6dd-69f2f16fab95", "987bcab01b929eb2c07877b224215c92")
     assert any(row["address"] == "10.0.2.11" and "web1" in row["sources"] and "tcp/5432" in row["services"] for row in rows)
 
 
-def test_a_tenants_name_is_neither_a_formula_nor_markup():
-    matrix = described(web1="=1+1", db1="<b>db</b>")
+def test_a_tenants_name_is_no_formula():
+    matrix = described(web1="=1+1")
     assert not any(cell.startswith("=") for row in csv.reader(io.StringIO(matrix_csv(matrix))) for cell in row)
-    assert "<b>db</b>" not in matrix_html(matrix)
-    assert "&lt;b&gt;db&lt;/b&gt;" in matrix_html(matrix)
-
-
-def test_the_page_of_the_real_cloud_says_what_was_not_simulated():
-    page = matrix_html(access.matrix(recorded_cloud.topology_of(real_neutron.cloud().midonet)))
-    assert page.index("1 VM without a known IPv4 address: six1") < page.index("Open to the outside") < page.index("From VMs")

@@ -1,5 +1,5 @@
 "use strict";
-// Conveniences only: the page is complete without this script.
+// Conveniences only: a report is complete without this script.
 const words = document.body.dataset;
 
 const field = document.getElementById("search");
@@ -19,7 +19,7 @@ if (field) {
   });
 }
 
-for (const command of document.querySelectorAll(".copy")) {
+function addCopyButton(command) {
   const button = document.createElement("button");
   const label = (word) => Object.assign(button, { textContent: word, ariaLabel: `${word}: ${command.textContent}` });
   label(words.copy);
@@ -30,6 +30,7 @@ for (const command of document.querySelectorAll(".copy")) {
   });
   command.after(" ", button);
 }
+document.querySelectorAll(".copy").forEach(addCopyButton);
 
 // Not every browser unfolds the target of a link by itself.
 function reveal() {

@@ -11,7 +11,15 @@ from .ends import ReceiverKind
 Result = Literal["answered", "on_some_paths", "without_reply", "one_way"]
 
 
-class Vm(TypedDict):
+class Home(TypedDict):
+    server: str | None
+    server_name: str | None
+    project: str | None
+    project_name: str | None
+    routers: list[str]
+
+
+class Vm(Home):
     name: str
     port: str
     address: str
@@ -38,7 +46,7 @@ class FromTransit(Traffic):
     transit: str
 
 
-class Destination(Networks):
+class Destination(Networks, Home):
     name: str
     kind: ReceiverKind
     id: str
@@ -67,5 +75,7 @@ class Matrix(TypedDict):
     vms: list[Vm]
     destinations: list[Destination]
     transits: list[Transit]
+    not_outside: list[str]
+    private_networks: dict[str, list[str]]
     not_simulated: list[Unknown]
     unaddressed: list[str]

@@ -18,7 +18,7 @@ from ..guests import Guest
 from ..model import Topology
 from ..symbolic import OUTSIDE, Connections, Fate, Row, Shared, Term, header_space
 from ..symbolic.wording import EVERY_ADDRESS, Addresses, Wording
-from .description import Destination, FromVms, Matrix, Result, ToTransit, Traffic, Transit, Unknown, Vm
+from .description import Destination, FromVms, Home, Matrix, Result, ToTransit, Traffic, Transit, Unknown, Vm
 from .ends import THE_OUTSIDE, each_address, receiver_kind, receiver_name
 from .snapshot import Snapshot
 
@@ -59,6 +59,8 @@ class _Listing:
             vms=[self._vm(name, guest) for name, guest in guests.items()],
             destinations=sorted(self._destinations.values(), key=_open_ones_first),
             transits=transits,
+            not_outside=sorted(set(self._snapshot.engine.never_outside)),
+            private_networks={router: sorted(networks) for router, networks in self._snapshot.private_networks.items()},
             not_simulated=[self._not_simulated(*unknown, sources) for unknown, sources in self._unknown.items()],
             unaddressed=sorted(names.port(self._topology, port).name for port in self._snapshot.guests.unaddressed),
         )
@@ -199,6 +201,7 @@ class _Listing:
                 id=receiver,
                 addresses=list(addresses.prefixes),
                 excepted=list(addresses.excepted),
+                **self._home(receiver),
                 from_outside=[],
                 from_vms=[],
                 from_transits=[],
@@ -207,7 +210,18 @@ class _Listing:
 
     def _vm(self, name: str, guest: Guest) -> Vm:
         network = names.device(self._topology, self._topology.ports[guest.port_id].device_id)
-        return Vm(name=name, port=guest.port_id, address=guest.address, network=network.name)
+        return Vm(name=name, port=guest.port_id, address=guest.address, network=network.name, **self._home(guest.port_id))
+
+    def _home(self, end: str) -> Home:
+        router = self._topology.routers.get(end)
+        owner = self._topology.directory.owner(None, router.project) if router else self._topology.owner(end)
+        return Home(
+            server=owner.server,
+            server_name=owner.server_name,
+            project=owner.project,
+            project_name=owner.project_name,
+            routers=[device for device in self._snapshot.home_of(end) if device in self._snapshot.private_networks],
+        )
 
     def _not_simulated(self, reason: str, connections: Connections, sources: list[str]) -> Unknown:
         blocks = self._wording.blocks(connections, clients=self._snapshot.engine.outside_addresses)

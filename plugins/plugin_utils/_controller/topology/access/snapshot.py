@@ -46,7 +46,7 @@ class Snapshot:
 
     def outside_for(self, end: str, variable: AddressVariable) -> Connections:
         """The addresses outside, without those that the private networks of a port's own routers hide."""
-        own = frozenset(prefix for router in self.home_of(end) for prefix in self._private_networks.get(router, ()))
+        own = frozenset(prefix for router in self.home_of(end) for prefix in self.private_networks.get(router, ()))
         return self.outside(variable) - variable.within(own)
 
     @cached_property
@@ -54,10 +54,10 @@ class Snapshot:
         """The private networks that some router is linked to, or sends to a next hop in the cloud."""
         links = {port.id for port in self.topology.router_ports if port.peer_id}
         routed = {route.destination for route in self.topology.routes.known if route.port_id in links}
-        return frozenset(filter(_is_private, routed)).union(*self._private_networks.values())
+        return frozenset(filter(_is_private, routed)).union(*self.private_networks.values())
 
     @cached_property
-    def _private_networks(self) -> dict[str, set[str]]:
+    def private_networks(self) -> dict[str, set[str]]:
         """By router, those that it is linked to."""
         networks: dict[str, set[str]] = {}
         for port in self.topology.router_ports:

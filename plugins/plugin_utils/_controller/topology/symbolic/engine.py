@@ -83,10 +83,11 @@ class Engine:
 
     def outside(self, address: AddressVariable) -> Connections:
         """Where an address is neither reserved nor one of the cloud's public ones. A tenant's private addresses may exist outside too."""
-        return ~self._context.within_any(address, self._never_outside)
+        return ~self._context.within_any(address, self.never_outside)
 
     @cached_property
-    def _never_outside(self) -> list[str]:
+    def never_outside(self) -> list[str]:
+        """The reserved networks, and the cloud's public addresses and networks."""
         topology, neutron = self.topology, self.topology.neutron
         prefixes: list[str | None] = [*_NEVER_OUTSIDE]
         prefixes += [subnet.prefix for subnet in neutron.subnets.values() if subnet.network_id in neutron.external_networks]

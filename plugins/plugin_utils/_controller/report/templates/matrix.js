@@ -1,0 +1,244 @@
+// The views of matrix.html. The part of the address after # chooses one, so links, bookmarks and the back button work.
+// Names are a tenant's free text. They get into the page as text nodes, or in drawings that the template has escaped.
+
+const FIRST_ROWS = 12;
+const FURTHER_ROWS = 200;
+const MOST_UNFOLDED = 3;
+const view = document.getElementById("view");
+const finder = document.getElementById("find");
+const texts = JSON.parse(document.getElementById("texts").textContent);
+const collator = new Intl.Collator("en", { numeric: true });
+const unpacked = {};
+let projects, ends; // by ID; matrix_page.py has their fields
+
+// A block is unpacked only when a view needs it, so that a large page opens quickly.
+function unpack(id) {
+  if (!unpacked[id]) {
+    const binary = atob(document.getElementById(id).textContent);
+    const bytes = new Uint8Array(binary.length).map((_zero, at) => binary.charCodeAt(at));
+    unpacked[id] = new Response(new Response(bytes).body.pipeThrough(new DecompressionStream("deflate"))).json();
+  }
+  return unpacked[id];
+}
+
+// Building blocks
+
+function element(tag, properties, ...children) {
+  const made = Object.assign(document.createElement(tag), properties);
+  made.append(...children);
+  return made;
+}
+
+const say = (name, number) => texts[name].replace("{n}", number.toLocaleString("en"));
+const note = (...children) => element("p", { className: "small soft" }, ...children);
+const link = (kind, id, text) => element("a", { href: `#${new URLSearchParams({ [kind]: id })}` }, element("bdi", {}, text));
+const projectLink = (id) => (projects.has(id) ? link("project", id, projects.get(id).title) : "");
+const panel = (id, title, ...children) => element("section", { id, className: "panel" }, element("h2", {}, title), ...children);
+const wordsOf = (text) => text.toLowerCase().split(/\s+/).filter(Boolean);
+
+// The first items, and a button that adds more. label: the name of that button's text.
+function list(items, rowOf, first = FIRST_ROWS, label = "more") {
+  if (!items.length) return note(texts.nothing);
+  const rows = element("ul", { className: "rows" });
+  const more = element("button", { className: label, onclick: () => add(FURTHER_ROWS) });
+  function add(count) {
+    rows.append(...items.slice(rows.children.length, rows.children.length + count).map(rowOf));
+    const left = items.length - rows.children.length;
+    Object.assign(more, { hidden: !left, textContent: say(label, left) });
+  }
+  add(first);
+  return element("div", {}, rows, more);
+}
+
+// rank gives a number for each item. Those with the same keep their order.
+function sorted(items, rank) {
+  return items.map((item) => [rank(item), item]).sort(([one], [other]) => one - other).map(([, item]) => item);
+}
+
+function searchText({ id, name, server, project, addresses }) {
+  return [`${projects.get(project)?.name}/${name}`, id, `${project}/${server}`, ...addresses].join(" ").toLowerCase();
+}
+
+// home: the project that the view is about, which goes without saying.
+function endCell(end, addresses, home) {
+  const name = end.is_port ? link("port", end.id, end.name) : element("bdi", {}, end.name);
+  const project = end.project === home ? "" : note(projectLink(end.project));
+  return element("div", {}, element("b", {}, name), " ", addresses === end.name ? "" : addresses, project);
+}
+
+// Connections
+
+function connectionRow(connection, home) {
+  const { from, to, result, services } = connection;
+  const command = element("p", { className: "command", hidden: true });
+  function showCommand(service) {
+    const code = element("code", { className: "copy" }, traceCommand(connection, service, ends.get(to.id).addresses));
+    command.replaceChildren(code);
+    command.hidden = false;
+    addCopyButton(code);
+  }
+  const cell = (end) => endCell(ends.get(end.id), end.text === "all" ? texts.any_address : end.text, home);
+  const buttons = services.map((service) => element("button", { onclick: () => showCommand(service) }, serviceText(service)));
+  const offered = element("div", { className: "services" }, result === "answered" ? "" : texts[result], ...buttons);
+  return element("li", { className: "connection" }, cell(from), cell(to), offered, command);
+}
+
+// tcp/22 also finds tcp and tcp/1-1024, and an address the networks that hold it.
+function matches({ from, to, services }, word) {
+  const isService = /^(icmp|(tcp|udp|sctp)(\/\d+)?)$/.test(word);
+  if (isService) return commonServices(services, [parseService(word)]).length > 0;
+  const isAddress = /^\d+(\.\d+){3}$/.test(word);
+  if (isAddress) return [from, to].some((end) => has(end.spans, addressNumber(word)) || ends.get(end.id).addresses.includes(word));
+  return [from, to].some((end) => `${end.text} ${searchText(ends.get(end.id))}`.includes(word));
+}
+
+// The outside, the project's own, and then the others; servers before routers.
+function distance(id, home) {
+  if (id === OUTSIDE) return 0;
+  const end = ends.get(id);
+  return (end.project === home ? 1 : 3) + (end.is_port ? 0 : 1);
+}
+
+// Connections that differ only in their far end are folded behind the first of them. far: "from" or "to".
+function connectionList(connections, far, home) {
+  const near = far === "from" ? "to" : "from";
+  const groups = new Map();
+  for (const connection of connections) {
+    const key = [distance(connection[far].id, home), connection[near].text, connection.result, connection.services.map(serviceText)].join();
+    if (!groups.has(key)) groups.set(key, []);
+    groups.get(key).push(connection);
+  }
+  const rowOf = (connection) => connectionRow(connection, home);
+  const groupRow = (group) => element("li", {}, list(group, rowOf, group.length > MOST_UNFOLDED ? 1 : MOST_UNFOLDED, "alike"));
+  return list([...groups.values()], groupRow, FIRST_ROWS, "unlike");
+}
+
+function connectionPanel(id, connections, far, home) {
+  const ordered = sorted(connections, (connection) => distance(connection[far].id, home));
+  const found = element("div", {}, connectionList(ordered, far, home));
+  const filter = element("input", { type: "search", placeholder: texts.filter, ariaLabel: texts.filter });
+  filter.hidden = ordered.length <= FIRST_ROWS;
+  filter.oninput = () => {
+    const wanted = wordsOf(filter.value);
+    found.replaceChildren(connectionList(ordered.filter((connection) => wanted.every((word) => matches(connection, word))), far, home));
+  };
+  return panel(id, say(id, ordered.length), ordered.length ? note(texts.choose_service) : "", filter, found);
+}
+
+function peerPanel(id, connections, far, home) {
+  connections.sort((one, other) => collator.compare(ends.get(one[far].id).name, ends.get(other[far].id).name));
+  return connectionPanel(id, connections, far, home);
+}
+
+// Of one project, or of all. What everybody reaches comes first, and among that what has the most open ports.
+async function openPanel(home) {
+  const matrix = new Matrix(await unpack("open-data"));
+  const destinations = matrix.destinations.filter((destination) => home === undefined || ends.get(destination.id).project === home);
+  const widestFirst = sorted(matrix.fromOutside(destinations), ({ services }) => -openPorts(services));
+  return connectionPanel("open", sorted(widestFirst, ({ from }) => !from.text.startsWith("all")), "to", home);
+}
+
+// Projects
+
+function projectRow(project) {
+  const marks = project.broken ? element("span", { className: "mark-fail" }, say("broken", project.broken)) : "";
+  return element("li", {}, element("b", {}, projectLink(project.id)), " ", element("span", { className: "soft" }, project.size), " ", marks);
+}
+
+async function drawingPanel(project, chosenPort) {
+  const drawing = element("div", { innerHTML: (await unpack("drawings-data"))[project.id] });
+  const chosen = [...drawing.querySelectorAll("a")].find((box) => parameters(box.hash).get("port") === chosenPort);
+  chosen?.classList.add("chosen");
+  chosen?.closest("details")?.toggleAttribute("open");
+  const facts = note([project.size, project.name && project.id].filter(Boolean).join(" · "));
+  return panel("drawing", project.title, facts, drawing, document.getElementById("legend").content.cloneNode(true));
+}
+
+// Views. Each is a list of panels.
+
+async function startView() {
+  return [await openPanel(), panel("projects", say("projects", projects.size), list([...projects.values()], projectRow))];
+}
+
+function searchView(asked) {
+  const wanted = wordsOf(asked);
+  const isFound = (text) => wanted.every((word) => text.toLowerCase().includes(word));
+  const isExact = (...values) => values.some((value) => value.toLowerCase() === wanted.join(" "));
+  const ofProjects = [...projects.values()].filter((project) => isFound(`${project.name} ${project.id}`));
+  const ofEnds = [...ends.values()].filter((end) => end.id !== OUTSIDE && isFound([searchText(end), ...end.also].join(" ")));
+  // An address or UUID wins over a name that looks like one.
+  const rank = (end) => (isExact(end.id, end.server, ...end.addresses, ...end.also) ? 0 : 1 + !isExact(end.name));
+  const endRow = (end) => element("li", {}, endCell(end, [...end.addresses, ...end.also].join(", ")));
+  const projectList = list(sorted(ofProjects, (project) => !isExact(project.name)), projectRow);
+  return [
+    ofProjects.length ? panel("found-projects", say("projects", ofProjects.length), projectList) : "",
+    panel("found", say("found", ofEnds.length), list(sorted(ofEnds, rank), endRow)),
+  ];
+}
+
+async function projectView(project) {
+  return [await drawingPanel(project), await openPanel(project.id)];
+}
+
+async function portView(port) {
+  const data = await unpack("matrix-data");
+  const matrix = new Matrix(data);
+  const senders = data.vms.filter((vm) => vm.port === port.id);
+  const unknown = data.not_simulated.filter((entry) => senders.some((vm) => entry.sources.includes(vm.name)));
+  const caveats = unknown.map((entry) => `${texts.not_simulated} ${entry.connections.join("; ")}: ${entry.reason}`);
+  if (!senders.length) caveats.push(texts.no_sender);
+  return [
+    panel("port", port.name, portFacts(port), ...caveats.map((text) => element("p", { className: "card unknown small" }, text))),
+    peerPanel("incoming", matrix.to(port.id), "from", port.project),
+    peerPanel("outgoing", matrix.from(port.id), "to", port.project),
+    await drawingPanel(projects.get(port.project), port.id),
+  ];
+}
+
+function portFacts(port) {
+  const siblings = [...ends.values()].filter((end) => port.server && end.server === port.server && end !== port);
+  const facts = [
+    [texts.owner, projectLink(port.project)],
+    [texts.addresses, port.addresses.join(", ")],
+    [texts.server, port.server],
+    [texts.port, port.id],
+    ...siblings.map((other) => [texts.other_port, link("port", other.id, other.addresses.join(", ") || other.id)]),
+    ...port.marks.map(([status, text]) => [texts.state, element("span", { className: `mark-${status}` }, text)]),
+  ];
+  const known = facts.filter(([, value]) => value);
+  return element("dl", {}, ...known.flatMap(([label, value]) => [element("dt", {}, label), element("dd", {}, value)]));
+}
+
+const parameters = (hash) => new URLSearchParams(hash.slice(1));
+
+async function viewOf(asked) {
+  const index = await unpack("index-data");
+  projects ??= new Map(index.projects.map((project) => [project.id, project]));
+  ends ??= new Map(index.ends.map((end) => [end.id, end]));
+  if (ends.get(asked.get("port"))?.is_port) return portView(ends.get(asked.get("port")));
+  if (projects.has(asked.get("project"))) return projectView(projects.get(asked.get("project")));
+  // A bookmark of something that is gone becomes a search that finds nothing.
+  const [sought] = asked.values();
+  return sought ? searchView(sought) : startView();
+}
+
+async function show() {
+  const { hash } = location;
+  view.ariaBusy = true;
+  finder.value = parameters(hash).get("find") ?? "";
+  const panels = await viewOf(parameters(hash)).catch((error) => [element("p", { className: "card" }, `${texts.failed} ${error}`)]);
+  if (hash !== location.hash) return; // the reader has gone on meanwhile
+  view.replaceChildren(...panels);
+  view.ariaBusy = false;
+  scrollTo(0, 0);
+}
+
+finder.hidden = false;
+finder.addEventListener("input", () => {
+  // One step in the history for a search, not one for each letter.
+  const method = parameters(location.hash).has("find") ? "replaceState" : "pushState";
+  history[method](null, "", `#${new URLSearchParams({ find: finder.value })}`);
+  show();
+});
+addEventListener("hashchange", show);
+show();

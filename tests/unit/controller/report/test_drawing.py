@@ -1,0 +1,79 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What the drawing of a project holds."""
+
+from __future__ import annotations
+
+from itertools import pairwise
+
+import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.drawing import Drawing, Drawings, Node
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import Row, locate_html
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.guests import Guests
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Bridge, Port, Router, Topology
+from recorded_cloud import uuid
+
+from ..topology.symbolic.test_agreement import CLOUDS
+
+WEB1 = uuid("port:web1")
+
+
+def outline(node: Node) -> str:
+    below = ", ".join(map(outline, (*node.ports, *node.children)))
+    name = "balancer" if node.kind == "balancer" else node.name
+    return f"{name} ({below})" if below else name
+
+
+def page_of(drawing: Drawing, *chosen: str) -> str:
+    return locate_html("title", "", Row("verdict", "pass", ""), [], drawing, chosen)
+
+
+def test_a_project_is_drawn_with_its_way_out_and_without_its_neighbours():
+    topology = CLOUDS["5.6.0"]()
+    drawing = Drawings(topology, {}).of(topology.ports[WEB1].project)
+    [tree] = drawing.trees
+    assert outline(tree) == "edge (public (r-alpha (alpha-db (db1), alpha-web (tool1, vpn1, web1, web2, web-vip, balancer))))"
+    assert [node.name for node in drawing.nodes() if node.is_foreign] == ["edge", "public"]
+    assert {node.name: node.floating for node in drawing.nodes() if node.floating} == {"web1": ["203.0.113.21"], "db1": ["203.0.113.22"]}
+    assert "balances 10.0.1.50:80 to 10.0.1.11:80, 10.0.1.12:80" in page_of(drawing)
+    assert "Only a part" not in page_of(drawing)
+
+
+@pytest.mark.parametrize("name", CLOUDS)
+def test_each_device_and_running_vm_belongs_to_one_drawing(name):
+    topology = CLOUDS[name]()
+    cloud = Drawings(topology, {})
+    drawn = [node.id for project in cloud.projects() for node in cloud.of(project).nodes() if not node.is_foreign]
+    assert len(drawn) == len(set(drawn))
+    assert {*topology.routers, *topology.bridges, *Guests(topology).by_port} <= set(drawn)
+
+
+def test_an_inactive_port_is_marked_but_not_as_broken():
+    topology = CLOUDS["5.6.0"]()
+    topology.ports[uuid("port:db1")].active = False
+    drawing = Drawings(topology, {topology.ports[WEB1].server: "crashed"}).of(topology.ports[WEB1].project)
+    marks = {node.name: node.marks for node in drawing.nodes() if node.marks}
+    assert marks == {"web1": [("fail", "crashed")], "db1": [("off", "port inactive")]}
+
+
+def test_a_long_list_is_folded_but_not_what_is_chosen_or_broken():
+    topology = Topology(is_part=True)
+    topology.bridges.fill([Bridge("net")])
+    topology.ports.fill(Port(f"p{number}", "bridge", "net", host_id="host", interface=f"tap{number}") for number in range(80))
+    topology.link()
+    shown, folded = page_of(Drawings(topology, {"p70": "lost"}).of(None), "p60").split("<summary>and 60 more</summary>")
+    assert "tap60" in shown and "tap70" in shown
+    assert folded.count("<li>") == 60
+    assert "Only a part of the topology was read" in shown
+
+
+def test_a_long_ring_of_routers_is_drawn_in_pieces():
+    topology = Topology()
+    routers = [f"r{number}" for number in range(300)]
+    topology.routers.fill(map(Router, routers))
+    links = [ends for pair in pairwise([*routers, "r0"]) for ends in (pair, pair[::-1])]
+    topology.ports.fill(Port(f"{near}-{far}", "router", near, peer_id=f"{far}-{near}") for near, far in links)
+    topology.link()
+    drawing = Drawings(topology, {}).of(None)
+    assert len(drawing.trees) > 1
+    assert page_of(drawing).count("link to r") == len(links)

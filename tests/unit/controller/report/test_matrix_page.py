@@ -1,0 +1,185 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The page of the matrix in Chromium: how it is used, and its answers against real packets and the simulator."""
+
+from __future__ import annotations
+
+import json
+import lzma
+import re
+from collections.abc import Iterator
+from itertools import product
+from pathlib import Path
+from typing import Any
+
+import pytest
+import recorded_cloud
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import trace
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service, parse_service
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.matrix_page import matrix_html
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import access, reachability
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.access import listing
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Owner, Topology
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import Traffic, build_question
+from chromium import CHROMIUM, DRIVER, Browser
+from compare_cases import has_address, has_service
+from recorded_cloud import uuid
+
+from ..topology.symbolic.test_agreement import CLOUDS, WHOLE_CLOUD, whole_cloud
+
+pytestmark = pytest.mark.skipif(not (CHROMIUM and DRIVER), reason="Chromium or its driver is not installed")
+
+HOSTILE = '</script><img src=x onerror=alert(1)>"{{7*7}}' + "W" * 200
+# The rows of each port's two lists, in the words that the page shows.
+READ_ROWS = """
+const matrix = new Matrix(await unpack("matrix-data"));
+const rows = (connection) => connection.services.map((service) => ({
+  sender: connection.from.id, client: connection.from.text, receiver: connection.to.id, server: connection.to.text,
+  result: connection.result, service: serviceText(service),
+  command: traceCommand(connection, service, ends.get(connection.to.id).addresses),
+}));
+return JSON.stringify(["to", "from"].map((way) => [...ends.keys()].flatMap((id) => matrix[way](id)).flatMap(rows)));
+"""
+
+
+@pytest.fixture(name="browser", scope="module")
+def started_browser() -> Iterator[Browser]:
+    with Browser() as browser:
+        yield browser
+
+
+def open_page(browser: Browser, topology: Topology, folder: Path) -> None:
+    page = folder / "matrix.html"
+    page.write_text(matrix_html(topology, access.matrix(topology), "2026-11-22T03:14:15Z"), "utf-8")
+    browser.get(page.as_uri())
+    browser.one("#view[aria-busy=false]")
+
+
+def rows_of(browser: Browser, topology: Topology, folder: Path) -> list[dict[str, str]]:
+    """Both ends of a connection must list it."""
+    open_page(browser, topology, folder)
+    incoming, outgoing = json.loads(browser.execute_script(READ_ROWS))
+    assert sorted(str(row) for row in incoming if row["sender"] != "outside") == sorted(map(str, outgoing))
+    return incoming
+
+
+def named_cloud() -> Topology:
+    topology = CLOUDS["5.6.0"]()
+    for port_name, name in {"web1": "shop-1", "db1": HOSTILE, "tool1": "203.0.113.21"}.items():
+        port = topology.ports[uuid(f"port:{port_name}")]
+        topology.directory.add([Owner(port.server, name, port.project, "acme")])
+    return topology
+
+
+def test_search_choose_and_follow_a_link_on_a_phone(browser, tmp_path):
+    shop, database = uuid("port:web1"), uuid("port:db1")
+    browser.resize(360)
+    open_page(browser, named_cloud(), tmp_path)
+    assert browser.texts("h2")[0].startswith("Open to the internet")
+    assert "2026-11-22 03:14 UTC" in browser.one("header").text
+
+    browser.one("#find").send_keys("ACME")
+    browser.one("#found-projects a").click()
+    browser.one("#drawing .legend")
+    assert browser.texts(".flag b") == ["public", "alpha-db", "alpha-web"]
+    assert HOSTILE in browser.texts(".box b")
+    assert not browser.overflows()
+
+    browser.one(f"#drawing a[href$='{shop}']").click()
+    browser.one("#outgoing input").send_keys("10.0.2.11 tcp/5432")
+    browser.find_element("xpath", "//*[@id='outgoing']//button[.='tcp/5432']").click()
+    options = f"-e midonet_from=10.0.1.11@{shop} -e midonet_to=10.0.2.11@{database} -e midonet_service=tcp/5432"
+    assert browser.texts("code") == [f"ansible-playbook midonet.diagnostics.trace {options}"]
+
+    browser.one(f"#outgoing a[href$='{database}']").click()
+    browser.one(f".chosen[href$='{database}']")
+    assert browser.texts("#port h2") == [HOSTILE]
+    assert "shop-1" in browser.texts("#incoming b")
+    assert not browser.overflows()
+
+    browser.back()
+    browser.one(f".chosen[href$='{shop}']")
+    folded = len(browser.texts("#outgoing .connection"))
+    for button in browser.find_elements("css selector", "#outgoing .rows + button:not([hidden])"):
+        button.click()
+    unfolded = len(browser.texts("#outgoing .connection"))
+    assert folded < unfolded
+    assert browser.texts("#outgoing h2") == [f"Whom it reaches ({unfolded})"]
+
+    browser.one("#find").send_keys("203.0.113.21")
+    assert browser.texts("#found b") == ["shop-1", "203.0.113.21"]
+    assert [entry for entry in browser.get_log("browser") if entry["level"] == "SEVERE"] == []
+
+
+def test_the_page_says_what_was_not_simulated(browser, tmp_path):
+    open_page(browser, CLOUDS["real Neutron"](), tmp_path)
+    browser.one("#gaps summary").click()
+    assert "1 VM without a known IPv4 address: six1" in browser.one("#gaps").text
+    browser.one("#find").send_keys("six1")
+    browser.one("#found a").click()
+    assert "what it reaches was not computed" in browser.one("#port").text
+
+
+def holds(text: str, address: str) -> bool:
+    included, _but, excepted = text.partition(" but ")
+    return has_address(included.split(", "), excepted.split(", ") if excepted else [], address)
+
+
+@pytest.mark.parametrize(("name", "has_transits"), [("healthy", False), ("changed-2", True)])
+def test_the_page_has_each_real_connection_and_no_other(name, has_transits, browser, tmp_path, monkeypatch):
+    monkeypatch.setattr(listing, "_is_crowded", lambda _senders, _receivers: has_transits)
+    topology = whole_cloud(name, tmp_path)
+    rows = [row for row in rows_of(browser, topology, tmp_path) if row["result"] == "answered"]
+    names = {port.id: port.name for port in topology.neutron.ports.values()}
+    hosts_outside = {"outside": "100.64.9.9", "office": "100.64.7.7"}
+
+    def is_from(row: dict[str, str], sender: str) -> bool:
+        if sender in hosts_outside:
+            return row["sender"] == "outside" and holds(row["client"], hosts_outside[sender])
+        return names.get(row["sender"]) == sender
+
+    for connection, answer in json.loads(lzma.decompress((WHOLE_CLOUD / "packets.json.xz").read_bytes()))[name].items():
+        sender, server, service = connection.split()
+        between = [row for row in rows if is_from(row, sender) and holds(row["server"], server)]
+        found = {names.get(row["receiver"], row["receiver"]) for row in between if has_service([row["service"]], parse_service(service))}
+        if server not in hosts_outside.values():
+            found.discard("outside")
+        assert bool(found) == bool(answer), connection
+        assert not answer or answer == "pong" or found == {answer.split()[0]}, connection
+
+
+def verdict_of(topology: Topology, command: str) -> str:
+    """As trace reads the options and simulates."""
+    options = dict(re.findall(r"-e midonet_(\w+)=(\S+)", command))
+    ends = [trace.resolve_endpoint(topology, options[end]) for end in ("from", "to")]
+    question = build_question(topology, *ends, Traffic(parse_service(options["service"])))
+    return reachability.verdict_of(reachability.round_trips(topology, question, reachability.Undecided(topology))).value
+
+
+def contradicted(topology: Topology, rows: list[dict[str, str]]) -> list[Any]:
+    expected = {"answered": "reaches", "on_some_paths": "depends", "without_reply": "blocked"}
+    verdicts = ((row, verdict_of(topology, row["command"])) for row in rows)
+    return [(row, verdict) for row, verdict in verdicts if verdict != expected[row["result"]]]
+
+
+@pytest.mark.parametrize("name", ["5.6.0", "Eucalyptus", "2015.06"])
+def test_trace_confirms_each_command(name, browser, tmp_path, monkeypatch):
+    monkeypatch.setattr(listing, "_is_crowded", lambda _senders, _receivers: True)
+    topology = CLOUDS[name]()
+    rows = rows_of(browser, topology, tmp_path)
+    assert rows
+    assert contradicted(topology, rows) == []
+
+
+def test_a_transit_passes_the_services_that_both_sides_have(browser, tmp_path):
+    words = ["icmp", "tcp", "tcp/22", "tcp/20-80", "tcp/80-90 from port 5-9 or 53", "tcp from port 9-60", "udp/53", "sctp", "sctp/22"]
+    words += ["protocol 47", "other protocols", "other protocols but 47 and sctp", "other protocols but 48 and 50"]
+    services = [*map(Service, (1, 47, 48, 50, 112)), *(Service(*fields) for fields in product((6, 17, 132), (22, 53, 80, 81), (5, 9, 53)))]
+    open_page(browser, recorded_cloud.topology(), tmp_path)
+    pairs = list(product(words, words))
+    common = "commonServices([parseService(one)], [parseService(other)]).map((both) => [serviceText(both), exampleService(both)])"
+    for pair, found in zip(pairs, browser.execute_script(f"return arguments[0].map(([one, other]) => {common})", pairs), strict=True):
+        examples = dict(found)
+        for service in services:
+            assert has_service(examples, service) == all(has_service([word], service) for word in pair), (pair, service)
+        assert all(has_service([word], parse_service(example)) for word in pair for example in examples.values()), pair
