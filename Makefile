@@ -276,6 +276,10 @@ bench-traces: .venv/.lint ## compare trace at 10,000 and 20,000 ports with an ea
 bench-reachability: .venv/.lint ## time the matrix, compare and analyse of up to 50,000 ports against an earlier commit (ARGS="--only matrix")
 	.venv/bin/python benchmarks/reachability.py bdf7936b $(ARGS)
 
+.PHONY: bench-page
+bench-page: .venv/.lint ## size and opening time of the page of the matrix at 10,000 ports (Chromium and its driver; ARGS="--keep FOLDER")
+	.venv/bin/python benchmarks/page.py $(ARGS)
+
 .PHONY: bench-connectivity
 bench-connectivity: .venv/.lint ## the time that the connectivity test adds in a running lab, and a host's peers at 50 and 500 hosts (root)
 	PYTHONPATH=.build .venv/bin/python benchmarks/connectivity.py $(ARGS)
