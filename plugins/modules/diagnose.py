@@ -12,7 +12,7 @@ author:
 version_added: 1.0.0
 description:
   - Evaluates any remaining checks, separates causes from symptoms and prints the result. Writes C(diagnosis.json), C(report.html),
-    C(report.md), C(junit.xml) and C(screen.txt) to the record.
+    C(report.md), C(affected.csv), C(junit.xml) and C(screen.txt) to the record.
   - Publishes C(midonet_outcome), C(midonet_summary), C(midonet_causes) and C(midonet_report) like M(ansible.builtin.set_stats).
   - Does not fail because of findings; that is what M(midonet.diagnostics.verdict) is for.
 options:

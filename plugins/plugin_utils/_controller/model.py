@@ -175,7 +175,7 @@ HURT_PORTS = "vm_ports"
 
 
 class Vm(NamedTuple):
-    """A VM whose port is bound to a host. host: its inventory name, or empty."""
+    """A port of a VM. host: its inventory name, or empty. interface: empty if the port is not bound."""
 
     port: str
     name: str
@@ -184,6 +184,11 @@ class Vm(NamedTuple):
     network_id: str
     network: str
     floating_ips: Sequence[str]
+    has_way_out: bool = False  # it can exchange packets with the outside while the gateways work
+    server: str | None = None
+    server_name: str | None = None
+    project: str | None = None
+    project_name: str | None = None
 
 
 @dataclass(frozen=True)

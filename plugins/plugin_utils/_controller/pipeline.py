@@ -5,7 +5,7 @@
     plan        the answers of round 1 → the parameters of round 2
     evaluate    one role's checks → findings/<role>.json
     diagnose    all findings → diagnosis.json
-    render      the diagnosis → report.html, report.md, junit.xml, screen.txt
+    render      the diagnosis → report.html, report.md, affected.csv, junit.xml, screen.txt
     compare     two records → comparison.json, comparison.html
 
 Findings are kept in the record and made again only when one of their inputs has changed, so steps can run in different processes, or be

@@ -27,7 +27,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.sp
 sys.path.insert(0, str(Path(__file__).parents[3] / "testbed"))
 from simulator import generate, write
 
-DERIVED = ("diagnosis.json", "hosts.json", "report.html", "report.md", "junit.xml", "screen.txt", "findings")
+DERIVED = ("diagnosis.json", "hosts.json", "report.html", "report.md", "affected.csv", "junit.xml", "screen.txt", "findings")
 HEAD = "Filesystem 1024-blocks Used Available Capacity Mounted on\n"
 HEALTHY = HEAD + "/dev/sda1 41152736 9152736 30152736 24% /\n"
 FULL = HEAD + "/dev/sda1 41152736 41152736 0 100% /\n"

@@ -17,7 +17,7 @@ from ..checks import Check
 from ..fleet.index import Fleet, index_hosts
 from ..fleet.providers import providers
 from ..fleet.topology.problems import recent_changes
-from ..fleet.topology.vms import bound_vms
+from ..fleet.topology.vms import all_vms
 from ..host_facts import topology_of
 from ..model import Function, Vm, crash_text
 from ..record.record import Record, RecordError
@@ -122,7 +122,7 @@ class LoadedFacts:
 
     def _vms(self) -> list[Vm]:
         try:
-            return bound_vms(self.indexed())
+            return all_vms(self.indexed())
         except Exception as error:  # the causes hold without them
             self.errors.append(f"listing the VMs: {crash_text(error)}")
             return []

@@ -9,11 +9,12 @@ from functools import lru_cache
 from itertools import chain
 from typing import Any
 
-from ..model import Finding, crash_text
+from ..model import Finding, Vm, crash_text
 from ..record.findings import CheckResults
 from ..record.record import Record, RecordError, evidence_file_of
 from ..report.check_details import CheckDetails
 from ..report.html import html
+from ..report.impact import affected_csv
 from ..report.junit import junit
 from ..report.markdown import markdown
 from ..report.pictures import checks_drawn
@@ -37,6 +38,7 @@ def write_reports(record: Record, diagnosis: Mapping[str, Any], width: int) -> l
     renderers: dict[str, Callable[[], Iterable[str]]] = {
         "screen.txt": lambda: [screen(diagnosis, width, report="report.html")],
         "junit.xml": lambda: _junit_report(diagnosis, results, hosts),
+        "affected.csv": lambda: [affected_csv(diagnosis["causes"], (Vm(*fields) for fields in hosts.vms))],
         "report.md": lambda: [markdown(diagnosis, quote)],
         "report.html": lambda: [html(diagnosis, quote, hosts.labels, to_draw, working_tunnels, meanings(rules.checks))],
     }

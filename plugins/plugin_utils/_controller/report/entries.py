@@ -9,6 +9,11 @@ from typing import Any
 
 from ..model import Finding
 from ..texts import t
+from ..topology.explain import names
+from ..topology.model import Owner
+from .plain import plain
+
+_MOST_PROJECTS = 2
 
 FindingKey = tuple[str, ...]
 
@@ -40,4 +45,18 @@ def impact_of(cause: Mapping[str, Any]) -> str:
     impact = cause["impact"]
     if not impact["vm_count"]:
         return ""
-    return t("cause.impact", vms=impact["vm_count"], networks=impact["network_count"], floating=impact["floating_ip_count"])
+    counts = t("cause.impact", vms=impact["vm_count"], networks=impact["network_count"], floating=impact["floating_ip_count"])
+    return t("cause.impact_whose", impact=counts, whose=plain(_whose(impact)))
+
+
+def _whose(impact: Mapping[str, Any]) -> str:
+    """The one server that is hurt, or the projects with most VMs; empty if none is known."""
+    projects = impact["projects"]
+    if impact["vm_count"] == 1:
+        vm = impact["vms"][0]
+        return names.owner(Owner(vm["server"], vm["server_name"], vm["project"], projects[0]["name"] if projects else None))
+    listed = [
+        t("cause.impact_project", n=project["vm_count"], project=names.owner(Owner(project=project["id"], project_name=project["name"])))
+        for project in projects[:_MOST_PROJECTS]
+    ]
+    return t("cause.impact_projects", listed=", ".join(listed), more=len(projects) - len(listed))

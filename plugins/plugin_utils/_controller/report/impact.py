@@ -1,23 +1,27 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Who lies behind a cause: VMs, their networks and their floating IPs. PRIVATE to the collection: may change without notice."""
+"""Who lies behind a cause: VMs, their projects, networks and floating IPs. PRIVATE to the collection: may change without notice."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from functools import cached_property
+from typing import Any
 
 from ..model import HURT_PORTS, Cause, Finding, Vm
+from ..topology.model import group_by
 from .check_details import CheckDetails
-from .plain import natural
-from .types import Impact
+from .plain import natural, plain
+from .spreadsheet import as_csv
+from .types import HurtProject, HurtVm, Impact
 
 _MOST_LISTED = 1000
 _OUTSIDE = object()
+_COLUMNS = ("project", "project_id", "server", "server_id", "port_id", "vm", "floating_ips", "network", "host", "cause", "title")
 
 
 class Cloud:
-    """The running VMs, and the gateways."""
+    """The VMs, and the gateways."""
 
     def __init__(self, vms: Sequence[Vm], gateways: Iterable[str], details: CheckDetails) -> None:
         self._impact_of = details.having("impact")
@@ -29,7 +33,7 @@ class Cloud:
         """By port, by host, and by host and interface."""
         places: dict[object, list[Vm]] = {}
         for vm in self._vms:
-            for place in (vm.port, vm.host, (vm.host, vm.interface)):
+            for place in (vm.port, vm.host, (vm.host, vm.interface)) if vm.interface else (vm.port,):
                 places.setdefault(place, []).append(vm)
         return places
 
@@ -44,14 +48,13 @@ class Cloud:
         hurt = {vm.port: vm for finding in by_place.values() for vm in self._behind(finding)}
         vms = sorted(hurt.values(), key=lambda vm: (natural(vm.host), natural(vm.name)))
         return {
-            "vm_count": len(vms),
+            "vm_count": _count_servers(vms),
             "network_count": len({vm.network_id for vm in vms}),
             "floating_ip_count": sum(len(vm.floating_ips) for vm in vms),
             "hosts": sorted({vm.host for vm in vms} - {""}, key=natural),
-            "vms": [
-                {"name": vm.name, "port": vm.port, "host": vm.host, "network": vm.network, "floating_ips": list(vm.floating_ips)}
-                for vm in vms[:_MOST_LISTED]
-            ],
+            "projects": _projects(vms),
+            "vms": list(map(_listed, vms[:_MOST_LISTED])),
+            "more_ports": [vm.port for vm in vms[_MOST_LISTED:]],
         }
 
     def _place(self, finding: Finding) -> object:
@@ -69,10 +72,47 @@ class Cloud:
     def _behind(self, finding: Finding) -> list[Vm]:
         place = self._place(finding)
         if HURT_PORTS in finding.values:
-            return [vm for port in finding.values[HURT_PORTS] for vm in self._by_place.get(port, ())]
+            ports = finding.values[HURT_PORTS] or filter(None, [finding.subject.key])
+            return [vm for port in ports for vm in self._by_place.get(port, ())]
         if finding.subject.kind == "fleet" and place != _OUTSIDE:
-            return list(self._vms)
+            return [vm for vm in self._vms if vm.interface]
         vms = self._by_place.get(place, []) if place else []
         if place == _OUTSIDE or place in self._gateways:
-            return [*vms, *(vm for vm in self._vms if vm.floating_ips)]
+            return [*vms, *(vm for vm in self._vms if vm.has_way_out)]
         return vms
+
+
+def affected_csv(causes: Iterable[Mapping[str, Any]], vms: Iterable[Vm]) -> str:
+    """Whom to tell: a row for each cause and each port that it hurts, in the order of projects."""
+    by_port = {vm.port: vm for vm in vms}
+    rows = []
+    for cause in causes:
+        ports = [*(vm["port"] for vm in cause["impact"]["vms"]), *cause["impact"]["more_ports"]]
+        for vm in map(by_port.__getitem__, ports):
+            whose = (vm.project_name, vm.project, vm.server_name, vm.server)
+            cells = (*whose, vm.port, vm.name, " ".join(vm.floating_ips), vm.network, vm.host, cause["number"], cause["title"])
+            rows.append([plain(cell or "") for cell in cells])
+    return as_csv(_COLUMNS, sorted(rows))
+
+
+def _count_servers(vms: Iterable[Vm]) -> int:
+    return len({vm.server or vm.port for vm in vms})
+
+
+def _projects(vms: Iterable[Vm]) -> list[HurtProject]:
+    by_project = group_by((vm for vm in vms if vm.project), lambda vm: vm.project)
+    projects = [HurtProject(id=project, name=own[0].project_name, vm_count=_count_servers(own)) for project, own in by_project.items()]
+    return sorted(projects, key=lambda project: (-project["vm_count"], project["name"] or project["id"]))
+
+
+def _listed(vm: Vm) -> HurtVm:
+    return HurtVm(
+        name=vm.name,
+        port=vm.port,
+        server=vm.server,
+        server_name=vm.server_name,
+        project=vm.project,
+        host=vm.host,
+        network=vm.network,
+        floating_ips=list(vm.floating_ips),
+    )

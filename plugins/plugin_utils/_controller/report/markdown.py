@@ -90,7 +90,7 @@ def _cause(cause: Mapping[str, Any], quote: Quote | None, details: CheckDetails)
         yield t("ticket.evidence", host=_text(host), line=" ".join(map(_code, lines)))
     yield from (t("ticket.log", title=_text(message["title"])) for message in cause["quotes"][:_MESSAGES])
     if impact := impact_of(cause):
-        yield t("ticket.impact", impact=impact)
+        yield t("ticket.impact", impact=_text(impact))
     at_fault = hosts_at_fault(cause)
     if at_fault:
         yield t("ticket.hosts", hosts=_text(hosts(at_fault, 12)))

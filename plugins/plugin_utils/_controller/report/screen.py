@@ -175,7 +175,7 @@ class _Screen(Page):
 
     def _impact(self, cause: Mapping[str, Any]) -> None:
         if impact := impact_of(cause):
-            self.put("    ", impact, most=1)
+            self.put("    ", impact, most=3)
 
     def _advice(self, cause: Mapping[str, Any]) -> None:
         """Never shortened, however many causes there are."""

@@ -256,21 +256,32 @@ class CauseEntry(TypedDict):
 
 
 class HurtVm(TypedDict):
-    name: Annotated[str, "The name of its port in Neutron, or else its address or interface."]
+    name: Annotated[str, "What screens call it: by its server's name, or else by its port's name, address or interface."]
     port: Annotated[str, "UUID of its port."]
+    server: Annotated[str | None, "UUID of its server."]
+    server_name: Annotated[str | None, "The server's name, as its host knows it."]
+    project: Annotated[str | None, "ID of its project."]
     host: Annotated[str, "Inventory name of its host; empty if that is not in the inventory."]
     network: Annotated[str, "The name of its network."]
     floating_ips: Annotated[list[str], "Its floating IPs."]
 
 
+class HurtProject(TypedDict):
+    id: Annotated[str, "Its ID."]
+    name: Annotated[str | None, "Its name, if a compute host knows it."]
+    vm_count: Annotated[int, "How many of the VMs it has."]
+
+
 class Impact(TypedDict):
     """Who lies behind a cause. The counts are 0 if the API listed no ports."""
 
-    vm_count: Annotated[int, "VMs on the hosts, ports or objects that fail; for a gateway, the VMs with a floating IP."]
+    vm_count: Annotated[int, "VMs on the hosts, ports or objects that fail; for a gateway, all with a way out. A server counts once."]
     network_count: Annotated[int, "Their networks."]
     floating_ip_count: Annotated[int, "Their floating IPs."]
     hosts: Annotated[list[str], "Their hosts."]
-    vms: Annotated[list[HurtVm], "The first 1,000 of them."]
+    projects: Annotated[list[HurtProject], "Their projects, the one with most VMs first."]
+    vms: Annotated[list[HurtVm], "The first 1,000 of their ports."]
+    more_ports: Annotated[list[str], "UUIDs of the other ports; affected.csv describes all."]
 
 
 class NumberedCause(CauseEntry):

@@ -20,6 +20,7 @@ nouns:
   message is: ["# message is", "# messages are"]
   more cause: ["# more cause", "# more causes"]
   more host: ["# more host", "# more hosts"]
+  more project: ["# more project", "# more projects"]
   more reason: ["# more reason", "# more reasons"]
   more value: ["# more value", "# more values"]
   more warning: ["# more warning", "# more warnings"]
@@ -127,6 +128,9 @@ cause:
   impact:
     - "affects {vms:VM} on {networks:network}, with {floating:floating IP}"
     - "affects {vms:VM} on {networks:network}"
+  impact_whose: ["{impact}: {whose}", "{impact}"]
+  impact_project: "{n} of {project}"
+  impact_projects: ["{listed}, and those of {more:more project} (affected.csv)", "{listed}"]
   look_for: "look for: {what}"
   explains: ["explains {n:failure} on {hosts:host}", "explains {n:failure}"]
   differs: "{host} stands out: {difference}"
@@ -744,6 +748,13 @@ drop:
   unknown: the flow does not say why; -e midonet_mm_trace=true does
   no_router_mac: probably because {vm} sends them to the MAC address {mac}, which no router port has; check its ARP entry for the gateway
   foreign_mac: probably because it sends from the MAC address {mac}, which does not belong to its port
+
+lookup:
+  no_credentials: the controller has no credentials for Nova
+  no_nova: ['Nova and Keystone could not be asked for names: {why}', 'Nova could not be asked']
+  silent: the guests of {hosts} could not be listed, so a server there is not found by its name
+  unlisted: the guests of {n:host} could not be listed
+  limited: hosts outside --limit were not asked
 
 locate:
   port: port {port} in network {network}

@@ -2,17 +2,23 @@
 
 from __future__ import annotations
 
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import HURT_PORTS, Cause, Vm
+import csv
+from collections import Counter
+from dataclasses import replace
+
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import HURT_PORTS, Cause, Subject, Vm
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.check_details import CheckDetails
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.diagnosis import Material, diagnosis
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.impact import Cloud
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.impact import Cloud, affected_csv
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.markdown import markdown
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.screen import screen
 from report_cases import finding, symptoms
 
 VMS = [
-    Vm("p1", "web1", "compute1", "tap1", "n1", "web", ["203.0.113.21"]),
+    Vm("p1", "web1", "compute1", "tap1", "n1", "web", ["203.0.113.21"], has_way_out=True),
     Vm("p2", "web2", "compute1", "tap2", "n1", "web", []),
-    Vm("p3", "db1", "compute2", "tap3", "n2", "db", []),
+    Vm("p3", "db1", "compute2", "tap3", "n2", "db", [], has_way_out=True),
+    Vm("p4", "unbound", "", "", "n2", "db", []),
 ]
 CARRIER = "underlay.link.carrier"
 
@@ -30,8 +36,25 @@ def test_a_broken_tap_hurts_one_vm() -> None:
     assert hurt_by(finding(CARRIER, "compute1", name="tap2", kind="link")) == ["web2"]
 
 
-def test_a_broken_gateway_hurts_the_vms_with_floating_ips() -> None:
-    assert hurt_by(finding(CARRIER, "gateway1", name="eth0", kind="link")) == ["web1"]
+def test_a_broken_gateway_hurts_the_vms_with_a_way_out() -> None:
+    assert hurt_by(finding(CARRIER, "gateway1", name="eth0", kind="link")) == ["web1", "db1"]
+
+
+def test_an_unbound_vm_is_hurt_only_by_a_fault_of_its_own_port() -> None:
+    of_fleet = finding(CARRIER, "", kind="fleet")
+    assert hurt_by(of_fleet) == ["web1", "web2", "db1"]
+    assert hurt_by(replace(of_fleet, subject=Subject("port", key="p4"))) == ["unbound"]
+
+
+def test_servers_are_counted_by_project_and_all_their_ports_are_in_the_csv() -> None:
+    ports = [VMS[1]._replace(port=f"p{number}", server=f"s{number // 2}", project="a", project_name="=[x](y)") for number in range(1200)]
+    vms = [*ports, VMS[1]._replace(port="other", project="b")]
+    found = finding(CARRIER, "compute1", name="eth0", kind="link")
+    made = diagnosis(Material(hosts=[], findings=[found], causes=[Cause("no link", (found,))], vms=vms))
+    assert 'affects 601 VMs on 1 network: 600 of project "=[x](y)", 1 of project b' in screen(made, 100)
+    assert "[x](y)" not in markdown(made)
+    rows = csv.DictReader(affected_csv(made["causes"], vms).splitlines())
+    assert Counter(row["project"] for row in rows) == {"'=[x](y)": 1200, "": 1}
 
 
 def test_a_fault_of_the_topology_hurts_the_ports_that_it_names() -> None:

@@ -18,11 +18,21 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from topology_sketch import built
 
 
-@pytest.mark.parametrize("name", ["edge-disabled-in-neutron", "edge-enabled-in-midonet-only"])
-def test_a_real_edge_router_is_enabled_in_neutron(name, tmp_path):
+def real_record(name, tmp_path) -> Record:
     with tarfile.open(real_fixes.FOLDER.parent / f"whole-cloud/records/cloud-{name}.tar.xz") as archive:
         archive.extractall(tmp_path, filter="data")
-    record = Record.open(next(tmp_path.rglob("hosts")).parent)
+    return Record.open(next(tmp_path.rglob("hosts")).parent)
+
+
+def test_a_real_gateway_fault_affects_the_six_vms_that_had_a_way_out(tmp_path):
+    [cause] = pipeline.diagnose(real_record("default-route-withdrawn", tmp_path))["causes"]
+    assert {vm["name"] for vm in cause["impact"]["vms"]} == {"web1", "web2", "app1", "app2", "db1", "pub1"}
+    assert [project["vm_count"] for project in cause["impact"]["projects"]] == [3, 2, 1]
+
+
+@pytest.mark.parametrize("name", ["edge-disabled-in-neutron", "edge-enabled-in-midonet-only"])
+def test_a_real_edge_router_is_enabled_in_neutron(name, tmp_path):
+    record = real_record(name, tmp_path)
     [fix] = [finding.remedy for finding in pipeline.evaluate(record, "topology") if finding.status == "fail"]
     assert real_fixes.commands(fix)[0].startswith("openstack router set --enable ")
 
