@@ -7,6 +7,20 @@
   ansible.builtin.import_playbook: _open.yml
   vars: {midonet_run_state: "{{ 'reopen' if midonet_record is defined else 'open' }}"}
 
+# Only for a name that Nova did not give when the record was opened. The task that chooses the topology's readers takes in the answers.
+- name: Ask the compute hosts for the names of servers
+  hosts: "{{ hostvars['localhost']['ansible_facts']['midonet_run']['searched'] | default([]) or '!all' }}"
+  gather_facts: false
+  any_errors_fatal: false
+  tags: [always]
+  tasks:
+    - name: List the host's guests
+      midonet.diagnostics.collect:
+        guests: true
+      register: midonet_guests
+      ignore_errors: true
+      ignore_unreachable: true
+
 - name: Ask one API host for Neutron's lists
   ansible.builtin.import_playbook: _collect_commands.yml
   when: midonet_record is not defined

@@ -51,6 +51,10 @@ options:
       - M(midonet.diagnostics.record) chooses the hosts that try, one after the other.
     type: str
     choices: [nsdb, api]
+  guests:
+    description: Instead of running a round, return the host's servers that the names in a run of locate or trace may mean.
+    type: bool
+    default: false
   again:
     description: Replace the host's earlier answer.
     type: bool
@@ -79,25 +83,35 @@ EXAMPLES = r"""
 RETURN = r"""
 state:
   description: How the host answered.
-  returned: without O(topology)
+  returned: without O(topology) and O(guests)
   type: str
   choices: [complete, partial, not_reached, failed]
   sample: complete
 reason:
   description: What is missing and why, empty when nothing is.
-  returned: without O(topology)
+  returned: without O(topology) and O(guests)
   type: str
   sample: ''
 asked:
   description: The number of commands sent.
-  returned: without O(topology)
+  returned: without O(topology) and O(guests)
   type: int
   sample: 18
 answered:
   description: The number of commands that finished.
-  returned: without O(topology)
+  returned: without O(topology) and O(guests)
   type: int
   sample: 18
+servers:
+  description: The ID, name, project and host of each.
+  returned: with O(guests)
+  type: list
+  elements: dict
+listed:
+  description: Whether all of the host's guests could be read.
+  returned: with O(guests)
+  type: bool
+  sample: true
 done:
   description: Whether no other host needs to try this source.
   returned: with O(topology)

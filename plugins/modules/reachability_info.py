@@ -24,7 +24,8 @@ options:
     suboptions:
       from:
         description:
-          - A VM, by its port's name or UUID, or by its address, floating IP, MAC address or tap.
+          - A VM, as V(PROJECT/NAME), by the name or UUID of its server or port, or by its address, floating IP, MAC address or tap.
+          - Names of servers come from the record in the variable C(midonet_record), or else from Nova with the controller's credentials.
           - V(external) or an address outside the cloud for traffic that enters by the uplinks, or V(all) for each running VM.
         type: str
         required: true
@@ -111,6 +112,10 @@ questions:
       elements: dict
       contains:
         source: {description: The name of the source's port or else its address., type: str}
+        server: {description: UUID of its server; null if unknown., type: str}
+        server_name: {description: The server's name; null if unknown., type: str}
+        project: {description: ID of its project; null if unknown., type: str}
+        project_name: {description: The project's name; null if unknown., type: str}
         port: {description: UUID of that port; null for the outside., type: str}
         verdict:
           description: V(reaches), V(blocked), V(depends) if only some of the possible paths work, or V(unknown) if it was not simulated.

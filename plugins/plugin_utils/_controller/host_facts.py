@@ -16,6 +16,7 @@ from ...module_utils._host import facts
 from . import fleet
 from .model import crash_text
 from .record.record import Record, RecordError, evidence_file_of
+from .server_names import directory_of
 from .speed.garbage import without_garbage_collection
 from .speed.packed import Packer, chunks
 from .topology import loading
@@ -25,6 +26,8 @@ BATCH_SIZE = 100
 _HOSTS_AT_ONCE = 20  # hosts whose evidence is in memory at the same time
 # By record: the stamps of its readers' evidence, and the topology that was built from it.
 _TOPOLOGIES: WeakKeyDictionary[Record, tuple[dict[str, str], Topology]] = WeakKeyDictionary()
+# By topology, the stamp of the run when its names were read. Any compute host's answer may add some.
+_NAMED_AT: WeakKeyDictionary[Topology, str] = WeakKeyDictionary()
 
 
 class Batch(NamedTuple):
@@ -51,7 +54,12 @@ def topology_of(record: Record) -> Topology:
         stamps = {host: record.stamp(host) for host in record.hosts() if _may_have_read_topology(record, host)}
     if record not in _TOPOLOGIES or _TOPOLOGIES[record][0] != stamps:
         _TOPOLOGIES[record] = stamps, loading.load(_read_answer(record, host, skip=()) for host in stamps)
-    return _TOPOLOGIES[record][1]
+    _stamps, topology = _TOPOLOGIES[record]
+    run_stamp = record.stamp_of_run()
+    if _NAMED_AT.get(topology) != run_stamp:
+        topology.directory = directory_of(record)
+        _NAMED_AT[topology] = run_stamp
+    return topology
 
 
 def _may_have_read_topology(record: Record, host: str) -> bool:

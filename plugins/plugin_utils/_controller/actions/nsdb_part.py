@@ -26,7 +26,7 @@ def inquiry_of(kind: str, options: Mapping[str, Any]) -> Inquiry:
 
 def narrowed(command: Command, inquiries: Iterable[Inquiry]) -> Command:
     """The reader of NSDB for these questions only. Any other command, or one without questions, stays as it is."""
-    names = {name for inquiry in inquiries for name in inquiry.names if name}
+    names = {name for inquiry in inquiries for name in (*inquiry.names, *inquiry.servers) if name}
     question = " ".join(name.encode("utf-8", "replace").hex() for name in sorted(names))
     if command.id != NSDB_COMMAND or not 0 < len(question) <= _LONGEST_QUESTION:
         return command

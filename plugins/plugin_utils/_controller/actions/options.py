@@ -229,7 +229,7 @@ OPTIONS: dict[str, Option] = {
         Option("midonet_connectivity", _switch, False, "Add the connectivity test to smoke, troubleshoot, watch or recheck."),
         Option("midonet_external_address", _address, "", "An unused address of the external network, from which to test the gateways."),
         Option("midonet_external_target", _target, "", "What that test reaches: an address to ping, or ADDRESS:PORT for TCP."),
-        Option("midonet_vm", _text, "", "The VM to locate, by address, port, MAC address, tap or name."),
+        Option("midonet_vm", _text, "", "The VM to locate, by PROJECT/NAME, name, UUID of server or port, address, MAC address or tap."),
         Option("midonet_from", _text, "", "The source VM of a trace, or external."),
         Option("midonet_to", _text, "", "The destination VM of a trace (see midonet_vm), external, dhcp or metadata."),
         Option("midonet_service", _service, ANY, "The protocol or port that trace follows, such as tcp/22; all when empty."),

@@ -21,7 +21,7 @@ from ..report.plain import plain
 from ..speed.garbage import without_garbage_collection
 from ..texts import t
 from ..topology.model import Topology
-from . import common, display, readers
+from . import common, display, lookup, readers
 from . import options as public
 from .base import FleetAction
 from .errors import UserError
@@ -253,7 +253,7 @@ def _topology(record: Record) -> Topology:
 
 def _narrow_run(record: Record, endpoints: Sequence[trace.ResolvedEndpoint], attachments: Sequence[trace.Attachment]) -> list[str]:
     """Choose the hosts to query next, and save them and their flow search terms in the manifest."""
-    hosts_to_ask = {attachment.host for attachment in attachments if attachment.host}
+    hosts_to_ask = {attachment.host for attachment in attachments if attachment.host} | lookup.hosts_with_servers(record)
     if any(endpoint["outside"] for endpoint in endpoints):
         hosts_to_ask |= {host for host in record.hosts() if "gateway" in record.host(host).groups}
     kept = hosts_to_ask | {host for host in record.hosts() if _was_asked(record, host)}

@@ -6,20 +6,24 @@ from __future__ import annotations
 
 import json
 from collections.abc import Mapping, Sequence
-from dataclasses import replace
 from pathlib import Path
 from typing import Any, NamedTuple
+
+from ansible.utils.display import Display
 
 from .. import trace
 from ..report.matrix import matrix_csv
 from ..report.matrix_page import matrix_html
+from ..report.plain import plain
 from ..speed.garbage import without_garbage_collection
 from ..topology import access, reachability
 from ..topology.audit.cloud import Cloud
+from ..topology.explain import names
 from ..topology.model import Topology
 from ..topology.reachability import Decider, Question, Reachability
 from ..topology.symbolic import NotComputed
 from ..trace.expected import Traffic, build_question
+from . import lookup
 from . import options as public
 from .base import BaseAction, InfoAction
 from .errors import UserError, internal_error_result
@@ -81,14 +85,24 @@ def answer(action: BaseAction, arguments: Mapping[str, Any], task_vars: Mapping[
 
 def _read_topology(action: BaseAction, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> QueryFacts | str:
     """As host_facts_of(), with only the questions' part of the topology if that is enough."""
-    whole = InfoQuery(("topology",), leaves_out=_UNNEEDED)
-    questions = arguments["questions"]
-    if questions and all(given["from"] != _ALL for given in questions):
-        inquiries = tuple(trace.Inquiry((given["from"], given["to"]), public.service(given["service"])) for given in questions)
-        facts = host_facts_of(action, task_vars, replace(whole, inquiries=inquiries), arguments)
-        if isinstance(facts, str) or facts["topology"] is None or not trace.needs_whole(facts["topology"], inquiries):
-            return facts
-    return host_facts_of(action, task_vars, whole, arguments)
+    questions = arguments["questions"] or ()
+    inquiries = tuple(trace.Inquiry((given["from"], given["to"]), public.service(given["service"])) for given in questions)
+    is_about_all = not questions or any(given["from"] == _ALL for given in questions)
+    options = public.read(task_vars, action.template, ("midonet_replay", "midonet_record"))
+    asked = None if is_about_all else [name for inquiry in inquiries for name in inquiry.names]
+    directory = lookup.directory_for_module(options["replay"] or options["record"], asked, Display().warning)
+
+    def read(only_for: Sequence[trace.Inquiry]) -> QueryFacts | str:
+        query = InfoQuery(("topology",), leaves_out=_UNNEEDED, inquiries=tuple(inquiry.with_servers(directory) for inquiry in only_for))
+        facts = host_facts_of(action, task_vars, query, arguments)
+        if not isinstance(facts, str) and facts["topology"]:
+            facts["topology"].directory = directory
+        return facts
+
+    facts = read(() if is_about_all else inquiries)
+    if isinstance(facts, str) or facts["topology"] is None or not trace.needs_whole(facts["topology"], inquiries):
+        return facts
+    return read(())
 
 
 @without_garbage_collection()
@@ -114,18 +128,21 @@ def _questions(topology: Topology, given: Mapping[str, str]) -> list[Question]:
     traffic = Traffic(public.service(given["service"]))
     if traffic.is_assumed:
         raise UserError(f"service {given['service']} needs a port, such as {traffic.simulated}")
-    destination = _find(topology, given["to"])
+    destinations = _find(topology, given["to"])
     if given["from"] == _ALL:
-        running = {port.id for port in Cloud(topology).running} - {destination["port"]}
-        sources = [end for end in trace.all_port_endpoints(topology) if end["port"] in running]
+        running = {port.id for port in Cloud(topology).running} - {end["port"] for end in destinations}
+        senders = [[end] for end in trace.all_port_endpoints(topology) if end["port"] in running]
     else:
-        sources = [_find(topology, given["from"])]
-    return [build_question(topology, source, destination, traffic) for source in sources]
+        senders = [_find(topology, given["from"])]
+    pairs = [trace.choose_pair(topology, sources, destinations) for sources in senders]
+    for note in dict.fromkeys(note for pair in pairs for note in pair.notes):
+        Display().warning(plain(note))
+    return [build_question(topology, pair.source, pair.destination, traffic) for pair in pairs]
 
 
-def _find(topology: Topology, name: str) -> trace.ResolvedEndpoint:
+def _find(topology: Topology, name: str) -> list[trace.ResolvedEndpoint]:
     try:
-        return trace.resolve_endpoint(topology, name)
+        return trace.resolve_server(topology, name)
     except trace.EndpointNotFound as error:
         raise UserError(str(error)) from None
 
@@ -149,8 +166,11 @@ def _answer(topology: Topology, decider: Decider, asked: Question) -> dict[str, 
     answer = reachability.ask(topology, asked, decider=decider)
     narration = reachability.narrate(topology, answer.round_trip)
     decision = answer.round_trip.decision if answer.verdict is not Reachability.UNKNOWN else None
+    port = names.port(topology, asked.source.port or "")
     return {
-        "source": asked.source.label,
+        # Playbooks assert on this, so it must not depend on whether Nova has answered.
+        "source": asked.source.label.replace(port.name, names.lasting(topology, port).name),
+        **topology.owner(port.id)._asdict(),
         "port": asked.source.port,
         "verdict": answer.verdict.value,
         "summary": answer.summary,

@@ -36,7 +36,7 @@ from ..record.record import Record, RecordError
 from ..report import plain, recheck
 from ..schema import FileError
 from ..texts import count, t
-from . import common, current_run, display, layers, readers, waiting, watch
+from . import common, current_run, display, layers, lookup, readers, waiting, watch
 from . import options as public
 from .base import FleetAction
 from .errors import NAME, UserError, one_line
@@ -129,11 +129,18 @@ class ActionModule(FleetAction):
         elif kind == "gather":
             host_patterns = hosts if options["slice"] else common.group_names(options).values()
             result["ansible_facts"]["midonet_run"]["hosts"] = list(host_patterns)
+        elif kind in ("locate", "trace"):
+            result["ansible_facts"]["midonet_run"]["searched"] = self._look_up(record, vm_names(kind, options), task_vars)
         elif kind == "watch":
             result["ansible_facts"]["midonet_run"]["watched"] = list(hosts)
         elif "wait" in timing:
             result["ansible_facts"]["midonet_run"].update(awaited=list(hosts), attempts=waiting.ATTEMPTS + 1)
         return {**result, "kind": kind, "deadline": options["host_deadline"], "watch_s": timing.get("watch_s", 0)}
+
+    def _look_up(self, record: Record, names: list[str], task_vars: Mapping[str, Any]) -> list[str]:
+        """Begin to look up the names of servers. Returns the hosts that must list their guests."""
+        is_replay = bool(public.read(task_vars, self.template, ("midonet_replay",))["replay"])
+        return common.as_user_error(lambda: lookup.begin(record, names, is_replay, self.note))
 
     def _how_started(self, settings: Settings, is_tested: bool) -> dict[str, Any]:
         """Entries of the manifest. The recheck command that the report suggests must repeat a connectivity test."""
@@ -267,6 +274,8 @@ class ActionModule(FleetAction):
         """Choose the hosts that try to read the topology."""
         record = common.open_record(arguments.get("record"))
         record_ansible_errors(record, task_vars)
+        if current_run.current_run().kind in ("locate", "trace"):  # the readers start from the UUIDs of servers
+            common.as_user_error(lambda: lookup.finish(record, task_vars, self.note))
         attempts = []
         if not self._leaves_topology_to_plan(record, task_vars):
             asked_again = record.manifest.get("recheck", {}).get("hosts")

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
+from itertools import product
 from typing import NamedTuple
 
 from ..fleet.topology.problems import coverage_of
@@ -46,8 +47,8 @@ def connection_changes(before: Record, after: Record, accepts_neutron_changes: b
     except NotComputed as error:
         return not_compared(t("connections.not_computed", reason=str(error)), is_gap=True)
     rules = Rules.of(after)
-    changes = [_stranded(host, vms, rules) for host, vms in found.stranded.items()]
-    changes += [_entry(change, rules, accepts_neutron_changes) for change in found.changes]
+    changes = [_stranded(host, vms, rules, earlier.topology) for host, vms in found.stranded.items()]
+    changes += [_entry(change, rules, later.topology, accepts_neutron_changes) for change in found.changes]
     return ConnectionChanges(
         not_compared="",
         gaps=list(_gaps(earlier, later, found)),
@@ -83,19 +84,19 @@ def _gaps(earlier: _Reading, later: _Reading, found: access.Changes) -> Iterator
         yield t("connections.contradicted", example=found.contradicted[0])
 
 
-def _stranded(host: str, vms: list[End], rules: Rules) -> ConnectionChange:
+def _stranded(host: str, vms: list[End], rules: Rules, topology: Topology) -> ConnectionChange:
     """The VMs of a failed host have not gone: they have lost everything."""
     anywhere = End.of_addresses(EVERY_ADDRESS, (ALL,), "anywhere")
     reason = t("connections.host_failed", host=host)
-    entry = _entry(access.Change("lost", vms, [anywhere], (ALL,), Cause(Edit("", reason), example="")), rules)
+    entry = _entry(access.Change("lost", vms, [anywhere], (ALL,), Cause(Edit("", reason), example="")), rules, topology)
     return {**entry, "text": t("connections.all_lost", sources=_listed(end["name"] for end in entry["sources"]), reason=reason)}
 
 
-def _entry(change: access.Change, rules: Rules, accepts_neutron_changes: bool = False) -> ConnectionChange:
+def _entry(change: access.Change, rules: Rules, topology: Topology, accepts_neutron_changes: bool = False) -> ConnectionChange:
     sources, destinations = _sorted(change.sources), _sorted(change.destinations)
     edit = change.cause.edit
     may_count = change.kind in WAIVABLE
-    waiver = _waiver(WAIVABLE[change.kind], change, rules) if may_count else None
+    waiver = _waiver(WAIVABLE[change.kind], change, rules, topology) if may_count else None
     ends = {"sources": _listed(end.label for end in sources), "destinations": _listed(end.label for end in destinations)}
     return ConnectionChange(
         kind=change.kind,
@@ -140,20 +141,21 @@ def _listed(things: Iterable[object]) -> str:
     return t("connections.and_more", some=", ".join(texts[:_MOST_NAMED]), n=max(more, 0))
 
 
-def _waiver(check: str, change: access.Change, rules: Rules) -> Waiver | None:
+def _waiver(check: str, change: access.Change, rules: Rules, topology: Topology) -> Waiver | None:
     """A change is waived if each of its VMs is, with each of its services."""
     valid = [rule for rule in rules.waivers if not rule.expired(rules.today)]
     covering = None
-    for subject in _subjects(change):
-        finding = Finding(check, Subject("connection", name=subject), "fail", "topology", "")
-        covering = next((rule for rule in valid if rule.covers(finding)), None)
+    for spellings in _subjects(change, topology):
+        findings = [Finding(check, Subject("connection", name=subject), "fail", "topology", "") for subject in spellings]
+        covering = next((rule for rule in valid if any(map(rule.covers, findings))), None)
         if covering is None:
             return None
     return covering.waiver if covering else None
 
 
-def _subjects(change: access.Change) -> Iterator[str]:
-    """Such as "db1 tcp/5432": the VM that is connected to, or else the one that connects to the outside."""
+def _subjects(change: access.Change, topology: Topology) -> Iterator[list[str]]:
+    """Such as "db1 tcp/5432", by each name of the VM that is connected to, or else of the one that connects to the outside."""
     for destination in change.destinations:
         vms = [destination] if destination.id else change.sources
-        yield from (f"{vm.name} {service}" for vm in vms for service in destination.services)
+        for vm, service in product(vms, destination.services):
+            yield [f"{name} {service}" for name in (vm.name, *names.spellings(topology, vm.id))]

@@ -8,7 +8,7 @@ import os
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import NamedTuple, TypeVar
+from typing import Any, NamedTuple, TypeVar
 
 from .client import ApiError, Client, Credentials, Refused
 
@@ -65,7 +65,7 @@ def _logins(client: Client, settings: Settings) -> Iterator[_Login]:
         yield _Login("the token", lambda: _valid_header(settings.token))
     if settings.credentials.username:
         yield _Login(f"the token of {settings.credentials.username}", lambda: client.log_in(settings.credentials))
-    if settings.cloud or _has_openstack_settings():
+    if has_openstack_settings(settings.cloud):
         yield _Login("the token from Keystone", lambda: _keystone_token(settings))
 
 
@@ -76,13 +76,20 @@ def _valid_header(token: str) -> str:
     return token
 
 
-def _has_openstack_settings() -> bool:
+def has_openstack_settings(cloud: str) -> bool:
+    """Whether there is anything to log in to Keystone with."""
     files = (os.environ.get("OS_CLIENT_CONFIG_FILE", ""), *_CLOUDS_FILES)
-    return "OS_AUTH_URL" in os.environ or any(Path(file).expanduser().is_file() for file in files)
+    return bool(cloud) or "OS_AUTH_URL" in os.environ or any(Path(file).expanduser().is_file() for file in files)
 
 
 def _keystone_token(settings: Settings) -> str:
     """MidoNet's own login knows only one domain. The API accepts the token of an administrator of any domain."""
+    _region, token = log_in_to_keystone(settings.cloud, settings.timeout_s)
+    return token
+
+
+def log_in_to_keystone(cloud: str, timeout_s: float) -> tuple[Any, str]:
+    """openstacksdk's CloudRegion, and its token. cloud: an entry of clouds.yaml, or empty. Raises Refused."""
     try:
         from keystoneauth1.exceptions import HttpError, MissingRequiredOptions  # noqa: PLC0415
         from openstack.config import OpenStackConfig  # noqa: PLC0415
@@ -90,8 +97,8 @@ def _keystone_token(settings: Settings) -> str:
         raise Refused("a login with OS_* or clouds.yaml needs the Python package openstacksdk: pip install openstacksdk") from None
     try:
         config = OpenStackConfig()
-        cloud = _choose_cloud(settings.cloud, list(config.get_cloud_names()))
-        return str(config.get_one(cloud, api_timeout=settings.timeout_s).get_session().get_token())
+        region = config.get_one(_choose_cloud(cloud, list(config.get_cloud_names())), api_timeout=timeout_s)
+        return region, str(region.get_session().get_token())
     except Refused:
         raise
     except MissingRequiredOptions as error:

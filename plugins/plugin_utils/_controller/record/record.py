@@ -6,7 +6,7 @@
     plan/                            the scripts that were run on the hosts
     hosts/<safe name>/host.json      how one host answered: schemas/host.schema.json
     hosts/<safe name>/<role>.evidence    its output: see text.py
-    hosts.json findings/ diagnosis.json report.html report.md junit.xml screen.txt    derived
+    hosts.json findings/ diagnosis.json report.html report.md affected.csv junit.xml screen.txt    derived
 
 Reading is tolerant, because a record may be truncated, edited by hand or malicious. Unreadable parts are listed in `problems`, and
 nothing outside the directory is touched (files.py). Evidence is sensitive, so directories get mode 0700 and files 0600. PRIVATE to the
@@ -236,16 +236,24 @@ class Record:
 
     def outputs(self, name: str) -> dict[tuple[str, int], Output]:
         """A host's outputs by command and round. The last of any duplicates wins."""
-        outputs: dict[tuple[str, int], Output] = {}
         directory = self.directory(name)
         with self.files.holding("hosts", directory):
-            for file in self.evidence_files(directory):
-                path = f"hosts/{directory}/{file}"
-                evidence = text.load(self.read_text(path))
-                for problem in evidence.problems:
-                    self._add_problem(f"{path}: {problem}")
-                for output in evidence.outputs:
-                    outputs[output.item, output.round] = output
+            return self._outputs_in(directory, self.evidence_files(directory))
+
+    def outputs_beside(self, name: str, command_id: str) -> dict[tuple[str, int], Output]:
+        """As outputs(), but only from the file that holds this command."""
+        directory = self.directory(name)
+        return self._outputs_in(directory, {evidence_file_of(command_id)}.intersection(self.evidence_files(directory)))
+
+    def _outputs_in(self, directory: str, files: Iterable[str]) -> dict[tuple[str, int], Output]:
+        outputs: dict[tuple[str, int], Output] = {}
+        for file in files:
+            path = f"hosts/{directory}/{file}"
+            evidence = text.load(self.read_text(path))
+            for problem in evidence.problems:
+                self._add_problem(f"{path}: {problem}")
+            for output in evidence.outputs:
+                outputs[output.item, output.round] = output
         return outputs
 
     def has_output(self, name: str, command_id: str) -> bool:

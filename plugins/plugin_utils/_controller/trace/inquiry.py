@@ -8,9 +8,10 @@ from collections.abc import Collection, Iterable
 from typing import NamedTuple
 
 from ..network.addresses import is_ipv4
+from ..network.endpoint import free_name
 from ..network.service import Service
 from ..topology import audit, intent
-from ..topology.model import Topology
+from ..topology.model import Directory, Topology
 from ..topology.reachability import Decider, Reachability, RoundTrip, ask
 from .endpoints.pairs import choose_pair
 from .endpoints.resolve import AmbiguousName, EndpointNotFound, ResolvedEndpoint, has_further_address, may_lie_beyond, resolve_server
@@ -24,6 +25,12 @@ class Inquiry(NamedTuple):
 
     names: tuple[str, ...]
     service: Service
+    servers: tuple[str, ...] = ()  # UUIDs of those that the names mean
+
+    def with_servers(self, directory: Directory) -> Inquiry:
+        """The same question in a form that NSDB can be searched for."""
+        free_names = filter(None, map(free_name, self.names))
+        return self._replace(servers=tuple(uuid for name in free_names for uuid in directory.servers_named(name)))
 
 
 def needs_whole(topology: Topology, inquiries: Iterable[Inquiry]) -> bool:

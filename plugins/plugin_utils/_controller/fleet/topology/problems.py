@@ -92,7 +92,8 @@ def build_broken_nodes(fleet: Fleet) -> Built[Iterable[BrokenNode] | None]:
 
 def _broken_node(topology: Topology, broken: BrokenObject) -> BrokenNode:
     named = topology.chains.get(broken.id) or topology.routers.get(broken.id)
-    return BrokenNode(kind=broken.kind, key=broken.id, name=(named and named.name) or broken.id, missing=broken.missing)
+    name = names.lasting(topology, named).name if named else broken.id
+    return BrokenNode(kind=broken.kind, key=broken.id, name=name, missing=broken.missing)
 
 
 def recent_changes(topology: Topology) -> list[changes.Written]:
@@ -133,7 +134,7 @@ def _entry(topology: Topology, problem: audit.Problem) -> TopologyProblem:
     vms = list(dict.fromkeys(problem.vms))
     return TopologyProblem(
         kind=problem.kind.value,
-        name=str(problem.subject),
+        name=str(names.lasting(topology, problem.subject)),
         key=problem.subject.id,
         problem=problem.text,
         function="" if problem.kind is audit.Kind.TOO_OPEN else problem.function,

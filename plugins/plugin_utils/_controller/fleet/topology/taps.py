@@ -9,7 +9,7 @@ from typing import Annotated
 
 from .....module_utils._host.facts.links import Link
 from .....module_utils._host.parsers._parsed import blank
-from ...topology.explain import admin_state
+from ...topology.explain import admin_state, names
 from ...topology.explain.changes import last_write
 from ...topology.model import NeutronPort, Port
 from ..agent.bindings import lists_all_links, tap_name
@@ -38,7 +38,7 @@ class VmPort(HostEntry):
     fix: Annotated[str, "How to enable it; empty unless it is down."]
     attached: Annotated[bool | None, "A VM is attached to the interface; only for a port that is down."]
     network: Annotated[str | None, "Name of its network, else the network's UUID."]
-    vm: Annotated[str | None, "The VM's addresses in Neutron, else the MAC address that its tap implies; only for a port that is down."]
+    vm: Annotated[str | None, "The VM's name or addresses, else the MAC address that its tap implies; only for a port that is down."]
     changed: Annotated[str, "When and by whom it was last changed, as a clause; only for a port that is down."]
 
 
@@ -209,7 +209,8 @@ def _vm_ports(fleet: Fleet) -> Iterator[VmPort]:
             entry["disabled_in_neutron"] = neutron_port.admin_up is False
             owners_id = _neutron_id(port) if entry["disabled_in_neutron"] else port.id
             entry["fix"] = admin_state.enable(fleet.topology, "port", owners_id)
-            entry["vm"] = _vm_name(neutron_port.addresses, host.link(interface))
+            has_server = fleet.topology.owner(port.id).server
+            entry["vm"] = names.port(fleet.topology, port.id).name if has_server else _vm_name(neutron_port.addresses, host.link(interface))
             if entry["attached"] is None:
                 entry["reason"] = host.why("links")
         yield entry

@@ -10,7 +10,7 @@ from typing import Any, NamedTuple
 
 from ...network.packet import ARP, ECHO_REPLY, ECHO_REQUEST, ICMP, IPV4, IPV6, TCP, UDP, Packet
 from ...network.prefixes import MalformedAddress, network
-from ..model import Owner, Route, Rule, Topology
+from ..model import NeutronPort, Owner, Route, Rule, Topology
 from ..simulation.conditions import set_fields
 
 PROTOCOL_NUMBERS = {"icmp": ICMP, "tcp": TCP, "udp": UDP, "gre": 47, "esp": 50, "ah": 51, "icmpv6": 58, "vrrp": 112, "sctp": 132}
@@ -45,11 +45,11 @@ def device(topology: Topology, device_id: str) -> Named:
 
 
 def port(topology: Topology, port_id: str) -> Named:
-    """A port, by its name, or else by its address or interface."""
+    """A port, by its server's name, by its own, or else by its address or interface."""
     neutron_port = topology.neutron.ports.get(port_id)
     if neutron_port:
         kind = "DHCP port" if neutron_port.kind == "network:dhcp" else "port"
-        return Named(kind, port_id, neutron_port.name or ", ".join(neutron_port.addresses or ()) or port_id)
+        return Named(kind, port_id, _port_name(neutron_port, topology.owner(port_id)))
     virtual_port = topology.ports.get(port_id)
     if virtual_port is None:
         return Named("port", port_id, port_id)
@@ -58,9 +58,32 @@ def port(topology: Topology, port_id: str) -> Named:
     return Named("port", port_id, virtual_port.address or virtual_port.interface or port_id)
 
 
-def quoted(name: str) -> str:
-    """A tenant's free text as one short line in quotes, which it cannot close."""
-    shown = name if len(name) <= _LONGEST_NAME else name[: _LONGEST_NAME - 1] + "…"
+def _port_name(neutron_port: NeutronPort, whose: Owner) -> str:
+    """Such as: "acme/shop-1" (10.0.1.11). Nova gives a port no name, and many tenants use the same addresses."""
+    addresses = ", ".join(neutron_port.addresses or ()) or neutron_port.id
+    if whose.server_name:
+        project = whose.project_name or whose.project
+        return f"{quoted(*filter(None, (project, whose.server_name)))} ({addresses})"
+    if whose.server and not neutron_port.name:
+        return f"{addresses} ({owner(whose)})"
+    return neutron_port.name or addresses
+
+
+def lasting(topology: Topology, named: Named) -> Named:
+    """A port without its server's name, which is unknown while its host is down. Waivers and comparisons need the same name in each run."""
+    neutron_port = topology.neutron.ports.get(named.id) if named.kind == "port" else None
+    return named._replace(name=_port_name(neutron_port, Owner())) if neutron_port else named
+
+
+def spellings(topology: Topology, port_id: str) -> list[str]:
+    """What an operator may call a VM: by its port's name, or by its server's UUID, NAME or PROJECT/NAME."""
+    whose = topology.owner(port_id)
+    return list(filter(None, (lasting(topology, port(topology, port_id)).name, whose.server, *whose.spellings)))
+
+
+def quoted(*parts: str) -> str:
+    """A tenant's free text as one short line in quotes, which it cannot close. Several parts are joined by slashes."""
+    shown = "/".join(part if len(part) <= _LONGEST_NAME else part[: _LONGEST_NAME - 1] + "…" for part in parts)
     escaped = (_ESCAPES.get(char, char) if char.isprintable() else ascii(char)[1:-1] for char in shown)
     return '"' + "".join(escaped) + '"'
 

@@ -17,6 +17,16 @@ class Owner(NamedTuple):
     project: str | None = None
     project_name: str | None = None
 
+    @property
+    def spellings(self) -> list[str]:
+        """The server as NAME and as PROJECT/NAME, with the project's ID or name."""
+        name = self.server_name
+        if not name:
+            return []
+        qualified = [f"{project}/{name}" for project in (self.project, self.project_name) if project]
+        # With a slash in its name, a server could pose as one of another project.
+        return qualified if "/" in name else [name, *qualified]
+
 
 @dataclass
 class Directory:
@@ -54,8 +64,5 @@ class Directory:
         return sorted(uuid for uuid, server in self.servers.items() if text in self._spellings(server))
 
     def _spellings(self, server: Owner) -> list[str]:
-        name = str(server.server_name).strip().lower()
-        projects = filter(None, (server.project, server.project_name, self.projects.get(server.project or "")))
-        qualified = [f"{project.lower()}/{name}" for project in projects]
-        # With a slash in its name, a server could pose as one of another project.
-        return qualified if "/" in name else [name, *qualified]
+        """libvirt has a project's name as it was when the server was made, so its servers may disagree."""
+        return [name.lower() for owner in (server, self.owner(server.server)) for name in owner.spellings]

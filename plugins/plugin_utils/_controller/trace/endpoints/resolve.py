@@ -309,7 +309,7 @@ def find_inventory_name(endpoint: ResolvedEndpoint, topology: Topology, addresse
     host = topology.hosts.get(endpoint["host_id"] or "")
     if host is None:
         return None
-    by_name = (name for name in addresses if _short_name(name) == _short_name(host.name))
+    by_name = (name for name in addresses if short_name(name) == short_name(host.name))
     by_address = (name for name, address in addresses.items() if address in host.addresses)
     return next(chain(by_name, by_address), None)
 
@@ -319,7 +319,7 @@ def _neutron_objects(topology: Topology) -> NeutronObjects:
     return topology.neutrons_own if topology.neutrons_own.ports else topology.neutron
 
 
-def _short_name(name: str | None) -> str:
+def short_name(name: str | None) -> str:
     """A host name without its domain, in lower case."""
     return (name or "").partition(".")[0].lower()
 

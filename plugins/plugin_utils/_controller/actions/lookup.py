@@ -1,0 +1,113 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Turn the names in a question into the UUIDs of servers before NSDB is read, because NSDB has no such names.
+
+Nova is asked first. For a name that it does not give, every compute host lists its guests. Only the servers that fit enter the record.
+"""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Callable, Collection, Iterable, Mapping
+from typing import Any
+
+from ....module_utils._host.collector.command import Output
+from ..inventory import nova
+from ..inventory.client import ApiError
+from ..inventory.login import has_openstack_settings
+from ..network.endpoint import free_name
+from ..record.record import Record
+from ..record.untrusted import as_dict
+from ..report import plain
+from ..server_names import Lookup, directory_of, owner_of, servers_on
+from ..texts import t
+from ..topology.model import Directory
+from ..trace.endpoints.resolve import short_name
+from . import common
+
+Note = Callable[[str], None]
+
+_SEARCH_S = 15
+_LISTING_S = 60  # for all servers of the cloud
+
+
+def begin(record: Record, asked: Iterable[str], is_replay: bool, note: Note) -> list[str]:
+    """Ask Nova, and save its answer. Returns the hosts that must list their guests. Raises RecordError."""
+    lookup = Lookup({name: [] for name in _free_names(asked)})
+    if not lookup.unknown:
+        return []
+    if not is_replay:
+        servers, lookup.gaps = _ask_nova(lookup.unknown, note)
+        in_inventory = {short_name(host): host for host in record.hosts()}
+        lookup.choose_among([{**server, "host": in_inventory.get(short_name(server["host"]))} for server in servers])
+    lookup.save(record)
+    return _compute_hosts(record) if lookup.unknown else []
+
+
+def answer_of(host: str, outputs: Iterable[Output], asked: Iterable[str]) -> dict[str, Any]:
+    """A compute host's task result: its servers whose own name or project's name occurs in the question."""
+    servers, is_complete = servers_on(host, {(output.item, output.round): output for output in outputs})
+    question = " ".join(_free_names(asked))
+
+    def occurs(name: str | None) -> bool:
+        return name is not None and name.lower() in question
+
+    return {"servers": [server for server in servers if occurs(server["name"]) or occurs(server["project"])], "listed": is_complete}
+
+
+def finish(record: Record, task_vars: Mapping[str, Any], note: Note) -> None:
+    """Save what the compute hosts have answered, if they were asked. Raises RecordError."""
+    lookup = Lookup.of(record)
+    if not lookup.unknown:
+        return
+    # Without templating, because the names are a tenant's text.
+    answers = {host: as_dict(task_vars["hostvars"].raw_get(host).get("midonet_guests")) for host in _compute_hosts(record)}
+    lookup.choose_among([server for answer in answers.values() for server in answer.get("servers", ())])
+    silent = [host for host, answer in answers.items() if not answer.get("listed")]
+    if silent:
+        lookup.gaps.append(t("lookup.unlisted", n=len(silent)))
+        note(t("lookup.silent", hosts=plain.hosts(silent)))
+    if record.manifest.get("left_out"):
+        lookup.gaps.append(t("lookup.limited"))
+    lookup.save(record)
+
+
+def hosts_with_servers(record: Record) -> set[str]:
+    """The hosts on which the lookup has found a server of the question, wherever its ports are bound."""
+    found = {server["host"] for server in Lookup.of(record).servers}
+    return {host for host in record.hosts() if host in found}
+
+
+def directory_for_module(record_path: str, asked: Iterable[str] | None, note: Note) -> Directory:
+    """The names for a module, which cannot ask other hosts: from a record if one is given, else from Nova. Raises UserError.
+
+    asked  the ends of its questions; None for the names of all servers
+    """
+    if record_path:
+        return directory_of(common.open_record(record_path))
+    directory = Directory()
+    names = None if asked is None else _free_names(asked)
+    if names is None or names:
+        servers, directory.gaps = _ask_nova(names, note)
+        directory.add(map(owner_of, servers))
+    return directory
+
+
+def _ask_nova(names: Collection[str] | None, note: Note) -> tuple[list[nova.Server], list[str]]:
+    """The servers, and the gaps as in Lookup."""
+    cloud = os.environ.get("OS_CLOUD", "")
+    if not has_openstack_settings(cloud):
+        return [], [t("lookup.no_credentials")]
+    try:
+        return nova.find_servers(cloud, names, _LISTING_S if names is None else _SEARCH_S), []
+    except ApiError as error:
+        note(plain.plain(t("lookup.no_nova", why=error)))
+        return [], [t("lookup.no_nova", why="")]
+
+
+def _free_names(asked: Iterable[str]) -> list[str]:
+    return sorted(set(filter(None, map(free_name, asked))))
+
+
+def _compute_hosts(record: Record) -> list[str]:
+    return [host for host in record.hosts() if "compute" in record.planned_groups(host)]

@@ -1,0 +1,100 @@
+"""Servers with nameless ports. NSDB is read from a stand-in for ZooKeeper, and the compute hosts replay a generated record."""
+
+from __future__ import annotations
+
+import json
+import shutil
+from dataclasses import dataclass
+from pathlib import Path
+
+import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import trace
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.host_facts import topology_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import merge
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from nova_stand_in import PASSWORD, TOKEN, openstack
+from recorded_nsdb import served
+from simulator import generate, topology
+from simulator.printers import nsdb
+
+from .shop import Shop
+
+pytestmark = pytest.mark.newest_only
+
+
+@dataclass
+class Cloud:
+    """vm: the server t0/web1, which is bound to compute01."""
+
+    shop: Shop
+    record: Record
+    vm: trace.ResolvedEndpoint
+    zookeeper: str
+
+    def run(self, *command: str, **environment: str) -> str:
+        ended = self.shop.run(*command, "-i", "hosts.ini", MIDO_ZOOKEEPER_HOSTS=self.zookeeper, **environment)
+        return " ".join(ended.output.split())
+
+    def locate(self, name: str, **environment: str) -> tuple[str, Record]:
+        screen = self.run("ansible-playbook", "midonet.diagnostics.locate", "-e", f"midonet_vm={name}", **environment)
+        return screen, Record.open(self.shop.records()[-1])
+
+
+@pytest.fixture(scope="module")
+def generated():
+    world, _expected = generate.fleet(10, "v5", 1, laid=(), ports=20, nameless=True)
+    with served(nsdb.tree(topology.api(world).things)) as zookeeper:
+        yield world, zookeeper.address
+
+
+@pytest.fixture
+def cloud(shop, generated) -> Cloud:
+    world, zookeeper = generated
+    source = shop.path / "source"
+    generate.write(world, source)
+    inventory = f"[zookeeper]\nzk1\n[compute]\ncompute0[1:3] midonet_replay={source}\n[all:vars]\nansible_connection=local\n"
+    (shop.path / "hosts.ini").write_text(inventory)
+    record = Record.open(source)
+    return Cloud(shop, record, trace.resolve_endpoint(topology_of(record), "t0/web1"), zookeeper)
+
+
+def text_of(directory: Path) -> str:
+    return "".join(file.read_text(errors="replace") for file in directory.rglob("*") if file.is_file())
+
+
+def test_the_compute_hosts_resolve_a_name_and_the_one_that_has_the_server_is_kept(cloud):
+    shutil.copy(cloud.record.path / "hosts/compute01/vm.evidence", cloud.record.path / "hosts/compute02")
+    screen, record = cloud.locate("t0/web1")
+    assert f'server "web1" ({cloud.vm["server"]}) of project "t0"' in screen, screen
+    assert [host for host in record.hosts() if record.has_output(host, "vm.libvirt")] == ["compute01", "compute02"]
+    assert topology_of(record).is_part
+
+
+def test_a_server_on_a_dead_host_is_found_by_its_uuid_only(cloud):
+    shutil.rmtree(cloud.record.path / "hosts/compute01")
+    screen, _record = cloud.locate("t0/web1")
+    assert "guests of compute01 could not be listed" in screen and "give the server's UUID" in screen, screen
+    screen, record = cloud.locate(cloud.vm["server"])
+    assert cloud.vm["port"] in screen and cloud.vm["project"] in screen and "could not be listed" not in screen, screen
+    assert record.hosts() == ["compute01", "zk1"]
+
+
+def test_nova_knows_a_new_name_and_the_compute_hosts_stand_in_for_it(cloud):
+    vm = cloud.vm
+    shutil.rmtree(cloud.record.path / "hosts/compute03")  # a note would name it, if it were asked
+    with openstack({vm["project"]: "Zenobia"}, [{"id": vm["server"], "name": "Quokka-1", "tenant_id": vm["project"]}]) as stand_in:
+        screen, record = cloud.locate("zenobia/quokka-1", **stand_in.environment)
+        assert 'server "Quokka-1"' in screen and "guests of compute03" not in screen, screen
+        questions = json.dumps({"questions": [{"from": "zenobia/quokka-1", "to": "dhcp"}]})
+        screen = cloud.run("ansible", "zk1", "-m", "midonet.diagnostics.reachability_info", "-a", questions, **stand_in.environment)
+        assert vm["port"] in screen, screen
+        stand_in.failing["/v3/auth/tokens"] = 503
+        screen, _record = cloud.locate("t0/web1", **stand_in.environment)
+        assert "Nova and Keystone could not be asked" in screen and vm["port"] in screen, screen
+
+    kept = text_of(record.path.parent)
+    assert PASSWORD not in kept and TOKEN not in kept
+    copy, aliases = merge.anonymised(record, cloud.shop.path / "anonymised")
+    shared = text_of(copy.path).lower()
+    assert [word for word in ("zenobia", "quokka", vm["server"], vm["project"]) if word in shared] == []
+    assert trace.resolve_endpoint(topology_of(copy), aliases.rewrite("zenobia/quokka-1"))["port"] == aliases.rewrite(vm["port"])

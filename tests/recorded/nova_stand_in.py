@@ -1,0 +1,69 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A stand-in for Keystone and Nova. Its answers were written by hand, and are no recording."""
+
+from __future__ import annotations
+
+import json
+import re
+import threading
+from collections.abc import Iterator
+from contextlib import contextmanager
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from urllib.parse import parse_qsl, urlsplit
+
+PASSWORD, TOKEN = "stand-in-password", "stand-in-token"
+
+
+class OpenStack(ThreadingHTTPServer):
+    """projects: names by ID. servers: as Nova lists them. A path in `failing` gets an error that quotes the token."""
+
+    def __init__(self, projects: dict[str, str], servers: list[dict[str, str]]) -> None:
+        super().__init__(("127.0.0.1", 0), _Handler)
+        self.projects, self.servers = projects, servers
+        self.failing: dict[str, int] = {}
+        self.url = f"http://127.0.0.1:{self.server_address[1]}"
+        self.environment = {"OS_AUTH_URL": f"{self.url}/v3", "OS_USER_ID": "admin", "OS_PASSWORD": PASSWORD, "OS_PROJECT_ID": "admin"}
+
+    def answer(self, path: str, query: dict[str, str]) -> dict:
+        if path == "/v3/auth/tokens":
+            urls = {"identity": f"{self.url}/v3", "compute": f"{self.url}/v2.1"}
+            catalog = [{"type": kind, "endpoints": [{"interface": "public", "url": url}]} for kind, url in urls.items()]
+            return {"token": {"expires_at": "2999-01-01T00:00:00Z", "methods": ["password"], "catalog": catalog}}
+        if path == "/v3/projects":
+            return {"projects": [{"id": project, "name": name} for project, name in self.projects.items()]}
+        if path == "/v2.1/servers/detail":
+            visible = [server for server in self.servers if "all_tenants" in query and re.search(query.get("name", ""), server["name"])]
+            return {"servers": [server for server in visible if query.get("project_id") in (None, server["tenant_id"])]}
+        return {"version": {"id": path[1:], "status": "CURRENT", "links": [{"rel": "self", "href": self.url + path}]}}
+
+
+class _Handler(BaseHTTPRequestHandler):
+    server: OpenStack
+
+    def do_GET(self) -> None:
+        url = urlsplit(self.path)
+        status = self.server.failing.get(url.path, 200)
+        body = self.server.answer(url.path.rstrip("/"), dict(parse_qsl(url.query))) if status == 200 else {"error": {"message": TOKEN}}
+        self.send_response(status)
+        self.send_header("Content-Type", "application/json")
+        self.send_header("X-Subject-Token", TOKEN)
+        self.end_headers()
+        self.wfile.write(json.dumps(body).encode())
+
+    def do_POST(self) -> None:
+        self.rfile.read(int(self.headers["Content-Length"]))
+        self.do_GET()
+
+    def log_message(self, *_arguments: object) -> None:
+        pass
+
+
+@contextmanager
+def openstack(projects: dict[str, str], servers: list[dict[str, str]]) -> Iterator[OpenStack]:
+    with OpenStack(projects, servers) as server:
+        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
+        try:
+            yield server
+        finally:
+            server.shutdown()

@@ -1,0 +1,47 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The real openstacksdk against a stand-in for Keystone and Nova."""
+
+from __future__ import annotations
+
+import os
+import threading
+
+import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory import nova
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory.client import ApiError
+from nova_stand_in import TOKEN, openstack
+
+SERVERS = [("s1", "a", "Shop-1"), ("s2", "b", "shop-1"), ("s3", "a", "shop-10"), ("s4", "a", "büro (c++/x")]
+
+
+@pytest.fixture
+def cloud(monkeypatch):
+    servers = [{"id": uuid, "tenant_id": project, "name": name} for uuid, project, name in SERVERS]
+    with openstack({"a": "Acme", "b": "other"}, servers) as stand_in:
+        monkeypatch.setattr(os, "environ", dict(stand_in.environment))
+        yield stand_in
+
+
+@pytest.mark.parametrize(
+    ("names", "found"),
+    [(["shop-1"], "s1 s2"), (["acme/shop-1"], "s1"), (["b/shop-1"], "s2"), (["acme/büro (c++/x"], "s4"), (None, "s1 s2 s3 s4")],
+)
+def test_servers_are_found_in_all_projects(cloud, names, found):
+    assert [server["id"] for server in nova.find_servers("", names, 600)] == found.split()
+
+
+@pytest.mark.parametrize(("path", "status"), [("/v3/auth/tokens", 401), ("/v3/projects", 403), ("/v2.1/servers/detail", 500)])
+def test_an_error_quotes_no_token(cloud, path, status):
+    cloud.failing[path] = status
+    with pytest.raises(ApiError) as raised:
+        nova.find_servers("", ["shop-1"], 600)
+    assert TOKEN not in str(raised.value)
+
+
+def test_a_login_that_never_ends_is_given_up(monkeypatch):
+    released = threading.Event()
+    monkeypatch.setattr(nova, "log_in_to_keystone", lambda *_arguments: released.wait())
+    with pytest.raises(ApiError, match="no answer within"):
+        nova.find_servers("", ["shop-1"], 0.01)
+    released.set()
