@@ -92,8 +92,7 @@ def build_broken_nodes(fleet: Fleet) -> Built[Iterable[BrokenNode] | None]:
 
 def _broken_node(topology: Topology, broken: BrokenObject) -> BrokenNode:
     named = topology.chains.get(broken.id) or topology.routers.get(broken.id)
-    name = names.lasting(topology, named).name if named else broken.id
-    return BrokenNode(kind=broken.kind, key=broken.id, name=name, missing=broken.missing)
+    return BrokenNode(kind=broken.kind, key=broken.id, name=(named and named.name) or broken.id, missing=broken.missing)
 
 
 def recent_changes(topology: Topology) -> list[changes.Written]:
