@@ -9,17 +9,7 @@
 
 # Only for a name that Nova did not give when the record was opened. The task that chooses the topology's readers takes in the answers.
 - name: Ask the compute hosts for the names of servers
-  hosts: "{{ hostvars['localhost']['ansible_facts']['midonet_run']['searched'] | default([]) or '!all' }}"
-  gather_facts: false
-  any_errors_fatal: false
-  tags: [always]
-  tasks:
-    - name: List the host's guests
-      midonet.diagnostics.collect:
-        guests: true
-      register: midonet_guests
-      ignore_errors: true
-      ignore_unreachable: true
+  ansible.builtin.import_playbook: _guests.yml
 
 - name: Ask one API host for Neutron's lists
   ansible.builtin.import_playbook: _collect_commands.yml
@@ -52,6 +42,30 @@
     - name: End the play after the first host
       ansible.builtin.meta: end_play
       when: midonet_found is success or midonet_found.record | mandatory('the machines were not found, for the reason above')
+
+# Only in locate, for a server with an inactive or unbound port.
+- name: Ask the compute hosts whether the server runs elsewhere
+  ansible.builtin.import_playbook: _guests.yml
+
+- name: Find the hosts that have the server
+  hosts: "{{ 'localhost:all' if hostvars['localhost']['ansible_facts']['midonet_run']['searched'] | default([]) else '!all' }}"
+  gather_facts: false
+  serial: 1
+  become: false
+  tags: [always]
+  tasks:
+    - name: Take in the answers of the compute hosts
+      midonet.diagnostics.path:
+        record: "{{ hostvars['localhost']['ansible_facts']['midonet_run']['record'] }}"
+        searched: true
+      delegate_to: localhost
+      delegate_facts: true
+      register: midonet_found
+      ignore_errors: true
+
+    - name: End the play after the first host
+      ansible.builtin.meta: end_play
+      when: midonet_found is success or midonet_found.record | mandatory('the hosts were not found, for the reason above')
 
 - name: Ask their hosts
   ansible.builtin.import_playbook: _collect_round_1.yml

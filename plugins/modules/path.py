@@ -25,6 +25,12 @@ options:
     type: str
     choices: [find, show]
     default: find
+  searched:
+    description:
+      - The compute hosts have listed their guests. For a server with an inactive or unbound port, V(find) first asks for that, and must
+        then be run again with this option.
+    type: bool
+    default: false
 seealso:
   - module: midonet.diagnostics.collect
 extends_documentation_fragment:

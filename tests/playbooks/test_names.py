@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import trace
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline, trace
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.host_facts import topology_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import merge
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
@@ -24,7 +24,7 @@ pytestmark = pytest.mark.newest_only
 
 @dataclass
 class Cloud:
-    """vm: the server t0/web1, which is bound to compute01."""
+    """vm: the server t0/web1, which is bound to compute01. t1/web1 on compute02 is stopped."""
 
     shop: Shop
     record: Record
@@ -43,6 +43,8 @@ class Cloud:
 @pytest.fixture(scope="module")
 def generated():
     world, _expected = generate.fleet(10, "v5", 1, laid=(), ports=20, nameless=True)
+    stopped = next(host for host in world.fleet.hosts.values() if host.name == "compute02").vms[0]
+    stopped.guest, stopped.exists, stopped.carrier = "stopped", False, False
     with served(nsdb.tree(topology.api(world).things)) as zookeeper:
         yield world, zookeeper.address
 
@@ -77,6 +79,18 @@ def test_a_server_on_a_dead_host_is_found_by_its_uuid_only(cloud):
     screen, record = cloud.locate(cloud.vm["server"])
     assert cloud.vm["port"] in screen and cloud.vm["project"] in screen and "could not be listed" not in screen, screen
     assert record.hosts() == ["compute01", "zk1"]
+
+
+@pytest.mark.parametrize(("runs_elsewhere", "status"), [(False, "info"), (True, "fail")])
+def test_a_server_with_an_inactive_port_is_sought_on_all_hosts(cloud, runs_elsewhere, status):
+    vm = trace.resolve_endpoint(topology_of(cloud.record), "t1/web1")
+    if runs_elsewhere:
+        guests = cloud.record.path / "hosts/compute01/vm.evidence"
+        guests.write_text(guests.read_text().replace(cloud.vm["server"], vm["server"]))
+    screen, record = cloud.locate(vm["server"])
+    assert ("compute01" in record.hosts()) == runs_elsewhere, screen
+    findings = [finding for finding in pipeline.evaluate(record, "vm") if finding.subject.key == vm["port"]]
+    assert [finding.status for finding in findings if finding.check == "vm.guest.state"] == [status], screen
 
 
 def test_nova_knows_a_new_name_and_the_compute_hosts_stand_in_for_it(cloud):

@@ -22,24 +22,27 @@ from .topology.model import Directory, Owner
 class Lookup:
     """What a run has found out about the names in its question. It is kept in the manifest.
 
-    resolved  by name in lower case, its servers. A server that several hosts have is listed once for each
+    resolved  by name or UUID in lower case, its servers. A server that several hosts have is listed once for each
     gaps      why a server may have been missed, as phrases without names
+    absent    as in Directory
     """
 
     resolved: dict[str, list[Server]] = field(default_factory=dict)
     gaps: list[str] = field(default_factory=list)
+    absent: dict[str, list[str]] = field(default_factory=dict)
 
     @classmethod
     def of(cls, record: Record) -> Lookup:
         saved = as_dict(record.manifest.get("lookup"))
         entries = map(as_dict, as_list(saved.get("names")))
         resolved = {as_text(entry.get("name")): list(map(_as_server, as_list(entry.get("servers")))) for entry in entries}
-        return cls(resolved, list(map(as_text, as_list(saved.get("gaps")))))
+        absent = {server: _as_texts(hosts) for server, hosts in as_dict(saved.get("absent")).items()}
+        return cls(resolved, _as_texts(saved.get("gaps")), absent)
 
     def save(self, record: Record) -> None:
         """Raises RecordError."""
         names = [{"name": name, "servers": servers} for name, servers in self.resolved.items()]
-        record.update_manifest({"lookup": {"names": names, "gaps": self.gaps}})
+        record.update_manifest({"lookup": {"names": names, "gaps": self.gaps, "absent": self.absent}})
 
     @property
     def unknown(self) -> list[str]:
@@ -65,7 +68,7 @@ class Lookup:
 
     def directory(self) -> Directory:
         uuids = {name: sorted({str(server["id"]) for server in servers}) for name, servers in self.resolved.items()}
-        directory = Directory(resolved=uuids, gaps=self.gaps)
+        directory = Directory(resolved=uuids, gaps=self.gaps, absent=self.absent)
         directory.add(map(owner_of, self.servers))
         return directory
 
@@ -94,6 +97,10 @@ def servers_on(host: str, outputs: Outputs) -> tuple[list[Server], bool]:
 
 def owner_of(server: Server) -> Owner:
     return Owner(server["id"], server["name"], server["project_id"], server["project"])
+
+
+def _as_texts(saved: Any) -> list[str]:
+    return list(map(as_text, as_list(saved)))
 
 
 def _as_server(saved: Any) -> Server:

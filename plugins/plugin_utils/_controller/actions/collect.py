@@ -123,7 +123,7 @@ class ActionModule(HostAction):
         if arguments.get("topology"):
             return self._read_topology(record, groups, options, arguments["topology"], task_vars)
         if arguments.get("guests"):
-            return self._list_guests(host, options, task_vars)
+            return self._list_guests(record, host, options, task_vars)
         is_watch = arguments.get("watch")
         if round_number > 1 or is_watch:
             earlier = record.host(host)
@@ -165,15 +165,12 @@ class ActionModule(HostAction):
             _prepare_facts(record, host, round_number)
         return _task_result(redacted.state, redacted.reason, asked=len(commands), answered=answer.count_finished())
 
-    def _list_guests(self, host: str, options: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
+    def _list_guests(self, record: Record, host: str, options: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Return the servers that the run's question may mean. Nothing is saved, because most hosts have no part in the answer."""
         commands = _commands_named([LIBVIRT_COMMAND], options)
         answer = redact(ask(self, task_vars, host, commands, 1, {}, options), commands, options)
-        found = lookup.answer_of(host, answer.outputs, self._inquiry(task_vars).names)
+        found = lookup.answer_of(record, host, answer.outputs)
         return {**found, "listed": found["listed"] and bool(commands) and answer.state in ANSWERED}
-
-    def _inquiry(self, task_vars: Mapping[str, Any]) -> trace.Inquiry:
-        return nsdb_part.inquiry_of(current_run().kind, public.read(task_vars, self.template, nsdb_part.OPTIONS))
 
     def _read_topology(
         self, record: Record, groups: list[str], options: Mapping[str, Any], source: readers.Source, task_vars: Mapping[str, Any]
@@ -202,8 +199,10 @@ class ActionModule(HostAction):
     def _read_nsdb(self, record: Record, groups: list[str], options: Mapping[str, Any], task_vars: Mapping[str, Any]) -> tuple[Output, ...]:
         """Read and save the part that the run's question needs, and the whole if there is no question or that is not enough."""
         whole = _commands_named([readers.NSDB_COMMAND], options)
-        if current_run().kind in ("locate", "trace"):
-            inquiries = [self._inquiry(task_vars).with_servers(Lookup.of(record).directory())]
+        kind = current_run().kind
+        if kind in ("locate", "trace"):
+            inquiry = nsdb_part.inquiry_of(kind, public.read(task_vars, self.template, nsdb_part.OPTIONS))
+            inquiries = [inquiry.with_servers(Lookup.of(record).directory())]
             part = [nsdb_part.narrowed(command, inquiries) for command in whole]
             outputs = self._add_to_round_1(record, groups, options, part, task_vars)
             if not nsdb_part.has_part(outputs) or not trace.needs_whole(topology_of(Record.open(record.path)), inquiries):

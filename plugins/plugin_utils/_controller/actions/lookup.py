@@ -21,12 +21,13 @@ from ..record.untrusted import as_dict
 from ..report import plain
 from ..server_names import Lookup, directory_of, owner_of, servers_on
 from ..texts import t
-from ..topology.model import Directory
-from ..trace.endpoints.resolve import short_name
+from ..topology.model import Directory, Topology
+from ..trace.endpoints.resolve import ResolvedEndpoint, inventory_names, short_name
 from . import common
 
 Note = Callable[[str], None]
 
+_SOUGHT_FILE = "plan/sought.json"  # the manifest is too large to be read for each host
 _SEARCH_S = 15
 _LISTING_S = 60  # for all servers of the cloud
 
@@ -41,18 +42,18 @@ def begin(record: Record, asked: Iterable[str], is_replay: bool, note: Note) -> 
         in_inventory = {short_name(host): host for host in record.hosts()}
         lookup.choose_among([{**server, "host": in_inventory.get(short_name(server["host"]))} for server in servers])
     lookup.save(record)
-    return _compute_hosts(record) if lookup.unknown else []
+    return _seek(record, lookup.unknown) if lookup.unknown else []
 
 
-def answer_of(host: str, outputs: Iterable[Output], asked: Iterable[str]) -> dict[str, Any]:
-    """A compute host's task result: its servers whose own name or project's name occurs in the question."""
+def answer_of(record: Record, host: str, outputs: Iterable[Output]) -> dict[str, Any]:
+    """A compute host's task result: its servers whose UUID, name or project's name occurs in what is sought."""
     servers, is_complete = servers_on(host, {(output.item, output.round): output for output in outputs})
-    question = " ".join(_free_names(asked))
+    sought = " ".join(record.read_json(_SOUGHT_FILE) or ())
 
-    def occurs(name: str | None) -> bool:
-        return name is not None and name.lower() in question
+    def may_fit(server: nova.Server) -> bool:
+        return any(word.lower() in sought for word in (server["id"], server["name"], server["project"]) if word)
 
-    return {"servers": [server for server in servers if occurs(server["name"]) or occurs(server["project"])], "listed": is_complete}
+    return {"servers": list(filter(may_fit, servers)), "listed": is_complete}
 
 
 def finish(record: Record, task_vars: Mapping[str, Any], note: Note) -> None:
@@ -60,8 +61,7 @@ def finish(record: Record, task_vars: Mapping[str, Any], note: Note) -> None:
     lookup = Lookup.of(record)
     if not lookup.unknown:
         return
-    # Without templating, because the names are a tenant's text.
-    answers = {host: as_dict(task_vars["hostvars"].raw_get(host).get("midonet_guests")) for host in _compute_hosts(record)}
+    answers = _answers(record, task_vars)
     lookup.choose_among([server for answer in answers.values() for server in answer.get("servers", ())])
     silent = [host for host, answer in answers.items() if not answer.get("listed")]
     if silent:
@@ -69,6 +69,24 @@ def finish(record: Record, task_vars: Mapping[str, Any], note: Note) -> None:
         note(t("lookup.silent", hosts=plain.hosts(silent)))
     if record.manifest.get("left_out"):
         lookup.gaps.append(t("lookup.limited"))
+    lookup.save(record)
+
+
+def seek_unplugged(record: Record, ports: Iterable[ResolvedEndpoint]) -> list[str]:
+    """The hosts that must list their guests, if a port of a server is not in use: it is stopped, or runs elsewhere. Raises RecordError."""
+    servers = {port["server"] for port in ports if port["server"] and (port["active"] is False or not port["host_id"])}
+    return _seek(record, sorted(servers)) if servers else []
+
+
+def finish_unplugged(record: Record, topology: Topology, server_id: str, task_vars: Mapping[str, Any]) -> None:
+    """Save which hosts have that server, and which do not. Raises RecordError."""
+    answers = _answers(record, task_vars)
+    found = [server for answer in answers.values() for server in answer.get("servers", ()) if server["id"] == server_id]
+    without_it = {host for host, answer in answers.items() if answer.get("listed")} - {server["host"] for server in found}
+    hosts_by_id = inventory_names(topology, {host: record.host(host).address for host in record.hosts()})
+    lookup = Lookup.of(record)
+    lookup.resolved[server_id] = found
+    lookup.absent[server_id] = sorted(host_id for host_id, host in hosts_by_id.items() if host in without_it)
     lookup.save(record)
 
 
@@ -103,6 +121,17 @@ def _ask_nova(names: Collection[str] | None, note: Note) -> tuple[list[nova.Serv
     except ApiError as error:
         note(plain.plain(t("lookup.no_nova", why=error)))
         return [], [t("lookup.no_nova", why="")]
+
+
+def _seek(record: Record, names: list[str]) -> list[str]:
+    """Tell answer_of() what to look for. Returns the hosts to ask."""
+    record.write_json(_SOUGHT_FILE, names)
+    return _compute_hosts(record)
+
+
+def _answers(record: Record, task_vars: Mapping[str, Any]) -> dict[str, dict[str, Any]]:
+    """By compute host, the result of answer_of(). It is not templated, because the names are a tenant's text."""
+    return {host: as_dict(task_vars["hostvars"].raw_get(host).get("midonet_guests")) for host in _compute_hosts(record)}
 
 
 def _free_names(asked: Iterable[str]) -> list[str]:

@@ -49,6 +49,10 @@ class ActionModule(FleetAction):
         endpoints, choices = _resolve_endpoints(topology, names)
         addresses = {host: record.host(host).address for host in record.hosts()}
         if arguments.get("state", "find") == "find":
+            if arguments.get("searched"):
+                common.as_user_error(lambda: lookup.finish_unplugged(record, topology, str(endpoints[0]["server"]), task_vars))
+            elif kind == "locate" and (searched := common.as_user_error(lambda: lookup.seek_unplugged(record, endpoints))):
+                return _pass_on(record, searched=searched)
             # Traffic is only followed between taps and uplinks.
             followed = list(filter(trace.has_attachment, endpoints))
             attachments = [_attachments_in_inventory(topology, endpoint, addresses) for endpoint in followed]
@@ -216,7 +220,7 @@ def _attachments_in_inventory(
 
 def _pass_on(record: Record, **facts: Any) -> dict[str, Any]:
     """A result that passes facts on to the next plays."""
-    return {"record": str(record.path), "ansible_facts": {"midonet_run": {"record": str(record.path), **facts}}}
+    return {"record": str(record.path), "ansible_facts": {"midonet_run": {"record": str(record.path), "searched": [], **facts}}}
 
 
 def _notes(tool_results: Mapping[str, trace.ToolResults], diagnosis: Mapping[str, Any]) -> list[tuple[str, str]]:

@@ -4,15 +4,12 @@
 
 from __future__ import annotations
 
-import csv
-import io
 from collections.abc import Iterator, Mapping
+from itertools import chain
 from typing import Any, NamedTuple
 
 from ..texts import t
-
-# A spreadsheet runs a cell that begins so, and names come from tenants.
-_FORMULA_STARTS = ("=", "+", "-", "@", "\t", "\r")
+from .spreadsheet import as_csv
 
 Entry = Mapping[str, Any]
 
@@ -33,12 +30,7 @@ class _Row(NamedTuple):
 
 def matrix_csv(matrix: Entry) -> str:
     """A row for each entry of each destination, then those of the transits, and then what was not simulated."""
-    text = io.StringIO()
-    writer = csv.writer(text, lineterminator="\n")
-    writer.writerow(_Row._fields)
-    for rows in (_to_destinations(matrix), _to_transits(matrix), _not_simulated(matrix)):
-        writer.writerows(map(_inert, row) for row in rows)
-    return text.getvalue()
+    return as_csv(_Row._fields, chain(_to_destinations(matrix), _to_transits(matrix), _not_simulated(matrix)))
 
 
 def _to_destinations(matrix: Entry) -> Iterator[_Row]:
@@ -75,7 +67,3 @@ def _addresses(entry: Entry) -> str:
 
 def _traffic(entry: Entry) -> tuple[str, str]:
     return entry["result"], ", ".join(entry["services"])
-
-
-def _inert(cell: str) -> str:
-    return f"'{cell}" if cell.startswith(_FORMULA_STARTS) else cell

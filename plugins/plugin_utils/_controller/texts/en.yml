@@ -766,6 +766,9 @@ locate:
   several_ports: '{vm} has {n} ports; specify one: {ports}'
   chosen_port: '{vm} has {n} ports, and this is {port}. To follow another, give its UUID: {others}'
   portless: '{server} has no port in MidoNet'
+  attach_port: >-
+    {portless}, so it has no network. If `openstack port list --device-id {server}` shows none either, it is the tenant's move to attach
+    one; otherwise it is the operator's
   ask_for_uuid:
     - ". No server is known by that name ({gaps}): give the server's UUID"
     - ". No server is known by that name: give the server's UUID"

@@ -46,7 +46,9 @@ class Guests:
         if state is None or not has_ended(state.domain):
             return state
         runs_on = {other for key in (state.domain["uuid"], port.tap) for other in self._running.get(key, ())}
-        unseen = [other for other in self._unseen if other != host.name]
+        topology = self._fleet.topology
+        ruled_out = {names.host(topology, host_id) for host_id in topology.directory.absent.get(port.server_id or "", ())}
+        unseen = [other for other in self._unseen if other != host.name and other not in ruled_out]
         return guest_state(libvirt, port._replace(runs_on=sorted(runs_on - {host.name}), unseen=unseen))
 
     def _port(self, host: Host, binding: NsdbBinding) -> GuestPort:

@@ -36,12 +36,14 @@ class Directory:
     projects  names by ID
     resolved  by a name that the run looked up, in lower case, the UUIDs of the servers that had it then
     gaps      why that search may have missed a server, as phrases
+    absent    by the UUID of a server that was sought on all hosts, the UUIDs of the hosts that do not have it
     """
 
     servers: dict[str, Owner] = field(default_factory=dict)
     projects: dict[str, str] = field(default_factory=dict)
     resolved: dict[str, list[str]] = field(default_factory=dict)
     gaps: list[str] = field(default_factory=list)
+    absent: dict[str, list[str]] = field(default_factory=dict)
 
     def add(self, owners: Iterable[Owner]) -> None:
         """The first name of an ID stays, so add the best source first."""

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import ipaddress
+import shlex
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 from itertools import chain, product
@@ -221,6 +222,12 @@ def _describe_portless(topology: Topology, server: str) -> str:
     return t("locate.portless", server=object_names.owner(topology.directory.owner(server), with_ids=True))
 
 
+def _explain_portless(topology: Topology, server: str) -> str:
+    """Only Neutron itself can tell a detached server from one whose port never reached MidoNet."""
+    portless = _describe_portless(topology, server) + _describe_unread_sources(topology)
+    return t("locate.attach_port", portless=portless, server=shlex.quote(server))
+
+
 def describe_port(vm: ResolvedEndpoint) -> str:
     """Its UUID and network."""
     return t("locate.port", port=vm["port"], network=vm["network_name"] or vm["network"])
@@ -251,7 +258,7 @@ def _explain_near_misses(topology: Topology, asked: str, text: str) -> Iterator[
         if name.fits(None, [lease.address, lease.mac], [lease.name]):
             yield t("locate.only_lease", vm=asked, mac=lease.mac)
     for server in name.servers:
-        yield _describe_portless(topology, server) + _describe_unread_sources(topology)
+        yield _explain_portless(topology, server)
 
 
 def _should_exist_in_midonet(topology: Topology, port: NeutronPort) -> bool:
@@ -306,12 +313,18 @@ def find_inventory_name(endpoint: ResolvedEndpoint, topology: Topology, addresse
 
     addresses  by inventory name, the address that Ansible connects to, if one is set
     """
-    host = topology.hosts.get(endpoint["host_id"] or "")
-    if host is None:
-        return None
-    by_name = (name for name in addresses if short_name(name) == short_name(host.name))
-    by_address = (name for name, address in addresses.items() if address in host.addresses)
-    return next(chain(by_name, by_address), None)
+    return inventory_names(topology, addresses).get(endpoint["host_id"] or "")
+
+
+def inventory_names(topology: Topology, addresses: Mapping[str, str | None]) -> dict[str, str | None]:
+    """As find_inventory_name(), for each host by its UUID."""
+    last_first = sorted(addresses, reverse=True)
+    by_name = {short_name(name): name for name in last_first}
+    by_address = {addresses[name]: name for name in last_first}
+    return {
+        host.id: by_name.get(short_name(host.name)) or min(filter(None, map(by_address.get, host.addresses)), default=None)
+        for host in topology.hosts.values()
+    }
 
 
 def _neutron_objects(topology: Topology) -> NeutronObjects:
