@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import logging
 import os
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
@@ -95,6 +96,8 @@ def log_in_to_keystone(cloud: str, timeout_s: float) -> tuple[Any, str]:
         from openstack.config import OpenStackConfig  # noqa: PLC0415
     except ImportError:
         raise Refused("a login with OS_* or clouds.yaml needs the Python package openstacksdk: pip install openstacksdk") from None
+    # Without a handler its warnings go to standard error, which Ansible reports as a bug of ours.
+    logging.getLogger("keystoneauth").addHandler(logging.NullHandler())
     try:
         config = OpenStackConfig()
         region = config.get_one(_choose_cloud(cloud, list(config.get_cloud_names())), api_timeout=timeout_s)
