@@ -191,7 +191,7 @@ def _resolve_endpoints(topology: Topology, names: Sequence[str]) -> tuple[list[t
     if servers[0][0]["kind"] in ("dhcp", "metadata"):
         raise UserError(f"{names[0]} can only be the far end of a trace: -e midonet_to={names[0]}")
     if len(servers) == 1:
-        return servers[0], []
+        return trace.with_missing_ports(topology, servers[0]), []
     source, destination, choices = trace.choose_pair(topology, *servers)
     if source["kind"] == "address":
         raise UserError(f"{names[0]} is {source['role']}; a trace starts at a VM or outside the cloud")

@@ -793,6 +793,7 @@ locate:
   no_address:
     - no VM has the address {vm} in {network}
     - no VM has the address {vm}
+  missing_port: The server also has port {port} in Neutron, but MidoNet has no such port
   port_down: The port is administratively down
   unbound: The port is not bound to any host in MidoNet
   no_session: The agent on {host} has no session with NSDB

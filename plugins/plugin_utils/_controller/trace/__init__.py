@@ -33,6 +33,7 @@ from .endpoints.resolve import (
     labels_by_id,
     resolve_endpoint,
     resolve_server,
+    with_missing_ports,
 )
 from .expected import simulate_basic_needs
 from .inquiry import Inquiry, needs_whole
@@ -71,4 +72,5 @@ __all__ = [
     "resolve_endpoint",
     "resolve_server",
     "simulate_basic_needs",
+    "with_missing_ports",
 ]

@@ -8,7 +8,7 @@ import pytest
 import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import trace
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import names
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Owner
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import NeutronPort, Owner
 
 ONE, TWO = "11111111-1111-4111-8111-111111111111", "22222222-2222-4222-8222-222222222222"
 SHOP = Owner(ONE, "Shop-1", "p1", "acme")
@@ -31,6 +31,13 @@ def test_a_server_stands_for_all_its_ports(asked):
     topology = cloud(web1=SHOP, db1=SHOP)
     assert ports(topology, asked) == ["web1", "db1"]
     assert ports(topology, f"10.0.2.11@{asked}") == ["db1"]
+
+
+def test_a_port_that_only_neutron_has_is_not_passed_over():
+    topology = cloud(web1=SHOP)
+    topology.neutron.ports[TWO] = NeutronPort(id=TWO, device_id=ONE)
+    [port] = trace.with_missing_ports(topology, trace.resolve_server(topology, "shop-1"))
+    assert TWO in port["troubles"][-1]
 
 
 def test_an_ambiguous_name_lists_projects_and_uuids():

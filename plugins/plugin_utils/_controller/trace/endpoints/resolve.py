@@ -98,6 +98,16 @@ def resolve_endpoint(topology: Topology, asked: str) -> ResolvedEndpoint:
     return _only_port(resolve_server(topology, asked))
 
 
+def with_missing_ports(topology: Topology, ports: list[ResolvedEndpoint]) -> list[ResolvedEndpoint]:
+    """A result of resolve_server(), whose first port has a trouble for each further one that only Neutron has."""
+    first, *others = ports
+    name = _Name(topology, first["asked"].strip().lower())
+    in_midonet = {port.vif or port.id for port in topology.ports.values()}
+    own = (port for port in _neutron_objects(topology).ports.values() if first["server"] and port.device_id == first["server"])
+    missing = [port.id for port in own if name.fits_in_neutron(port) and port.id not in in_midonet and topology.ports.lacks(port.id)]
+    return [{**first, "troubles": [*first["troubles"], *(t("locate.missing_port", port=port) for port in missing)]}, *others]
+
+
 def _only_port(ports: list[ResolvedEndpoint]) -> ResolvedEndpoint:
     if len(ports) > 1:
         raise AmbiguousName(t("locate.several_ports", vm=ports[0]["asked"], n=len(ports), ports="; ".join(map(describe_port, ports))))
