@@ -280,6 +280,10 @@ bench-reachability: .venv/.lint ## time the matrix, compare and analyse of up to
 bench-page: .venv/.lint ## size and opening time of the page of the matrix at 10,000 ports (Chromium and its driver; ARGS="--keep FOLDER")
 	.venv/bin/python benchmarks/page.py $(ARGS)
 
+.PHONY: bench-guests
+bench-guests: .venv/.lint ## compare collecting from a host with 200 guests with an earlier commit (root)
+	unshare --mount --net --pid --fork --mount-proc .venv/bin/python benchmarks/guests.py 20746eb2 $(ARGS)
+
 .PHONY: bench-connectivity
 bench-connectivity: .venv/.lint ## the time that the connectivity test adds in a running lab, and a host's peers at 50 and 500 hosts (root)
 	PYTHONPATH=.build .venv/bin/python benchmarks/connectivity.py $(ARGS)

@@ -5,10 +5,12 @@
 from __future__ import annotations
 
 import shlex
-from collections.abc import Sequence
+from collections.abc import Container, Sequence
 from typing import Literal, NamedTuple
 
 from ...module_utils._host.facts.libvirt import Domain, Interface, Libvirt
+from .topology.explain import names
+from .topology.model import Topology
 
 Party = Literal["operator", "tenant", "guest"]
 Outcome = Literal["pass", "info", "warn", "fail", "unknown"]
@@ -121,8 +123,8 @@ _CONDITIONS = {
         "fail",
         "operator",
         "failed to start on {host}, probably because libvirt {version} refuses the tap that Nova creates for MidoNet",
-        "If so, nova-compute's log on {host} has \"The {tap} interface already exists\". For a lasting fix, Nova must set managed='no' "
-        "on the interface's target. Until then: {start}",
+        "Confirm it in nova-compute's log on {host} (The {tap} interface already exists): a missing disk looks the same to us. "
+        "For a lasting fix, Nova must set managed='no' on the interface's target. Until then: {start}",
     ),
     "elsewhere": _Condition(
         "fail",
@@ -156,6 +158,14 @@ def is_live(domain: Domain) -> bool:
 def has_ended(domain: Domain) -> bool:
     """Whether the domain is known to have no QEMU process."""
     return domain["state"] in ("stopped", "crashed", "failed")
+
+
+def unasked_hosts(topology: Topology, asked_ids: Container[str | None]) -> list[str]:
+    """The sorted names of NSDB's other hosts that may run guests: those with bound taps, and living ones without an uplink."""
+    with_taps = {binding.host_id for binding in topology.bindings.known if (binding.interface or "").startswith("tap")}
+    gateways = {uplink.host_id for uplinks in topology.uplinks.values() for uplink in uplinks}
+    alive = {host.id for host in topology.hosts.values() if host.alive is not False and host.id not in gateways}
+    return sorted(names.host(topology, host_id) for host_id in with_taps | alive if host_id not in asked_ids)
 
 
 def guest_state(libvirt: Libvirt | None, port: GuestPort) -> GuestState | None:

@@ -103,9 +103,15 @@ def group_roots(
     client_checks  the checks in which clients report about servers
     """
     groups: list[FindingGroup] = []
-    for alike in _group_by(roots, lambda root: (root.check, root.status, root.waiver is not None)).values():
+    for alike in _group_by(roots, partial(_kind_of_fault, traits)).values():
         groups += _group_check(alike, fleet, traits, labels, client_checks)
     return groups
+
+
+def _kind_of_fault(traits: Traits, root: Finding) -> Hashable:
+    """What roots must have in common to be grouped."""
+    variant = root.values.get(traits.split_by.get(root.check, ""))
+    return root.check, root.status, root.waiver is not None, str(variant)
 
 
 def group_by_suspects(groups: Sequence[FindingGroup], suspects_of: Callable[[FindingGroup], list[PossibleCause]]) -> list[FindingGroup]:

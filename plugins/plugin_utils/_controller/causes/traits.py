@@ -43,6 +43,7 @@ class Traits:
     configured_in: Mapping[str, str] = field(default_factory=dict)
     explained_like: Mapping[str, list[str]] = field(default_factory=dict)
     group_by: Mapping[str, str] = field(default_factory=dict)
+    split_by: Mapping[str, str] = field(default_factory=dict)
     members_from: Mapping[str, str] = field(default_factory=dict)
     needs_confirmation: Mapping[str, ConfirmationRule] = field(default_factory=dict)
     other_hosts: Mapping[str, str] = field(default_factory=dict)
@@ -74,6 +75,7 @@ def read_traits(definitions: Iterable[Mapping[str, Any]]) -> Traits:
         configured_in=table("configured_in"),
         explained_like=table("explained_like"),
         group_by=table("group_by"),
+        split_by=table("split_by"),
         members_from=table("members_from"),
         needs_confirmation={check: _confirmation_rule(rule) for check, rule in table("needs_confirmation").items()},
         other_hosts=table("other_hosts"),

@@ -498,6 +498,8 @@ trace_answer:
   agent_gone: The agent on {x} has no session with NSDB, so it neither answers nor forwards the packets of {a}.
   unbound: The port of {a} is not bound to any host.
   port_down: The port of {a} on {x} is administratively down, so the agent drops its packets.
+  guest_idle: '{a} {reason}. A server that does not run is no fault of the network.'
+  guest_broken: '{a} {reason}. This is for the operator to fix.'
   no_tap: '{x} has no interface {tap}: {a} is not running there, or its port is bound to the wrong host.'
   tap_down: '{tap} of {a} on {x} is down, or has no VM behind it.'
   not_plugged: '{tap} of {a} is not in the datapath of {x}, so it carries no traffic.'
@@ -719,6 +721,7 @@ hop:
   through: through {tap}
   binding: binding of {vm}
   enabled: state of the port of {vm}
+  guest: 'the guest on {tap}'
   plugged: '{tap} in the datapath'
   from: from {vm}
   datapath_in: into the datapath

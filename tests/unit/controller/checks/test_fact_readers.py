@@ -46,6 +46,7 @@ def unread_facts(shape: Shape, path: str, keys: set[str], parts: set[str]) -> It
 
 def test_every_fact_has_a_reader_or_a_reason() -> None:
     code = "".join(file.read_text("utf-8") for package in READING_PACKAGES for file in (CONTROLLER / package).rglob("*.py"))
+    code += (CONTROLLER / "guest_state.py").read_text("utf-8")
     keys = set(re.findall(r'"(\w+)"', code))
     parts = {part for check in pipeline.collection_checks() for part in check.parts}
     unread = unread_facts(Shape(known_schemas()["facts"]), "", keys, parts)

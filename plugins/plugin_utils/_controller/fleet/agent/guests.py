@@ -9,8 +9,9 @@ from functools import cached_property
 from typing import Annotated
 
 from .....module_utils._host.parsers._parsed import blank
-from ...guest_state import GuestPort, GuestState, Outcome, Party, guest_state, has_ended, is_live
+from ...guest_state import GuestPort, GuestState, Outcome, Party, guest_state, has_ended, is_live, unasked_hosts
 from ...topology.explain import names
+from ...topology.model import Owner
 from ..builders import fleet_fact, intermediate
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
@@ -20,7 +21,8 @@ from ..index import Fleet, NsdbBinding
 class Guest(HostEntry):
     interface: Annotated[str, "Name of the tap."]
     key: Annotated[str, "ID of the virtual port."]
-    server: Annotated[str | None, "The server's quoted name and its ID."]
+    server: Annotated[str | None, "The server and its project, in words."]
+    server_id: Annotated[str | None, "The server's UUID."]
     domain: Annotated[str | None, "Its name in libvirt."]
     condition: Annotated[str | None, "Its state in a word, such as running, stopped, paused, crashed, cut_off, link_down or refused."]
     outcome: Annotated[Outcome | None, "What that means for the fleet: pass, info, warn or fail."]
@@ -77,14 +79,8 @@ class Guests:
     @cached_property
     def _unseen(self) -> list[str]:
         """The compute hosts that did not show their guests, and the agents in use that the run did not ask."""
-        fleet = self._fleet
-        topology = fleet.topology
-        silent = [host.name for host in fleet.in_group("compute") if not shows_all_guests(host)]
-        with_taps = {binding.host_id for binding in fleet.bindings if binding.interface.startswith("tap")}
-        gateways = {uplink.host_id for uplinks in topology.uplinks.values() for uplink in uplinks}
-        alive = {host.id for host in topology.hosts.values() if host.alive is not False and host.id not in gateways}
-        unasked = (with_taps | alive) - fleet.by_id.keys()
-        return sorted({*silent, *(names.host(topology, host_id) for host_id in unasked)})
+        silent = [host.name for host in self._fleet.in_group("compute") if not shows_all_guests(host)]
+        return sorted({*silent, *unasked_hosts(self._fleet.topology, self._fleet.by_id)})
 
 
 def shows_all_guests(host: Host) -> bool:
@@ -130,13 +126,14 @@ def _guests(fleet: Fleet, guests: Guests) -> Iterator[Guest]:
 
 def _guest(binding: NsdbBinding, state: GuestState) -> Guest:
     domain = state.domain
-    server = f'server "{domain["server_name"] or domain["name"]}" ({domain["uuid"]})'
+    owner = Owner(domain["uuid"], domain["server_name"], domain["project_id"], domain["project_name"])
     is_unknown = state.outcome == "unknown"
     return Guest(
         host=binding.host,
         interface=binding.interface,
         key=binding.port,
-        server=server,
+        server=names.owner(owner),
+        server_id=domain["uuid"],
         domain=domain["name"],
         condition=state.condition,
         outcome=None if is_unknown else state.outcome,

@@ -11,7 +11,7 @@ from ...network.service import PROTOCOL_NAMES
 from ..observe.attachment import FROM_VM, TO_VM, Attachment
 from ..observe.flows import MIN_COUNTED_PACKETS, MIN_LOSS_SHARE, MIN_PING_LOSS_SHARE, count_packets, largest_frame_size
 from ..observe.measurements import Measurements
-from ..observe.observation import API, DATAPATH, FLOWS, LINKS
+from ..observe.observation import API, DATAPATH, FLOWS, LIBVIRT, LINKS
 from ..phrases import Text, phrase
 from .loss_reason import Loss, LossReason
 from .trace import NOT_APPLICABLE, HopResult, missed, passed, suspected, unchecked
@@ -40,8 +40,20 @@ def find_receiver_fault(measured: Measurements) -> HopResult | None:
     return hop if hop.loss and not measured.receiver.outside else None
 
 
+def find_guest_down(measured: Measurements, attachment: Attachment) -> HopResult | None:
+    """The hop at a guest that, by libvirt, can neither send nor receive; else None. A short pause may be over by now."""
+    guest = attachment.guest
+    if guest is None or guest.party is None:
+        return None
+    reason = LossReason.GUEST_BROKEN if guest.party == "operator" else LossReason.GUEST_IDLE
+    loss = Loss(reason, at_receiver=attachment is measured.receiver, detail=guest.text, fix=guest.remedy)
+    return missed(measured, attachment, phrase("hop.guest", tap=attachment.interface), LIBVIRT, loss)
+
+
 def check_tap(measured: Measurements, attachment: Attachment) -> HopResult:
     """Whether a tap or uplink is bound, up, and in the datapath."""
+    if guest_hop := find_guest_down(measured, attachment):
+        return guest_hop
     hop = _check_bound_up_and_plugged(measured, attachment)
     if hop.loss is None:
         return hop

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cached_property
 from itertools import chain
 from typing import Final, Literal
@@ -17,6 +17,7 @@ from .....module_utils._host.facts.links import Link
 from .....module_utils._host.facts.path_flows import Counters, PathFlow, PathFlows
 from .....module_utils._host.facts.routes import Route
 from ...commands import with_labels
+from ...guest_state import GuestPort, GuestState, guest_state, is_live, unasked_hosts
 from ...network.endpoint import EXTERNAL
 from ...network.ip import is_in_network
 from ...texts import t
@@ -41,6 +42,7 @@ class Attachment:
     host: str  # inventory name; empty if the host is not in the inventory
     facts: HostFacts | None  # None if the host did not answer
     tunnel_addresses: frozenset[str]
+    guest: GuestState | None = None  # None if libvirt shows none
 
     @property
     def name(self) -> str:
@@ -341,7 +343,31 @@ def inventory_names_by_host_id(facts: Mapping[str, HostFacts]) -> dict[str | Non
 
 def _build_attachment(topology: Topology, facts: Mapping[str, HostFacts], endpoint: ResolvedEndpoint, host: str) -> Attachment:
     addresses = (member.address for member in topology.zone_members.known if member.host_id == endpoint["host_id"])
-    return Attachment(endpoint, host, facts.get(host), frozenset(filter(None, addresses)))
+    attachment = Attachment(endpoint, host, facts.get(host), frozenset(filter(None, addresses)))
+    return replace(attachment, guest=_guest_behind(attachment, topology, facts))
+
+
+def _guest_behind(attachment: Attachment, topology: Topology, facts: Mapping[str, HostFacts]) -> GuestState | None:
+    if attachment.facts is None or attachment.facts["libvirt"] is None:
+        return None
+    link = attachment.link
+    seen = {name: host for name, host in facts.items() if host["about"]["libvirt"]["state"] in ("known", "not_applicable")}
+    port = GuestPort(
+        host=attachment.host,
+        tap=attachment.interface,
+        tap_exists=None if attachment.links is None else link is not None,
+        carrier=link["carrier"] if link and link["admin_up"] else None,
+        server_id=attachment.endpoint["server"],
+        mac=attachment.endpoint["mac"],
+        runs_on=[name for name, host in facts.items() if _runs_server(host, attachment.endpoint["server"])],
+        unseen=unasked_hosts(topology, inventory_names_by_host_id(seen)),
+    )
+    return guest_state(attachment.facts["libvirt"], port)
+
+
+def _runs_server(host: HostFacts, server_id: str | None) -> bool:
+    domains = host["libvirt"]["domains"] if host["libvirt"] else []
+    return any(domain["uuid"] == server_id and is_live(domain) for domain in domains)
 
 
 def _endpoint_at_uplink(outside: ResolvedEndpoint, uplink: Port, gateway: Host) -> ResolvedEndpoint:

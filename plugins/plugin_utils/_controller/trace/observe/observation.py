@@ -13,6 +13,7 @@ from ..phrases import Text
 # The commands whose output is the evidence of an observation.
 DATAPATH = "overlay.datapath"
 FLOWS = "overlay.path"
+LIBVIRT = "vm.libvirt"
 LINKS = "underlay.ip_link"
 TOOL_OUTPUT = "vm.undo"  # it stops the opt-in tools, and prints what tcpdump and mm-trace saw
 API = "topology.rest"
