@@ -19,7 +19,7 @@ import tempfile
 import time
 from pathlib import Path
 
-from whole import ROOT, Build, both_builds, write_inventory
+from whole import ROOT, Build, both_builds, children_seconds, write_inventory
 
 RECORDED = ROOT / "tests/recorded/libvirt"
 TUNSETIFF = 0x400454CA
@@ -72,9 +72,14 @@ def measure(build: Build) -> dict[str, float]:
     """Seconds by figure."""
     inventory = write_inventory(build.directory / "hosts.json", {"compute1": ["compute"]}, {"ansible_connection": "local"})
     playbook = [Path(sys.executable).with_name("ansible-playbook"), "midonet.diagnostics.gather", "-i", inventory]
+    seconds_before = children_seconds()
     started = time.monotonic()
     build.python(*playbook, "-e", f"midonet_record_dir={build.directory}/gathered")
-    return {"gather, s": time.monotonic() - started, "first round alone, s": float(build.python("-c", FIRST_ROUND))}
+    return {
+        "gather, s": time.monotonic() - started,
+        "its processor time, s": children_seconds() - seconds_before,
+        "first round alone, s": float(build.python("-c", FIRST_ROUND)),
+    }
 
 
 def main() -> None:

@@ -9,8 +9,8 @@ checks:
     none_reason: no bound port has a libvirt guest
     fails_when: outcome == 'fail'
     warns_when: outcome == 'warn'
-    info_when: condition != 'running'
-    keeps: [server_id]
+    info_when: outcome == 'info'
+    keeps: [condition, server_id]
     split_by: condition
     volatile: [outcome, party, server, text, fix]
     breaks: {connections: {condition: [cut_off, link_down, not_attached, elsewhere]}}
