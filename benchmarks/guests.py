@@ -62,7 +62,7 @@ def add_guest(number: int) -> None:
     Path(f"/run/libvirt/qemu/instance-{digits}.xml").write_text(copy_of("9.0/status.xml"), "utf-8")
     arguments = next(line for line in copy_of("7.0/access.txt").splitlines() if line.startswith("/usr/bin/qemu"))
     tap = f"tap{digits}-7b"
-    with open("/dev/net/tun", "r+b", buffering=0) as device:
+    with Path("/dev/net/tun").open("r+b", buffering=0) as device:
         fcntl.ioctl(device, TUNSETIFF, struct.pack("16sH22x", tap.encode(), IFF_TAP))
         subprocess.Popen([arguments, "3600"], executable="sleep", stdin=device)  # ends with the PID namespace
     subprocess.run(["ip", "link", "set", tap, "up"], check=True)

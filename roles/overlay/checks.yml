@@ -636,8 +636,14 @@ checks:
     none_reason: no tunnel carried a packet between the two samples
     skip_when: peer != '' and not arrived
     skip_reason: nothing arrives
-    fails_when: (peer == '' and sent_possibly >= limit('overlay_tunnel_delivery_least')) or dropped >= limit('overlay_tunnel_delivery_least')
+    # Agents tunnel to the host of a bound port even while that port is inactive.
+    fails_when: >-
+      (peer == '' and sent_possibly >= limit('overlay_tunnel_delivery_least'))
+      or (dropped >= limit('overlay_tunnel_delivery_least') and not for_stopped_guest)
+    info_when: dropped >= limit('overlay_tunnel_delivery_least')
     message:
+      - when: for_stopped_guest
+        text: "{to_address} drops tunnel packets from {host}; they may be for a server that is stopped there"
       - when: peer == ''
         text: "{host} sends tunnel packets to {to_address}, which is not in any tunnel zone"
       - "{host} sends tunnel packets to {to_address}, which drops them because it does not have the destination port"

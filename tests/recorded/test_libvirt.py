@@ -123,7 +123,9 @@ def test_the_log_says_how_a_guest_ended(release, log, condition, advice, tmp_pat
     assert advice in guest.remedy
 
 
-@pytest.mark.parametrize(("end", "condition"), [("", "interrupted"), ("shutting down", "stopped"), ("shutting down, reason=failed", "failed")])
+@pytest.mark.parametrize(
+    ("end", "condition"), [("", "interrupted"), ("shutting down", "stopped"), ("shutting down, reason=failed", "failed")]
+)
 def test_the_end_after_a_start(end, condition, tmp_path):
     log = f"2015-07-01 10:00:00.000+0000: starting up\n2015-07-01 11:00:00.000+0000: {end}\n"
     assert guest_in(tmp_path, {**files_in("9.0-unmanaged/destroyed"), LOG: log}).condition == condition
@@ -214,8 +216,8 @@ def causes_in(record):
 
 
 def statuses_of(record, vm):
-    findings = pipeline.every_finding(record)["vm"].findings
-    return {found["check"]: found["status"] for found in findings if found["subject"].get("key") == vm.port and found["status"] != "skipped"}
+    findings = [found for found in pipeline.every_finding(record)["vm"].findings if found["status"] != "skipped"]
+    return {found["check"]: found["status"] for found in findings if found["subject"].get("key") == vm.port}
 
 
 def test_servers_as_libvirt_7_leaves_them_are_healthy_and_the_record_has_no_secret(fleet, tmp_path, monkeypatch):

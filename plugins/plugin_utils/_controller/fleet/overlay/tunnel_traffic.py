@@ -17,6 +17,7 @@ from operator import itemgetter
 from typing import Annotated, NamedTuple, TypedDict
 
 from .....module_utils._host.facts.tunnels import Growth, Peer
+from ..agent.guests import has_stopped_guest
 from ..builders import fleet_fact, intermediate
 from ..connectivity.paths import ProbedPath
 from ..entry import Built, Entry, about
@@ -42,6 +43,7 @@ class TunnelTraffic(TypedDict):
     received_largest_bytes: Annotated[int | None, "Largest mean size of packets in a flow from this host, at the far end, in bytes."]
     received_mean_bytes: Annotated[int | None, "Mean size of the packets that the far end counted, in bytes."]
     dropped: Annotated[int | None, "Packets of this host that the far end dropped, because none of its ports is meant (count)."]
+    for_stopped_guest: Annotated[bool | None, "The dropped packets may be for a server that is stopped at the far end."]
     delivered_ratio: Annotated[
         float | None,
         "Bytes per second at the far end, as a share of those sent; null if they cannot be compared. Cards merge packets, not bytes.",
@@ -311,6 +313,7 @@ def _traffic(fleet: Fleet, host: Host, peer: str, flows: Peer, growth: Growth, i
         "received_largest_bytes": None,
         "received_mean_bytes": None,
         "dropped": None,
+        "for_stopped_guest": False,
         "delivered_ratio": None,
         "proven_ratio": None,
         "best_ratio": None,
@@ -328,6 +331,9 @@ def _traffic(fleet: Fleet, host: Host, peer: str, flows: Peer, growth: Growth, i
     entry["received_largest_bytes"] = received.largest_bytes
     entry["received_mean_bytes"] = _mean_size(received.bytes, received.packets)
     entry["dropped"] = received.dropped
+    if receiver and received.dropped:
+        entry["for_stopped_guest"] = has_stopped_guest(receiver)
+        entry["reason"] = receiver.why("libvirt") if entry["for_stopped_guest"] is None else None
     if timing and entry["arrived"] and received.intact and growth["bytes"]:
         _add_ratios(entry, flows, received, timing, index.unassigned_bytes[peer])
     return entry
