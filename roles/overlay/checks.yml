@@ -640,7 +640,7 @@ checks:
     fails_when: >-
       (peer == '' and sent_possibly >= limit('overlay_tunnel_delivery_least'))
       or (dropped >= limit('overlay_tunnel_delivery_least') and not for_stopped_guest)
-    info_when: dropped >= limit('overlay_tunnel_delivery_least')
+    unknown_when: dropped >= limit('overlay_tunnel_delivery_least') and for_stopped_guest
     message:
       - when: for_stopped_guest
         text: "{to_address} drops tunnel packets from {host}; they may be for a server that is stopped there"

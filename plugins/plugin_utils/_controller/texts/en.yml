@@ -627,6 +627,8 @@ trace_fix:
   agent_gone: Start the agent on {x}, and check its log for why it exited or lost its session.
   unbound: 'Ask Nova where the VM is (openstack server show), and bind its port on that host: mm-ctl --bind-port {port} TAP.
     troubleshoot finds the host and the tap.'
+  guest_idle: Ask its tenant whether it should run.
+  guest_broken: Read its log in /var/log/libvirt/qemu on {x}.
   no_tap: 'Ask Nova where the VM is (openstack server show), and bind its port there: mm-ctl --bind-port {port} {tap} on that host.'
   tap_down: 'Start the VM, or bring its interface up: ip link set {tap} up on {x}.'
   not_plugged: 'If the agent on {x} is running, bind the port again there: mm-ctl --unbind-port {port}, then mm-ctl --bind-port {port} {tap}.

@@ -285,11 +285,13 @@ def test_drops_towards_a_vm_are_seen_although_the_counters_of_taps_are_usually_s
     assert [(finding["check"], finding["subject"]["host"]) for finding in findings] == [("underlay.packets.discarded", victim.name)]
 
 
-def test_a_vm_that_takes_no_packet_at_all_is_a_fault(cloud: Cloud) -> None:
+def test_a_vm_that_takes_no_packet_at_all_is_a_fault_without_libvirt(cloud: Cloud) -> None:
     victim = cloud.of("compute")[-1]
     before = next(output.stdout for output in dict(cloud.answers)[victim.name][0] if output.item == "underlay.ip_link")
 
     def edit(host: Host, output: Output) -> str:
+        if host is victim and output.item == "vm.libvirt":
+            return '{"installed":false}\n'
         if host is not victim or (output.item, output.round) != ("underlay.ip_link", 2):
             return output.stdout
         tap = re.compile(r"(?s)( tap[^\n]*LOWER_UP.*?TX: [^\n]*\n +\d+ +\d+ +\d+ +)(\d+)")

@@ -869,7 +869,7 @@
 - {check: overlay.tunnel.large, host: c2, item: overlay.datapath, at: c1, name: 172.16.0.12, expect: unknown}
 
 - {check: overlay.tunnel.destination, host: c2, item: overlay.datapath, round: 2, at: c1, name: 172.16.0.12, expect: fail, says: which drops them, replace: ["172.16.0.11 from 1 600 840000 600 1400 0", "172.16.0.11 from 1 600 840000 600 1400 300"]}
-- {check: overlay.tunnel.destination, host: c2, item: overlay.datapath, round: 2, at: c1, name: 172.16.0.12, expect: info, says: stopped there,
+- {check: overlay.tunnel.destination, host: c2, item: overlay.datapath, round: 2, at: c1, name: 172.16.0.12, expect: unknown, says: stopped there,
    replace: ["172.16.0.11 from 1 600 840000 600 1400 0", "172.16.0.11 from 1 600 840000 600 1400 300"],
    and: [{host: c2, item: vm.libvirt, append: "{\"domain\":\"d\",\"process\":\"none\",\"interfaces\":[{\"tap\":\"tap9\"}]}\n"}]}
 - {check: overlay.tunnel.destination, host: c1, item: overlay.datapath, name: 172.16.9.9, expect: fail, says: not in any tunnel zone, replace: ["172.16.0.12 to", "172.16.9.9 to"]}

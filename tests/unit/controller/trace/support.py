@@ -80,6 +80,7 @@ def healthy() -> dict[str, Any]:
                 "delta": {"seconds": 9.0},
                 "ports": [{"name": f"tap-{host}", "number": TAP, "kind": "netdev", "delta": counters}],
             },
+            "libvirt": None,
             "path_flows": {
                 "seconds": 5.0,
                 "window": [100.0, 105.0],

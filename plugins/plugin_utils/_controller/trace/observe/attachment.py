@@ -348,7 +348,7 @@ def _build_attachment(topology: Topology, facts: Mapping[str, HostFacts], endpoi
 
 
 def _guest_behind(attachment: Attachment, topology: Topology, facts: Mapping[str, HostFacts]) -> GuestState | None:
-    if attachment.facts is None or attachment.facts["libvirt"] is None:
+    if attachment.outside or attachment.facts is None or attachment.facts["libvirt"] is None:
         return None
     link = attachment.link
     seen = {name: host for name, host in facts.items() if host["about"]["libvirt"]["state"] in ("known", "not_applicable")}
