@@ -3,12 +3,25 @@
 // A set of numbers is a list of disjoint spans, each [first, last].
 
 function intersect(spans, others) {
-  const overlaps = spans.flatMap(([first, last]) => others.map(([from, to]) => [Math.max(first, from), Math.min(last, to)]));
-  return overlaps.filter(([first, last]) => first <= last);
+  const overlaps = [];
+  for (const [first, last] of spans) {
+    for (const [from, to] of others) {
+      const overlap = [Math.max(first, from), Math.min(last, to)];
+      if (overlap[0] <= overlap[1]) overlaps.push(overlap);
+    }
+  }
+  return overlaps;
 }
 
+// The others may overlap.
 function subtract(spans, others) {
-  return others.reduce((rest, [first, last]) => intersect(rest, [[0, first - 1], [last + 1, Infinity]]), spans);
+  const gaps = [];
+  let next = 0;
+  for (const [first, last] of [...others].sort(([one], [other]) => one - other)) {
+    gaps.push([next, first - 1]);
+    next = Math.max(next, last + 1);
+  }
+  return intersect(spans, [...gaps, [next, Infinity]]);
 }
 
 const has = (spans, number) => spans.some(([first, last]) => first <= number && number <= last);
@@ -91,8 +104,11 @@ function commonServices(services, others) {
   return overlaps.filter((service) => Object.values(service).every(size));
 }
 
+// A cloud has few distinct lists of services.
+const parsedServices = {};
+const servicesOf = (entry) => (parsedServices[entry.services] ??= entry.services.map(parseService));
+
 const isTcpOrUdp = ({ protocols }) => has(protocols, PROTOCOLS.tcp) || has(protocols, PROTOCOLS.udp);
-const servicesOf = (entry) => entry.services.map(parseService);
 const openPorts = (services) => size(services.filter(isTcpOrUdp).flatMap((service) => service.ports));
 
 // As midonet_service takes it.
@@ -106,18 +122,19 @@ function exampleService({ protocols, ports, clientPorts }) {
 
 // Connections. Each is { from, to, result, services }.
 // An end is { id, spans, text }: a port, a router or OUTSIDE, with its addresses as numbers and in words.
+// spans is a function, because a view shows a few of its thousands of ends.
 
 const OUTSIDE = "outside";
 
 function endAt(id, entry) {
   const text = entry.addresses.join(", ") + (entry.excepted.length ? ` but ${entry.excepted.join(", ")}` : "");
-  return { id, text, spans: spansOf(entry) };
+  return { id, text, spans: () => spansOf(entry) };
 }
 
 function narrowed(end, spans) {
-  const rest = intersect(end.spans, spans);
-  if (size(rest) === size(end.spans)) return end;
-  return { id: end.id, spans: rest, text: rest.map((span) => spanText(span.map(addressText))).join(", ") };
+  const rest = intersect(end.spans(), spans);
+  if (size(rest) === size(end.spans())) return end;
+  return { id: end.id, spans: () => rest, text: rest.map((span) => spanText(span.map(addressText))).join(", ") };
 }
 
 class Matrix {
@@ -166,8 +183,8 @@ class Matrix {
 
   // inner: the VM or destination at the other end, whose own networks hide a part of the outside.
   #outsideEnd(entry, inner) {
-    const hidden = inner.routers.flatMap((router) => this.privateNetworks[router]);
-    const spans = subtract(intersect(spansOf(entry), this.outside), hidden.map(parsePrefix));
+    const hidden = () => inner.routers.flatMap((router) => this.privateNetworks[router]).map(parsePrefix);
+    const spans = () => subtract(intersect(spansOf(entry), this.outside), hidden());
     return { ...endAt(OUTSIDE, entry), spans };
   }
 }
@@ -175,7 +192,7 @@ class Matrix {
 const senderEnd = (vm) => endAt(vm.port, { addresses: [vm.address], excepted: [] });
 
 function sendingsTo(transit, senders) {
-  const sendings = transit.senders.flatMap((sent) => sent.vms.map((name, at) => ({ sent, vm: senders.get(name), as: sent.seen_as[at] })));
+  const sendings = transit.senders.flatMap((sent) => sent.vms.map((name, at) => ({ sent, vm: senders.get(name), seenAs: sent.seen_as[at] })));
   return sendings.filter((sending) => sending.vm);
 }
 
@@ -183,12 +200,13 @@ function sendingsTo(transit, senders) {
 function* inTransit(sendings, destination) {
   const receiver = endAt(destination.id, destination);
   for (const taken of destination.from_transits) {
-    for (const { sent, vm, as } of sendings.get(taken.transit)) {
-      if (!has(spansOf(taken), addressNumber(as))) continue;
+    for (const { sent, vm, seenAs } of sendings.get(taken.transit)) {
+      if (!has(spansOf(taken), addressNumber(seenAs))) continue;
       const to = narrowed(receiver, spansOf(sent));
+      if (!to.spans().length) continue;
       const services = commonServices(servicesOf(taken), servicesOf(sent));
       const result = sent.result === "answered" ? taken.result : sent.result;
-      if (to.spans.length && services.length) yield { from: senderEnd(vm), to, result, services };
+      if (services.length) yield { from: senderEnd(vm), to, result, services };
     }
   }
 }
@@ -207,7 +225,7 @@ function merged(connections) {
 
 // As trace_command() of topology/reachability writes it. ownAddresses: the fixed and floating ones of the receiver.
 function traceCommand({ from, to }, service, ownAddresses) {
-  const spelled = (end, place) => `${exampleAddress(end.spans)}@${end.id === OUTSIDE ? "external" : place}`.replace(/[^\w.:@-]/g, "_");
+  const spelled = (end, place) => `${exampleAddress(end.spans())}@${end.id === OUTSIDE ? "external" : place}`.replace(/[^\w.:@-]/g, "_");
   const source = spelled(from, from.id);
   const destination = spelled(to, ownAddresses.includes(to.text) ? to.id : "any");
   const options = `-e midonet_from=${source} -e midonet_to=${destination} -e midonet_service=${exampleService(service)}`;

@@ -15,7 +15,8 @@ let projects, ends; // by ID; matrix_page.py has their fields
 function unpack(id) {
   if (!unpacked[id]) {
     const binary = atob(document.getElementById(id).textContent);
-    const bytes = new Uint8Array(binary.length).map((_zero, at) => binary.charCodeAt(at));
+    const bytes = new Uint8Array(binary.length);
+    for (let at = 0; at < bytes.length; at++) bytes[at] = binary.charCodeAt(at);
     unpacked[id] = new Response(new Response(bytes).body.pipeThrough(new DecompressionStream("deflate"))).json();
   }
   return unpacked[id];
@@ -88,7 +89,7 @@ function matches({ from, to, services }, word) {
   const isService = /^(icmp|(tcp|udp|sctp)(\/\d+)?)$/.test(word);
   if (isService) return commonServices(services, [parseService(word)]).length > 0;
   const isAddress = /^\d+(\.\d+){3}$/.test(word);
-  if (isAddress) return [from, to].some((end) => has(end.spans, addressNumber(word)) || ends.get(end.id).addresses.includes(word));
+  if (isAddress) return [from, to].some((end) => has(end.spans(), addressNumber(word)) || ends.get(end.id).addresses.includes(word));
   return [from, to].some((end) => `${end.text} ${searchText(ends.get(end.id))}`.includes(word));
 }
 
