@@ -9,11 +9,13 @@ from functools import lru_cache
 from itertools import chain
 from typing import Any
 
+from ..host_facts import topology_of
 from ..model import Finding, Vm, crash_text
 from ..record.findings import CheckResults
 from ..record.record import Record, RecordError, evidence_file_of
 from ..report.check_details import CheckDetails
 from ..report.html import html
+from ..report.hurt_projects import hurt_projects
 from ..report.impact import affected_csv
 from ..report.junit import junit
 from ..report.markdown import markdown
@@ -35,12 +37,18 @@ def write_reports(record: Record, diagnosis: Mapping[str, Any], width: int) -> l
     to_draw = _findings_to_draw(results, rules.details)
     working_tunnels = _working_tunnels(results, rules.details)
 
+    def page() -> str:
+        # A large topology takes seconds to load, so a run that hurts nobody does without it.
+        hurting = [cause for cause in diagnosis["causes"] if cause["impact"]["vm_count"]]
+        projects = hurt_projects(topology_of(record), hurting) if hurting else None
+        return html(diagnosis, quote, hosts.labels, to_draw, working_tunnels, meanings(rules.checks), projects)
+
     renderers: dict[str, Callable[[], Iterable[str]]] = {
         "screen.txt": lambda: [screen(diagnosis, width, report="report.html")],
         "junit.xml": lambda: _junit_report(diagnosis, results, hosts),
         "affected.csv": lambda: [affected_csv(diagnosis["causes"], (Vm(*fields) for fields in hosts.vms))],
         "report.md": lambda: [markdown(diagnosis, quote)],
-        "report.html": lambda: [html(diagnosis, quote, hosts.labels, to_draw, working_tunnels, meanings(rules.checks))],
+        "report.html": lambda: [page()],
     }
     errors = []
     for name, render in renderers.items():

@@ -25,6 +25,7 @@ from . import pictures, timeline, verdict
 from .check_details import CheckDetails
 from .drawing import Drawing
 from .entries import entry_key, impact_of, symptoms_of
+from .hurt_projects import HurtProjects
 from .path_screen import Notes, described, step_state
 from .plain import hosts, label, moment, perhaps_from, plain, value_text, why, with_commands
 from .quotes import Quote, key_lines, quotes_of
@@ -55,6 +56,7 @@ def html(
     probes: Iterable[Finding] = (),
     passed: pictures.Passed = (),
     meanings: Mapping[str, Mapping[str, str]] | None = None,
+    projects: HurtProjects | None = None,
 ) -> str:
     """The report of `diagnosis` as a complete HTML document.
 
@@ -87,6 +89,7 @@ def html(
         labels=labels,
         drawn=drawn,
         timeline=timeline.drawing(diagnosis.get("timeline", ())),
+        projects=projects,
         link=link,
         most=min(_LIST, 1 + _LINES // (1 + lists)),
     )

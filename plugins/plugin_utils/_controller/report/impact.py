@@ -82,13 +82,17 @@ class Cloud:
         return vms
 
 
+def hurt_ports(cause: Mapping[str, Any]) -> list[str]:
+    """The UUIDs of all ports behind a cause of the diagnosis."""
+    return [*(vm["port"] for vm in cause["impact"]["vms"]), *cause["impact"]["more_ports"]]
+
+
 def affected_csv(causes: Iterable[Mapping[str, Any]], vms: Iterable[Vm]) -> str:
     """Whom to tell: a row for each cause and each port that it hurts, in the order of projects."""
     by_port = {vm.port: vm for vm in vms}
     rows = []
     for cause in causes:
-        ports = [*(vm["port"] for vm in cause["impact"]["vms"]), *cause["impact"]["more_ports"]]
-        for vm in map(by_port.__getitem__, ports):
+        for vm in map(by_port.__getitem__, hurt_ports(cause)):
             whose = (vm.project_name, vm.project, vm.server_name, vm.server)
             cells = (*whose, vm.port, vm.name, " ".join(vm.floating_ips), vm.network, vm.host, cause["number"], cause["title"])
             rows.append([plain(cell or "") for cell in cells])

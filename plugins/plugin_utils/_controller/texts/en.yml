@@ -383,6 +383,7 @@ wait:
   not_up: "not up: {groups}"
 
 page:
+  projects: Affected projects
   vm: ["{name} on {host}, network {network}", "{name}, network {network}"]
   unexplained: Unexplained messages
   changes: Changed in the topology in the last hour
@@ -1001,6 +1002,8 @@ drawing:
   disabled: disabled
   inactive: port inactive
   unbound: not bound to a host
+  cause: "cause {n}"
+  affected: "affected by cause {n}"
   unloadable: a chain or group that it needs is missing
   agent_down: "agent on {host} is down"
   unused_floating: "Floating IPs that are not associated: {addresses}"

@@ -4,11 +4,17 @@
 
 from __future__ import annotations
 
+import json
+import re
 from itertools import pairwise
+from pathlib import Path
 
+import cloud_cases
 import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.drawing import Drawing, Drawings, Node
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import Row, locate_html
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.hurt_projects import hurt_projects
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.guests import Guests
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Bridge, Port, Router, Topology
 from recorded_cloud import uuid
@@ -77,3 +83,35 @@ def test_a_long_ring_of_routers_is_drawn_in_pieces():
     drawing = Drawings(topology, {}).of(None)
     assert len(drawing.trees) > 1
     assert page_of(drawing).count("link to r") == len(links)
+
+
+def test_the_report_draws_the_projects_that_are_hurt(tmp_path):
+    case = json.loads((Path(cloud_cases.__file__).parent / "topology/default-route-for-other-sources/case.json").read_text())
+    record = cloud_cases.write_record(case, tmp_path / "record")
+    assert pipeline.render(record, pipeline.diagnose(record)) == []
+    page = (record.path / "report.html").read_text()
+    marks = dict(re.findall(r'<b>([^<]+)</b>(?: <span[^<]+</span>)* <span class="mark-fail">([^<]+)', page))
+    assert (marks["edge"], marks["web1"]) == ("cause 1", "affected by cause 1")
+    assert page.count('class="drawing"') == 3
+
+
+def test_a_router_is_marked_for_its_route_and_for_its_rule():
+    topology = CLOUDS["5.6.0"]()
+    router = topology.routers[uuid("router:r-alpha")]
+    impact = {"vms": [], "more_ports": [WEB1]}
+    causes = [
+        {"number": number, "impact": impact, "findings": [{"subject": {"kind": "object", "key": part.id}}]}
+        for number, part in enumerate((router.routes.known[0], topology.rules_of(router.in_filter).known[0]), 1)
+    ]
+    [drawing] = hurt_projects(topology, causes).drawings
+    marks = {node.name: node.marks[0].text for node in drawing.nodes() if node.marks}
+    assert marks == {"r-alpha": "cause 1 and cause 2", "web1": "affected by cause 1 and affected by cause 2"}
+
+
+def test_the_report_counts_the_projects_that_it_has_no_room_for():
+    topology = Topology()
+    projects = ["huge"] * 5000 + [f"small{number}" for number in range(25)]
+    topology.ports.fill(Port(str(number), "bridge", "net", project=project) for number, project in enumerate(projects))
+    topology.link()
+    drawings, undrawn = hurt_projects(topology, [{"number": 1, "impact": {"vms": [], "more_ports": topology.ports}, "findings": []}])
+    assert (len(drawings), undrawn, drawings[0].project) == (20, 6, "small0")

@@ -1,0 +1,72 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The report's drawings of the projects that its causes hurt. PRIVATE to the collection: may change without notice."""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any, NamedTuple
+
+from ..texts import t
+from ..topology.explain import names
+from ..topology.links import shared_filters
+from ..topology.model import Topology
+from .drawing import Broken, Drawing, Drawings
+from .impact import hurt_ports
+
+# These limits keep the report small. affected.csv has everybody.
+_MOST_PROJECTS = 20
+_MOST_PORTS = 4000  # of all drawn projects together
+
+Cause = Mapping[str, Any]  # a NumberedCause of types.py
+
+
+class HurtProjects(NamedTuple):
+    """drawings: of those with the most ports hurt. undrawn: the number of the others."""
+
+    drawings: Sequence[Drawing]
+    undrawn: int
+
+
+def hurt_projects(topology: Topology, causes: Sequence[Cause]) -> HurtProjects:
+    ports = {port for cause in causes for port in hurt_ports(cause) if port in topology.ports}
+    counts = Counter(topology.ports[port].project or "" for port in ports)
+    drawn = _fitting(topology, sorted(counts, key=lambda project: (-counts[project], project)))
+    cloud = Drawings(topology, _marks(topology, causes))
+    return HurtProjects(list(map(cloud.of, drawn)), len(counts) - len(drawn))
+
+
+def _fitting(topology: Topology, projects: Sequence[str]) -> list[str]:
+    """The first that there is room for."""
+    sizes = Counter(port.project or "" for port in topology.ports.values())
+    room = _MOST_PORTS
+    fitting = []
+    for project in projects:
+        if sizes[project] <= room:
+            room -= sizes[project]
+            fitting.append(project)
+    return fitting[:_MOST_PROJECTS]
+
+
+def _marks(topology: Topology, causes: Sequence[Cause]) -> Broken:
+    texts = defaultdict(list)
+    for cause in causes:
+        at_fault = set(_at_fault(topology, cause))
+        for uuid in at_fault.union(hurt_ports(cause)):
+            texts[uuid].append(t("drawing.cause" if uuid in at_fault else "drawing.affected", n=cause["number"]))
+    return {uuid: names.listing(own) for uuid, own in texts.items()}
+
+
+def _at_fault(topology: Topology, cause: Cause) -> Iterator[str]:
+    """The objects that a cause names. Routes and rules are not drawn, so their router stands for them."""
+    subjects = [finding["subject"] for finding in cause["findings"]]
+    yield from (subject["key"] for subject in subjects)
+    objects = {subject["key"] for subject in subjects if subject["kind"] == "object"}
+    if not objects:
+        return
+    for router in topology.routers.values():
+        routes = [route.id for route in router.routes.known]
+        rules = [rule.id for rule in topology.rules_reached(shared_filters(topology, router.id))]
+        if objects.intersection([*routes, *rules]):
+            yield router.id
