@@ -21,7 +21,7 @@ options:
   state:
     description:
       - V(find) looks the VMs up, records which hosts to query next, and plans the opt-in tools.
-      - V(show) prints where one VM is, or each hop between two, and draws them in C(trace.html).
+      - V(show) prints whether one VM works, or each hop between two, and writes C(locate.html) or C(trace.html).
     type: str
     choices: [find, show]
     default: find
@@ -52,15 +52,17 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
-machine:
-  description: A VM's port, addresses, host, network and routers.
-  returned: when midonet_vm is given and O(state=show)
-  type: dict
-simulations:
-  description: Whether the virtual topology lets the VM reach DHCP, the metadata service and the outside.
+ports:
+  description:
+    - Each port of the server, with its addresses, host, network, routers and C(stages).
+    - A stage has C(name), C(status), C(text), C(party), C(fix) and C(subject).
   returned: when midonet_vm is given and O(state=show)
   type: list
   elements: dict
+verdict:
+  description: Whose move it is, as C(party) (operator, tenant, guest or null) and in words as C(move), with the C(deciding) stages.
+  returned: when midonet_vm is given and O(state=show)
+  type: dict
 path:
   description: The result in one sentence, the fix, the simulated steps, and every hop in both directions.
   returned: when midonet_from and midonet_to are given and O(state=show)

@@ -28,7 +28,7 @@ commands:
   - id: overlay.path
     label: the sample of the VMs' flows
     describes: >-
-      The flows between two VMs and the counters of all interfaces, sampled twice, five seconds apart. Only used by trace.
+      The flows between two VMs and the counters of all interfaces, sampled twice, five seconds apart. Only used by trace and locate.
       Python asks the kernel directly; only if that fails is mm-dpctl started.
     groups: [compute, gateway]
     rounds: [2]

@@ -68,6 +68,18 @@ commands:
     script: probe.sh
     redact: table
 
+  - id: vm.arp
+    label: the ARP probe
+    describes: >-
+      With midonet_probe only. Asks a guest for its addresses by ARP, from 0.0.0.0 and through its tap, at most six times. Needs Python on
+      the host.
+    groups: [compute, gateway]
+    effect: changes
+    needs: [arp_targets]
+    command: run_python "$(include ask_by_arp.py)" "$arp_targets"
+    timeout: 10
+    redact: table
+
   - id: vm.undo
     label: the read-out of the opt-in tools
     describes: After the opt-in tools only. Prints their results, undoes all but the debug logging at once, and lists what is left.

@@ -66,7 +66,9 @@ def main(arguments: list[str] | None = None) -> int:
     parser.add_argument("--traps", default="all", help="all, none, or names with commas between them")
     parser.add_argument("--peculiar", choices=list(peculiar.every()), default="", metavar="NAME", help="one of peculiar.yml")
     parser.add_argument("--lose", type=float, default=0.0, help="the share of the evidence that is lost to time-outs (0 to 1)")
-    parser.add_argument("--heavy", action="store_true", help="also what a run over a fleet leaves out: Neutron's lists, every rule and lease")
+    parser.add_argument(
+        "--heavy", action="store_true", help="also what a run over a fleet leaves out: Neutron's lists, every rule and lease"
+    )
     parser.add_argument("--flows", type=Path, metavar="DIRECTORY", help="write there what mm-dpctl would dump of every agent's flows")
     parser.add_argument("--out", type=Path, help="the directory of the record: new or empty")
     parser.add_argument("--list", action="store_true", help="list faults, traps and peculiar fleets")
@@ -84,7 +86,9 @@ def main(arguments: list[str] | None = None) -> int:
     if unknown:
         parser.error(f"no such trap: {', '.join(sorted(unknown))}")
     try:
-        made, expected = fleet(given.hosts, given.generation, given.seed, tuple(given.fault), laid, given.peculiar, ports=given.ports, nameless=given.nameless)
+        made, expected = fleet(
+            given.hosts, given.generation, given.seed, tuple(given.fault), laid, given.peculiar, ports=given.ports, nameless=given.nameless
+        )
         write(made, given.out, given.lose, given.heavy)
         if given.flows:
             write_flows(made.fleet, given.flows)

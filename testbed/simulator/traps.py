@@ -302,7 +302,9 @@ def security_at_work(fleet: Fleet, chance: random.Random) -> None:
             host.security.selinux = "permissive"
     for host in _some([host for host in fleet.hosts.values() if host.security.apparmor], chance, 0.4):
         host.security.profiles.append(("/usr/sbin/dnsmasq", "complain"))
-        host.security.denials = [Denial(chance.randint(20, 3000), "apparmor", False, "dnsmasq", "open", "/usr/sbin/dnsmasq", "/etc/localtime")]
+        host.security.denials = [
+            Denial(chance.randint(20, 3000), "apparmor", False, "dnsmasq", "open", "/usr/sbin/dnsmasq", "/etc/localtime")
+        ]
 
 
 def other_namespaces(fleet: Fleet, chance: random.Random) -> None:

@@ -113,7 +113,9 @@ def _instant(seconds: float, zone: str) -> str:
     return datetime.fromtimestamp(seconds, timezone.utc).strftime("%Y-%m-%dT%H:%M:%S") + zone
 
 
-def answers(world: World, lose: float = 0.0, heavy: bool = False, tries_nsdb: bool = True) -> Iterator[tuple[str, tuple[list[Output], list[Output]]]]:
+def answers(
+    world: World, lose: float = 0.0, heavy: bool = False, tries_nsdb: bool = True
+) -> Iterator[tuple[str, tuple[list[Output], list[Output]]]]:
     """By host: the outputs of both rounds. Without `tries_nsdb`, those of a run with midonet_skip_evidence=topology.nsdb."""
     fleet = world.fleet
     of_topology = _topology(world, lose, heavy, tries_nsdb)
@@ -146,7 +148,9 @@ def answers(world: World, lose: float = 0.0, heavy: bool = False, tries_nsdb: bo
         # The server's queue is looked at twice.
         second += [one for one in _zookeeper(world, host, clients.get(name, []), 2) if one[0] == "zookeeper.srvr"]
         first, second = first + _examples(host, 1, heavy), second + _examples(host, 2, heavy)
-        first, second = ([(item, edited(item, said, host.edits, round)) for item, said in one] for round, one in enumerate((first, second), 1))
+        first, second = (
+            [(item, edited(item, said, host.edits, round)) for item, said in one] for round, one in enumerate((first, second), 1)
+        )
         yield name, (_outputs(first, 1, fleet, name, lose), _outputs(second, 2, fleet, name, lose))
 
 
@@ -167,7 +171,9 @@ def _examples(host: Host, round: int, heavy: bool) -> Answers:
     return [
         (one["id"], _ok(one["example"]))
         for one in commands_with_examples()
-        if round in one.get("rounds", [1]) and set(host.groups) & set(one.get("groups", host.groups)) and (heavy or one.get("cost") != "heavy")
+        if round in one.get("rounds", [1])
+        and set(host.groups) & set(one.get("groups", host.groups))
+        and (heavy or one.get("cost") != "heavy")
     ]
 
 

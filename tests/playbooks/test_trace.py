@@ -90,10 +90,10 @@ def test_an_inactive_uplink_is_not_taken(in_process: InProcess) -> None:
 @pytest.mark.parametrize(
     ("variant", "vm", "code", "words"),
     [
-        ("healthy", "203.0.113.21", 2, [uuid("port:web1"), "router r-alpha groups", "lets web1 reach DHCP", "is not confirmed"]),
+        ("healthy", "203.0.113.21", 2, [uuid("port:web1"), "router r-alpha groups", "ok DHCP", "Whose move: not known yet"]),
         ("healthy", "10.0.1.50", 0, ["It is no VM, but an address of load balancer"]),
         ("healthy", "10.0.1.11", 4, ["matches 2 VMs"]),
-        ("no-default-route", "web2", 2, ["!! web2 cannot reach the outside", "no default route in MidoNet"]),
+        ("no-default-route", "web2", 2, ["!! way out", "Whose move: the operator's", "no default route in MidoNet"]),
     ],
 )
 @pytest.mark.newest_only
@@ -151,7 +151,7 @@ def api(home: Path, bodies: dict[str, Any]) -> Iterator[list[Any]]:
         ("trace", question("app1 web1 tcp/80"), "The virtual topology delivers tcp/80"),
         ("trace", question("external db1 tcp/22"), "no rule in the security groups of port db1"),
         ("trace", question("tool1 10.0.1.50 tcp/80"), "The virtual topology delivers tcp/80 from tool1 to 10.0.1.50"),
-        ("locate", {"midonet_vm": "web1"}, "lets web1 reach the outside"),
+        ("locate", {"midonet_vm": "web1"}, "ok way out"),
     ],
 )
 def test_without_zookeeper_the_api_is_read(playbook: str, variables: dict[str, str], words: str, shop: Shop) -> None:

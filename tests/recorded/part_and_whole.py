@@ -11,6 +11,7 @@ import recorded_nsdb
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import trace
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import Decider
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import PathSimulator, Traffic
 from simulator.printers import nsdb
 
@@ -29,8 +30,9 @@ def answer(topology: Topology, inquiry: trace.Inquiry) -> object:
     except trace.EndpointNotFound as error:
         return str(error)
     if len(ends) == 1:
-        expectations = trace.simulate_basic_needs(topology, ends[0])
+        answers = trace.simulate_needs(topology, ends[0], inquiry.service, Decider(topology)).answers if ends[0]["kind"] == "vm" else []
+        simulated: list[object] = [(answer.summary, answer.round_trip.decision and answer.round_trip.decision.fix) for answer in answers]
     else:
-        expectations = [PathSimulator(topology, *ends).simulate(Traffic(inquiry.service))]
+        simulated = [trace.render_expectation(PathSimulator(topology, *ends).simulate(Traffic(inquiry.service)))]
     attachments = [found for end in ends for found in trace.find_attachments(topology, {}, end, None)]
-    return [*map(trace.render_expectation, expectations), *ends, *((found.endpoint, found.tunnel_addresses) for found in attachments)]
+    return [*simulated, *ends, *((found.endpoint, found.tunnel_addresses) for found in attachments)]

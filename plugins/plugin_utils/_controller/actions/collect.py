@@ -66,7 +66,7 @@ _COMMANDS_NAMED = 3  # in the reason for a partial answer
 
 # By playbook, the commands that it changes or (None) leaves out. On a host that is cut off, each would run into its timeout.
 _ADAPTED: dict[str, dict[str, dict[str, Any] | None]] = {
-    "locate": {"underlay.names": None, "agent.settings": None},
+    "locate": {"underlay.names": None},
     "trace": {
         "underlay.names": None,
         "underlay.ping_servers": None,

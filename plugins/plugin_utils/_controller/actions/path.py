@@ -12,14 +12,17 @@ from typing import Any
 
 from ....module_utils._host.collector.command import is_word
 from .. import pipeline, trace
+from ..analysis.tickets import port_evidence
 from ..fleet.underlay.packet_filter import host_rule, link_rule
 from ..host_facts import facts_of, topology_of
 from ..record.record import Record, RecordError, evidence_file_of
 from ..report.html import path_html
-from ..report.path_screen import machine_screen, path_screen
+from ..report.path_screen import path_screen, server_screen
 from ..report.plain import plain
+from ..report.server_page import server_page
 from ..speed.garbage import without_garbage_collection
 from ..texts import t
+from ..ticket import NEUTRON_SYNC_CHECK, answer_ticket
 from ..topology.model import Topology
 from . import common, display, lookup, readers
 from . import options as public
@@ -28,12 +31,13 @@ from .errors import UserError
 
 _OPTIONS = ("midonet_vm", "midonet_from", "midonet_to", "midonet_service", "midonet_color", "midonet_fail_on", "midonet_accept_incomplete")
 # The opt-in tools, each with the playbooks that run it.
-_TOOLS = {"probe": ("trace",), "capture": ("trace",), "mm_trace": ("trace",), "debug_minutes": ("locate", "trace")}
+_TOOLS = {"probe": ("locate", "trace"), "capture": ("trace",), "mm_trace": ("trace",), "debug_minutes": ("locate", "trace")}
 _TOPOLOGY_FILE = evidence_file_of(readers.NSDB_COMMAND)
 _FIREWALL_CHECK = "underlay.firewall.ports"
-_NEUTRON_SYNC_CHECK = "topology.sync"
 _ANSWERED = ("complete", "partial")
 _OUTCOME_OF_PATH = {"works": "healthy", "broken": "faults", "unknown": "incomplete"}
+
+_Ports = Sequence[trace.ResolvedEndpoint]
 
 
 class ActionModule(FleetAction):
@@ -61,7 +65,7 @@ class ActionModule(FleetAction):
         for choice in choices:
             self.note(plain(choice))
         if kind == "locate":
-            return self._locate(record, topology, endpoints[0], hosts[0], options)
+            return self._locate(record, topology, list(zip(endpoints, hosts, strict=True)), options)
         return self._trace(record, topology, list(zip(endpoints, hosts, strict=True)), options)
 
     def _plan(
@@ -72,18 +76,29 @@ class ActionModule(FleetAction):
         options: Mapping[str, Any],
     ) -> dict[str, Any]:
         """Choose the hosts to query next and the opt-in tools to run on them. `attachments` has a list for each endpoint."""
-        hosts = _narrow_run(record, endpoints, list(chain.from_iterable(attachments)))
+        everywhere = list(chain.from_iterable(attachments))
+        if options["vm"]:
+            # The far end of a server is the outside. Its host and the gateways ping each other, as in troubleshoot.
+            hosts = _narrow_run(record, [endpoints, []], everywhere, with_gateways=True)
+            record.update_manifest({"probe": True})
+            steps = trace.plan_tools([everywhere], options["service"], options)
+            if options["probe"]:
+                steps += trace.plan_arp_probes(everywhere)
+            return {"hosts": hosts, "tools": self._announce_tools(steps)}
+
+        with_gateways = any(endpoint["outside"] for endpoint in endpoints)
+        hosts = _narrow_run(record, [[endpoint] for endpoint in endpoints], everywhere, with_gateways)
         if options["probe"] and len(endpoints) == 2:
             self._announce(", ".join(hosts), t("tool.ping"))
             record.update_manifest({"probe": not self._task.check_mode})
-        return {"hosts": hosts, "tools": self._plan_tools(attachments, options)}
-
-    def _plan_tools(self, attachments: Sequence[Sequence[trace.Attachment]], options: Mapping[str, Any]) -> dict[str, Any]:
-        """Announce the opt-in tools. Returns their commands and parameters by host; none in check mode."""
         try:
             steps = trace.plan_tools(attachments, options["service"], options)
         except ValueError as error:
             raise UserError(str(error)) from None
+        return {"hosts": hosts, "tools": self._announce_tools(steps)}
+
+    def _announce_tools(self, steps: Iterable[trace.ToolTask]) -> dict[str, Any]:
+        """Announce the opt-in tools. Returns their commands and parameters by host; none in check mode."""
         by_host: dict[str, Any] = {}
         for step in steps:
             self._announce(step.host, step.description)
@@ -96,31 +111,33 @@ class ActionModule(FleetAction):
         self.say(plain(t("tool.would" if self._task.check_mode else "tool.will", host=host, action=action)))
 
     def _locate(
-        self, record: Record, topology: Topology, endpoint: trace.ResolvedEndpoint, host: str | None, options: Mapping[str, Any]
+        self,
+        record: Record,
+        topology: Topology,
+        ports_with_hosts: Sequence[tuple[trace.ResolvedEndpoint, str | None]],
+        options: Mapping[str, Any],
     ) -> dict[str, Any]:
-        """Show where a VM is, with all findings about its port."""
-        host_answered = host in record.hosts() and _has_told_of_itself(record, str(host))
+        """Show where a server is, whether it works, and whose move it is."""
         diagnosis = common.as_user_error(lambda: pipeline.diagnose(record))
-        findings = _findings_about_vm(diagnosis, endpoint, host)
-        tool_results = {}
-        if host_answered:
-            tool_results[str(host)] = trace.read_tool_results(record.outputs(str(host)), [endpoint], {})
-        notes = _notes(tool_results, diagnosis)
-        simulations = list(map(trace.render_expectation, trace.simulate_basic_needs(topology, endpoint)))
-        screen = machine_screen(endpoint, simulations, findings, host_answered, notes, display.width(), display.coloured(options["color"]))
-        self.say("\n" + screen)
+        evidence = port_evidence(record, ports_with_hosts)
+        ticket = answer_ticket(topology, diagnosis, evidence, options["service"])
+        ports = [{**port.vm, "stages": [stage.as_dict() for stage in stages]} for port, stages in zip(evidence, ticket.stages, strict=True)]
+        verdict = ticket.verdict.as_dict()
 
-        failures = _messages(findings, "fail") + [simulation["summary"] for simulation in simulations if simulation["is_fault"]]
-        warnings = _messages(findings, "warn")
-        if failures or endpoint["troubles"] or (warnings and options["fail_on"] == "warn"):
-            outcome = "faults"
-        elif host_answered or endpoint["kind"] != "vm":
-            outcome = "healthy"
-        else:
-            outcome = "incomplete"
-        problems = [*failures, *endpoint["troubles"], *warnings]
-        summary = problems[0] if problems else t("locate.summary", vm=endpoint["asked"], host=endpoint["host"])
-        return _result(record, diagnosis, outcome, summary, options, machine=endpoint, simulations=simulations)
+        tool_results = {port.host: trace.read_tool_results(record.outputs(port.host), [port.vm], {}) for port in evidence if port.host}
+        notes = _notes(tool_results, diagnosis)
+        self.say("\n" + server_screen(ports, verdict, notes, display.width(), display.coloured(options["color"])))
+        self._write_report(record, "locate.html", server_page(topology, ports, verdict, str(record.manifest.get("started"))))
+
+        outcome = "faults" if ticket.has_warning and options["fail_on"] == "warn" else ticket.verdict.outcome
+        return _result(record, diagnosis, outcome, ticket.verdict.summary, options, ports=ports, verdict=verdict)
+
+    def _write_report(self, record: Record, name: str, html: str) -> None:
+        try:
+            record.write_text(name, html)
+            self.note(display.short_path(record.path / name), "report")
+        except RecordError as error:
+            self.note(f"there is no report: {error}")
 
     def _trace(
         self,
@@ -152,11 +169,7 @@ class ActionModule(FleetAction):
         notes = _notes(tool_results, diagnosis)
 
         self.say("\n" + path_screen(endpoints, path, causes, notes, display.width(), display.coloured(options["color"])))
-        try:
-            record.write_text("trace.html", path_html(endpoints, path, causes, notes))
-            self.note(display.short_path(record.path / "trace.html"), "report")
-        except RecordError as error:
-            self.note(f"there is no report: {error}")
+        self._write_report(record, "trace.html", path_html(endpoints, path, causes, notes))
         summary = t("trace_answer.summary", answer=path["answer"], cause=causes and causes[0]["title"])
         return _result(record, diagnosis, _OUTCOME_OF_PATH[path["outcome"]], summary, options, path=path)
 
@@ -204,10 +217,6 @@ def _resolve_endpoints(topology: Topology, names: Sequence[str]) -> tuple[list[t
     return [source, destination], choices
 
 
-def _messages(findings: Iterable[Mapping[str, Any]], status: str) -> list[str]:
-    return [finding["message"] for finding in findings if finding["status"] == status]
-
-
 def _attachments_in_inventory(
     topology: Topology, endpoint: trace.ResolvedEndpoint, addresses: Mapping[str, str | None]
 ) -> list[trace.Attachment]:
@@ -229,7 +238,7 @@ def _notes(tool_results: Mapping[str, trace.ToolResults], diagnosis: Mapping[str
     for host, results in tool_results.items():
         notes += [(f"{host} {tool}", text) for tool, text in results.lines]
     for unknown in diagnosis["unknown"]:
-        if unknown["checks"] == [_NEUTRON_SYNC_CHECK]:
+        if unknown["checks"] == [NEUTRON_SYNC_CHECK]:
             notes.append(("Neutron", t("trace.not_compared", why=unknown["reason"])))
             break
     return notes
@@ -255,10 +264,10 @@ def _topology(record: Record) -> Topology:
     raise UserError(f"neither NSDB nor the API returned the virtual ports ({why})")
 
 
-def _narrow_run(record: Record, endpoints: Sequence[trace.ResolvedEndpoint], attachments: Sequence[trace.Attachment]) -> list[str]:
+def _narrow_run(record: Record, ends: Sequence[_Ports], attachments: Sequence[trace.Attachment], with_gateways: bool) -> list[str]:
     """Choose the hosts to query next, and save them and their flow search terms in the manifest."""
     hosts_to_ask = {attachment.host for attachment in attachments if attachment.host} | lookup.hosts_with_servers(record)
-    if any(endpoint["outside"] for endpoint in endpoints):
+    if with_gateways:
         hosts_to_ask |= {host for host in record.hosts() if "gateway" in record.host(host).groups}
     kept = hosts_to_ask | {host for host in record.hosts() if _was_asked(record, host)}
     planned = record.manifest.get("hosts", {})
@@ -267,17 +276,17 @@ def _narrow_run(record: Record, endpoints: Sequence[trace.ResolvedEndpoint], att
         {
             "hosts": {host: planned[host] for host in sorted(kept) if host in planned},
             "left_out": left_out_before + len(record.hosts()) - len(kept),
-            "path": _flow_search_params(endpoints, attachments),
+            "path": _flow_search_params(ends, attachments),
         }
     )
     return sorted(hosts_to_ask)
 
 
-def _flow_search_params(endpoints: Sequence[trace.ResolvedEndpoint], attachments: Sequence[trace.Attachment]) -> dict[str, list[str]]:
-    """The addresses that hosts search their flows for. Only a trace has any."""
-    if len(endpoints) != 2:
+def _flow_search_params(ends: Sequence[_Ports], attachments: Sequence[trace.Attachment]) -> dict[str, list[str]]:
+    """The addresses that hosts search their flows for. There are none if an end cannot be followed."""
+    if len(ends) != 2:
         return {}
-    source_terms, destination_terms = map(_search_terms, endpoints)
+    source_terms, destination_terms = map(_search_terms, ends)
     tunnel_addresses = chain.from_iterable(attachment.tunnel_addresses for attachment in attachments)
     peers = sorted({address for address in tunnel_addresses if is_word(address)})
     return {
@@ -288,48 +297,14 @@ def _flow_search_params(endpoints: Sequence[trace.ResolvedEndpoint], attachments
     }
 
 
-def _search_terms(endpoint: trace.ResolvedEndpoint) -> list[str]:
-    addresses = (*endpoint["addresses"], *endpoint["floating"], endpoint["mac"])
+def _search_terms(ports: _Ports) -> list[str]:
+    addresses = chain.from_iterable((*port["addresses"], *port["floating"], port["mac"]) for port in ports)
     return [address for address in addresses if address and is_word(address)]
 
 
 def _findings_of(groups: Iterable[Mapping[str, Any]]) -> list[dict[str, Any]]:
     """All findings of these causes, warnings or symptoms."""
     return [finding for group in groups for finding in group["findings"]]
-
-
-def _findings_about_vm(diagnosis: Mapping[str, Any], endpoint: trace.ResolvedEndpoint, host: str | None) -> list[dict[str, Any]]:
-    """Findings about a VM's port, tap, floating addresses and security groups, and its host's agent, worst first."""
-    causes = diagnosis["causes"]
-    symptoms = chain.from_iterable(cause["symptoms"] for cause in causes)
-    all_findings = _findings_of([*causes, *diagnosis["warnings"], *symptoms])
-    about_agent = [finding for finding in _findings_of(causes) if _is_about_agent(finding, host)]
-    about_vm = [finding for finding in all_findings if _is_problem_of_vm(finding, endpoint) and finding not in about_agent]
-    return sorted([*about_agent, *about_vm], key=lambda finding: finding["status"])  # "fail" sorts before "warn"
-
-
-def _is_about_agent(finding: Mapping[str, Any], host: str | None) -> bool:
-    """Whether a finding is about the agent of this host as a whole."""
-    return finding["subject"]["host"] == host and finding["check"].startswith(trace.AGENT_CHECKS) and not _is_about_one_port(finding)
-
-
-def _is_problem_of_vm(finding: Mapping[str, Any], endpoint: trace.ResolvedEndpoint) -> bool:
-    """Whether a finding is a failure or warning about the VM's port or tap, or about its objects in Neutron."""
-    if finding["status"] not in ("fail", "warn"):
-        return False
-    subject = finding["subject"]
-    port_names = {endpoint["port"], endpoint["interface"]} - {"", None}
-    if subject["key"] in port_names or subject["name"] in port_names:
-        return True
-    if finding["check"] != _NEUTRON_SYNC_CHECK:
-        return False
-    neutron_objects = {*endpoint["floating"], *(endpoint["security_groups"] or ()), *endpoint["security_group_names"]}
-    return subject["name"].split()[-1] in neutron_objects
-
-
-def _is_about_one_port(finding: Mapping[str, Any]) -> bool:
-    """Whether a finding is about one virtual port. The datapath's tunnel ports serve all VMs, and have no key."""
-    return finding["subject"]["kind"] == "port" and bool(finding["subject"]["key"])
 
 
 def _result(

@@ -13,48 +13,47 @@ from .plain import plain
 
 _SEEN = {True: (" ok ", ""), False: (" !! ", "red"), None: (" ?  ", "yellow")}
 _OUTCOME = {"works": (" ok ", "green"), "broken": (" !! ", "red"), "unknown": (" ?  ", "yellow")}
-_MARKS = {"fail": (" !! ", "red"), "warn": (" !  ", "yellow")}
-_REACH = {"reaches": (" ok ", ""), "blocked": (" -  ", ""), "depends": (" ?  ", "yellow"), "unknown": (" ?  ", "yellow")}
+_STAGE_MARKS = {
+    "broken": (" !! ", "red"),
+    "suspect": (" !  ", "yellow"),
+    "unknown": (" ?  ", "yellow"),
+    "limited": (" -  ", ""),
+    "unconfirmed": (" ?  ", "yellow"),
+    "warning": (" !  ", "yellow"),
+    "works": (" ok ", ""),
+    "skipped": ("    ", "dim"),
+}
+_VERDICT_STYLES = {"healthy": "green", "faults": "red", "incomplete": "yellow"}
 _ARROWS = {"there": "→", "back": "←"}
 _CAUSES = 2
 
 Notes = Sequence[tuple[str, str]]  # (source, text): results of the opt-in tools
 
 
-def machine_screen(
-    end: Mapping[str, Any],
-    simulations: Sequence[Mapping[str, Any]],
-    findings: Sequence[Mapping[str, Any]],
-    has_host: bool,
-    notes: Notes = (),
-    width: int = 100,
-    colour: bool = False,
-) -> str:
-    """A VM's details and the findings about its port, for a terminal of `width` columns.
-
-    simulations  whether it reaches what every VM needs
-    has_host     whether its host has answered
-    """
+def server_screen(ports: Sequence[Mapping[str, Any]], verdict: Mapping[str, Any], notes: Notes, width: int, colour: bool) -> str:
+    """Each port of a server with its stages, and then whose move it is, for a terminal of `width` columns."""
     page = Page(width, colour)
-    _machine(page, end)
-    page.blank()
-    for simulation in simulations:
-        _reach(page, simulation)
-    page.blank()
+    for port in ports:
+        _machine(page, port)
+        page.blank()
+        for stage in port["stages"]:
+            mark, style = _STAGE_MARKS[stage["status"]]
+            name = t(f"stage_name.{stage['name']}")
+            page.put(f"{mark}{name:<12}", plain(stage["text"]), style)
+        page.blank()
     _notes(page, notes)
-    for text in end["troubles"]:
-        page.put(" !! ", plain(text), "red")
-    for finding in findings:
-        lead, style = _MARKS[finding["status"]]
-        page.put(lead, plain(finding["message"]), style, right=finding["check"])
-        page.fix(finding["remedy"])
-    if end["role"] and end["kind"] != "vm":
-        page.put("    ", plain(t("trace.no_vm", role=end["role"])))
-    elif end["port"] and not has_host:
-        page.put(" ?  ", t("trace.no_host"), "yellow")
-    elif not findings and not end["troubles"]:
-        page.put(" ok ", t("trace.agree" if end["port"] else "trace.outside"), "green")
+    page.put("", plain(verdict["move"]), _VERDICT_STYLES[verdict["outcome"]])
+    for index, stage in enumerate(verdict["deciding"]):
+        page.put("    ", plain(reason(stage, is_first=index == 0)))
+        page.fix(stage["fix"])
     return page.text()
+
+
+def reason(stage: Mapping[str, Any], is_first: bool) -> str:
+    """A deciding stage as a line below the verdict, which has named the party of the first."""
+    if is_first:
+        return t("move.because", text=stage["text"])
+    return t("move.also", text=stage["text"], party=stage["party"] and t(f"party.{stage['party']}"))
 
 
 def path_screen(
@@ -84,13 +83,6 @@ def path_screen(
     fix = next((cause["remedy"] for cause in causes if cause["remedy"]), path["fix"])
     page.fix(fix)
     return page.text()
-
-
-def _reach(page: Page, simulation: Mapping[str, Any]) -> None:
-    """Add a simulation's result. A tenant may have chosen what blocks it, so only a fault of the cloud gets the mark of one."""
-    lead, style = _MARKS["fail"] if simulation["is_fault"] else _REACH[simulation["verdict"]]
-    page.put(lead, plain(simulation["summary"]), style, right=t("trace.simulated"))
-    page.fix(simulation["fix"])
 
 
 def _simulation(page: Page, simulation: Mapping[str, Any]) -> None:

@@ -462,10 +462,6 @@ trace:
   seen: seen
   unseen: not seen
   not_compared: 'not compared with MidoNet: {why}'
-  no_host: Its host was not queried or did not answer, so the VM's location is not confirmed.
-  agree: MidoNet and the host agree on the VM's location.
-  outside: It is outside the cloud.
-  no_vm: It is no VM, but {role}.
   topology: Virtual topology
   hosts: Hosts
   simulated: simulated
@@ -811,9 +807,105 @@ locate:
   no_ports: no ports were read
   no_leases: addresses of VMs are not in this record
   no_neutron: Neutron, which knows names and floating addresses, was not asked
-  summary:
-    - '{vm} is on {host}'
-    - '{vm} is not on any host'
+
+stage_name:
+  guest: guest
+  agent: agent
+  tap: tap
+  binding: binding
+  dhcp: DHCP
+  address: address
+  gateway: gateway
+  tunnels: tunnels
+  way_out: way out
+  way_in: floating IP
+  groups: groups
+  metadata: metadata
+  topology: topology
+  host: host
+
+party: {operator: the operator's, tenant: the tenant's settings, guest: inside the guest}
+
+move:
+  certain: 'Whose move: {party}'
+  probable: 'Whose move: probably {party}'
+  possible: 'Whose move: not known yet, but possibly {party}'
+  limited: 'Whose move: {party}, if the ticket is about what follows; no fault was found'
+  unknown: 'Whose move: not known yet'
+  unconfirmed: 'Whose move: not known yet; no fault was found in the cloud'
+  nobody: 'Whose move: nobody''s, as far as the cloud can tell'
+  no_server: ['It is no VM, but {role}', It is outside the cloud]
+  because: 'Reason: {text}'
+  also: ['Also ({party}): {text}', 'Also: {text}']
+  summary: ['{move}. Reason: {text}', '{move}']
+
+stage_text:
+  guest: the server {state}
+  no_guest: no guest of libvirt is known on this port
+  libvirt_unread: 'libvirt''s state could not be read: {reason}'
+  no_host: ['{host} was not queried or did not answer', its host was not queried or did not answer]
+  no_session: the agent on {host} has no session with NSDB
+  agent: the agent on {host} runs and has a session with NSDB
+  tap: '{tap} is up'
+  binding: the port is bound to {host}
+  unbound: the port is not bound to any host
+  unchecked: '{check} could not be checked on {hosts}: {reason}'
+  tunnels: no fault was found between its host and the others that were queried
+  dhcp: the topology offers the guest its address
+  no_dhcp: DHCP is disabled on the subnet {subnet}
+  after_dhcp: '{address}; {dhcp}'
+  arp: the guest answers ARP for {address}
+  sends: the guest sends packets from {address}
+  no_arp: 'the guest does not answer ARP for {address}: it does not have that address, or its interface is down'
+  not_reading: 'the guest does not read what is sent into {tap}: its interface is down or has no driver, or its system is not running'
+  other_mac: the guest answers ARP for {address} with the MAC address {answered}, but its port has {mac}
+  no_carrier: nothing is attached to its tap
+  silent: '{n} frames went to the guest in {seconds} s, and none came back'
+  never_sent: the guest has never sent a frame on this tap
+  not_sampled: nothing shows whether the guest has its address
+  quiet:
+    - the guest sent frames ({n} in {seconds} s), but nothing shows whether it has its address
+    - the guest was idle for {seconds} s, so nothing shows whether it has its address
+  gateway: '{address} is {router}'
+  no_router: no router on its network has the gateway address {address}
+  way_out: the topology lets {services} out, and the replies back
+  way_out_closed: no egress rule of its security groups is open to the whole internet
+  way_in: the topology lets {services} in through {address}, and the replies out
+  way_in_closed:
+    - '{address} leads to it, but no rule of its security groups lets {service} in from the whole internet'
+    - '{address} leads to it, but its security groups let no TCP, UDP or ping in from the whole internet'
+  no_floating_ip: it has no floating IP to be reached at from outside
+  no_elastic_address: no public address of it is known
+  groups: ['its security groups let in {allowed}', its security groups let nothing in]
+  not_allowed: 'no rule allows {service}: {groups}'
+  no_port_security: port security is off, so everything gets in
+  metadata: the topology lets it reach the metadata service
+  no_metadata: the agents do not serve it metadata
+  not_simulated: 'not simulated: {why}'
+  works: the guest has its address, and no fault was found between it and the uplinks
+  mark: 'fails at: {stage}'
+
+stage_fix:
+  troubleshoot: Run troubleshoot, which queries all hosts.
+  trace: Run trace while traffic flows, which follows the real packets.
+  become: Run locate again with --become.
+  no_host: Make sure that the host is up, in the inventory and reachable by Ansible. Then run locate again.
+  no_session: Check whether {host} is up, and whether midolman runs there and can reach ZooKeeper.
+  unbound_server: Run {command}. If the server is ACTIVE, the operator must bind its port. If it is shelved, its tenant must unshelve it.
+  unbound_port: Run {command} to see what should use it.
+  no_carrier: Check whether its guest runs on {host}.
+  probe: Run locate with -e midonet_probe=true, which asks the guest by ARP.
+  no_arp: Its owner should log in on the console, and check the state, address and DHCP client of the interface with the MAC address {mac}.
+  not_reading: Its owner should look at its console.
+  other_mac: Its owner should set the interface's MAC address back to {mac}.
+  no_dhcp: 'Configure the address inside the guest, or enable DHCP: {command}.'
+  no_floating_ip: 'If it should be public, its tenant can give it one: {command}.'
+  no_group: 'Its tenant can give it a security group: {command}.'
+  allow: >-
+    Its tenant can add a rule: `openstack security group rule create --{direction} --protocol PROTOCOL --dst-port PORT --remote-ip NETWORK GROUP`.
+  works: >-
+    If the service that fails is not listed under "groups", the tenant must allow it. If it is, look inside the guest (service, firewall,
+    routes) or beyond the uplinks: trace with -e midonet_capture=true tells which, while the client tries.
 
 icmp_error:
   network: network unreachable
@@ -868,6 +960,7 @@ tool:
   tracer: add a tracer for 20 packets ({match}), then remove it
   capture: run tcpdump on {points} (at most {n} packets and 60 s), then delete the output
   probe: send two {protocol} probes a second into {taps}, for at most 60 s
+  arp: ask by ARP for {targets}
   needs_ipv4: midonet_{tool} needs the IPv4 addresses of the VMs, and the topology has none
   tunnel: the tunnel interface
   not_started: 'failed to start: {why}'

@@ -35,23 +35,27 @@ from .endpoints.resolve import (
     resolve_server,
     with_missing_ports,
 )
-from .expected import simulate_basic_needs
 from .inquiry import Inquiry, needs_whole
 from .localize.loss_reason import AGENT_CHECKS, LossReason
+from .needs import Needs, group_rules, simulate_needs
+from .observe.arp_probes import ArpProbe
 from .observe.attachment import Attachment, find_attachments
 from .observe.probes import can_probe
-from .observe.tool_plan import plan_tools
+from .observe.tool_plan import ToolTask, plan_arp_probes, plan_tools
 from .observe.tool_results import ToolResults, read_tool_results
 
 __all__ = [
     "AGENT_CHECKS",
+    "ArpProbe",
     "Attachment",
     "EndpointNotFound",
     "Inquiry",
     "LossReason",
+    "Needs",
     "RenderedResult",
     "ResolvedEndpoint",
     "ToolResults",
+    "ToolTask",
     "TraceResult",
     "add_firewall_rule",
     "all_port_endpoints",
@@ -61,16 +65,18 @@ __all__ = [
     "downgrade_silence_without_probes",
     "find_attachments",
     "find_inventory_name",
+    "group_rules",
     "has_attachment",
     "labels_by_id",
     "match_causes",
     "needs_whole",
+    "plan_arp_probes",
     "plan_tools",
     "read_tool_results",
     "render_expectation",
     "render_result",
     "resolve_endpoint",
     "resolve_server",
-    "simulate_basic_needs",
+    "simulate_needs",
     "with_missing_ports",
 ]

@@ -15,7 +15,7 @@ from ..topology import reachability
 from ..topology.model import Topology
 from ..topology.reachability import Answer, Decider, Decision, Endpoint, Narration, Question, Reachability
 from .endpoints.pairs import routers_of
-from .endpoints.resolve import ResolvedEndpoint, has_further_address, resolve_endpoint
+from .endpoints.resolve import ResolvedEndpoint, has_further_address
 
 # The ports that are simulated if only the protocol is known.
 _USUAL_PORTS: dict[int | None, int] = {TCP: 80, UDP: 53}
@@ -154,17 +154,3 @@ def _to_vm(topology: Topology, endpoint: ResolvedEndpoint, named: str | None) ->
         vm = replace(vm, label=f"{vm.label} ({fixed})", address=fixed, mac=endpoint["mac"])
     # Without Neutron, a port is known only by its tap.
     return vm if endpoint["port"] in topology.neutron.ports else replace(vm, label=endpoint["asked"])
-
-
-def _basic_destinations(topology: Topology, vm: ResolvedEndpoint) -> list[ResolvedEndpoint]:
-    """What every VM is expected to reach."""
-    if vm["kind"] != "vm":
-        return []
-    is_at_shared_address = bool(vm["role"])
-    names = ("external",) if is_at_shared_address else ("dhcp", "metadata", "external")
-    return [resolve_endpoint(topology, name) for name in names]
-
-
-def simulate_basic_needs(topology: Topology, vm: ResolvedEndpoint) -> list[Expectation]:
-    """Whether a VM gets DHCP and metadata, and can ping the outside; empty for an endpoint that is no VM."""
-    return [PathSimulator(topology, vm, destination).simulate(Traffic(Service(ICMP))) for destination in _basic_destinations(topology, vm)]

@@ -12,10 +12,11 @@ from ..network.endpoint import free_name
 from ..network.service import Service
 from ..topology import audit, intent
 from ..topology.model import Directory, Topology
-from ..topology.reachability import Decider, Reachability, RoundTrip, ask
+from ..topology.reachability import Answer, Decider, Reachability, RoundTrip, ask
 from .endpoints.pairs import choose_pair
 from .endpoints.resolve import AmbiguousName, EndpointNotFound, ResolvedEndpoint, has_further_address, may_lie_beyond, resolve_server
-from .expected import Traffic, build_question, simulate_basic_needs
+from .expected import Traffic, build_question
+from .needs import simulate_needs
 
 _FAULTS = (audit.Kind.MISSING_CHAIN, audit.Kind.NOT_MADE, audit.Kind.TOO_OPEN, audit.Kind.BROKEN)
 
@@ -52,7 +53,7 @@ def _is_answered(part: Topology, inquiry: Inquiry, decider: Decider) -> bool:
         return True  # the reader has searched the whole cloud for these names
     if len(servers) == 1:
         ends = servers[0]
-        answers = [expectation.answer for end in ends for expectation in simulate_basic_needs(part, end)]
+        answers = _answers_to_needs(part, ends, inquiry.service, decider)
         problems = intent.problems(part)
     else:
         source, destination, _notes = choose_pair(part, *servers)
@@ -61,6 +62,10 @@ def _is_answered(part: Topology, inquiry: Inquiry, decider: Decider) -> bool:
         problems = decider.problems
     is_settled = all(_is_settled(round_trip) for answer in answers for round_trip in answer.round_trips)
     return is_settled and not any(_has_fault(end, problems) for end in ends)
+
+
+def _answers_to_needs(part: Topology, ends: Iterable[ResolvedEndpoint], service: Service, decider: Decider) -> list[Answer]:
+    return [answer for end in ends if end["kind"] == "vm" for answer in simulate_needs(part, end, service, decider).answers]
 
 
 def _may_be_further_address(part: Topology, name: str) -> bool:

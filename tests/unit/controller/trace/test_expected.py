@@ -13,7 +13,6 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
     PathSimulator,
     Traffic,
     build_question,
-    simulate_basic_needs,
 )
 
 from ..topology.simulation.support import Cloud
@@ -74,10 +73,6 @@ def test_each_kind_of_traffic_is_simulated_once():
     simulator = PathSimulator(Cloud().topology(), end(), end())
     assert simulator.simulate(Traffic(PING)) is simulator.simulate(Traffic(PING))
     assert simulator.simulate(Traffic(HTTP)).traffic == Traffic(HTTP)
-
-
-def test_only_a_vm_has_basic_needs():
-    assert [len(simulate_basic_needs(Cloud().topology(), end(kind=kind))) for kind in ("vm", "address")] == [3, 0]
 
 
 def test_a_rule_that_drops_one_copy_of_a_flood_drops_the_request():

@@ -4,8 +4,9 @@
 
 from __future__ import annotations
 
-from ...network.packet import ICMP, SCTP, TCP, UDP, Packet
+from ...network.packet import ICMP, SCTP, TCP, UDP, Packet, first_packet
 from ...network.prefixes import contains
+from ...network.service import Service
 from ..model import GroupRule, Topology
 from . import names
 from .remedies import Command
@@ -28,6 +29,13 @@ def admits(topology: Topology, rule: GroupRule, packet: Packet) -> bool:
     """Whether Neutron's rule is meant to let an IPv4 packet pass. Raises MalformedAddress."""
     remote = packet.source if rule.direction == "ingress" else packet.destination
     return rule.ether_type != "ipv6" and _is_for_service(rule, packet) and admits_remote(topology, rule, remote)
+
+
+def covers(rule: GroupRule, service: Service) -> bool:
+    """Whether a rule is for a service, from whomever. A service without a port stands for any port of its protocol."""
+    if service.has_ports and service.port is None:
+        return protocol_number(rule) in (None, 0, service.protocol)
+    return _is_for_service(rule, first_packet("", "", "", "", service))
 
 
 def admits_remote(topology: Topology, rule: GroupRule, remote: str) -> bool:
@@ -65,7 +73,7 @@ def bounds_of(rule: GroupRule) -> list[int]:
 
 
 def _is_for_service(rule: GroupRule, packet: Packet) -> bool:
-    if rule.protocol is None:
+    if rule.protocol in (None, "0"):
         return True
     if protocol_number(rule) != packet.protocol:
         return False

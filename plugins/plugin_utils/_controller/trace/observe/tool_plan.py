@@ -12,6 +12,7 @@ from typing import Any, NamedTuple
 
 from .....module_utils._host.collector.command import is_word
 from ...network.packet import TCP
+from ...network.prefixes import is_ipv4
 from ...network.service import Service
 from ...texts import t
 from ..endpoints.resolve import ResolvedEndpoint, ipv4_addresses
@@ -33,7 +34,7 @@ class ToolTask(NamedTuple):
 def plan_tools(endpoints: Sequence[Sequence[Attachment]], service: Service, options: Mapping[str, Any]) -> list[ToolTask]:
     """The tasks that the options ask for. Raises ValueError, with one line for the user, if they do not suit these endpoints.
 
-    endpoints  one (locate) or two (trace), each as its attachments: the VM's tap, or all uplinks
+    endpoints  one (locate) or two (trace), each as its attachments: the VM's taps, or all uplinks
     options    debug_minutes, mm_trace, capture, probe
     """
     vms = [attachment for attachment in chain.from_iterable(endpoints) if not attachment.outside]
@@ -48,6 +49,18 @@ def plan_tools(endpoints: Sequence[Sequence[Attachment]], service: Service, opti
                 raise ValueError(t("tool.needs_ipv4", tool=name))
             tasks += planner(endpoints[0], endpoints[1], service)
     return [task for task in tasks if task.host]
+
+
+def plan_arp_probes(ports: Sequence[Attachment]) -> Iterator[ToolTask]:
+    """One task for each host, which asks the guests on these ports for their fixed addresses."""
+    targets: dict[str, list[tuple[str, str]]] = defaultdict(list)
+    for port in ports:
+        if port.host and not port.outside and is_word(port.interface):
+            for address in filter(is_ipv4, port.endpoint["addresses"]):
+                targets[port.host].append((port.interface, address))
+    for host, pairs in targets.items():
+        description = t("tool.arp", targets=", ".join(f"{address} on {tap}" for tap, address in pairs))
+        yield ToolTask(host, "vm.arp", {"arp_targets": list(chain.from_iterable(pairs))}, description)
 
 
 def _plan_mm_trace(senders: Sequence[Attachment], receivers: Sequence[Attachment], service: Service) -> Iterator[ToolTask]:

@@ -1,0 +1,45 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""locate.html: the stages of a server, whose move it is, and its project's network. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from ..texts import t
+from ..topology.model import Topology
+from .drawing import Drawings
+from .html import Row, locate_html
+from .path_screen import described, reason
+
+_SIGN_OF_STATUS = {"broken": "fail", "suspect": "warn", "warning": "warn", "unknown": "unknown", "unconfirmed": "unknown", "works": "pass"}
+_SIGN_OF_OUTCOME = {"healthy": "pass", "faults": "fail", "incomplete": "unknown"}
+
+
+def server_page(topology: Topology, ports: Sequence[Mapping[str, Any]], verdict: Mapping[str, Any], date: str) -> str:
+    """A complete HTML document. ports and verdict are as the module `path` returns them; date is in ISO 8601."""
+    # A backtick in a tenant's name must not start a command.
+    reasons = [reason(stage, index == 0).replace("`", "'") + f". {stage['fix']}" for index, stage in enumerate(verdict["deciding"])]
+    answer = Row(verdict["move"], _SIGN_OF_OUTCOME[verdict["outcome"]], " ".join(reasons))
+    sections = [(", ".join(port["addresses"]), _rows(port)) for port in ports]
+    first = ports[0]
+    drawing = Drawings(topology, _broken(ports)).of(first["project"]) if first["kind"] == "vm" else None
+    return locate_html(first["asked"], date, answer, sections, drawing, [port["port"] for port in ports])
+
+
+def _rows(port: Mapping[str, Any]) -> list[Row]:
+    stages = [Row(t(f"stage_name.{stage['name']}"), _SIGN_OF_STATUS.get(stage["status"], ""), stage["text"]) for stage in port["stages"]]
+    return [*stages, *(Row(label, "", text) for label, text in described(port).items())]
+
+
+def _broken(ports: Sequence[Mapping[str, Any]]) -> dict[str, str]:
+    """By the UUID of each port and of each object that stops it, its first broken stage."""
+    marks: dict[str, str] = {}
+    for port in ports:
+        for stage in port["stages"]:
+            if stage["status"] != "broken":
+                continue
+            for uuid in filter(None, (port["port"], stage["subject"])):
+                marks.setdefault(uuid, t("stage_text.mark", stage=t(f"stage_name.{stage['name']}")))
+    return marks

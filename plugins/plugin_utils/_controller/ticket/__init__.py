@@ -1,0 +1,19 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Whether a server works, and whose move it is if not (docs/locate.md). PRIVATE to the collection: may change without notice.
+
+stage       one thing that a server needs, and its state
+faults      the diagnosis as far as it concerns one port
+attachment  the stages on its host: guest, agent, tap, binding, tunnels
+liveness    whether the guest has its address
+network     the stages in the virtual topology; parties: whose matter a drop there is
+verdict     all stages, and the one that decides
+"""
+
+from __future__ import annotations
+
+from .faults import NEUTRON_SYNC_CHECK
+from .stage import Stage, Status
+from .verdict import PortEvidence, Ticket, Verdict, answer_ticket
+
+__all__ = ["NEUTRON_SYNC_CHECK", "PortEvidence", "Stage", "Status", "Ticket", "Verdict", "answer_ticket"]

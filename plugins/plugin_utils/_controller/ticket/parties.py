@@ -1,0 +1,50 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Whose matter it is that the virtual topology drops a packet. It is the tenant's only if the project's objects in Neutron say so."""
+
+from __future__ import annotations
+
+from ..guest_state import Party
+from ..topology.explain.names import Named
+from ..topology.model import Topology
+from ..topology.reachability import Decision
+from ..trace import ResolvedEndpoint
+
+_TENANTS_FILTERS = ("security group", "firewall")
+
+
+def party_of(topology: Topology, vm: ResolvedEndpoint, decision: Decision) -> Party | None:
+    """None without Neutron, where nothing tells a tenant's rule from an operator's."""
+    subject = decision.subject
+    if decision.is_fault or _is_infrastructure(topology, subject):
+        return "operator"
+    if vm["port"] not in topology.neutron.ports:
+        return None
+    if subject.kind in _TENANTS_FILTERS or _is_extra_route(topology, vm, subject):
+        return "tenant"
+    listed = next((catalog[subject.id] for catalog in topology.neutron.catalogs.values() if subject.id in catalog), None)
+    if listed is None or listed.project != vm["project"]:
+        return "operator"
+    is_disabled_behind_neutron = is_disabled(topology, subject.id) and listed.admin_up is not False
+    return "operator" if is_disabled_behind_neutron else "tenant"
+
+
+def is_disabled(topology: Topology, uuid: str) -> bool:
+    """Whether it is a port, network or router that is administratively down in MidoNet."""
+    found = topology.ports.get(uuid) or topology.bridges.get(uuid) or topology.routers.get(uuid)
+    return found is not None and found.admin_up is False
+
+
+def _is_infrastructure(topology: Topology, subject: Named) -> bool:
+    return subject.kind == "uplink" or subject.id in topology.uplinks or subject.id in topology.neutron.external_networks
+
+
+def _is_extra_route(topology: Topology, vm: ResolvedEndpoint, subject: Named) -> bool:
+    for router in topology.neutron.routers.values():
+        if router.project != vm["project"] or router.id in topology.uplinks:
+            continue
+        wanted = {(route.destination, route.gateway) for route in router.routes or ()}
+        made = topology.routers.resolve(router.id).routes.known
+        if any(route.id == subject.id and (route.destination, route.gateway) in wanted for route in made):
+            return True
+    return False

@@ -1,0 +1,107 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What every server needs from the virtual topology, simulated: DHCP, its gateway, metadata, the way out and the way in."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from typing import NamedTuple
+
+from ..network.packet import TCP, UDP
+from ..network.prefixes import MalformedAddress, is_ipv4
+from ..network.service import ANY, PING, Service
+from ..topology.explain import security_groups
+from ..topology.model import GroupRule, NotSimulated, Topology
+from ..topology.reachability import Answer, Decider, Question, ask
+from ..topology.reachability.next_hop import next_hop
+from .endpoints.resolve import ResolvedEndpoint, resolve_endpoint
+from .expected import Traffic, build_question
+
+# These stand for a rule that allows every protocol.
+_USUAL_SERVICES = (PING, Service(TCP, 22), Service(TCP, 80), Service(TCP, 443))
+
+
+class Needs(NamedTuple):
+    """The answers for one port. None or empty: the need does not apply.
+
+    gateway  the next hop to the outside, which is not pinged: a tenant's rules may forbid that
+    way_out  for one packet of each egress rule that is open to everybody
+    way_in   the same for ingress rules, by public address
+    """
+
+    dhcp: Answer | None
+    gateway: str | None
+    metadata: Answer | None
+    way_out: dict[Service, Answer]
+    way_in: dict[str, dict[Service, Answer]]
+
+    @property
+    def answers(self) -> list[Answer]:
+        inbound = (answer for by_service in self.way_in.values() for answer in by_service.values())
+        return [*filter(None, (self.dhcp, self.metadata)), *self.way_out.values(), *inbound]
+
+
+def simulate_needs(topology: Topology, vm: ResolvedEndpoint, service: Service, decider: Decider) -> Needs:
+    """The needs of a VM's port. service: what should get in, or ANY for what its security groups allow. Never raises."""
+    outside = resolve_endpoint(topology, "external")
+
+    def to(name: str, sent: Service = PING) -> Question:
+        return build_question(topology, vm, resolve_endpoint(topology, name), Traffic(sent))
+
+    def from_outside(address: str, sent: Service) -> Question:
+        return build_question(topology, outside, vm, Traffic(sent, dialled=address))
+
+    def answer(question: Question) -> Answer:
+        return ask(topology, question, decider=decider)
+
+    is_at_shared_address = bool(vm["role"])
+    outbound = _open_services(topology, vm, "egress")
+    inbound = _open_services(topology, vm, "ingress") if service == ANY else [Traffic(service).simulated]
+    return Needs(
+        dhcp=None if is_at_shared_address else answer(to("dhcp")),
+        gateway=_gateway(topology, to("external")),
+        metadata=None if is_at_shared_address else answer(to("metadata")),
+        way_out={sent: answer(to("external", sent)) for sent in outbound},
+        way_in={address: {sent: answer(from_outside(address, sent)) for sent in inbound} for address in _public_addresses(topology, vm)},
+    )
+
+
+def group_rules(topology: Topology, vm: ResolvedEndpoint, direction: str) -> list[GroupRule] | None:
+    """The IPv4 rules of a port's security groups; None if it is not Neutron's, or has no port security."""
+    port = topology.neutron.ports.get(vm["port"])
+    if port is None or port.port_security is False:
+        return None
+    rules = (rule for group in port.security_groups or () for rule in security_groups.rules_of(topology, group))
+    return [rule for rule in rules if rule.direction == direction and rule.ether_type != "ipv6"]
+
+
+def _open_services(topology: Topology, vm: ResolvedEndpoint, direction: str) -> list[Service]:
+    """Never empty: where nothing is open, a ping still shows how far packets get."""
+    rules = group_rules(topology, vm, direction)
+    if rules is None:
+        return list(_USUAL_SERVICES)
+    for_everybody = (rule for rule in rules if not rule.remote_group and rule.remote in (None, "0.0.0.0/0"))
+    services = {service for rule in for_everybody if security_groups.is_understood(rule) for service in _examples(rule)}
+    return sorted(services, key=lambda service: (service.protocol, service.port or 0)) or [PING]
+
+
+def _examples(rule: GroupRule) -> list[Service]:
+    """Its usual services, or else its first port. Other protocols and ICMP types need not pass NAT."""
+    usual = [service for service in _USUAL_SERVICES if security_groups.covers(rule, service)]
+    service = Service(security_groups.protocol_number(rule), next(iter(security_groups.bounds_of(rule)), None))
+    if usual or service.protocol not in (TCP, UDP):
+        return usual
+    return [Traffic(service).simulated]
+
+
+def _public_addresses(topology: Topology, vm: ResolvedEndpoint) -> list[str]:
+    is_on_external_network = vm["network"] in topology.neutron.external_networks
+    return list(filter(is_ipv4, vm["addresses"] if is_on_external_network else vm["floating"]))
+
+
+def _gateway(topology: Topology, question: Question) -> str | None:
+    outside = str(question.destination.address)
+    with suppress(NotSimulated, MalformedAddress):
+        neighbour = next_hop(topology, question.source, outside)
+        return None if neighbour == outside else neighbour
+    return None
