@@ -849,7 +849,7 @@ stage_text:
   tap: '{tap} is up'
   binding: the port is bound to {host}
   unbound: the port is not bound to any host
-  unchecked: '{check} could not be checked on {hosts}: {reason}'
+  unchecked: '{check} is undecided on {hosts}: {reason}'
   tunnels: no fault was found between its host and the others that were queried
   dhcp: the topology offers the guest its address
   no_dhcp: DHCP is disabled on the subnet {subnet}

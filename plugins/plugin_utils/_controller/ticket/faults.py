@@ -95,7 +95,7 @@ class Faults:
 
     def _providers(self, function: Function) -> set[str]:
         own = {self._host} if self._host else set()
-        return own.union(self._gateways) if function == "outside" else own
+        return own.union(self._gateways) if function in ("outside", "tunnels") else own
 
     def _is_on(self, hosts: set[str], function: Function, finding: Entry) -> bool:
         """Whether a finding is about one of these hosts as a whole, or about the fleet."""
@@ -104,7 +104,9 @@ class Faults:
             return function == "outside"
         if subject["kind"] == "object" or (subject["kind"] == "port" and subject["key"]):
             return False
-        return subject["kind"] == "fleet" or not hosts.isdisjoint((subject["host"], subject["peer"]))
+        if subject["kind"] == "pair":
+            return self._host in (subject["host"], subject["peer"])
+        return subject["kind"] == "fleet" or subject["host"] in hosts
 
     def _is_about_port(self, finding: Entry) -> bool:
         vm, subject = self._vm, finding["subject"]

@@ -36,7 +36,10 @@ def is_disabled(topology: Topology, uuid: str) -> bool:
 
 
 def _is_infrastructure(topology: Topology, subject: Named) -> bool:
-    return subject.kind == "uplink" or subject.id in topology.uplinks or subject.id in topology.neutron.external_networks
+    """An uplink, an external network, or a router with a port that is meant for an uplink, even an unbound one."""
+    router = topology.routers.get(subject.id)
+    is_edge = router is not None and any(not port.peer_id and not port.container_id for port in router.ports.known)
+    return is_edge or subject.kind == "uplink" or subject.id in topology.neutron.external_networks
 
 
 def _is_extra_route(topology: Topology, vm: ResolvedEndpoint, subject: Named) -> bool:

@@ -11,7 +11,7 @@ from ..network.packet import TCP, UDP
 from ..network.prefixes import MalformedAddress, is_ipv4
 from ..network.service import ANY, PING, Service
 from ..topology.explain import security_groups
-from ..topology.model import GroupRule, NotSimulated, Topology
+from ..topology.model import GroupRule, NotSimulated, Topology, is_neutrons_own
 from ..topology.reachability import Answer, Decider, Question, ask
 from ..topology.reachability.next_hop import next_hop
 from .endpoints.resolve import ResolvedEndpoint, resolve_endpoint
@@ -54,13 +54,13 @@ def simulate_needs(topology: Topology, vm: ResolvedEndpoint, service: Service, d
     def answer(question: Question) -> Answer:
         return ask(topology, question, decider=decider)
 
-    is_at_shared_address = bool(vm["role"])
+    has_no_lease = bool(vm["role"]) or is_neutrons_own(topology.neutron.ports.get(vm["port"]))  # a shared address, or a DHCP agent
     outbound = _open_services(topology, vm, "egress")
     inbound = _open_services(topology, vm, "ingress") if service == ANY else [Traffic(service).simulated]
     return Needs(
-        dhcp=None if is_at_shared_address else answer(to("dhcp")),
+        dhcp=None if has_no_lease else answer(to("dhcp")),
         gateway=_gateway(topology, to("external")),
-        metadata=None if is_at_shared_address else answer(to("metadata")),
+        metadata=None if has_no_lease else answer(to("metadata")),
         way_out={sent: answer(to("external", sent)) for sent in outbound},
         way_in={address: {sent: answer(from_outside(address, sent)) for sent in inbound} for address in _public_addresses(topology, vm)},
     )
