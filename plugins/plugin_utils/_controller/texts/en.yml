@@ -900,6 +900,7 @@ stage_fix:
   other_mac: Its owner should set the interface's MAC address back to {mac}.
   no_dhcp: 'Configure the address inside the guest, or enable DHCP: {command}.'
   no_floating_ip: 'If it should be public, its tenant can give it one: {command}.'
+  no_router: 'Unless the network is meant to be isolated, attach it to a router: {command}.'
   no_group: 'Its tenant can give it a security group: {command}.'
   allow: >-
     Its tenant can add a rule: `openstack security group rule create --{direction} --protocol PROTOCOL --dst-port PORT --remote-ip NETWORK GROUP`.

@@ -43,14 +43,14 @@ class Network:
         return self._provided("dhcp", self._unreached("dhcp", self.needs.dhcp) or Stage("dhcp", Status.WORKS, t("stage_text.dhcp")))
 
     def gateway(self) -> list[Stage]:
-        """A subnet without a gateway, or with one that is no router, is judged by the way out."""
+        """A subnet without a gateway is judged by the way out."""
         address = self.needs.gateway
         if address is None:
             return []
         bridge = self.topology.bridges.resolve(self.vm["network"])
         router = next((port.device_id for port in bridge.router_ports.known if port.address == address), None)
         if router is None:
-            return [Stage("gateway", Status.SKIPPED, t("stage_text.no_router", address=address))]
+            return [self._no_router(address)]
         if is_disabled(self.topology, router):
             return [self._stopped_by("gateway", drops.disabled_device(self.topology, router))]
         return [Stage("gateway", Status.WORKS, t("stage_text.gateway", address=address, router=names.device(self.topology, router)))]
@@ -141,6 +141,16 @@ class Network:
         party = party_of(self.topology, self.vm, decision)
         is_outage = decision.is_fault or is_disabled(self.topology, decision.subject.id) or (party == "operator" and not is_partial)
         return Stage(name, Status.BROKEN if is_outage else Status.LIMITED, decision.text, party, decision.fix, decision.subject.id)
+
+    def _no_router(self, address: str) -> Stage:
+        """If Neutron gave the address to a port, or never named it, the way out tells what is wrong."""
+        text = t("stage_text.no_router", address=address)
+        subnet = self._subnet()
+        neighbours = (port for port in self.topology.neutron.ports.values() if port.network_id == self.vm["network"])
+        if subnet is None or subnet.gateway != address or any(address in (port.addresses or ()) for port in neighbours):
+            return Stage("gateway", Status.SKIPPED, text)
+        fix = t("stage_fix.no_router", command=remedy("`openstack router add subnet ROUTER {}`", subnet.id))
+        return Stage("gateway", Status.LIMITED, text, self._owner_of(subnet), fix)
 
     def _no_public_address(self) -> Stage:
         if self.vm["port"] not in self.topology.neutron.ports:

@@ -25,7 +25,8 @@ Outcome = Literal["healthy", "faults", "incomplete"]
 
 _FAILED = (Status.BROKEN, Status.SUSPECT)
 _QUIET = (Status.WORKS, Status.SKIPPED)
-_WITH_OUTSIDE = ("way_out", "way_in", "metadata")
+# A limit does not matter if this stage works: on another port of the server, or with a static address.
+_MADE_UP_BY = {"dhcp": "address", "gateway": "way_out", "way_out": "way_out", "way_in": "way_in", "metadata": "metadata"}
 
 
 class PortEvidence(NamedTuple):
@@ -117,11 +118,9 @@ def _without_repeats(stages: Iterable[Stage]) -> list[Stage]:
 
 def decide(stages: Sequence[Stage], must_confirm: bool) -> Verdict:
     """The first of the worst stages decides. must_confirm: an unconfirmed stage makes the outcome incomplete."""
-    working = {stage.name for stage in stages if stage.status is Status.WORKS}
     by_status = {status: [stage for stage in stages if stage.status is status] for status in Status}
     broken, suspect, unknown = by_status[Status.BROKEN], by_status[Status.SUSPECT], by_status[Status.UNKNOWN]
-    # One port that leads outside is enough for a server with several.
-    limited = [stage for stage in by_status[Status.LIMITED] if stage.name not in working.intersection(_WITH_OUTSIDE)]
+    limited = _limits(stages)
     unconfirmed = by_status[Status.UNCONFIRMED]
     warnings = by_status[Status.WARNING]
     if broken:
@@ -138,6 +137,12 @@ def decide(stages: Sequence[Stage], must_confirm: bool) -> Verdict:
     if unconfirmed:
         return Verdict(outcome, None, t("move.unconfirmed"), unconfirmed)
     return Verdict(outcome, None, t("move.nobody"), [Stage("", Status.WORKS, t("stage_text.works"), fix=t("stage_fix.works"))])
+
+
+def _limits(stages: Sequence[Stage]) -> list[Stage]:
+    working = {stage.name for stage in stages if stage.status is Status.WORKS}
+    limits = (stage for stage in stages if stage.status is Status.LIMITED and _MADE_UP_BY.get(stage.name) not in working)
+    return _without_repeats(limits)
 
 
 def _first_of_each_party(stages: Sequence[Stage]) -> list[Stage]:

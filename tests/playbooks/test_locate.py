@@ -1,0 +1,119 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Whose move it is: on the records of the whole real cloud, on a real cluster's topology, and with generated guests."""
+
+from __future__ import annotations
+
+import pytest
+import recorded_cloud
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import ticket, trace
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.host_facts import topology_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import ANY, parse_service
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ticket import Stage, Status
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ticket.verdict import decide
+from real_records import real_records
+from simulator import generate, simulate
+
+pytestmark = pytest.mark.newest_only
+
+OPERATOR, TENANT, GUEST = "the operator's", "the tenant's settings", "inside the guest"
+
+
+def locate(in_process, record, vm: str) -> tuple[int, str, str]:
+    """The exit code, the stages and the verdict."""
+    ended = in_process.read_record("locate", {"midonet_record": str(record), "midonet_vm": vm})
+    stages, _found, verdict = " ".join(ended.output.split()).partition("Whose move: ")
+    return ended.code, stages, verdict
+
+
+@pytest.mark.parametrize(
+    ("name", "vm", "code", "move", "stage"),
+    [
+        ("cloud-healthy", "db2", 0, TENANT, "- way out no egress rule"),
+        ("cloud-guest-without-address", "db1", 2, f"probably {GUEST}", "! address 19 frames went to the guest in 23 s, and none came back"),
+        ("cloud-migration-half-done", "db2", 2, OPERATOR, "!! binding a VM is attached to"),
+        ("cloud-agent-handles-no-packets", "web1", 2, OPERATOR, "!! agent the agent on compute1 handles no packets"),
+        ("cloud-metadata-rejected-by-firewall", "web1", 2, OPERATOR, "!! metadata compute1: the firewall"),
+        ("cloud-metadata-rejected-by-firewall", "web2", 0, "not known yet; no fault", "ok metadata"),
+        ("cloud-path-mtu-1400", "web1", 2, OPERATOR, "!! tunnels full-size packets"),
+        ("cloud2-uplink-unbound", "web1", 2, OPERATOR, "!! way out gw1 has no uplink binding"),
+        ("cloud2-tunnel-one-way", "web1", 2, "not known yet", "? tunnels"),
+    ],
+)
+def test_the_whole_real_cloud(name, vm, code, move, stage, in_process):
+    record = real_records()[name].unpack(in_process.path / name)
+    ended, stages, verdict = locate(in_process, record, vm)
+    assert (ended, verdict[: len(move)]) == (code, move), verdict
+    assert stage in stages
+    assert "r-alpha" in (record / "locate.html").read_text("utf-8")
+
+
+@pytest.mark.parametrize(
+    ("variant", "vm", "service", "expected"),
+    [
+        ("healthy", "web1", "tcp/80", None),
+        ("healthy", "web1", "tcp/25", ("way_in", Status.BROKEN, "tenant")),
+        ("rule-missing", "web1", "", ("way_in", Status.BROKEN, "operator")),
+        ("port-down", "db1", "", ("binding", Status.BROKEN, "tenant")),
+        ("router-down", "web1", "", ("gateway", Status.BROKEN, "tenant")),
+        ("dhcp-disabled", "web1", "", ("dhcp", Status.LIMITED, "tenant")),
+        ("snat-disabled", "web2", "", ("way_out", Status.LIMITED, "tenant")),
+        ("blackhole-route", "db1", "", ("way_out", Status.BROKEN, "operator")),
+        ("chains-by-hand", "web1", "", ("way_in", Status.LIMITED, "operator")),
+    ],
+)
+def test_only_what_neutron_was_told_is_the_tenants(variant, vm, service, expected):
+    assert first_problem(recorded_cloud.topology(variant), vm, service) == expected
+
+
+def test_a_port_that_is_down_in_midonet_only_is_the_operators():
+    topology = recorded_cloud.topology_of(recorded_cloud.listings())
+    topology.ports[recorded_cloud.uuid("port:db1")].admin_up = False
+    assert first_problem(topology, "db1", "") == ("binding", Status.BROKEN, "operator")
+
+
+def first_problem(topology, vm: str, service: str):
+    port = ticket.PortEvidence(trace.resolve_endpoint(topology, vm), None, [], None, None, [])
+    no_findings = {"functions": [], "causes": [], "warnings": [], "unknown": []}
+    [stages] = ticket.answer_ticket(topology, no_findings, [port], parse_service(service) if service else ANY).stages
+    return next(((stage.name, stage.status, stage.party) for stage in stages if stage.party), None)
+
+
+@pytest.mark.parametrize(
+    ("state", "probe", "code", "move", "words"),
+    [
+        ("running", "sent 1 taken 1 answer {mac}", 0, "nobody's", "has its address"),
+        ("running", "sent 6 taken 6 answer none", 2, GUEST, "does not have that address"),
+        ("running", "sent 6 taken 1 answer none", 2, GUEST, "does not read"),
+        ("running", "sent 1 taken 1 answer 02:00:00:00:00:01", 2, GUEST, "back to {mac}"),
+        ("running", "sent 6 taken 6 answer no", 2, "not known yet", "midonet_probe=true"),
+        ("paused", "sent 6 taken 1 answer none", 2, TENANT, "is paused"),
+        ("link_down", "sent 6 taken 6 answer none", 2, OPERATOR, "domif-setlink"),
+    ],
+)
+def test_silence_is_the_guests_matter_only_if_it_runs(state, probe, code, move, words, in_process):
+    world, _expected = generate.fleet(10, "v5", 1, laid=(), ports=20, nameless=True)
+    for host in world.fleet.of("compute"):
+        for guest in host.vms:
+            guest.guest = state
+    generate.write(simulate.world(world.fleet), in_process.path / "record")
+    record = Record.open(in_process.path / "record")
+    vm = trace.resolve_endpoint(topology_of(record), "t0/web1")
+    printed = f"{vm['interface']} {vm['addresses'][0]} {probe.format_map(vm)}\n"
+    record.add_evidence("compute01", [Output("vm.arp", 3, exit_code=0, stdout=printed)])
+    ended, _stages, verdict = locate(in_process, record.path, "t0/web1")
+    assert (ended, verdict[: len(move)]) == (code, move), verdict
+    assert words.format_map(vm) in verdict
+
+
+def test_a_tenants_mistake_does_not_hide_an_outage():
+    parties = ("tenant", "tenant", "operator")
+    verdict = decide([Stage("gateway", Status.BROKEN, "", party) for party in parties], must_confirm=True)
+    assert [stage.party for stage in verdict.deciding] == ["tenant", "operator"]
+
+
+def test_one_port_with_a_floating_ip_is_enough():
+    private, public = Stage("way_in", Status.LIMITED, "", "tenant"), Stage("way_in", Status.WORKS, "")
+    assert [decide(stages, must_confirm=True).party for stages in ([private], [private, public])] == ["tenant", None]
