@@ -76,7 +76,8 @@ class ZooKeeper(object):
             burst = list(itertools.islice(paths, BURST))
             if not burst:
                 return
-            for reply in self.paced(operation, burst):
+            # Python 2.7 has no "yield from".
+            for reply in self.paced(operation, burst):  # pylint: disable=use-yield-from
                 yield reply
 
     def paced(self, operation, paths):

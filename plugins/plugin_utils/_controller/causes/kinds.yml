@@ -8,7 +8,7 @@
 #   state      how it is
 #   setting    how it is set up
 - identity: [connectivity, libvirt.domains*]
-- identity: [about, topology, probes, tunnels, neighbours, host.*name, host.address, host.groups, host.answer*, host.missing, host.without_agent, host.uid]
+- identity: [about, probes, tunnels, neighbours, host.*name, host.address, host.groups, host.answer*, host.missing, host.without_agent, host.uid]
 - identity: ["*mac", "*pid", "*pids", "*index", "*number", "*epoch_s", "*seconds", "*host_id", "*.log", "*.last", "*.bus", "*.last_age_s", agent.hosts]
 - identity: [links.flags, "links.?x_*", links.oper_state, addresses.address, addresses.scope, filesystems.*_bytes, firewall.nftables, firewall.rules.*s]
 - identity: [firewall.rules.chain, firewall.rules.target, firewall.rules.goto, firewall.rules.option, "kernel.ovs_*", clock.skew*, clock.offset_s]

@@ -81,7 +81,7 @@ route-missing:
   playbook: trace
   vars: {midonet_from: 10.0.0.11, midonet_to: 10.0.1.13}
   exit: 2
-  says: [tapb72f1bcd-e2, router edge has no route to 10.0.1.13]
+  says: [tapb72f1bcd-e2, router edge has no route to 10.0.1.0/24]
 locate-beside-a-broken-vm:
   truth: 10.0.1.13 is healthy; the tap of another VM on its host is not in the datapath
   playbook: locate

@@ -48,7 +48,7 @@ def test_all_that_the_audit_needs_is_read_and_no_path_twice(tmp_path, shell):
     with cloud(tmp_path, "rule-missing") as asked:
         topology = recorded_cloud.from_outputs(run(tmp_path, FALLBACK, shell=shell))
     assert audit.problems(topology) == audit.problems(recorded_cloud.topology("rule-missing"))
-    assert all(topology.was_read(f"/chains/{chain}/rules") for chain in topology.chain_names)
+    assert all(chain.rules.is_whole for chain in topology.chains.all())
     details = [path for _method, path, _accept in asked if path.endswith(("/rules", "/ip_addrs", "_table"))]
     assert len(details) == len(set(details))
 
@@ -59,7 +59,7 @@ def test_a_chain_that_was_made_after_the_listing_is_not_missing(tmp_path):
     bodies["/chains"].remove(new)
     with serving(tmp_path, bodies):
         topology = recorded_cloud.from_outputs(run(tmp_path, FALLBACK))
-    assert not topology.is_missing(new["id"])
+    assert not topology.is_missing_chain(new["id"])
 
 
 def test_a_cloud_that_is_too_large_is_read_until_the_deadline(tmp_path):

@@ -167,7 +167,7 @@ class _Comparison:
 
     def _unknown_changes(self) -> Iterator[Change]:
         for reason, by_sender in self._newly_unknown.items():
-            sender, connections = next(iter(by_sender.items()))
+            (sender, connections), *_others = by_sender.items()
             cause = explain_unknown(self._before, self._after, sender, self._space.example(connections), reason)
             yield self._describer.unknown(cause, list(by_sender), self._space.union(by_sender.values()))
 

@@ -104,7 +104,7 @@ class Filters:
             if wrong & self._compared:
                 yield from explain(_Part(guest, port, direction, rule, wrong & self._compared))
         if made.unknown:
-            raise NotSimulated(next(iter(made.unknown)))
+            raise NotSimulated(min(made.unknown))
 
     def _witness(self, part: _Part) -> _Witness:
         """Raises Disagreement unless the simulator finds the same rule."""

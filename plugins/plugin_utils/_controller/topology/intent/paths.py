@@ -130,7 +130,7 @@ class Paths:
 
     def _count_unknown(self, promise: Promise, row: Row, unknown: Connections) -> Iterator[Violation]:
         reasons = row.by_end(Fate.UNKNOWN, unknown)
-        yield not_simulated(next(iter(reasons)), self._vms_of(promise))
+        yield not_simulated(min(reasons), self._vms_of(promise))
         unmodelled = [reason for reason in reasons if reason not in _UNMANAGED or not self._topology.neutron.ports]
         essential = promise.connections & self._two_way
         known = essential - unknown

@@ -227,7 +227,7 @@ class NeutronPromises:
             return
         if not self._associated(guest):
             sendable &= self._two_way
-        external = next(iter(own.values()))
+        external, *_others = own.values()
         if external.gateway:
             yield Promise(guest, sendable & self.to_internet)
         sendable &= self._two_way

@@ -84,6 +84,7 @@ class Listing(Generic[T]):
 
 def unread(label: str) -> Any:
     """The default of a dataclass field that is a Listing."""
+    # pylint: disable-next=invalid-field-call
     return field(default_factory=lambda: Listing(label), repr=False)
 
 
@@ -163,6 +164,7 @@ def concatenate(label: str, lists: Collection[Listing[T]], is_whole: bool) -> Li
 
 def catalog(label: str, make_stub: Callable[[str], Any] | None = None) -> Any:
     """The default of a dataclass field that is a Catalog, or with make_stub an OwnerCatalog."""
+    # pylint: disable-next=invalid-field-call
     return field(default_factory=lambda: OwnerCatalog(label, make_stub) if make_stub else Catalog(label), repr=False)
 
 

@@ -102,7 +102,7 @@ _FIELDS: dict[str, tuple[str, Callable[[Any], Values | GroupReference]]] = {
 def set_fields(condition: Condition) -> dict[str, Any]:
     """The fields by which a rule matches, in the order in which the agent tests them. Zero is a value."""
     values = {name: getattr(condition, name) for name in _FIELDS}
-    return {name: value for name, value in values.items() if value or type(value) is int}
+    return {name: value for name, value in values.items() if value or (value == 0 and value is not False)}
 
 
 @lru_cache(maxsize=65536)

@@ -119,4 +119,4 @@ def where_equal(space: Space, one: Address | PortNumber, other: Address | PortNu
         return one.equal_to(other)
     if isinstance(one, Piecewise):
         return space.union(piece & other.equal_to(value) for value, piece in one.pieces.items())
-    return where_equal(space, other, one) if isinstance(other, Piecewise) else space.nothing
+    return where_equal(space, one=other, other=one) if isinstance(other, Piecewise) else space.nothing

@@ -102,7 +102,7 @@ class Space:
         self.client_port = Variable(manager, manager.add_vars(16))
         self.snat_port = Variable(manager, manager.add_vars(16))
         self.uplink = Variable(manager, manager.add_vars(_CHOICE_BITS))
-        self.choices = [Variable(manager, manager.add_vars(_CHOICE_BITS)) for _ in range(_MOST_CHOICES)]
+        self.choices = [Variable(manager, manager.add_vars(_CHOICE_BITS)) for _choice in range(_MOST_CHOICES)]
         self.agent_restarted = Variable(manager, manager.add_vars(1)).equal_to(1)
         self._chance = Variable(manager, range(self.snat_port.levels.start, manager.num_vars()))
         self._below_client = Variable(manager, range(self.client.levels.stop, manager.num_vars()))
