@@ -7,6 +7,7 @@ from __future__ import annotations
 import re
 
 import pytest
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.script import sections
 from support import Run, available_shells, item
 from test_allowlists import COMMANDS
 
@@ -26,6 +27,7 @@ def test_without_the_earlier_one_there_is_no_condition():
 
 
 def test_every_command_that_starts_java_checks_the_memory():
-    java = re.compile(r"\b(?:mm-[a-z]+|mn-conf|nodetool|path_flows) ")
+    java = re.compile(r"\b(?:mm-[a-z]+|mn-conf|nodetool) ")
     texts = {command.id: " ".join(command.commands.values()) for command in COMMANDS.values() if not command.java}
     assert [name for name, text in texts.items() if java.search(text) and "require_room_for " not in text] == []
+    assert "require_room_for " in sections()["dump_flows"]  # through which a trace may start mm-dpctl

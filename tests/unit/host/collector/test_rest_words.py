@@ -180,12 +180,12 @@ def test_identities(tmp_path):
     assert len(every) == 3
 
 
-@pytest.mark.parametrize("shell", available_shells())
-@pytest.mark.parametrize("indent", [None, 1])
 def parser_of(model_class):
     return lambda text: _rest.read(text, lambda raw: as_data(decode(model_class, "api", raw)))
 
 
+@pytest.mark.parametrize("shell", available_shells())
+@pytest.mark.parametrize("indent", [None, 1])
 @pytest.mark.parametrize(
     ("name", "parse"),
     [

@@ -266,7 +266,9 @@ def test_every_sed_and_no_key(sed, rule, place):
 def test_rules_on_the_host_leave_the_innocent_alone(shell, rule):
     innocent = (INNOCENT[1], INNOCENT[8], INNOCENT[10], INNOCENT[11], "num_tokens: 256\nkeystore: x\nseeds: a,b\n")
     for text in (*innocent, "", "\n", "\n\n \n", "no end", "\\n %s * $x `y` \\\n"):
-        assert on_host(rule, text, shell) == text
+        # BusyBox's sed ends the last line once it has used the hold space.
+        may_gain_newline = shell == "busybox" and text == "no end"
+        assert on_host(rule, text, shell) in (text, text + "\n" * may_gain_newline)
 
 
 @pytest.mark.parametrize("shell", available_shells())
