@@ -59,7 +59,7 @@ ports:
   returned: when midonet_vm is given and O(state=show)
   type: list
   elements: dict
-verdict:
+answer:
   description: Whose move it is, as C(party) (operator, tenant, guest or null) and in words as C(move), with the C(deciding) stages.
   returned: when midonet_vm is given and O(state=show)
   type: dict

@@ -68,15 +68,15 @@ commands:
     script: probe.sh
     redact: table
 
-  - id: vm.arp
-    label: the ARP probe
+  - id: vm.ask
+    label: the probe of the guest
     describes: >-
-      With midonet_probe only. Asks a guest for its addresses by ARP, from 0.0.0.0 and through its tap, at most six times. Needs Python on
-      the host.
+      With midonet_probe only. Writes ARP probes, pings and TCP SYNs into the tap of a guest, each at most six times, and reads its
+      answers there. Needs Python on the host.
     groups: [compute, gateway]
     effect: changes
-    needs: [arp_targets]
-    command: run_python "$(include ask_by_arp.py)" "$arp_targets"
+    needs: [probe_packets]
+    command: run_python "$(include ask_guest.py)" "$probe_packets"
     timeout: 10
     redact: table
 

@@ -12,7 +12,10 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ho
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import ANY, parse_service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ticket import Stage, Status
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ticket.network import Network
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ticket.replies import reply_stage
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ticket.verdict import decide
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import Decider
 from real_records import real_records
 from simulator import generate, simulate
 
@@ -101,11 +104,34 @@ def test_silence_is_the_guests_matter_only_if_it_runs(state, probe, code, move, 
     generate.write(simulate.world(world.fleet), in_process.path / "record")
     record = Record.open(in_process.path / "record")
     vm = trace.resolve_endpoint(topology_of(record), "t0/web1")
-    printed = f"{vm['interface']} {vm['addresses'][0]} {probe.format_map(vm)}\n"
-    record.add_evidence("compute01", [Output("vm.arp", 3, exit_code=0, stdout=printed)])
+    printed = f"{vm['interface']} 0.0.0.0 {vm['addresses'][0]} arp {probe.format_map(vm)}\n"
+    record.add_evidence("compute01", [Output("vm.ask", 3, exit_code=0, stdout=printed)])
     ended, _stages, verdict = locate(in_process, record.path, "t0/web1")
     assert (ended, verdict[: len(move)]) == (code, move), verdict
     assert words.format_map(vm) in verdict
+
+
+@pytest.mark.parametrize(
+    ("to_gateway", "to_outside", "sought", "expected"),
+    [
+        ("accepted", "accepted", None, (Status.WORKS, None, "answers tcp/80")),
+        ("forwarded", "forwarded", None, (Status.WORKS, None, "passes tcp/80 on")),
+        ("refused", "refused", None, (Status.SUSPECT, "guest", "nothing listens")),
+        (None, None, None, (Status.SUSPECT, "guest", "firewall")),
+        ("accepted", None, None, (Status.SUSPECT, "guest", "no default route")),
+        ("accepted", None, "10.0.1.254", (Status.SUSPECT, "guest", "in vain for 10.0.1.254")),
+        (None, None, "10.0.1.1", (Status.SUSPECT, "operator", "MidoNet does not answer")),
+    ],
+)
+def test_what_a_guests_replies_show(to_gateway, to_outside, sought, expected):
+    topology = recorded_cloud.topology()
+    vm = trace.resolve_endpoint(topology, "web1")
+    answers = {"10.0.1.1": to_gateway, "192.0.2.200": to_outside}
+    probes = [trace.GuestProbe("tap", source, "10.0.1.11", "tcp/80", 6, 12, answer) for source, answer in answers.items()]
+    probes += [trace.GuestProbe("tap", "10.0.1.11", sought, "arp", 3, 12, None)] if sought else []
+    stage = reply_stage(Network(topology, vm, None, trace.simulate_needs(topology, vm, ANY, Decider(topology)), ANY), probes)
+    assert (stage.status, stage.party) == expected[:2]
+    assert expected[2] in stage.text
 
 
 def test_a_tenants_mistake_does_not_hide_an_outage():

@@ -159,6 +159,7 @@ def test_without_zookeeper_the_api_is_read(playbook: str, variables: dict[str, s
     with api(shop.path, recorded_cloud.listings()):
         ended = shop.play(playbook, "-e", json.dumps(variables), COLUMNS="400")
     assert words in screen(ended), ended.output
+    assert "Callback dispatch" not in ended.output
 
 
 @pytest.mark.newest_only

@@ -134,7 +134,7 @@ def test_the_items_of_the_roles_load():
     items = load_commands(sorted(ROOT.glob("roles/*/commands.yml")))
     assert len({item.id for item in items}) == len(items) > 30
     assert all(item.id.startswith(f"{item.role}.") for item in items)
-    tools = {"vm.arp", "vm.capture", "vm.debug", "vm.mm_trace", "vm.probe", "vm.undo"}
+    tools = {"vm.ask", "vm.capture", "vm.debug", "vm.mm_trace", "vm.probe", "vm.undo"}
     connectivity_test = {item.id for item in items if item.role == "connectivity"}
     assert {item.id for item in items if item.effect != "reads"} == tools | connectivity_test
 

@@ -233,7 +233,7 @@ OPTIONS: dict[str, Option] = {
         Option("midonet_from", _text, "", "The source VM of a trace, or external."),
         Option("midonet_to", _text, "", "The destination VM of a trace (see midonet_vm), external, dhcp or metadata."),
         Option("midonet_service", _service, ANY, "The protocol or port that trace follows, such as tcp/22; all when empty."),
-        Option("midonet_probe", _switch, False, "Let trace send test packets between two VMs and their hosts, and locate ask by ARP."),
+        Option("midonet_probe", _switch, False, "Let trace send test packets between two VMs and their hosts, and locate ask the guest."),
         Option("midonet_capture", _switch, False, "Let trace run tcpdump along the path."),
         Option("midonet_mm_trace", _switch, False, "Let trace add a tracer to the sender's agent, and explain its log."),
         Option(

@@ -83,7 +83,7 @@ class ActionModule(FleetAction):
             record.update_manifest({"probe": True})
             steps = trace.plan_tools([everywhere], options["service"], options)
             if options["probe"]:
-                steps += trace.plan_arp_probes(everywhere)
+                steps += trace.plan_guest_probes(topology_of(record), everywhere, options["service"])
             return {"hosts": hosts, "tools": self._announce_tools(steps)}
 
         with_gateways = any(endpoint["outside"] for endpoint in endpoints)
@@ -130,7 +130,7 @@ class ActionModule(FleetAction):
         self._write_report(record, "locate.html", server_page(topology, ports, verdict, str(record.manifest.get("started"))))
 
         outcome = "faults" if ticket.has_warning and options["fail_on"] == "warn" else ticket.verdict.outcome
-        return _result(record, diagnosis, outcome, ticket.verdict.summary, options, ports=ports, verdict=verdict)
+        return _result(record, diagnosis, outcome, ticket.verdict.summary, options, ports=ports, answer=verdict)
 
     def _write_report(self, record: Record, name: str, html: str) -> None:
         try:

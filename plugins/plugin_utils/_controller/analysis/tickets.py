@@ -26,6 +26,7 @@ def port_evidence(record: Record, ports: Sequence[tuple[trace.ResolvedEndpoint, 
             evidence.append(PortEvidence(vm, host, gateways, None, None, ()))
             continue
         state = guests.of(bindings[vm["port"]]) if vm["port"] in bindings else None
-        probes = trace.read_tool_results(record.outputs(host), [vm], {}).arp_probes
+        results = trace.read_tool_results(record.outputs(host), [vm], {})
+        probes = [probe for probe in results.guest_probes if probe.tap == vm["interface"]]
         evidence.append(PortEvidence(vm, host, gateways, facts_of(record, host), state, probes))
     return evidence

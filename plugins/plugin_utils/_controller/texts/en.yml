@@ -821,6 +821,7 @@ stage_name:
   way_in: floating IP
   groups: groups
   metadata: metadata
+  replies: replies
   topology: topology
   host: host
 
@@ -859,6 +860,11 @@ stage_text:
   no_arp: 'the guest does not answer ARP for {address}: it does not have that address, or its interface is down'
   not_reading: 'the guest does not read what is sent into {tap}: its interface is down or has no driver, or its system is not running'
   other_mac: the guest answers ARP for {address} with the MAC address {answered}, but its port has {mac}
+  replies: 'asked on its tap, the guest {results}'
+  gateway_silent: the guest asks for its gateway {address} by ARP, and MidoNet does not answer
+  only_local:
+    - 'the guest answers its gateway but no outside address, and asks in vain for {sought} by ARP: its default route looks wrong'
+    - 'the guest answers its gateway but no outside address: it has no default route on this port, or its firewall admits only some'
   no_carrier: nothing is attached to its tap
   silent: '{n} frames went to the guest in {seconds} s, and none came back'
   never_sent: the guest has never sent a frame on this tap
@@ -885,7 +891,16 @@ stage_text:
   works: the guest has its address, and no fault was found between it and the uplinks
   mark: 'fails at: {stage}'
 
+guest_answer:
+  accepted: answers {service}
+  forwarded: passes {service} on
+  refused: refuses {service} (nothing listens there)
+  rejected: rejects {service} (its firewall)
+  none: does not answer {service} (usually its firewall)
+
 stage_fix:
+  replies: Its owner should check that the service runs and listens on this address, and that the guest's firewall lets it in.
+  only_local: Its owner should check that the guest's default route leads to {gateway}, and then its firewall.
   troubleshoot: Run troubleshoot, which queries all hosts.
   trace: Run trace while traffic flows, which follows the real packets.
   become: Run locate again with --become.
@@ -905,8 +920,8 @@ stage_fix:
   allow: >-
     Its tenant can add a rule: `openstack security group rule create --{direction} --protocol PROTOCOL --dst-port PORT --remote-ip NETWORK GROUP`.
   works: >-
-    If the service that fails is not listed under "groups", the tenant must allow it. If it is, look inside the guest (service, firewall,
-    routes) or beyond the uplinks: trace with -e midonet_capture=true tells which, while the client tries.
+    If the service that fails is not listed under "groups", the tenant must allow it. If it is, look inside the guest or beyond the
+    uplinks: trace with -e midonet_capture=true tells which, while the client tries.
 
 icmp_error:
   network: network unreachable
@@ -961,7 +976,7 @@ tool:
   tracer: add a tracer for 20 packets ({match}), then remove it
   capture: run tcpdump on {points} (at most {n} packets and 60 s), then delete the output
   probe: send two {protocol} probes a second into {taps}, for at most 60 s
-  arp: ask by ARP for {targets}
+  ask: write {n} requests (ARP, ping, TCP SYN) into {taps}, each at most six times
   needs_ipv4: midonet_{tool} needs the IPv4 addresses of the VMs, and the topology has none
   tunnel: the tunnel interface
   not_started: 'failed to start: {why}'

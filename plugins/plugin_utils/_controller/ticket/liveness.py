@@ -10,7 +10,7 @@ from typing import NamedTuple
 from ....module_utils._host.facts.links import Link
 from ..network.prefixes import is_ipv4
 from ..texts import t
-from ..trace import ArpProbe
+from ..trace import GuestProbe
 from .attachment import Attachment
 from .stage import Stage, Status
 
@@ -24,27 +24,27 @@ class _Frames(NamedTuple):
     seconds: float
 
 
-def address_stages(attachment: Attachment, probes: Sequence[ArpProbe]) -> list[Stage]:
-    """probes: all that were made on the port's host."""
+def address_stages(attachment: Attachment, probes: Sequence[GuestProbe]) -> list[Stage]:
+    """probes: those on the port's tap."""
     vm = attachment.vm
     if attachment.link is None:
         return []
     if not attachment.link["carrier"]:
         return [Stage("address", Status.BROKEN, t("stage_text.no_carrier"), fix=t("stage_fix.no_carrier", host=vm["host"]))]
-    own = [probe for probe in probes if probe.tap == vm["interface"] and probe.address in vm["addresses"]]
+    own = [probe for probe in probes if (probe.service, probe.source) == ("arp", "0.0.0.0") and probe.destination in vm["addresses"]]
     return [_by_arp(attachment, probe) for probe in own] or [_by_traffic(attachment, attachment.link)]
 
 
-def _by_arp(attachment: Attachment, probe: ArpProbe) -> Stage:
+def _by_arp(attachment: Attachment, probe: GuestProbe) -> Stage:
     vm = attachment.vm
-    if probe.mac is None and probe.taken < probe.sent:
+    if probe.answer is None and probe.taken < probe.sent:
         return _inside_guest(attachment, t("stage_text.not_reading", tap=probe.tap), t("stage_fix.not_reading"))
-    if probe.mac is None:
-        return _inside_guest(attachment, t("stage_text.no_arp", address=probe.address), t("stage_fix.no_arp", mac=vm["mac"]))
-    if vm["mac"] not in (None, probe.mac):
-        text = t("stage_text.other_mac", address=probe.address, answered=probe.mac, mac=vm["mac"])
+    if probe.answer is None:
+        return _inside_guest(attachment, t("stage_text.no_arp", address=probe.destination), t("stage_fix.no_arp", mac=vm["mac"]))
+    if vm["mac"] not in (None, probe.answer):
+        text = t("stage_text.other_mac", address=probe.destination, answered=probe.answer, mac=vm["mac"])
         return Stage("address", Status.BROKEN, text, "guest", t("stage_fix.other_mac", mac=vm["mac"]))
-    return Stage("address", Status.WORKS, t("stage_text.arp", address=probe.address))
+    return Stage("address", Status.WORKS, t("stage_text.arp", address=probe.destination))
 
 
 def _inside_guest(attachment: Attachment, text: str, fix: str) -> Stage:

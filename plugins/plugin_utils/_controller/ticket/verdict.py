@@ -14,11 +14,12 @@ from ..network.service import Service
 from ..texts import t
 from ..topology.model import Topology
 from ..topology.reachability import Decider
-from ..trace import ArpProbe, ResolvedEndpoint, simulate_needs
+from ..trace import GuestProbe, ResolvedEndpoint, simulate_needs
 from .attachment import Attachment
 from .faults import Faults
 from .liveness import address_stages
 from .network import Network
+from .replies import reply_stage
 from .stage import Stage, Status
 
 Outcome = Literal["healthy", "faults", "incomplete"]
@@ -26,7 +27,14 @@ Outcome = Literal["healthy", "faults", "incomplete"]
 _FAILED = (Status.BROKEN, Status.SUSPECT)
 _QUIET = (Status.WORKS, Status.SKIPPED)
 # A limit does not matter if this stage works: on another port of the server, or with a static address.
-_MADE_UP_BY = {"dhcp": "address", "gateway": "way_out", "way_out": "way_out", "way_in": "way_in", "metadata": "metadata"}
+_MADE_UP_BY = {
+    "dhcp": "address",
+    "gateway": "way_out",
+    "way_out": "way_out",
+    "way_in": "way_in",
+    "metadata": "metadata",
+    "replies": "replies",
+}
 
 
 class PortEvidence(NamedTuple):
@@ -37,7 +45,7 @@ class PortEvidence(NamedTuple):
     gateways: Sequence[str]
     facts: HostFacts | None
     guest_state: GuestState | None
-    probes: Sequence[ArpProbe]
+    probes: Sequence[GuestProbe]
 
 
 class Verdict(NamedTuple):
@@ -88,17 +96,21 @@ def _no_server(end: ResolvedEndpoint) -> Ticket:
     return Ticket([[]], Verdict("faults" if troubles else "healthy", None, t("move.no_server", role=end["role"]), troubles))
 
 
-def _stages(attachment: Attachment, network: Network, probes: Sequence[ArpProbe]) -> list[Stage]:
+def _stages(attachment: Attachment, network: Network, probes: Sequence[GuestProbe]) -> list[Stage]:
     """Each stage comes before those that depend on it, and those that cut a server off before those that only impair it."""
     on_host = attachment.stages()
     if any(stage.status in _FAILED for stage in on_host):
         return [*on_host, *network.groups()]
     dhcp = network.dhcp()
     address = [_after_dhcp(stage, dhcp) for stage in address_stages(attachment, probes)]
-    paths = [*network.gateway(), *attachment.tunnels(), *network.way_out(), *network.way_in(), *network.groups(), *network.metadata()]
+    way_out = [*network.gateway(), *attachment.tunnels(), *network.way_out()]
+    paths = [*way_out, *network.way_in(), *network.groups(), *network.metadata()]
     named = {stage.subject for stage in (*dhcp, *paths) if stage.status is Status.BROKEN}
     objects = [stage for stage in network.faults.of_port("topology") if stage.subject not in named - {""}]
-    return [*on_host, *dhcp, *address, *paths, *objects, *network.faults.of_host()]
+    # Without its address or a router, a guest cannot reply whatever it runs.
+    can_reply = all(stage.status in (Status.WORKS, Status.WARNING) for stage in (*address, *way_out))
+    replies = reply_stage(network, probes) if can_reply else None
+    return [*on_host, *dhcp, *address, *paths, *filter(None, [replies]), *objects, *network.faults.of_host()]
 
 
 def _after_dhcp(address: Stage, dhcp: Sequence[Stage]) -> Stage:
@@ -140,9 +152,10 @@ def decide(stages: Sequence[Stage], must_confirm: bool) -> Verdict:
 
 
 def _limits(stages: Sequence[Stage]) -> list[Stage]:
+    """The way in comes last, because most servers are not meant to be public."""
     working = {stage.name for stage in stages if stage.status is Status.WORKS}
     limits = (stage for stage in stages if stage.status is Status.LIMITED and _MADE_UP_BY.get(stage.name) not in working)
-    return _without_repeats(limits)
+    return sorted(_without_repeats(limits), key=lambda stage: stage.name == "way_in")
 
 
 def _first_of_each_party(stages: Sequence[Stage]) -> list[Stage]:

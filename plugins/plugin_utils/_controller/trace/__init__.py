@@ -38,17 +38,17 @@ from .endpoints.resolve import (
 from .inquiry import Inquiry, needs_whole
 from .localize.loss_reason import AGENT_CHECKS, LossReason
 from .needs import Needs, group_rules, simulate_needs
-from .observe.arp_probes import ArpProbe
 from .observe.attachment import Attachment, find_attachments
+from .observe.guest_probes import GuestProbe
 from .observe.probes import can_probe
-from .observe.tool_plan import ToolTask, plan_arp_probes, plan_tools
+from .observe.tool_plan import ToolTask, plan_guest_probes, plan_tools
 from .observe.tool_results import ToolResults, read_tool_results
 
 __all__ = [
     "AGENT_CHECKS",
-    "ArpProbe",
     "Attachment",
     "EndpointNotFound",
+    "GuestProbe",
     "Inquiry",
     "LossReason",
     "Needs",
@@ -70,7 +70,7 @@ __all__ = [
     "labels_by_id",
     "match_causes",
     "needs_whole",
-    "plan_arp_probes",
+    "plan_guest_probes",
     "plan_tools",
     "read_tool_results",
     "render_expectation",

@@ -4,10 +4,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from contextlib import suppress
 from typing import NamedTuple
 
-from ..network.packet import TCP, UDP
+from ..network.packet import ICMP, TCP, UDP
 from ..network.prefixes import MalformedAddress, is_ipv4
 from ..network.service import ANY, PING, Service
 from ..topology.explain import security_groups
@@ -27,6 +28,7 @@ class Needs(NamedTuple):
     gateway  the next hop to the outside, which is not pinged: a tenant's rules may forbid that
     way_out  for one packet of each egress rule that is open to everybody
     way_in   the same for ingress rules, by public address
+    named    the services that the user or a rule names singly, and not as part of a range
     """
 
     dhcp: Answer | None
@@ -34,6 +36,18 @@ class Needs(NamedTuple):
     metadata: Answer | None
     way_out: dict[Service, Answer]
     way_in: dict[str, dict[Service, Answer]]
+    named: set[Service]
+
+    @property
+    def published(self) -> list[tuple[str, Service]]:
+        """The named pings and TCP ports that get in from outside, each with the fixed address at which it arrives."""
+        found = []
+        for by_service in self.way_in.values():
+            for service, answer in by_service.items():
+                arrival = answer.round_trip.arrival
+                if arrival and service in self.named and (service == PING or service.protocol == TCP):
+                    found.append((arrival.packet.destination, service))
+        return found
 
     @property
     def answers(self) -> list[Answer]:
@@ -63,6 +77,7 @@ def simulate_needs(topology: Topology, vm: ResolvedEndpoint, service: Service, d
         metadata=None if has_no_lease else answer(to("metadata")),
         way_out={sent: answer(to("external", sent)) for sent in outbound},
         way_in={address: {sent: answer(from_outside(address, sent)) for sent in inbound} for address in _public_addresses(topology, vm)},
+        named=_named_services(group_rules(topology, vm, "ingress") or ()) if service == ANY else {service},
     )
 
 
@@ -83,6 +98,11 @@ def _open_services(topology: Topology, vm: ResolvedEndpoint, direction: str) -> 
     for_everybody = (rule for rule in rules if not rule.remote_group and rule.remote in (None, "0.0.0.0/0"))
     services = {service for rule in for_everybody if security_groups.is_understood(rule) for service in _examples(rule)}
     return sorted(services, key=lambda service: (service.protocol, service.port or 0)) or [PING]
+
+
+def _named_services(rules: Iterable[GroupRule]) -> set[Service]:
+    single = (rule for rule in rules if len(set(security_groups.bounds_of(rule))) == 1 or security_groups.protocol_number(rule) == ICMP)
+    return {service for rule in single if security_groups.is_understood(rule) for service in _examples(rule)}
 
 
 def _examples(rule: GroupRule) -> list[Service]:

@@ -11,7 +11,7 @@ from __future__ import annotations
 import ipaddress
 import struct
 
-from ...network.packet import ECHO_REQUEST, ICMP, IPV4, TCP
+from ...network.packet import ARP, ARP_REQUEST, ECHO_REQUEST, ICMP, IPV4, TCP
 from ...network.service import Service
 from ..endpoints.resolve import ResolvedEndpoint
 
@@ -42,6 +42,14 @@ def build_probe_frame(to_mac: str, source: str, destination: str, tcp_ports: tup
     else:
         packet = _build_ipv4(ICMP, addresses, _build_echo_request())
     return f"{to_mac}{_SOURCE_MAC}{IPV4:04x}{packet.hex()}"
+
+
+def build_arp_probe(address: str) -> str:
+    """An ARP request from 0.0.0.0 (RFC 5227) in hexadecimal. It leaves no entry in the ARP table of whoever answers."""
+    ethernet, mac_bytes, address_bytes = 1, 6, 4
+    header = struct.pack("!HHBBH", ethernet, IPV4, mac_bytes, address_bytes, ARP_REQUEST)
+    addresses = struct.pack("!6s4x6x4s", bytes.fromhex(_SOURCE_MAC), ipaddress.IPv4Address(address).packed)
+    return f"{'ff' * mac_bytes}{_SOURCE_MAC}{ARP:04x}{header.hex()}{addresses.hex()}"
 
 
 def _build_ipv4(protocol: int, addresses: bytes, payload: bytes) -> bytes:

@@ -12,11 +12,14 @@ from typing import Any, NamedTuple
 
 from .....module_utils._host.collector.command import is_word
 from ...network.packet import TCP
-from ...network.prefixes import is_ipv4
 from ...network.service import Service
 from ...texts import t
+from ...topology.model import Topology
+from ...topology.reachability import Undecided
 from ..endpoints.resolve import ResolvedEndpoint, ipv4_addresses
+from ..needs import simulate_needs
 from .attachment import Attachment
+from .guest_probes import build_guest_probes
 from .probes import PROBE_ID, build_probe_frame, can_probe
 
 _MAX_PACKETS = 1000  # of one capture
@@ -51,16 +54,17 @@ def plan_tools(endpoints: Sequence[Sequence[Attachment]], service: Service, opti
     return [task for task in tasks if task.host]
 
 
-def plan_arp_probes(ports: Sequence[Attachment]) -> Iterator[ToolTask]:
-    """One task for each host, which asks the guests on these ports for their fixed addresses."""
-    targets: dict[str, list[tuple[str, str]]] = defaultdict(list)
+def plan_guest_probes(topology: Topology, ports: Sequence[Attachment], service: Service) -> Iterator[ToolTask]:
+    """One task for each host, which asks the guests on these ports for their addresses and services."""
+    probes_by_host: dict[str, list[tuple[str, str]]] = defaultdict(list)
     for port in ports:
         if port.host and not port.outside and is_word(port.interface):
-            for address in filter(is_ipv4, port.endpoint["addresses"]):
-                targets[port.host].append((port.interface, address))
-    for host, pairs in targets.items():
-        description = t("tool.arp", targets=", ".join(f"{address} on {tap}" for tap, address in pairs))
-        yield ToolTask(host, "vm.arp", {"arp_targets": list(chain.from_iterable(pairs))}, description)
+            needs = simulate_needs(topology, port.endpoint, service, Undecided(topology))
+            for frame in build_guest_probes(port.endpoint, needs):
+                probes_by_host[port.host].append((port.interface, frame))
+    for host, probes in probes_by_host.items():
+        description = t("tool.ask", n=len(probes), taps=", ".join(dict(probes)))
+        yield ToolTask(host, "vm.ask", {"probe_packets": list(chain.from_iterable(probes))}, description)
 
 
 def _plan_mm_trace(senders: Sequence[Attachment], receivers: Sequence[Attachment], service: Service) -> Iterator[ToolTask]:

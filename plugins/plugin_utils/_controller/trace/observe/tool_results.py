@@ -14,8 +14,8 @@ from .....module_utils._host.collector.command import Output
 from ...texts import t
 from ..endpoints.resolve import ResolvedEndpoint, ipv4_addresses
 from . import mm_trace
-from .arp_probes import ArpProbe, parse_arp_probes
 from .capture import Capture, CapturedPacket, parse_captures
+from .guest_probes import GuestProbe, parse_guest_probes
 from .tool_plan import label_capture_point
 
 # The rounds under which a record keeps the start of the tools and their undo. The start comes before round 2.
@@ -35,7 +35,7 @@ class ToolResults:
 
     lines: list[tuple[str, str]] = field(default_factory=list)  # (tool, text for people)
     captures: dict[str, Capture] = field(default_factory=dict)  # by point, which is KIND:INTERFACE or tunnel:PEER
-    arp_probes: list[ArpProbe] = field(default_factory=list)
+    guest_probes: list[GuestProbe] = field(default_factory=list)
     drop_reason: str = ""  # why the agent dropped the traced packets
     fix: str = ""  # what to do about that, if the tracer's log shows it
     captured: bool = False  # captures were asked for
@@ -62,8 +62,8 @@ def read_tool_results(
             lines = [t("tool.not_started", why=_first_error(output))]
         elif tool == "debug":
             lines = [_describe_debug_logging(leftovers)]
-        elif tool == "arp":
-            results.arp_probes, lines = parse_arp_probes(output.stdout), []
+        elif tool == "ask":
+            results.guest_probes, lines = parse_guest_probes(output.stdout), []
         elif tool not in sections:
             lines = [t("tool.no_result")]
         elif tool == "capture":
@@ -74,7 +74,7 @@ def read_tool_results(
         else:
             lines = [_describe_probe(sections[tool].strip())]
         results.lines += [(tool, line) for line in lines]
-    results.lines += [("undo", line) for line in _undo_lines(leftovers, started.keys() - {"arp"})]
+    results.lines += [("undo", line) for line in _undo_lines(leftovers, started.keys() - {"ask"})]
     return results
 
 
