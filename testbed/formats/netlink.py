@@ -11,6 +11,16 @@ CONTROLLER, DATAPATH, PORT, FLOW = 16, 33, 34, 35
 FAMILIES = {"ovs_datapath": DATAPATH, "ovs_vport": PORT, "ovs_flow": FLOW}
 PORT_TYPES = {"NetDev": 1, "Internal": 2, "Gre": 3, "VXLan": 4}
 PORT_COUNTERS = ("rxPackets", "txPackets", "rxBytes", "txBytes", "rxErrors", "txErrors", "rxDropped", "txDropped")
+KEYS = {
+    "InPort": (3, "=i", "port"),
+    "Ethernet": (4, "6s6s", "src dst"),
+    "EtherType": (6, ">H", "type"),
+    "IPv4": (7, "4s4s4B", "src dst proto tos ttl frag"),
+    "TCP": (9, ">2H", "src dst"),
+    "UDP": (10, ">2H", "src dst"),
+    "ICMP": (11, "2B", "type code"),
+    "ARP": (13, ">4s4sH6s6s2x", "sip tip op sha tha"),
+}
 DONE = 3
 UNALIGNED = 1  # the user features that the agent asks for
 
@@ -45,12 +55,21 @@ def _port(port):
     return _number(1, port["no"]) + _number(2, PORT_TYPES[port["type"]]) + _name(3, port["name"]) + stats
 
 
+def _field(value):
+    """An address in bytes, or a number as it is."""
+    if not isinstance(value, str):
+        return value
+    return bytes.fromhex(value.replace(":", "")) if ":" in value else socket.inet_aton(value)
+
+
 def _key(key):
-    if key["key"] == "InPort":
-        return _number(3, key["port"])
     if key["key"] == "Tunnel":
-        return _attribute(16, _attribute(1, socket.inet_aton(key["ipv4_src"])) + _attribute(2, socket.inet_aton(key["ipv4_dst"])))
-    return b""
+        ends = _attribute(1, _field(key["ipv4_src"])) + _attribute(2, _field(key["ipv4_dst"]))
+        return _attribute(16, _attribute(0, struct.pack(">q", key["tun_id"])) + ends)
+    if key["key"] not in KEYS:
+        return b""
+    number, layout, fields = KEYS[key["key"]]
+    return _attribute(number, struct.pack(layout, *(_field(key[name]) for name in fields.split())))
 
 
 def _action(action):
@@ -61,7 +80,9 @@ def _flow(flow):
     # A packet mark stands for all the other keys, and keeps the flows apart.
     keys = b"".join(map(_key, flow["keys"])) + _number(15, zlib.crc32(repr(flow["keys"]).encode()))
     actions = b"".join(map(_action, flow["actions"]))
-    return _attribute(1, keys) + _attribute(2, actions) + _counters(3, flow["packets"], flow["bytes"]) + _counters(5, flow["last_used_ms"])
+    mask = _attribute(7, b"".join(map(_key, flow["mask"]))) if flow["mask"] else b""
+    usage = _counters(3, flow["packets"], flow["bytes"]) + _counters(5, flow["last_used_ms"])
+    return _attribute(1, keys) + mask + _attribute(2, actions) + usage
 
 
 class Socket:
