@@ -97,7 +97,7 @@ def frames_taken(name):
 class Tap:
     def __init__(self, name, frames):
         self.name = name
-        self.frames = dict((request_in(frame), frame) for frame in frames)
+        self.frames = {request_in(frame): frame for frame in frames}
         self.socket = open_tap(name)
         self.taken_before = frames_taken(name)
         self.sent = collections.Counter()  # also by the guest
