@@ -14,8 +14,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fl
 
 ROOT = Path(__file__).parents[4]
 CONTROLLER = ROOT / "plugins" / "plugin_utils" / "_controller"
-# A trace is no check. It reads the findings of particular checks, and knows which can explain a loss at each place.
-OF_TRACES = ("trace/", "actions/path.py")
+# trace and locate are no checks. They read the findings of particular checks, and know which can explain a loss at each place.
+OF_TRACES = ("trace/", "actions/path.py", "ticket/faults.py")
 
 
 def test_python_names_only_the_checks_of_the_run_itself() -> None:
