@@ -35,11 +35,11 @@ class ToolResults:
 
     lines: list[tuple[str, str]] = field(default_factory=list)  # (tool, text for people)
     captures: dict[str, Capture] = field(default_factory=dict)  # by point, which is KIND:INTERFACE or tunnel:PEER
-    guest_probes: list[GuestProbe] = field(default_factory=list)
     drop_reason: str = ""  # why the agent dropped the traced packets
     fix: str = ""  # what to do about that, if the tracer's log shows it
     captured: bool = False  # captures were asked for
     probed: bool = False  # probes were asked for
+    guest_probes: list[GuestProbe] = field(default_factory=list)
 
     @property
     def a_capture_hit_its_limit(self) -> bool:
