@@ -22,4 +22,5 @@ for file in "$@"; do
     shift
     set -- "$@" --requirement "$file"
 done
-"$directory/bin/python" -m pip install --quiet --disable-pip-version-check --no-input --require-hashes "$@"
+# The lists are complete. Without --no-deps, older releases of pip take urllib3[socks] for a package that is not pinned.
+"$directory/bin/python" -m pip install --quiet --disable-pip-version-check --no-input --require-hashes --no-deps "$@"
