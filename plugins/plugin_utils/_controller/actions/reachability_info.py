@@ -19,7 +19,7 @@ from ..speed.garbage import without_garbage_collection
 from ..topology import access, reachability
 from ..topology.audit.cloud import Cloud
 from ..topology.explain import names
-from ..topology.model import Topology
+from ..topology.model import Directory, Topology
 from ..topology.reachability import Decider, Question, Reachability
 from ..topology.symbolic import NotComputed
 from ..trace.expected import Traffic, build_question
@@ -88,9 +88,7 @@ def _read_topology(action: BaseAction, arguments: Mapping[str, Any], task_vars: 
     questions = arguments["questions"] or ()
     inquiries = tuple(trace.Inquiry((given["from"], given["to"]), public.service(given["service"])) for given in questions)
     is_about_all = not questions or any(given["from"] == _ALL for given in questions)
-    options = public.read(task_vars, action.template, ("midonet_replay", "midonet_record"))
-    asked = None if is_about_all else [name for inquiry in inquiries for name in inquiry.names]
-    directory = lookup.directory_for_module(options["replay"] or options["record"], asked, Display().warning)
+    directory = _server_names(action, task_vars, None if is_about_all else inquiries)
 
     def read(only_for: Sequence[trace.Inquiry]) -> QueryFacts | str:
         query = InfoQuery(("topology",), leaves_out=_UNNEEDED, inquiries=tuple(inquiry.with_servers(directory) for inquiry in only_for))
@@ -103,6 +101,13 @@ def _read_topology(action: BaseAction, arguments: Mapping[str, Any], task_vars: 
     if isinstance(facts, str) or facts["topology"] is None or not trace.needs_whole(facts["topology"], inquiries):
         return facts
     return read(())
+
+
+def _server_names(action: BaseAction, task_vars: Mapping[str, Any], inquiries: Sequence[trace.Inquiry] | None) -> Directory:
+    """Of the servers in these questions, or with None of all servers. Raises UserError."""
+    options = public.read(task_vars, action.template, ("midonet_replay", "midonet_record"))
+    asked = None if inquiries is None else [name for inquiry in inquiries for name in inquiry.names]
+    return lookup.directory_for_module(options["replay"] or options["record"], asked, Display().warning)
 
 
 @without_garbage_collection()
