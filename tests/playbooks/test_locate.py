@@ -34,12 +34,12 @@ def locate(in_process, record, vm: str) -> tuple[int, str, str]:
 @pytest.mark.parametrize(
     ("name", "vm", "code", "move", "stage"),
     [
-        ("cloud-healthy", "db2", 0, TENANT, "- way out no egress rule"),
+        ("cloud-healthy", "db2", 2, f"{TENANT}, unless", "- way out no egress rule"),
         ("cloud-guest-without-address", "db1", 2, f"probably {GUEST}", "! address 19 frames went to the guest in 23 s, and none came back"),
         ("cloud-migration-half-done", "db2", 2, OPERATOR, "!! binding a VM is attached to"),
         ("cloud-agent-handles-no-packets", "web1", 2, OPERATOR, "!! agent the agent on compute1 handles no packets"),
         ("cloud-metadata-rejected-by-firewall", "web1", 2, OPERATOR, "!! metadata compute1: the firewall"),
-        ("cloud-metadata-rejected-by-firewall", "web2", 0, "not known yet; no fault", "ok metadata"),
+        ("cloud-metadata-rejected-by-firewall", "web2", 2, "not known yet; no fault", "ok metadata"),
         ("cloud-path-mtu-1400", "web1", 2, OPERATOR, "!! tunnels full-size packets"),
         ("cloud2-uplink-unbound", "web1", 2, OPERATOR, "!! way out gw1 has no uplink binding"),
         ("cloud2-tunnel-one-way", "web1", 2, "not known yet", "? tunnels"),
@@ -136,10 +136,34 @@ def test_what_a_guests_replies_show(to_gateway, to_outside, sought, expected):
 
 def test_a_tenants_mistake_does_not_hide_an_outage():
     parties = ("tenant", "tenant", "operator")
-    verdict = decide([Stage("gateway", Status.BROKEN, "", party) for party in parties], must_confirm=True)
+    verdict = decide([Stage("gateway", Status.BROKEN, "", party) for party in parties])
     assert [stage.party for stage in verdict.deciding] == ["tenant", "operator"]
+
+
+@pytest.mark.parametrize("status", Status)
+def test_what_is_limited_or_unconfirmed_is_not_healthy(status):
+    is_healthy = decide([Stage("way_in", status, "", "tenant")]).outcome == "healthy"
+    assert is_healthy == (status in (Status.WORKS, Status.SKIPPED, Status.WARNING))
+
+
+@pytest.mark.parametrize("active", [True, False])
+def test_an_inactive_port_is_not_probed(active):
+    topology = recorded_cloud.topology()
+    ports = trace.find_attachments(topology, {}, {**trace.resolve_endpoint(topology, "web1"), "active": active}, "compute1")
+    assert any(trace.plan_guest_probes(topology, ports, ANY)) == active
+
+
+def test_a_guest_without_an_egress_rule_still_has_its_replies_judged(in_process):
+    record = Record.open(real_records()["cloud-healthy"].unpack(in_process.path / "record"))
+    vm = trace.resolve_endpoint(topology_of(record), "db2")
+    answers = [("0.0.0.0", "arp", vm["mac"]), ("192.0.2.200", "icmp", "accepted")]
+    lines = [f"{vm['interface']} {source} {vm['addresses'][0]} {kind} sent 1 taken 1 answer {answer}\n" for source, kind, answer in answers]
+    record.add_evidence(vm["host"], [Output("vm.ask", 3, exit_code=0, stdout="".join(lines))])
+    _code, stages, verdict = locate(in_process, record.path, "db2")
+    assert "ok replies" in stages
+    assert f"NETWORK {vm['security_groups'][0]}`" in verdict
 
 
 def test_one_port_with_a_floating_ip_is_enough():
     private, public = Stage("way_in", Status.LIMITED, "", "tenant"), Stage("way_in", Status.WORKS, "")
-    assert [decide(stages, must_confirm=True).party for stages in ([private], [private, public])] == ["tenant", None]
+    assert [decide(stages).party for stages in ([private], [private, public])] == ["tenant", None]

@@ -259,18 +259,20 @@ def _some(hosts: Sequence[str]) -> str:
 def _caution(libvirt: Libvirt) -> str:
     if _refuses_novas_tap(libvirt) is False:
         return ""
-    return "From 9.0 on, libvirt refuses the tap that Nova creates whenever it starts a server or attaches a port."
+    return "With libvirt 9.0 or later, do not hard-reboot it or attach a port through Nova: libvirt refuses the tap that Nova creates."
 
 
 def _how_to_start(libvirt: Libvirt, domain: Domain, port: GuestPort) -> str:
     has_managed_tap = any(interface["managed"] for interface in domain["interfaces"])
     if has_managed_tap and _refuses_novas_tap(libvirt):
         return (
-            f"`virsh start {shlex.quote(domain['name'])}` on {port.host}, since this libvirt refuses a start by Nova. "
+            "this libvirt refuses a start through Nova, so the tenant cannot start it. "
+            f"The operator can, with `virsh start {shlex.quote(domain['name'])}` on {port.host}. "
             "Nova stops it again unless it has the server as active."
         )
     verb = "resume" if domain["reason"] == "saved" else "start"
-    caution = _caution(libvirt) if has_managed_tap else ""
+    may_refuse = has_managed_tap and _refuses_novas_tap(libvirt) is None
+    caution = "This fails with libvirt 9.0 or later, which refuses the tap that Nova creates." if may_refuse else ""
     return f"`openstack server {verb} {shlex.quote(domain['uuid'] or '')}`. {caution}"
 
 

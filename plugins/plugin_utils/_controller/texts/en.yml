@@ -831,14 +831,14 @@ move:
   certain: 'Whose move: {party}'
   probable: 'Whose move: probably {party}'
   possible: 'Whose move: not known yet, but possibly {party}'
-  limited: 'Whose move: {party}, if the ticket is about what follows; no fault was found'
+  limited: 'Whose move: {party}, unless this is intended'
   unknown: 'Whose move: not known yet'
   unconfirmed: 'Whose move: not known yet; no fault was found in the cloud'
   nobody: 'Whose move: nobody''s, as far as the cloud can tell'
   no_server: ['It is no VM, but {role}', It is outside the cloud]
   because: 'Reason: {text}'
   also: ['Also ({party}): {text}', 'Also: {text}']
-  summary: ['{move}. Reason: {text}', '{move}']
+  summary: ['{move} (stage: {stage})', '{move}']
 
 stage_text:
   guest: the server {state}
@@ -852,6 +852,7 @@ stage_text:
   unbound: the port is not bound to any host
   unchecked: '{check} is undecided on {hosts}: {reason}'
   tunnels: no fault was found between its host and the others that were queried
+  no_tunnels: none was tested, because no gateway on another host was queried
   dhcp: the topology offers the guest its address
   no_dhcp: DHCP is disabled on the subnet {subnet}
   after_dhcp: '{address}; {dhcp}'
@@ -917,8 +918,7 @@ stage_fix:
   no_floating_ip: 'If it should be public, its tenant can give it one: {command}.'
   no_router: 'Unless the network is meant to be isolated, attach it to a router: {command}.'
   no_group: 'Its tenant can give it a security group: {command}.'
-  allow: >-
-    Its tenant can add a rule: `openstack security group rule create --{direction} --protocol PROTOCOL --dst-port PORT --remote-ip NETWORK GROUP`.
+  allow: 'Its tenant can add a rule: {command}.'
   works: >-
     If the service that fails is not listed under "groups", the tenant must allow it. If it is, look inside the guest or beyond the
     uplinks: trace with -e midonet_capture=true tells which, while the client tries.

@@ -38,10 +38,6 @@ class Attachment:
         links = self.facts["links"] if self.facts else None
         return next((link for link in links or () if link["name"] == self.vm["interface"]), None)
 
-    @property
-    def lacks_libvirt(self) -> bool:
-        return self.facts is not None and self.facts["about"]["libvirt"]["state"] == "not_applicable"
-
     def stages(self) -> list[Stage]:
         """What a failed stage entails is left out: a stopped server has no tap, and a dead agent activates no port."""
         if not self.vm["host_id"]:
@@ -59,6 +55,8 @@ class Attachment:
         problems = self.faults.breaking("tunnels", "tunnels")
         if problems or self.facts is None:
             return problems
+        if not self.faults.has_remote_gateway:
+            return [Stage("tunnels", Status.SKIPPED, t("stage_text.no_tunnels"))]
         return self.faults.unless_doubted(Stage("tunnels", Status.WORKS, t("stage_text.tunnels")), "tunnels")
 
     def _guest(self) -> Stage:

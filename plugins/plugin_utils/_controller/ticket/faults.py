@@ -32,6 +32,10 @@ class Faults:
         self._host = host
         self._gateways = gateways
 
+    @property
+    def has_remote_gateway(self) -> bool:
+        return any(gateway != self._host for gateway in self._gateways)
+
     def is_offered(self, function: Function) -> bool:
         return function not in self._functions or self._functions[function]["state"] != "not_offered"
 

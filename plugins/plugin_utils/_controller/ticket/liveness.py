@@ -28,7 +28,7 @@ def address_stages(attachment: Attachment, probes: Sequence[GuestProbe]) -> list
     """probes: those on the port's tap."""
     vm = attachment.vm
     if attachment.link is None:
-        return []
+        return [Stage("address", Status.UNCONFIRMED, t("stage_text.not_sampled"))]
     if not attachment.link["carrier"]:
         return [Stage("address", Status.BROKEN, t("stage_text.no_carrier"), fix=t("stage_fix.no_carrier", host=vm["host"]))]
     own = [probe for probe in probes if (probe.service, probe.source) == ("arp", "0.0.0.0") and probe.destination in vm["addresses"]]

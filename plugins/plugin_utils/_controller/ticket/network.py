@@ -159,9 +159,11 @@ class Network:
         return Stage("way_in", Status.LIMITED, t("stage_text.no_floating_ip"), "tenant", t("stage_fix.no_floating_ip", command=command))
 
     def _allow(self, direction: str) -> str:
-        if not self.vm["security_groups"]:
+        groups = self.vm["security_groups"]
+        if not groups:
             return t("stage_fix.no_group", command=remedy("`openstack port set --security-group GROUP {}`", self.vm["port"]))
-        return t("stage_fix.allow", direction=direction)
+        create = f"openstack security group rule create --{direction} --protocol PROTOCOL --dst-port PORT --remote-ip NETWORK"
+        return t("stage_fix.allow", command=remedy(f"`{create} {{}}`", groups[0] if len(groups) == 1 else "GROUP"))
 
     def _subnet(self) -> NeutronSubnet | None:
         return subnet_of(self.topology, self.vm["network"], next(filter(is_ipv4, self.vm["addresses"]), None))

@@ -60,5 +60,7 @@ def _services(network: Network, probes: Sequence[GuestProbe]) -> Stage:
 
 def _grade(network: Network, failing: Sequence[GuestProbe], expected: Sequence[GuestProbe]) -> Status:
     """Never certain, because a guest's firewall may admit other clients than ours."""
+    if failing != expected:
+        return Status.WARNING
     is_only_ping = network.service == ANY and failing[0].service == "icmp"
-    return Status.SUSPECT if failing == expected and not is_only_ping else Status.WARNING
+    return Status.LIMITED if is_only_ping else Status.SUSPECT

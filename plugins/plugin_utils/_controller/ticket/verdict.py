@@ -58,7 +58,9 @@ class Verdict(NamedTuple):
 
     @property
     def summary(self) -> str:
-        return t("move.summary", move=self.move, text=self.deciding[0].text if self.deciding else "")
+        """The last line of a run. It only names the stage, whose text stands just above."""
+        name = self.deciding[0].name if self.deciding else ""
+        return t("move.summary", move=self.move, stage=name and t(f"stage_name.{name}"))
 
     def as_dict(self) -> dict[str, Any]:
         return {**self._asdict(), "deciding": [stage.as_dict() for stage in self.deciding]}
@@ -81,14 +83,12 @@ def answer_ticket(topology: Topology, diagnosis: Mapping[str, Any], ports: Seque
         return _no_server(ports[0].vm)
     decider = Decider(topology)
     by_port = []
-    must_confirm = False  # without libvirt, a port need not have a guest that could be asked
     for port in ports:
         faults = Faults(diagnosis, port.vm, port.host, port.gateways)
         attachment = Attachment(topology, port.vm, faults, port.facts, port.guest_state)
         network = Network(topology, port.vm, faults, simulate_needs(topology, port.vm, service, decider), service)
         by_port.append(_without_repeats(_stages(attachment, network, port.probes)))
-        must_confirm |= not attachment.lacks_libvirt
-    return Ticket(by_port, decide(list(chain.from_iterable(by_port)), must_confirm))
+    return Ticket(by_port, decide(list(chain.from_iterable(by_port))))
 
 
 def _no_server(end: ResolvedEndpoint) -> Ticket:
@@ -103,12 +103,12 @@ def _stages(attachment: Attachment, network: Network, probes: Sequence[GuestProb
         return [*on_host, *network.groups()]
     dhcp = network.dhcp()
     address = [_after_dhcp(stage, dhcp) for stage in address_stages(attachment, probes)]
-    way_out = [*network.gateway(), *attachment.tunnels(), *network.way_out()]
-    paths = [*way_out, *network.way_in(), *network.groups(), *network.metadata()]
+    gateway = network.gateway()
+    paths = [*gateway, *attachment.tunnels(), *network.way_out(), *network.way_in(), *network.groups(), *network.metadata()]
     named = {stage.subject for stage in (*dhcp, *paths) if stage.status is Status.BROKEN}
     objects = [stage for stage in network.faults.of_port("topology") if stage.subject not in named - {""}]
     # Without its address or a router, a guest cannot reply whatever it runs.
-    can_reply = all(stage.status in (Status.WORKS, Status.WARNING) for stage in (*address, *way_out))
+    can_reply = all(stage.status in (Status.WORKS, Status.WARNING) for stage in (*address, *gateway))
     replies = reply_stage(network, probes) if can_reply else None
     return [*on_host, *dhcp, *address, *paths, *filter(None, [replies]), *objects, *network.faults.of_host()]
 
@@ -128,8 +128,8 @@ def _without_repeats(stages: Iterable[Stage]) -> list[Stage]:
     return list(first.values())
 
 
-def decide(stages: Sequence[Stage], must_confirm: bool) -> Verdict:
-    """The first of the worst stages decides. must_confirm: an unconfirmed stage makes the outcome incomplete."""
+def decide(stages: Sequence[Stage]) -> Verdict:
+    """The first of the worst stages decides. A limit is never healthy, because it may be what the ticket is about."""
     by_status = {status: [stage for stage in stages if stage.status is status] for status in Status}
     broken, suspect, unknown = by_status[Status.BROKEN], by_status[Status.SUSPECT], by_status[Status.UNKNOWN]
     limited = _limits(stages)
@@ -141,9 +141,9 @@ def decide(stages: Sequence[Stage], must_confirm: bool) -> Verdict:
         return _verdict("incomplete", "probable", [suspect[0], *limited])
     if unknown:
         return _verdict("incomplete", "certain", [unknown[0], *limited])
-    outcome: Outcome = "incomplete" if unconfirmed and must_confirm else "healthy"
+    outcome: Outcome = "incomplete" if unconfirmed else "healthy"
     if limited:
-        return _verdict(outcome, "limited", [*limited, *warnings, *unconfirmed])
+        return _verdict("incomplete", "limited", [*limited, *warnings, *unconfirmed])
     if warnings:
         return _verdict(outcome, "possible", [*warnings, *unconfirmed])
     if unconfirmed:

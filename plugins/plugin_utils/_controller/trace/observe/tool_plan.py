@@ -58,7 +58,9 @@ def plan_guest_probes(topology: Topology, ports: Sequence[Attachment], service: 
     """One task for each host, which asks the guests on these ports for their addresses and services."""
     probes_by_host: dict[str, list[tuple[str, str]]] = defaultdict(list)
     for port in ports:
-        if port.host and not port.outside and is_word(port.interface):
+        # An inactive port, such as a stopped server's, fails at an earlier stage and often has no tap.
+        may_have_guest = not port.outside and port.endpoint["active"] is not False
+        if port.host and may_have_guest and is_word(port.interface):
             needs = simulate_needs(topology, port.endpoint, service, Undecided(topology))
             for frame in build_guest_probes(port.endpoint, needs):
                 probes_by_host[port.host].append((port.interface, frame))
