@@ -108,6 +108,17 @@ zookeeper:
     max_open_files: {description: The file descriptor limit., type: int}
     outstanding_again: {description: Number of outstanding requests at the second sample; null without a second round.,
       type: int}
+    samples:
+      description: Its data in both rounds; null unless it reported them twice.
+      type: list
+      elements: dict
+      contains:
+        after_s: {description: 'Time since the first sample, in seconds.', type: float}
+        zxid: {description: The last transaction that it applied., type: int}
+        nodes: {description: Number of nodes in its tree., type: int}
+        outstanding: {description: Number of requests waiting., type: int}
+    ephemerals: {description: Number of nodes that end with their session., type: int}
+    data_size_bytes: {description: 'Approximate size of its data, in bytes.', type: int}
     peers:
       description: The result of connecting to each other server's election port; null without a second round.
       type: list
@@ -223,6 +234,9 @@ zookeeper:
     open_files: 50
     max_open_files: 20000
     outstanding_again: null
+    samples: null
+    ephemerals: 32
+    data_size_bytes: 41649
     peers: null
     tree: null
     log:

@@ -6,6 +6,7 @@ checks:
     label: agents stopped
     asserts: Exactly one agent is running.
     effect: true
+    failure: {modes: [agent_start]}
     guide: [G55]
     groups: [compute, gateway]
     needed_for: [tunnels, connections, outside, dhcp, metadata, changes]
@@ -86,6 +87,7 @@ checks:
     label: agents still starting
     asserts: The agent has finished starting.
     effect: true
+    failure: {modes: [agent_start, agent_memory]}
     groups: [compute, gateway]
     breaks: [tunnels, connections, outside, dhcp, metadata, changes]
     subjects: facts.agent
@@ -144,6 +146,7 @@ checks:
     asserts: The agent is not in a restart loop.
     rate: true
     effect: true
+    failure: {modes: [agent_start, agent_session]}
     guide: [G22]
     groups: [compute, gateway]
     subjects: facts.agent
@@ -200,6 +203,7 @@ checks:
     label: agents that handle no packets
     asserts: The agent handles the packets that match no flow.
     effect: true
+    failure: {modes: [upcalls]}
     shows: {connections: forwarded first packets}
     needed_for: [tunnels, connections, outside, dhcp, metadata]
     subjects: fleet.packet_processing
@@ -250,6 +254,7 @@ checks:
     label: agents out of memory
     asserts: The agent has not run out of memory.
     effect: true
+    failure: {modes: [agent_memory]}
     groups: [compute, gateway]
     subjects: facts.agent
     subject: {kind: host}

@@ -363,6 +363,7 @@ checks:
     label: BGP peers not answering ARP
     asserts: The BGP peer answers ARP.
     effect: true
+    failure: {modes: [silence], over: [uplink]}
     guide: [G35]
     subjects: fleet.bgp_peers
     subject: {kind: peer, name: address, key: key}
@@ -449,6 +450,7 @@ checks:
     label: BGP sessions down
     asserts: The BGP session is established.
     effect: true
+    failure: {modes: [bgp_session, loss], over: [uplink]}
     guide: [G38, G42]
     needed_for: [outside]
     redundant: true
@@ -516,6 +518,7 @@ checks:
     asserts: The BGP session is stable.
     rate: true
     effect: true
+    failure: {modes: [bgp_session, loss, large_packets], over: [uplink]}
     guide: [G42]
     subjects: fleet.bgp_peers
     subject: {kind: peer, name: address, key: key}
@@ -552,6 +555,7 @@ checks:
     label: unexpected prefix counts
     asserts: The peer sends prefixes, and stays below the agent's limit.
     effect: true
+    failure: {modes: [bgp_routes]}
     guide: [G38]
     breaks: [outside]
     redundant: true

@@ -7,6 +7,7 @@ checks:
     label: Cassandra stopped
     asserts: Cassandra is running.
     effect: true
+    failure: {modes: [cassandra_start]}
     guide: [G55]
     groups: [cassandra]
     subjects: facts.cassandra
@@ -67,6 +68,7 @@ checks:
     label: CQL unavailable
     asserts: Cassandra accepts CQL connections.
     effect: true
+    failure: {modes: [cassandra_clients]}
     guide: [G25]
     groups: [cassandra]
     needed_for: [connections]
@@ -111,6 +113,7 @@ checks:
     label: Cassandra ring degraded
     asserts: Every node in the ring sees this node as up and normal.
     effect: true
+    failure: {modes: [cassandra_member, silence], over: [cassandra]}
     needed_for: [connections]
     breaks: []    # connections only need Cassandra to survive a migration or a restart
     subjects: fleet.ring

@@ -80,6 +80,7 @@ checks:
     label: test packets lost
     asserts: Test packets arrive through the tunnel, on each of several flows.
     effect: true
+    failure: {modes: [tunnel, loss], over: [tunnel]}
     needed_for: [tunnels]
     shows: {tunnels: test packets}
     subjects: fleet.probed_paths
@@ -137,6 +138,7 @@ checks:
     label: protocols lost
     asserts: Pings, TCP and UDP are answered by another host, across a bridge and through a router.
     effect: true
+    failure: {modes: [tunnel], over: [tunnel]}
     breaks: [tunnels]
     subjects: fleet.probed_paths
     subject: {kind: pair}
@@ -155,6 +157,7 @@ checks:
     label: full-size test packets lost
     asserts: The tunnel carries packets as large as the MTU that DHCP offers.
     effect: true
+    failure: {modes: [large_packets, segments], over: [tunnel]}
     breaks: [tunnels]
     subjects: fleet.probed_paths
     subject: {kind: pair}
@@ -184,6 +187,7 @@ checks:
     label: stalled transfers
     asserts: A TCP transfer of several segments gets through the tunnel.
     effect: true
+    failure: {modes: [tunnel, segments, loss], over: [tunnel]}
     breaks: [tunnels]
     subjects: fleet.probed_paths
     subject: {kind: pair}
@@ -262,6 +266,7 @@ checks:
     label: slow tunnels
     asserts: The first packet of a flow is answered promptly.
     effect: true
+    failure: {modes: [delay], over: [tunnel]}
     breaks: [tunnels]
     subjects: fleet.probed_paths
     subject: {kind: pair}

@@ -218,6 +218,7 @@ checks:
     label: missing datapaths
     asserts: The datapath exists.
     effect: true
+    failure: {modes: [datapath]}
     guide: [G17, G51]
     groups: [compute, gateway]
     needed_for: [tunnels, connections, outside, dhcp, metadata, changes]
@@ -256,6 +257,7 @@ checks:
     label: missing tunnel ports
     asserts: The datapath has the port that carries the zone's tunnels.
     effect: true
+    failure: {modes: [datapath]}
     guide: [G17]
     needed_for: [tunnels]
     subjects: fleet.tunnel_ports
@@ -316,6 +318,7 @@ checks:
     asserts: Packets without a flow reach the agent.
     rate: true
     effect: true
+    failure: {modes: [upcalls]}
     guide: [G17]
     groups: [compute, gateway]
     breaks: [connections, outside, dhcp, metadata]
@@ -456,6 +459,7 @@ checks:
     asserts: The tunnel port has no errors.
     rate: true
     effect: true
+    failure: {modes: [tunnel, large_packets, queue], over: [tunnel]}
     guide: [G16]
     subjects: fleet.tunnel_ports
     subject: {kind: port, name: name}
@@ -478,6 +482,7 @@ checks:
     asserts: The tunnel port drops no packets.
     rate: true
     effect: true
+    failure: {modes: [tunnel, large_packets, queue], over: [tunnel]}
     guide: [G16]
     subjects: fleet.tunnel_ports
     subject: {kind: port, name: name}
@@ -509,6 +514,7 @@ checks:
     asserts: A host that sends tunnel traffic also receives some.
     rate: true
     effect: true
+    failure: {modes: [tunnel], over: [tunnel]}
     guide: [G16]
     subjects: fleet.tunnel_ports
     subject: {kind: port, name: name}
@@ -545,6 +551,7 @@ checks:
     asserts: Tunnel packets arrive at the host they are sent to.
     rate: true
     effect: true
+    failure: {modes: [tunnel, loss], over: [tunnel]}
     guide: [G16]
     breaks: [tunnels]
     shows: {tunnels: VM traffic}
@@ -596,6 +603,7 @@ checks:
     asserts: Large tunnel packets arrive as well as small ones.
     rate: true
     effect: true
+    failure: {modes: [tunnel, large_packets, segments], over: [tunnel]}
     guide: [G20]
     breaks: [tunnels]
     subjects: fleet.tunnel_traffic

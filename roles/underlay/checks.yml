@@ -8,6 +8,8 @@ checks:
     guide: [G01]
     subjects: fleet.used_links
     subject: {kind: link, name: name}
+    where: not known(used_for) or len(used_for) > 0
+    lists_interfaces: true
     none_reason: no interface is in use
     skip_when: not admin_up
     skip_reason: an interface that is administratively down shows no carrier
@@ -125,6 +127,7 @@ checks:
     asserts: The error counters of interfaces in use are not rising.
     rate: true
     effect: true
+    failure: {modes: [errors]}
     guide: [G01]
     subjects: fleet.used_links
     subject: {kind: link, name: name}
@@ -164,6 +167,7 @@ checks:
     asserts: Interfaces in use drop no packets for lack of buffer space.
     rate: true
     effect: true
+    failure: {modes: [queue]}
     guide: [G01]
     subjects: fleet.used_links
     subject: {kind: link, name: name}
@@ -255,6 +259,8 @@ checks:
     guide: [G01]
     subjects: fleet.cards
     subject: {kind: link, name: name}
+    where: not known(used_for) or len(used_for) > 0
+    lists_interfaces: true
     # Down and up again is two changes.
     fails_when: (carrier_changes >= 4 or (just_lost and logged_losses >= 2 * limit('underlay_link_losses_warn'))) and not is_member
     warns_when: carrier_changes >= 2 or logged_losses >= limit('underlay_link_losses_warn')
@@ -367,37 +373,6 @@ checks:
         join: centre
         from_warning: true
         because: The switch delivers packets to several members of the bond.
-
-  - id: underlay.link.qdisc
-    label: throttled links
-    asserts: No queueing discipline impairs or throttles an interface in use.
-    rate: true
-    subjects: fleet.used_links
-    subject: {kind: link, name: name}
-    skip_when: known(name) and not known(qdisc)
-    skip_reason: ip does not show the queueing discipline
-    info_when: qdisc in ['netem', 'tbf']
-    message: "{name} has the queueing discipline {qdisc}, which delays or drops packets; it is used for {used_for:words}"
-    remedy: >-
-      Unless it is intended (`tc -s qdisc show dev {name}`), run `tc qdisc del dev {name} root` on {host}. This deletes all traffic shaping on
-      {name}.
-    proof: {run: 'tc -s qdisc show dev {name}'}
-    circumstantial: true
-    explains:
-      - through: [packet_loss, isolation, timeouts]
-        because: The queueing discipline drops packets.
-        when: [{cause: used_for, contains_any: [tunnel, zookeeper, cassandra]}]
-      - through: [uplink_loss]
-        because: The uplink loses BGP keepalives.
-      - checks: [underlay.packets.discarded]
-        join: same
-        from_warning: true
-        because: The queueing discipline drops packets on purpose.
-        when: [{effect: place, in: [queue, stack]}]
-      - checks: [underlay.ping.duplicates]
-        join: centre
-        from_warning: true
-        because: The queueing discipline can duplicate packets.
 
   - id: underlay.link.lro_off
     label: uplinks with LRO
@@ -518,6 +493,7 @@ checks:
     label: full-size packets lost
     asserts: Full-size packets pass unfragmented between tunnel addresses wherever small ones do.
     effect: true
+    failure: {modes: [large_packets], over: [tunnel]}
     guide: [G20]
     breaks: [tunnels]
     subjects: fleet.tunnel_pairs
@@ -818,6 +794,7 @@ checks:
     label: ARP failures
     asserts: Next hops on the local link resolve.
     effect: true
+    failure: {modes: [silence], over: [tunnel, zookeeper, cassandra]}
     guide: [G04]
     subjects: fleet.neighbours
     subject: {kind: neighbour, name: address}
@@ -872,6 +849,7 @@ checks:
     asserts: Tunnel peers answer pings.
     rate: true
     effect: true
+    failure: {modes: [silence], over: [tunnel]}
     guide: [G04, G23]
     needed_for: [tunnels]
     subjects: fleet.tunnel_pairs
@@ -928,6 +906,7 @@ checks:
     asserts: Pings between tunnel peers show no unusual loss or delay.
     rate: true
     effect: true
+    failure: {modes: [loss], over: [tunnel]}
     guide: [G04]
     subjects: fleet.tunnel_pairs
     subject: {kind: pair, name: to_address}
@@ -980,6 +959,7 @@ checks:
     asserts: Each ping between tunnel peers is answered only once.
     rate: true
     effect: true
+    failure: {modes: [duplicates], over: [tunnel]}
     subjects: fleet.tunnel_pairs
     subject: {kind: pair, name: to_address}
     none_reason: no host has a tunnel peer to probe
@@ -1004,6 +984,7 @@ checks:
     asserts: Pings to the ZooKeeper, Cassandra and API servers show no loss or long delays.
     rate: true
     effect: true
+    failure: {modes: [loss, silence], over: [zookeeper, cassandra]}
     guide: [G04]
     subjects: fleet.server_paths
     subject: {kind: pair, name: address}
@@ -1045,6 +1026,7 @@ checks:
     label: low MTU to servers
     asserts: Full-size packets reach ZooKeeper, Cassandra and API servers wherever small ones do.
     effect: true
+    failure: {modes: [large_packets], over: [zookeeper, cassandra]}
     guide: [G20]
     subjects: fleet.server_paths
     subject: {kind: pair, name: address}
@@ -1582,6 +1564,7 @@ checks:
     asserts: Fragmented packets are reassembled.
     rate: true
     effect: true
+    failure: {modes: [reassembly]}
     subjects: facts.stack
     subject: {kind: host}
     skip_when: known(counters) and not known(delta)
@@ -1608,6 +1591,7 @@ checks:
     asserts: No counter of discarded packets grows beside real traffic.
     rate: true
     effect: true
+    failure: {modes: [queue, tap]}
     subjects: fleet.discards
     subject: {kind: counter, name: counter, key: counter}
     skip_when: not sampled_twice
@@ -2098,6 +2082,7 @@ checks:
     asserts: No host loses several others at once during a watch.
     rate: true
     effect: true
+    failure: {modes: [loss], over: [tunnel]}
     needed_for: [tunnels]
     subjects: fleet.watched
     subject: {kind: host}
@@ -2135,6 +2120,7 @@ checks:
     asserts: Pings between hosts are answered throughout a watch.
     rate: true
     effect: true
+    failure: {modes: [loss], over: [tunnel]}
     needed_for: [tunnels]
     subjects: fleet.watched
     subject: {kind: pair, name: name, peer: peer}

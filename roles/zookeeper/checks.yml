@@ -7,6 +7,7 @@ checks:
     label: ZooKeeper stopped
     asserts: ZooKeeper is running.
     effect: true
+    failure: {modes: [zookeeper_start]}
     guide: [G55]
     groups: [zookeeper]
     subjects: facts.zookeeper
@@ -64,6 +65,7 @@ checks:
     asserts: ZooKeeper answers ruok with imok.
     rate: true
     effect: true
+    failure: {modes: [zookeeper_load]}
     guide: [G43]
     groups: [zookeeper]
     subjects: facts.zookeeper
@@ -111,6 +113,7 @@ checks:
     label: ZooKeeper not serving
     asserts: ZooKeeper is serving requests as a member of its ensemble.
     effect: true
+    failure: {modes: [zookeeper_member]}
     guide: [G44]
     needed_for: [changes]
     redundant: true
@@ -374,6 +377,7 @@ checks:
     label: election ports unreachable
     asserts: The other voters can reach the server's election port.
     effect: true
+    failure: {modes: [silence], over: [zookeeper]}
     subjects: fleet.zookeeper_voters
     subject: {kind: server}
     none_reason: there is no ensemble with several servers
@@ -411,7 +415,7 @@ checks:
     skip_reason: there is no leader, or the server runs standalone
     warns_when: followers_synced < voters - 1
     message: the leader {leaders} has only {followers_synced} of {voters - 1} followers in sync
-    remedy: Check the voters that are not serving. If all are, compare their zxid (srvr) and check the disk and network of the one that lags.
+    remedy: Check the voters that are not serving. If all are, the leader's log names the follower that it dropped.
     unknown_reason: the leader did not report its followers (mntr)
     proof: {output: zookeeper.mntr, line: synced_followers}
     members_from: zookeeper.process
@@ -421,11 +425,89 @@ checks:
         because: The leader waits for a majority on each write, so lagging followers slow it down.
         when: [{effect: status, in: [warn]}]
 
+  - id: zookeeper.replica.data
+    label: ZooKeeper servers with other data
+    asserts: Servers that have applied the same transactions have the same data.
+    rate: true
+    breaks: [changes]
+    subjects: fleet.zookeeper_replicas
+    subject: {kind: server}
+    none_reason: the inventory has no ZooKeeper server
+    skip_when: not comparable and not (sampled_twice and progress == 'ahead')
+    skip_reason: no other server was at the same transaction in both samples
+    fails_when: differs_in in ['nodes', 'ephemeral nodes'] or progress == 'ahead'
+    # ZooKeeper calls this size approximate.
+    warns_when: differs_in != ''
+    message:
+      - when: progress == 'ahead'
+        text: "ZooKeeper on {host} has transactions that its leader {leader} lacks: zxid {zxid}, against {leader_zxid}"
+      - "ZooKeeper on {host} has other data than {twins} at the same zxid {zxid}: {amount} {differs_in}, against {usual_amount}"
+    remedy: >-
+      Back up the dataDir of every server, and check that the others have the right data. Then stop ZooKeeper on {host}, which interrupts its
+      clients, move version-2 out of its dataDir and dataLogDir, and start it again. It then fetches the leader's copy.
+    proof:
+      run: echo srvr | nc -w 3 localhost 2181
+      look_for: another Node count than on the other servers, at the same Zxid
+      line: ^(Zxid|Node count)
+    circumstantial: true
+    explains:
+      - checks: &stale_views [overlay.host.alive, agent.bindings.port_active, overlay.tunnel.destination, meta.inventory.matches]
+        join: all
+        because: The clients of this server see other hosts and ports than the rest.
+        when: [{cause: status, in: [fail]}]
+
+  - id: zookeeper.replica.progress
+    label: ZooKeeper servers that stand still
+    asserts: The leader commits while requests wait, and the other servers apply what it has committed.
+    rate: true
+    effect: true
+    failure: {modes: [zookeeper_load]}
+    breaks: [changes]
+    subjects: fleet.zookeeper_replicas
+    subject: {kind: server}
+    none_reason: the inventory has no ZooKeeper server
+    skip_when: not sampled_twice
+    skip_reason: needs two samples of the server and of its leader
+    fails_when: progress == 'stuck' or (progress == 'commits_nothing' and waiting >= limit('zookeeper_outstanding_warn'))
+    warns_when: progress == 'behind'
+    message:
+      - when: progress == 'commits_nothing'
+        text: "the ZooKeeper leader {host} commits nothing: its zxid stayed at {zxid} for {seconds:.0f} s, while {waiting} requests wait"
+      - when: progress == 'stuck'
+        text: "ZooKeeper on {host} serves old data: its zxid stayed at {zxid} for {seconds:.0f} s, and its leader {leader} is at {leader_zxid}"
+      - "ZooKeeper on {host} lags: after {seconds:.0f} s it had not reached the zxid that its leader {leader} had before"
+    remedy:
+      fail: >-
+        Save a thread dump of ZooKeeper on {host} (jstack), and check that the other servers are serving. Then run `service zookeeper restart` on
+        {host}, which interrupts its clients; if it leads, another server takes over.
+      warn: Run again. If it still lags, compare the disk, network and garbage collection of {host} with those of the other servers.
+    proof:
+      run: for sample in 1 2; do echo srvr | nc -w 3 localhost 2181; sleep 5; done
+      look_for: a Zxid that stays the same
+      line: ^(Zxid|Outstanding)
+    circumstantial: true
+    explains:
+      - checks: [zookeeper.outstanding, zookeeper.latency, zookeeper.followers]
+        join: server
+        because: Requests wait until the server has applied the changes before them.
+      - checks: [zookeeper.outstanding, zookeeper.latency, api.http, api.auth]
+        join: all
+        because: Every change waits for the leader.
+        when: [{cause: progress, in: [commits_nothing]}]
+      - checks: *stale_views
+        join: all
+        because: The clients of this server see no changes.
+        when: [{cause: status, in: [fail]}]
+      - through: [expired_sessions]
+        because: Heartbeats wait behind the changes.
+        when: [{cause: status, in: [fail]}]
+
   - id: zookeeper.outstanding
     label: ZooKeeper backlog
     asserts: ZooKeeper has few outstanding requests.
     rate: true
     effect: true
+    failure: {modes: [zookeeper_load, delay], over: [zookeeper]}
     guide: [G44]
     groups: [zookeeper]
     subjects: facts.zookeeper
@@ -466,6 +548,7 @@ checks:
     asserts: ZooKeeper responds quickly.
     rate: true
     effect: true
+    failure: {modes: [zookeeper_load, delay], over: [zookeeper]}
     guide: [G44]
     groups: [zookeeper]
     subjects: facts.zookeeper
@@ -606,7 +689,7 @@ checks:
     circumstantial: true
     from_log: true
     explains:
-      - checks: [zookeeper.latency, zookeeper.outstanding, zookeeper.followers]
+      - checks: [zookeeper.latency, zookeeper.outstanding, zookeeper.followers, zookeeper.replica.progress]
         join: all
         from_warning: true
         because: ZooKeeper writes each change to disk before replying.
@@ -640,7 +723,7 @@ checks:
     conclusive: true
     ruled_out_by: [zookeeper.mode]
     explains:
-      - checks: [zookeeper.process, zookeeper.mode, zookeeper.latency]
+      - checks: [zookeeper.process, zookeeper.mode, zookeeper.latency, zookeeper.replica.progress]
         join: same
         because: ZooKeeper writes each change to disk before replying, and stops when it cannot.
       # Seen on ZooKeeper 3.8.0 with a full data directory.
@@ -686,6 +769,7 @@ checks:
     asserts: ZooKeeper stays in its quorum throughout a watch.
     rate: true
     effect: true
+    failure: {modes: [zookeeper_member]}
     needed_for: [changes]
     redundant: true
     subjects: fleet.watched

@@ -157,10 +157,14 @@ class PossibleCause:
 
 @dataclass(frozen=True)
 class Difference:
-    """A way in which a suspected host differs from its peers. It is a hint, not a finding."""
+    """A way in which a suspected host differs from its peers. It is not a finding.
+
+    weight  cause: it is the title; candidate: it is one of several that can produce the failure; remark: it is merely unusual
+    """
 
     host: str
     text: str
+    weight: Literal["cause", "candidate", "remark"] = "remark"
 
 
 # One log message: its finding on each host that logs it.

@@ -50,9 +50,10 @@ def srvr(server: ZooKeeper, mode: str, connections: int, round: int) -> Said:
         return _NOT_SERVING, "", 0
     low, middle, high = server.latency_ms
     outstanding = server.outstanding if round == 1 else server.outstanding_again
+    zxid = 0x1A00000042 + 2 * (round - 1)  # the session in which the topology is read begins and ends between the rounds
     return (
         f"Zookeeper version: {server.version}\nLatency min/avg/max: {low:g}/{middle:g}/{high:g}\nReceived: {12000 + 31 * connections}\n"
-        f"Sent: {12007 + 31 * connections}\nConnections: {connections}\nOutstanding: {outstanding}\nZxid: 0x1a00000042\nMode: {mode}\nNode count: 1234\n",
+        f"Sent: {12007 + 31 * connections}\nConnections: {connections}\nOutstanding: {outstanding}\nZxid: {zxid:#x}\nMode: {mode}\nNode count: 1234\n",
         "",
         0,
     )
@@ -120,9 +121,21 @@ def conf(server: ZooKeeper, mode: str) -> Said:
     if not mode:
         return _NOT_SERVING, "", 0
     lines = ["clientPort=2181", f"dataDir={server.data_dir}/version-2", f"dataLogDir={server.data_dir}/version-2", "tickTime=2000"]
-    lines += [f"maxClientCnxns={server.max_client_connections}", "minSessionTimeout=4000", "maxSessionTimeout=40000", f"serverId={server.my_id if server.servers else 0}"]
+    lines += [
+        f"maxClientCnxns={server.max_client_connections}",
+        "minSessionTimeout=4000",
+        "maxSessionTimeout=40000",
+        f"serverId={server.my_id if server.servers else 0}",
+    ]
     if server.servers:
-        lines += ["initLimit=10", "syncLimit=5", "electionAlg=3", "electionPort=3888", "quorumPort=2888", f"peerType={int(mode == 'observer')}"]
+        lines += [
+            "initLimit=10",
+            "syncLimit=5",
+            "electionAlg=3",
+            "electionPort=3888",
+            "quorumPort=2888",
+            f"peerType={int(mode == 'observer')}",
+        ]
     return "".join(f"{line}\n" for line in lines), "", 0
 
 
@@ -141,7 +154,11 @@ def tree(server: ZooKeeper, mode: str, generation: Generation) -> Said:
     data = _buffer((0).to_bytes(4, "big") + (4000).to_bytes(4, "big") + (0x14EC1B2EE3C0000).to_bytes(8, "big") + _buffer(bytes(range(16))))
     for number, path in enumerate([*_PATHS, None], start=1):
         found = children.get(path) if path else []
-        head = number.to_bytes(4, "big") + (0x1A00000042).to_bytes(8, "big") + (_NO_NODE if found is None else 0).to_bytes(4, "big", signed=True)
+        head = (
+            number.to_bytes(4, "big")
+            + (0x1A00000042).to_bytes(8, "big")
+            + (_NO_NODE if found is None else 0).to_bytes(4, "big", signed=True)
+        )
         body = b"" if not path or found is None else len(found).to_bytes(4, "big") + b"".join(_buffer(name.encode()) for name in found)
         data += _buffer(head + body)
     rows = (data[at : at + 16].hex(" ") for at in range(0, len(data), 16))
@@ -161,9 +178,9 @@ def cassandra_yaml(node: Cassandra) -> str:
         "# Cassandra storage config YAML\ncluster_name: 'midonet'\nnum_tokens: 256\nhinted_handoff_enabled: true\n"
         "partitioner: org.apache.cassandra.dht.Murmur3Partitioner\ndata_file_directories:\n    - /var/lib/cassandra/data\n"
         "commitlog_directory: /var/lib/cassandra/commitlog\nseed_provider:\n    - class_name: org.apache.cassandra.locator.SimpleSeedProvider\n"
-        f"      parameters:\n          - seeds: \"{','.join(node.seeds)}\"\nlisten_address: {node.address}\n"
+        f'      parameters:\n          - seeds: "{",".join(node.seeds)}"\nlisten_address: {node.address}\n'
         f"start_native_transport: {'true' if node.native else 'false'}\nnative_transport_port: 9042\nrpc_address: {node.rpc_address or node.address}\n"
-        "endpoint_snitch: SimpleSnitch\n\n### environment\nMAX_HEAP_SIZE=\"2G\"\nHEAP_NEWSIZE=\"400M\"\nJMX_PORT=\"7199\"\n"
+        'endpoint_snitch: SimpleSnitch\n\n### environment\nMAX_HEAP_SIZE="2G"\nHEAP_NEWSIZE="400M"\nJMX_PORT="7199"\n'
     )
 
 
@@ -193,7 +210,9 @@ def nodetool_status(node: Cassandra, ring: Iterable[tuple[Cassandra, bool]]) -> 
     lines = ["Datacenter: datacenter1", "=======================", "Status=Up/Down", "|/ State=Normal/Leaving/Joining/Moving"]
     lines.append("--  Address        Load       Tokens  Owns   Host ID                               Rack")
     for one, up in ring:
-        lines.append(f"{'U' if up else 'D'}N  {one.address:<13}  {one.load:<9}  {one.tokens}     {one.owns or '?':<5}  {one.host_id}  rack1")
+        lines.append(
+            f"{'U' if up else 'D'}N  {one.address:<13}  {one.load:<9}  {one.tokens}     {one.owns or '?':<5}  {one.host_id}  rack1"
+        )
     return "\n".join(lines) + "\n", "", 0
 
 
@@ -202,7 +221,14 @@ def nodetool_details(node: Cassandra, ring: Iterable[tuple[Cassandra, bool]]) ->
     if not node.running:
         return "### info\n### tpstats\n### describecluster\n", "Failed to connect to '127.0.0.1:7199': Connection refused\n" * 3, 1
     used = 300 + drawn_between(0, 900, "heap", node.host_id)
-    pools = (("ReadStage", 570), ("RequestResponseStage", 910), ("MutationStage", 19203), ("GossipStage", 88000), ("CompactionExecutor", 212), ("FlushWriter", 40))
+    pools = (
+        ("ReadStage", 570),
+        ("RequestResponseStage", 910),
+        ("MutationStage", 19203),
+        ("GossipStage", 88000),
+        ("CompactionExecutor", 212),
+        ("FlushWriter", 40),
+    )
     up = ", ".join(one.address for one, answers in ring if answers)
     away = ", ".join(one.address for one, answers in ring if not answers)
     return (
@@ -247,8 +273,6 @@ def api_http(listens: bool, generation: Generation) -> Said:
     return f"{head}\r\nConnection: close\r\n\r\n{text}", "", 0
 
 
-
-
 # ---- ps and ss
 
 
@@ -272,7 +296,12 @@ def processes(host: Host, pids: dict[str, int]) -> str:
         command = "/usr/bin/java -cp /etc/zookeeper/conf:/usr/share/java/zookeeper.jar -Dzookeeper.log.dir=/var/log/zookeeper"
         add("zookeeper", 1, up - 40, f"{command} org.apache.zookeeper.server.quorum.QuorumPeerMain /etc/zookeeper/conf/zoo.cfg")
     if host.cassandra and host.cassandra.running:
-        add("cassandra", 1, up - 45, "/usr/bin/java -ea -Xms2G -Xmx2G -Dcassandra-pidfile=/var/run/cassandra/cassandra.pid org.apache.cassandra.service.CassandraDaemon")
+        add(
+            "cassandra",
+            1,
+            up - 45,
+            "/usr/bin/java -ea -Xms2G -Xmx2G -Dcassandra-pidfile=/var/run/cassandra/cassandra.pid org.apache.cassandra.service.CassandraDaemon",
+        )
     if host.api and host.api.running:
         if host.generation == "legacy":
             command = "/usr/lib/jvm/java-7-openjdk-amd64/bin/java -Dcatalina.base=/var/lib/tomcat7 -Dcatalina.home=/usr/share/tomcat7 org.apache.catalina.startup.Bootstrap start"
@@ -286,7 +315,12 @@ def processes(host: Host, pids: dict[str, int]) -> str:
         add("bgpd", 1, up - 30, "/usr/lib/quagga/bgpd --daemon -A 127.0.0.1")
     for vm in host.vms:
         if vm.exists and vm.carrier:
-            add(vm.tap, 1, up - 5000, f"/usr/bin/qemu-system-x86_64 -enable-kvm -name instance-{len(rows):08x} -netdev tap,fd=24,id=hostnet0")
+            add(
+                vm.tap,
+                1,
+                up - 5000,
+                f"/usr/bin/qemu-system-x86_64 -enable-kvm -name instance-{len(rows):08x} -netdev tap,fd=24,id=hostnet0",
+            )
     return "".join(f"{pid:>7} {parent:>7} {elapsed(age):>11} {command}\n" for pid, parent, age, command in rows)
 
 

@@ -76,6 +76,15 @@ class Node(TypedDict):
     children: Annotated[list[str] | None, "Names of its children; null when there is no such node."]
 
 
+class Sample(TypedDict):
+    """The server's copy of the data at one moment."""
+
+    after_s: Annotated[float, "Time since the first sample, in seconds."]
+    zxid: Annotated[int, "The last transaction that it applied (id)."]
+    nodes: Annotated[int, "Nodes in its tree (count)."]
+    outstanding: Annotated[int, "Requests waiting (count)."]
+
+
 class Zookeeper(TypedDict):
     """A ZooKeeper server."""
 
@@ -112,6 +121,9 @@ class Zookeeper(TypedDict):
         int | None,
         "Outstanding requests at the second sample (count); null without a second round.",
     ]
+    samples: Annotated[list[Sample] | None, "Its data in both rounds; null unless it reported them twice."]
+    ephemerals: Annotated[int | None, "Nodes that end with their session (count)."]
+    data_size_bytes: Annotated[int | None, "Approximate size of its data, in bytes."]
     peers: Annotated[
         list[_daemons.Connection] | None,
         "The result of connecting to each other server's election port; null without a second round.",
@@ -174,6 +186,7 @@ def build(evidence: Evidence) -> Zookeeper:
         evidence.note_gap("ZooKeeper accepts only TLS connections, so it could not be asked")
     log = _log.build(evidence, _LOG)
 
+    second_status = evidence.read_second_sample(_SRVR, zookeeper.parse_srvr, accept=(0, 1)) or {}
     server = Zookeeper(
         running=running,
         config=config,
@@ -193,7 +206,10 @@ def build(evidence: Evidence) -> Zookeeper:
         limits=_limits(evidence),
         open_files=metrics.get("open_file_descriptor_count"),
         max_open_files=metrics.get("max_file_descriptor_count"),
-        outstanding_again=_outstanding_in_second_sample(evidence),
+        outstanding_again=second_status.get("outstanding"),
+        samples=_samples(replies.srvr, second_status, evidence.seconds_between(_SRVR)),
+        ephemerals=metrics.get("ephemerals_count"),
+        data_size_bytes=metrics.get("approximate_data_size"),
         peers=_daemons.read_connections(evidence, _PEERS),
         tree=_tree(evidence),
         log=log,
@@ -306,9 +322,15 @@ def _is_serving(mode: str | None, replies: _Replies, unanswered: Mapping[str, _d
     return False if never_replies else None
 
 
-def _outstanding_in_second_sample(evidence: Evidence) -> int | None:
-    status = evidence.read_second_sample(_SRVR, zookeeper.parse_srvr, accept=(0, 1))
-    return status["outstanding"] if status else None
+def _samples(first: Mapping[str, Any], second: Mapping[str, Any], seconds: float | None) -> list[Sample] | None:
+    if seconds is None:
+        return None
+    samples = []
+    for after_s, status in ((0.0, first), (seconds, second)):
+        if any(status.get(name) is None for name in ("zxid", "nodes", "outstanding")):
+            return None
+        samples.append(Sample(after_s=after_s, zxid=int(status["zxid"], 16), nodes=status["nodes"], outstanding=status["outstanding"]))
+    return samples
 
 
 def _clients(evidence: Evidence) -> list[Client] | None:

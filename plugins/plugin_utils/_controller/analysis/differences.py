@@ -4,18 +4,23 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections import defaultdict
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
+from functools import cache, lru_cache, partial
 from pathlib import Path
 
 from ....module_utils._host.facts import SUBSYSTEMS
 from .. import causes
-from ..checks import Check
+from ..causes.settings import Sections, lasting_settings
+from ..causes.twins import link_states
 from ..host_facts import facts_of
-from ..model import Cause
+from ..model import Cause, Finding
 from ..record.record import Record, RecordError
+from .rules import Rules
 
 _COMPARED_CAUSES = 3  # as many as the screen shows in full
+_CACHED_OUTPUTS = 256
 _MIDONET_GROUPS = frozenset({"compute", "gateway", "api"})
 
 _NEVER_COMPARED = ("probes", "tunnels", "neighbours")
@@ -24,24 +29,66 @@ _WITH_OWN_NAMES = ("host", "links", "addresses", "routes")  # where causes.featu
 
 
 def with_differences(
-    record: Record, groups: Mapping[str, tuple[str, ...]], root_causes: Sequence[Cause], checks: Sequence[Check]
+    record: Record,
+    groups: Mapping[str, tuple[str, ...]],
+    root_causes: Sequence[Cause],
+    rules: Rules,
+    findings_of: Callable[[str], Iterable[Finding]],
 ) -> tuple[Cause, ...]:
-    """The causes, with differences added to the first ones if they may only be effects. groups: by host that answered."""
-    effects = {check.id for check in checks if check.effect}
-    definitions = {check.id: check.definition for check in checks}
+    """The causes, with their differences if they may only be effects.
+
+    groups       by host that answered
+    findings_of  all findings of a check, also those that passed
+    """
     last_healthy = _last_healthy(record)
-    result = list(root_causes)
-    for position, cause in enumerate(root_causes[:_COMPARED_CAUSES]):
+    traits = rules.edges.traits
+    interfaces = cache(lambda: _interfaces_by_host(map(findings_of, traits.lists_interfaces)))
+    surroundings = causes.Surroundings(
+        groups,
+        interfaces=lambda host: interfaces().get(host, {}),
+        read=_settings_reader(record),
+        read_healthy=_settings_reader(last_healthy),
+    )
+    result = causes.with_contrasts(root_causes, traits.failure, surroundings)
+    effects = {check.id for check in rules.checks if check.effect}
+    definitions = {check.id: check.definition for check in rules.checks}
+    for position, cause in enumerate(result[:_COMPARED_CAUSES]):
         suspects = [host for host in causes.suspected(cause, effects) if host in groups]
         if not suspects:
             continue
         reader = _FeatureReader(record, last_healthy, _subsystems_to_skip(suspects, groups))
         definition = definitions.get(cause.findings[0].check, {})
         quotes_log = bool(cause.quotes or definition.get("from_log"))
-        effect = causes.Effect(definition.get("depends_on", ()), quotes_log)
-        differences = causes.differences(suspects, *causes.peers(suspects, groups), reader.current, reader.when_healthy, effect)
-        result[position] = replace(cause, differences=differences)
+        named = " ".join(difference.text for difference in cause.differences)
+        effect = causes.Effect(definition.get("depends_on", ()), quotes_log, named)
+        remarks = causes.differences(suspects, *causes.peers(suspects, groups), reader.current, reader.when_healthy, effect)
+        result[position] = replace(cause, differences=cause.differences + remarks)
     return tuple(result)
+
+
+def _interfaces_by_host(findings_by_check: Iterable[Iterable[Finding]]) -> dict[str, dict[str, list[str]]]:
+    interfaces: dict[str, dict[str, list[str]]] = defaultdict(dict)
+    for findings in findings_by_check:
+        for finding in findings:
+            interfaces[finding.subject.host][finding.subject.name] = finding.values.get("used_for") or []
+    return interfaces
+
+
+def _settings_reader(record: Record | None) -> Callable[[str, str], Sections]:
+    if record is None:
+        return lambda _host, _source: {}
+    return lru_cache(_CACHED_OUTPUTS)(partial(_read_settings, record, set(record.hosts())))
+
+
+def _read_settings(record: Record, hosts: Collection[str], host: str, source: str) -> Sections:
+    """Output that was cut short is left out, because a setting that is missing from it would pass for its default."""
+    if host not in hosts:
+        return {}
+    if source == link_states.SOURCE:
+        return link_states.link_states(facts_of(record, host, SUBSYSTEMS.keys() - link_states.SUBSYSTEMS))
+    outputs = (output for output in record.outputs_beside(host, source).values() if output.item == source)
+    samples = [output.stdout for output in outputs if output.state in ("ok", "failed") and not output.truncated]
+    return lasting_settings(source, samples)
 
 
 def _subsystems_to_skip(suspects: Iterable[str], groups: Mapping[str, tuple[str, ...]]) -> tuple[str, ...]:

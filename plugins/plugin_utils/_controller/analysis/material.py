@@ -55,6 +55,10 @@ class _AllResults:
             for role_results in self._results:
                 yield from role_results.quiet_of(check)
 
+    def of_check(self, check: str) -> Iterator[Finding]:
+        yield from (finding for finding in self.findings if finding.check == check)
+        yield from self.quiet_of(check)
+
     def sightings_of(self, hosts: Collection[str]) -> Iterator[Finding]:
         """The quiet findings of other hosts that tried to reach these."""
         if not hosts:
@@ -89,7 +93,7 @@ def gather_material(record: Record, rules: Rules, by_role: Mapping[str, CheckRes
         roots = causes.RootCauses(())
         errors.append(f"naming the causes: {crash_text(error)}")
     try:
-        root_causes = with_differences(record, answered, roots.causes, rules.checks)
+        root_causes = with_differences(record, answered, roots.causes, rules, results.of_check)
     except Exception as error:  # the causes hold without them
         root_causes = roots.causes
         errors.append(f"comparing hosts: {crash_text(error)}")

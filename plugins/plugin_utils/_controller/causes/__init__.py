@@ -10,8 +10,10 @@ from __future__ import annotations
 
 from .declarations import EdgeError, read_edges
 from .edges import Edge, Edges, checks_to_know, values_to_know
-from .outliers import Effect, Features, differences, features, peers, suspected
+from .features import Features, features
+from .outliers import Effect, differences, peers, suspected
 from .root_causes import RootCauses, find, name
+from .twins import Surroundings, with_contrasts
 
 __all__ = [
     "Edge",
@@ -20,6 +22,7 @@ __all__ = [
     "Effect",
     "Features",
     "RootCauses",
+    "Surroundings",
     "checks_to_know",
     "differences",
     "features",
@@ -29,4 +32,5 @@ __all__ = [
     "read_edges",
     "suspected",
     "values_to_know",
+    "with_contrasts",
 ]

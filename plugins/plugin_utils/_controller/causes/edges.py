@@ -61,10 +61,10 @@ class Edges(Sequence[Edge]):
 def checks_to_know(edges: Edges, unevaluated: Collection[str]) -> set[str]:
     """The checks whose passing findings are needed even if they never failed.
 
-    They identify voters and agents, and rule out failures of checks that could not be evaluated.
+    They identify voters, agents and interfaces, and rule out failures of checks that could not be evaluated.
     """
     traits = edges.traits
-    needed = set(traits.members_from.values())
+    needed = {*traits.members_from.values(), *traits.lists_interfaces}
     consulted = set(traits.shows_partition)
     for edge in edges:
         for condition in edge.host_conditions:
@@ -81,4 +81,5 @@ def checks_to_know(edges: Edges, unevaluated: Collection[str]) -> set[str]:
 
 def values_to_know(edges: Edges, check: str) -> frozenset[str]:
     """The values to keep from passing findings."""
-    return frozenset((*JOINED_VALUES, edges.traits.other_hosts.get(check, ""), *edges.traits.settings.get(check, ())))
+    uses = ["used_for"] if check in edges.traits.lists_interfaces else []
+    return frozenset((*JOINED_VALUES, *uses, edges.traits.other_hosts.get(check, ""), *edges.traits.settings.get(check, ())))

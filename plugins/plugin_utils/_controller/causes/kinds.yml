@@ -13,7 +13,7 @@
 - identity: [links.flags, "links.?x_*", links.oper_state, addresses.address, addresses.scope, filesystems.*_bytes, firewall.nftables, firewall.rules.*s]
 - identity: [firewall.rules.chain, firewall.rules.target, firewall.rules.goto, firewall.rules.option, "kernel.ovs_*", clock.skew*, clock.offset_s]
 - identity: [clock.sources.offset_s, clock.sources.answered, stack.counters, kernel_log, sockets.owners, sockets.link, names.addresses, processes.age_s]
-- identity: [datapath.ports, datapath.hits, datapath.misses, datapath.lost, zookeeper.zxid]
+- identity: [datapath.ports, datapath.hits, datapath.misses, datapath.lost, zookeeper.zxid, zookeeper.samples, zookeeper.ephemerals]
 - identity: [zookeeper.config.my_id, zookeeper.tree, cassandra.config.*_address, "*servers", "*seeds"]
 - identity: [firewall.new_drops, firewall.chains.bytes, firewall.chains.packets, stack.member_failures, stack.discards, queues, metadata.nova_result]
 - identity: [bgp.routers.router_id, bgp.routers.paths, bgp.routers.zebra, agent.meters]

@@ -7,7 +7,8 @@ timeouts:
   - checks: [nsdb.zookeeper.connect, nsdb.cassandra.connect]
     join: centre
     when: [{effect: result, in: [timeout, unreachable], or_missing: true}]
-  - checks: [nsdb.zookeeper.session, nsdb.events.expired, zookeeper.peer_ports, zookeeper.latency, zookeeper.outstanding, cassandra.ring]
+  - checks: [nsdb.zookeeper.session, nsdb.events.expired, zookeeper.peer_ports, zookeeper.latency, zookeeper.outstanding, cassandra.ring,
+             zookeeper.replica.progress]
     join: same
   - checks: [agent.process.uptime]
     join: same

@@ -15,7 +15,8 @@ from ..model import Finding
 from ..texts import t
 from .conditions import agrees
 from .fleet import PASSED, Fleet
-from .grouping import LOCATION_LABELS, SEVERAL, FindingGroup, Labels, findings_of, hosts_by_label, merge, other_side, without
+from .groups import SEVERAL, FindingGroup, findings_of, merge, without
+from .labels import LOCATION_LABELS, Labels, hosts_by_label, other_side
 from .traits import Traits
 
 # The value of a lost probe that says that another one between the same two hosts was answered.

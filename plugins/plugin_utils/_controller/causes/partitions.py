@@ -15,7 +15,8 @@ from ..model import Finding
 from ..texts import t
 from .conditions import agrees
 from .fleet import EVALUATED, FAILED, Fleet
-from .grouping import LOCATION_LABELS, Labels, hosts_by_label, other_side, without
+from .groups import without
+from .labels import LOCATION_LABELS, Labels, hosts_by_label, other_side
 from .traits import Traits
 
 # The minimum number of hosts per side. A single host is more likely to be faulty itself.

@@ -33,8 +33,10 @@ from .conditions import confirmation, observers
 from .edges import Edges
 from .fleet import FAILED, Fleet, QuietOf, is_historic
 from .graph import Graph, failed, order
-from .grouping import FindingGroup, Labels, findings_of, group_by_suspects, group_roots, is_widespread, merge, without
+from .grouping import group_by_suspects, group_roots, is_widespread
+from .groups import FindingGroup, findings_of, merge, without
 from .joins import ports_of
+from .labels import Labels
 from .messages import by_message, failing_hosts, with_quotes
 from .multipath import merge_scattered
 from .partitions import isolated_hosts, partitions

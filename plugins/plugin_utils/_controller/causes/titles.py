@@ -9,7 +9,7 @@ from collections.abc import Iterable, Mapping, Sequence
 
 from ..model import Finding
 from ..texts import catalogue, t
-from .grouping import FindingGroup
+from .groups import FindingGroup
 from .traits import Traits
 
 # The number of names in a title before the rest are counted.

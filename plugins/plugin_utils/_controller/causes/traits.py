@@ -7,7 +7,7 @@ A field has the name of its key in a check file. docs/add-an-edge.md describes t
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -27,6 +27,14 @@ class Outage:
 
 
 @dataclass(frozen=True)
+class FailureMode:
+    """How a check's subject fails, in the terms of twins/factors.yml. over: the uses of the interfaces that its traffic takes."""
+
+    modes: Sequence[str]
+    over: Sequence[str] = ()
+
+
+@dataclass(frozen=True)
 class Traits:
     """For each trait, the IDs of the checks that have it, with its value if it has one.
 
@@ -36,12 +44,14 @@ class Traits:
     circumstantial: tuple[str, ...] = ()
     conclusive: tuple[str, ...] = ()
     from_log: tuple[str, ...] = ()
+    lists_interfaces: tuple[str, ...] = ()
     needs_network: tuple[str, ...] = ()
     one_way: tuple[str, ...] = ()
     predicted: tuple[str, ...] = ()
     seen_directly: tuple[str, ...] = ()
     configured_in: Mapping[str, str] = field(default_factory=dict)
     explained_like: Mapping[str, list[str]] = field(default_factory=dict)
+    failure: Mapping[str, FailureMode] = field(default_factory=dict)
     group_by: Mapping[str, str] = field(default_factory=dict)
     split_by: Mapping[str, str] = field(default_factory=dict)
     members_from: Mapping[str, str] = field(default_factory=dict)
@@ -68,12 +78,14 @@ def read_traits(definitions: Iterable[Mapping[str, Any]]) -> Traits:
         circumstantial=tuple(table("circumstantial")),
         conclusive=tuple(table("conclusive")),
         from_log=tuple(table("from_log")),
+        lists_interfaces=tuple(table("lists_interfaces")),
         needs_network=tuple(table("needs_network")),
         one_way=tuple(table("one_way")),
         predicted=tuple(table("predicted")),
         seen_directly=tuple(table("seen_directly")),
         configured_in=table("configured_in"),
         explained_like=table("explained_like"),
+        failure={check: FailureMode(**mode) for check, mode in table("failure").items()},
         group_by=table("group_by"),
         split_by=table("split_by"),
         members_from=table("members_from"),

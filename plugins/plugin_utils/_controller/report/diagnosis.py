@@ -380,7 +380,9 @@ def _cause(cause: Cause) -> CauseEntry:
         "symptoms": symptoms,
         "remedy": cause.remedy,
         "quotes": [_message(message) for message in cause.quotes if not _is_in_findings(message, cause)],
-        "differences": [{"host": difference.host, "text": difference.text} for difference in cause.differences],
+        "differences": [
+            {"host": difference.host, "text": difference.text, "weight": difference.weight} for difference in cause.differences
+        ],
         "folded": cause.folded,
         "group": cause.group,
     }
@@ -451,6 +453,7 @@ def _warnings(index: _FindingIndex, warned: Sequence[CauseEntry], causes: Sequen
     titles: dict[str, list[str]] = defaultdict(list)
     for cause in warned:
         titles[cause["findings"][0]["check"]].append(cause["title"])
+    remedies = {cause["findings"][0]["check"]: cause["remedy"] for cause in warned if cause["differences"]}
     by_check: dict[str, list[Finding]] = defaultdict(list)
     for finding in _without(index.of("warn"), explained):
         by_check[finding.check].append(finding)
@@ -461,7 +464,7 @@ def _warnings(index: _FindingIndex, warned: Sequence[CauseEntry], causes: Sequen
             "title": _warning_title(warnings, titles[check]),
             "count": len(warnings),
             "hosts": _host_names(warnings),
-            "remedy": warnings[0].remedy,
+            "remedy": remedies.get(check, warnings[0].remedy),
             "findings": list(map(finding_dict, warnings)),
         }
         for check, warnings in by_check.items()

@@ -210,10 +210,14 @@ class SymptomGroup(TypedDict):
 
 
 class DifferenceEntry(TypedDict):
-    """A way in which a suspected host differs from its peers. It is a hint, not a finding or a cause."""
+    """A way in which a suspected host differs from its peers."""
 
-    host: Annotated[str, "The suspected host."]
+    host: Annotated[str, "The suspected host, or a list of them in words."]
     text: Annotated[str, "The host's value, with its peers' value in brackets."]
+    weight: Annotated[
+        Literal["cause", "candidate", "remark"],
+        "cause: the title names it; candidate: one of several that can produce the failure; remark: merely unusual.",
+    ]
 
 
 class MessageEntry(TypedDict):

@@ -133,7 +133,8 @@ cause:
   impact_projects: ["{listed}, and those of {more:more project} (affected.csv)", "{listed}"]
   look_for: "look for: {what}"
   explains: ["explains {n:failure} on {hosts:host}", "explains {n:failure}"]
-  differs: "{host} stands out: {difference}"
+  candidate: "may be the cause, on {host}: {difference}"
+  remark: "{host} stands out: {difference}"
   unchecked: "may be a symptom of something {gap}"
   unlinked:
     - "may be a symptom of {check} on {hosts} ({reason}), but the evidence to link them is missing"
@@ -172,6 +173,16 @@ outlier:
   own_address: own address of {link}
   gateway: gateway on {link}
   network: network of {link}
+# A difference that is the cause.
+twin:
+  title: "{hosts}: {difference}"
+  difference: "{place} has {settings} ({values} {twins})"
+  named: "on {names}"
+  counted: "on {n} working hosts"
+  when_healthy: in the last healthy run
+  unset: not set
+  remedy: "Before you change anything, check that {test}. If so, {fix}."
+  otherwise: ["{fix} If not: {of_effect}", "{fix}"]
 unit: {mbps: Mb/s, ratio: "%", bytes: bytes, s: s, ms: ms}
 
 title:

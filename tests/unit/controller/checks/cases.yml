@@ -492,6 +492,16 @@
 - {check: zookeeper.followers, host: z2, item: zookeeper.mntr, at: "", expect: warn, says: "z2 has only 1 of 2 followers", replace: ["zk_synced_followers\t2", "zk_synced_followers\t1"]}
 - {check: zookeeper.followers, host: z2, item: zookeeper.mntr, at: "", expect: unknown, says: mntr}
 
+- {check: zookeeper.replica.data, host: z1, item: [zookeeper.srvr], expect: fail, says: "1237 nodes, against 1234", replace: ["count: 1234", "count: 1237"]}
+- {check: zookeeper.replica.data, host: z1, item: [zookeeper.srvr], round: 1, expect: pass, note: in one sample, replace: ["count: 1234", "count: 1237"]}
+- {check: zookeeper.replica.data, host: z1, item: [zookeeper.srvr], expect: pass, note: a newer version, replace: ["count: 1234", "count: 1235"],
+   and: [{host: z1, item: [zookeeper.srvr], regex: ['version: [\d.]+', "version: 3.9.9"]}]}
+- {check: zookeeper.replica.data, host: z1, item: [zookeeper.srvr], expect: fail, says: its leader, regex: ["Zxid: .*", "Zxid: 0x1a00009999"]}
+- {check: zookeeper.replica.data, host: z1, item: [zookeeper.ruok, zookeeper.srvr, zookeeper.mntr, zookeeper.isro], expect: unknown, text: "?\n"}
+- {check: zookeeper.replica.progress, host: z1, item: [zookeeper.srvr], expect: fail, says: serves old data, regex: ["Zxid: .*", "Zxid: 0x1a00000001"]}
+- {check: zookeeper.replica.progress, host: z1, item: [zookeeper.srvr], expect: warn, says: lags, replace: ["0x1a0000004", "0x1a0000001"]}
+- {check: zookeeper.replica.progress, host: z1, item: [zookeeper.srvr], round: 1, expect: pass, note: it caught up, regex: ["Zxid: .*", "Zxid: 0x1a00000001"]}
+- {check: zookeeper.replica.progress, host: z1, item: [zookeeper.ruok, zookeeper.srvr, zookeeper.mntr, zookeeper.isro], expect: unknown, text: "?\n"}
 - {check: zookeeper.outstanding, host: z1, item: [zookeeper.srvr], expect: fail, says: 64 requests, replace: ["Outstanding: 0", "Outstanding: 64"]}
 - {check: zookeeper.outstanding, host: z1, item: [zookeeper.srvr], expect: warn, replace: ["Outstanding: 0", "Outstanding: 24"]}
 - {check: zookeeper.outstanding, host: z1, item: [zookeeper.srvr], round: 1, expect: pass, note: for a moment, replace: ["Outstanding: 0", "Outstanding: 64"]}
@@ -1067,8 +1077,6 @@
 - {check: zookeeper.config.timeout, host: z1, item: zookeeper.conf, expect: warn, says: "4000 ms", replace: ["Timeout=40000", "Timeout=4000"]}
 - {check: zookeeper.config.timeout, host: z1, host_state: not_reached, expect: unknown}
 
-- {check: underlay.link.qdisc, host: c1, item: underlay.ip_link, expect: info, says: netem, regex: ['qdisc (?!noqueue)\w+', "qdisc netem"]}
-- {check: underlay.link.qdisc, host: c1, item: underlay.ip_link, expect: unknown}
 
 - {check: underlay.neigh.static, host: c1, item: underlay.ip_neigh, expect: info, text: "172.16.0.12 dev eth1 lladdr 02:00:00:99:99:99 PERMANENT\n"}
 - {check: underlay.neigh.static, host: c1, item: underlay.ip_neigh, expect: unknown}

@@ -1,0 +1,116 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What all failing parts share, and none of their working twins has."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Sequence
+from typing import NamedTuple
+
+from ..titles import mentions
+from .factors import Factor, all_factors
+from .failures import Failure, Twin
+
+_ADDRESS = re.compile(r"\d+\.\d+\.\d+\.\d+|address|interface|^server\.|seeds|hosts|servers")
+# A message may have shorter or more common words by chance.
+_TELLING = re.compile(r"(?![a-z]+$).{4,}")
+
+
+class _Setting(NamedTuple):
+    name: str
+    value: str
+
+
+class Contrast(NamedTuple):
+    """A setting or state that separates the failing twins from the working ones."""
+
+    factor: Factor
+    name: str
+    value: str
+    failing: Sequence[Twin]
+    working: Sequence[Twin]
+
+    @property
+    def hosts(self) -> list[str]:
+        return sorted({twin.host for twin in self.failing})
+
+    @property
+    def working_values(self) -> list[str]:
+        """One for each working twin that has the setting at all."""
+        return [twin.settings[self.name] for twin in self.working if self.name in twin.settings]
+
+
+def contrasts(failure: Failure) -> list[list[Contrast]]:
+    """The differences that can produce the failure. Settings of one factor go together, as a driver and its version do."""
+    differences = []
+    named: set[str] = set()
+    for factor in all_factors():
+        if set(factor.causes).isdisjoint(failure.mode.modes):
+            continue
+        found = [contrast for contrast in _contrasts_of(factor, failure) if contrast.name not in named]
+        named.update(contrast.name for contrast in found)
+        if found:
+            differences.append(found)
+    return differences
+
+
+def _contrasts_of(factor: Factor, failure: Failure) -> list[Contrast]:
+    """Nearly always the first working twin refutes every candidate, and no further host is read."""
+    sites = failure.failing(factor)
+    suspects = next(sites)
+    candidates = [setting for setting in _settings_of(suspects) if _is_candidate(factor, setting, failure.text)]
+    if not candidates:
+        return []
+
+    working = []
+    for twin in failure.working(factor):
+        working.append(twin)
+        candidates = [setting for setting in candidates if not _refutes(twin, factor, setting)]
+        if not candidates:
+            return []
+
+    if not working and not factor.harmful:
+        return []
+
+    for site in sites:
+        suspects += [twin for twin in site if twin not in suspects]
+        candidates = [setting for setting in _settings_of(site) if setting in candidates]
+        if not candidates:
+            return []
+
+    found = (_contrast(factor, setting, suspects, working) for setting in candidates)
+    return list(filter(_ought_to_be_equal, found))
+
+
+def _settings_of(twins: Iterable[Twin]) -> list[_Setting]:
+    settings = (_Setting(*setting) for twin in twins for setting in twin.settings.items())
+    return list(dict.fromkeys(settings))
+
+
+def _is_candidate(factor: Factor, setting: _Setting, failure_text: str) -> bool:
+    if not factor.logged:
+        return factor.may_harm(setting.value)
+    if any(map(_ADDRESS.search, setting)):
+        return False
+    return any(_TELLING.fullmatch(word) and mentions(failure_text, word) for word in setting)
+
+
+def _refutes(twin: Twin, factor: Factor, setting: _Setting) -> bool:
+    return setting.name in twin.settings and factor.is_refuted_by(setting.value, twin.settings[setting.name])
+
+
+def _contrast(factor: Factor, setting: _Setting, suspects: Sequence[Twin], working: Sequence[Twin]) -> Contrast:
+    """A suspect with a better value is a twin too: the other member of a bond, or the other end of a path."""
+    failing = [twin for twin in suspects if setting in twin.settings.items()]
+    cleared = [twin for twin in suspects if setting.name in twin.settings and not _refutes(twin, factor, setting)]
+    return Contrast(factor, setting.name, setting.value, failing, [*cleared, *working])
+
+
+def _ought_to_be_equal(contrast: Contrast) -> bool:
+    """Where the twins work with various values, one more value means nothing."""
+    if contrast.factor.lower_by:
+        return bool(contrast.working_values)
+    if contrast.factor.needs_agreement and len(set(contrast.working_values)) > 1:
+        return False
+    return bool(contrast.working)

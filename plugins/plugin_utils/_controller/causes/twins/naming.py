@@ -1,0 +1,156 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Give a cause the title and fix of the one difference that can produce it, or list the differences if several can."""
+
+from __future__ import annotations
+
+import shlex
+from collections import Counter, defaultdict
+from collections.abc import Hashable, Iterator, Mapping, Sequence
+from dataclasses import replace
+
+from ...model import LAYERS, Cause, Difference, Finding, Symptom
+from ...texts import t
+from ..fleet import Fleet
+from ..settings import PRESENT
+from ..titles import listed
+from ..traits import FailureMode
+from .contrast import Contrast, contrasts
+from .failures import Failure, Surroundings
+
+_MOST_SETTINGS = 3  # of one factor, in a title
+
+
+def with_contrasts(causes: Sequence[Cause], modes: Mapping[str, FailureMode], surroundings: Surroundings) -> list[Cause]:
+    """The causes in their order; those that one difference produces become one. modes: by check, its trait `failure`."""
+    differences_by_cause = _differences_by_cause(causes, modes, surroundings)
+    result: dict[Hashable, Cause] = {}
+    for cause in causes:
+        differences = differences_by_cause.get(id(cause), [])
+        if len(differences) != 1:
+            result[id(cause)] = _with_candidates(cause, differences)
+            continue
+        [difference] = differences
+        key = (difference[0].name, difference[0].value, *difference[0].hosts)
+        result[key] = _merged(result[key], cause) if key in result else _named_after(cause, difference)
+    return list(result.values())
+
+
+def _differences_by_cause(
+    causes: Sequence[Cause], modes: Mapping[str, FailureMode], surroundings: Surroundings
+) -> dict[int, list[list[Contrast]]]:
+    """Causes that show the same effect are compared together: a difference that only some of them have explains none."""
+    by_effect: dict[tuple[str, bool], list[Cause]] = defaultdict(list)
+    for cause in causes:
+        check = _lowest(cause).check
+        if check in modes and cause.folded != "partition":  # the two sides of a partition differ by design
+            by_effect[check, cause.fails].append(cause)
+    if not by_effect:
+        return {}
+
+    troubled = _blamed_hosts(causes)
+    differences: dict[int, list[list[Contrast]]] = {}
+    for (check, _fails), same_effect in by_effect.items():
+        findings = [finding for cause in same_effect for finding in cause.findings if finding.check == check]
+        text = "\n".join(message for cause in same_effect for message in _messages(cause))
+        failure = Failure(findings, modes[check], troubled, text, surroundings)
+        differences |= dict.fromkeys(map(id, same_effect), contrasts(failure))
+    return differences
+
+
+def _lowest(cause: Cause) -> Finding:
+    return min(cause.findings, key=lambda finding: LAYERS.index(finding.layer))
+
+
+def _blamed_hosts(causes: Sequence[Cause]) -> set[str]:
+    roots = [finding for cause in causes if cause.fails for finding in cause.findings if finding.subject.host]
+    fleet = Fleet(roots, {}, {})
+    return {host for root in roots for host in fleet.centres(root)}
+
+
+def _messages(cause: Cause) -> Iterator[str]:
+    yield from (finding.message for finding in cause.findings)
+    yield from (quote[0].message for quote in cause.quotes)
+
+
+def _with_candidates(cause: Cause, differences: Sequence[Sequence[Contrast]]) -> Cause:
+    candidates = (Difference(listed(difference[0].hosts), _describe(difference), "candidate") for difference in differences)
+    return replace(cause, differences=tuple(candidates))
+
+
+def _named_after(cause: Cause, difference: Sequence[Contrast]) -> Cause:
+    first = difference[0]
+    hosts = listed(first.hosts)
+    text = _describe(difference)
+    remedy = t("twin.remedy", test=_advice(first.factor.test, first), fix=_advice(first.factor.fix, first))
+    further_settings = [_short_name(contrast) for contrast in difference[1:]]
+    remedy = t("title.fix_likewise", fix=remedy, hosts=listed(first.hosts[1:]), names=listed(further_settings), n=0)
+    return replace(
+        cause,
+        title=t("twin.title", hosts=hosts, difference=text),
+        certainty="possible" if cause.suspects else "inferred",
+        remedy=t("twin.otherwise", fix=remedy, of_effect=cause.remedy),
+        differences=(Difference(hosts, text, "cause"),),
+    )
+
+
+def _merged(cause: Cause, other: Cause) -> Cause:
+    """Another effect of the same difference."""
+    known = {id(symptom.finding) for symptom in cause.symptoms}
+    symptoms: list[Symptom] = [symptom for symptom in other.symptoms if id(symptom.finding) not in known]
+    return replace(
+        cause,
+        findings=(*cause.findings, *other.findings),
+        symptoms=(*cause.symptoms, *symptoms),
+        quotes=(*cause.quotes, *other.quotes),
+        folded=cause.folded or "difference",
+    )
+
+
+# ---- words
+
+
+def _describe(difference: Sequence[Contrast]) -> str:
+    """For example "eth1 has qdisc netem; 6 working hosts have mq"."""
+    first = difference[0]
+    shown = difference[:_MOST_SETTINGS]
+    place = (first.factor.place or "{section}").format(section=first.failing[0].section)
+    settings = listed([f"{_short_name(contrast)} {contrast.value}".removesuffix(f" {PRESENT}") for contrast in shown])
+    values = listed(list(dict.fromkeys(map(_usual_value, shown))))
+    return t("twin.difference", place=place, settings=settings, values=values, twins=_describe_twins(first))
+
+
+def _describe_twins(contrast: Contrast) -> str:
+    """The closest working twins: those beside the failing one, else those on other hosts, else its own past."""
+    present = [twin for twin in contrast.working if not twin.is_past]
+    failing_hosts = contrast.hosts
+    with_usual_value = [twin for twin in present if twin.settings.get(contrast.name) == _usual_value(contrast)] or present
+    siblings = [twin.section for twin in with_usual_value if twin.host == failing_hosts[0] and twin.section]
+    other_hosts = sorted({twin.host for twin in with_usual_value}.difference(failing_hosts))
+    if siblings and contrast.factor.of != "host":
+        return t("twin.named", names=listed(siblings))
+    if len(other_hosts) > 2:
+        return t("twin.counted", n=len(other_hosts))
+    return t("twin.named", names=listed(other_hosts)) if other_hosts else t("twin.when_healthy")
+
+
+def _usual_value(contrast: Contrast) -> str:
+    counts = Counter(contrast.working_values)
+    return max(counts, key=counts.__getitem__, default=t("twin.unset"))
+
+
+def _short_name(contrast: Contrast) -> str:
+    """A file in /proc/sys goes by its name for sysctl."""
+    if contrast.name.startswith("/proc/sys/"):
+        return contrast.name.removeprefix("/proc/sys/").replace("/", ".")
+    return contrast.name
+
+
+def _advice(template: str, contrast: Contrast) -> str:
+    """Values come from hosts: they must not start a command, or be more than one word of it."""
+    twin = min(contrast.failing, key=lambda twin: twin.host)
+    values = {"host": twin.host, "section": twin.section, "name": _short_name(contrast), "usual": _usual_value(contrast)}
+    in_text = {key: value.replace("`", "'") for key, value in values.items()}
+    in_command = {key: shlex.quote(value) for key, value in in_text.items()}
+    pieces = template.split("`")
+    return "`".join(piece.format_map(in_command if position % 2 else in_text) for position, piece in enumerate(pieces))

@@ -1,0 +1,97 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A difference between failing and working twins becomes the title, and only then."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Any
+
+import pytest
+import yaml
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes import Surroundings, with_contrasts
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.settings import READERS
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.traits import FailureMode
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.twins import link_states
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.twins.factors import all_factors
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from broken_fleet import finding
+from simulator import generate, inject, write
+
+CASES = yaml.safe_load(Path(__file__).with_name("twins.yml").read_text("utf-8"))
+
+
+def diagnose(case: dict[str, Any], directory: Path) -> dict[str, Any]:
+    fault = inject.Fault("twins", "", case.get("hosts", {"A": "compute"}), tuple(case["simulator"]), {}, "")
+    world, _expected = generate.fleet(14, "v5", 1, (fault,), oddity=case.get("oddity", ""))
+    write.write(world, directory / "record")
+    return pipeline.diagnose(Record.open(directory / "record"))
+
+
+@pytest.mark.parametrize("name", CASES)
+def test_generated_fleet(name: str, tmp_path: Path) -> None:
+    case = CASES[name]
+    diagnosis = diagnose(case, tmp_path)
+    weights = [difference["weight"] for cause in diagnosis["causes"] for difference in cause["differences"]]
+    assert not diagnosis["tool_errors"]
+    assert bool(diagnosis["causes"]) != case.get("healthy", False)
+    assert weights.count("cause") == ("title" in case)
+    assert weights.count("candidate") == case.get("candidates", 0)
+    if "title" in case:
+        [cause] = diagnosis["causes"]
+        assert cause["certainty"] == "inferred"
+        assert case["title"] in cause["title"]
+        assert case.get("fix", "") in cause["remedy"]
+
+
+def _cause(mode: str, part: str, now: dict[str, Any], when_healthy: dict[str, Any] | None = None) -> Cause:
+    """The cause of a failure of host a. now, when_healthy: by host, the settings of its interfaces."""
+
+    def reader(settings: dict[str, Any]) -> Any:
+        return lambda host, source: settings.get(host, {}) if source == "underlay.ip_link" else {}
+
+    surroundings = Surroundings(
+        dict.fromkeys(now, ("compute",)), lambda host: dict.fromkeys(now[host], ("tunnel",)), reader(now), reader(when_healthy or {})
+    )
+    effect = Cause("an effect", (finding("underlay.link.drops", "fail", host="a", name=part),))
+    [cause] = with_contrasts([effect], {"underlay.link.drops": FailureMode([mode])}, surroundings)
+    return cause
+
+
+def _vlan(number: int) -> dict[str, Any]:
+    return {"v": {"vlan id": str(number)}}
+
+
+def test_a_tap_is_held_against_the_other_taps_of_its_host() -> None:
+    taps = {"a": {"tap1": {"qlen": "5"}, "tap2": {"qlen": "500"}}}
+    assert _cause("tap", "tap1", taps).title == "a: tap1 has qlen 5 (500 on tap2)"
+    assert _cause("tap", "tap2", taps).title == "an effect"
+
+
+def test_the_last_of_many_working_hosts_refutes_a_difference() -> None:
+    fleet = {"a": {"e": {"qdisc": "tbf"}}, **{f"b{number}": {"e": {"qdisc": "mq"}} for number in range(200)}}
+    assert "200 working hosts" in _cause("loss", "e", fleet).title
+    assert _cause("loss", "e", {**fleet, "z": fleet["a"]}).title == "an effect"
+
+
+def test_a_setting_that_varies_among_working_hosts_need_not_be_equal() -> None:
+    assert _cause("silence", "v", {"a": _vlan(1), "b": _vlan(2), "c": _vlan(2)}).title == "a: v has vlan id 1 (2 on b and c)"
+    assert _cause("silence", "v", {"a": _vlan(1), "b": _vlan(2), "c": _vlan(3)}).title == "an effect"
+
+
+def test_the_last_healthy_run_is_a_twin_too() -> None:
+    assert _cause("silence", "v", {"a": _vlan(1)}, {"a": _vlan(2)}).title == "a: v has vlan id 1 (2 in the last healthy run)"
+    assert _cause("silence", "v", {"a": _vlan(1), "b": _vlan(2)}, {"a": _vlan(1)}).title == "an effect"
+
+
+def test_a_name_from_a_host_is_one_word_of_a_command() -> None:
+    cause = _cause("loss", "x;y", {"a": {"x;y": {"qdisc": "netem"}}, "b": {"e": {"qdisc": "mq"}}})
+    assert "`tc qdisc del dev 'x;y' root`" in cause.remedy
+
+
+def test_factors_and_checks_name_the_same_modes() -> None:
+    of_checks = {mode for check in pipeline.collection_checks() for mode in check.definition.get("failure", {}).get("modes", ())}
+    assert {mode for factor in all_factors() for mode in factor.causes} == of_checks
+    assert {source for factor in all_factors() for source in factor.sources} <= {*READERS, link_states.SOURCE}
