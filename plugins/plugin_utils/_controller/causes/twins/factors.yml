@@ -21,7 +21,7 @@
 # ---- interfaces, members of bonds, and taps
 - &qdisc
   id: qdisc
-  causes: [silence, loss, delay, duplicates, queue]
+  causes: [silence, loss, large_packets, delay, duplicates, queue]
   of: interface
   sources: [underlay.ip_link]
   names: [qdisc]
@@ -142,7 +142,7 @@
   names: ["*/ip_default_ttl"]
   below: 8
   place: the kernel
-  test: from {host}, a failing peer answers pings that are sent with -t 64
+  test: a failing peer answers when {host} pings it with the option -t 64
   fix: run `sysctl -w {name}={usual}` on {host}, and correct it in /etc/sysctl.d
 - <<: *sysctl
   id: arp_replies
