@@ -205,12 +205,21 @@ tunnels:
       description: Flows that output to ports which the datapath no longer has.
       type: dict
       contains: *id001
+    key_drops:
+      description: Dropped tunnel packets by key; null unless two samples list all their keys.
+      type: list
+      elements: dict
+      contains:
+        address: {description: Tunnel address of the peer., type: str}
+        key: {description: 'The tunnel key, which stands for a virtual port.', type: int}
+        packets: {description: 'Number of packets, at least.', type: int}
   sample:
     flows: 0
     seconds: null
     peers: []
     drops: null
     dead_ends: null
+    key_drops: null
 about:
   description: ['How complete each subsystem''s data is, and where it came from. All entries have the same keys.', 'C(state):
       known: everything was collected; partial: something is missing or was not understood; unknown: the facts are null;

@@ -130,7 +130,7 @@ topology:
         vlan: {description: VLAN of a bridge's port., type: int}
         in_filter: {description: UUID of the chain for packets from the port., type: str}
         out_filter: {description: UUID of the chain for packets to the port., type: str}
-        tunnel_key: {description: Its tunnel key; from 5.2 not that on the wire., type: int}
+        tunnel_key: {description: Its tunnel key; from 5.2 used only while inactive., type: int}
         container_id: {description: UUID of its service container., type: str}
         redirects: {description: 'Whether it has a service insertion, or puts frames into VXLAN for a peered router.',
           type: bool}

@@ -644,7 +644,6 @@ checks:
     none_reason: no tunnel carried a packet between the two samples
     skip_when: peer != '' and not arrived
     skip_reason: nothing arrives
-    # Agents tunnel to the host of a bound port even while that port is inactive.
     fails_when: >-
       (peer == '' and sent_possibly >= limit('overlay_tunnel_delivery_least'))
       or (dropped >= limit('overlay_tunnel_delivery_least') and not for_stopped_guest)

@@ -86,6 +86,7 @@ def _port(row):
         "properties": {"vif_id": row["vifId"]} if row.get("vifId") else {},
         "adminStateUp": row.get("adminStateUp", True),
         **_fields(row, f"device_id=deviceId {_FILTERS} hostId interfaceName peerId"),
+        **(_fields(row, "tunnelKey") if "tunnelKey" in row else {}),
     }
     if row["type"] == "Router":
         return stored | _fields(row, "nwAddr=networkAddress nwLength=networkLength portAddr=portAddress hwAddr=portMac")

@@ -328,8 +328,6 @@ def _mislead(fleet: Fleet, host: Host, hosts: Any, _chance: random.Random) -> No
     """Send the host's traffic for one peer to another."""
     wanted, wrong = hosts
     _make_testable(fleet, host, wanted, wrong)
-    # A known limit (docs/guests.md): the dropped packets could be those of a stopped server.
-    wrong.vms = [vm for vm in wrong.vms if vm.guest != "stopped"]
     fleet.more_talks.add((host.name, wanted.name))
     fleet.misled_tunnels[host.name, wanted.name] = wrong.name
 

@@ -10,7 +10,7 @@ from collections.abc import Iterator, Mapping
 from formats import rest
 
 from simulator import devices, translator
-from simulator.model import Fleet, Host, Link, Speaker, Vm
+from simulator.model import Fleet, Host, Link, Speaker, Vm, drawn_between
 from simulator.printers import bgp
 from simulator.simulate import World
 
@@ -180,8 +180,9 @@ def _inner(fleet: Fleet) -> list[Row]:
 
 def _taps(world: World) -> Iterator[Row]:
     for host, vm in _vms(world.fleet):
+        key = drawn_between(100_000, 999_999, "tunnel key", vm.port)
         filters = {"inboundFilterId": _chain_id(vm, "1"), "outboundFilterId": _chain_id(vm, "2")}
-        yield {**_tap(world, host, vm), "type": "Bridge", "deviceId": world.fleet.bridge_id, **filters, "vifId": vm.port}
+        yield {**_tap(world, host, vm), "type": "Bridge", "deviceId": world.fleet.bridge_id, **filters, "vifId": vm.port, "tunnelKey": key}
 
 
 def _tap(world: World, host: Host, vm: Vm) -> Row:

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import re
 import shutil
+from copy import deepcopy
 from dataclasses import replace
 from pathlib import Path
 from xml.sax.saxutils import escape
@@ -18,10 +19,11 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redactio
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import COLLECTION, commands, pipeline, trace
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.facts import LoadedFacts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.guest_state import GuestPort, guest_state
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.host_facts import facts_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.host_facts import facts_of, topology_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.anonymous import Aliases
 from simulator import generate, simulate, write
 from simulator.model import Counters
+from simulator.printers import flows
 
 RECORDED = Path(__file__).with_name("libvirt")
 COMMAND = next(command for command in commands.load_commands([COLLECTION / "roles/vm/commands.yml"]) if command.id == "vm.libvirt")
@@ -258,6 +260,21 @@ def test_running_nowhere_is_earned(other_host, status, fleet, tmp_path):
 def test_a_missing_tap_without_a_known_guest(output, status, fleet, tmp_path, monkeypatch):
     monkeypatch.setattr(write.libvirt, "domains", lambda _host: output)
     assert statuses_of(record_of(fleet, tmp_path), fleet.of("compute")[0].vms[0])["vm.tap.name"] == status
+
+
+@pytest.mark.parametrize("is_for_stopped_server", [True, False])
+def test_the_tunnel_key_tells_a_stopped_server_from_the_wrong_host(is_for_stopped_server, fleet, tmp_path, monkeypatch):
+    receiver, sender, other = fleet.of("compute")[:3]
+    if is_for_stopped_server:
+        port = topology_of(record_of(deepcopy(fleet), tmp_path / "before")).ports[receiver.vms[0].port]
+        monkeypatch.setattr(flows, "FOREIGN_KEY", port.tunnel_key)
+    for host in fleet.agents:
+        host.conversations.clear()
+    fleet.misled_tunnels[sender.name, other.name] = receiver.name
+    diagnosis = pipeline.diagnose(record_of(fleet, tmp_path / "record"))
+    causes = [cause["findings"][0]["check"] for cause in diagnosis["causes"]]
+    assert causes == ([] if is_for_stopped_server else ["overlay.tunnel.destination"])
+    assert not any("overlay.tunnel.destination" in gap["checks"] for gap in diagnosis["unknown"])
 
 
 def test_different_states_on_one_host_are_different_causes(fleet, tmp_path):

@@ -76,6 +76,7 @@ KEY_FORMS = {
 }
 
 MOST_FLOWS = 100000
+MOST_KEYS = 1000  # so that a scan of tunnel keys cannot fill the output
 LARGE_PACKET_BYTES = 1200
 # The flows of a connectivity test are not summed. They end at different times on the two hosts, which would look like loss.
 TEST_MAC_PREFIX = b"\xd2\xa6\x7e"
@@ -88,7 +89,7 @@ EVERY_DATAPATH = struct.pack("=i", 0)
 
 Port = namedtuple("Port", "number name type counters")
 # source: the tunnel peer that it comes from, or None; peers: those that it goes to
-Flow = namedtuple("Flow", "in_port source peers out_ports drops packets bytes used_ms is_test")
+Flow = namedtuple("Flow", "in_port source peers out_ports drops packets bytes used_ms is_test dropped_key")
 
 
 def records(data, header):
@@ -236,7 +237,13 @@ def read_flow(flow, other_tunnels):
     packets, size, used_ms = usage(flow)
     in_port = number(key[KEY_IN_PORT]) if KEY_IN_PORT in key else None
     is_test = key.get(KEY_ETHERNET, b"").startswith(TEST_MAC_PREFIX)
-    return Flow(in_port, tunnel_address(key, TUNNEL_SOURCE), peers, out_ports, not flow[FLOW_ACTIONS], packets, size, used_ms, is_test)
+    drops = not flow[FLOW_ACTIONS]
+    dropped_key = tunnel_key(attributes(key.get(KEY_TUNNEL, b""))) if drops else None
+    return Flow(in_port, tunnel_address(key, TUNNEL_SOURCE), peers, out_ports, drops, packets, size, used_ms, is_test, dropped_key)
+
+
+def tunnel_key(tunnel):
+    return struct.unpack(">q", tunnel.get(TUNNEL_ID, b"\0" * 8))[0]
 
 
 def tunnel_address(key, end):
@@ -248,6 +255,7 @@ def totals(flows, ports, now):
     """The lines that parsers/tunnel_flows.py reads."""
     existing = {port.number for port in ports}
     by_peer = defaultdict(Counter)
+    by_key = Counter()
     lost = Counter()
     count = 0
     for flow in flows:
@@ -256,6 +264,8 @@ def totals(flows, ports, now):
             continue
         if flow.source:
             add(by_peer[flow.source + " from"], flow)
+            if flow.drops and flow.packets:
+                by_key["%s key %d" % (flow.source, flow.dropped_key)] += flow.packets
         elif flow.drops and flow.packets and flow.in_port is not None:
             lost["%d drops" % flow.in_port] += flow.packets
         for peer in flow.peers:
@@ -265,6 +275,7 @@ def totals(flows, ports, now):
     columns = ("flows", "packets", "bytes", "large", "mean", "dropped", "used_ms")
     lines = ["%d of %d flows at %d" % (count, count, now)]
     lines += [" ".join([peer] + ["%.0f" % total[column] for column in columns]) for peer, total in sorted(by_peer.items())]
+    lines += ["%s drops %d" % dropped for dropped in sorted(by_key.items())[:MOST_KEYS]]
     return lines + ["port %s %d" % loss for loss in sorted(lost.items())]
 
 
@@ -333,7 +344,7 @@ def describe_address(packed):
 def describe_tunnel(tunnel):
     """The kernel leaves out the fields that are zero."""
     return "Tunnel{tun_id=%d, ipv4_src=%s, ipv4_dst=%s, tun_flag=0, ipv4_tos=%d, ipv4_ttl=%d}" % (
-        struct.unpack(">q", tunnel.get(TUNNEL_ID, b"\0" * 8))[0],
+        tunnel_key(tunnel),
         socket.inet_ntoa(tunnel.get(TUNNEL_SOURCE, b"\0" * 4)),
         socket.inet_ntoa(tunnel.get(TUNNEL_DESTINATION, b"\0" * 4)),
         ord(tunnel.get(TUNNEL_TOS, b"\0")),

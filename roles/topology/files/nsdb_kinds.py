@@ -269,7 +269,7 @@ LEGACY = [
     kind_of(
         "Port",
         "ports/*",
-        OLD_DEVICE + "type vif_id device_id hostId interfaceName peerId nwAddr nwLength portAddr hwAddr vlanId",
+        OLD_DEVICE + "type vif_id device_id hostId interfaceName peerId nwAddr nwLength portAddr hwAddr vlanId tunnelKey",
     ),
     kind_of("PortActive", "ports/*/active/*", decode=presence),
     kind_of("Network", "bridges/*", OLD_DEVICE),

@@ -19,6 +19,7 @@ from simulator.model import BETWEEN_ROUNDS, Conversation, Host, Vm, drawn_betwee
 
 _BROADCAST = "ff:ff:ff:ff:ff:ff"
 _ARP_REQUEST = 1
+FOREIGN_KEY = 2_000_000  # the tunnel key of a port on another host
 _LARGE_PACKET = 1200
 # The TCP flags that a flow has seen: PSH and ACK, or SYN, ECE and CWR of a connection that asks for congestion notification.
 _ANSWERED, _ASKED = 0x18, 0xC2
@@ -87,6 +88,7 @@ def tunnels(host: Host, round: int) -> str:
             10 * now - 400,
         )
         lines.append(f"{peer} {direction} {' '.join(map(str, sums))}\n")
+        lines += [f"{peer} key {FOREIGN_KEY} drops {flow.packets}\n" for flow in flows if flow.dropped]
     return "".join(lines)
 
 
@@ -150,7 +152,7 @@ def _tunnelled(host: Host, local: _Endpoint) -> Iterator[_Flow]:
             yield _Flow(packet, Handling.FILTERED, actions, flow.packets, flow.bytes, used)
             continue
         # The conversation began with ARP, so that is the packet that the flow shows.
-        tunnel = Tunnel(key, flow.peer, host.address)
+        tunnel = Tunnel(FOREIGN_KEY if flow.dropped else key, flow.peer, host.address)
         packet = Packet(overlay_port, remote.mac, local.vm.mac, ARP, remote.address, local.vm.address, _ARP_REQUEST, tunnel=tunnel)
         actions = [] if flow.dropped else [flow_masks.output(local.port)]
         yield _Flow(packet, Handling.FROM_TUNNEL, actions, flow.packets, flow.bytes, used)

@@ -53,6 +53,14 @@ class Losses(TypedDict):
     packets: Annotated[int, "Packets on all ports between the samples (count)."]
 
 
+class KeyDrops(TypedDict):
+    """Packets from one peer with one tunnel key that were dropped between the samples."""
+
+    address: Annotated[str, "Tunnel address of the peer."]
+    key: Annotated[int, "The tunnel key, which stands for a virtual port."]
+    packets: Annotated[int, "Packets (count), at least."]
+
+
 class Tunnels(TypedDict):
     """Traffic to and from each tunnel peer, from the datapath's flows. Idle flows expire after a minute or more."""
 
@@ -61,6 +69,7 @@ class Tunnels(TypedDict):
     peers: Annotated[list[Peer], "One entry for each peer and direction."]
     drops: Annotated[Losses | None, "Flows that drop packets from local ports."]
     dead_ends: Annotated[Losses | None, "Flows that output to ports which the datapath no longer has."]
+    key_drops: Annotated[list[KeyDrops] | None, "Dropped tunnel packets by key; null unless two samples list all their keys."]
 
 
 class _Sample(NamedTuple):
@@ -68,12 +77,14 @@ class _Sample(NamedTuple):
 
     peers   by address and direction
     losses  the totals of the flows that lead nowhere
+    by_key  dropped packets by address and tunnel key; None unless all are listed
     """
 
     flows: int
     at_ms: int
     peers: dict[tuple[str, str], tunnel_flows.Peer]
     losses: list[tunnel_flows.Loss]
+    by_key: dict[tuple[str, int], int] | None
 
 
 _COMMAND = "overlay.datapath"
@@ -94,7 +105,7 @@ def build(evidence: Evidence) -> Tunnels:
     """The totals of the newest sample, with their growth if there are two."""
     first = _read_sample(evidence, round_number=1)
     if evidence.output(_COMMAND, round_number=2) is None:
-        return Tunnels(flows=first.flows, seconds=None, peers=_peers_without_growth(first), drops=None, dead_ends=None)
+        return Tunnels(flows=first.flows, seconds=None, peers=_peers_without_growth(first), drops=None, dead_ends=None, key_drops=None)
     second = _read_sample(evidence, round_number=2)
     seconds = evidence.seconds_between(_COMMAND)
     return Tunnels(
@@ -103,6 +114,7 @@ def build(evidence: Evidence) -> Tunnels:
         peers=_peers_without_growth(first) if seconds is None else _peers_with_growth(first, second),
         drops=_losses(evidence, first, second, "drops"),
         dead_ends=_losses(evidence, first, second, "gone"),
+        key_drops=_key_drops(first, second),
     )
 
 
@@ -135,7 +147,13 @@ def _read_sample(evidence: Evidence, round_number: int) -> _Sample:
     if seen < announced:
         raise Missing(f"{_COMMAND}: {seen} of {announced} flows were read")
     peers = {(peer["address"], peer["direction"]): peer for peer in totals["peers"]}
-    return _Sample(flows=seen, at_ms=totals["at_ms"], peers=peers, losses=totals["losses"])
+    return _Sample(flows=seen, at_ms=totals["at_ms"], peers=peers, losses=totals["losses"], by_key=_dropped_by_key(totals))
+
+
+def _dropped_by_key(totals: tunnel_flows.TunnelFlows) -> dict[tuple[str, int], int] | None:
+    by_key = {(drops["address"], drops["key"]): drops["packets"] for drops in totals["key_drops"]}
+    has_all_keys = sum(by_key.values()) == sum(peer["dropped_packets"] for peer in totals["peers"])
+    return by_key if has_all_keys else None
 
 
 def _peers_without_growth(sample: _Sample) -> list[Peer]:
@@ -205,6 +223,15 @@ def _was_used(before: tunnel_flows.Peer, after: tunnel_flows.Peer) -> bool:
 def _newly_dropped(before: int, after: int) -> int:
     """The flow for an unknown tunnel key lives only five seconds, so a total that has fallen belongs to new flows."""
     return after if after < before else after - before
+
+
+def _key_drops(first: _Sample, second: _Sample) -> list[KeyDrops] | None:
+    if first.by_key is None or second.by_key is None:
+        return None
+    return [
+        KeyDrops(address=address, key=key, packets=_newly_dropped(first.by_key.get((address, key), 0), packets))
+        for (address, key), packets in sorted(second.by_key.items())
+    ]
 
 
 def _losses(evidence: Evidence, first: _Sample, second: _Sample, kind: str) -> Losses:

@@ -5,6 +5,7 @@
 200 of 200 flows at 400017
 10.0.3.8 from 3 2452479 836070274 210627 1234 0 4000129
 10.0.3.18 to 5 1254578 1501754941 1076664 1351 0 4000176
+10.0.3.9 key 41 drops 12
 port 7 drops 310
 """
 
@@ -40,6 +41,14 @@ class Loss(TypedDict):
     packets: int
 
 
+class KeyDrops(TypedDict):
+    """Dropped packets that came from one tunnel address with one key."""
+
+    address: str
+    key: int
+    packets: int
+
+
 class TunnelFlows(TypedDict):
     """seen is less than announced when the dump was cut, and 0 when there were too many flows."""
 
@@ -48,17 +57,19 @@ class TunnelFlows(TypedDict):
     at_ms: int  # since boot
     peers: list[Peer]
     losses: list[Loss]
+    key_drops: list[KeyDrops]
 
 
 _HEAD = re.compile(r"([0-9]{1,12}) of ([0-9]{1,12}|\?) flows at ([0-9]{1,15})")
 _LOSS = re.compile(r"port ([0-9]{1,10}) (drops|gone) (-?[0-9]{1,25})")
+_KEY_DROPS = re.compile(r"([0-9.]{7,15}) key (-?[0-9]{1,20}) drops (-?[0-9]{1,25})")
 _PEER = re.compile(r"([0-9]{1,3}(?:\.[0-9]{1,3}){3}) (to|from)" + r" (-?[0-9]{1,25})" * 7)
 
 
 def parse(text: str) -> Parsed[TunnelFlows]:
     """Parse the totals."""
     scan = Scan(text)
-    data: TunnelFlows = {"seen": None, "announced": None, "at_ms": 0, "peers": [], "losses": []}
+    data: TunnelFlows = {"seen": None, "announced": None, "at_ms": 0, "peers": [], "losses": [], "key_drops": []}
     for line, _stripped in scan.complete_lines():
         if peer := _PEER.fullmatch(line.text):
             data["peers"].append(_peer(peer.groups()))
@@ -70,6 +81,9 @@ def parse(text: str) -> Parsed[TunnelFlows]:
         elif loss := _LOSS.fullmatch(line.text):
             port, kind, packets = loss.groups()
             data["losses"].append({"port": int(port), "kind": kind, "packets": int(packets)})
+        elif drops := _KEY_DROPS.fullmatch(line.text):
+            address, key, packets = drops.groups()
+            data["key_drops"].append({"address": address, "key": int(key), "packets": int(packets)})
         else:
             scan.reject(line)
     return scan.result(data, understood=data["seen"] is not None)

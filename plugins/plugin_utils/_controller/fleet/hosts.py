@@ -33,7 +33,7 @@ from ....module_utils._host.facts.routes import Route
 from ....module_utils._host.facts.routing_rules import RoutingRule
 from ....module_utils._host.facts.sockets import Socket
 from ....module_utils._host.facts.stack import CarrierChanges, Discard, ProxyArp, Stack
-from ....module_utils._host.facts.tunnels import Peer, Tunnels
+from ....module_utils._host.facts.tunnels import KeyDrops, Peer, Tunnels
 from ....module_utils._host.facts.zookeeper import Config as ZookeeperConfig
 from ....module_utils._host.facts.zookeeper import Zookeeper
 from ....module_utils._host.parsers._parsed import blank
@@ -109,6 +109,7 @@ class KeptFacts(HostFacts):
     datapath_samples: list[Sample]
     sent_to: list[Peer] | None  # the peers of "tunnels", by direction
     received_from: list[Peer] | None
+    key_drops: list[KeyDrops] | None
     has_nftables: bool
     namespace_ports: dict[str, frozenset[int]]  # listening TCP ports by BGP namespace; "" is the host's own
     udp_owners: dict[int, tuple[str, ...]] | None  # programs that hold UDP ports
@@ -415,11 +416,12 @@ def _slim_tap(link: Link) -> Link:
 
 def _tunnel_summaries(tunnels: Tunnels | None) -> dict[str, Any]:
     if tunnels is None:
-        return {"tunnel_seconds": None, "sent_to": None, "received_from": None}
+        return {"tunnel_seconds": None, "sent_to": None, "received_from": None, "key_drops": None}
     return {
         "tunnel_seconds": tunnels["seconds"],
         "sent_to": [peer for peer in tunnels["peers"] if peer["direction"] == "to"],
         "received_from": [peer for peer in tunnels["peers"] if peer["direction"] == "from"],
+        "key_drops": tunnels["key_drops"],
     }
 
 

@@ -66,7 +66,7 @@ def flows_at(now: float, packets: list[Packet], is_sender: bool, seed: int) -> l
 def flow(packets: list[Packet], is_sender: bool) -> read_datapath.Flow:
     source, peers = (None, {"172.16.0.12"}) if is_sender else ("172.16.0.11", set())
     used_ms = 1000 * packets[-1].time if packets else 0
-    return read_datapath.Flow(2, source, peers, set(), False, len(packets), sum(packet.size for packet in packets), used_ms, False)
+    return read_datapath.Flow(2, source, peers, set(), False, len(packets), sum(packet.size for packet in packets), used_ms, False, None)
 
 
 def sampled(name: str, packets: list[Packet], times: tuple[float, float], seed: int) -> dict:

@@ -108,6 +108,12 @@ def test_only_the_flows_of_vms_are_summed(mac: str, lines: int) -> None:
     assert len(read_datapath.totals([flow], [], 0)) == lines
 
 
+def test_dropped_tunnel_packets_are_summed_by_key() -> None:
+    key = attribute(16, attribute(0, struct.pack(">q", 41)) + attribute(1, bytes([192, 0, 2, 11])))
+    flow = read_datapath.read_flow({1: key, 2: b"", 3: struct.pack("=2Q", 3, 180)}, set())
+    assert read_datapath.totals([flow, flow], [], 0)[-1] == "192.0.2.11 key 41 drops 6"
+
+
 @pytest.mark.parametrize("kind", read_datapath.KEY_FORMS)
 def test_every_key_is_printed_as_the_reader_of_dumps_expects(kind: int) -> None:
     key, mask = attribute(kind, bytes(range(40))), attribute(kind, b"\xff" * 40)

@@ -83,6 +83,20 @@ def test_flows_that_lead_nowhere(awk: list[str], generation: str, tmp_path: Path
     assert Counter({(one["port"], one["kind"]): one["packets"] for one in summed(awk, path.read_bytes(), tmp_path)["losses"]}) == expected
 
 
+@pytest.mark.parametrize("awk", AWKS, ids=" ".join)
+@pytest.mark.parametrize("generation", ["2015.06", "v5"])
+def test_dropped_tunnel_packets_by_key(awk: list[str], generation: str, tmp_path: Path) -> None:
+    path = ROOT / f"tests/golden/data/{generation}/dump-06.txt"
+    expected: Counter[int] = Counter()
+    for text in re.split(r"(?m)^(?=  Flow)", path.read_text())[1:]:
+        [flow] = full_reader.flows(text)
+        key = re.search(r"(?:tun_id|TunnelKey)=([0-9]+)", text)
+        if key and not flow["actions"] and path_flows.traffic_of(flow)["tunnel_from"]:
+            expected[int(key[1])] += flow["packets"]
+    assert +expected
+    assert {one["key"]: one["packets"] for one in summed(awk, path.read_bytes(), tmp_path)["key_drops"]} == +expected
+
+
 @pytest.mark.parametrize(("flows", "calls"), [("200", 2), ("0", 1), ("100001", 1), ("1300000", 1)])
 @pytest.mark.parametrize("shell", available_shells())
 def test_too_many_flows_are_left_alone(shell: str, flows: str, calls: int, tmp_path: Path) -> None:

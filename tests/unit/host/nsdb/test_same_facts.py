@@ -40,7 +40,10 @@ def in_any_order(value: Any) -> Any:
 
 
 def hide_like_2015_06(data: dict[str, Any]) -> None:
-    """Its API hides the targets of DNAT, and calls local routes normal."""
+    """Its API hides tunnel keys and the targets of DNAT, and calls local routes normal."""
+    assert any(port["tunnel_key"] for port in data["ports"])
+    for port in data["ports"]:
+        port["tunnel_key"] = None
     for rule in (rule for chain in data["chains"] for rule in chain["rules"] if rule["type"] == "dnat"):
         rule["nat_targets"] = []
     for route in (route for router in data["routers"] for route in router["routes"] if route["type"] == "local"):

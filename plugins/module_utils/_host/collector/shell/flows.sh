@@ -43,6 +43,7 @@ show_datapath() {
 # flows with 1200 bytes a packet or more, the largest number of bytes a packet that a flow has, the packets of flows that are dropped, and
 # when one was last used, in milliseconds since boot. A flow counts once for each peer that it goes to. With the datapath's PORTS
 # ("#0 #1 "), lines "port N drops|gone PACKETS" sum the flows that drop what a port sends, and those that output to any other port.
+# Lines "PEER key KEY drops PACKETS" split a peer's dropped packets by tunnel key.
 # The ports OTHERS lead to no agent, so their destinations are no peers: hardware VTEPs, recirculation and NAT64 (MidoNet's FlowTranslator).
 tunnel_flows() {
   nice -n 19 awk -v now="$1" -v ports="$2" -v others="$3" "$(include programs/tunnel_flows.awk)"

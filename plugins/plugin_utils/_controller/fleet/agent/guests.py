@@ -94,14 +94,12 @@ def condition_behind(host: Host, tap: str | None) -> str:
     return state.condition if state else "unknown"
 
 
-def has_stopped_guest(host: Host) -> bool | None:
-    """Whether a stopped guest's tap is missing from the host's datapath; None if its guests could not be read."""
+def stopped_taps(host: Host) -> set[str]:
+    """The taps of stopped guests that are missing from the host's datapath."""
     libvirt = host.facts["libvirt"]
     stopped = [domain for domain in libvirt["domains"] if domain["state"] == "stopped"] if libvirt else []
     taps = {interface["tap"] for domain in stopped for interface in domain["interfaces"] if interface["tap"]}
-    if taps.difference(host.port_names or ()):
-        return True
-    return False if shows_all_guests(host) else None
+    return taps.difference(host.port_names or ())
 
 
 @intermediate("guest_lookup")

@@ -17,7 +17,7 @@ from operator import itemgetter
 from typing import Annotated, NamedTuple, TypedDict
 
 from .....module_utils._host.facts.tunnels import Growth, Peer
-from ..agent.guests import has_stopped_guest
+from ..agent.guests import shows_all_guests, stopped_taps
 from ..builders import fleet_fact, intermediate
 from ..connectivity.paths import ProbedPath
 from ..entry import Built, Entry, about
@@ -43,7 +43,7 @@ class TunnelTraffic(TypedDict):
     received_largest_bytes: Annotated[int | None, "Largest mean size of packets in a flow from this host, at the far end, in bytes."]
     received_mean_bytes: Annotated[int | None, "Mean size of the packets that the far end counted, in bytes."]
     dropped: Annotated[int | None, "Packets of this host that the far end dropped, because none of its ports is meant (count)."]
-    for_stopped_guest: Annotated[bool | None, "The dropped packets may be for a server that is stopped at the far end."]
+    for_stopped_guest: Annotated[bool | None, "The dropped packets may be for a server that is stopped there; no tunnel key tells."]
     delivered_ratio: Annotated[
         float | None,
         "Bytes per second at the far end, as a share of those sent; null if they cannot be compared. Cards merge packets, not bytes.",
@@ -117,6 +117,7 @@ class _TrafficIndex:
     received: Mapping[str, Mapping[str, _Received]]  # by receiver, then by sender
     periods: Mapping[str, Period | None]  # by host
     unassigned_bytes: Mapping[str, int]  # by receiver; see _unassigned_bytes()
+    stopped_keys: Mapping[str, set[int | None]]  # by receiver; see _stopped_keys()
 
     def is_outside_all_zones(self, address: str) -> bool:
         return self.zone_addresses is not None and address not in self.zone_addresses
@@ -239,7 +240,18 @@ def _index_traffic(fleet: Fleet, endpoints: list[Endpoint], receivers: list[Host
         received={host.name: _received_by_sender(fleet, host, holders) for host in receivers},
         periods={host.name: period_of(host) for host in fleet.hosts},
         unassigned_bytes={host.name: _unassigned_bytes(host) for host in receivers},
+        stopped_keys=_stopped_keys(fleet, receivers),
     )
+
+
+def _stopped_keys(fleet: Fleet, hosts: list[Host]) -> dict[str, set[int | None]]:
+    """The tunnel keys of the ports of each host's stopped guests. None stands for one that is not known."""
+    keys: dict[str, dict[str, int | None]] = {host.name: dict.fromkeys(stopped_taps(host)) for host in hosts}
+    for binding in fleet.bindings:
+        if binding.interface in keys.get(binding.host, ()):
+            port = fleet.topology.ports.get(binding.port)
+            keys[binding.host][binding.interface] = port.tunnel_key if port else None
+    return {host: set(by_tap.values()) for host, by_tap in keys.items()}
 
 
 def _unassigned_bytes(host: Host) -> int:
@@ -332,11 +344,26 @@ def _traffic(fleet: Fleet, host: Host, peer: str, flows: Peer, growth: Growth, i
     entry["received_mean_bytes"] = _mean_size(received.bytes, received.packets)
     entry["dropped"] = received.dropped
     if receiver and received.dropped:
-        entry["for_stopped_guest"] = has_stopped_guest(receiver)
-        entry["reason"] = receiver.why("libvirt") if entry["for_stopped_guest"] is None else None
+        _discount_stopped_guests(entry, receiver, index)
     if timing and entry["arrived"] and received.intact and growth["bytes"]:
         _add_ratios(entry, flows, received, timing, index.unassigned_bytes[peer])
     return entry
+
+
+def _discount_stopped_guests(entry: TunnelTraffic, receiver: Host, index: _TrafficIndex) -> None:
+    """Agents tunnel to the host of a bound port even while it is inactive, and then use the key that the port has in NSDB."""
+    if not shows_all_guests(receiver):
+        entry["for_stopped_guest"] = None
+        entry["reason"] = receiver.why("libvirt")
+        return
+    stopped_keys = index.stopped_keys[receiver.name]
+    if not stopped_keys:
+        return
+    key_drops = [drops for drops in receiver.facts["key_drops"] or () if drops["address"] == entry["from_address"]]
+    if not key_drops or None in stopped_keys:
+        entry["for_stopped_guest"] = True
+        return
+    entry["dropped"] = sum(drops["packets"] for drops in key_drops if drops["key"] not in stopped_keys)
 
 
 def _add_ratios(entry: TunnelTraffic, sent: Peer, received: _Received, timing: Timing, unassigned_bytes: int) -> None:

@@ -103,9 +103,9 @@ class Port:
     vlan: Annotated[int | None, "VLAN of a bridge's port.", Keys("vlan_id", "vlanId", "vlanId", positive)] = None
     in_filter: Annotated[str | None, "UUID of the chain for packets from the port.", _IN_FILTER] = None
     out_filter: Annotated[str | None, "UUID of the chain for packets to the port.", _OUT_FILTER] = None
-    tunnel_key: Annotated[int | None, "Its tunnel key; from 5.2 not that on the wire.", Keys("tunnel_key", "", "tunnelKey", positive)] = (
-        None
-    )
+    tunnel_key: Annotated[
+        int | None, "Its tunnel key; from 5.2 used only while inactive.", Keys("tunnel_key", "tunnelKey", "tunnelKey", positive)
+    ] = None
     container_id: Annotated[str | None, "UUID of its service container.", Keys("service_container_id", "", "serviceContainerId")] = None
     redirects: Annotated[
         bool,

@@ -56,6 +56,7 @@ class Origin:
     reason: str = ""
     readers: dict[str, About] = field(default_factory=dict)
     vteps_host: str = ""  # if another host's API has listed the VTEPs
+    is_legacy_nsdb: bool = False  # read from the tree of 2015.06 or older
 
     @property
     def source_name(self) -> str:

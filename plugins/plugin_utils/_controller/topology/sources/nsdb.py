@@ -45,6 +45,7 @@ def read(evidence: Evidence) -> Topology | None:
     topology = Topology(Origin("nsdb", reading), changes=list(_changes(tree)), changing=frozenset(tree.changing), is_part=bool(tree.part))
     topology.searched_names = tree.part.names if tree.part else ()
     topology.broken += _undecodable(tree)
+    topology.origin.is_legacy_nsdb = tree.generation == "legacy"
     _SOURCES[tree.generation](tree, topology).read_all()
     return topology
 

@@ -40,6 +40,7 @@ function finish() {
     delete to[peer]
   }
   if (drop && p && from == "") lost[input " drops"] += p
+  if (drop && p && from != "") by_key[from " key " key] += p
   for (port in gone) {
     lost[port " gone"] += p
     delete gone[port]
@@ -54,7 +55,10 @@ part == "  S" {
 }
 
 part == "  T" {
-  if (from == "" && /^ +Tunnel/) from = value("ipv4_src=")
+  if (from == "" && /^ +Tunnel/) {
+    from = value("ipv4_src=")
+    key = value("tun_id=")
+  }
 }
 
 # A source MAC address of the connectivity test; see roles/overlay/files/read_datapath.py.
@@ -75,7 +79,10 @@ part == "  O" && /Output/ {
 # A match on one line.
 part == "Mat" {
   input = value("InputPortNumber=") + 0
-  if (/, TunnelSrc=/) from = value(", TunnelSrc=")
+  if (/, TunnelSrc=/) {
+    from = value(", TunnelSrc=")
+    key = index($0, "TunnelKey=") ? value("TunnelKey=") : 0
+  }
 }
 
 # "actions"
@@ -113,5 +120,7 @@ END {
   for (peer in flows)
     printf "%s %.0f %.0f %.0f %.0f %.0f %.0f %.0f\n", peer, flows[peer], packets[peer], bytes[peer],
       large[peer], mean[peer], dropped[peer], last[peer]
+  # The limit is MOST_KEYS of read_datapath.py.
+  for (key in by_key) if (++keys <= 1000) printf "%s drops %.0f\n", key, by_key[key]
   if (ports != "") for (port in lost) printf "port %s %.0f\n", port, lost[port]
 }
