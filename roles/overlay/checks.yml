@@ -405,7 +405,8 @@ checks:
         text: Search the agent log on {host} for {interface}.
       - >-
         Run `mm-ctl --unbind-port {key} && sleep 5 && mm-ctl --bind-port {key} {interface}` on {host}, which interrupts only this port. If
-        that doesn't help, search the agent log for {interface}.
+        that doesn't help, search the agent log for {interface}. If an older interface of that name was deleted, the agent may have missed
+        that: restart it, which interrupts VM traffic.
     proof:
       run: mm-dpctl datapath --show midonet
       run_legacy: mm-dpctl --show-dp midonet

@@ -8,7 +8,7 @@ commands:
     groups: [compute]
     script: libvirt.sh
     lane: slow
-    timeout: 10
+    timeout: 25
     cap: 2097152
     redact: fields
 

@@ -12,6 +12,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ho
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import ANY, parse_service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ticket import Stage, Status
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ticket.faults import Faults
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ticket.network import Network
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ticket.replies import reply_stage
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ticket.verdict import decide
@@ -75,6 +76,20 @@ def test_a_port_that_is_down_in_midonet_only_is_the_operators():
     topology = recorded_cloud.topology_of(recorded_cloud.listings())
     topology.ports[recorded_cloud.uuid("port:db1")].admin_up = False
     assert first_problem(topology, "db1", "") == ("binding", Status.BROKEN, "operator")
+
+
+@pytest.mark.parametrize(("is_in_neutron", "party"), [(True, "tenant"), (False, "operator")])
+def test_a_dead_route_is_the_tenants_if_neutron_has_it(is_in_neutron, party):
+    topology = recorded_cloud.topology_of(recorded_cloud.listings())
+    router = recorded_cloud.uuid("router:r-alpha")
+    route = topology.routers[router].routes.known[0]
+    topology.neutron.routers[router].routes = [route] if is_in_neutron else []
+    vm = trace.resolve_endpoint(topology, "web1")
+    subject = {"kind": "object", "host": "", "name": "route", "key": route.id}
+    finding = {"check": "topology.promises", "subject": subject, "values": {"vm_ports": [vm["port"]]}, "message": "", "remedy": ""}
+    diagnosis = {"functions": [], "causes": [{"findings": [finding]}], "warnings": [], "unknown": []}
+    [stage] = Faults(topology, diagnosis, vm, None, []).of_port("topology")
+    assert (stage.status, stage.party) == (Status.BROKEN, party)
 
 
 def first_problem(topology, vm: str, service: str):

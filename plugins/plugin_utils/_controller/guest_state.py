@@ -92,7 +92,8 @@ _CONDITIONS = {
         "fail",
         "operator",
         "is cut off on {host}: {tap} was {loss} while the guest ran",
-        "A reboot inside the guest does not help. {restart} {caution}",
+        "A reboot inside the guest does not help. {restart} If the port stays inactive, the agent has missed the deletion: restart "
+        "midolman, which interrupts all VMs on {host}, and then the guest again. {caution}",
     ),
     "not_attached": _Condition(
         "fail",
@@ -266,7 +267,7 @@ def _how_to_start(libvirt: Libvirt, domain: Domain, port: GuestPort) -> str:
     has_managed_tap = any(interface["managed"] for interface in domain["interfaces"])
     if has_managed_tap and _refuses_novas_tap(libvirt):
         return (
-            "this libvirt refuses a start through Nova, so the tenant cannot start it. "
+            "this libvirt refuses a start through Nova, so the tenant cannot do that. "
             f"The operator can, with `virsh start {shlex.quote(domain['name'])}` on {port.host}. "
             "Nova stops it again unless it has the server as active."
         )

@@ -90,7 +90,7 @@ COMMANDS: list[dict[str, Any]] = [
     {'id': 'underlay.names', 'timeout_s': 5, 'cap_bytes': 16384, 'redact': 'table', 'scrub': ()},
     {'id': 'underlay.activity', 'timeout_s': 5, 'cap_bytes': 524288, 'redact': 'table', 'scrub': ()},
     {'id': 'underlay.queues', 'timeout_s': 5, 'cap_bytes': 524288, 'redact': 'table', 'scrub': ()},
-    {'id': 'vm.libvirt', 'timeout_s': 10, 'cap_bytes': 2097152, 'redact': 'fields', 'scrub': ()},
+    {'id': 'vm.libvirt', 'timeout_s': 25, 'cap_bytes': 2097152, 'redact': 'fields', 'scrub': ()},
     {'id': 'zookeeper.config',
      'timeout_s': 5,
      'cap_bytes': 65536,
@@ -1014,6 +1014,6 @@ SCRIPT: str = (
     ' \'c_scrub "$c_sed_quagga_secrets"\'\nc_run 18 1000 262145\nc_run 19 1500 262145\nc_run 20 800 98305 \'c_scrub "$c_sed_quagga_secrets"'
     '\'\nc_run 23 800 98305 \'c_scrub "$c_sed_ini_secrets"\'\nc_room 24 && c_run 24 1500 262145\nc_room 25 && c_run 25 2000 131073\nc_run 2'
     '7 2500 1048577\nc_run 39 500 65537\nc_run 42 500 16385\nc_run 47 500 262145\nc_run 48 500 262145\nc_run 49 500 131073\nc_run 50 500 16'
-    '385\nc_run 53 1000 2097153\nc_run 61 800 98305 \'c_scrub "$c_sed_ini_secrets"\'\n}\n{\nexec 3>&1 </dev/null 2>/dev/null\nc_main\nexit '
+    '385\nc_run 53 2500 2097153\nc_run 61 800 98305 \'c_scrub "$c_sed_ini_secrets"\'\n}\n{\nexec 3>&1 </dev/null 2>/dev/null\nc_main\nexit '
     '0\n}\n'
 )

@@ -869,7 +869,7 @@ stage_text:
   after_dhcp: '{address}; {dhcp}'
   arp: the guest answers ARP for {address}
   sends: the guest sends packets from {address}
-  no_arp: 'the guest does not answer ARP for {address}: it does not have that address, or its interface is down'
+  no_arp: 'the guest does not answer ARP for {address}: it does not have that address, its interface is down, or its system hangs'
   not_reading: 'the guest does not read what is sent into {tap}: its interface is down or has no driver, or its system is not running'
   other_mac: the guest answers ARP for {address} with the MAC address {answered}, but its port has {mac}
   replies: 'asked on its tap, the guest {results}'

@@ -7,11 +7,14 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
+from ..guest_state import Party
 from ..model import HURT_PORTS, Function
 from ..report.check_details import CheckDetails
 from ..report.entries import symptoms_of
 from ..texts import t
+from ..topology.model import Topology
 from ..trace import ResolvedEndpoint
+from .parties import is_extra_route, owner_of
 from .stage import Stage, Status
 
 Entry = Mapping[str, Any]
@@ -24,7 +27,8 @@ _TOLD_BY_STAGES = ("vm.guest.state", "topology.port.vm_admin")
 class Faults:
     """Sorts a diagnosis into stages. host, gateways: inventory names of the port's host, and of those with its uplinks."""
 
-    def __init__(self, diagnosis: Entry, vm: ResolvedEndpoint, host: str | None, gateways: Collection[str]) -> None:
+    def __init__(self, topology: Topology, diagnosis: Entry, vm: ResolvedEndpoint, host: str | None, gateways: Collection[str]) -> None:
+        self._topology = topology
         self._diagnosis = diagnosis
         self._details = CheckDetails.of(diagnosis)
         self._functions = {function["name"]: function for function in diagnosis["functions"]}
@@ -82,8 +86,24 @@ class Faults:
             for group in groups:
                 finding = self._root_for_port(group)
                 if finding and finding["check"] not in _TOLD_BY_STAGES and _stage_of(finding) == name:
-                    stages.append(Stage(name, status, finding["message"], "operator", finding["remedy"], finding["subject"]["key"]))
+                    stages.append(self._as_stage(name, status, finding))
         return stages
+
+    def _as_stage(self, name: str, status: Status, finding: Entry) -> Stage:
+        """A tenant's setting is only a warning for the fleet, but it limits this server."""
+        uuid = finding["subject"]["key"]
+        party = self._party(finding["check"], uuid)
+        if party == "tenant" and status is Status.WARNING:
+            status = Status.LIMITED
+        return Stage(name, status, finding["message"], party, finding["remedy"], uuid)
+
+    def _party(self, check: str, uuid: str) -> Party | None:
+        """None for a dead end, such as a pool member, that either side may have caused."""
+        if is_extra_route(self._topology, self._vm, uuid):
+            return "tenant"
+        if check == "topology.disabled":
+            return owner_of(self._topology, self._vm, uuid)
+        return None if check == "topology.dead_ends" else "operator"
 
     def _root_for_port(self, group: Entry) -> Entry | None:
         """The group's finding about this port, or the one that explains a symptom of this port."""

@@ -20,12 +20,19 @@ def party_of(topology: Topology, vm: ResolvedEndpoint, decision: Decision) -> Pa
         return "operator"
     if vm["port"] not in topology.neutron.ports:
         return None
-    if subject.kind in _TENANTS_FILTERS or _is_extra_route(topology, vm, subject):
+    if subject.kind in _TENANTS_FILTERS or is_extra_route(topology, vm, subject.id):
         return "tenant"
-    listed = next((catalog[subject.id] for catalog in topology.neutron.catalogs.values() if subject.id in catalog), None)
-    if listed is None or listed.project != vm["project"]:
+    return owner_of(topology, vm, subject.id) or "operator"
+
+
+def owner_of(topology: Topology, vm: ResolvedEndpoint, uuid: str) -> Party | None:
+    """Who answers for an object's settings. None if Neutron does not list it."""
+    listed = next((catalog[uuid] for catalog in topology.neutron.catalogs.values() if uuid in catalog), None)
+    if listed is None:
+        return None
+    if listed.project != vm["project"]:
         return "operator"
-    is_disabled_behind_neutron = is_disabled(topology, subject.id) and listed.admin_up is not False
+    is_disabled_behind_neutron = is_disabled(topology, uuid) and listed.admin_up is not False
     return "operator" if is_disabled_behind_neutron else "tenant"
 
 
@@ -42,12 +49,13 @@ def _is_infrastructure(topology: Topology, subject: Named) -> bool:
     return is_edge or subject.kind == "uplink" or subject.id in topology.neutron.external_networks
 
 
-def _is_extra_route(topology: Topology, vm: ResolvedEndpoint, subject: Named) -> bool:
+def is_extra_route(topology: Topology, vm: ResolvedEndpoint, uuid: str) -> bool:
+    """Whether it is a route that Neutron has on a router of the VM's project."""
     for router in topology.neutron.routers.values():
         if router.project != vm["project"] or router.id in topology.uplinks:
             continue
         wanted = {(route.destination, route.gateway) for route in router.routes or ()}
         made = topology.routers.resolve(router.id).routes.known
-        if any(route.id == subject.id and (route.destination, route.gateway) in wanted for route in made):
+        if any(route.id == uuid and (route.destination, route.gateway) in wanted for route in made):
             return True
     return False

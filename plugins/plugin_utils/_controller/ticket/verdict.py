@@ -84,7 +84,7 @@ def answer_ticket(topology: Topology, diagnosis: Mapping[str, Any], ports: Seque
     decider = Decider(topology)
     by_port = []
     for port in ports:
-        faults = Faults(diagnosis, port.vm, port.host, port.gateways)
+        faults = Faults(topology, diagnosis, port.vm, port.host, port.gateways)
         attachment = Attachment(topology, port.vm, faults, port.facts, port.guest_state)
         network = Network(topology, port.vm, faults, simulate_needs(topology, port.vm, service, decider), service)
         by_port.append(_without_repeats(_stages(attachment, network, port.probes)))
