@@ -35,6 +35,7 @@ ROW = {
         "pattern": PATTERN,
         **dict.fromkeys(("exception", "regex", "lost", "risk", "refuted_by", "remedy"), TEXT),
         "routine": {"type": "boolean"},
+        "refuses": {"enum": ["peer", "client"]},
         "lasting": {"type": "boolean"},
         "metadata_request": {"type": "boolean"},
         "defect": DEFECT,
@@ -97,7 +98,7 @@ def row_problem(row: dict[str, Any], meanings: dict[str, dict[str, Any]]) -> str
     if len(row.keys() & KINDS) > 1:
         return f"only one of {', '.join(KINDS)} can be true of a message"
     if "id" not in row:
-        return None if row.keys() == {"regex", "remedy"} else '"id" is missing'
+        return None if row.keys() - {"refuted_by"} == {"regex", "remedy"} else '"id" is missing'
     if meanings.setdefault(row["id"], meaning_of(row)) != meaning_of(row):
         return f"another row with the ID {row['id']} has a different meaning"
     return None

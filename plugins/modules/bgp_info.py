@@ -154,6 +154,7 @@ bgp:
                 next_hop: {description: The next hop., type: str}
                 valid: {description: Whether the path is valid., type: bool}
                 best: {description: Whether it is the best path., type: bool}
+                dampened: {description: Whether it is held back because it has been flapping., type: bool}
             own:
               description: Networks that this router originates.
               type: list
@@ -219,6 +220,15 @@ bgp:
                 remote_as: {description: The peer's AS number; null for "external" and "internal"., type: int}
                 shutdown: {description: Whether it is administratively shut down., type: bool}
             networks: {description: Prefixes configured for announcement., type: list, elements: str}
+            denials:
+              description: Where a filter is certain to keep one of them in, or the default route out.
+              type: list
+              elements: dict
+              contains:
+                peer: {description: The peer's address., type: str}
+                direction: {description: in or out., type: str}
+                network: {description: The network in CIDR notation., type: str}
+                filter: {description: 'The kind and name of the filter, such as prefix-list PUBLIC.', type: str}
         has_router: {description: Whether the daemon has a BGP router configured; null if it did not answer., type: bool}
     namespaces: {description: 'All network namespaces of the host, sorted; null when they were not listed.', type: list,
       elements: str}
@@ -328,7 +338,7 @@ bgp:
           paths: 3
           complete: true
           default:
-            - {network: 0.0.0.0/0, next_hop: 203.0.113.2, valid: true, best: true}
+            - {network: 0.0.0.0/0, next_hop: 203.0.113.2, valid: true, best: true, dampened: false}
           own:
             - {network: 198.51.100.0/24, valid: true, best: true}
         paths: null
@@ -338,6 +348,7 @@ bgp:
           neighbours:
             - {address: 203.0.113.2, remote_as: 64512, shutdown: false}
           networks: [198.51.100.0/24]
+          denials: []
         has_router: true
     namespaces: [bgp-b1f0437]
     log:

@@ -103,6 +103,15 @@ ansible_facts:
             answer_reason: {description: Why collection was incomplete; empty if it was complete., type: str}
             missing: {description: 'IDs of commands that were skipped, could not start or did not finish.', type: list,
               elements: str}
+            broken:
+              description: What a service needs and nobody can use; null if no command met any.
+              type: dict
+              contains:
+                kind: {description: 'A network namespace, a log, or another file or mount point. One of V(namespace),
+                    V(log), V(path).', type: str}
+                name: {description: Its name or path., type: str}
+                service: {description: 'The service that needs it: agent, api, bgp, zookeeper or cassandra.', type: str}
+                error: {description: The system's error message., type: str}
             hostname: {description: The host's own hostname., type: str}
             os_id: {description: 'The operating system, as os-release''s ID: ubuntu, centos, debian, …', type: str}
             os_version: {description: The operating system's version., type: str}
@@ -634,6 +643,8 @@ ansible_facts:
             uptime_s: {description: 'Uptime of the newest agent, in seconds.', type: int}
             starting: {description: 'Whether it began minutes ago, and its logs show that it has not finished starting.',
               type: bool}
+            stopping_s: {description: Seconds since the running agent logged that it shuts down; null if it did not.,
+              type: float}
             watchdog: {description: Whether the watchdog is running., type: bool}
             host_id: {description: The host's UUID in NSDB., type: str}
             version: {description: 'Version of the first installed package among midolman, midonet-cluster and midonet-api.',
@@ -1092,6 +1103,7 @@ ansible_facts:
           answer: complete
           answer_reason: ''
           missing: []
+          broken: null
           hostname: compute1
           os_id: debian
           os_version: '12'

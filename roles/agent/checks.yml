@@ -88,20 +88,20 @@ checks:
     asserts: The agent has finished starting.
     effect: true
     failure: {modes: [agent_start, agent_memory]}
-    groups: [compute, gateway]
     breaks: [tunnels, connections, outside, dhcp, metadata, changes]
-    subjects: facts.agent
+    subjects: fleet.agent_starts
     subject: {kind: host}
+    none_reason: the inventory has no agent host
     skip_when: not running
     skip_reason: no agent is running
-    fails_when: starting and facts.nsdb.zookeeper_sessions < 1
+    fails_when: stage == 'connecting'
     # The rest of a start takes seconds, and an event log that was emptied looks the same.
-    info_when: starting
+    info_when: stage == 'setting_up'
     message:
       fail:
-        - "the agent on {host} is still starting after {uptime_s:duration}: it waits for ZooKeeper at {config.zookeeper_servers}"
+        - "the agent on {host} is still starting after {uptime_s:duration}: it waits for ZooKeeper at {zookeeper_servers}"
         - "the agent on {host} is still starting after {uptime_s:duration}: it waits for ZooKeeper"
-      info: "the agent on {host} is still starting after {uptime_s:duration}: it has reached ZooKeeper, and is setting up its datapath and ports"
+      info: "the agent on {host} is still starting after {uptime_s:duration}: it is setting up its datapath and ports"
     remedy:
       fail: Make ZooKeeper reachable from {host}. The agent then finishes starting by itself; a restart does not help.
       info: Wait a minute and run again. If the agent is still starting, read the end of /var/log/midolman/midolman.log on {host}.
@@ -115,13 +115,34 @@ checks:
                  agent.bindings.port_active, overlay.host.alive, bgp.process, bgp.namespace, bgp.session, bgp.uplink.plugged,
                  agent.metadata.proxy]
         join: same
+        from_warning: true
         because: The agent makes the datapath only after ZooKeeper has answered, and adds its ports and BGP after that.
       - checks: [overlay.tunnel.delivery]
         join: pair
+        from_warning: true
         because: An agent that is still starting handles no tunnel packets.
       - through: [idle_agent]
         from_warning: false
         because: The agent has not finished starting.
+
+  - id: agent.process.stopping
+    label: agents that hang in their shutdown
+    asserts: An agent that has begun to shut down exits.
+    groups: [compute, gateway]
+    subjects: facts.agent
+    subject: {kind: host}
+    skip_when: not running
+    skip_reason: no agent is running
+    # A real one stayed alive in NSDB and went on forwarding. An orderly shutdown takes a second.
+    warns_when: known(stopping_s) and stopping_s > 45
+    message: "the agent on {host} hangs in its shutdown: it gave up {stopping_s:duration} ago after losing ZooKeeper, but is still running"
+    remedy: While ZooKeeper is serving, run `service midolman restart` on {host}, which interrupts the VM traffic that still flows.
+    proof: {run: 'grep -iE "shutting down|exiting" /var/log/midolman/midolman*.log | tail -n 5', output: agent.log, line: 'hutting down|exiting'}
+    explains:
+      - checks: [nsdb.zookeeper.session, overlay.host.alive, agent.packets.processed, agent.bindings.port_active]
+        join: same
+        from_warning: true
+        because: The agent has stopped a part of its services, and is not restarted until it exits.
 
   - id: agent.process.wdog
     label: missing watchdogs
@@ -350,6 +371,12 @@ checks:
     remedy:
       - when: semicolons
         text: Use commas in zookeeper_hosts in /etc/midolman/midolman.conf on {host}. Then restart the agent, which interrupts VM traffic.
+      - when: same_zookeeper_servers and not same_root_key
+        text: Set root_key in /etc/midolman/midolman.conf on {host} to {common_root_key}. Then restart the agent, which interrupts VM traffic.
+      - when: same_zookeeper_servers
+        text: >-
+          List all servers of the ensemble, and no others, in zookeeper_hosts in /etc/midolman/midolman.conf on {host}. Then restart the agent, which
+          interrupts VM traffic.
       - >-
         Set zookeeper_hosts in /etc/midolman/midolman.conf on {host} to {common_zookeeper_servers}. Then restart the agent, which interrupts VM
         traffic.
@@ -421,6 +448,8 @@ checks:
           text: "{host} has MidoNet {version}, but most agents have {common_version}"
         - "{host} has MidoNet {version}, but the API server on {server} has the older {server_version}"
     remedy:
+      - when: same_version
+        text: Upgrade the API server on {server} to {version}.
       - when: not same_release and upgrading
         text: "Finish the upgrade: install {server_version} on the remaining agents, and restart them one at a time. Each restart interrupts VM traffic."
       - >-
@@ -450,9 +479,12 @@ checks:
         - "{interface} on {host} is bound to virtual port {key}, and also to {more_ports}"
       warn: "virtual port {key} is bound to {interface} on {host}, but is also still bound to dead hosts: {also_on_dead}"
       info: "{interface} on {host} is shared by the agent's services and is also bound to {more_ports}"
-    remedy: >-
-      Check first where the VM runs (openstack server show). Then remove the other binding with mm-ctl --unbind-port ID on the wrong host, or with
-      midonet-cli if that host is gone.
+    remedy:
+      - when: len(also_on) == 0 and len(also_on_dead) == 0
+        text: Find out which port {interface} on {host} belongs to, and remove the other binding with mm-ctl --unbind-port ID.
+      - >-
+        Check first where the VM runs (openstack server show). Then remove the other binding with mm-ctl --unbind-port ID on the wrong host, or with
+        midonet-cli if that host is gone.
     proof:
       # `port ID show` prints no binding.
       run: &bindings midonet-cli -e list host | cut -d' ' -f1,2 | sed 's/$/ list binding/' | midonet-cli | grep -e {key} -e {name}
@@ -603,6 +635,8 @@ checks:
         text: >-
           Set agent.openstack.metadata.nova_metadata_url to the address of Nova's metadata API with mn-conf. Then restart the agent on {host}, which
           interrupts VM traffic.
+      - when: nova_result == 'unresolved'
+        text: Make the name in {nova_server} resolve on {host}, or correct agent.openstack.metadata.nova_metadata_url in mn-conf.
       - Check that Nova's metadata API is running at {nova_server} and lets {host} in, or correct agent.openstack.metadata.nova_metadata_url in mn-conf.
     proof: {run: mn-conf get -h local agent.openstack.metadata.nova_metadata_url, output: agent.settings, line: nova_metadata_url}
     needs_network: true

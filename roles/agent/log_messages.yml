@@ -127,7 +127,7 @@ messages:
   # These decide nothing: a check measures the function, or a single guest can provoke them.
   - id: tunnel_peer_unknown
     pattern: Unable to tunnel to peer
-    remedy: Put both hosts into the same tunnel zone (midonet-cli -e list tunnel-zone)
+    remedy: Check that the host which the message names still exists, and shares a tunnel zone with this one (midonet-cli -e list tunnel-zone)
   - id: flow_create_failed
     pattern: [Failed to create datapath flow, Failed to install drop flow, Failed to create flow, error when creating a flow]
     remedy: Check that the openvswitch module supports this release of MidoNet, and read dmesg
@@ -136,7 +136,7 @@ messages:
     remedy: Check that the interface exists and belongs to no other bridge, and that nothing else uses the tunnel's UDP port
   - id: host_id_in_use
     pattern: [Host ID already in use, A different host has ownership, 'Could not acquire ownership: host already in use']
-    remedy: Stop the other agent that uses this host ID, or give the clone a new ID
+    remedy: After a restart, wait a minute for the old session to expire. Otherwise stop the other agent with this host ID, or give the clone a new ID
   - id: chain_missing
     pattern: Ignoring non-existing jump chain
     remedy: Create the chain again, or delete the rule
@@ -145,6 +145,7 @@ messages:
       - Connection timed out for connection string
       - [Ensure path threw exception, ConnectionLoss]
       - [Session 0x0 for server, closing socket connection]
+    refuted_by: zookeeper_connection
     remedy: Make sure ZooKeeper has a quorum and is reachable from this host
   - id: zookeeper_session_lost
     pattern:
@@ -152,6 +153,7 @@ messages:
       - Backend connection is suspended
       - Backend connection is lost
       - KeeperState is Disconnected
+    refuted_by: zookeeper_connection
     remedy: Make sure ZooKeeper has a quorum and is reachable from this host
   - id: zookeeper_session_expired
     pattern:
@@ -169,6 +171,7 @@ messages:
     pattern: MidoNet Agent failed to initialize in
   - id: topology_unreadable
     pattern: Can not access topology information
+    refuted_by: zookeeper_connection
     remedy: Make sure ZooKeeper has a quorum and is reachable from this host
 
   # It is also logged for every packet to a VM that is shut off.

@@ -79,7 +79,20 @@ checks:
       - when: probe_lost
         text: one request to the API on {host} got no answer, but the others did
       - the API on {host} {trouble}
-    remedy: Read the API log on {host} (/var/log/midonet-cluster, or catalina.out before 5.0). If ZooKeeper is down, start it first, then restart the API.
+    remedy:
+      - when: not running
+        text: Start the API server on {host}.
+      - when: not answers and any(one.program in ['cluster', 'tomcat'] and one.age_s < 120 for one in facts.processes)
+        text: The API on {host} has only just started. Run again in two minutes; if it keeps restarting, read its log.
+      - when: http_status == 404
+        text: >-
+          The server answers, but has not deployed the API. Find the reason in the API log on {host} (/var/log/midonet-cluster, or catalina.out before
+          5.0).
+      - when: facts.nsdb.zookeeper_sessions < 1
+        text: >-
+          Read the API log on {host} (/var/log/midonet-cluster, or catalina.out before 5.0). It has no connection to ZooKeeper: restart it once
+          ZooKeeper is serving and reachable.
+      - Read the API log on {host} (/var/log/midonet-cluster, or catalina.out before 5.0).
     proof:
       run: curl -sS -i -m 10 http://localhost:8181/midonet-api/ || curl -sS -i -m 10 http://localhost:8080/midonet-api/
       look_for: no answer, or a status of 500 or more
@@ -175,7 +188,7 @@ checks:
     remedy:
       fail:
         - when: login.blamed == 'identity_service'
-          text: Start Keystone, or correct its address on {host} (`mn-conf get cluster.auth`, or web.xml before 5.0).
+          text: Check that Keystone is running and reachable, and its address on {host} (`mn-conf get cluster.auth`, or web.xml before 5.0).
         - when: login.blamed == 'silence'
           text: Restart Keystone if it does not answer either. Find its address on {host} with `mn-conf get cluster.auth` (web.xml before 5.0).
         - when: login.blamed == 'own_credentials'

@@ -20,6 +20,8 @@ checks:
     info_when: not bound
     message:
       fail:
+        - when: not admin_up or not carrier
+          text: port {address} of router {router} is bound to {interface}, which is down
         - when: bound
           text: port {address} of router {router} is bound to {interface} but inactive (namespace {namespace})
         - when: bound
@@ -29,6 +31,10 @@ checks:
       info: "{host} has no interface bound to a virtual port, so it carries no external traffic"
     remedy:
       fail:
+        - when: not admin_up
+          text: Run `ip link set {interface} up` on {host}.
+        - when: not carrier
+          text: Check the cable and switch port of {interface} on {host}, or the other end if it is a veth pair.
         - when: bound
           text: >-
             Run `mm-ctl --unbind-port {key} && sleep 5 && mm-ctl --bind-port {key} {interface}` on {host}, which interrupts only this
@@ -249,6 +255,8 @@ checks:
         text: >-
           Search the agent log on {host} for bgpd. Up to 2015.06 the agent never restarts the daemon: unbind the uplink's port and bind it again,
           which interrupts its traffic.
+      - when: daemons > 1
+        text: Find the older bgpd of {namespace} on {host} with `pgrep -a bgpd`, and stop it. This interrupts the sessions that it holds.
       - when: by_agent
         text: >-
           Search the agent log on {host} for bgpd or vtysh errors, then restart the agent to reconfigure the daemon. This interrupts its traffic, so
@@ -374,10 +382,7 @@ checks:
     # STALE, DELAY and PROBE are ordinary ageing. The entry also ages out while a prefix limit keeps the daemon from connecting.
     fails_when: neighbour_state in ['failed', 'incomplete'] or (neighbour_state == 'absent' and state not in ['established', 'idle_max_prefixes'])
     message: "{address} does not answer ARP in {namespace}: {neighbour_state}"
-    remedy:
-      - when: by_agent
-        text: "Check the uplink from {host} to router {address}: cable, VLAN and port binding."
-      - "Check the uplink from {host} to router {address}: cable and VLAN."
+    remedy: Check that router {address} is up and has that address, and the VLAN and switches between it and the uplink of {host}.
     unknown_reason: the neighbour table of the namespace was not read
     proof:
       # The table forgets a silent peer, so the ping makes the kernel ask. Its reply would go to the virtual router.
@@ -427,6 +432,12 @@ checks:
         text: >-
           Ask the operator of {refused_as_peers} which AS numbers that router uses and expects. Correct them there, or in MidoNet's API, from which
           the agent on {host} configures the daemon.
+      - when: by_agent and numbers_told and local_as != nsdb_as
+        text: >-
+          If NSDB is right, run `mm-ctl --unbind-port {uplink_port} && sleep 5 && mm-ctl --bind-port {uplink_port} {uplink}` on {host}, so that the
+          agent configures the daemon again. This interrupts the traffic through {uplink}. Otherwise correct the router's AS number in the API.
+      - when: len(unknown_peers) > 0 and len(other_as_peers) == 0 and configured_as == local_as
+        text: Check that {unknown_peers} has an AS number and is activated for IPv4 ('show running-config' in {namespace} on {host}).
       - when: by_agent
         text: Correct the AS number of the router or its peer in the API. The agent on {host} configures the daemon from there.
       - Correct the AS number on {host} (router bgp, neighbor … remote-as) or on its peer.
@@ -566,24 +577,34 @@ checks:
     skip_reason: the session is not established
     # Without an agent, no peer has to send prefixes, and a full table is welcome.
     fails_when: >-
-      by_agent and (prefixes_received >= limit('bgp_prefixes_fail') or (prefixes_received == 0 and known(policy_blocked) and policy_blocked))
+      by_agent and (prefixes_received >= limit('bgp_prefixes_fail') or (prefixes_received == 0 and known(policy_blocked) and policy_blocked and not
+      fleet.outside.has_static_default))
     warns_when: >-
-      (by_agent and (prefixes_received < limit('bgp_prefixes_least') or prefixes_received >= limit('bgp_prefixes_warn')))
-      or (not by_agent and policy_blocked)
+      (by_agent and prefixes_received < limit('bgp_prefixes_least') and not fleet.outside.has_static_default) or (by_agent and prefixes_received >=
+      limit('bgp_prefixes_warn')) or (not by_agent and policy_blocked and prefixes_received == 0)
     fails_when_all:
-      and: by_agent and prefixes_received == 0 and fleet.outside.sees_all_uplinks and not fleet.outside.has_static_default
+      and: by_agent and prefixes_received == 0 and fleet.outside.sees_all_uplinks
       means: no BGP session brings a route, so nothing leaves the cloud
-    info_when: not by_agent and prefixes_received < limit('bgp_prefixes_least')
+    info_when: prefixes_received < limit('bgp_prefixes_least')
     message:
       - when: policy_blocked
         text: "{prefixes_received} prefixes were received from {address}, because the session has no route policy (RFC 8212)"
+      - when: prefixes_received == 0
+        text: 0 prefixes were accepted from {address}, and the inbound {inbound_filter} denies the default route
       - "{prefixes_received} prefixes were received from {address}"
     remedy:
-      fail: Check what router {address} (AS {remote_as}) announces to {host}. The agent accepts at most {limit('bgp_prefixes_fail')} routes per peer.
-      warn:
+      fail: &prefixes
+        - when: prefixes_received >= limit('bgp_prefixes_warn')
+          text: >-
+            Have router {address} (AS {remote_as}) announce fewer routes to {host}. The agent accepts at most {limit('bgp_prefixes_fail')} routes per
+            peer.
         - when: policy_blocked
-          text: Give neighbour {address} (AS {remote_as}) inbound and outbound route maps on {host}, or set no bgp ebgp-requires-policy.
+          text: >-
+            Give the neighbours on {host} inbound and outbound route maps, or set 'no bgp ebgp-requires-policy'. Then enter 'clear ip
+            bgp * soft' in vtysh: the setting alone changes nothing on a session that is up.
+        - Permit the routes of {address} in {inbound_filter} in {namespace} on {host}. A filter that is not defined denies everything.
         - Check what router {address} (AS {remote_as}) announces to {host}.
+      warn: *prefixes
     proof:
       run: ip netns exec {namespace} vtysh -c "show ip bgp summary" | cat
       look_for: the number of prefixes from {name}
@@ -591,6 +612,10 @@ checks:
     group_by: key
     picture: bgp_prefixes
     explains:
+      - checks: [bgp.routes.advertised]
+        join: same
+        because: Without a policy, routes pass in neither direction.
+        when: [{cause: policy_blocked, in: [true]}, {effect: outward.stage, in: [has_policy]}]
       - checks: [bgp.routes.default]
         join: peer
         because: The default route is among the prefixes that the peer does not announce.
@@ -613,25 +638,55 @@ checks:
       and: fleet.outside.sees_all_uplinks
       means: no gateway announces all of its networks
     message:
-      - when: filters_all
+      - when: outward.stage == 'valid'
+        text: >-
+          {namespace} does not announce {missing_networks}: it is configured, but not valid, because the routing table has no such route
+          (import-check)
+      - when: outward.stage == 'chosen'
+        text: "{namespace} does not announce {missing_networks}: it is valid, but the daemon prefers another path to it"
+      - when: outward.stage == 'has_policy'
+        text: "{namespace} does not announce {missing_networks}: its sessions have no outbound policy (RFC 8212)"
+      - when: outward.stage == 'permitted'
+        text: "{namespace} does not announce {missing_networks}: the outbound {outward.detail} denies it"
+      - when: outward.stage == 'permitted'
         text: "{namespace} does not announce {missing_networks}: its outbound filter lets nothing through"
+      - when: outward.stage == 'sent'
+        text: "{namespace} does not announce {missing_networks}: it is the best path, but the daemon sends no prefix to any peer"
       - when: wanted_from == 'nsdb'
         text: "{namespace} does not announce {missing_networks}, which NSDB lists"
       - when: wanted_from == 'gateways'
         text: "{namespace} does not announce {missing_networks}, unlike the other gateways in its AS"
       - "{namespace} does not announce {missing_networks}, which its configuration lists"
     remedy:
-      - when: filters_all
-        text: Permit {missing_networks} in the outbound prefix list or route map on {host} ('show running-config').
-      - when: by_agent
+      - when: outward.stage == 'valid' and by_agent
+        text: Set 'no bgp network import-check' under 'router bgp {local_as}' in {namespace} on {host}, and in the daemon's startup file.
+      - when: outward.stage == 'valid'
+        text: Restore the route to {missing_networks} in {namespace} on {host}, or set 'no bgp network import-check' to announce it without one.
+      - when: outward.stage == 'chosen'
+        text: Find out who else announces {missing_networks} ('show ip bgp' in {namespace} on {host}). Filter that path, or lower its weight.
+      - when: outward.stage == 'has_policy'
         text: >-
-          Compare the router's networks (midonet-cli> router … list bgp-network) with 'show running-config' in {namespace} on {host}. Restarting the
-          agent rewrites that configuration, and interrupts its traffic.
-      - Check that a route to the network exists (show ip route), and review 'show running-config' for {namespace} on {host}.
+          Give the neighbours in {namespace} on {host} inbound and outbound route maps, or set 'no bgp ebgp-requires-policy'. Then enter 'clear ip bgp
+          * soft' in vtysh: the setting alone changes nothing on a session that is up.
+      - when: outward.stage == 'permitted'
+        text: Permit {missing_networks} in {outward.detail} in {namespace} on {host}. A filter that is not defined denies everything.
+      - when: outward.stage == 'permitted'
+        text: Permit {missing_networks} in the outbound prefix list or route map on {host} ('show running-config').
+      - when: outward.stage == 'sent'
+        text: Enter 'clear ip bgp * soft' in vtysh in {namespace} on {host}. If nothing is sent then, look for a no-export community or an update delay.
+      - when: outward.stage == 'configured' and by_agent
+        text: >-
+          The daemon's configuration lacks the network. Run `mm-ctl --unbind-port {uplink_port} && sleep 5 && mm-ctl --bind-port {uplink_port}
+          {uplink}` on {host}, so that the agent configures it again. This interrupts the traffic through {uplink}.
+      - when: outward.stage == 'configured'
+        text: The daemon's configuration lacks the network. Restarting the agent on {host} rewrites it, and interrupts its traffic.
+      - >-
+        The network is missing from the BGP table of {namespace} on {host}. Look for a route map on its network statement, or for 'bgp network
+        import-check' without a route to it ('show running-config').
     unknown_reason: the BGP table was only partly read, or neither NSDB nor another gateway shows what should be announced
     proof:
       run: ip netns exec {name} vtysh -c "show ip bgp" | cat
-      look_for: no line for {missing_networks}
+      look_for: no line with *> and weight 32768 for {missing_networks}, unless a filter holds it back
       output: bgp.routes
     explains:
       - checks: [bgp.uplink.replies]
@@ -644,7 +699,7 @@ checks:
 
   - id: bgp.routes.default
     label: default routes not learned
-    asserts: The daemon has learned a default route.
+    asserts: The daemon has learned a default route, unless a static one leads out.
     effect: true
     guide: [G39]
     needed_for: [outside]
@@ -654,16 +709,36 @@ checks:
     where: by_agent
     skip_when: daemons < 1 or established < 1
     skip_reason: no BGP daemon is running, or it has no established session
-    warns_when: not has_default and limit('bgp_default_route_wanted')
+    warns_when: not has_default and limit('bgp_default_route_wanted') and not fleet.outside.has_static_default
     fails_when_all:
-      and: fleet.outside.sees_all_uplinks and not fleet.outside.has_static_default
+      and: fleet.outside.sees_all_uplinks
       means: no gateway has a default route, so VMs cannot reach the Internet
-    message: "the daemon in {namespace} has no default route (established sessions: {established})"
-    remedy: Have the peers of {host} announce a default route. If VMs should only reach the announced networks, set bgp_default_route_wanted to false.
+    message:
+      - when: inward.stage == 'permitted'
+        text: "the daemon in {namespace} has no default route: the inbound {inward.detail} denies it"
+      - when: inward.stage == 'steady'
+        text: "the daemon in {namespace} has no default route: the one via {inward.detail} keeps flapping, and is dampened"
+      - when: inward.stage == 'valid'
+        text: "the daemon in {namespace} receives a default route, but it is invalid: its next hop {inward.detail} is unreachable"
+      - when: inward.stage == 'chosen'
+        text: the daemon in {namespace} receives a valid default route, but does not select it
+      - "the daemon in {namespace} has no default route (established sessions: {established})"
+    remedy:
+      - when: inward.stage == 'permitted'
+        text: Permit 0.0.0.0/0 in {inward.detail} in {namespace} on {host}. A filter that is not defined denies everything.
+      - when: inward.stage == 'steady'
+        text: Ask the operator of {inward.detail} why the route flaps. Once it is steady, enter 'clear ip bgp dampening' in vtysh on {host}.
+      - when: inward.stage == 'valid'
+        text: >-
+          Have the peer send its own address on the uplink as the next hop (next-hop-self). If {inward.detail} is that address, check that zebra is
+          running in {namespace} on {host} and knows the uplink's subnet ('show ip nht').
+      - when: inward.stage != 'in_table'
+        text: See 'show ip bgp 0.0.0.0/0' in {namespace} on {host} for why the path is not selected.
+      - Have the peers of {host} announce a default route. If VMs should only reach the announced networks, set bgp_default_route_wanted to false.
     unknown_reason: the BGP table was not read
     proof:
       run: ip netns exec {name} vtysh -c "show ip bgp" | cat
-      look_for: no line for 0.0.0.0
+      look_for: no line with *> for 0.0.0.0
       output: bgp.routes
     explains:
       - checks: [connectivity.gateway.outside]

@@ -23,7 +23,7 @@ checks:
         text: >-
           Raise MAX_HEAP_SIZE in cassandra-env.sh on {host}, move the *.hprof file out of /var/lib/cassandra or /var/log/cassandra, then run
           `service cassandra start`.
-      - Check free disk space and the end of /var/log/cassandra/system.log on {host}, then run `service cassandra start`.
+      - Read the end of /var/log/cassandra/system.log on {host}, then run `service cassandra start`.
     proof: {run: 'pgrep -a -f "[C]assandraDaemon" || echo stopped', output: agent.processes}
     conclusive: true
     seen_directly: true
@@ -54,7 +54,10 @@ checks:
     skip_reason: the server is running with a configuration from another location
     fails_when: not exists
     message: "{host} has no {name} in /etc/cassandra or /etc/cassandra/conf"
-    remedy: Restore {name} on {host} from another node, set this node's listen_address and rpc_address, then start Cassandra.
+    remedy:
+      - when: not any(one.service == 'cassandra' for one in facts.files.found)
+        text: "{host} has no log of Cassandra either. Install it with the {name} of another server, or take {host} out of the cassandra group."
+      - Restore {name} on {host} from another node, set this node's listen_address and rpc_address, then start Cassandra.
     unknown_reason: a configuration directory is not readable
     proof:
       run: ls -l {name}
@@ -86,9 +89,18 @@ checks:
       - when: not native_answers
         text: Cassandra on {host} does not answer on its CQL port
       - nodetool reports that Cassandra on {host} does not serve CQL
-    remedy: >-
-      Check in system.log on {host} whether it is still starting. If not, run `nodetool enablebinary` and set start_native_transport to true in
-      cassandra.yaml.
+    remedy:
+      - when: not running
+        text: Start Cassandra on {host}.
+      - when: probe_lost
+        text: Run again. If it recurs, look for long garbage collections in system.log on {host}.
+      - when: not config.start_native_transport
+        text: Run `nodetool enablebinary` on {host}, and set start_native_transport to true in cassandra.yaml.
+      - when: any(one.program in ['cassandra'] and one.age_s < 120 for one in facts.processes)
+        text: Cassandra on {host} has only just started. Run again in two minutes; if it keeps restarting, read system.log.
+      - when: native_transport
+        text: CQL is enabled on {host}. Compare rpc_address and native_transport_port with `ss -ltn`, and look for long pauses in system.log.
+      - Find in system.log on {host} why CQL was stopped or has not started. If the node is otherwise well, run `nodetool enablebinary`.
     proof:
       run: ss -ltn sport = :9042
       look_for: no listener
@@ -138,7 +150,15 @@ checks:
         text: Run `nodetool resetlocalschema` on {address} to fetch the schema from the other nodes. This deletes the node's own copy of it.
       - when: missing_views > 0 and down_views < 1
         text: List the same seeds in cassandra.yaml on all nodes, then restart {address}.
-      - Start or repair {address}. If only some nodes see it as down, check port 7000 between them.
+      - when: down_views < 1
+        text: Wait until {address} has finished; `nodetool netstats` there shows whether its data is still moving.
+      - when: running
+        text: >-
+          Cassandra is running on {host}, but its gossip does not reach {down_for}. Check `nodetool info` there (Gossip active), port 7000 between
+          them, and the logs at both ends.
+      - when: not running
+        text: Start Cassandra on {host}.
+      - Check whether {address} is up. If it is gone for good, take it out of the ring (nodetool removenode).
     proof: {run: nodetool status, output: cassandra.nodetool_status, line: '^(D.|U[^N]) +{name}'}
     per_path: true
     shows_partition: {rank: 6}
@@ -200,9 +220,12 @@ checks:
         - cassandra.yaml on {host} has listen_address {listen_address} and rpc_address {rpc_address}, so other hosts cannot reach it
       warn: none of the seeds on {host} ({seeds}) is a Cassandra server in the inventory
     remedy:
-      fail: >-
-        In cassandra.yaml on {host}, use the same cluster_name as the other nodes, and set listen_address and rpc_address to the host's underlay
-        address. Then restart Cassandra.
+      fail:
+        - when: not same_cluster
+          text: Set cluster_name to {common_cluster_name} in cassandra.yaml on {host}, then restart Cassandra.
+        - when: not listens_on_own
+          text: Set listen_address in cassandra.yaml on {host} to the host's underlay address, then restart Cassandra.
+        - Set rpc_address in cassandra.yaml on {host} to the host's underlay address, then restart Cassandra.
       warn: Give {host} the same seeds as the other nodes, then restart Cassandra.
     unknown_reason: cluster_name and seeds were not found in cassandra.yaml
     proof:

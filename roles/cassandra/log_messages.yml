@@ -27,6 +27,12 @@ messages:
     pattern: is now DOWN
   - id: cassandra_cluster_name
     pattern: ClusterName mismatch
+    refuses: peer
+    remedy: Restart the refused node with the same cluster_name in cassandra.yaml as the others
+  - id: cassandra_partitioner
+    pattern: Partitioner mismatch
+    refuses: peer
+    remedy: Rebuild the refused node with the same partitioner in cassandra.yaml as the others
   - regex: already exists, cancelling join
     remedy: Start the node with -Dcassandra.replace_address=ITS_ADDRESS, or remove its predecessor from the ring first (nodetool removenode)
   - regex: Saved cluster name
@@ -36,7 +42,7 @@ messages:
   - id: cassandra_seeds_unreachable
     pattern: Unable to gossip with any
     regex: Unable to gossip with any
-    remedy: Start a seed node and make sure its port 7000 is reachable
+    remedy: Make sure that this node reaches a running seed on port 7000, and has the seed's cluster_name and encryption settings
   - regex: CommitLogRe(?:play|ad)Exception
     remedy: Move the broken segment out of the commit log directory, which loses its writes, and repair the node once it is up
   - id: cassandra_corrupt_table

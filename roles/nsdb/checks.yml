@@ -18,14 +18,18 @@ checks:
     remedy: &unconnected
       - when: result == 'refused' and tls_only
         text: The server on {peer} accepts only TLS. Give it a clientPort in zoo.cfg, or take it out of zookeeper_hosts on {host}.
+      - when: listens_at != ''
+        text: The server on {peer} listens on {listens_at}, not on {server}. Check its listen address and port against its clients' server list.
       - when: result == 'refused' and accepts_others
         text: Other hosts can connect, so look for a firewall rule that rejects connections from {host} to {server if peer == '' else peer}.
+      - when: listens_at == ''
+        text: The server listens on {server}, so look for a firewall rule that rejects connections from {host} to {peer}.
       - when: result == 'refused' and serves_itself
         text: >-
           The server on {server if peer == '' else peer} only accepts local connections. Check its listen address (`ss -ltn`) and look for a firewall
           rule that rejects {host}.
       - when: result == 'refused'
-        text: Nothing is listening on {server if peer == '' else peer}, so start the server there.
+        text: Nothing is listening on {server if peer == '' else peer}. Check the address and port, and start the server there if it is stopped.
       - when: cut_off and serves_itself
         text: The server on {peer} answers locally, but no client reaches it. Check the firewalls and switch ACLs in front of {server}, and its routes.
       - when: result == 'unresolved'
@@ -77,7 +81,7 @@ checks:
       - when: facts.agent.starting
         text: the agent on {host} is still starting, and waits for its first session with ZooKeeper
       - no process on {host} is connected to ZooKeeper
-    remedy: If the process is running and the servers accept connections, search its log for session errors and check the quorum.
+    remedy: Search the log of the agent or API on {host} for session errors, and the ZooKeeper logs for the address of {host}.
     proof:
       run: ss -tn state established dport = :2181
       look_for: no connection

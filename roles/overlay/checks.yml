@@ -194,7 +194,7 @@ checks:
         text: >-
           Compare the host ID of {host} with `midonet-cli -e list host`. Restore the old host ID file, or let the agent register and add the new host
           to the tunnel zone.
-      - Check that the agent on {host} is running, has finished starting and can reach ZooKeeper (/var/log/midolman/midolman.log).
+      - Search /var/log/midolman/midolman.log on {host} for its ZooKeeper session and host ID. A restart registers the agent again, and interrupts VM traffic.
     unknown_reason: the host's ID in NSDB is unknown
     proof:
       run: midonet-cli -e host {key} show
@@ -265,7 +265,10 @@ checks:
     none_reason: the inventory has no agent host
     fails_when: not present
     message: "the datapath of {host} has no port {name}, which carries {zone_type} tunnels"
-    remedy: Search the agent log on {host} for {name}. The usual reasons are another program on UDP port 6677 or a missing kernel module.
+    remedy:
+      - when: zone_type == 'gre'
+        text: Search the agent log on {host} for {name}. The usual reasons are another GRE device or a missing kernel module (vport_gre).
+      - Search the agent log on {host} for {name}. The usual reasons are another program on UDP port 6677 or a missing kernel module.
     proof:
       run: mm-dpctl datapath --show midonet
       run_legacy: mm-dpctl --show-dp midonet
@@ -433,9 +436,14 @@ checks:
       - when: overlay_udp_port == vtep_udp_port
         text: the agent uses UDP port {overlay_udp_port} for both tunnels and hardware VTEPs; most agents use {common_overlay_udp_port} for tunnels
       - the agent uses UDP port {overlay_udp_port} for tunnels, but most others use {common_overlay_udp_port}
-    remedy: >-
-      Remove the override of agent.datapath.vxlan_overlay_udp_port for {host} (mn-conf unset, or midolman.conf). Then restart its agent, which
-      interrupts VM traffic.
+    remedy:
+      - when: overlay_udp_port == common_overlay_udp_port
+        text: >-
+          Give agent.datapath.vxlan_vtep_udp_port another port than {overlay_udp_port} for {host} in mn-conf. Then restart its agent, which interrupts
+          VM traffic.
+      - >-
+        Remove the override of agent.datapath.vxlan_overlay_udp_port for {host} (mn-conf unset, or midolman.conf). Then restart its agent, which
+        interrupts VM traffic.
     proof:
       run: mn-conf get -h local agent.datapath.vxlan_overlay_udp_port
       look_for: another port than on the other agents

@@ -82,13 +82,21 @@ checks:
     subjects: fleet.expected_agents
     subject: {kind: host, key: group}
     none_reason: the inventory has no compute or gateway hosts
+    fails_when: stranded_taps > 0
     unknown_when: not found and others > 0
     info_when: not found and others == 0
     message:
+      fail: "no MidoNet agent is installed on {host}, although its VMs have MidoNet ports"
       unknown: "{host} has no MidoNet agent, unlike {others} of the other {group} hosts"
       info: "{host} has no MidoNet agent: MidoNet was not checked there"
     remedy:
+      fail: Install midolman on {host}, in the version that the other hosts have, then start it.
       unknown: Install the agent on {host}, or remove the host from the {group} group.
+    proof: {run: dpkg -l midolman || rpm -q midolman, output: agent.packages}
+    explains:
+      - checks: [overlay.tunnel.delivery, overlay.tunnel.destination, agent.bindings.port_active]
+        join: pair
+        because: Without an agent, no port of the host works.
 
   - id: meta.inventory.matches
     label: agents outside the inventory

@@ -15,7 +15,10 @@ checks:
     skip_reason: an interface that is administratively down shows no carrier
     fails_when: not carrier
     message: "{name} has no carrier; it is used for {used_for:words}"
-    remedy: Check the cable, transceiver and switch port of {name} on {host}.
+    remedy:
+      - when: kind in ['bond', 'team', 'bridge', 'vlan']
+        text: Check the interfaces below {name} on {host}, and their cables and switch ports.
+      - Check the cable, transceiver and switch port of {name} on {host}.
     proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
     conclusive: true
     ruled_out_by: [underlay.link.oper_up]
@@ -64,7 +67,10 @@ checks:
     # UNKNOWN is what drivers without link detection say; DOWN, LOWERLAYERDOWN, DORMANT and NOTPRESENT mean what they say.
     fails_when: oper_state in ['down', 'lowerlayerdown', 'dormant', 'notpresent', 'testing']
     message: "{name} is in state {oper_state}; it is used for {used_for:words}"
-    remedy: Check the carrier of {name} on {host}. If it is a VLAN or a bond, check the underlying interfaces too.
+    remedy:
+      - when: oper_state == 'dormant'
+        text: "{name} on {host} has a link, but waits to be let in. Check its 802.1X login, or the program that manages it."
+      - Check the carrier of {name} on {host}. If it is a VLAN or a bond, check the underlying interfaces too.
     proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
     explains:
       # Seen in the lab.
@@ -546,7 +552,10 @@ checks:
       - when: not address_on_host
         text: zone {zone_name} sends tunnel traffic for {host} to {address}, but the host does not have that address
       - zone {zone_name} sends tunnel traffic for {host} to {address}, which is on an interface that is down
-    remedy: Add {address} to the tunnel interface of {host}, or correct the host's address in tunnel zone {zone_name}.
+    remedy:
+      - when: address_on_host
+        text: Run `ip link set {link} up` on {host}.
+      - Add {address} to the tunnel interface of {host}, or correct the host's address in tunnel zone {zone_name}.
     proof: {run: ip addr show, output: topology.nsdb, section: TunnelZone$, line: '{name}'}
     explains:
       - checks: [overlay.tunnel.errors, overlay.tunnel.dropped]
@@ -704,6 +713,8 @@ checks:
         - the route to {address} ({purpose:words}) is of type {type}
       warn: the route to {address} ({purpose:words}) uses {link}, but the tunnel address is on {tunnel_link}
     remedy:
+      - when: linkdown
+        text: The route exists, but {link} on {host} has no carrier. Restore that link, or route {address} over another.
       - when: is_host_route and type in ['blackhole', 'unreachable', 'prohibit']
         text: Unless it was added on purpose, run `ip route del {type} {address}/32` on {host}. This deletes the route to that one address.
       - when: not found
@@ -1764,6 +1775,8 @@ checks:
         text: >-
           Compare the time sources of {host} with a clock you trust, then fix or remove the wrong one. With two sources there is no majority: use at
           least three.
+      - when: any(one.answered > 0 for one in sources)
+        text: The time servers of {host} answer. Check that they are synchronised themselves, and read the log of {daemon} for why it selects none.
       - Check the time servers configured on {host}, and that it can reach them on UDP port 123.
     unknown_reason: no time daemon reported whether the clock is synchronised
     proof:
@@ -1814,7 +1827,9 @@ checks:
       - when: ahead
         text: the clock is {apart_s:.2f} s ahead of the fleet's median (±{error_s:.2f} s)
       - the clock is {apart_s:.2f} s behind the fleet's median (±{error_s:.2f} s)
-    remedy: Give {host} the same time sources as the other hosts, then step its clock. A large step can expire ZooKeeper sessions, so do one host at a time.
+    remedy: >-
+      Compare the time sources of {host} with those of the other hosts, then step its clock. A large step can expire ZooKeeper sessions, so do one
+      host at a time.
     unknown_reason: there is no other clock to compare with
     proof:
       run: date -u
@@ -1896,6 +1911,52 @@ checks:
         from_warning: false
         because: A stopped agent serves no port.
 
+  - id: underlay.resource.usable
+    label: broken files and namespaces
+    asserts: The namespaces, files and file systems of the services can be used.
+    subjects: facts.host
+    subject: {kind: host}
+    unknown_when: answer in ['not_reached', 'failed']
+    fails_when: known(broken) and broken.kind != 'log'
+    warns_when: known(broken) and broken.kind == 'log'
+    keeps: [broken.service]
+    message:
+      - when: not known(broken)
+        text: "{answer_reason}"
+      - when: broken.kind == 'namespace'
+        text: "the namespace {broken.name} is listed on {host}, but cannot be entered: {broken.error}"
+      - "{broken.name} exists on {host}, but cannot be read: {broken.error}"
+    remedy:
+      - when: broken.kind == 'namespace'
+        text: >-
+          Only its file is left. Run `ip netns delete {broken.name}` on {host}, which deletes that file. If the agent does not create the namespace again,
+          restart it, which interrupts its traffic.
+      - when: broken.error == 'Too many levels of symbolic links'
+        text: Correct the symbolic link at {broken.name} on {host}.
+      - Read `dmesg -T` on {host}, and repair or remount the file system that holds {broken.name}.
+    proof: {module: midonet_facts -a gather_subset=host}
+    explains:
+      - checks: [bgp.namespace, bgp.process, bgp.ns.link, bgp.redundancy]
+        join: server
+        because: The BGP daemon cannot start without it.
+        when: [{cause: broken.service, in: [bgp]}, {cause: status, in: [fail]}]
+      - checks: [agent.config.files, agent.process.midolman, agent.process.uptime]
+        join: same
+        because: The service cannot use its files.
+        when: [{cause: broken.service, in: [agent]}]
+      - checks: [api.config.files, api.process]
+        join: same
+        because: The service cannot use its files.
+        when: [{cause: broken.service, in: [api]}]
+      - checks: [zookeeper.config.files, zookeeper.process, zookeeper.ruok, zookeeper.mode]
+        join: same
+        because: The service cannot use its files.
+        when: [{cause: broken.service, in: [zookeeper]}]
+      - checks: [cassandra.config.files, cassandra.process, cassandra.native_port]
+        join: same
+        because: The service cannot use its files.
+        when: [{cause: broken.service, in: [cassandra]}]
+
   - id: underlay.resource.disk
     label: full disks
     asserts: File systems that services write to have free space and inodes.
@@ -1909,7 +1970,10 @@ checks:
       - when: inodes_used_ratio > used_ratio
         text: "{mount} has used {inodes_used_ratio:.0%} of its inodes; it holds {used_for:words}"
       - "{mount} is {used_ratio:.0%} full; it holds {used_for:words}"
-    remedy: Free up or extend {mount} on {host}, starting with old logs. `du -xh --max-depth 2 {mount}` shows what uses the space.
+    remedy:
+      - when: inodes_used_ratio > used_ratio
+        text: Remove small files from {mount} on {host}. `du -x --inodes --max-depth 3 {mount} | sort -n | tail` shows where they are.
+      - Free up or extend {mount} on {host}, starting with old logs. `du -xh --max-depth 2 {mount}` shows what uses the space.
     proof: {run: 'df -h {name}; df -i {name}', output: underlay.filesystems, line: '\b([5-9]\d|100)% +{name}$'}
     conclusive: true
     explains:
@@ -1962,7 +2026,10 @@ checks:
       - when: services_swapped_bytes > 0
         text: MidoNet's services have {services_swapped_bytes / 1048576:.0f} MB in swap, and {available_ratio:.0%} of the memory is available
       - only {available_bytes / 1048576:.0f} MB of memory ({available_ratio:.0%}) is available
-    remedy: Free memory on {host} (`ps aux --sort=-rss`), for example by moving VMs away. Then restart the services that were swapped out.
+    remedy:
+      - when: services_swapped_bytes == 0
+        text: Free memory on {host} (`ps aux --sort=-rss`), for example by moving VMs away.
+      - Free memory on {host} (`ps aux --sort=-rss`), for example by moving VMs away. Then restart the services that were swapped out.
     proof: {run: vmstat 1 3}
     circumstantial: true
     explains:

@@ -15,7 +15,7 @@ checks:
     fails_when: not running
     log: zookeeper
     message: ZooKeeper is not running on {host}
-    remedy: Check free disk space and the end of the ZooKeeper log on {host}, then run `service zookeeper start`.
+    remedy: Read the end of the ZooKeeper log on {host}, then run `service zookeeper start`.
     proof: {output: agent.processes, run: 'pgrep -a -f "[Q]uorumPeerMain" || echo stopped'}
     conclusive: true
     seen_directly: true
@@ -49,7 +49,10 @@ checks:
     skip_reason: the server is running with a configuration from another location
     fails_when: not exists
     message: "{host} has no {name} in /etc/zookeeper/conf, /etc/zookeeper or /opt/zookeeper/conf"
-    remedy: Restore {name} on {host} from another server, check the myid file in its dataDir, then start ZooKeeper.
+    remedy:
+      - when: not any(one.service == 'zookeeper' for one in facts.files.found)
+        text: "{host} has no log of ZooKeeper either. Install it with the {name} of another server, or take {host} out of the zookeeper group."
+      - Restore {name} on {host} from another server, check the myid file in its dataDir, then start ZooKeeper.
     unknown_reason: a configuration directory is not readable
     proof:
       run: ls -l {name}
@@ -128,7 +131,14 @@ checks:
       - when: mode == 'standalone'
         text: ZooKeeper runs standalone, although the ensemble has {fleet.ensemble.voters} voters
       - ZooKeeper is not serving requests
-    remedy: If other servers are serving, compare zoo.cfg and myid on {host} with theirs and check ports 2888 and 3888. If none is, restore the quorum first.
+    remedy:
+      - when: mode == 'standalone'
+        text: Restart ZooKeeper on {host} with the same server lines in zoo.cfg as the others. Changes that only this server has are lost.
+      - when: fleet.ensemble.has_quorum
+        text: >-
+          The other servers have a quorum. Read the ZooKeeper logs on {host} and on the leader for why it does not join, and check the leader's port
+          2888.
+      - "Restore the quorum first: the ZooKeeper log on {host} shows which servers it misses."
     proof:
       run: echo srvr | nc -w 3 localhost 2181
       look_for: 'no line Mode: leader or Mode: follower'
@@ -348,6 +358,8 @@ checks:
       fail:
         - when: loopback != ''
           text: In /etc/hosts on {host}, replace {loopback} with the address that the other servers use for it. Then restart ZooKeeper there.
+        - when: same_list
+          text: Set myid on {host} to the number of its own server line in zoo.cfg, then restart ZooKeeper there.
         - >-
           Make the server lines in zoo.cfg on {host} match the others and set myid to its own line's number. Restart one server at a time. With
           reconfigEnabled=true, use reconfig in zkCli.sh instead: ZooKeeper overwrites edits to the file.
@@ -388,9 +400,12 @@ checks:
     log: zookeeper
     warns_when: closed_count > 0
     message: "{closed_for} cannot connect to the election port of {host} ({results}), but can reach other servers"
-    remedy: >-
-      If connections time out, allow TCP 2888 and 3888 to {host} from the other servers and check the route. If they are refused, compare the ports in
-      zoo.cfg and restart ZooKeeper on {host}.
+    remedy:
+      - when: "'refused' not in results"
+        text: Allow TCP 2888 and 3888 to {host} from {closed_for}, and check the route.
+      - >-
+        See with `ss -ltn` whether {host} listens on the election port in zoo.cfg. If it does, look for a firewall rule that rejects {closed_for}. If
+        not, restart ZooKeeper there.
     needs_network: true
     per_path: true
     shows_partition: {rank: 5}

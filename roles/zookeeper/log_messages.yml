@@ -21,6 +21,12 @@ messages:
     routine: true
   - id: zookeeper_session_refused
     pattern: Refusing session request for client
+    refuses: client
+    remedy: Restart the refused client, which has seen newer data than this server has. For an agent, this interrupts VM traffic
+  - id: zookeeper_unknown_member
+    pattern: [Invalid server id, from a server with our own ID]
+    refuses: peer
+    remedy: Give the refused server a myid of its own that every zoo.cfg lists, and restart the servers that you changed one at a time
   - id: zookeeper_authentication_required
     pattern: does not match with any of the expected authentication scheme
     routine: true
@@ -40,6 +46,7 @@ messages:
   - id: zookeeper_bad_config
     pattern: Invalid config, exiting abnormally
   - regex: Backend connection is lost|timed out for connection string|Session 0x\w+ for server
+    refuted_by: zookeeper_connection
     remedy: Make sure ZooKeeper has a quorum and is reachable from this host
   - regex: No snapshot found
     remedy: >-

@@ -20,8 +20,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers 
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction import free_text
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import waiting
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.log_meanings import known_messages
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.log_messages import MEASUREMENTS
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.log_meanings import MEASUREMENTS, known_messages
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report import recheck
 from simulator import generate, write

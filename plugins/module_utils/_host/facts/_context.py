@@ -97,6 +97,11 @@ class Evidence:
         """Sorted IDs of the commands that were skipped, could not start or did not finish."""
         return sorted({command_id for (command_id, _round), output in self._outputs.items() if _was_not_obtained(output)})
 
+    def error_lines(self) -> list[tuple[str, str]]:
+        """Each line on the standard error of any command, after that command's ID."""
+        errors = sorted((command_id, output.stderr) for (command_id, _round), output in self._outputs.items() if output.stderr)
+        return [(command_id, line) for command_id, stderr in errors for line in stderr.splitlines()]
+
     # Raw output
 
     def output(self, command_id: str, round_number: int = 1) -> Output | None:

@@ -127,6 +127,7 @@ class Agent(TypedDict):
     pid: Annotated[int | None, "PID of the newest agent."]
     uptime_s: Annotated[int | None, "Uptime of the newest agent, in seconds."]
     starting: Annotated[bool | None, "It began minutes ago, and its logs show that it has not finished starting."]
+    stopping_s: Annotated[float | None, "Seconds since the running agent logged that it shuts down; null if it did not."]
     watchdog: Annotated[bool | None, "The watchdog is running."]
     host_id: Annotated[str | None, "The host's UUID in NSDB."]
     version: Annotated[str | None, "Version of the first installed package among midolman, midonet-cluster and midonet-api."]
@@ -225,6 +226,7 @@ _SAME_RESTART_S = 60
 _LONGEST_START_S = 300
 # ZooKeeper's client logs this every few seconds until it has had its first session.
 _NEVER_CONNECTED = "Session 0x0 for server"
+_SHUTS_DOWN = re.compile(r"Shutting down the agent|KeeperState is Expired|have been disconnected for .* so exiting")
 _LONGEST_RETRY_S = 30
 _COLLECTION_LAG_S = 5  # between reading the list of processes and the log
 # 143 is the SIGTERM of an orderly stop.
@@ -257,6 +259,7 @@ def build(evidence: Evidence) -> Agent:
         pid=processes.pid,
         uptime_s=processes.uptime_s,
         starting=_is_starting(evidence, processes, log),
+        stopping_s=_stopping_s(processes, log),
         watchdog=processes.watchdog,
         host_id=uuid,
         packages=packages,
@@ -530,6 +533,19 @@ def _is_starting(evidence: Evidence, processes: _Processes, log: logs.Log | None
     if evidence.generation == "legacy" and _log.has_event_log(log):
         return not any(map(_is_start, logged_within(processes.uptime_s + _COLLECTION_LAG_S)))
     return any(_NEVER_CONNECTED in record["message"] for record in logged_within(min(processes.uptime_s, _LONGEST_RETRY_S)))
+
+
+def _stopping_s(processes: _Processes, log: logs.Log | None) -> float | None:
+    if log is None or log["now_s"] is None or processes.uptime_s is None:
+        return None
+    started_s = log["now_s"] - processes.uptime_s
+    for record in reversed(log["records"]):
+        time_s = record["time_s"] or 0
+        # No agent gives up so soon after its start: such a record is its predecessor's.
+        is_of_this_agent = time_s > started_s + _LONGEST_RETRY_S and "minions" not in (record["file"] or "")
+        if is_of_this_agent and _SHUTS_DOWN.search(record["message"]):
+            return age_s(time_s, log["now_s"])
+    return None
 
 
 def _is_start(record: logs.Record) -> bool:

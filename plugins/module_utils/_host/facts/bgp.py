@@ -32,6 +32,7 @@ from ..parsers import (
     vtysh_version,
 )
 from ..parsers._parsed import EMPTY, OK, PARTIAL
+from ..parsers._route_filters import RouteFilters
 from ..parsers._sections import Section, placed, sections
 from . import _log
 from ._context import (
@@ -116,6 +117,7 @@ class DefaultRoute(TypedDict):
     next_hop: Annotated[str | None, "The next hop."]
     valid: Annotated[bool, "The path is valid."]
     best: Annotated[bool, "It is the best path."]
+    dampened: Annotated[bool, "It is held back because it has been flapping."]
 
 
 class OwnRoute(TypedDict):
@@ -173,6 +175,13 @@ class Path(TypedDict):
     origin: Annotated[str | None, "igp, egp or incomplete."]
 
 
+class Denial(TypedDict):
+    peer: Annotated[str, "The peer's address."]
+    direction: Annotated[str, "in or out."]
+    network: Annotated[str, "The network in CIDR notation."]
+    filter: Annotated[str, "The kind and name of the filter, such as prefix-list PUBLIC."]
+
+
 class ConfiguredNeighbour(TypedDict):
     address: Annotated[str, "The peer's address."]
     remote_as: Annotated[int | None, 'The peer\'s AS number; null for "external" and "internal".']
@@ -185,6 +194,7 @@ class Configured(TypedDict):
     local_as: Annotated[int, "Its AS number."]
     neighbours: Annotated[list[ConfiguredNeighbour], "Configured peers."]
     networks: Annotated[list[str], "Prefixes configured for announcement."]
+    denials: Annotated[list[Denial], "Where a filter is certain to keep one of them in, or the default route out."]
 
 
 class Router(TypedDict):
@@ -431,7 +441,7 @@ def _read_router(namespace: _Namespace, process_list: Section) -> tuple[Router, 
         routes=None if routes is None else _routes(routes),
         paths=None if paths is None else [_path(path) for path in paths["routes"]],
         zebra=_zebra(namespace.evidence, namespace.section(_ZEBRA)),
-        configured=None if config is None else _configured(config, namespace.name),
+        configured=None if config is None else _configured(config, namespace),
         has_router=None,
     )
     if summary:
@@ -546,7 +556,8 @@ def _routes(table: vtysh_rib_summary.Summary) -> Routes:
 
 
 def _default_route(route: vtysh_rib.Route) -> DefaultRoute:
-    return DefaultRoute(network=route["network"], next_hop=route["next_hop"], valid=route["valid"], best=route["best"])
+    dampened = not {"damped", "history"}.isdisjoint(route["status"])
+    return DefaultRoute(network=route["network"], next_hop=route["next_hop"], valid=route["valid"], best=route["best"], dampened=dampened)
 
 
 def _path(route: vtysh_rib.Route) -> Path:
@@ -564,14 +575,32 @@ def _path(route: vtysh_rib.Route) -> Path:
     )
 
 
-def _configured(config: vtysh_config.Config, namespace: str) -> Configured | None:
+def _configured(config: vtysh_config.Config, namespace: _Namespace) -> Configured | None:
     """The first router configured in the VRF; None if there is none, for example because bgpd is stopped."""
-    vrf = namespace[len(_VRF_PREFIX) :] if _is_vrf(namespace) else ""
+    vrf = namespace.name[len(_VRF_PREFIX) :] if _is_vrf(namespace.name) else ""
     for router in config["routers"]:
         if (router["vrf"] or "default") == (vrf or "default"):
             neighbours = [_configured_neighbour(neighbour) for neighbour in router["neighbours"] if neighbour["ipv4"]]
-            return Configured(local_as=router["as"], neighbours=neighbours, networks=router["networks"])
+            return Configured(
+                local_as=router["as"], neighbours=neighbours, networks=router["networks"], denials=_denials(router, namespace)
+            )
     return None
+
+
+def _denials(router: vtysh_config.Router, namespace: _Namespace) -> list[Denial]:
+    config = namespace.section(_CONFIG)
+    # In a partial configuration, a filter would seem to be undefined.
+    if config is None or _CONFIG in namespace.evidence.truncated:
+        return []
+    filters = RouteFilters(config.text)
+    routes = [("in", "0.0.0.0/0"), *(("out", network) for network in router["networks"])]
+    denials = []
+    for neighbour in router["neighbours"]:
+        for direction, network in routes:
+            denier = filters.denier((neighbour["address"], neighbour["peer_group"]), direction, network)
+            if denier:
+                denials.append(Denial(peer=neighbour["address"], direction=direction, network=network, filter=denier))
+    return denials
 
 
 def _configured_neighbour(neighbour: Mapping[str, Any]) -> ConfiguredNeighbour:

@@ -69,7 +69,7 @@ _LOCATIONS = {
     "bgp": r"/etc/(?:quagga|frr)/|/var/log/quagga/|/var/log/midolman/quagga\.",
     "agent": r"/etc/midolman/|/etc/midonet_host_id\.|/var/log/midolman/",
     "api": r"/etc/midonet-cluster/|/etc/midonet/|/usr/share/midonet-api/|/var/log/(?:tomcat|midonet-cluster)|/root/\.midonetrc",
-    "zookeeper": r"/etc/zookeeper/|/opt/zookeeper/|/var/log/zookeeper/",
+    "zookeeper": r"/etc/zookeeper/|/opt/zookeeper/|/var/(?:log|lib)/zookeeper/",
     "cassandra": r"/etc/cassandra/|/var/(?:log|lib)/cassandra/",
 }
 # /var/run/midonet-undo.RUN.TOOL, or a file in it; debug has no RUN.
@@ -112,7 +112,7 @@ def _tools(files: list[File]) -> list[OptInTool]:
 def _file(status: file_status.File, now: int | None) -> File:
     return File(
         path=status["path"],
-        service=_service(status["path"]),
+        service=service_of(status["path"]),
         kind=_kind(status["path"]),
         size_bytes=status["bytes"],
         age_s=None if now is None else now - status["modified_s"],
@@ -122,7 +122,8 @@ def _file(status: file_status.File, now: int | None) -> File:
 
 
 @lru_cache(maxsize=256)
-def _service(path: str) -> str | None:
+def service_of(path: str) -> str | None:
+    """The service that a file belongs to, if any."""
     return next((service for service, locations in _LOCATIONS.items() if re.search(locations, path)), None)
 
 

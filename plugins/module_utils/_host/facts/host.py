@@ -12,7 +12,7 @@ from typing import (
 from ..annotated import Annotated
 from ..parsers import system
 from ..parsers._parsed import blank
-from . import _shared
+from . import _broken_objects, _shared
 from ._context import Evidence
 
 
@@ -37,6 +37,7 @@ class Host(TypedDict):
         list[str],
         "IDs of commands that were skipped, could not start or did not finish.",
     ]
+    broken: Annotated[_broken_objects.BrokenObject | None, "What a service needs and nobody can use; null if no command met any."]
     hostname: Annotated[str | None, "The host's own hostname."]
     os_id: Annotated[str | None, "The operating system, as os-release's ID: ubuntu, centos, debian, …"]
     os_version: Annotated[str | None, "The operating system's version."]
@@ -70,6 +71,7 @@ def build(evidence: Evidence) -> Host:
         answer=evidence.host.get("state"),
         answer_reason=evidence.host.get("reason") or "",
         missing=missing,
+        broken=_broken_objects.find(evidence),
         hostname=reported["hostname"],
         os_id=reported["os_id"],
         os_version=reported["os_version"],

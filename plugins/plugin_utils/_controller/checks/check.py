@@ -114,7 +114,7 @@ class Check:
         """The facts of the fleet that it looks at besides its subjects."""
         names = set(re.findall(r"\bfleet\.(\w+)", self._text))
         if self.log:
-            names.add("last_words")
+            names.update(("last_words", "obstacles"))
         return frozenset(names)
 
     @cached_property

@@ -239,7 +239,7 @@ def evaluate_entry(context: Context, entry: Facts, brief: bool = False) -> Findi
     if not (brief and finding.status == "unknown"):
         finding.evidence = _evidence(context, frame.reads, entry)
     if check.log and finding.status == "fail":
-        return _with_last_error(context, finding)
+        return _with_obstacle(context, _with_last_error(context, finding))
     return finding
 
 
@@ -331,9 +331,9 @@ def _overrule_by_observed_traffic(finding: Finding, entry: Facts, frame: Frame) 
 
 
 def _note_consequence(finding: Finding, check: Check, frame: Frame) -> None:
-    """Mark a warning that would be a failure if it were true of all subjects (escalation.py)."""
+    """Mark a finding that is part of one failure if it is true of all subjects (escalation.py)."""
     escalation = check.escalation
-    if escalation is None or finding.status != "warn":
+    if escalation is None or finding.status not in ("warn", "fail"):
         return
     if escalation.condition is None or escalation.condition.run(frame):
         frame.reads[CONSEQUENCE] = escalation.consequence
@@ -342,12 +342,12 @@ def _note_consequence(finding: Finding, check: Check, frame: Frame) -> None:
 def _with_last_error(context: Context, finding: Finding) -> Finding:
     """A failure with the last error in the service's own log, and with the remedy for that."""
     host = finding.subject.host
-    error = _last_error(context, host)
+    error = _entry_of_service(context, "last_words", host)
     if error is None:
         return finding
 
     if error["remedy"]:
-        remedy = t("cause.restart", fix=error["remedy"], host=host)
+        remedy = error["remedy"]
     elif finding.values.get("running") is False:
         remedy = f"Fix the error in the log first, if it is why the service stopped. {finding.remedy}"
     else:
@@ -362,14 +362,27 @@ def _with_last_error(context: Context, finding: Finding) -> Finding:
     )
 
 
-def _last_error(context: Context, host: str) -> Facts | None:
-    errors: Sequence[Facts] = context.fleet.get("last_words") or ()  # sorted by host
-    start = bisect_left(errors, host, key=itemgetter("host"))
-    end = bisect_right(errors, host, key=itemgetter("host"))
-    for error in errors[start:end]:
-        if error["service"] == context.check.log:
-            return error
-    return None
+def _with_obstacle(context: Context, finding: Finding) -> Finding:
+    """A failure with the first stage at which its service fails. That is the present state, so its remedy overrules the log's."""
+    blocked = _entry_of_service(context, "obstacles", finding.subject.host)
+    if blocked is None:
+        return finding
+    obstacle = blocked["obstacle"]
+    return replace(
+        finding,
+        message=f"{finding.message}; {obstacle['reason']}",
+        # It may name a process, and that name must not pass for a command.
+        remedy=obstacle["remedy"].replace("`", "'") if obstacle["remedy"] else finding.remedy,
+        evidence=tuple(dict.fromkeys([*finding.evidence, Evidence(obstacle["host"], obstacle["item"])])),
+    )
+
+
+def _entry_of_service(context: Context, fact: str, host: str) -> Facts | None:
+    """The entry for the check's service on a host, from a list of the fleet that is sorted by host."""
+    entries: Sequence[Facts] = context.fleet.get(fact) or ()
+    start = bisect_left(entries, host, key=itemgetter("host"))
+    end = bisect_right(entries, host, key=itemgetter("host"))
+    return next((entry for entry in entries[start:end] if entry["service"] == context.check.log), None)
 
 
 def _values(frame: Frame) -> dict[str, Any]:

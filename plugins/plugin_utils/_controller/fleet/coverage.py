@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable, Iterator
+from functools import cache
 from typing import Annotated, TypedDict
 
 from ..network.addresses import short_name
@@ -18,6 +19,7 @@ from .index import Fleet
 class ExpectedAgent(HostEntry):
     group: Annotated[str, "The inventory group."]
     others: Annotated[int, "How many other hosts of the group have an agent."]
+    stranded_taps: Annotated[int, "Without an agent, the taps on the host that NSDB has bound to virtual ports (count)."]
     found: Annotated[bool | None, "Whether the host shows any trace of a MidoNet agent; null when it did not answer."]
 
 
@@ -47,6 +49,7 @@ def build_registered_hosts(fleet: Fleet) -> Built[Iterable[RegisteredHost] | Non
 def _expected_agents(fleet: Fleet) -> Iterator[ExpectedAgent]:
     """For each compute and gateway host: whether it has MidoNet, and how many others in its group do."""
     agents_in_group = Counter(group for host in fleet.agents for group in host.groups)
+    bound_interfaces = cache(lambda: {binding.interface for binding in fleet.bindings})
     for host in fleet.hosts:
         answered = host.info["answer"] in ("complete", "partial")
         groups_without_agent = host.info["without_agent"] or ()
@@ -57,6 +60,7 @@ def _expected_agents(fleet: Fleet) -> Iterator[ExpectedAgent]:
                     host=host.name,
                     group=group,
                     found=has_agent if answered else None,
+                    stranded_taps=0 if has_agent else len(bound_interfaces().intersection(host.facts["taps"])),
                     others=agents_in_group[group] - int(has_agent),
                     reason=host.info["answer_reason"] or None,
                 )

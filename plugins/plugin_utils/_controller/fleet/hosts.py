@@ -112,6 +112,7 @@ class KeptFacts(HostFacts):
     key_drops: list[KeyDrops] | None
     has_nftables: bool
     namespace_ports: dict[str, frozenset[int]]  # listening TCP ports by BGP namespace; "" is the host's own
+    listeners: list[Socket] | None  # a server's TCP sockets in its own namespace; None on other hosts
     udp_owners: dict[int, tuple[str, ...]] | None  # programs that hold UDP ports
     kernel_udp_ports: frozenset[int]  # UDP ports that no program holds
     log_ages: dict[str, int]  # by service, the seconds since it last wrote to any of its logs
@@ -368,6 +369,7 @@ def _summaries(facts: HostFacts) -> dict[str, Any]:
         **_datapath_summaries(facts["datapath"]),
         "has_nftables": bool(kernel and kernel["nftables_in_use"]),
         "namespace_ports": _namespace_ports(facts["sockets"] or ()),
+        "listeners": _listeners(facts),
         **_udp_summaries(facts["sockets"]),
         **_stack_summaries(facts["stack"]),
         "log_ages": _log_ages(facts),
@@ -452,6 +454,13 @@ def _namespace_ports(sockets: Iterable[Socket]) -> dict[str, frozenset[int]]:
         if socket["protocol"] == "tcp":
             by_namespace.setdefault(socket["namespace"] or "", set()).add(socket["port"])
     return {namespace: frozenset(ports) for namespace, ports in by_namespace.items()}
+
+
+def _listeners(facts: HostFacts) -> list[Socket] | None:
+    is_server = facts["zookeeper"] or facts["cassandra"] or facts["api"]
+    if not is_server or facts["sockets"] is None:
+        return None
+    return [socket for socket in facts["sockets"] if socket["protocol"] == "tcp" and not socket["namespace"]]
 
 
 def _udp_summaries(sockets: list[Socket] | None) -> dict[str, Any]:

@@ -6,17 +6,17 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator
-from typing import Annotated, Literal, NamedTuple, TypedDict
+from typing import Annotated, NamedTuple, TypedDict
 
 from ....module_utils._host.facts._log import BURST_S, Log, Message
 from ....module_utils._host.facts.agent import Agent
+from ..texts import t
 from .builders import fleet_fact
 from .entry import Built, about
 from .hosts import Host
 from .index import Fleet
-from .log_meanings import meaning_of, remedy_for
-
-Service = Literal["agent", "api", "bgp", "cassandra", "zookeeper"]
+from .log_meanings import is_refuted, meaning_of, meaning_of_error
+from .stages import PROGRAMS, Service
 
 
 class LastError(TypedDict):
@@ -34,13 +34,6 @@ class _LoggedError(NamedTuple):
     exception: str = ""
 
 
-PROGRAMS: dict[Service, tuple[str, ...]] = {
-    "agent": ("agent",),
-    "api": ("cluster", "tomcat"),
-    "bgp": ("bgpd",),
-    "cassandra": ("cassandra",),
-    "zookeeper": ("zookeeper",),
-}
 _DAY_S = 86400
 _HOUR_S = 3600
 _START_UP_S = 600
@@ -61,18 +54,18 @@ _LONGEST_MESSAGE = 400
 @fleet_fact("last_words")
 def build_last_words(fleet: Fleet) -> Built[Iterable[LastError]]:
     """The last error in the log of each service, of the last day."""
-    errors = [error for host in fleet.hosts for error in _last_errors(host)]
+    errors = [error for host in fleet.hosts for error in _last_errors(fleet, host)]
     return errors, about(evidence=[f"{service}.log" for service in PROGRAMS])
 
 
-def _last_errors(host: Host) -> Iterator[LastError]:
+def _last_errors(fleet: Fleet, host: Host) -> Iterator[LastError]:
     """The last error of each service that had one in the last day."""
     for service in PROGRAMS:
         errors = _minions_errors(host, service) or _logged_errors(host, service)
         if errors:
-            yield _summarise(host, service, f"{service}.log", errors)
+            yield _summarise(fleet, host, service, f"{service}.log", errors)
         elif service == "agent" and (output := _standard_error(host)):
-            yield _summarise(host, service, "agent.watchdog_log", [_LoggedError(output)])
+            yield _summarise(fleet, host, service, "agent.watchdog_log", [_LoggedError(output)])
 
 
 def _minions_errors(host: Host, service: Service) -> list[_LoggedError]:
@@ -91,7 +84,7 @@ def _standard_error(host: Host) -> str | None:
     return host.agent["jvm_error"] or host.agent["last_output"]
 
 
-def _summarise(host: Host, service: Service, command_id: str, errors: list[_LoggedError]) -> LastError:
+def _summarise(fleet: Fleet, host: Host, service: Service, command_id: str, errors: list[_LoggedError]) -> LastError:
     """Quote both ends of the last burst: a service logs the reason first, and then that it gives up."""
     last = errors[-1]
     burst = [error for error in errors if (error.age_s or 0) - (last.age_s or 0) <= BURST_S]
@@ -99,8 +92,18 @@ def _summarise(host: Host, service: Service, command_id: str, errors: list[_Logg
     last_exception = next((error.exception for error in reversed(burst) if error.exception), "")
     parts = [part.rstrip(".") for part in (first.exception, first.message, last_exception, last.message) if part]
     message = "; ".join(dict.fromkeys(parts))[:_LONGEST_MESSAGE]
-    remedy = remedy_for("; ".join(f"{error.exception}; {error.message}" for error in burst))
+    remedy = _remedy(fleet, host, service, "; ".join(f"{error.exception}; {error.message}" for error in burst))
     return LastError(host=host.name, service=service, item=command_id, age_s=last.age_s, message=message, remedy=remedy)
+
+
+def _remedy(fleet: Fleet, host: Host, service: Service, errors: str) -> str | None:
+    meaning = meaning_of_error(errors)
+    if not meaning.remedy:
+        return None
+    is_running = host.process_age_s(*PROGRAMS[service]) is not None
+    if is_refuted(fleet, host, meaning):
+        return t("cause.over_running" if is_running else "cause.over", fix=meaning.remedy, host=host.name)
+    return t("cause.recover" if is_running else "cause.restart", fix=meaning.remedy, host=host.name)
 
 
 def _logged_errors(host: Host, service: Service) -> list[_LoggedError]:

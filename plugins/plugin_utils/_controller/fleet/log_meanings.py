@@ -5,16 +5,20 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from fnmatch import fnmatchcase
 from functools import cache, lru_cache
 from typing import Any, NamedTuple
 
 from .. import COLLECTION
 from ..check_files import read_yaml
+from ..network.addresses import host_of
+from .hosts import Host
+from .index import Fleet
 
 # The first remedy that matches wins, and an error of the host is more telling than the service's reaction to it.
 _FIRST_ROLES = ("underlay", "zookeeper")
+_FULL_RATIO = 0.95
 
 
 class Defect(NamedTuple):
@@ -36,6 +40,7 @@ class Meaning(NamedTuple):
     routine     working services keep logging it, or it has a check of its own
     lasting     it is logged once, and its effect may last as long as the process
     refuted_by  the measurement that shows that the lost function works
+    refuses     the server turns away the "peer" or "client" that it names, and the remedy is for that host
     defect      the bug of which it is the sign
     metadata_request  it is logged once for each metadata request that fails
     """
@@ -45,6 +50,7 @@ class Meaning(NamedTuple):
     routine: bool = False
     lasting: bool = False
     refuted_by: str = ""
+    refuses: str = ""
     remedy: str = ""
     defect: Defect | None = None
     metadata_request: bool = False
@@ -56,9 +62,14 @@ def meaning_of(signature: str | None) -> Meaning:
 
 
 @lru_cache(maxsize=64)
+def meaning_of_error(message: str) -> Meaning:
+    """The meaning of an error in any log, by its text; an empty one if there is none."""
+    return next((_meaning(row) for row in known_messages() if "regex" in row and re.search(row["regex"], message)), Meaning())
+
+
 def remedy_for(message: str) -> str | None:
     """The remedy for an error in any log, or None if there is no known one."""
-    return next((row["remedy"] for row in known_messages() if "regex" in row and re.search(row["regex"], message)), None)
+    return meaning_of_error(message).remedy or None
 
 
 @cache
@@ -81,7 +92,45 @@ def _meaning(row: dict[str, Any]) -> Meaning:
         routine=row.get("routine", False),
         lasting=row.get("lasting", False),
         refuted_by=row.get("refuted_by", ""),
+        refuses=row.get("refuses", ""),
         remedy=row.get("remedy", ""),
         defect=Defect(**row["defect"]) if "defect" in row else None,
         metadata_request=row.get("metadata_request", False),
     )
+
+
+def _reaches_nova(_fleet: Fleet, host: Host) -> bool:
+    metadata = host.facts["metadata"]
+    return metadata is not None and metadata["nova_result"] == "open"
+
+
+def _has_all_bgp_sessions(_fleet: Fleet, host: Host) -> bool:
+    routers = host.facts["bgp"]["routers"] if host.facts["bgp"] else None
+    states = [{peer["state"] for peer in router["peers"] or ()} for router in routers or ()]
+    return bool(states) and all(of_router == {"established"} for of_router in states)
+
+
+def _has_disk_space(_fleet: Fleet, host: Host) -> bool:
+    """Images on loop devices are always full."""
+    disks = [disk for disk in host.facts["filesystems"] or () if not disk["device"].startswith("/dev/loop")]
+    fullest = max((max(disk["used_ratio"] or 0, disk["inodes_used_ratio"] or 0) for disk in disks), default=1)
+    return fullest < _FULL_RATIO
+
+
+def _reaches_zookeeper(fleet: Fleet, host: Host) -> bool:
+    reached = [fleet.named(host_of(attempt["server"])) for attempt in host.nsdb["zookeeper"] or () if attempt["result"] == "open"]
+    return any(fleet.by_name[name].zookeeper["serving"] for name in reached if name in fleet.by_name)
+
+
+# By the name that a row gives under refuted_by: whether this run has seen the function work on a host.
+MEASUREMENTS: dict[str, Callable[[Fleet, Host], bool]] = {
+    "bgp_sessions": _has_all_bgp_sessions,
+    "disk_space": _has_disk_space,
+    "nova_connection": _reaches_nova,
+    "zookeeper_connection": _reaches_zookeeper,
+}
+
+
+def is_refuted(fleet: Fleet, host: Host, meaning: Meaning) -> bool:
+    """Whether this run has seen that what the message complains of works on the host."""
+    return bool(meaning.refuted_by) and MEASUREMENTS[meaning.refuted_by](fleet, host)

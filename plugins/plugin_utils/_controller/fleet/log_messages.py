@@ -8,8 +8,7 @@ docs/decisions/logs-explain.md gives the reasons.
 
 from __future__ import annotations
 
-import re
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Iterable, Iterator
 from typing import Annotated, Literal, NamedTuple, cast
 
 from ....module_utils._host.facts._log import Log
@@ -23,8 +22,8 @@ from .builders import fleet_fact
 from .entry import Built, Facts, HostEntry, about
 from .hosts import Host
 from .index import Fleet
-from .last_errors import PROGRAMS
-from .log_meanings import Meaning, meaning_of, remedy_for
+from .log_meanings import Meaning, is_refuted, meaning_of, remedy_for
+from .stages import PROGRAMS, other_host
 from .underlay.kernel_messages import concerns_network, without_own_check
 
 Weight = Literal["lost", "unexplained", "context", "none"]
@@ -66,37 +65,8 @@ _SOURCES = {
 }
 _EVIDENCE = (*(f"{service}.log" for service in PROGRAMS), "underlay.kernel_log")
 _MIN_COVERED_S = 300  # a shorter log may not cover the period being checked
-_FULL_RATIO = 0.95
 _FRESH_S = 60
 _NO_LOG_FILE = ".log: no log:"
-# An address, a host's name or its ID in NSDB.
-_NAME = re.compile(r"(?:[0-9a-f]{1,4}:){7}[0-9a-f]{1,4}|\w[\w.-]*\w")
-
-
-def _reaches_nova(host: Host) -> bool:
-    metadata = host.facts["metadata"]
-    return metadata is not None and metadata["nova_result"] == "open"
-
-
-def _has_all_bgp_sessions(host: Host) -> bool:
-    routers = host.facts["bgp"]["routers"] if host.facts["bgp"] else None
-    states = [{peer["state"] for peer in router["peers"] or ()} for router in routers or ()]
-    return bool(states) and all(of_router == {"established"} for of_router in states)
-
-
-def _has_disk_space(host: Host) -> bool:
-    """Images on loop devices are always full."""
-    disks = [disk for disk in host.facts["filesystems"] or () if not disk["device"].startswith("/dev/loop")]
-    fullest = max((max(disk["used_ratio"] or 0, disk["inodes_used_ratio"] or 0) for disk in disks), default=1)
-    return fullest < _FULL_RATIO
-
-
-# By the name that a row gives under refuted_by: whether this run has seen the function work on a host.
-MEASUREMENTS: dict[str, Callable[[Host], bool]] = {
-    "bgp_sessions": _has_all_bgp_sessions,
-    "disk_space": _has_disk_space,
-    "nova_connection": _reaches_nova,
-}
 
 
 @fleet_fact("log_messages")
@@ -126,11 +96,7 @@ def _is_fresh_refusal(fleet: Fleet, entry: LogMessage) -> bool:
     if not entry["signature"] or entry["age_s"] is None or entry["age_s"] > _FRESH_S:
         return False
     meaning = meaning_of(entry["signature"])
-    return meaning.metadata_request and not _is_refuted(fleet.by_name[entry["host"]], meaning)
-
-
-def _is_refuted(host: Host, meaning: Meaning) -> bool:
-    return bool(meaning.refuted_by) and MEASUREMENTS[meaning.refuted_by](host)
+    return meaning.metadata_request and not is_refuted(fleet, fleet.by_name[entry["host"]], meaning)
 
 
 def _all_entries(fleet: Fleet) -> Iterator[LogMessage]:
@@ -199,10 +165,10 @@ def _blank(host: Host, service: str) -> LogMessage:
 def _entry(fleet: Fleet, host: Host, service: str, group: MessageGroup) -> LogMessage:
     if group["age_s"] is None:
         return {**_blank(host, service), "name": group["name"], "reason": "the log has no usable timestamps"}
-    meaning = _meaning_on(host, service, group)
+    meaning = _meaning_on(fleet, host, service, group)
     return {
         **_blank(host, service),
-        "other_host": _other_host(fleet, host, group) if group["ongoing"] else "",
+        "other_host": other_host(fleet, host, group) if group["ongoing"] else "",
         "name": group["name"],
         "signature": group["signature"] or "other",
         "message": group["message"].rstrip(".:"),
@@ -210,7 +176,7 @@ def _entry(fleet: Fleet, host: Host, service: str, group: MessageGroup) -> LogMe
         "age_s": group["age_s"],
         "weight": _weight(group, meaning),
         "account": _account(host, service, group, meaning),
-        "remedy": _remedy(group, meaning),
+        "remedy": None if is_refuted(fleet, host, meaning) else _remedy(group, meaning),
     }
 
 
@@ -224,12 +190,12 @@ def _is_of_running_process(host: Host, service: str, group: MessageGroup) -> boo
     return uptime_s is None or uptime_s >= (group["age_s"] or 0)
 
 
-def _meaning_on(host: Host, service: str, group: MessageGroup) -> Meaning:
+def _meaning_on(fleet: Fleet, host: Host, service: str, group: MessageGroup) -> Meaning:
     """What a message means on this host, given its release and what was measured there."""
     if service == "kernel":
         return Meaning(routine=not concerns_network(host, group["message"]))
     meaning = meaning_of(group["signature"])
-    if _is_refuted(host, meaning):
+    if meaning.lost and is_refuted(fleet, host, meaning):
         return meaning._replace(lost="", risk=t("message.refuted"))
     if meaning.defect and not meaning.defect.affects(installed_release(host, service)):
         return meaning._replace(defect=None)
@@ -265,14 +231,6 @@ def _remedy(group: MessageGroup, meaning: Meaning) -> str | None:
         return t("message.upgrade", release=meaning.defect.fixed_in)
     remedy = remedy_for(f"{group['message']} {group['exception']}") or meaning.remedy
     return f"{remedy}." if remedy else None
-
-
-def _other_host(fleet: Fleet, host: Host, group: MessageGroup) -> str:
-    """The first other host of the inventory that a message names."""
-    texts = filter(None, (group["message"], group["exception"], group["thread"]))
-    words = _NAME.findall(" ".join(texts))
-    named = (fleet.named(word) or fleet.member(word) for word in words)
-    return next((name for name in named if name in fleet.by_name and name != host.name), "")
 
 
 def _why_incomplete(log: Log) -> str:

@@ -141,7 +141,21 @@ cause:
     - "may be a symptom of {check} ({reason}), but the evidence to link them is missing"
   logged: ["{message}; its log says ({age} ago): {line}", "{message}; its log says: {line}"]
   restart: "{fix}. Then start the service on {host} again."
+  over: "This run no longer finds what the log complains of, so start the service on {host} again. If the error returns: {fix}."
+  over_running: >-
+    This run no longer finds what the log complains of, so restart the service on {host}, which interrupts its work. If the error returns: {fix}.
+  recover: "{fix}. If the service on {host} does not recover, restart it, which interrupts its work."
   similar: "{n} like this: {example}"
+
+# The first stage at which a service fails.
+obstacle:
+  installed: "the package {package} is not installed"
+  fix_installed: "Install {package} on {host}, in the version that the other hosts have, then start it."
+  has_port: "{program} has taken its port {port}"
+  fix_has_port: "Stop {program} on {host}, or move it off port {port}. Then restart the service."
+  listening: "it has been running for {age}, but does not listen on port {port}"
+  accepted: ["{peer} logs: {line}; {exception}", "{peer} logs: {line}"]
+  fix_accepted: "For {host}: {fix}."
 
 # A message in a log.
 message:

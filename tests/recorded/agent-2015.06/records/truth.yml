@@ -63,6 +63,12 @@
   truth: ZooKeeper was stopped 55 s before; compute1's agent was restarted and waits, and gw1's hangs in its shutdown
   exit: 2
   causes: [zookeeper.process nsdb1]
+2015.06-agent-starting:
+  truth: compute1's agent is 30 s into its start, and all worked 6 s later; gw1's hangs in its shutdown, and still forwards
+  exit: 2
+  causes: [agent.process.started compute1]
+  says: [Wait a minute, hangs in its shutdown]
+  never: [--bind-port]
 2015.06-healthy-trace-external-as-root:
   truth: healthy; traced with a capture, the tracer and DEBUG, as root
   playbook: trace

@@ -23,7 +23,9 @@
 - {check: meta.evidence.age, host: c1, item: underlay.clock, expect: pass, note: its clock was set while it was asked, replace: ["1795317247 +0900", "1795313647 +0900"]}
 - {check: meta.evidence.age, host: c1, clock: {}, expect: unknown}
 
-- {check: meta.inventory.agent, host: c1, item: agent.files, expect: unknown, says: "c1 has no MidoNet agent", text: "1795317247 2026-11-22 03:14:07 +0000\n",
+- {check: meta.inventory.agent, host: g1, item: agent.files, expect: unknown, says: g1 has no MidoNet agent, text: "1795317247 2026-11-22 03:14:07 +0000\n",
+   and: [{host: g1, item: agent.packages, text: ""}, {host: g1, item: agent.processes, text: ""}]}
+- {check: meta.inventory.agent, host: c1, item: agent.files, expect: fail, says: its VMs have MidoNet ports, text: "1795317247 2026-11-22 03:14:07 +0000\n",
    and: [{host: c1, item: agent.packages, text: ""}, {host: c1, item: agent.processes, text: ""}]}
 - {check: meta.inventory.agent, host: c1, item: agent.packages, expect: pass, text: "", note: its files are there}
 - {check: meta.inventory.agent, host: c1, item: agent.processes, expect: pass, note: it did not tell}
@@ -291,9 +293,18 @@
 - {check: agent.process.started, host: c1, item: agent.log, expect: fail, says: "still starting after 20 s: it waits for ZooKeeper at",
    replace: ["### /var/log/midolman/midolman.event.log", &never_connected "2026.11.22 12:14:05.000 WARN  [main-SendThread(10.0.0.16:2181)] ClientCnxn -  Session 0x0 for server null, unexpected error, closing socket connection and attempting reconnect\n"],
    and: [&young_agent {host: c1, item: agent.processes, replace: ["02:00:00", "00:20"]}, {host: c1, item: nsdb.sessions, text: ""}]}
-- {check: agent.process.started, host: c1, item: agent.log, expect: info, says: it has reached ZooKeeper, replace: ["### /var/log/midolman/midolman.event.log", *never_connected], and: [*young_agent]}
+- {check: agent.process.started, host: c1, item: agent.log, expect: info, says: setting up its datapath, replace: ["### /var/log/midolman/midolman.event.log", *never_connected], and: [*young_agent]}
 - {check: agent.process.started, host: c1, item: agent.processes, expect: pass, note: young but started, replace: ["02:00:00", "00:20"]}
 - {check: agent.process.started, host: c1, item: agent.log, expect: unknown, and: [*young_agent]}
+
+- {check: underlay.resource.usable, host: z1, item: zookeeper.config, expect: fail, text: "", output: {stderr: "cat: /etc/zookeeper/zoo.cfg: Input/output error"}}
+- {check: underlay.resource.usable, host: z1, item: zookeeper.log, expect: warn, text: "", output: {stderr: "tail: error reading '/var/log/zookeeper/zookeeper.log': Bad message"}}
+- {check: underlay.resource.usable, host: z1, host_state: not_reached, expect: unknown}
+
+- &hangs {check: agent.process.stopping, host: c1, item: agent.log, expect: warn, says: hangs in its shutdown,
+          replace: ["### /var/log/midolman/midolman.event.log", "2026.11.22 12:10:05.000 WARN  [main-EventThread] ZookeeperConnectionWatcher -  KeeperState is Expired, shutdown now\n"]}
+- {<<: *hangs, expect: pass, says: "", note: its predecessor logged that, and: [*young_agent]}
+- {check: agent.process.stopping, host: c1, item: agent.processes, expect: unknown}
 
 - {check: agent.process.wdog, host: c1, item: agent.processes, expect: unknown, note: whether it is wanted is not known, says: midolman-env.sh, replace: ["/usr/bin/wdog", "/bin/true"], and: [{host: c1, item: agent.config, regex: ['(?s)### \S*midolman-env.sh.*', '']}]}
 - {check: agent.process.wdog, host: c1, item: agent.processes, expect: warn, says: wdog, replace: ["/usr/bin/wdog", "/bin/true"],
@@ -436,7 +447,7 @@
 
 - {check: zookeeper.process, host: z1, item: agent.processes, expect: fail, replace: ["org.apache.zookeeper.server.quorum.QuorumPeerMain", "org.example.Other"],
    and: [{host: z1, item: [zookeeper.ruok, zookeeper.srvr, zookeeper.mntr, zookeeper.isro]}]}
-- {check: zookeeper.process, host: z1, item: zookeeper.log, expect: fail, note: a peer stopped before it, fix: Check free disk space, never: its log says,
+- {check: zookeeper.process, host: z1, item: zookeeper.log, expect: fail, note: a peer stopped before it, fix: Read the end, never: its log says,
    append: "2026-11-22 12:13:40,279 - WARN  [RecvWorker:1:QuorumCnxManager$RecvWorker@1402] - Connection broken for id 1, my id = 2\njava.io.EOFException\n",
    and: [{host: z1, item: [zookeeper.ruok, zookeeper.srvr, zookeeper.mntr, zookeeper.isro]},
          {host: z1, item: agent.processes, replace: ["org.apache.zookeeper.server.quorum.QuorumPeerMain", "org.example.Other"]}]}

@@ -24,7 +24,7 @@ def test_sessions_in_detail() -> None:
 
 def test_the_default_route_and_the_own_network() -> None:
     table = router(routes=fixture("vtysh_rib", "frr_8.4"))["routes"]
-    assert table["default"] == [{"network": "0.0.0.0/0", "next_hop": "203.0.113.2", "valid": True, "best": True}]
+    assert table["default"] == [{"network": "0.0.0.0/0", "next_hop": "203.0.113.2", "valid": True, "best": True, "dampened": False}]
     assert table["own"] == [{"network": "198.51.100.0/24", "valid": True, "best": True}]
     assert (table["networks"], table["paths"], table["complete"]) == (3, 3, True)
 

@@ -80,13 +80,16 @@ def _merge_rows(families: list[Peer]) -> Peer:
     return {
         **families[0],
         "prefixes_received": sum(counts) if counts else None,
+        "prefixes_sent": max((family["prefixes_sent"] for family in families), key=lambda sent: sent or 0),
         "policy_blocked": all(family["policy_blocked"] for family in families),
     }
 
 
 def received_prefixes(peer: Peer) -> int | None:
-    """Without a policy, no prefixes are accepted and the summary shows no count."""
-    return 0 if peer["policy_blocked"] else peer["prefixes_received"]
+    """Without an inbound policy, no prefixes are accepted and the summary shows no count."""
+    if peer["policy_blocked"]:
+        return peer["prefixes_received"] or 0
+    return peer["prefixes_received"]
 
 
 def count_working_sessions(daemon: Daemon) -> int:

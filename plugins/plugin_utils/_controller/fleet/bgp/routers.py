@@ -29,6 +29,7 @@ from .daemons import (
     peers_of,
     without_prefix_length,
 )
+from .route_stages import Stop, default_route_stop
 
 
 class BgpRouter(HostEntry):
@@ -64,8 +65,11 @@ class BgpRouter(HostEntry):
         "as it is configured; null when neither is known.",
     ]
     wanted_from: Annotated[Literal["nsdb", "gateways", "configuration"] | None, "The source of wanted_networks."]
-    filters_all: Annotated[bool | None, "It has an outbound filter, and sends no prefix to any peer."]
-    missing_networks: Annotated[list[str] | None, "Those of them that the daemon does not announce; null when that is not known."]
+    missing_networks: Annotated[
+        list[str] | None, "The first of them that is not announced, and all that stop at the same stage; null when that is not known."
+    ]
+    outward: Annotated[Stop | None, "Where they stop; null if none does."]
+    inward: Annotated[Stop | None, "Where the default route stops; null if it does not."]
     numbers_told: Annotated[bool | None, "Whether NSDB lists the AS numbers of routers (since 5.0)."]
     listens: Annotated[bool | None, "Something listens on TCP port 179 in the namespace."]
     established: Annotated[int | None, "Its established sessions (count)."]
@@ -129,6 +133,8 @@ def _router(fleet: Fleet, host: Host, daemon: Daemon, port_numbers: dict[str, in
         "has_default": _has_default_route(host, daemon),
         "reason": _why_values_may_be_null(fleet, host),
     }
+    if daemon["routes"] and router["has_default"] is False:
+        router["inward"] = default_route_stop(daemon, daemon["routes"])
     if daemon["configured"]:
         router["configured_as"] = daemon["configured"]["local_as"]
     if daemon["daemon_pids"] is not None:
@@ -312,11 +318,14 @@ def _peers_refused_for_as(host: Host, daemon: Daemon) -> list[str] | None:
 
 def _add_announcements(router: BgpRouter, host: Host, daemon: Daemon, wanted: announcements.Wanted | None) -> None:
     """Fill in the networks that the daemon should announce, and those of them that it does not."""
-    router["filters_all"] = announcements.filters_everything(daemon)
-    if wanted is not None:
-        router["wanted_networks"] = wanted.networks
-        router["wanted_from"] = wanted.source
-        router["missing_networks"] = announcements.missing_networks(host, daemon, wanted.networks)
+    if wanted is None:
+        return
+    router["wanted_networks"] = wanted.networks
+    router["wanted_from"] = wanted.source
+    stops = announcements.missing_networks(host, daemon, wanted.networks)
+    if stops is not None:
+        router["outward"] = next(iter(stops.values()), None)
+        router["missing_networks"] = [network for network, stop in stops.items() if stop == router["outward"]]
 
 
 def _has_default_route(host: Host, daemon: Daemon) -> bool | None:

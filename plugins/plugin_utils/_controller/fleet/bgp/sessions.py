@@ -19,6 +19,7 @@ from ..underlay.packet_matches import is_within
 from ..values import lower
 from . import session_ends
 from .daemons import bgp_hosts, daemons_of, namespace_label, peers_of, received_prefixes, session_details
+from .route_stages import denier
 
 
 class BgpPeer(PairEntry):
@@ -29,6 +30,7 @@ class BgpPeer(PairEntry):
     remote_as: Annotated[int | None, "AS number of the peer."]
     state: Annotated[SessionState | None, "State of the session."]
     policy_blocked: Annotated[bool | None, "Whether prefixes are refused for lack of a policy."]
+    inbound_filter: Annotated[str | None, "The filter that denies a default route from the peer; null if none is known to."]
     prefixes_received: Annotated[int | None, "Prefixes received."]
     uptime_s: Annotated[float | None, "Seconds in this state."]
     neighbour_state: Annotated[str | None, "State of the peer in the neighbour table, in lower case."]
@@ -100,6 +102,7 @@ def _session(fleet: Fleet, host: Host, daemon: Daemon, peer: Peer) -> BgpPeer:
         "remote_as": peer["remote_as"],
         "state": peer["state"],
         "policy_blocked": peer["policy_blocked"],
+        "inbound_filter": denier(daemon, peer, "in"),
         "prefixes_received": received_prefixes(peer),
         "uptime_s": peer["uptime_s"],
         "neighbour_state": lower(_neighbour_state(host, peer)),

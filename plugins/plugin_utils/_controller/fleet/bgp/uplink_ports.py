@@ -24,6 +24,8 @@ class UplinkPort(HostEntry):
     address: Annotated[str | None, "Its address."]
     namespace: Annotated[str | None, "Namespace of the BGP daemon that speaks from this address; null when there is none."]
     bound: Annotated[bool | None, "An interface of the gateway is bound to it."]
+    admin_up: Annotated[bool | None, "That interface is administratively up."]
+    carrier: Annotated[bool | None, "It has a carrier."]
     plugged: Annotated[bool | None, "NSDB shows it as plugged into the datapath."]
     alive: Annotated[bool | None, "NSDB shows the gateway's agent as alive."]
     free_ports: Annotated[
@@ -75,7 +77,7 @@ class _RouterPorts:
         """One entry for each bound uplink, and one more if an uplink is unbound or may be."""
         for binding in bindings:
             if binding["key"] in self._by_id:
-                yield self._bound_uplink(host, self._by_id[binding["key"]], binding["interface"])
+                yield self._bound_uplink(host, self._by_id[binding["key"]], binding)
         doubt = _why_bindings_may_be_missing(self._fleet, host)
         if doubt is not None:
             if not bindings:
@@ -87,10 +89,12 @@ class _RouterPorts:
         elif not bindings:
             yield self._unbound_uplink(host, self._free)
 
-    def _bound_uplink(self, host: Host, port: Port, interface: str) -> UplinkPort:
+    def _bound_uplink(self, host: Host, port: Port, binding: Binding) -> UplinkPort:
         return {
             **self._describe_port(host, port),
-            "interface": interface,
+            "interface": binding["interface"],
+            "admin_up": binding["admin_up"],
+            "carrier": binding["carrier"],
             "bound": True,
             "plugged": port.active,
             "alive": self._alive_by_host.get(host.name),

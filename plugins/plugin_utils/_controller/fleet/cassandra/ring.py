@@ -22,6 +22,7 @@ from ..values import most_common
 class RingNode(HostEntry):
     address: Annotated[str | None, "Address of the node."]
     key: Annotated[str, "The same, as key."]
+    running: Annotated[bool | None, "Whether Cassandra runs on its host; null if no host that answered has this address."]
     viewers: Annotated[int | None, "Nodes that reported their view."]
     up_views: Annotated[int | None, "Views in which it is up."]
     down_views: Annotated[int | None, "Views in which it is down."]
@@ -100,6 +101,7 @@ def _ring(fleet: Fleet, viewers: list[Host]) -> list[RingNode]:
                 "host": name,
                 "address": address,
                 "key": address,
+                "running": fleet.by_name[name].cassandra["running"] if name in fleet.by_name else None,
                 "viewers": len(viewers),
                 "up_views": sum(sighting.member["up"] is True for sighting in sightings),
                 "down_views": len(down_for[address]),

@@ -14,6 +14,7 @@ from ..entry import Built, PairEntry, about
 from ..hosts import Host
 from ..index import Fleet
 from ..round_two import NO_SECOND_ROUND
+from ..stages import listens_elsewhere
 
 _Service = Literal["zookeeper", "cassandra"]
 _Result = Literal["open", "refused", "timeout", "unreachable", "unresolved"]
@@ -30,6 +31,7 @@ class ServerConnection(PairEntry):
     probe_lost: Annotated[bool, "The client's only attempt timed out, but it holds a session with that server."]
     cut_off: Annotated[bool, "The server answers on its own host, but several remote clients try and none connects."]
     serves_itself: Annotated[bool, "The service answers on the server's own host."]
+    listens_at: Annotated[str | None, "After a refusal, where the server listens instead; empty if it listens there, null if unknown."]
     tls_only: Annotated[bool, "The server accepts only TLS."]
 
 
@@ -101,6 +103,7 @@ def _connections_of(fleet: Fleet, host: Host, service: _Service) -> list[ServerC
                 "servers": tried_count,
                 "open": open_count,
                 "serves_itself": _answers_locally(fleet.by_name.get(peer), service),
+                "listens_at": _listens_at(fleet.by_name.get(peer), service, server) if results.get(server) == "refused" else None,
                 "tls_only": service == "zookeeper" and _is_tls_only(fleet.by_name.get(peer)),
                 "reason": reason,
             }
@@ -120,6 +123,12 @@ def _why_not_tried(host: Host, service: _Service) -> str | None:
     if host.facts["nsdb"] is None:
         return host.why("nsdb")
     return "connections are tried in the second round"
+
+
+def _listens_at(server: Host | None, service: _Service, endpoint: str) -> str | None:
+    if server is None:
+        return None
+    return listens_elsewhere(server, service, host_of(endpoint), port=endpoint.rpartition(":")[2])
 
 
 def _is_tls_only(server: Host | None) -> bool:

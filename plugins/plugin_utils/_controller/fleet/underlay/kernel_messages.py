@@ -15,7 +15,7 @@ from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
-from ..last_errors import PROGRAMS, Service
+from ..stages import PROGRAMS, Service
 from .programs import possible_programs
 
 

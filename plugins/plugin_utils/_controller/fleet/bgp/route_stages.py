@@ -1,0 +1,102 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The first stage at which a route stops on its way through a BGP daemon.
+
+Outwards: configured, in the table, valid, chosen, permitted, sent. Inwards: permitted, in the table, steady, valid, chosen.
+"""
+
+from __future__ import annotations
+
+from typing import Annotated, Literal, TypedDict
+
+from .....module_utils._host.facts.bgp import Peer, Routes
+from .....module_utils._host.facts.bgp import Router as Daemon
+from ...network import ip
+from .daemons import peers_of
+
+Stage = Literal["configured", "in_table", "steady", "valid", "chosen", "has_policy", "permitted", "sent"]
+
+
+class Stop(TypedDict):
+    """Where a route stops."""
+
+    stage: Annotated[Stage, "The first stage that it fails."]
+    detail: Annotated[str | None, "The filter that denies it, or the next hop of a learned route; null if there is none or it is unknown."]
+
+
+_FIRST_UPDATE_S = 60  # by then, a new session has sent its routes
+
+
+def outward_stop(daemon: Daemon, routes: Routes, network: str) -> Stop | None:
+    """Why a network is not announced; None if it is, or if it only waits for a session."""
+    paths = [path for path in routes["own"] if normalise(path["network"]) == network]
+    if not paths:
+        is_unconfigured = daemon["configured"] is not None and network not in configured_networks(daemon)
+        return Stop(stage="configured" if is_unconfigured else "in_table", detail=None)
+    if not any(path["best"] for path in paths):
+        return Stop(stage="chosen" if any(path["valid"] for path in paths) else "valid", detail=None)
+    stops = [_stop_towards(daemon, routes, peer, network) for peer in _established(daemon)]
+    return stops[0] if stops and all(stops) else None
+
+
+def _stop_towards(daemon: Daemon, routes: Routes, peer: Peer, network: str) -> Stop | None:
+    if peer["policy_blocked"] and peer["prefixes_sent"] is None:
+        return Stop(stage="has_policy", detail=None)
+    # The count of sent prefixes includes the peer's own routes, so only 0 proves anything.
+    sends_nothing = peer["prefixes_sent"] == 0
+    denying_filter = denier(daemon, peer, "out", network)
+    if denying_filter and not _sends_aggregate(daemon, routes, peer, network):
+        return Stop(stage="permitted", detail=denying_filter)
+    if sends_nothing and daemon["filters_out"]:
+        return Stop(stage="permitted", detail=None)
+    if sends_nothing and (peer["uptime_s"] or 0) >= _FIRST_UPDATE_S:
+        return Stop(stage="sent", detail=None)
+    return None
+
+
+def _sends_aggregate(daemon: Daemon, routes: Routes, peer: Peer, network: str) -> bool:
+    """Whether a larger network that contains this one may be announced in its place."""
+    inner = ip.network(network)
+    for path in routes["own"]:
+        outer = ip.network(path["network"])
+        contains = inner and outer and outer.prefixlen < inner.prefixlen and inner.network_address in outer
+        if contains and path["best"] and not denier(daemon, peer, "out", str(outer)):
+            return True
+    return False
+
+
+def default_route_stop(daemon: Daemon, routes: Routes) -> Stop:
+    """Why a daemon has no default route in use."""
+    if routes["default"]:
+        path = max(routes["default"], key=lambda path: path["valid"])
+        if path["dampened"]:
+            return Stop(stage="steady", detail=path["next_hop"])
+        return Stop(stage="chosen" if path["valid"] else "valid", detail=path["next_hop"])
+    for peer in _established(daemon):
+        if denying_filter := denier(daemon, peer, "in"):
+            return Stop(stage="permitted", detail=denying_filter)
+    return Stop(stage="in_table", detail=None)
+
+
+def denier(daemon: Daemon, peer: Peer, direction: str, network: str = "0.0.0.0/0") -> str | None:
+    """The filter that denies a network on a session ("in" or "out"), if one is known to."""
+    for denial in daemon["configured"]["denials"] if daemon["configured"] else ():
+        if (denial["peer"], denial["direction"]) == (peer["address"], direction) and normalise(denial["network"]) == network:
+            return denial["filter"]
+    return None
+
+
+def _established(daemon: Daemon) -> list[Peer]:
+    return [peer for peer in peers_of(daemon) if peer["state"] == "established"]
+
+
+def configured_networks(daemon: Daemon) -> list[str]:
+    """The IPv4 networks in the daemon's configuration."""
+    if daemon["configured"] is None:
+        return []
+    return sorted({normalise(network) for network in daemon["configured"]["networks"] if ":" not in network})
+
+
+def normalise(network: str) -> str:
+    """A network in its canonical form. Invalid text is returned unchanged."""
+    return str(ip.network(network) or network)

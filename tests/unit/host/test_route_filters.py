@@ -1,0 +1,32 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A filter is only blamed if it is certain to deny the network. FRR 8.4.4 was seen to deny by filters that are not defined."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers._route_filters import RouteFilters
+
+LIST = "neighbor UP prefix-list L out\n"
+MAP = "neighbor 203.0.113.2 route-map M out\n"
+
+
+@pytest.mark.parametrize(
+    ("config", "denier"),
+    [
+        (LIST, "prefix-list L"),
+        ("neighbor UP prefix-list L in", None),
+        ("address-family ipv6 unicast\n" + LIST, None),
+        (LIST + "ip prefix-list L seq 5 permit any", None),
+        (LIST + "ip prefix-list L seq 5 permit 198.51.0.0/16", "prefix-list L"),
+        (LIST + "ip prefix-list L seq 5 permit 198.51.0.0/16 le 24", None),
+        (LIST + "ip prefix-list L seq 5 permit 198.51.0.0/16 ge 25", "prefix-list L"),
+        (LIST + "ip prefix-list L seq 5 permit ***", None),
+        (MAP, "route-map M"),
+        (MAP + "route-map M permit 10\n match ip address prefix-list L", "route-map M"),
+        (MAP + "route-map M deny 10\nroute-map M permit 20", "route-map M"),
+        (MAP + "route-map M deny 10\n match community C\nroute-map M permit 20", None),
+    ],
+)
+def test_denier(config: str, denier: str | None) -> None:
+    assert RouteFilters(config).denier(("203.0.113.2", "UP"), "out", "198.51.100.0/24") == denier
