@@ -406,11 +406,13 @@ checks:
     skip_when: known(daemons) and daemons < 1
     skip_reason: no BGP daemon is running
     fails_when: >-
-      (numbers_told and local_as != nsdb_as) or configured_as != local_as or len(other_as_peers) > 0
+      (numbers_told and local_as != nsdb_as) or configured_as != local_as or len(other_as_peers) > 0 or len(lost_peers) > 0
       or (known(refused_as_peers) and len(refused_as_peers) > 0) or (known(listed_as_peers) and len(listed_as_peers) > 0)
     warns_when: len(unknown_peers) > 0
     message:
       fail:
+        - when: len(lost_peers) > 0
+          text: the BGP daemon in {namespace} has no IPv4 neighbour, but NSDB lists {lost_peers}
         - when: numbers_told and local_as != nsdb_as
           text: the BGP daemon runs as AS {local_as}, but NSDB has AS {nsdb_as}
         - when: configured_as != local_as
@@ -424,6 +426,8 @@ checks:
         - the AS number in use for BGP peer {listed_as_peers} differs from the configuration
       warn: "these configured neighbours have no session: {unknown_peers}"
     remedy:
+      - when: len(lost_peers) > 0
+        text: Restart the agent on {host}, so that it configures the daemon again. This interrupts its traffic.
       - when: by_agent and known(listed_as_peers) and len(listed_as_peers) > 0
         text: >-
           If NSDB is right, run `mm-ctl --unbind-port {uplink_port} && sleep 5 && mm-ctl --bind-port {uplink_port} {uplink}` on {host}, so that the
@@ -714,6 +718,8 @@ checks:
       and: fleet.outside.sees_all_uplinks
       means: no gateway has a default route, so VMs cannot reach the Internet
     message:
+      - when: inward.stage == 'negotiated'
+        text: "the daemon in {namespace} has no default route: peer {inward.detail} has not agreed to exchange IPv4 routes (NoNeg)"
       - when: inward.stage == 'permitted'
         text: "the daemon in {namespace} has no default route: the inbound {inward.detail} denies it"
       - when: inward.stage == 'steady'
@@ -724,6 +730,8 @@ checks:
         text: the daemon in {namespace} receives a valid default route, but does not select it
       - "the daemon in {namespace} has no default route (established sessions: {established})"
     remedy:
+      - when: inward.stage == 'negotiated'
+        text: Have the operator of {inward.detail} activate the address family IPv4 unicast for {host}.
       - when: inward.stage == 'permitted'
         text: Permit 0.0.0.0/0 in {inward.detail} in {namespace} on {host}. A filter that is not defined denies everything.
       - when: inward.stage == 'steady'
@@ -762,7 +770,12 @@ checks:
           text: "the only gateway has no established BGP session: no traffic gets in or out"
         - "none of the {gateways} gateways has an established BGP session: no traffic gets in or out"
       warn: there is no established BGP session on {without}; all external traffic goes through {working}
-    remedy: Restore the BGP sessions on {without}.
+    remedy:
+      - when: any(peer.state == 'idle_admin' for peer in fleet.bgp_peers)
+        text: >-
+          Restore the BGP sessions on {without}. Some are shut down in the daemon's configuration: unless that is intended, remove 'neighbor …
+          shutdown'.
+      - Restore the BGP sessions on {without}.
     proof:
       look_for: sessions that are not established
     members_from: bgp.session

@@ -148,8 +148,10 @@ checks:
     remedy:
       - when: other_schema and down_views < 1
         text: Run `nodetool resetlocalschema` on {address} to fetch the schema from the other nodes. This deletes the node's own copy of it.
-      - when: missing_views > 0 and down_views < 1
+      - when: missing_views > 0 and down_views < 1 and not same_seeds
         text: List the same seeds in cassandra.yaml on all nodes, then restart {address}.
+      - when: missing_views > 0 and down_views < 1
+        text: Check that {address} reaches its seeds on port 7000, and read their logs. Then restart it.
       - when: down_views < 1
         text: Wait until {address} has finished; `nodetool netstats` there shows whether its data is still moving.
       - when: running

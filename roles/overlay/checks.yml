@@ -399,13 +399,15 @@ checks:
     subjects: fleet.bindings
     subject: {kind: port, name: interface, key: key}
     none_reason: no virtual port is bound to a host in the inventory
-    skip_when: not link_exists or not admin_up or guest_explains
+    skip_when: not link_exists or not admin_up or guest_explains or (purpose == 'uplink' and not carrier)
     skip_reason: the interface is missing, down or unused
     fails_when: not in_datapath
     message: "{interface} is bound to virtual port {key}, but is not in the datapath on {host}"
     remedy:
       - when: purpose == 'container'
         text: Search the agent log on {host} for {interface}.
+      - when: not carrier
+        text: "{interface} on {host} is bound, but has no carrier. Check that its VM or container is running."
       - >-
         Run `mm-ctl --unbind-port {key} && sleep 5 && mm-ctl --bind-port {key} {interface}` on {host}, which interrupts only this port. If
         that doesn't help, search the agent log for {interface}. If an older interface of that name was deleted, the agent may have missed

@@ -136,6 +136,8 @@ checks:
     remedy:
       - when: purpose == 'container'
         text: Search the agent log on {host} for {interface}.
+      - when: not carrier
+        text: "{interface} on {host} is bound, but has no carrier. Check that its VM or container is running."
       - >-
         Run `mm-ctl --unbind-port {key} && sleep 5 && mm-ctl --bind-port {key} {interface}` on {host}, which interrupts only this port. If
         that doesn't help, search the agent log for {interface}.

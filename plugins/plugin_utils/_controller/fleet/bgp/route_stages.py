@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The first stage at which a route stops on its way through a BGP daemon.
 
-Outwards: configured, in the table, valid, chosen, permitted, sent. Inwards: permitted, in the table, steady, valid, chosen.
+Outwards: configured, in the table, valid, chosen, permitted, sent. Inwards: negotiated, permitted, in the table, steady, valid, chosen.
 """
 
 from __future__ import annotations
@@ -14,14 +14,14 @@ from .....module_utils._host.facts.bgp import Router as Daemon
 from ...network import ip
 from .daemons import peers_of
 
-Stage = Literal["configured", "in_table", "steady", "valid", "chosen", "has_policy", "permitted", "sent"]
+Stage = Literal["negotiated", "configured", "in_table", "steady", "valid", "chosen", "has_policy", "permitted", "sent"]
 
 
 class Stop(TypedDict):
     """Where a route stops."""
 
     stage: Annotated[Stage, "The first stage that it fails."]
-    detail: Annotated[str | None, "The filter that denies it, or the next hop of a learned route; null if there is none or it is unknown."]
+    detail: Annotated[str | None, "The filter, next hop or peer that stops it; null if there is none or it is unknown."]
 
 
 _FIRST_UPDATE_S = 60  # by then, a new session has sent its routes
@@ -73,6 +73,9 @@ def default_route_stop(daemon: Daemon, routes: Routes) -> Stop:
             return Stop(stage="steady", detail=path["next_hop"])
         return Stop(stage="chosen" if path["valid"] else "valid", detail=path["next_hop"])
     for peer in _established(daemon):
+        # FRR prints NoNeg in place of the count.
+        if peer["prefixes_received"] is None and not peer["policy_blocked"] and "IPv6" not in (peer["family"] or ""):
+            return Stop(stage="negotiated", detail=peer["address"])
         if denying_filter := denier(daemon, peer, "in"):
             return Stop(stage="permitted", detail=denying_filter)
     return Stop(stage="in_table", detail=None)

@@ -16,6 +16,7 @@ from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet, NsdbBinding
+from ..underlay.packet_matches import is_within
 from . import announcements, session_ends
 from .daemons import (
     WORKING_STATES,
@@ -48,6 +49,7 @@ class BgpRouter(HostEntry):
     configured_as: Annotated[int | None, "AS number in the daemon's configuration."]
     nsdb_as: Annotated[int | None, "AS number of the virtual router that has a port with one of the addresses; null when none has."]
     unknown_peers: Annotated[list[str] | None, "Configured neighbours without a session."]
+    lost_peers: Annotated[list[str] | None, "If the daemon has no neighbour at all, the peers in its subnets that NSDB lists."]
     other_as_peers: Annotated[list[str] | None, "Neighbours whose AS number differs from the configuration."]
     listed_as_peers: Annotated[
         list[str] | None,
@@ -123,6 +125,7 @@ def _router(fleet: Fleet, host: Host, daemon: Daemon, port_numbers: dict[str, in
         "namespace": namespace_label(daemon),
         "by_agent": by_agent,
         "generation": host.info["generation"],
+        "lost_peers": _lost_peers(fleet, host, daemon),
         "has_router": daemon["has_router"],
         "router_id": daemon["router_id"],
         "local_as": daemon["local_as"],
@@ -266,6 +269,14 @@ def _add_peer_mismatches(router: BgpRouter, fleet: Fleet, host: Host, daemon: Da
     router["listed_as_peers"] = mismatched
     if running and expected:
         router["as_mismatches"] = [f"AS {running[peer]} from BGP peer {peer}, but NSDB has AS {expected[peer]}" for peer in mismatched]
+
+
+def _lost_peers(fleet: Fleet, host: Host, daemon: Daemon) -> list[str]:
+    configured = daemon["configured"]
+    if configured is None or configured["neighbours"] or daemon["peers"] or not host.is_complete("bgp", "bgp.config"):
+        return []
+    peers = {peer.address for peer in fleet.topology.bgp_peers.known}
+    return sorted(peer for peer in peers if any(is_within(peer, network) for network in daemon["addresses"] or ()))
 
 
 def _remote_as_numbers(peers: Iterable[Peer | ConfiguredNeighbour] | None) -> _AsNumbers | None:

@@ -23,6 +23,7 @@ class RingNode(HostEntry):
     address: Annotated[str | None, "Address of the node."]
     key: Annotated[str, "The same, as key."]
     running: Annotated[bool | None, "Whether Cassandra runs on its host; null if no host that answered has this address."]
+    same_seeds: Annotated[bool | None, "Whether all nodes that answered list the same seeds."]
     viewers: Annotated[int | None, "Nodes that reported their view."]
     up_views: Annotated[int | None, "Views in which it is up."]
     down_views: Annotated[int | None, "Views in which it is down."]
@@ -91,6 +92,7 @@ def _ring(fleet: Fleet, viewers: list[Host]) -> list[RingNode]:
     # A node that is absent from a partial view may still be in the ring.
     complete_viewers = {host.name for host in viewers if host.is_complete("cassandra", _STATUS_COMMAND_ID)}
     has_other_schema = _compare_schemas(fleet)
+    seed_lists = {frozenset(host.cassandra_config["seeds"] or ()) for host in viewers}
     ring: list[RingNode] = []
     for address, sightings in sorted(sightings_by_address.items()):
         name = fleet.named(address)
@@ -102,6 +104,7 @@ def _ring(fleet: Fleet, viewers: list[Host]) -> list[RingNode]:
                 "address": address,
                 "key": address,
                 "running": fleet.by_name[name].cassandra["running"] if name in fleet.by_name else None,
+                "same_seeds": len(seed_lists) == 1,
                 "viewers": len(viewers),
                 "up_views": sum(sighting.member["up"] is True for sighting in sightings),
                 "down_views": len(down_for[address]),
