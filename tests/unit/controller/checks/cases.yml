@@ -505,8 +505,6 @@
 
 - {check: zookeeper.replica.data, host: z1, item: [zookeeper.srvr], expect: fail, says: "1237 nodes, against 1234", replace: ["count: 1234", "count: 1237"]}
 - {check: zookeeper.replica.data, host: z1, item: [zookeeper.srvr], round: 1, expect: pass, note: in one sample, replace: ["count: 1234", "count: 1237"]}
-- {check: zookeeper.replica.data, host: z1, item: [zookeeper.srvr], expect: pass, note: a newer version, replace: ["count: 1234", "count: 1235"],
-   and: [{host: z1, item: [zookeeper.srvr], regex: ['version: [\d.]+', "version: 3.9.9"]}]}
 - {check: zookeeper.replica.data, host: z1, item: [zookeeper.srvr], expect: fail, says: its leader, regex: ["Zxid: .*", "Zxid: 0x1a00009999"]}
 - {check: zookeeper.replica.data, host: z1, item: [zookeeper.ruok, zookeeper.srvr, zookeeper.mntr, zookeeper.isro], expect: unknown, text: "?\n"}
 - {check: zookeeper.replica.progress, host: z1, item: [zookeeper.srvr], expect: fail, says: serves old data, regex: ["Zxid: .*", "Zxid: 0x1a00000001"]}

@@ -93,6 +93,7 @@
   of: interface
   sources: [underlay.ip_link]
   names: [bond mode]
+  harmful: active-backup|balance-[at]lb    # LACP shows whether the switch agrees, and a check has the modes that need a static channel
   test: the switch ports of {host} are set up like those of the working hosts, and not for the mode in `ip -d link show {section}`
   fix: change the mode of {section} to {usual} in the network configuration of {host}, which interrupts the link
 - &offload
