@@ -62,6 +62,7 @@ cassandra:
         listen_address: {description: Address for other servers., type: str}
         rpc_address: {description: Address for clients., type: str}
         native_transport_port: {description: TCP port of the native protocol., type: int}
+        storage_port: {description: TCP port for the other nodes., type: int}
         start_native_transport: {description: Whether the native protocol is enabled., type: bool}
         max_heap_bytes: {description: 'Maximum heap size in cassandra-env.sh, in bytes; null if not set.', type: int}
     ring:
@@ -201,6 +202,7 @@ cassandra:
       listen_address: 172.16.2.17
       rpc_address: 172.16.2.17
       native_transport_port: 9042
+      storage_port: null
       start_native_transport: true
       max_heap_bytes: null
     ring:

@@ -391,6 +391,10 @@ checks:
       - checks: [nsdb.zookeeper.connect, nsdb.zookeeper.session, overlay.host.alive, agent.process.uptime, zookeeper.clients_present]
         join: same
         because: The agent is configured for another NSDB.
+      - checks: [vm.tap.datapath, overlay.datapath.bound_ports, agent.bindings.port_active, bgp.namespace]
+        join: same
+        because: The agent does not see the bindings in this NSDB.
+        when: [{failed: overlay.host.alive, where: cause.host}]
       # Seen on a real agent of 2015.06.
       - checks: [underlay.neigh.peers, underlay.route.peers]
         join: same

@@ -630,7 +630,10 @@ checks:
     fails_when: received_largest_bytes < limit('overlay_tunnel_large_bytes') and received_mean_bytes * 2 < sent_mean_bytes
     message: >-
       {host} sent {sent_large} large tunnel packets to {peer}, which received only small ones (at most {received_largest_bytes} bytes on average)
-    remedy: Compare the MTU of the tunnel interfaces of {host} and {peer} and of all switches and routers between them.
+    # A low MTU that full-size pings show would be the cause instead.
+    remedy: >-
+      If full-size pings pass from {host} to {peer}, check the tunnel offloads of their cards, and whether a VM's MTU is too large for the
+      tunnel. If not, check the MTU of the switches and routers between them.
     proof:
       run: timeout 10 tcpdump -n -i any -c 5 src host {from_address} and dst host {to_address} and not tcp and greater 1200
       both_ends: true

@@ -518,8 +518,7 @@ checks:
         only {full_size_received} of {full_size_sent} {full_size_bytes}-byte pings from {from_address} to {to_address} were answered, compared with
         {received} of {sent} small ones
     remedy: >-
-      Compare the MTU of the tunnel interfaces on {host} and {peer}. If both allow {full_size_bytes} bytes, raise it on the switches and routers
-      between them.
+      Find the switch, router or interface between {host} and {peer} that does not pass {full_size_bytes} bytes, and raise its MTU.
     proof:
       run: ping -n -c 3 -M do -s {payload} -I {from_address} {to_address}
       output: underlay.ping_full_size
@@ -951,6 +950,10 @@ checks:
         join: pair
         because: A lossy path also loses probes.
         when: [{effect: status, in: [warn]}]
+      - checks: [underlay.mtu.path]
+        join: centre
+        because: Only two full-size pings are sent, and a lossy path can lose both.
+        when: [{effect: path_mtu, in: [0], or_missing: true}]    # no router has named a limit
       - checks: [overlay.tunnel.dropped, zookeeper.latency]
         join: pair
         because: Packet loss also affects tunnels, and retransmissions cause delays.
@@ -1103,7 +1106,7 @@ checks:
       - checks: [cassandra.ring]
         join: all
         because: A firewall rule blocks the gossip port.
-        when: [{cause: port, in: [7000, 7001]}]
+        when: [{any: [{cause: port, in: [7000, 7001]}, {cause: service, in: [cassandra_gossip]}]}]
       - checks: [api.http]
         join: pair
         because: A firewall rule blocks the API port.

@@ -37,6 +37,7 @@ class Config(TypedDict):
     listen_address: Annotated[str | None, "Address for other servers."]
     rpc_address: Annotated[str | None, "Address for clients."]
     native_transport_port: Annotated[int | None, "TCP port of the native protocol."]
+    storage_port: Annotated[int | None, "TCP port for the other nodes."]
     start_native_transport: Annotated[bool | None, "The native protocol is enabled."]
     max_heap_bytes: Annotated[int | None, "Maximum heap size in cassandra-env.sh, in bytes; null if not set."]
 
@@ -149,6 +150,7 @@ def _config(evidence: Evidence) -> Config | None:
         listen_address=settings["listen_address"],
         rpc_address=settings["rpc_address"],
         native_transport_port=settings["native_transport_port"],
+        storage_port=settings["storage_port"],
         start_native_transport=settings["start_native_transport"],
         max_heap_bytes=_daemons.max_heap_bytes(environment),
     )

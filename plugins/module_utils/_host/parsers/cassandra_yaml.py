@@ -31,17 +31,18 @@ _WANTED = (
     "rpc_interface",
     "broadcast_rpc_address",
     "native_transport_port",
+    "storage_port",
     "start_native_transport",
     "endpoint_snitch",
 )
-_KNOWN = frozenset((*_WANTED, "seed_provider", "num_tokens", "partitioner", "data_file_directories", "commitlog_directory", "storage_port"))
+_KNOWN = frozenset((*_WANTED, "seed_provider", "num_tokens", "partitioner", "data_file_directories", "commitlog_directory"))
 _NULLS = ("", "~", "null", "Null", "NULL")
 _BOOLEANS = {"true": True, "yes": True, "on": True, "false": False, "no": False, "off": False}
 
 
 def parse_config(text: str) -> Parsed[Config]:
     """Data: cluster_name, seeds (without ports), listen_address, listen_interface, broadcast_address, rpc_address, rpc_interface,
-    broadcast_rpc_address, native_transport_port, start_native_transport, endpoint_snitch. Absent settings are None:
+    broadcast_rpc_address, native_transport_port, storage_port, start_native_transport, endpoint_snitch. Absent settings are None:
     the defaults differ between versions.
     """
     scan = Scan(text)
@@ -94,6 +95,7 @@ def _config(settings: dict[str, str], seeds: str | None) -> Config:
         "rpc_interface": string("rpc_interface"),
         "broadcast_rpc_address": string("broadcast_rpc_address"),
         "native_transport_port": maybe_integer(settings.get("native_transport_port", "")),
+        "storage_port": maybe_integer(settings.get("storage_port", "")),
         "start_native_transport": _BOOLEANS.get(settings.get("start_native_transport", "").lower()),
         "endpoint_snitch": string("endpoint_snitch"),
     }

@@ -24,6 +24,8 @@ _LINK = re.compile(r"\d+: ([^\s:@]+)\S* <(\S*)>(.*)")
 _LINK_OPTION = re.compile(r"\b(mtu|qdisc|master|qlen|bond mode|vlan protocol|gso_max_size|gro_max_size|numtxqueues) (\S+)")
 _VLAN_ID = re.compile(r" +vlan (?:protocol \S+ )?id (\d+)")
 _NEIGHBOUR = re.compile(r"(no )?neighbor (\S+) (timers connect|\S+) ?(.*)")
+# Each session has its own value, so only whether they are set can be compared.
+_OPTIONS_WITH_OWN_VALUES = {"password": "MD5 key", "update-source": "update-source", "local-as": "local-as"}
 _HOLD_TIME = re.compile(r"timers bgp \d+ ([1-9]\d*)")
 _ROUTE_OPTION = re.compile(r"\b(via|mtu(?: lock)?|advmss|hoplimit|window|encap) (\S+)")
 # Secrets, and values that are either measurements or a host's own.
@@ -85,6 +87,8 @@ def _bgp_options(lines: Iterable[str]) -> Iterator[Setting]:
             if arguments.endswith((" in", " out")):
                 arguments, direction = arguments.rsplit(" ", 1)
                 option += f" {direction}"
+            if option in _OPTIONS_WITH_OWN_VALUES:
+                option, arguments = _OPTIONS_WITH_OWN_VALUES[option], "set"
             yield address, negation + option, arguments or True
         elif timers := _HOLD_TIME.fullmatch(line):
             yield router, "hold time", timers[1]

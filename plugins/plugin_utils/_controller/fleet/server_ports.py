@@ -11,6 +11,7 @@ from .hosts import Host
 DEFAULT_CLIENT_PORTS = {"zookeeper": 2181, "cassandra": 9042}
 _DEFAULT_PEER_PORT = 2888
 _DEFAULT_ELECTION_PORT = 3888
+_DEFAULT_GOSSIP_PORT = 7000
 _LEGACY_API_PORT = 8080
 _API_PORT = 8181
 
@@ -28,6 +29,10 @@ def zookeeper_port(host: Host) -> int:
 
 def cassandra_port(host: Host) -> int:
     return host.cassandra_config["native_transport_port"] or DEFAULT_CLIENT_PORTS["cassandra"]
+
+
+def gossip_port(host: Host) -> int:
+    return host.cassandra_config["storage_port"] or _DEFAULT_GOSSIP_PORT
 
 
 def api_port(host: Host) -> int:

@@ -195,6 +195,7 @@ twin:
   counted: "on {n} working hosts"
   when_healthy: in the last healthy run
   unset: not set
+  lacks: no {name}
   remedy: "Before you change anything, check that {test}. If so, {fix}."
   otherwise: ["{fix} If not: {of_effect}", "{fix}"]
 unit: {mbps: Mb/s, ratio: "%", bytes: bytes, s: s, ms: ms}
@@ -1212,4 +1213,5 @@ terms:
   uplink: the uplink
   zookeeper: ZooKeeper
   zookeeper_election: ZooKeeper elections
+  cassandra_gossip: Cassandra's gossip
   zookeeper_peers: ZooKeeper replication

@@ -56,6 +56,9 @@ NO_GRE: Changes = [
     *to("tunnel_rx.more_packets", 0),
 ]
 BUS_ERROR = to("machine.kernel_log", [(90, "ixgbe 0000:04:00.1: PCIe Bus Error: severity=Uncorrected (Fatal), type=Transaction Layer")])
+NO_GOSSIP = [
+    {"host": "A", "packet_filter": {"text": "-A INPUT -p tcp --dport 7000 -j DROP", "stops": "drop", "protocol": "tcp", "port": 7000}}
+]
 SHAPED = ("underlay.ip_link", r"(eth1: .*qdisc )\S+", r"\1tbf")
 
 
@@ -103,6 +106,7 @@ def only_cause(host: str, changes: Changes, path: Path) -> dict[str, Any]:
         ("zk1", edit("zookeeper.config", "^server.*", "") + edit("zookeeper.*", "follower", "standalone"), "standalone"),
         ("cas1", to("cassandra.running", False) + HEAP_DUMP, "heap dump"),
         ("cas1", CUT_OFF + to("cassandra.log", [(9, "ERROR", "A.java (line 1)", "SSL handshake error")]), "SSL handshake"),
+        ("cas1", CUT_OFF + NO_GOSSIP, "the firewall drops tcp/7000"),
         ("cas1", OWN_SCHEMA + to("cassandra.log", [(9, "WARN", "A.java (line 1)", "UnknownColumnFamilyException reading")]), "schema"),
     ],
 )

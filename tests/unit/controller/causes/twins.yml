@@ -32,6 +32,9 @@ an offload under a silent tunnel:
     - &offload {host: A, item: underlay.link_settings, regex: [['tx-udp_tnl-segmentation: .*', 'tx-udp_tnl-segmentation: on']]}
     - {host: A, drop_tunnels: all}
   title: eth1 has tx-udp_tnl-segmentation on (off on
+a newer driver that turns the offload on:
+  simulator: [*tools, *card, *offload, {host: A, item: underlay.link_settings, regex: [[4.2.1-k, 5.1.0-k]]}, {host: A, drop_tunnels: all}]
+  title: tx-udp_tnl-segmentation on
 an offload cannot lose pings: {simulator: [*tools, *card, *offload, *lossy]}
 
 a member of a bond that receives nothing:

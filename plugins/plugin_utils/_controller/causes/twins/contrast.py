@@ -43,16 +43,16 @@ class Contrast(NamedTuple):
 
 def contrasts(failure: Failure) -> list[list[Contrast]]:
     """The differences that can produce the failure. Settings of one factor go together, as a driver and its version do."""
-    differences = []
+    by_factor: dict[str, list[Contrast]] = {}
     named: set[str] = set()
     for factor in all_factors():
-        if set(factor.causes).isdisjoint(failure.mode.modes):
+        if set(factor.causes).isdisjoint(failure.mode.modes) or factor.acts_through in by_factor:
             continue
         found = [contrast for contrast in _contrasts_of(factor, failure) if contrast.name not in named]
         named.update(contrast.name for contrast in found)
         if found:
-            differences.append(found)
-    return differences
+            by_factor[factor.id] = found
+    return list(by_factor.values())
 
 
 def _contrasts_of(factor: Factor, failure: Failure) -> list[Contrast]:

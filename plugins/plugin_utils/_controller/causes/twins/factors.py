@@ -34,6 +34,7 @@ class Factor:
     groups: Sequence[str] = ()
     unless: str = ""
     place: str = ""
+    acts_through: str = ""
     defaults: Mapping[str, str] = field(default_factory=dict)
     harmful: str = ""
     below: int = 0

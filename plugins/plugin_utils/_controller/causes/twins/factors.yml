@@ -10,6 +10,7 @@
 #   unless     a section with this setting is switched off, and neither works nor fails
 #   defaults   the values of settings that are left out
 #   place      what a title calls the section
+#   acts_through  an earlier factor that this one changes; if both differ, they are one difference
 #   test, fix  how to confirm it without a change, and what to do then. {usual} is the value of most working twins
 #
 # Which values can do harm. Without any of these keys, every value can, if all working twins agree on another one.
@@ -117,6 +118,7 @@
   names: [loopback]
   test: "`timeout 10 tcpdump -nle -c 100 -i {section}` on {host} shows only its own frames"
 - id: driver
+  acts_through: tunnel_offload
   causes: [tunnel]
   of: interface
   sources: [underlay.link_settings]
@@ -218,8 +220,9 @@
   sources: [bgp.config]
   sections: ["*.*.*.*"]
   unless: shutdown
-  names: [passive, ttl-security, ebgp-multihop, port, bfd, strict-capability-match, dont-capability-negotiate, timers, no activate]
-  defaults: {ebgp-multihop: "1"}
+  names: [passive, ttl-security, ebgp-multihop, port, bfd, strict-capability-match, dont-capability-negotiate, timers, no activate, MD5 key,
+          update-source, local-as]
+  defaults: {ebgp-multihop: "1", MD5 key: not set}
   place: the BGP neighbour {section}
   test: the router at {section} is set up like the peers of the working sessions
   fix: set up the neighbour {section} on {host} like the working ones, which interrupts its session

@@ -115,9 +115,16 @@ def _describe(difference: Sequence[Contrast]) -> str:
     first = difference[0]
     shown = difference[:_MOST_SETTINGS]
     place = (first.factor.place or "{section}").format(section=first.failing[0].section)
-    settings = listed([f"{_short_name(contrast)} {contrast.value}".removesuffix(f" {PRESENT}") for contrast in shown])
+    settings = listed(list(map(_describe_setting, shown)))
     values = listed(list(dict.fromkeys(map(_usual_value, shown))))
     return t("twin.difference", place=place, settings=settings, values=values, twins=_describe_twins(first))
+
+
+def _describe_setting(contrast: Contrast) -> str:
+    name = _short_name(contrast)
+    if contrast.value == t("twin.unset"):
+        return t("twin.lacks", name=name)
+    return name if contrast.value == PRESENT else f"{name} {contrast.value}"
 
 
 def _describe_twins(contrast: Contrast) -> str:

@@ -84,13 +84,25 @@ class _Sighting(NamedTuple):
     member: RingMember
 
 
+class _Complaints(NamedTuple):
+    """The hosts that see a node as down, and those that do not list it."""
+
+    down_for: list[str]
+    missing_for: list[str]
+
+    def without(self, hosts: set[str]) -> _Complaints:
+        down_for = [host for host in self.down_for if host not in hosts]
+        missing_for = [host for host in self.missing_for if host not in hosts]
+        return _Complaints(down_for, missing_for)
+
+
 def _ring(fleet: Fleet, viewers: list[Host]) -> list[RingNode]:
     """One entry per node, combining the views of all nodes that answered."""
     sightings_by_address = _sightings_by_address(viewers)
-    down_for = _down_for(fleet, sightings_by_address, len(viewers))
-    down_nodes = sum(map(bool, down_for.values()))
     # A node that is absent from a partial view may still be in the ring.
     complete_viewers = {host.name for host in viewers if host.is_complete("cassandra", _STATUS_COMMAND_ID)}
+    complaints = _credible_complaints(fleet, sightings_by_address, complete_viewers, len(viewers))
+    down_nodes = sum(bool(complaint.down_for) for complaint in complaints.values())
     has_other_schema = _compare_schemas(fleet)
     seed_lists = {frozenset(host.cassandra_config["seeds"] or ()) for host in viewers}
     ring: list[RingNode] = []
@@ -107,9 +119,9 @@ def _ring(fleet: Fleet, viewers: list[Host]) -> list[RingNode]:
                 "same_seeds": len(seed_lists) == 1,
                 "viewers": len(viewers),
                 "up_views": sum(sighting.member["up"] is True for sighting in sightings),
-                "down_views": len(down_for[address]),
-                "down_for": down_for[address],
-                "missing_views": len(complete_viewers - {sighting.viewer for sighting in sightings}),
+                "down_views": len(complaints[address].down_for),
+                "down_for": complaints[address].down_for,
+                "missing_views": len(complaints[address].missing_for),
                 "states": states,
                 "normal": states == ["normal"] if states else None,
                 "down_nodes": down_nodes,
@@ -129,17 +141,22 @@ def _sightings_by_address(viewers: list[Host]) -> dict[str, list[_Sighting]]:
     return sightings
 
 
-def _down_for(fleet: Fleet, sightings_by_address: dict[str, list[_Sighting]], viewer_count: int) -> dict[str, list[str]]:
-    """By address, the hosts that see the node as down."""
-    down_for = {}
+def _credible_complaints(
+    fleet: Fleet, sightings_by_address: dict[str, list[_Sighting]], complete_viewers: set[str], viewer_count: int
+) -> dict[str, _Complaints]:
+    """By address. A node that most others miss, or see as down, says the same of them; that is no evidence against them."""
+    complaints = {}
+    outsiders = set()
     for address, sightings in sightings_by_address.items():
-        down_for[address] = [sighting.viewer for sighting in sightings if sighting.member["up"] is False]
-    # A node that is cut off sees all others as down, which says nothing about them.
-    cut_off = {fleet.named(address) for address, viewers in down_for.items() if 2 * len(viewers) > viewer_count}
-    for address, viewers in down_for.items():
-        if fleet.named(address) not in cut_off:
-            down_for[address] = [viewer for viewer in viewers if viewer not in cut_off]
-    return down_for
+        down_for = [sighting.viewer for sighting in sightings if sighting.member["up"] is False]
+        missing_for = sorted(complete_viewers - {sighting.viewer for sighting in sightings})
+        complaints[address] = _Complaints(down_for, missing_for)
+        if 2 * len(down_for + missing_for) > viewer_count:
+            outsiders.add(fleet.named(address))
+    for address, complaint in complaints.items():
+        if fleet.named(address) not in outsiders:
+            complaints[address] = complaint.without(outsiders)
+    return complaints
 
 
 def _compare_schemas(fleet: Fleet) -> dict[str, bool]:

@@ -22,7 +22,9 @@ from .required_traffic import RequiredTraffic, client_services, networks_of, ser
 
 
 class FirewallPort(HostEntry):
-    service: Annotated[str, "The service: tunnel, zookeeper, zookeeper_peers, zookeeper_election, cassandra, api or metadata."]
+    service: Annotated[
+        str, "The service: tunnel, zookeeper, zookeeper_peers, zookeeper_election, cassandra, cassandra_gossip, api or metadata."
+    ]
     key: Annotated[str, "Protocol and port, followed by 'out' for outgoing traffic."]
     outgoing: Annotated[bool, "Whether the host sends this traffic rather than receives it."]
     protocol: Annotated[str, "Protocol."]

@@ -15,7 +15,7 @@ from ..hosts import Host
 from ..index import Fleet, FleetAddress
 from ..overlay import tunnels
 from ..overlay.tunnels import Endpoint
-from ..server_ports import DEFAULT_CLIENT_PORTS, api_port, cassandra_port, ensemble_ports, zookeeper_port
+from ..server_ports import DEFAULT_CLIENT_PORTS, api_port, cassandra_port, ensemble_ports, gossip_port, zookeeper_port
 from .observed_traffic import Traffic
 from .packet_matches import FirstPacket
 from .routing import egress
@@ -136,6 +136,7 @@ def server_services(fleet: Fleet, host: Host, traffic: Traffic) -> Iterator[Requ
         yield from _ensemble_services(fleet, host)
     if host.is_in("cassandra"):
         yield _nsdb_service(fleet, host, "cassandra", cassandra_port(host), traffic)
+        yield from _gossip(fleet, host)
     if host.is_in("api"):
         senders = _candidate_senders(fleet, host, _CLIENT_GROUPS["api"])
         yield RequiredTraffic("api", FirstPacket("tcp", api_port(host)), senders, senders_guessed=True)
@@ -167,6 +168,15 @@ def _ensemble_services(fleet: Fleet, host: Host) -> Iterator[RequiredTraffic]:
     clients = addresses if all(map(is_address, addresses)) else ()
     yield RequiredTraffic("zookeeper_peers", packet._replace(port=ports.peer), clients=clients)
     yield RequiredTraffic("zookeeper_election", packet._replace(port=ports.election), clients=clients)
+
+
+def _gossip(fleet: Fleet, host: Host) -> Iterator[RequiredTraffic]:
+    """The connections from the other Cassandra nodes. While they see this one as up, those pass, perhaps on the port for TLS."""
+    members = [member for node in fleet.hosts if node.is_in("cassandra") for member in node.cassandra["ring"] or ()]
+    down_at = {member["address"] for member in members if member["up"] is False and fleet.named(member["address"]) == host.name}
+    if down_at and host.cassandra["running"]:
+        packet = _client_packet(fleet, host, down_at, ("cassandra",))._replace(port=gossip_port(host))
+        yield RequiredTraffic("cassandra_gossip", packet, clients=sorted({member["address"] for member in members}))
 
 
 def _configured_addresses(fleet: Fleet, service: str) -> set[str]:
