@@ -1,6 +1,6 @@
 # Everything that a developer or a newcomer does with this tree. `make help-all` lists it.
 #
-# PYTHON=…   the interpreter for the virtual environments (3.11, 3.12 or 3.13); looked for when not given
+# PYTHON=…   the interpreter for the virtual environments (3.11 or newer); looked for when not given
 # MIDONET_LAB=…  which lab, when several are up side by side (default: "default")
 # ARGS=…     more arguments for ansible-playbook (demo, diagnose) or pytest (quick, units)
 # BASE=…     the commit or branch that quick and same compare with
@@ -30,16 +30,17 @@ sync := $(if $(filter output-sync,$(.FEATURES)),--output-sync=target)
 oldest_3.11 := 2.16
 oldest_3.12 := 2.16
 oldest_3.13 := 2.18
+oldest_3.14 := 2.20
 python_version = $(shell .venv/bin/python -c 'import sys; print("%d.%d" % sys.version_info[:2])')
-oldest = $(oldest_$(python_version))
+oldest = $(or $(oldest_$(python_version)),2.22)
 
 # The Python for each ansible-core that `make matrix` covers.
 pythons_2.16 := 3.12 3.11
 pythons_2.18 := 3.13 3.12 3.11
 pythons_2.19 := 3.13 3.12 3.11
-pythons_2.20 := 3.13 3.12
-pythons_2.21 := 3.13 3.12
-pythons_2.22 := 3.13
+pythons_2.20 := 3.13 3.12 3.14
+pythons_2.21 := 3.13 3.12 3.14
+pythons_2.22 := 3.13 3.14
 matrix := 2.16 2.19 2.20 2.21 2.22
 
 quick_linters := generated density imports shellcheck changelog ruff
