@@ -11,13 +11,6 @@
 - name: Ask the compute hosts for the names of servers
   ansible.builtin.import_playbook: _guests.yml
 
-- name: Ask one API host for Neutron's lists
-  ansible.builtin.import_playbook: _collect_commands.yml
-  when: midonet_record is not defined
-  vars:
-    midonet_run_hosts: "{{ midonet_api_group | default('api') }}[0]"
-    midonet_run_commands: [topology.neutron]
-
 - name: Read the topology
   ansible.builtin.import_playbook: _topology.yml
   when: midonet_record is not defined

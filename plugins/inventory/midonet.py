@@ -18,8 +18,8 @@ description:
   - It logs in with the first of these that the API accepts. O(token); O(username) and O(password); the OpenStack settings in C(OS_*) or
     C(clouds.yaml), which need the Python package C(openstacksdk); no login.
   - The file's name must end in C(midonet.yml) or C(midonet.yaml).
-  - The API is down in some of the outages that you will want to diagnose. Enable the cache with C(cache_timeout=0), or keep a copy of the
-    inventory with C(ansible-inventory --list --yaml).
+  - The hosts are saved in C(~/.local/state/midonet/inventory), or below E(XDG_STATE_HOME). While the API or Keystone is down, those are
+    used, with a warning that gives their age, and C(nsdb_alive) is null.
 options:
   plugin:
     description: The name of this plugin.
@@ -79,15 +79,11 @@ EXAMPLES = r"""
 plugin: midonet.diagnostics.midonet
 
 ---
-# The password comes from MIDO_PASSWORD. The cache keeps the inventory for the day when the API is down.
+# The password comes from MIDO_PASSWORD.
 plugin: midonet.diagnostics.midonet
 api_url: http://controller:8181/midonet-api
 username: admin
 project: admin
-cache: true
-cache_plugin: ansible.builtin.jsonfile
-cache_connection: ~/.cache/midonet-inventory
-cache_timeout: 0
 compose:
   ansible_user: "'operator'"
 groups:
@@ -95,15 +91,22 @@ groups:
 """
 
 import socket
-from typing import Any
+from typing import Any, NoReturn
 
+from ansible import constants
 from ansible.errors import AnsibleParserError
 from ansible.plugins.inventory import BaseInventoryPlugin, Cacheable, Constructable
+from ansible.utils.display import Display
 
 from ..plugin_utils._controller.actions.api_access import open_api
-from ..plugin_utils._controller.inventory.client import ApiError
+from ..plugin_utils._controller.actions.current_run import choose_cloud
+from ..plugin_utils._controller.inventory import last_seen
+from ..plugin_utils._controller.inventory.client import ApiError, Outage
 from ..plugin_utils._controller.inventory.hosts import Host, discover
 from ..plugin_utils._controller.inventory.login import read_as_administrator
+from ..plugin_utils._controller.model import duration
+
+_RUN_FAILED = 4  # the exit code
 
 
 class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):  # type: ignore[misc]  # Ansible has no types
@@ -117,21 +120,31 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):  # type: i
     def parse(self, inventory: Any, loader: Any, path: str, cache: bool = True) -> None:
         super().parse(inventory, loader, path, cache)
         self._read_config_data(path)
+        if self.get_option("cloud"):
+            choose_cloud(str(self.get_option("cloud")))
         key = self.get_cache_key(path)
-        hosts = self._cache.get(key) if self.get_option("cache") and cache else None
-        if hosts is None:
-            hosts = self._ask_api()
-            if self.get_option("cache"):
-                self._cache[key] = hosts
+        cached = self._cache.get(key) if self.get_option("cache") and cache else None
+        try:
+            hosts = cached or self._ask_api(key)
+        except ApiError as error:
+            _give_up(str(error))
         for host in hosts:
             self._add(host)
 
-    def _ask_api(self) -> list[Host]:
+    def _ask_api(self, cache_key: str) -> list[Host]:
+        """Raises ApiError."""
+        client, logins = open_api(self.get_option)
         try:
-            client, logins = open_api(self.get_option)
-            return read_as_administrator(client, logins, lambda: discover(client, _resolve))
-        except ApiError as error:
-            raise AnsibleParserError(str(error)) from None
+            hosts = read_as_administrator(client, logins, lambda: discover(client, _resolve))
+        except Outage as outage:
+            return _hosts_last_seen(client.url, outage)
+        if self.get_option("cache"):
+            self._cache[cache_key] = hosts
+        try:
+            last_seen.save(client.url, hosts)
+        except OSError as error:
+            _say(f"the hosts cannot be saved for an outage in {last_seen.state_directory()}: {error.strerror}")
+        return hosts
 
     def _add(self, host: Host) -> None:
         name = host["name"]
@@ -146,6 +159,27 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):  # type: i
         self._set_composite_vars(self.get_option("compose"), variables, name, strict=strict)
         self._add_host_to_composed_groups(self.get_option("groups"), variables, name, strict=strict)
         self._add_host_to_keyed_groups(self.get_option("keyed_groups"), variables, name, strict=strict)
+
+
+def _hosts_last_seen(api_url: str, outage: Outage) -> list[Host]:
+    saved = last_seen.load(api_url)
+    if saved is None:
+        raise ApiError(f"{outage}, and no earlier run has saved the hosts: list them in an inventory of your own")
+    _say(f"{outage}: using the hosts that were last seen {duration(saved.age_s)} ago")
+    return saved.hosts
+
+
+def _give_up(reason: str) -> NoReturn:
+    """If Ansible would end the run anyway, end it here: it would bury the reason under the errors of every other plugin."""
+    if not constants.INVENTORY_ANY_UNPARSED_IS_FAILED:
+        raise AnsibleParserError(reason) from None
+    _say(reason)
+    raise SystemExit(_RUN_FAILED)
+
+
+def _say(line: str) -> None:
+    """Standard output may be the JSON of ansible-inventory."""
+    Display().display(f"inventory: {line}", color=constants.COLOR_WARN, stderr=True)
 
 
 def _resolve(name: str) -> list[str]:

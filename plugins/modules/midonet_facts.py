@@ -975,7 +975,8 @@ ansible_facts:
               elements: str}
             trouble: {description: 'The problem as a phrase, such as ''does not answer''; null if none was found.', type: str}
             login:
-              description: The result of logging in with midonet-cli's credentials; null if not attempted.
+              description: The result of logging in with midonet-cli's credentials. Without them it is null, unless the
+                API cannot reach Keystone.
               type: dict
               contains:
                 http_status: {description: HTTP status of the login request., type: int}

@@ -500,7 +500,7 @@ topology:
           contains:
             id: {description: UUID., type: str}
             project: {description: Its project., type: str}
-            group: {description: UUID of its group; some clients print the name., type: str}
+            group: {description: UUID of its group., type: str}
             direction: {description: ingress (to the port) or egress; null if not reported., type: str}
             ether_type: {description: ipv4 or ipv6., type: str}
             protocol: {description: IP protocol; null means any., type: str}
@@ -513,13 +513,14 @@ topology:
       type: list
       elements: dict
       contains:
-        host: {description: The host that asked., type: str}
+        host: {description: The host with whose evidence it is kept., type: str}
         objects:
           description: Neutron's own lists.
           type: dict
           contains: *id005
-        changing: {description: UUIDs of objects that changed in MidoNet while Neutron was listing., type: list, elements: str}
-        error: {description: 'Why lists are missing: no client, no credentials, or the client''s error.', type: str}
+        changing: {description: UUIDs of objects that changed while both sides were read; null if not known., type: list,
+          elements: str}
+        error: {description: 'Why lists are missing: no openstacksdk, no credentials, or an error.', type: str}
         agents:
           description: Neutron's agents.
           type: list

@@ -13,6 +13,20 @@ commands:
     cap: 65536
     redact: api
 
+  - id: api.keystone
+    label: the API's test of a token
+    describes: >-
+      The REST API's response to a made-up token, which shows whether it can reach Keystone. Only on a host without .midonetrc, where no
+      login shows that.
+    groups: [api]
+    command:
+      legacy: try_token 8080
+      v5: try_token 8181
+    after: api.http
+    lane: slow
+    timeout: 16
+    redact: api
+
   - id: api.config
     label: the API server's configuration
     describes: Configuration files of the API server and midonet-cli.

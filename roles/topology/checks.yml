@@ -274,7 +274,10 @@ checks:
     subjects: fleet.topology_coverage
     subject: {kind: fleet}
     unknown_when: not complete
-    message: "{reason}"
+    info_when: nsdb_failure != ''
+    message:
+      - "{reason}"
+      - the topology comes from the API, because no host could read NSDB ({nsdb_failure})
     remedy:
       - when: has_broken_nodes
         text: Restore the nodes that topology.nodes names.

@@ -53,7 +53,10 @@ commands:
       MidoNet's own copy of Neutron's networks, subnets, routers, ports, floating addresses and security groups. Needs no OpenStack
       credentials.
     groups: [api]
-    command: rest_login && rest_neutron
+    command: |
+      rest_login || exit
+      together 'rest_get /neutron/networks' 'rest_get /neutron/ports' 'rest_get /neutron/security_groups' 'rest_get /neutron/floating_ips' \
+        'rest_get /neutron/subnets' 'rest_get /neutron/routers'
     after: topology.rest
     lane: slow
     timeout: 15
@@ -93,10 +96,10 @@ commands:
   - id: topology.neutron
     label: the comparison with Neutron
     describes: >-
-      Neutron's networks, subnets, routers, ports, floating addresses, agents and the security groups in use, in bulk, and MidoNet's copy
-      of them. Requires an OpenStack client and credentials (root's openrc file, or clouds.yaml).
+      Neutron's networks, subnets, routers, ports, floating addresses, agents and the security groups in use, in bulk, before and after the
+      topology is read. The controller asks. If it cannot, an API host does, with openstacksdk and root's openrc file or clouds.yaml.
     groups: [api]
-    rounds: [2]
+    cost: heavy
     script: neutron.sh
     lane: slow
     timeout: 26

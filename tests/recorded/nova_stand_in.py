@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A stand-in for Keystone and Nova. Its answers were written by hand, and are no recording."""
+"""A stand-in for Keystone, Nova and Neutron. Its answers were written by hand, and are no recording."""
 
 from __future__ import annotations
 
@@ -21,13 +21,14 @@ class OpenStack(ThreadingHTTPServer):
     def __init__(self, projects: dict[str, str], servers: list[dict[str, str]]) -> None:
         super().__init__(("127.0.0.1", 0), _Handler)
         self.projects, self.servers = projects, servers
+        self.ports: list[dict[str, str]] = []
         self.failing: dict[str, int] = {}
         self.url = f"http://127.0.0.1:{self.server_address[1]}"
         self.environment = {"OS_AUTH_URL": f"{self.url}/v3", "OS_USER_ID": "admin", "OS_PASSWORD": PASSWORD, "OS_PROJECT_ID": "admin"}
 
     def answer(self, path: str, query: dict[str, str]) -> dict:
         if path == "/v3/auth/tokens":
-            urls = {"identity": f"{self.url}/v3", "compute": f"{self.url}/v2.1"}
+            urls = {"identity": f"{self.url}/v3", "compute": f"{self.url}/v2.1", "network": f"{self.url}/v2.0"}
             catalog = [{"type": kind, "endpoints": [{"interface": "public", "url": url}]} for kind, url in urls.items()]
             return {"token": {"expires_at": "2999-01-01T00:00:00Z", "methods": ["password"], "catalog": catalog}}
         if path == "/v3/projects":
@@ -35,6 +36,8 @@ class OpenStack(ThreadingHTTPServer):
         if path == "/v2.1/servers/detail":
             visible = [server for server in self.servers if "all_tenants" in query and re.search(query.get("name", ""), server["name"])]
             return {"servers": [server for server in visible if query.get("project_id") in (None, server["tenant_id"])]}
+        if path.startswith("/v2.0/"):
+            return {path.removeprefix("/v2.0/"): [], "ports": self.ports}
         return {"version": {"id": path[1:], "status": "CURRENT", "links": [{"rel": "self", "href": self.url + path}]}}
 
 

@@ -7,8 +7,6 @@ The recording has no hosts. Each host of the record therefore lists only its ID 
 
 from __future__ import annotations
 
-import contextlib
-import io
 import json
 import lzma
 import runpy
@@ -85,12 +83,9 @@ def _selected(listed: dict[str, Any], fields: list[str] | None) -> dict[str, Any
 
 def neutron_lists(listings: Listings) -> str:
     """What the collector's program prints of Neutron."""
-    sdk = mock.Mock()
-    sdk.config.OpenStackConfig().get_cloud_names.return_value = ["admin"]
-    sdk.connect().network = NeutronStandIn(listings)
-    with mock.patch.dict(sys.modules, openstack=sdk), contextlib.redirect_stdout(io.StringIO()) as printed:
-        runpy.run_path(str(recorded_cloud.ROLES / "topology/files/neutron_lists.py"))["main"]()
-    return printed.getvalue()
+    with mock.patch.dict(sys.modules, openstack=mock.Mock(), keystoneauth1=mock.Mock()):
+        program = runpy.run_path(str(recorded_cloud.ROLES / "topology/files/neutron_lists.py"))
+    return program["listing"](SimpleNamespace(network=NeutronStandIn(listings)))
 
 
 def write_record(listings: Cloud, path: Path, reading: list[Output] | None = None, generation: str = "v5") -> Record:

@@ -137,10 +137,10 @@ def served(tree: dict[str, dict[str, Any]], mode: str = "follower") -> Iterator[
             server.shutdown()
 
 
-def read(*servers: Server, seconds: float = 60, python: str = sys.executable, names: Iterable[str] = ()) -> Output:
+def read(*servers: Server, seconds: float = 60, python: str = sys.executable, names: Iterable[str] = (), more: str = "") -> Output:
     """What the reader prints on the host, before any redaction. With names, it reads only their part."""
     environment = {**os.environ, "MIDO_ZOOKEEPER_HOSTS": ",".join(server.address for server in servers)}
-    command = [python, "-E", "-S", "-", " ".join([str(seconds), "unused", "-", *(name.encode().hex() for name in names)])]
+    command = [python, "-E", "-S", "-", " ".join([str(seconds), "unused", "-", *(name.encode().hex() for name in names), more])]
     ended = subprocess.run(command, input=read_program(READER), env=environment, capture_output=True, text=True, check=False)
     state = "failed" if ended.returncode else "ok"
     return nsdb_journal.unpack(Output("topology.nsdb", state=state, exit_code=ended.returncode, stdout=ended.stdout, stderr=ended.stderr))

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Print Neutron's lists as JSON, each under "### NAME", with one login for all. Runs on Python 2.7 and 3.
 
-Exits with 69 if this Python has no usable openstacksdk.
+The controller calls listing() with a login of its own. As a program, it exits with 69 if this Python has no usable openstacksdk.
 """
 
 from __future__ import absolute_import, division, print_function
@@ -13,21 +13,32 @@ import os
 import sys
 
 try:
+    from keystoneauth1 import exceptions
     from openstack import config, connect
 except ImportError:
     sys.exit(69)
 
 FIELDS = """id name status admin_state_up mac_address fixed_ips security_groups network_id device_owner binding:host_id
 provider:network_type agent_type host alive floating_ip_address fixed_ip_address port_id tenant_id device_id router_id mtu
-port_security_enabled allowed_address_pairs routes external_gateway_info cidr gateway_ip enable_dhcp host_routes dns_nameservers""".split()
+port_security_enabled allowed_address_pairs routes external_gateway_info cidr gateway_ip enable_dhcp host_routes dns_nameservers
+revision_number""".split()
 SELECTION = "fields=" + "&fields=".join(FIELDS)
 
 
+class NotListed(Exception):
+    pass  # its text has no secret
+
+
 def log_in():
-    """A client for the cloud in OS_CLOUD, or else the one in the environment, or else preferably an administrator's."""
+    """A connection to the cloud in OS_CLOUD, or else the one in the environment, or else preferably an administrator's."""
     clouds = config.OpenStackConfig().get_cloud_names()
     clouds = sorted(clouds, key=lambda name: (name != "envvars", "admin" not in name, name))
-    return connect(cloud=os.environ.get("OS_CLOUD") or clouds[0], api_timeout=15).network
+    connection = connect(cloud=os.environ.get("OS_CLOUD") or clouds[0])
+    try:
+        connection.session.get_auth_headers()
+    except exceptions.ClientException:
+        raise NotListed("the login of the API host at Keystone failed")
+    return connection
 
 
 def get(neutron, url):
@@ -36,7 +47,7 @@ def get(neutron, url):
     if response.status_code == 404:
         return None
     if response.status_code != 200:
-        sys.exit("Neutron answered HTTP %d" % response.status_code)
+        raise NotListed("Neutron answered HTTP %d" % response.status_code)
     return response.json()
 
 
@@ -81,28 +92,38 @@ def groups_in_use(neutron, ports):
     return list(groups.values())
 
 
-def show(name, objects):
-    if objects is not None:
-        print("### %s\n%s" % (name, json.dumps(objects, separators=(",", ":"))))
-
-
-def main():
-    neutron = log_in()
-    lists = {}
+def all_lists(neutron):
+    """By name; None for one that this Neutron does not have."""
+    lists = collections.OrderedDict()
     for name in ("networks", "subnets", "ports", "floating_ips", "routers", "agents"):
         lists[name] = get_all(neutron, name.replace("_", ""))
-        show(name, lists[name])
-    groups = groups_in_use(neutron, lists["ports"] or [])
-    rules = []
-    for group in groups:
-        rules += group.pop("security_group_rules")
-    show("security_group_rules", rules)
-    show("security_groups", groups)
+    ports = lists["ports"] or []
+    # Neutron hides this field from those who see only their own project.
+    if any("binding:host_id" not in port for port in ports):
+        raise NotListed("Neutron shows only one project, because the admin role is missing")
+    groups = groups_in_use(neutron, ports)
+    lists["security_group_rules"] = [rule for group in groups for rule in group.pop("security_group_rules")]
+    lists["security_groups"] = groups
+    return lists
+
+
+def listing(connection):
+    """The text of all lists. Raises NotListed, and the errors of openstacksdk."""
+    try:
+        lists = all_lists(connection.network)
+    except (exceptions.ConnectFailure, exceptions.ConnectTimeout, exceptions.DiscoveryFailure):
+        raise NotListed("Neutron does not answer")
+    except exceptions.EndpointNotFound:
+        raise NotListed("no endpoint of Neutron is known")
+    as_json = json.JSONEncoder(separators=(",", ":")).encode
+    return "".join("### %s\n%s\n" % (name, as_json(objects)) for name, objects in lists.items() if objects is not None)
 
 
 if __name__ == "__main__":
     try:
-        main()
+        sys.stdout.write(listing(log_in()))
+    except NotListed as error:
+        sys.exit(str(error))
     except Exception as error:
         # Errors may quote credentials, so only their type is printed.
         sys.exit("Neutron could not be asked: " + type(error).__name__)

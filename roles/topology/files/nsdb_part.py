@@ -6,7 +6,7 @@ It follows routes and tables for the ends' addresses, and ignores filters, so it
 the controller's simulation notices, and the whole is read.
 """
 
-from nsdb_kinds import V5_BY_NAME, is_uuid, texts_in
+from nsdb_kinds import NEUTRON, V5_BY_NAME, is_uuid, texts_in
 from nsdb_objects import Objects
 from nsdb_search import IPV4, Search, covers, names_in
 
@@ -32,7 +32,8 @@ def name_to_search(name):
 class PartReading(object):
     """It has the methods of WholeReading, but another server must begin again."""
 
-    def __init__(self, journal, tree, names):
+    def __init__(self, journal, tree, names, with_copies):
+        self.with_copies = with_copies
         self.objects = Objects(journal, tree)
         self.question = {name.strip().lower() for name in names}
         self.names = set(map(name_to_search, self.question))
@@ -79,6 +80,8 @@ class PartReading(object):
         for kind_name, related in SERVICES.items():
             if objects.printed[kind_name]:
                 self.print_whole(related)
+        if self.with_copies:
+            self.print_whole([name for name, _folder, _fields in NEUTRON])
         self.is_finished = True
 
     def print_whole(self, kind_names):

@@ -8,6 +8,7 @@ SECONDS     the time allowed
 SERVER      the server to ask if the host's configuration names none
 GENERATION  legacy, v5 or - (unknown)
 NAME...     the ends of a question, as UTF-8 in hexadecimal. With them, only their part of a topology of 5.x is read
++copies     with such a part, read all copies of Neutron's objects too
 
 The collector puts the modules that this one imports into one text with it, so their names must not clash.
 """
@@ -30,15 +31,17 @@ from zookeeper_client import ZooKeeper, setting
 
 INCOMPLETE = 75
 NEEDS_MORE_TIME = 76
+WITH_COPIES = "+copies"
 
 
 class Reader(object):
     """One reading, from as many servers as it takes."""
 
-    def __init__(self, deadline, generation, names):
+    def __init__(self, deadline, generation, names, with_copies=False):
         self.deadline = deadline
         self.generation = generation
         self.names = names
+        self.with_copies = with_copies
         self.journal = Journal()
         self.reading = None
 
@@ -62,7 +65,7 @@ class Reader(object):
             return self.reading or WholeReading(self.journal, tree)
         if self.reading:
             self.reading.withdraw()
-        return PartReading(self.journal, tree, self.names)
+        return PartReading(self.journal, tree, self.names, self.with_copies)
 
 
 def give_up(reason, exit_code):
@@ -70,10 +73,10 @@ def give_up(reason, exit_code):
     return exit_code
 
 
-def main(seconds, own_server="", generation="-", *encoded_names):
+def main(seconds, own_server="", generation="-", *question):
     """Print what was read, and if that is not all, one line on standard error. Returns the exit code."""
-    names = [binascii.unhexlify(name).decode("utf-8", "replace") for name in encoded_names]
-    reader = Reader(time.time() + float(seconds), generation, names)
+    names = [binascii.unhexlify(name).decode("utf-8", "replace") for name in question if name != WITH_COPIES]
+    reader = Reader(time.time() + float(seconds), generation, names, WITH_COPIES in question)
     servers = (setting("zookeeper_hosts") or own_server).replace(",", " ").split()
     problems = []
     for server in by_preference(servers):

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The real openstacksdk against a stand-in for Keystone and Nova."""
+"""The real openstacksdk against a stand-in for Keystone, Nova and Neutron."""
 
 from __future__ import annotations
 
@@ -8,7 +8,8 @@ import os
 import threading
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory import nova
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import collect, common, neutron
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory import login, nova
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory.client import ApiError
 from nova_stand_in import TOKEN, openstack
 
@@ -41,7 +42,25 @@ def test_an_error_quotes_no_token(cloud, path, status):
 
 def test_a_login_that_never_ends_is_given_up(monkeypatch):
     released = threading.Event()
-    monkeypatch.setattr(nova, "log_in_to_keystone", lambda *_arguments: released.wait())
+    monkeypatch.setattr(login, "log_in_to_keystone", lambda *_arguments: released.wait())
     with pytest.raises(ApiError, match="no answer within"):
         nova.find_servers("", ["shop-1"], 0.01)
     released.set()
+
+
+@pytest.mark.parametrize(
+    ("port", "failing", "words"),
+    [
+        ({"binding:host_id": ""}, "", '### ports\n[{"binding:host_id":""}]'),
+        ({}, "", "Neutron shows only one project, because the admin role is missing"),
+        ({}, "/v2.0/ports", "Neutron answered HTTP 500"),
+        ({}, "/v3/auth/tokens", "Keystone at 127.0.0.1"),
+    ],
+)
+def test_the_controller_lists_neutron_or_says_why_not(cloud, port, failing, words):
+    cloud.ports, cloud.failing = [port], {failing: 500}
+    output = neutron.list_on_controller(next(command for command in common.commands() if command.id == "topology.neutron"))
+    answer = collect.HostAnswer("complete", outputs=(output,))
+    [redacted] = collect.redact(answer, common.commands(), {"pseudonym_key": "", "host_deadline": 600}).outputs
+    assert words in (redacted.stdout or redacted.stderr)
+    assert TOKEN not in repr(output)

@@ -97,7 +97,7 @@ def test_each_host_answers_what_it_is_asked(generation: Generation, hosts: int) 
     # Everything has a printer but what is asked for one network or for two machines. Without configured servers nobody connects, and only
     # some hosts ping the servers. No simulated agent serves metadata.
     sometimes = {"topology.nsdb", "agent.nova_connect", "nsdb.cassandra_connect", "underlay.ping_servers"}
-    printed = {item.id for item in items} - {"bgp.paths", "overlay.path", "topology.neutron", *readers.API_DETAILS} - sometimes
+    printed = {item.id for item in items} - {"bgp.paths", "overlay.path", "api.keystone", *readers.API_DETAILS} - sometimes
     assert [one.item for first, _second in told.values() for one in first].count("topology.nsdb") == 1
     for name, rounds in told.items():
         for number, outputs in enumerate(rounds, start=1):
@@ -114,6 +114,7 @@ def test_every_item_of_the_collection_is_printed(generation: Generation) -> None
     declared = {item.id for item in load_commands(sorted(ROOT.glob("roles/*/commands.yml"))) if item.effect == "reads"}
     assert declared - printed == {
         "agent.nova_connect",
+        "api.keystone",
         "bgp.paths",
         "bgp.zebra",
         "overlay.open_vswitch",

@@ -35,6 +35,7 @@ COMMANDS: list[dict[str, Any]] = [
     {'id': 'agent.log', 'timeout_s': 8, 'cap_bytes': 196608, 'redact': 'log', 'scrub': ('ini_secrets',)},
     {'id': 'agent.metrics', 'timeout_s': 5, 'cap_bytes': 65536, 'redact': 'table', 'scrub': ()},
     {'id': 'api.http', 'timeout_s': 14, 'cap_bytes': 65536, 'redact': 'api', 'scrub': ()},
+    {'id': 'api.keystone', 'timeout_s': 16, 'cap_bytes': 65536, 'redact': 'api', 'scrub': ()},
     {'id': 'api.config',
      'timeout_s': 5,
      'cap_bytes': 65536,
@@ -111,7 +112,7 @@ COMMANDS: list[dict[str, Any]] = [
 
 # The script but for its beginning, which gives nonce, key, soft and token_key.
 SCRIPT: str = (
-    "\nbuffer=157458720\nopen='\x1e' close='\x1f'\n"
+    "\nbuffer=157544256\nopen='\x1e' close='\x1f'\n"
     'c_sed_config_secrets=\'x\n/./!b fresh\nG\n/\\n### /b ended\n/\\n[A-Za-z4][A-Za-z0-9_.-]* *= *[^=\\"\'\\\'\'[:space:]][^\\"\'\\\'\']*$/'
     'b ended\n/\\\\[[:cntrl:]]\\{0,1\\}\\n[[:blank:]]*[^[:cntrl:]]*[[:space:]]*$/b continued\n/\x12"[^"\\\\]*\\(\\\\.[^"\\\\]*\\)*\\n[[:bla'
     'nk:]]*[^[:cntrl:]]*[[:space:]]*$/b continued\n/\x12\'\\\'\'[^\'\\\'\']*\\n[[:blank:]]*[^[:cntrl:]]*[[:space:]]*$/b continued\n/\x12"""'
@@ -295,42 +296,45 @@ SCRIPT: str = (
     "c_9_legacy='ask_api 8080'\n"
     "c_9_v5='ask_api 8181'\n"
     'c_9=\'c_either "$c_9_legacy" "$c_9_v5"\'\n'
-    "c_10='for file in /usr/share/midonet-api/WEB-INF/web.xml /usr/share/midonet-api/WEB-INF/classes/logback.xml \\\n  /etc/midonet-cluster"
+    "c_10_legacy='try_token 8080'\n"
+    "c_10_v5='try_token 8181'\n"
+    'c_10=\'c_either "$c_10_legacy" "$c_10_v5"\'\n'
+    "c_11='for file in /usr/share/midonet-api/WEB-INF/web.xml /usr/share/midonet-api/WEB-INF/classes/logback.xml \\\n  /etc/midonet-cluster"
     '/logback.xml "$HOME/.midonetrc"; do\n  [ -e "$file" ] || continue\n  section "$file"\n  grep -v \'\\\'\'^[[:space:]]*username\'\\\'\' '
     '"$file"\n  echo\ndone\'\n'
-    "c_11='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nlogs=$(service_root '\\''[C]lusterNode'\\'' /var/log/midonet-cluster)/var/log/midonet-c"
+    "c_12='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nlogs=$(service_root '\\''[C]lusterNode'\\'' /var/log/midonet-cluster)/var/log/midonet-c"
     'luster\nlog_records 40000 \'\\\'\'event[.]api[.]Nsdb\'\\\'\' "$logs/midonet-cluster.log" "$logs"/*.event.log \\\n  /var/log/tomcat*/mi'
     'donet-api.log /var/log/tomcat*/midonet-api.event.log /var/log/tomcat*/catalina.out \\\n  "$(ls -t /var/log/tomcat*/localhost.2*.log 2>'
     '/dev/null | head -n 1)"\'\n'
-    'c_12=\'ip netns list\n[ "$(id -u)" = 0 ] || echo \'\\\'\'only root can list the processes in a namespace\'\\\'\' >&2\nfor router in $('
+    'c_13=\'ip netns list\n[ "$(id -u)" = 0 ] || echo \'\\\'\'only root can list the processes in a namespace\'\\\'\' >&2\nfor router in $('
     'bgp_routers); do\n  section "$router"\n  for pid in $(bgp_pids "$router"); do\n    printf \'\\\'\'%s %s\\n\'\\\'\' "$pid" "$(tr \'\\\''
     '\'\\000\\n\'\\\'\' \'\\\'\'  \'\\\'\' < "/proc/$pid/cmdline")"\n  done\ndone\'\n'
-    'c_13=\'for namespace in $(bgp_namespaces); do\n  section "$namespace"\n  ip netns exec "$namespace" ip -s -s -d link show\ndone\'\n'
-    'c_14=\'for namespace in $(bgp_namespaces); do\n  section "$namespace"\n  ip netns exec "$namespace" ip addr show\ndone\'\n'
-    'c_15=\'for namespace in $(bgp_namespaces); do\n  section "$namespace"\n  ip netns exec "$namespace" ip -4 neigh show\ndone\'\n'
-    'c_16=\'for router in $(bgp_routers); do\n  section "$router"\n  bgp_shell "$router" \'\\\'\'show ip bgp summary\'\\\'\'\ndone\'\n'
-    'c_17=\'for router in $(bgp_routers); do\n  section "$router"\n  bgp_shell "$router" \'\\\'\'show running-config\'\\\'\'\ndone\'\n'
-    'c_18=\'for router in $(bgp_routers); do\nsection "$router"\nbgp_shell "$router" \'\\\'\'show ip bgp neighbors\'\\\'\' |\nawk \'\\\'\'{'
+    'c_14=\'for namespace in $(bgp_namespaces); do\n  section "$namespace"\n  ip netns exec "$namespace" ip -s -s -d link show\ndone\'\n'
+    'c_15=\'for namespace in $(bgp_namespaces); do\n  section "$namespace"\n  ip netns exec "$namespace" ip addr show\ndone\'\n'
+    'c_16=\'for namespace in $(bgp_namespaces); do\n  section "$namespace"\n  ip netns exec "$namespace" ip -4 neigh show\ndone\'\n'
+    'c_17=\'for router in $(bgp_routers); do\n  section "$router"\n  bgp_shell "$router" \'\\\'\'show ip bgp summary\'\\\'\'\ndone\'\n'
+    'c_18=\'for router in $(bgp_routers); do\n  section "$router"\n  bgp_shell "$router" \'\\\'\'show running-config\'\\\'\'\ndone\'\n'
+    'c_19=\'for router in $(bgp_routers); do\nsection "$router"\nbgp_shell "$router" \'\\\'\'show ip bgp neighbors\'\\\'\' |\nawk \'\\\'\'{'
     ' print }\n/received \\(Cease\\/Administrative/ { ended = 1 }\nEND { exit ended }\n\'\\\'\' ||\nbgp_shell "$router" \'\\\'\'show ip bgp'
     ' neighbors json\'\\\'\' | awk \'\\\'\'/^  "/ { peer = $0 }\n/"lastShutdownDescription"/ {\nprint peer\nprint\n}\n\'\\\'\'\ndone\'\n'
-    'c_19=\'for router in $(bgp_routers); do\nsection "$router"\nbgp_shell "$router" \'\\\'\'show ip bgp\'\\\'\' |\nawk \'\\\'\'NR <= 1000 '
+    'c_20=\'for router in $(bgp_routers); do\nsection "$router"\nbgp_shell "$router" \'\\\'\'show ip bgp\'\\\'\' |\nawk \'\\\'\'NR <= 1000 '
     "|| /^Displayed|^Total/ {\nprint\nnext\n}\n/ 32768 / {\nif (/^ /) print before\nprint\n}\n{ before = $0 }\n'\\''\ndone'\n"
-    'c_20=\'date \'\\\'\'+%s %Y-%m-%d %H:%M:%S %z\'\\\'\'\nset -- /var/log/midolman/quagga.*/bgpd.log /var/log/quagga/bgpd*.log\n[ -n "$(bg'
+    'c_21=\'date \'\\\'\'+%s %Y-%m-%d %H:%M:%S %z\'\\\'\'\nset -- /var/log/midolman/quagga.*/bgpd.log /var/log/quagga/bgpd*.log\n[ -n "$(bg'
     'p_namespaces)" ] || set -- "$@" /var/log/frr/*.log\nwords=\'\\\'\'NOTIFICATION|MD5|MAXPFX|not properly setup|No AFI|[[]EC [0-9]\'\\\''
     '\'\nlog_records 30000 "$words|[Ee]rror|[Ww]arning|[Ff]ail|[Cc]an(.t|not) |[Uu]nable|[Ii]nvalid|[Mm]alformed" "$@"\'\n'
-    'c_21=\'root=$(service_root \'\\\'\'[C]assandraDaemon\'\\\'\' /etc/cassandra)\nfile=$(first_file "$root/etc/cassandra/cassandra.yaml" "'
+    'c_22=\'root=$(service_root \'\\\'\'[C]assandraDaemon\'\\\'\' /etc/cassandra)\nfile=$(first_file "$root/etc/cassandra/cassandra.yaml" "'
     '$root/etc/cassandra/conf/cassandra.yaml")\ncat "$file" || exit 1\necho\nsection environment\n[ ! -r "${file%/*}/cassandra-env.sh" ] ||'
     ' cat "${file%/*}/cassandra-env.sh"\'\n'
-    "c_22='printf '\\''\\004\\000\\000\\000\\005\\000\\000\\000\\000'\\'' | say $(cassandra_at)'\n"
-    "c_23='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nlogs=$(service_root '\\''[C]assandraDaemon'\\'' /var/log/cassandra)/var/log/cassandra\n"
+    "c_23='printf '\\''\\004\\000\\000\\000\\005\\000\\000\\000\\000'\\'' | say $(cassandra_at)'\n"
+    "c_24='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nlogs=$(service_root '\\''[C]assandraDaemon'\\'' /var/log/cassandra)/var/log/cassandra\n"
     'log_records 40000 \'\\\'\'is now DOWN|messages were dropped\'\\\'\' "$(first_file "$logs/system.log" "$logs/cassandra.log")"\'\n'
-    "c_24='nodetool status'\n"
-    "c_25='command -v nodetool >/dev/null || { echo '\\''command not found: nodetool'\\'' >&2; exit 127; }\n"
+    "c_25='nodetool status'\n"
+    "c_26='command -v nodetool >/dev/null || { echo '\\''command not found: nodetool'\\'' >&2; exit 127; }\n"
     'query() { section "$1"; nodetool "$1"; }\nif c_has_room 3\nthen together \'\\\'\'query info\'\\\'\' \'\\\'\'query tpstats\'\\\'\' \'\\'
     "''query describecluster'\\''\nelse query info; query tpstats; query describecluster\nfi'\n"
-    "c_26='keep_ss_passive\nif command -v ss >/dev/null 2>&1\nthen ss -tnp state established\nelse netstat -tnp 2>/dev/null || netstat -tn"
+    "c_27='keep_ss_passive\nif command -v ss >/dev/null 2>&1\nthen ss -tnp state established\nelse netstat -tnp 2>/dev/null || netstat -tn"
     "\nfi | grep -E '\\'':2181([^0-9]|$)|java'\\''\ntrue'\n"
-    "c_27='run_python '\\''from __future__ import absolute_import, division, print_function\nimport os\nimport socket\nimport struct\nimpor"
+    "c_28='run_python '\\''from __future__ import absolute_import, division, print_function\nimport os\nimport socket\nimport struct\nimpor"
     't sys\nfrom collections import Counter, defaultdict, namedtuple\nNETLINK_GENERIC = 16\nREQUEST_DUMP = 0x301\nMESSAGE_ERROR = 2\nMESSAG'
     'E_DONE = 3\nCOMMAND_GET = 3\nCONTROLLER = 16\nFAMILY_ID = 1\nFAMILY_NAME = 2\nDATAPATH_NAME = 1\nDATAPATH_STATS = 3\nDATAPATH_MEGAFLOW'
     '_STATS = 4\nDATAPATH_USER_FEATURES = 5\nDATAPATH_MASKS_CACHE = 7\nPORT_NUMBER = 1\nPORT_TYPE = 2\nPORT_NAME = 3\nPORT_STATS = 6\nPORT_'
@@ -425,7 +429,7 @@ SCRIPT: str = (
     'tdout.writelines(line + "\\n" for line in lines)\n    return 0\nif __name__ == "__main__":\n    raise SystemExit(main({"features": fea'
     'tures, "show": show, "flows": list_flows}[sys.argv[1]]))\n\'\\\'\' show 2>/dev/null ||\n  c_either \'\\\'\'show_datapath --show-dp --d'
     'ump-dp\'\\\'\' \'\\\'\'show_datapath "datapath --show" "datapath --dump"\'\\\'\'\'\n'
-    "c_28='run_python '\\''from __future__ import absolute_import, division, print_function\nimport os\nimport socket\nimport struct\nimpor"
+    "c_29='run_python '\\''from __future__ import absolute_import, division, print_function\nimport os\nimport socket\nimport struct\nimpor"
     't sys\nfrom collections import Counter, defaultdict, namedtuple\nNETLINK_GENERIC = 16\nREQUEST_DUMP = 0x301\nMESSAGE_ERROR = 2\nMESSAG'
     'E_DONE = 3\nCOMMAND_GET = 3\nCONTROLLER = 16\nFAMILY_ID = 1\nFAMILY_NAME = 2\nDATAPATH_NAME = 1\nDATAPATH_STATS = 3\nDATAPATH_MEGAFLOW'
     '_STATS = 4\nDATAPATH_USER_FEATURES = 5\nDATAPATH_MASKS_CACHE = 7\nPORT_NUMBER = 1\nPORT_TYPE = 2\nPORT_NAME = 3\nPORT_STATS = 6\nPORT_'
@@ -519,7 +523,7 @@ SCRIPT: str = (
     'ValueError, struct.error) as error:\n        sys.stderr.write("cannot read the datapaths: %s\\n" % error)\n        return 1\n    sys.s'
     'tdout.writelines(line + "\\n" for line in lines)\n    return 0\nif __name__ == "__main__":\n    raise SystemExit(main({"features": fea'
     'tures, "show": show, "flows": list_flows}[sys.argv[1]]))\n\'\\\'\' features\'\n'
-    'c_29=\'rest_login || exit\nhosts=$(rest_get /hosts collection.Host-v3 collection.Host-v2 | rest_lean)\nprintf \'\\\'\'%s\\n\'\\\'\' "$'
+    'c_30=\'rest_login || exit\nhosts=$(rest_get /hosts collection.Host-v3 collection.Host-v2 | rest_lean)\nprintf \'\\\'\'%s\\n\'\\\'\' "$'
     'hosts"\ncase $hosts in\n"### /hosts${nl}HTTP/"[0-9]" "[45]0[13]* | "### /hosts${nl}HTTP/"[0-9].[0-9]" "[45]0[13]*) exit 1 ;;\n*"${nl}H'
     'TTP/"*) ;;\n*) exit 1 ;;\nesac\ncase $hosts in *\'\\\'\'"/\'\\\'\'*) versions=\'\\\'\'v2 v3\'\\\'\' ;; *) versions=\'\\\'\'v3 v2\'\\\''
     "' ;; esac\n"
@@ -537,13 +541,15 @@ SCRIPT: str = (
     "uters/ID/routes collection.Route-v1'\\''\n;;\nesac\ntogether '\\''rest_get /bridges collection.Bridge-v4 collection.Bridge-v3 | rest_l"
     "ean'\\'' '\\''rest_get /chains collection.Chain-v1 | rest_lean'\\'' \\\n'\\''rest_get /traces collection.TraceRequest-v1'\\'' "
     '"$state"\nfi\ncase $lists in *\'\\\'\'"vtep"\'\\\'\'*) rest_get /vteps collection.VTEP-v2 collection.VTEP-v1 ;; esac\'\n'
-    'c_30=\'[ "$generation" != v5 ] || exit 0\nrest_login || exit\nrest_get /hosts collection.Host-v3 collection.Host-v2 | rest_ids | head '
+    'c_31=\'[ "$generation" != v5 ] || exit 0\nrest_login || exit\nrest_get /hosts collection.Host-v3 collection.Host-v2 | rest_ids | head '
     "-n 1000 |\n  rest_each /hosts/ID/ports collection.HostInterfacePort-v1'\n"
-    "c_31='rest_login && rest_neutron'\n"
-    "c_32='rest_login || exit\nsubnets=$(echo bridges | rest_in_time /ID collection.Bridge-v4 collection.Bridge-v3 | rest_ids |\n  rest_in_"
+    "c_32='rest_login || exit\ntogether '\\''rest_get /neutron/networks'\\'' '\\''rest_get /neutron/ports'\\'' '\\''rest_get /neutron/secur"
+    "ity_groups'\\'' '\\''rest_get /neutron/floating_ips'\\'' \\\n  '\\''rest_get /neutron/subnets'\\'' '\\''rest_get /neutron/routers'\\''"
+    "'\n"
+    "c_33='rest_login || exit\nsubnets=$(echo bridges | rest_in_time /ID collection.Bridge-v4 collection.Bridge-v3 | rest_ids |\n  rest_in_"
     'time /bridges/ID/dhcp collection.DhcpSubnet-v2)\n[ -n "$subnets" ] || exit 0\nprintf \'\\\'\'%s\\n\'\\\'\' "$subnets"\nprintf \'\\\'\''
     '%s\\n\'\\\'\' "$subnets" | rest_subnets | rest_in_time /bridges/ID/hosts collection.DhcpHost-v2\'\n'
-    'c_33=\'list() {\nname=$1\nshift\necho "$name" | rest_in_time /ID "$@"\n}\n'
+    'c_34=\'list() {\nname=$1\nshift\necho "$name" | rest_in_time /ID "$@"\n}\n'
     'rules_of() { rest_in_time /chains/ID/rules collection.Rule-v2 | rest_lean | sed \'\\\'\'s/"[A-Za-z]*":false,//g; s/"[A-Za-z]*":\\[\\],'
     "//g'\\''; }\n"
     'references() { printf \'\\\'\'%s\\n\'\\\'\' "$rules" | tr \'\\\'\',\'\\\'\' \'\\\'\'\\n\'\\\'\' | sed -n "s/.*\\"$1\\" *: *\\"\\([0-9a'
@@ -559,28 +565,28 @@ SCRIPT: str = (
     'es/ID/arp_table collection.IP4Mac-v1\nprintf \'\\\'\'%s\'\\\'\' "$bridges" | rest_in_time /bridges/ID/mac_table collection.MacPort-v2'
     "\nlist hosts collection.Host-v3 collection.Host-v2 | rest_ids | rest_in_time /hosts/ID/interfaces collection.Interface-v1 | rest_lean'"
     '\n'
-    'c_34=\'uname -a\nhostname\ncat /proc/uptime\necho "uid=$(id -u)"\ncat /etc/os-release /etc/redhat-release 2>/dev/null\'\n'
-    "c_35='ip -s -s -d link show || ip link show'\n"
-    "c_36='ip addr show'\n"
-    "c_37='if command -v ip >/dev/null 2>&1\nthen ip -4 route show\nelse netstat -rn\nfi || exit\nsection rules\ncommand -v ip >/dev/null 2"
+    'c_35=\'uname -a\nhostname\ncat /proc/uptime\necho "uid=$(id -u)"\ncat /etc/os-release /etc/redhat-release 2>/dev/null\'\n'
+    "c_36='ip -s -s -d link show || ip link show'\n"
+    "c_37='ip addr show'\n"
+    "c_38='if command -v ip >/dev/null 2>&1\nthen ip -4 route show\nelse netstat -rn\nfi || exit\nsection rules\ncommand -v ip >/dev/null 2"
     ">&1 || exit 0\nip -4 rule show\nfor table in $(ip -4 rule show 2>/dev/null | sed -n '\\''s/.* lookup \\([^ ]*\\).*/\\1/p'\\'' | sort -"
     'u); do\ncase $table in\nlocal | main | default | \\[*) ;;\n*)\nsection "table $table"\nip -4 route show table "$table" 2>/dev/null\n;;'
     "\nesac\ndone'\n"
-    "c_38='ip -4 neigh show'\n"
-    'c_39=\'places=-l\ntext=$(df -l -P -k)\nif [ -z "$text" ]; then\nplaces=$(while read -r device mount type rest; do\ncase $type in nfs* '
+    "c_39='ip -4 neigh show'\n"
+    'c_40=\'places=-l\ntext=$(df -l -P -k)\nif [ -z "$text" ]; then\nplaces=$(while read -r device mount type rest; do\ncase $type in nfs* '
     '| cifs | smb* | fuse* | ceph | gluster* | 9p | afs | autofs | gfs* | ocfs*) continue ;; esac\ncase $device:$type:$mount in\n*[][*?\\\\'
     ']*) ;;\n/*:*:* | *:tmpfs:* | *:overlay:*) printf \'\\\'\'%s\\n\'\\\'\' "$mount" ;;\nesac\ndone </proc/mounts)\ntext=$(df -P -k $places'
     ')\nfi\nprintf \'\\\'\'%s\\n\'\\\'\' "$text"\nsection inodes\ndf -P -i $places\'\n'
-    'c_40=\'cat /proc/modules\nsection modinfo\nmodinfo openvswitch\nsection builtin\ngrep -E \'\\\'\'/(openvswitch|vxlan)\\.ko\'\\\'\' "/l'
+    'c_41=\'cat /proc/modules\nsection modinfo\nmodinfo openvswitch\nsection builtin\ngrep -E \'\\\'\'/(openvswitch|vxlan)\\.ko\'\\\'\' "/l'
     'ib/modules/$(uname -r)/modules.builtin"\'\n'
-    "c_41='date '\\''+%s %z %Z'\\'''\n"
-    "c_42='answered=\nsection chronyc\ncommand -v chronyc >/dev/null 2>&1 && chronyc -n tracking && answered=yes\nsection chronyc_sources\n"
+    "c_42='date '\\''+%s %z %Z'\\'''\n"
+    "c_43='answered=\nsection chronyc\ncommand -v chronyc >/dev/null 2>&1 && chronyc -n tracking && answered=yes\nsection chronyc_sources\n"
     "command -v chronyc >/dev/null 2>&1 && chronyc -n sources\nsection ntpq\ncommand -v ntpq >/dev/null 2>&1 && ntpq -pn | grep '\\'''\\'' "
     "&& answered=yes\nsection ntpctl\ncommand -v ntpctl >/dev/null 2>&1 && ntpctl -s status\nsection running\n[ -r /proc/1/stat ] || echo '"
     "\\''processes of other users are hidden (hidepid)'\\'' >&2\ncat /proc/[0-9]*/comm 2>/dev/null | grep -x -E '\\''chronyd|ntpd|openntpd|"
     'phc2sys|systemd-timesyn\'\\\'\' | sort -u\nsection timedatectl\n[ "$answered" ] || { command -v timedatectl >/dev/null 2>&1 && timedat'
     "ectl status; }'\n"
-    "c_43='asked=\nif [ -e /proc/net/ip_tables_names ] && [ ! -r /proc/net/ip_tables_names ]; then\nasked=yes\necho '\\''only root can list"
+    "c_44='asked=\nif [ -e /proc/net/ip_tables_names ] && [ ! -r /proc/net/ip_tables_names ]; then\nasked=yes\necho '\\''only root can list"
     " the loaded iptables tables'\\'' >&2\nelif grep -q . /proc/net/ip_tables_names 2>/dev/null; then\nasked=yes\nif command -v iptables-le"
     'gacy-save >/dev/null 2>&1\nthen iptables-legacy-save -c\nelif ! is_loaded nf_tables && readlink -f "$(command -v iptables)" | grep -q '
     "nft\nthen echo '\\''legacy iptables tables are loaded, but iptables-legacy-save is not installed'\\'' >&2\nelif command -v iptables-sa"
@@ -589,11 +595,11 @@ SCRIPT: str = (
     'f \'\\\'\'%s\\n\'\\\'\' "${tables:-# table filter is not loaded}"\n;;\nesac\n[ "$asked" ] || echo \'\\\'\'# table filter is not loaded'
     "'\\''\nsection nft\nif ! is_loaded nf_tables\nthen echo '\\''# nf_tables is not loaded'\\''\nelif command -v nft >/dev/null 2>&1\nthen"
     " nft list ruleset && echo '\\''# these are all rules'\\''\nfi'\n"
-    "c_44='! is_loaded xfrm_user || ip xfrm policy list 2>/dev/null\ntrue'\n"
-    'c_45=\'keep_ss_passive\nif command -v ss >/dev/null 2>&1\nthen ss -tulpn\nelse netstat -tulpen\nfi\n[ "$(id -u)" = 0 ] || echo \'\\\''
+    "c_45='! is_loaded xfrm_user || ip xfrm policy list 2>/dev/null\ntrue'\n"
+    'c_46=\'keep_ss_passive\nif command -v ss >/dev/null 2>&1\nthen ss -tulpn\nelse netstat -tulpen\nfi\n[ "$(id -u)" = 0 ] || echo \'\\\''
     '\'only root can see which processes own sockets\'\\\'\' >&2\nfor namespace in $(bgp_namespaces); do\nsection "$namespace"\nif command '
     '-v ss >/dev/null 2>&1\nthen ip netns exec "$namespace" ss -tulpn\nelse ip netns exec "$namespace" netstat -tulpen\nfi\ndone\'\n'
-    "c_46='grep -s -H . /proc/meminfo /proc/sys/net/netfilter/nf_conntrack_count /proc/sys/net/netfilter/nf_conntrack_max \\\n/proc/sys/net"
+    "c_47='grep -s -H . /proc/meminfo /proc/sys/net/netfilter/nf_conntrack_count /proc/sys/net/netfilter/nf_conntrack_max \\\n/proc/sys/net"
     '/ipv4/ip_forward /proc/sys/net/ipv4/conf/*/rp_filter /proc/sys/net/ipv4/conf/*/proxy_arp \\\n/proc/sys/net/ipv4/conf/all/arp_ignore /p'
     'roc/sys/net/ipv4/conf/all/arp_filter /proc/sys/net/ipv4/neigh/default/gc_thresh3 \\\n/proc/sys/net/ipv4/icmp_echo_ignore_all /proc/sys'
     '/net/ipv4/ip_default_ttl /proc/sys/net/ipv4/ip_no_pmtu_disc \\\n/proc/sys/net/ipv4/ip_local_port_range /proc/sys/net/ipv4/ipfrag_high_'
@@ -603,29 +609,29 @@ SCRIPT: str = (
     "es of other users are hidden (hidepid)'\\'' >&2\ngrep -s -H '\\''^VmSwap:.*[1-9]'\\'' /proc/[0-9]*/status\nsection halted\ngrep -s -H "
     '\'\\\'\'^State:.[TD] \'\\\'\' /proc/[0-9]*/status\nfor bond in /proc/net/bonding/*; do\n[ -r "$bond" ] || continue\nsection "bond ${bo'
     'nd##*/}"\ncat "$bond"\ndone\'\n'
-    "c_47='command -v ethtool >/dev/null 2>&1 || { echo '\\''command not found: ethtool'\\'' >&2; exit 127; }\nfor link in /sys/class/net/*"
+    "c_48='command -v ethtool >/dev/null 2>&1 || { echo '\\''command not found: ethtool'\\'' >&2; exit 127; }\nfor link in /sys/class/net/*"
     '/device; do\n  [ -e "$link" ] || continue\n  link=${link%/device}\n  ethtool "${link##*/}"\n  ethtool -i "${link##*/}"\n  ethtool -k "'
     '${link##*/}"\ndone\'\n'
-    "c_48='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nsection selinux\nif [ -r /sys/fs/selinux/enforce ] || [ -r /selinux/enforce ]; then\nca"
+    "c_49='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nsection selinux\nif [ -r /sys/fs/selinux/enforce ] || [ -r /selinux/enforce ]; then\nca"
     't "$(first_file /sys/fs/selinux/enforce /selinux/enforce)"\necho\nelse echo Disabled\nfi\nsection apparmor\nif [ -r /sys/module/apparm'
     'or/parameters/enabled ]\nthen cat /sys/module/apparmor/parameters/enabled /sys/kernel/security/apparmor/profiles\nelse echo N\nfi\nsec'
     "tion audit\nif [ -d /var/log/audit ] && [ ! -x /var/log/audit ]; then echo '\\''/var/log/audit: Permission denied'\\'' >&2; fi\n[ ! -r"
     ' /var/log/audit/audit.log ] ||\ntail -c 2000000 /var/log/audit/audit.log | grep -E \'\\\'\'type=AVC|apparmor="(DENIED|ALLOWED)"\'\\\''
     "' | tail -n 200'\n"
-    "c_49='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\ncat /proc/uptime\n# Whatever is logged as an error or worse (levels 0 to 3), and lesser"
+    "c_50='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\ncat /proc/uptime\n# Whatever is logged as an error or worse (levels 0 to 3), and lesser"
     " messages by their words.\ndmesg -r | grep -i -E \\\n  -e '\\''^<[0-3]>'\\'' \\\n  -e '\\''out of memory|watchdog|blocked for|lockup|s"
     "tall|BUG:|kernel BUG|Oops|fault|panic|Hardware Error|Machine check|EDAC'\\'' \\\n  -e '\\''Unit Hang|tx.timeout|unsupported .*module|a"
     "llocation failure|file-max|error|failed|heat|throttl|reset adapter|duplicate|own address|csum'\\'' \\\n  -e '\\''table full|overflow|f"
     "looding|[ :]link |read-only|XFS.*corruption|unstable|openvswitch|apparmor=|avc:|MD5 Hash'\\'' |\n  tail -n 400 | sed '\\''s/^<[0-9]*>/"
     "/'\\'''\n"
-    'c_50=\'section "$(uname -n)"\ngetent hosts "$(uname -n)"\npattern=\'\\\'\'s/^[[:space:]]*(zookeeper_hosts|servers)[[:space:]]*[=:][[:s'
+    'c_51=\'section "$(uname -n)"\ngetent hosts "$(uname -n)"\npattern=\'\\\'\'s/^[[:space:]]*(zookeeper_hosts|servers)[[:space:]]*[=:][[:s'
     'pace:]]*"?([^"]*)"?.*/\\2/p\'\\\'\'\nfor name in $(sed -n -E "$pattern" /etc/midolman/midolman.conf /etc/midonet/midonet.conf 2>/dev/n'
     "ull | tr '\\'','\\'' '\\''\\n'\\'' |\n  sed '\\''s/:[0-9]*$//; s/[[:space:]]//g'\\'' | grep -E '\\''^[A-Za-z][A-Za-z0-9._-]*$'\\'' | s"
     'ort -u); do\n  section "$name"\n  getent hosts "$name"\ndone\'\n'
-    "c_51='grep -s -H -E '\\''^(cpu|btime|procs_|Ip:|Udp:|TcpExt:|Xfrm|[0-9])'\\'' /proc/stat /proc/net/snmp /proc/net/netstat /proc/net/xf"
+    "c_52='grep -s -H -E '\\''^(cpu|btime|procs_|Ip:|Udp:|TcpExt:|Xfrm|[0-9])'\\'' /proc/stat /proc/net/snmp /proc/net/netstat /proc/net/xf"
     "rm_stat \\\n  /sys/class/net/*/carrier_changes /sys/class/net/*/bonding_slave/link_failure_count'\n"
-    "c_52='! command -v tc >/dev/null || tc -s qdisc show | grep -E '\\''^qdisc|^ Sent'\\''\ntrue'\n"
-    "c_53='root=$(service_root '\\''[l]ibvirtd\\|[v]irtqemud'\\'' /etc/libvirt/qemu)\ndefinitions=$root/etc/libvirt/qemu\nlogs=$root/var/lo"
+    "c_53='! command -v tc >/dev/null || tc -s qdisc show | grep -E '\\''^qdisc|^ Sent'\\''\ntrue'\n"
+    "c_54='root=$(service_root '\\''[l]ibvirtd\\|[v]irtqemud'\\'' /etc/libvirt/qemu)\ndefinitions=$root/etc/libvirt/qemu\nlogs=$root/var/lo"
     'g/libvirt/qemu\nstatuses=$root/run/libvirt/qemu\n[ -d "$root/run/libvirt" ] || statuses=$root/var/run/libvirt/qemu\n'
     'require_readable() {\n[ -e "$1" ] && [ ! -r "$1" ] || return 0\necho "$1: Permission denied" >&2\nexit 1\n}\nfor place in "${definitio'
     'ns%/*}" "$definitions" "${statuses%/*}" "$statuses"; do\nrequire_readable "$place"\ndone\nif [ ! -d "$definitions" ] && [ ! -d "$statu'
@@ -675,16 +681,16 @@ SCRIPT: str = (
     'name = substr(rest, 1, index(rest, ".log:") - 1)\nends[name] = end_after(ends[name], substr(rest, length(name ".log:") + 1))\nnext\n}'
     '\n/\\/carrier:1$/ { carriers[$0] = 1 }\n$2 == "(libvirt)" { version = $3 }\nEND {\nfor (position = 1; position <= count; position++) p'
     'rint_domain(names[position])\nprint "{\\"installed\\":true" field("version", version) "}"\n}\n\'\\\'\'\'\n'
-    "c_54='file=$(zookeeper_config)\ncase $file in /proc/*/root/*) root=${file%%/root/*}/root ;; *) root= ;; esac\n"
+    "c_55='file=$(zookeeper_config)\ncase $file in /proc/*/root/*) root=${file%%/root/*}/root ;; *) root= ;; esac\n"
     'setting() { sed -n "s/^[[:space:]]*$1[[:space:]]*=[[:space:]]*//p" "$file" | tail -n 1; }\ncat "$file"\necho\nservers=$(setting dynami'
     'cConfigFile)\n[ -z "$servers" ] || cat "$root$servers"\necho\nsection myid\ncat "$root$(setting dataDir)/myid"\'\n'
-    "c_55='printf ruok | say $(zookeeper_at)'\n"
-    "c_56='printf srvr | say $(zookeeper_at)'\n"
-    "c_57='printf mntr | say $(zookeeper_at)'\n"
-    "c_58='printf isro | say $(zookeeper_at)'\n"
-    "c_59='printf cons | say $(zookeeper_at)'\n"
-    "c_60='printf conf | say $(zookeeper_at)'\n"
-    "c_61='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nlogs=$(service_root '\\''[Q]uorumPeerMain'\\'' /var/log/zookeeper)/var/log/zookeeper\nl"
+    "c_56='printf ruok | say $(zookeeper_at)'\n"
+    "c_57='printf srvr | say $(zookeeper_at)'\n"
+    "c_58='printf mntr | say $(zookeeper_at)'\n"
+    "c_59='printf isro | say $(zookeeper_at)'\n"
+    "c_60='printf cons | say $(zookeeper_at)'\n"
+    "c_61='printf conf | say $(zookeeper_at)'\n"
+    "c_62='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nlogs=$(service_root '\\''[Q]uorumPeerMain'\\'' /var/log/zookeeper)/var/log/zookeeper\nl"
     'og_records 40000 \'\\\'\'Refusing session\'\\\'\' "$logs"/zookeeper*.log "$logs"/zookeeper*.out\'\numask 077\nLC_ALL=C LANG=C LANGUAGE'
     '=C TERM=dumb PATH="${PATH:-/usr/bin:/bin}:/usr/local/sbin:/usr/sbin:/sbin"\nPYTHONIOENCODING=utf-8\nPYTHONDONTWRITEBYTECODE=1\nJAVA_AG'
     'ENT="$JAVA_AGENT -Duser.home=/dev/null -XX:TieredStopAtLevel=1"\nexport LC_ALL LANG LANGUAGE TERM PATH PYTHONIOENCODING PYTHONDONTWRIT'
@@ -845,6 +851,9 @@ SCRIPT: str = (
     'c_at=$(api_at "$1")\n'
     'c_answer=$(printf \'GET /midonet-api/ HTTP/1.0\\r\\nHost: localhost\\r\\nAccept: */*\\r\\n\\r\\n\' | say $c_at)\nprintf \'%s\\n\' "$c_'
     'answer"\n[ -n "$c_answer" ] || case $(connect $c_at) in *\' open\') return 1 ;; esac\n}\n'
+    'try_token() {\n[ ! -r "$HOME/.midonetrc" ] || return 0\npatience_s=10\n'
+    'c_at=$(api_at "$1")\ncase $(connect $c_at) in *\' open\') ;; *) return 0 ;; esac\nprintf \'GET /midonet-api/system_state HTTP/1.0\\r\\'
+    "nHost: localhost\\r\\nAccept: */*\\r\\nX-Auth-Token: midonet-diagnostics\\r\\n\\r\\n' |\n{ section token; say $c_at; } || true\n}\n"
     'c_rest() {\n'
     'c_method=$1 c_paths=$2 c_patience=${rest_seconds:-$((c_timeout > 2000 ? c_timeout / 200 : 10))}\nshift 2\nif command -v curl >/dev/nul'
     'l; then\n{\nprintf \'silent\\nshow-error\\ninclude\\nmax-time = %s\\nrequest = %s\\nwrite-out = "\\\\n=== end\\\\n"\\n\' "$c_patience"'
@@ -898,8 +907,6 @@ SCRIPT: str = (
     'rest_ids() {\nawk -v RS=\'}\' -v fields="$*" \'BEGIN { n = split(fields, field, " ") }\n{\nif (match($0, /"id" *: *"[0-9a-fA-F-]+"/)) '
     '{\nid = substr($0, RSTART, RLENGTH)\nsub(/^"id" *: *"/, "", id)\nsub(/"$/, "", id)\nobject = ""\n}\nif (id == "") next\nobject = objec'
     't $0\nfor (i = 1; i <= n; i++) if (object !~ "\\"" field[i] "\\" *: *(\\"[^\\"]|[1-9])") next\nprint id\nid = ""\n}\n\'\n}\n'
-    "rest_neutron() {\ntogether 'rest_get /neutron/networks' 'rest_get /neutron/ports' 'rest_get /neutron/security_groups' 'rest_get /neutr"
-    "on/floating_ips' \\\n'rest_get /neutron/subnets' 'rest_get /neutron/routers'\n}\n"
     'rest_subnets() {\nawk \'/^### / {\nsplit($2, path, "/")\nnext\n}\n{\nwhile (match($0, /"subnetPrefix" *: *"[0-9.]+"/)) {\nprefix = sub'
     'str($0, RSTART, RLENGTH)\n$0 = substr($0, RSTART + RLENGTH)\nif (!match($0, /"subnetLength" *: *[0-9]+/)) break\nbits = substr($0, RST'
     'ART, RLENGTH)\ngsub(/[^0-9.]/, "", prefix)\ngsub(/[^0-9]/, "", bits)\nprint path[3] "/dhcp/" prefix "_" bits\n}\n}\n\'\n}\n'
@@ -999,21 +1006,21 @@ SCRIPT: str = (
     'c_digest=${c_digest##*= }\n'
     'c_digest=${c_digest%"${c_digest#????????}"}\ncase $c_digest in\n????????) case $c_digest in *[!0-9a-f]*) ;; *) c_name="***REDACTED(len'
     '=${#c_value},sha8=$c_digest)***" ;; esac ;;\nesac\n}\n\n'
-    'c_serial() {\nc_run 41 500 1025\nc_low\nc_run 0 500 524289 \'c_scrub "$c_sed_process_arguments"\'\nc_run 1 500 16385\nc_run 2 500 6553'
+    'c_serial() {\nc_run 42 500 1025\nc_low\nc_run 0 500 524289 \'c_scrub "$c_sed_process_arguments"\'\nc_run 1 500 16385\nc_run 2 500 6553'
     '7 \'c_scrub "$c_sed_config_secrets$nl$c_sed_process_arguments$nl$c_sed_xml_secrets"\'\nc_run 4 500 32769\nc_run 5 500 4097\nc_run 6 50'
-    '0 65537\nc_run 8 500 65537\nc_run 10 500 65537 \'c_scrub "$c_sed_config_secrets$nl$c_sed_xml_secrets"\'\nc_run 11 800 131073 \'c_scrub'
-    ' "$c_sed_ini_secrets"\'\nc_run 12 500 65537\nc_run 13 500 262145\nc_run 14 500 262145\nc_run 15 500 65537\nc_run 21 500 262145 \'c_scr'
-    'ub "$c_sed_config_secrets$nl$c_sed_process_arguments"\'\nc_run 22 500 65537\nc_run 26 500 131073\nc_run 28 1000 16385\nc_run 34 500 16'
-    '385\nc_run 35 500 1048577\nc_run 36 500 524289\nc_run 37 500 262145\nc_run 38 500 262145\nc_run 40 500 131073\nc_run 43 500 1048577\nc'
-    '_run 44 500 262145\nc_run 45 500 524289\nc_run 46 500 524289\nc_run 51 500 524289\nc_run 52 500 524289\nc_run 54 500 65537 \'c_scrub "'
-    '$c_sed_config_secrets"\'\nc_run 55 500 4097\nc_run 56 500 65537\nc_run 57 500 131073\nc_run 58 500 4097\nc_run 59 500 1048577\nc_run 6'
-    '0 500 16385\n}\n'
-    'c_slow() {\nc_low\nc_run 9 1400 65537\nc_ended 9 0 29 && c_run 29 2000 67108865\nc_ended 29 0 30 && c_run 30 1000 8388609\nc_ended 29 '
-    '0 31 && c_run 31 1500 33554433\nc_ended 29 0 32 && c_run 32 1500 8388609\nc_ended 29 0 33 && c_run 33 2000 33554433\nc_run 3 1000 6553'
-    '7 \'c_scrub "$c_sed_config_secrets"\'\nc_run 7 800 196609 \'c_scrub "$c_sed_ini_secrets"\'\nc_run 16 1000 262145\nc_run 17 1000 262145'
-    ' \'c_scrub "$c_sed_quagga_secrets"\'\nc_run 18 1000 262145\nc_run 19 1500 262145\nc_run 20 800 98305 \'c_scrub "$c_sed_quagga_secrets"'
-    '\'\nc_run 23 800 98305 \'c_scrub "$c_sed_ini_secrets"\'\nc_room 24 && c_run 24 1500 262145\nc_room 25 && c_run 25 2000 131073\nc_run 2'
-    '7 2500 1048577\nc_run 39 500 65537\nc_run 42 500 16385\nc_run 47 500 262145\nc_run 48 500 262145\nc_run 49 500 131073\nc_run 50 500 16'
-    '385\nc_run 53 2500 2097153\nc_run 61 800 98305 \'c_scrub "$c_sed_ini_secrets"\'\n}\n{\nexec 3>&1 </dev/null 2>/dev/null\nc_main\nexit '
-    '0\n}\n'
+    '0 65537\nc_run 8 500 65537\nc_run 11 500 65537 \'c_scrub "$c_sed_config_secrets$nl$c_sed_xml_secrets"\'\nc_run 12 800 131073 \'c_scrub'
+    ' "$c_sed_ini_secrets"\'\nc_run 13 500 65537\nc_run 14 500 262145\nc_run 15 500 262145\nc_run 16 500 65537\nc_run 22 500 262145 \'c_scr'
+    'ub "$c_sed_config_secrets$nl$c_sed_process_arguments"\'\nc_run 23 500 65537\nc_run 27 500 131073\nc_run 29 1000 16385\nc_run 35 500 16'
+    '385\nc_run 36 500 1048577\nc_run 37 500 524289\nc_run 38 500 262145\nc_run 39 500 262145\nc_run 41 500 131073\nc_run 44 500 1048577\nc'
+    '_run 45 500 262145\nc_run 46 500 524289\nc_run 47 500 524289\nc_run 52 500 524289\nc_run 53 500 524289\nc_run 55 500 65537 \'c_scrub "'
+    '$c_sed_config_secrets"\'\nc_run 56 500 4097\nc_run 57 500 65537\nc_run 58 500 131073\nc_run 59 500 4097\nc_run 60 500 1048577\nc_run 6'
+    '1 500 16385\n}\n'
+    'c_slow() {\nc_low\nc_run 9 1400 65537\nc_ended 9 0 10 && c_run 10 1600 65537\nc_ended 9 0 30 && c_run 30 2000 67108865\nc_ended 30 0 3'
+    '1 && c_run 31 1000 8388609\nc_ended 30 0 32 && c_run 32 1500 33554433\nc_ended 30 0 33 && c_run 33 1500 8388609\nc_ended 30 0 34 && c_'
+    'run 34 2000 33554433\nc_run 3 1000 65537 \'c_scrub "$c_sed_config_secrets"\'\nc_run 7 800 196609 \'c_scrub "$c_sed_ini_secrets"\'\nc_r'
+    'un 17 1000 262145\nc_run 18 1000 262145 \'c_scrub "$c_sed_quagga_secrets"\'\nc_run 19 1000 262145\nc_run 20 1500 262145\nc_run 21 800 '
+    '98305 \'c_scrub "$c_sed_quagga_secrets"\'\nc_run 24 800 98305 \'c_scrub "$c_sed_ini_secrets"\'\nc_room 25 && c_run 25 1500 262145\nc_r'
+    'oom 26 && c_run 26 2000 131073\nc_run 28 2500 1048577\nc_run 40 500 65537\nc_run 43 500 16385\nc_run 48 500 262145\nc_run 49 500 26214'
+    '5\nc_run 50 500 131073\nc_run 51 500 16385\nc_run 54 2500 2097153\nc_run 62 800 98305 \'c_scrub "$c_sed_ini_secrets"\'\n}\n{\nexec 3>&'
+    '1 </dev/null 2>/dev/null\nc_main\nexit 0\n}\n'
 )

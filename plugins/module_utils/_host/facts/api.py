@@ -42,7 +42,7 @@ class Config(TypedDict):
 
 
 class Login(TypedDict):
-    """The result of logging in with midonet-cli's credentials; null if not attempted."""
+    """The result of logging in with midonet-cli's credentials. Without them it is null, unless the API cannot reach Keystone."""
 
     http_status: Annotated[int | None, "HTTP status of the login request."]
     accepted: Annotated[bool | None, "The login succeeded."]
@@ -96,10 +96,11 @@ class _Probe(NamedTuple):
 
 
 _HTTP = "api.http"
+_KEYSTONE = "api.keystone"
 _CONFIG = "api.config"
 _LOG = "api.log"
 
-COMMANDS = (_HTTP, _CONFIG, _LOG, LISTS, DETAILS)
+COMMANDS = (_HTTP, _KEYSTONE, _CONFIG, _LOG, LISTS, DETAILS)
 GROUPS = ("api",)
 
 _ZOOKEEPER_PORT = 2181
@@ -113,9 +114,10 @@ _ERROR_MESSAGE = re.compile(r'"message" ?: ?"([^"]{1,200})"')
 # An API that is waiting for ZooKeeper logs this at least every thirty seconds.
 _RECENT_S = 150
 _SERVER_KINDS: tuple[ServerKind, ...] = ("cluster", "tomcat")
+KEYSTONE_UNREACHABLE = ("Connection to Keystone failed", "Could not connect to Keystone")
 # The API's login errors, by culprit. The first match wins.
 _LOGIN_ERRORS: dict[Culprit, tuple[str, ...]] = {
-    "identity_service": ("Connection to Keystone failed", "Could not connect to Keystone"),
+    "identity_service": KEYSTONE_UNREACHABLE,
     # Keystone returns 404 for an unknown token; the wording varies by release.
     "token": ("code=404", "Authentication error", "Token not found", "token has expired"),
     "credentials": ("Invalid Keystone credentials", "login creds not found", "Authorization header is not valid"),
@@ -144,7 +146,7 @@ def build(evidence: Evidence) -> Api:
         open=status == OK if status in (OK, UNAUTHORIZED) else None,
         reads_database=_reads_database(evidence, responses),
         host_ids=_host_ids(evidence),
-        login=_login(evidence, responses),
+        login=_login(evidence, responses) or _keystone_failure(evidence.without_gaps(), status),
         system_state=responses.read_object("/system_state", rest_system_state.parse),
         application=responses.read_object("/", rest_application.parse),
         config=config,
@@ -285,6 +287,20 @@ def _login(evidence: Evidence, responses: Responses) -> Login | None:
     if hosts is not None and hosts.status == UNAUTHORIZED:
         return Login(http_status=UNAUTHORIZED, accepted=False, blamed=_culprit_after_login(hosts))
     return Login(http_status=OK, accepted=True, blamed=None)
+
+
+def _keystone_failure(evidence: Evidence, anonymous_status: int | None) -> Login | None:
+    """What any login would meet, if the API cannot check a made-up token."""
+    if not evidence.was_collected(_KEYSTONE):
+        return None
+    response = evidence.stdout(_KEYSTONE)
+    if any(error in response for error in KEYSTONE_UNREACHABLE):
+        return Login(http_status=UNAUTHORIZED, accepted=False, blamed="identity_service")
+    # The anonymous request differs only in that Keystone is not asked.
+    is_silent = response.strip() == "### token" and not evidence.ended_early(_KEYSTONE)
+    if is_silent and anonymous_status == UNAUTHORIZED:
+        return Login(http_status=None, accepted=False, blamed="silence")
+    return None
 
 
 def _culprit(refusal: Response) -> Culprit:

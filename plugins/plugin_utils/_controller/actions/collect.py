@@ -14,6 +14,7 @@ import secrets
 import time
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
+from functools import partial
 from typing import Any
 
 from ....module_utils._host.collector import script, sources
@@ -34,7 +35,7 @@ from ..server_names import LIBVIRT_COMMAND, Lookup
 from ..speed.garbage import freeze_before_forking
 from ..speed.packed import LARGE_FLEET
 from ..texts import t
-from . import common, display, layers, lookup, nsdb_call, nsdb_part, readers, watch
+from . import common, display, layers, lookup, neutron, nsdb_call, nsdb_part, readers, watch
 from . import options as public
 from .base import BaseAction, HostAction
 from .current_run import current_run
@@ -52,10 +53,6 @@ with contextlib.suppress(CommandError):
 sources.sections()
 
 freeze_before_forking()
-
-# An API is slow if its lists take longer than this, and a further second for each megabyte.
-_SLOW_API_MS = 5000
-_BYTES_PER_MS = 1000
 
 # With the second that our pings take, a VM's ping sends the three packets that test a tunnel.
 _SAMPLE_GAP_S = 2
@@ -142,9 +139,6 @@ class ActionModule(HostAction):
         round_number = int(arguments.get("round") or 1)
         params = arguments.get("params") or _planned_params(record, host, round_number)
         commands = self._choose_commands(arguments, options, groups, round_number, params)
-        skipped: list[Output] = []
-        if round_number > 1 and "api" in groups:
-            commands, skipped = spare_the_api(commands, record.outputs(host).get(("topology.rest", 1)))
 
         if round_number == 2 and not options["replay"]:
             time.sleep(sample_pause_s(commands, time.time() - record.answered_at(host)))
@@ -153,11 +147,11 @@ class ActionModule(HostAction):
         if commands:
             answer = ask(self, task_vars, host, commands, round_number, params, options)
         redacted = redact(answer, commands, options)
-        if commands or skipped:
-            outputs = [*redacted.outputs, *skipped]
+        if commands:
+            outputs = redacted.outputs
             try:
                 if arguments.get("again"):
-                    record.forget_answer(host, keep=readers.NSDB_COMMAND)
+                    record.forget_answer(host, keep=readers.READING)
                 record.write_answer(host, groups, round_number, redacted.state, redacted.reason, outputs, answer.clock, answer.generation)
             except RecordError as error:
                 return _task_result("failed", one_line(f"its output could not be saved: {error}"), asked=len(commands))
@@ -175,35 +169,75 @@ class ActionModule(HostAction):
     def _read_topology(
         self, record: Record, groups: list[str], options: Mapping[str, Any], source: readers.Source, task_vars: Mapping[str, Any]
     ) -> dict[str, Any]:
-        """Make this host's attempt to read the topology, unless it is no longer needed."""
-        progress = readers.Progress.of(record)
-        if not progress.wants(source):
-            return {"done": True}
+        """Make this host's attempt to read the topology, unless it is no longer needed. Neutron is asked before and after the reading."""
         host = str(task_vars["inventory_hostname"])
-        if source == "nsdb":
-            outputs = self._read_nsdb(record, groups, readers.with_time_to_read(options), task_vars)
-            progress.add(source, outputs, succeeded=readers.has_read_nsdb(outputs))
-        else:
-            earlier = _usable_outputs(record, host, is_outdated=host in progress.outdated)
-            listing = earlier.get(readers.LISTING_COMMAND)
-            if listing and listing.state != "ok":
-                return {"done": False}
-            in_full = earlier.keys() - {readers.LISTING_COMMAND}
-            missing = [command_id for command_id in _api_commands(current_run().kind) if command_id not in in_full]
-            outputs = self._add_to_round_1(record, groups, options, _commands_named(missing, options), task_vars)
-            has_listed = any(output.item == readers.LISTING_COMMAND and output.state == "ok" for output in outputs)
-            progress.add(source, outputs, succeeded=has_listed)
+        progress = readers.Progress.of(record)
+        listings = self._neutron_listings(record, groups, readers.with_time_to_read(options), task_vars)
+        if listings and progress.wants_neutron:
+            progress.wants_neutron = False
+            listings.begin()
+
+        if progress.wants(source) and not record.failed_to_answer(host):
+            if source == "nsdb":
+                with_copies = listings is not None and listings.has_begun()
+                outputs = self._read_nsdb(record, groups, readers.with_time_to_read(options), with_copies, task_vars)
+                progress.add(host, source, outputs, succeeded=readers.has_read_nsdb(outputs))
+            else:
+                self._read_api(record, groups, options, progress, task_vars)
+            if options["replay"]:
+                _replay_neutron(record, host, options)
+
+        if listings and progress.reader and (lists := listings.finish()):
+            record.add_evidence(progress.reader, [lists])
+            progress.reading_s += lists.duration_ms / 1000
         progress.save(record)
         return {"done": not progress.wants(source)}
 
-    def _read_nsdb(self, record: Record, groups: list[str], options: Mapping[str, Any], task_vars: Mapping[str, Any]) -> tuple[Output, ...]:
+    def _neutron_listings(
+        self, record: Record, groups: list[str], options: Mapping[str, Any], task_vars: Mapping[str, Any]
+    ) -> neutron.Listings | None:
+        """None if Neutron is to be left alone."""
+        host = str(task_vars["inventory_hostname"])
+        commands = _commands_named([readers.NEUTRON_COMMAND], options)
+        if not commands or options["replay"]:
+            return None
+
+        def on_host() -> Output:
+            answer = redact(ask(self, task_vars, host, commands, 1, {}, options), commands, options)
+            if answer.state not in ANSWERED and not record.host(host).rounds:  # so that nothing waits for it again
+                record.write_answer(host, groups, 1, answer.state, answer.reason, ())
+            return next(iter(answer.outputs), Output(readers.NEUTRON_COMMAND, state="not_run", reason=f"{host}: {answer.reason}"))
+
+        on_controller = partial(list_neutron_on_controller, commands[0], options)
+        return neutron.Listings(record, host, on_controller, on_host if "api" in groups else None)
+
+    def _read_api(
+        self, record: Record, groups: list[str], options: Mapping[str, Any], progress: readers.Progress, task_vars: Mapping[str, Any]
+    ) -> None:
+        """Read and save what round 1 has left out. An API that failed then is not asked again."""
+        host = str(task_vars["inventory_hostname"])
+        earlier = _usable_outputs(record, host, is_outdated=host in progress.outdated)
+        listing = earlier.get(readers.LISTING_COMMAND)
+        if listing and listing.state != "ok":
+            return
+        in_full = earlier.keys() - {readers.LISTING_COMMAND}
+        missing = [command_id for command_id in (*readers.API_LISTS, *readers.API_DETAILS) if command_id not in in_full]
+        outputs = self._add_to_round_1(record, groups, options, _commands_named(missing, options), task_vars)
+        has_listed = any(output.item == readers.LISTING_COMMAND and output.state == "ok" for output in outputs)
+        progress.add(host, "api", outputs, succeeded=has_listed)
+        if has_listed and progress.nsdb_failure:
+            self.note(plain(t("progress.api_stands_in", why=progress.nsdb_failure)))
+
+    def _read_nsdb(
+        self, record: Record, groups: list[str], options: Mapping[str, Any], with_copies: bool, task_vars: Mapping[str, Any]
+    ) -> tuple[Output, ...]:
         """Read and save the part that the run's question needs, and the whole if there is no question or that is not enough."""
         whole = _commands_named([readers.NSDB_COMMAND], options)
         kind = current_run().kind
         if kind in ("locate", "trace"):
             inquiry = nsdb_part.inquiry_of(kind, public.read(task_vars, self.template, nsdb_part.OPTIONS))
             inquiries = [inquiry.with_servers(Lookup.of(record).directory())]
-            part = [nsdb_part.narrowed(command, inquiries) for command in whole]
+            part = [nsdb_part.narrowed(command, inquiries, with_copies) for command in whole]
             outputs = self._add_to_round_1(record, groups, options, part, task_vars)
             if not nsdb_part.has_part(outputs) or not trace.needs_whole(topology_of(Record.open(record.path)), inquiries):
                 return outputs
@@ -284,11 +318,20 @@ def _commands_named(command_ids: list[str], options: Mapping[str, Any]) -> list[
     return [command for command in common.commands_of_run(options) if command.id in command_ids]
 
 
-def _api_commands(kind: str) -> list[str]:
-    """The commands that read the topology from the API in this kind of run."""
-    # These two need Neutron's lists before any second round, and the first API host may not have answered.
-    neutron = [readers.NEUTRON_COMMAND] if kind in ("locate", "trace") else []
-    return [*readers.API_LISTS, *readers.API_DETAILS, *neutron]
+def list_neutron_on_controller(command: Command, options: Mapping[str, Any]) -> Output:
+    """The redacted output of the command that lists Neutron, with the controller's login."""
+    output = neutron.list_on_controller(command)
+    if not output.stdout:  # the reason is our own text, and redaction would garble what it says about a login
+        return output
+    return redact(HostAnswer("complete", outputs=(output,)), [command], options).outputs[0]
+
+
+def _replay_neutron(record: Record, host: str, options: Mapping[str, Any]) -> None:
+    """Copy Neutron's lists if the replayed record has them with this host. Older records have them in round 2."""
+    commands = _commands_named([readers.NEUTRON_COMMAND], options)
+    for round_number in (1, 2):
+        if not record.has_output(host, readers.NEUTRON_COMMAND):
+            record.add_evidence(host, redact(replay(options["replay"], host, commands, round_number), commands, options).outputs)
 
 
 def _usable_outputs(record: Record, host: str, is_outdated: bool) -> dict[str, Output]:
@@ -352,28 +395,6 @@ def adapt_to_playbook(commands: list[Command], kind: str) -> list[Command]:
         if changes is not None:
             adapted.append(replace(command, **changes))
     return sorted(adapted, key=lambda command: command.id != "overlay.path")
-
-
-def spare_the_api(commands: list[Command], listing: Output | None) -> tuple[list[Command], list[Output]]:
-    """The commands of round 2, without those that would log in again to an API whose `listing` in round 1 failed or was slow.
-
-    Also returns an output for each command that is left out, which says why.
-    """
-    if listing is None or _answered_promptly(listing):
-        return commands, []
-    reason = "MidoNet's API failed or was slow, so it was not asked again for the comparison with Neutron"
-    kept = [command for command in commands if not _logs_in_to_api(command)]
-    skipped = [Output(command.id, 2, "not_run", reason=reason) for command in commands if _logs_in_to_api(command)]
-    return kept, skipped
-
-
-def _answered_promptly(listing: Output) -> bool:
-    allowed_ms = _SLOW_API_MS + len(listing.stdout) / _BYTES_PER_MS
-    return listing.state == "ok" and listing.duration_ms <= allowed_ms
-
-
-def _logs_in_to_api(command: Command) -> bool:
-    return any("rest_login" in text for text in command.commands.values())
 
 
 def key_of(user_key: str) -> bytes:

@@ -56,7 +56,7 @@ def runs_on(command: Command, groups: Iterable[str]) -> bool:
     return not set(command.groups).isdisjoint(groups)
 
 
-_LONG_LISTINGS = ("topology.nsdb", "topology.rest", "topology.subnets", "topology.neutron_copy", "topology.rules")
+_LONG_LISTINGS = ("topology.nsdb", "topology.rest", "topology.subnets", "topology.neutron", "topology.neutron_copy", "topology.rules")
 
 
 def with_limits(command: Command, options: Mapping[str, Any]) -> Command:

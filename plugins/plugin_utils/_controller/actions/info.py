@@ -29,7 +29,7 @@ from ..topology import sources
 from ..topology.model import Host, Topology, ZoneMember
 from ..topology.model.export import as_data
 from ..trace import Inquiry
-from . import collect, common, layers, nsdb_part, readers
+from . import collect, common, layers, neutron, nsdb_part, readers
 from . import options as public
 from .base import BaseAction, InfoAction
 from .errors import UserError, internal_error_result, one_line
@@ -372,7 +372,7 @@ class QueryRun:
 
     def ask_first_round(self) -> collect.HostAnswer:
         """Run all commands that need no parameters. The API only stands in for NSDB."""
-        commands = [command for command in self._commands if not command.needs]
+        commands = [command for command in self._commands if not command.needs and not self._answer_on_controller(command)]
         tries_nsdb = any(command.id == readers.NSDB_COMMAND for command in commands)
         fallback = [command for command in commands if tries_nsdb and command.id in self._instead_of_nsdb]
         answer = self._run([command for command in commands if command not in fallback], 1, {})
@@ -384,6 +384,14 @@ class QueryRun:
         """Run the commands that were waiting for these parameters."""
         waiting = [command for command in self._commands if command.needs and 2 in command.rounds]
         self._run([command for command in waiting if set(command.needs) <= set(params)], 2, params)
+
+    def _answer_on_controller(self, command: Command) -> bool:
+        """If the command lists Neutron, try that here. Returns whether the host is spared it."""
+        if command.id != readers.NEUTRON_COMMAND or self._options["replay"]:
+            return False
+        output = collect.list_neutron_on_controller(command, self._options)
+        self._outputs[output.item, output.round] = output
+        return neutron.has_lists(output)
 
     def _run(self, commands: list[Command], round_number: int, params: Mapping[str, Any]) -> collect.HostAnswer:
         if not commands:

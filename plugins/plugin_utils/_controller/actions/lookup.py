@@ -7,7 +7,6 @@ Nova is asked first. For a name that it does not give, every compute host lists 
 
 from __future__ import annotations
 
-import os
 from collections.abc import Callable, Collection, Iterable, Mapping
 from typing import Any
 
@@ -24,6 +23,7 @@ from ..texts import t
 from ..topology.model import Directory, Topology
 from ..trace.endpoints.resolve import ResolvedEndpoint, inventory_names, short_name
 from . import common
+from .current_run import chosen_cloud
 
 Note = Callable[[str], None]
 
@@ -113,7 +113,7 @@ def directory_for_module(record_path: str, asked: Iterable[str] | None, note: No
 
 def _ask_nova(names: Collection[str] | None, note: Note) -> tuple[list[nova.Server], list[str]]:
     """The servers, and the gaps as in Lookup."""
-    cloud = os.environ.get("OS_CLOUD", "")
+    cloud = chosen_cloud()
     if not has_openstack_settings(cloud):
         return [], [t("lookup.no_credentials")]
     try:

@@ -24,12 +24,17 @@ def inquiry_of(kind: str, options: Mapping[str, Any]) -> Inquiry:
     return Inquiry(names, options["service"])
 
 
-def narrowed(command: Command, inquiries: Iterable[Inquiry]) -> Command:
-    """The reader of NSDB for these questions only. Any other command, or one without questions, stays as it is."""
+def narrowed(command: Command, inquiries: Iterable[Inquiry], with_copies: bool = False) -> Command:
+    """The reader of NSDB for these questions only. Any other command, or one without questions, stays as it is.
+
+    with_copies  it also reads all copies of Neutron's objects, for a comparison with Neutron
+    """
     names = {name for inquiry in inquiries for name in (*inquiry.names, *inquiry.servers) if name}
     question = " ".join(name.encode("utf-8", "replace").hex() for name in sorted(names))
     if command.id != NSDB_COMMAND or not 0 < len(question) <= _LONGEST_QUESTION:
         return command
+    if with_copies:
+        question += " +copies"
     return replace(command, commands={generation: f"nsdb_question='{question}'\n{text}" for generation, text in command.commands.items()})
 
 

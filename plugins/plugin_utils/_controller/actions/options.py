@@ -17,6 +17,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from ..inventory.last_seen import state_directory
 from ..model import FUNCTIONS
 from ..network.addresses import is_ipv4
 from ..network.service import ANY, Service, parse_service
@@ -351,5 +352,4 @@ def record_dir(configured: str) -> Path:
     nearest_existing = local if local.exists() else local.parent
     if os.access(nearest_existing, os.W_OK):
         return local
-    state_home = os.environ.get("XDG_STATE_HOME") or str(Path.home() / ".local" / "state")
-    return Path(state_home) / "midonet" / "records"
+    return state_directory() / "records"

@@ -14,11 +14,14 @@ from typing import Any, Literal, TypedDict
 
 from ....module_utils._host.collector.command import Command, Output
 from ..record.record import Record
+from ..topology.loading import nsdb_failure
 
 Source = Literal["nsdb", "api"]
 
 NSDB_COMMAND = "topology.nsdb"
 NEUTRON_COMMAND = "topology.neutron"
+# Neutron's lists can only be compared with the topology that was read between them.
+READING = (NSDB_COMMAND, NEUTRON_COMMAND)
 # Every API host runs a brief form of this in round 1, which tests the API itself.
 LISTING_COMMAND = "topology.rest"
 API_LISTS = ("api.http", LISTING_COMMAND)
@@ -32,6 +35,7 @@ _API_READERS = 3
 # After attempts that took this long, ZooKeeper is slow or the topology is large. Another host would only add to the load.
 _NSDB_PATIENCE_S = 15
 _ROLES_WITHOUT_TOPOLOGY = frozenset({"zookeeper", "cassandra", "report"})
+_ROLES_WITH_NEUTRON = frozenset({"topology", "vm"})
 _PROGRESS_FILE = "plan/topology.json"
 
 
@@ -48,8 +52,11 @@ class Progress:
 
     outdated: list[str] = field(default_factory=list)  # API hosts whose lists are from an earlier run or attempt
     source: Source | None = None  # of the attempt that succeeded
+    reader: str = ""  # the host of that attempt
+    wants_neutron: bool = False  # Neutron is yet to be asked
+    nsdb_failure: str = ""  # what the first host that could not read NSDB has met
     nsdb_s: float = 0  # spent on NSDB, by all hosts
-    reading_s: float = 0  # spent by the attempt that succeeded
+    reading_s: float = 0  # spent by the attempt that succeeded, and on Neutron
 
     @classmethod
     def of(cls, record: Record) -> Progress:
@@ -64,13 +71,16 @@ class Progress:
             return False
         return source == "api" or self.nsdb_s < _NSDB_PATIENCE_S
 
-    def add(self, source: Source, outputs: Collection[Output], succeeded: bool) -> None:
+    def add(self, host: str, source: Source, outputs: Collection[Output], succeeded: bool) -> None:
         """Count an attempt."""
         seconds = sum(output.duration_ms for output in outputs) / 1000
         if source == "nsdb":
             self.nsdb_s += seconds
+        if source == "nsdb" and outputs and not succeeded:
+            self.nsdb_failure = self.nsdb_failure or f"{host}: {nsdb_failure(next(iter(outputs)))}"
         if succeeded:
             self.source = source
+            self.reader = host
             self.reading_s = seconds
 
 
@@ -80,14 +90,15 @@ def plan(record: Record, available: Collection[str], asked_again: Collection[str
     available    the hosts that this run may ask
     asked_again  if the record has answers from an earlier run or attempt, the hosts whose answers are new
     """
-    if _ROLES_WITHOUT_TOPOLOGY.issuperset(record.rules.get("roles") or ["topology"]):
+    roles = record.rules.get("roles") or ["topology"]
+    if _ROLES_WITHOUT_TOPOLOGY.issuperset(roles):
         return []
     candidates = {group: _candidates(record, available, group) for group in _GROUPS_IN_TURN}
     nsdb_readers = _in_turn(candidates)[:_NSDB_READERS]
     api_readers = candidates["api"][:_API_READERS]
-    progress = Progress()
+    progress = Progress(wants_neutron=not _ROLES_WITH_NEUTRON.isdisjoint(roles))
     if asked_again is not None and nsdb_readers:
-        _forget_reading(record, (NSDB_COMMAND, *API_DETAILS) if api_readers else (NSDB_COMMAND,))
+        _forget_reading(record, (*READING, *API_DETAILS) if api_readers else READING)
         progress.outdated = [host for host in api_readers if host not in asked_again]
     progress.save(record)
     return [*(Attempt(host=host, source="nsdb") for host in nsdb_readers), *(Attempt(host=host, source="api") for host in api_readers)]

@@ -583,7 +583,7 @@ def write_scripts(record: Record, commands: Sequence[Command], hosts: Iterable[M
         for round_number in (1, 2):
             selected = readers.without_api_details(select(commands, groups, round_number, params=placeholders))
             write(f"round-{round_number}-{'-'.join(groups)}", selected, host_count)
-    for source, command_ids in (("nsdb", (readers.NSDB_COMMAND,)), ("api", readers.API_DETAILS)):
+    for source, command_ids in (("nsdb", (readers.NSDB_COMMAND,)), ("api", readers.API_DETAILS), ("neutron", (readers.NEUTRON_COMMAND,))):
         selected = [command for command in commands if command.id in command_ids]
         if any(common.runs_on(command, groups) for command in selected for groups in hosts_per_combination):
             write(f"topology-{source}", selected, 1)

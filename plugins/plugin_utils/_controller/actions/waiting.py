@@ -12,7 +12,7 @@ from ..report import plain, recheck
 from ..report.verdict import HEALTHY, UNEXPLAINED
 from ..texts import t
 from .layers import GROUPS
-from .readers import NSDB_COMMAND
+from .readers import READING
 
 # How often playbooks/smoke.yml can go round.
 ATTEMPTS = 60
@@ -34,12 +34,12 @@ def hosts_to_ask(record: Record, diagnosis: Mapping[str, Any]) -> list[str]:
 
 
 def waits_for_topology(record: Record, diagnosis: Mapping[str, Any]) -> bool:
-    """Whether something that the run is waiting for rests on its reading of NSDB."""
+    """Whether something that the run is waiting for rests on its reading of NSDB and Neutron."""
     findings = recheck.failures(diagnosis)
     if record.rules.get("threshold") == "warn":
         findings += [finding for warning in diagnosis["warnings"] for finding in warning["findings"]]
     has_gap_of_fleet = any(not gap["hosts"] for gap in diagnosis["verdict"]["not_checked"])
-    return has_gap_of_fleet or any(source["item"] == NSDB_COMMAND for finding in findings for source in finding["evidence"])
+    return has_gap_of_fleet or any(source["item"] in READING for finding in findings for source in finding["evidence"])
 
 
 def times_up(record: Record, diagnosis: Mapping[str, Any], earlier: Mapping[str, int | None], elapsed_s: int) -> dict[str, int | None]:

@@ -14,13 +14,17 @@ from typing import Any
 from urllib.error import HTTPError
 from urllib.parse import urlsplit
 
+from ....module_utils._host.facts.api import KEYSTONE_UNREACHABLE
+
 # Sends a request (method, URL, headers) and returns the body. Raises HTTPError for an error status, and OSError without an answer.
 Send = Callable[[str, str, Mapping[str, str]], bytes]
 
 _REFUSED = (401, 403)
 _NOT_FOUND = 404
 _NOT_ACCEPTABLE = 406
+SERVER_ERROR = 500
 _UNAVAILABLE = 503
+_LONGEST_REFUSAL = 4096  # bytes
 
 
 class ApiError(Exception):
@@ -33,6 +37,10 @@ class ApiError(Exception):
 
 class Refused(ApiError):
     """A login failed, or the API does not accept its token. Another login may work."""
+
+
+class Outage(ApiError):
+    """The API or Keystone is down, so no other settings would help."""
 
 
 @dataclass(frozen=True)
@@ -92,16 +100,35 @@ class Client:
         try:
             return self._send(method, self.url + path, headers).decode(errors="replace")
         except HTTPError as error:
-            kind = Refused if error.code in _REFUSED else ApiError
-            raise kind(f"{self.url}{path} answered {error.code}{_hint(error.code)}", error.code) from None
+            raise self._error_for(path, error) from None
         except (OSError, HTTPException) as error:
-            raise ApiError(f"{self.url} does not answer ({getattr(error, 'reason', type(error).__name__)})") from None
+            raise Outage(f"MidoNet's API at {self.url} does not answer ({getattr(error, 'reason', type(error).__name__)})") from None
+
+    def _error_for(self, path: str, response: HTTPError) -> ApiError:
+        status = response.code
+        message = f"{self.url}{path} answered {status}{_hint(status)}"
+        if status >= SERVER_ERROR:
+            return Outage(message, status)
+        if status not in _REFUSED:
+            return ApiError(message, status)
+        if _blames_keystone(response):
+            return Outage(f"MidoNet's API at {self.url} cannot reach Keystone", status)
+        return Refused(message, status)
 
     def _decoded(self, path: str, body: str) -> Any:
         try:
             return json.loads(body)
         except (ValueError, RecursionError):
             raise ApiError(f"{self.url}{path} did not return JSON: is this MidoNet's API?") from None
+
+
+def _blames_keystone(refusal: HTTPError) -> bool:
+    """Without Keystone the API answers 401, as for a wrong password."""
+    try:
+        body = refusal.read(_LONGEST_REFUSAL).decode(errors="replace")
+    except (OSError, HTTPException):
+        return False
+    return any(words in body for words in KEYSTONE_UNREACHABLE)
 
 
 def _hint(status: int) -> str:

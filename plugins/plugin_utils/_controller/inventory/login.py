@@ -6,12 +6,15 @@ from __future__ import annotations
 
 import logging
 import os
+import queue
+import threading
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, NamedTuple, TypeVar
+from urllib.parse import urlsplit
 
-from .client import ApiError, Client, Credentials, Refused
+from .client import SERVER_ERROR, ApiError, Client, Credentials, Outage, Refused
 
 T = TypeVar("T")
 
@@ -33,20 +36,28 @@ class Settings:
     timeout_s: int
 
 
+class _KeystoneDown(Outage):
+    """As the controller sees it."""
+
+
 class _Login(NamedTuple):
     name: str  # in a sentence
-    token: Callable[[], str]  # raises Refused
+    token: Callable[[], str]  # raises ApiError
 
 
 def read_as_administrator(client: Client, settings: Settings, read: Callable[[], T]) -> T:
     """The result of `read` with the first login that the API accepts, or with none if it needs none.
 
-    Raises ApiError. If all logins are refused, it says why for each, and what to set.
+    Raises ApiError. If all logins are refused, it says why for each, and what to set; but an Outage gives only its own reason.
     """
     refusals = []
+    keystone_outage = None
     for login in _logins(client, settings):
         try:
             client.token = login.token()
+        except _KeystoneDown as outage:  # the API may need no login
+            keystone_outage = outage
+            continue
         except Refused as refusal:
             refusals.append(str(refusal))
             continue
@@ -58,7 +69,7 @@ def read_as_administrator(client: Client, settings: Settings, read: Callable[[],
     try:
         return read()
     except Refused:
-        raise ApiError(". ".join([*(refusals or [f"{client.url} needs a login"]), _WHAT_TO_SET])) from None
+        raise keystone_outage or ApiError(". ".join([*(refusals or [f"{client.url} needs a login"]), _WHAT_TO_SET])) from None
 
 
 def _logins(client: Client, settings: Settings) -> Iterator[_Login]:
@@ -90,9 +101,10 @@ def _keystone_token(settings: Settings) -> str:
 
 
 def log_in_to_keystone(cloud: str, timeout_s: float) -> tuple[Any, str]:
-    """openstacksdk's CloudRegion, and its token. cloud: an entry of clouds.yaml, or empty. Raises Refused."""
+    """openstacksdk's CloudRegion, and its token. cloud: an entry of clouds.yaml, or empty. Raises Refused or Outage."""
     try:
-        from keystoneauth1.exceptions import HttpError, MissingRequiredOptions  # noqa: PLC0415
+        from keystoneauth1.exceptions import ConnectionError as NoConnection  # noqa: PLC0415
+        from keystoneauth1.exceptions import DiscoveryFailure, HttpError, MissingRequiredOptions, SSLError  # noqa: PLC0415
         from openstack.config import OpenStackConfig  # noqa: PLC0415
     except ImportError:
         raise Refused("a login with OS_* or clouds.yaml needs the Python package openstacksdk: pip install openstacksdk") from None
@@ -107,10 +119,53 @@ def log_in_to_keystone(cloud: str, timeout_s: float) -> tuple[Any, str]:
     except MissingRequiredOptions as error:
         missing = ", ".join(f"OS_{option.dest.upper()}" for option in error.options)
         raise Refused(f"the OpenStack settings lack {missing}") from None
+    except SSLError:
+        raise Refused("TLS with Keystone failed: check its certificate, and OS_CACERT") from None
+    except (NoConnection, DiscoveryFailure):
+        raise _KeystoneDown(f"Keystone at {_address_of(region)} does not answer") from None
     except HttpError as error:
+        if error.http_status >= SERVER_ERROR:
+            raise _KeystoneDown(f"Keystone at {_address_of(region)} answered {error.http_status}") from None
         raise Refused(f"Keystone answered {error.http_status}: check the user, password and project, and the domains of both") from None
     except Exception as error:  # the text of an error may quote a password, so only its type is shown
         raise Refused(f"the login at Keystone failed ({type(error).__name__}): check its URL, and that user and project are set") from None
+
+
+def ask_openstack(cloud: str, deadline_s: float, doing: str, ask: Callable[[Any], T]) -> T:
+    """Log in, and return what `ask` makes of openstacksdk's Connection. Raises ApiError, whose text has no secret.
+
+    cloud  an entry of clouds.yaml, or empty
+    doing  what `ask` does, as the subject of a sentence
+    """
+    outcomes: queue.SimpleQueue[T | ApiError] = queue.SimpleQueue()
+
+    def log_in_and_ask() -> None:
+        try:
+            # A login takes two requests. If Keystone hangs, both must end in time for it to be named.
+            region, _token = log_in_to_keystone(cloud, deadline_s / 3)
+            from openstack.connection import Connection  # noqa: PLC0415
+
+            region.get_session().timeout = deadline_s
+            outcomes.put(ask(Connection(config=region)))
+        except ApiError as error:
+            outcomes.put(error)
+        except Exception as error:  # its text may quote a token
+            outcomes.put(ApiError(f"{doing} failed with {type(error).__name__}"))
+
+    # The library's timeout is for one read from a socket, and not for all requests together.
+    threading.Thread(target=log_in_and_ask, daemon=True).start()
+    try:
+        outcome = outcomes.get(timeout=deadline_s)
+    except queue.Empty:
+        raise ApiError(f"{doing} got no answer within {deadline_s:g} s") from None
+    if isinstance(outcome, ApiError):
+        raise outcome
+    return outcome
+
+
+def _address_of(region: Any) -> str:
+    """Keystone's host and port. Its URL may hold a password."""
+    return urlsplit(str(region.auth.get("auth_url"))).netloc.rpartition("@")[2]
 
 
 def _choose_cloud(wanted: str, known: list[str]) -> str:

@@ -4,14 +4,11 @@
 
 from __future__ import annotations
 
-import queue
 import re
-import threading
 from collections.abc import Collection, Iterator, Mapping
 from typing import Any, TypedDict
 
-from .client import ApiError
-from .login import log_in_to_keystone
+from .login import ask_openstack
 
 
 class Server(TypedDict):
@@ -30,32 +27,10 @@ def find_servers(cloud: str, names: Collection[str] | None, deadline_s: float) -
     cloud  an entry of clouds.yaml, or empty
     names  each NAME or PROJECT/NAME, in lower case; None for all servers
     """
-    outcomes: queue.SimpleQueue[list[Server] | ApiError] = queue.SimpleQueue()
-
-    def ask() -> None:
-        try:
-            outcomes.put(list(_servers(cloud, names, deadline_s)))
-        except ApiError as error:
-            outcomes.put(error)
-        except Exception as error:  # its text may quote a token
-            outcomes.put(ApiError(f"listing the servers of all projects failed with {type(error).__name__}"))
-
-    # The library's timeout is for one read from a socket, and not for all requests together.
-    threading.Thread(target=ask, daemon=True).start()
-    try:
-        outcome = outcomes.get(timeout=deadline_s)
-    except queue.Empty:
-        raise ApiError(f"no answer within {deadline_s:g} s") from None
-    if isinstance(outcome, ApiError):
-        raise outcome
-    return outcome
+    return ask_openstack(cloud, deadline_s, "listing the servers of all projects", lambda connection: list(_servers(connection, names)))
 
 
-def _servers(cloud: str, names: Collection[str] | None, timeout_s: float) -> Iterator[Server]:
-    region, _token = log_in_to_keystone(cloud, timeout_s)
-    from openstack.connection import Connection  # noqa: PLC0415
-
-    connection: Any = Connection(config=region)
+def _servers(connection: Any, names: Collection[str] | None) -> Iterator[Server]:
     projects = {project.id: project.name for project in connection.identity.projects()}
     queries = [{}] if names is None else [query for name in names for query in _queries(name, projects)]
     for query in queries:

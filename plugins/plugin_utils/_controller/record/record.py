@@ -302,10 +302,11 @@ class Record:
         with suppress(OSError):  # for stamp_of_run()
             os.utime(self.path / "hosts", follow_symlinks=False)
 
-    def forget_answer(self, host: str, keep: str = "") -> None:
-        """Drop what `host` has answered so far, to make way for a newer answer. keep: a command whose output stays."""
+    def forget_answer(self, host: str, keep: Collection[str] = ()) -> None:
+        """Drop what `host` has answered so far, to make way for a newer answer. keep: commands whose output stays."""
         directory = safe_name(host)
-        kept = [output for output in self.outputs(host).values() if output.item == keep] if keep and self.has_output(host, keep) else []
+        has_any = any(self.has_output(host, command_id) for command_id in keep)
+        kept = [output for output in self.outputs(host).values() if output.item in keep] if has_any else []
         for file in self.evidence_files(directory):
             self.write_text(f"hosts/{directory}/{file}", text.append("", [], host))
         self._append_evidence(host, kept)

@@ -112,6 +112,7 @@ progress:
   analysing: analysing {n:host}
   looking_up: looking up {names}
   nsdb: reading {n} objects from NSDB
+  api_stands_in: the topology comes from the API, because no host could read NSDB ({why})
   nsdb_so_far: ["reading NSDB: {arrived} of about {expected} MB after {seconds} s", "reading NSDB: {seconds} s so far"]
   asking: asking
   deadline: at most {seconds} s per host in each round
@@ -779,6 +780,7 @@ drop:
 
 lookup:
   no_credentials: the controller has no credentials for Nova
+  no_neutron_credentials: the controller has no OS_* or clouds.yaml
   no_nova: ['Nova and Keystone could not be asked for names: {why}', 'Nova could not be asked']
   silent: the guests of {hosts} could not be listed, so a server there is not found by its name
   unlisted: the guests of {n:host} could not be listed

@@ -9,7 +9,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from ....module_utils._host.facts import About, build_subsystem
-from ....module_utils._host.facts._context import Outputs
+from ....module_utils._host.facts._context import Output, Outputs, first_line
 from ....module_utils._host.facts._rest import RULES
 from . import sources
 from .model import Topology
@@ -26,6 +26,7 @@ class _Attempt(NamedTuple):
     is_api_host: bool
     topology: Topology | None
     about: About
+    nsdb_failure: str
 
 
 def load(answers: Iterable[tuple[Outputs, Mapping[str, Any]]]) -> Topology:
@@ -42,6 +43,8 @@ def load(answers: Iterable[tuple[Outputs, Mapping[str, Any]]]) -> Topology:
         topology = best.topology
         topology.origin.host = best.host
         _add_from_other_hosts(topology, attempts)
+    if topology.origin.source == "api":
+        topology.origin.nsdb_failure = next((f"{attempt.host}: {attempt.nsdb_failure}" for attempt in attempts if attempt.nsdb_failure), "")
     topology.origin.readers = {attempt.host: attempt.about for attempt in attempts}
     topology.origin.reason = _why_incomplete(topology)
     return topology
@@ -53,7 +56,18 @@ def _has_tried(outputs: Outputs, host: Mapping[str, Any]) -> bool:
 
 def _attempt(outputs: Outputs, host: Mapping[str, Any]) -> _Attempt:
     topology, about = build_subsystem(sources, outputs, host)
-    return _Attempt(host["name"], "api" in host["groups"], topology, about)
+    return _Attempt(host["name"], "api" in host["groups"], topology, about, nsdb_failure(outputs.get((NSDB_COMMAND, 1))))
+
+
+def nsdb_failure(output: Output | None) -> str:
+    """Why a reading of NSDB would be of no use; empty if the host did not try."""
+    if output is None:
+        return ""
+    if output.truncated:
+        return "the reading is larger than its limit"
+    if output.state == "timeout":
+        return "time ran out"
+    return first_line(output.stderr or output.reason or "") or "the reader gave no reason"
 
 
 def _worth(attempt: _Attempt) -> tuple[int, ...]:
@@ -73,8 +87,8 @@ def _worth(attempt: _Attempt) -> tuple[int, ...]:
 
 
 def _add_from_other_hosts(topology: Topology, attempts: Sequence[_Attempt]) -> None:
-    """Any host can read NSDB, but only API hosts ask Neutron, and only the API knows whether it can connect to a VTEP."""
-    for host, _is_api_host, other, _about in attempts:
+    """Neutron's lists may be with another host, and only the API knows whether it can connect to a VTEP."""
+    for host, _is_api_host, other, *_rest in attempts:
         if other is None or other is topology:
             continue
         topology.neutron_answers += other.neutron_answers

@@ -3,20 +3,9 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.script import compile_script
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import collect, common
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.commands import select
-
-
-@pytest.mark.parametrize(
-    ("state", "ms", "megabytes", "left_out"),
-    [("ok", 900, 0, []), ("ok", 9000, 0, ["topology.neutron"]), ("ok", 9000, 5, []), ("failed", 9, 0, ["topology.neutron"])],
-)
-def test_no_second_login_to_an_api_in_trouble(state, ms: int, megabytes: int, left_out: list[str]) -> None:
-    wanted = select(common.commands(), ["api"], 2, params={})
-    asked, spared = collect.spare_the_api(wanted, Output("topology.rest", state=state, duration_ms=ms, stdout="x" * 10**6 * megabytes))
-    assert [one.id for one in wanted if one not in asked] == [one.item for one in spared] == left_out
 
 
 def test_a_trace_samples_flows_before_anything_that_may_hang() -> None:

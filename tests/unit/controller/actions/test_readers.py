@@ -7,13 +7,14 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import collect, readers, waiting
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import collect, neutron, readers, waiting
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import record as record_action
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 
 GROUP_OF_INITIAL = {"a": "api", "z": "zookeeper", "g": "gateway", "c": "compute"}
 HOSTS = ("a1", "a2", "c1", "c2", "g1", "z1", "z2")
 NSDB = readers.NSDB_COMMAND
+NEUTRON = readers.NEUTRON_COMMAND
 FROM_THE_API = {readers.LISTING_COMMAND, *readers.API_DETAILS}
 
 
@@ -24,7 +25,9 @@ class Run:
         self.record = Record.create(path, {"hosts": {host: {"groups": groups_of(host)} for host in HOSTS}})
         self.failing: dict[tuple[str, str], Output] = {}
         self.asked: list[tuple[str, set[str]]] = []
+        self.neutron: dict[str, list[str]] = {}  # the listings that each host, or the controller, is going to get
         monkeypatch.setattr(collect, "ask", self._answer)
+        monkeypatch.setattr(neutron, "list_on_controller", lambda _command: self._list_neutron("controller"))
 
     def round_1(self, **listings: str) -> None:
         for host in HOSTS:
@@ -48,7 +51,15 @@ class Run:
     def _path(self) -> str:
         return str(self.record.path)
 
+    def _list_neutron(self, host: str) -> Output:
+        if not self.neutron.get(host):
+            return Output(NEUTRON, stderr=f"{host} failed")
+        self.asked.append((host, {NEUTRON}))
+        return Output(NEUTRON, stdout=f"### ports\n{self.neutron[host].pop(0)}\n")
+
     def _answer(self, _action, _task_vars, host, commands, *_rest) -> collect.HostAnswer:
+        if commands[0].id == NEUTRON:
+            return collect.HostAnswer("complete", "", (self._list_neutron(host),))
         self.asked.append((host, {command.id for command in commands}))
         outputs = tuple(self.failing.get((host, command.id), Output(command.id, state="ok", duration_ms=2000)) for command in commands)
         reason = collect.unanswered(outputs)
@@ -94,11 +105,12 @@ def test_without_nsdb_the_first_api_that_listed_is_asked_for_details(run):
     assert run.asked[-1][1] == FROM_THE_API
 
 
-def test_a_slow_zookeeper_is_not_read_again_from_another_host(run):
+def test_a_slow_zookeeper_is_not_read_again_from_another_host(run, capsys):
     run.round_1()
     run.fail_nsdb("a1", state="timeout", duration_ms=26_000)
     run.read()
     assert run.asked == [("a1", {NSDB}), ("a1", FROM_THE_API)]
+    assert "comes from the API, because no host could read NSDB (a1: time ran out)" in capsys.readouterr().out
 
 
 def test_without_round_1_the_api_is_asked_for_its_lists_too(run):
@@ -140,8 +152,8 @@ def test_the_role_of_a_database_needs_no_topology(run):
 def test_a_host_that_is_asked_again_keeps_its_reading(run):
     run.round_1()
     run.read()
-    run.record.forget_answer("a1", keep=NSDB)
-    assert list(run.record.outputs("a1")) == [(NSDB, 1)]
+    run.record.forget_answer("a1", keep=readers.READING)
+    assert list(run.record.outputs("a1")) == [(NSDB, 1), (NEUTRON, 1)]
 
 
 @pytest.mark.parametrize(("evidence", "reads_again"), [("api.http", False), (NSDB, True)])
@@ -172,3 +184,25 @@ def test_a_run_that_waits_reads_again_before_it_ends_as_healthy(run, monkeypatch
     action = object.__new__(record_action.ActionModule)
     attempts = [action._wait({"record": str(run.record.path)}, {}) for _attempt in range(3)]
     assert [(attempt["ask"], bool(attempt.get("readers"))) for attempt in attempts] == [(["a1"], False), (["a1"], True), ([], False)]
+
+
+@pytest.mark.parametrize("asker", ["controller", "a1"])
+def test_neutron_is_asked_before_and_after_the_reading(run, asker):
+    listings = [
+        '[{"id":"1","security_groups":["7","8"]},{"id":"2","revision_number":1},{"id":"3"}]',
+        '[{"id":"1","security_groups":["8","7"]},{"id":"2","revision_number":3},{"id":"4"}]',
+    ]
+    run.neutron = {"a1": list(listings), asker: listings}
+    run.round_1(a1="failed")
+    run.fail_nsdb("a1")
+    run.read()
+    assert run.asked == [(asker, {NEUTRON}), ("a1", {NSDB}), ("z1", {NSDB}), (asker, {NEUTRON})]
+    assert run.record.outputs("z1")[NEUTRON, 1].stdout.endswith("### changing\n2\n3\n4\n")
+
+
+@pytest.mark.parametrize(("listings", "reason"), [([], "controller failed; a1 failed"), (["[]"], "controller failed")])
+def test_without_two_listings_only_the_reason_is_kept(run, listings, reason):
+    run.neutron = {"controller": list(listings)}
+    run.read()
+    kept = run.record.outputs("a1")[NEUTRON, 1]
+    assert (kept.stdout, kept.stderr.strip()) == ("", reason)

@@ -762,6 +762,11 @@
 - {check: api.auth, host: a1, item: topology.rest, expect: fail, note: no administrator, says: the admin role,
    text: "### login\nHTTP/1.1 200 OK\n### /hosts\nHTTP/1.1 401 Unauthorized\nContent-Type: application/vnd.org.midonet.Error-v1+json;charset=utf-8\n\n{\"code\":401}\n"}
 - {check: api.auth, host: a1, item: api.http, expect: unknown}
+- {check: api.auth, host: a1, item: api.keystone, round: 1, expect: fail, note: no login and no Keystone, says: cannot reach Keystone,
+   text: "### token\nHTTP/1.1 401 Unauthorized\n\n{\"message\":\"Connection to Keystone failed\"}",
+   and: [&no_login {host: a1, item: [topology.rest, topology.rules, topology.subnets, topology.host_bindings], text: ""}]}
+- {check: api.auth, host: a1, item: api.keystone, round: 1, expect: fail, note: no login and no answer, says: when Keystone hangs, text: "### token\n", and: [*no_login]}
+- {check: api.auth, host: a1, item: api.keystone, round: 1, expect: pass, note: the made-up token is refused, text: "### token\nHTTP/1.1 401 Unauthorized\n", and: [*no_login]}
 
 - {check: bgp.uplink.plugged, host: a1, item: topology.nsdb, at: g1, expect: fail, says: "port 203.0.113.14 of router MidoNet Provider Router is bound to eth2 but inactive (namespace bgp-14f2c21)", nodes: [{kind: PortActive, id: 14f2c21f, remove: true}]}
 - {check: bgp.uplink.plugged, host: a1, item: topology.nsdb, at: g1, expect: fail, note: bound nowhere, says: "unbound uplink ports: 203.0.113.14 (namespace bgp-14f2c21)", nodes: [{kind: Port, id: 14f2c21f, set: {host_id: null, interface_name: null}}]}
@@ -949,7 +954,7 @@
 - {check: topology.sync, host: a1, item: topology.neutron, at: "", expect: warn, says: exists in Neutron but not in MidoNet, replace: ['"security_group_rules": ', '"unused": '], and: [*neutron]}
 - {check: topology.sync, host: a1, item: topology.neutron, at: "", expect: warn, says: network b exists in MidoNet but not in Neutron, replace: [' "midonet"}', ' "midonet"}, {"id": "b"}'], and: [*neutron]}
 - {check: topology.sync, host: a1, item: topology.neutron, at: "", name: networks, expect: pass, note: of another driver, replace: [':"midonet"}', ':"midonet"},{"id":"b","provider:network_type":"vlan"}'], and: [*neutron]}
-- {check: topology.sync, host: a1, item: topology.neutron, at: "", name: networks, expect: pass, note: no administrator, replace: [' "midonet"}', ' "midonet"}, {"id": "b"}'], and: [*neutron, {host: a1, item: topology.neutron, replace: ['"binding:host_id":"c1",', '']}, {host: a1, item: topology.neutron, replace: ['"binding:host_id":"c2",', '']}]}
+- {check: topology.sync, host: a1, item: topology.neutron, at: "", expect: unknown, says: see only one project, replace: ['"id": "11f2', '"tenant_id": "other", "id": "99f2'], and: [*neutron]}
 - {check: topology.sync, host: a1, item: topology.neutron, at: "", name: networks, expect: pass, note: deleted meanwhile, replace: [' "midonet"}', ' "midonet"}, {"id": "b"}'], and: [*neutron, {host: a1, item: topology.neutron, replace: ["changing\n", "changing\nb\n"]}]}
 - {check: topology.sync, host: a1, item: topology.neutron, at: "", expect: warn, note: in error and of another driver, says: network b is in state ERROR, fix: log of neutron-server, replace: [':"midonet"}', ':"midonet"},{"id":"b","provider:network_type":"vlan","status":"ERROR"}'], and: [*neutron]}
 - {check: topology.sync, host: a1, item: topology.neutron, at: "", name: networks, expect: pass, note: in error but changing, replace: [':"midonet"}', ':"midonet"},{"id":"b","provider:network_type":"vlan","status":"ERROR"}'], and: [*neutron, {host: a1, item: topology.neutron, replace: ["changing\n", "changing\nb\n"]}]}
@@ -973,6 +978,8 @@
 - {check: topology.dead_ends, host: a1, item: topology.rules, at: "", expect: warn, says: "via 10.9.0.99, through a port that is not connected", regex: ['0003"([^}]*"10.9.0.1"[^}]*"nextHopGateway":)null([^}]*)"Local"', '0009"\1"10.9.0.99"\2"Normal"'], and: *linked}
 - {check: topology.dead_ends, host: a1, item: topology.rest, at: "", expect: unknown}
 
+- {check: topology.coverage, host: a1, item: topology.nsdb, round: 1, at: "", expect: info, says: "could read NSDB (a1: no Python)", text: "",
+   output: {state: failed, exit_code: 69, stderr: no Python}, and: [{host: a1, item: topology.rules, append: ""}]}
 - {check: topology.coverage, host: a1, item: topology.rules, at: "", expect: unknown, says: "tables of 1 of 1 networks could not be read", replace: ["/mac_table", "/not_read"]}
 - {check: topology.coverage, host: a1, item: topology.rest, at: "", expect: unknown}
 

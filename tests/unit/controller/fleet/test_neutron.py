@@ -8,6 +8,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+import recorded_cloud
+import recorded_nsdb
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from answers import Answered, fleet_facts
 
@@ -35,14 +37,30 @@ def test_differences(release: str, old: str, new: str, expected: list[str]) -> N
 @pytest.mark.parametrize(
     ("output", "reason"),
     [
-        ({"state": "not_run", "reason": "the API was slow"}, "the API was slow"),
-        ({"stderr": "Terminated\n"}, "Neutron did not answer in time"),
+        ({"state": "not_run", "reason": "no time was left"}, "no time was left"),
+        ({"state": "timeout"}, "Neutron did not answer in time"),
         ({"stdout": (RECORDED / "neutron-lists.txt").read_text(), "truncated": True}, "too large to compare"),
     ],
-    ids=["spared", "timeout", "cut"],
+    ids=["not run", "timeout", "cut"],
 )
 def test_why_nothing_was_compared(output: dict[str, Any], reason: str) -> None:
     copy = Output("topology.neutron_copy", stdout=(RECORDED / "midonet-5.6.0/neutron-copy.txt").read_text())
     outputs = {("topology.neutron", 2): Output("topology.neutron", 2, **output), (copy.item, 1): copy}
     about = fleet_facts([Answered(outputs, {"name": "api1", "groups": ["api"], "state": "complete"})])["about"]["neutron_differences"]
     assert (about["state"], reason in about["reason"]) == ("unknown", True)
+
+
+def test_a_cloud_without_neutron_is_not_told_that_it_was_not_compared() -> None:
+    copy = Output(
+        "topology.neutron_copy", stdout="".join(f"### /neutron/{name}\nHTTP/1.1 200 OK\n\n[]\n" for name in ("networks", "ports"))
+    )
+    outputs = {("topology.neutron", 1): Output("topology.neutron", stderr="no credentials"), (copy.item, 1): copy}
+    about = fleet_facts([Answered(outputs, {"name": "api1", "groups": ["api"], "state": "complete"})])["about"]["neutron_differences"]
+    assert about["state"] == "not_applicable"
+
+
+def test_a_copy_that_was_written_between_the_listings_is_changing() -> None:
+    reading = recorded_nsdb.output_of(recorded_nsdb.recording("5.6.0-neutron-tree"))
+    for seconds, is_changing in ((-1, False), (10**10, True)):
+        topology = recorded_cloud.from_outputs([reading, Output("topology.neutron", stdout=f"### seconds\n{seconds}\n### changing\n")])
+        assert {port in topology.neutron_answers[0].changing for port in topology.neutron.ports} == {is_changing}

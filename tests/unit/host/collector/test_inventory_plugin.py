@@ -82,9 +82,22 @@ def test_groups_variables_and_cache(tmp_path):
     assert "172.16.0.11" in json.dumps(listed["_meta"]["hostvars"]["compute1"]["ansible_host"])
     assert "operator" in json.dumps(listed["_meta"]["hostvars"]["gw1"]["ansible_user"])
 
-    assert members(inventory(tmp_path, source), "gateway") == ["gw1", "gw2"]  # the API is gone
+    assert members(inventory(tmp_path, source), "living") == members(listed, "living")  # the API is gone, so only the cache knows
     cached = "".join(path.read_text() for path in (tmp_path / "cache").iterdir())
     assert PASSWORD not in cached and recorded_api.TOKEN not in cached
+
+
+def test_without_keystone_the_hosts_last_seen_are_used(tmp_path):
+    source = configured(tmp_path)
+    with recorded_api.api("midonet-5.6.0", tmp_path) as server:
+        serve_neutron_cloud(server)
+        inventory(tmp_path, source)
+        server.refuses = (401, "application/json", b'{"message":"Connection to Keystone failed","code":401}')
+        at_night = run(tmp_path, source)
+    assert members(json.loads(at_night.stdout), "gateway") == ["gw1", "gw2"]
+    assert "cannot reach Keystone: using the hosts that were last seen" in at_night.stderr
+    [saved] = (path.read_text() for path in (tmp_path / ".local/state/midonet/inventory").iterdir())
+    assert PASSWORD not in saved and recorded_api.TOKEN not in saved
 
 
 def test_the_older_generation_tells_no_servers(tmp_path):
@@ -116,6 +129,7 @@ def test_a_wrong_password_and_a_dead_api_are_told(tmp_path):
     assert refused.returncode != 0 and dead.returncode != 0
     assert "refused the login of admin: check password and project" in " ".join(refused.stderr.split())
     assert "does not answer" in " ".join(dead.stderr.split())
+    assert len(dead.stderr.splitlines()) == 1 and "openrc" not in dead.stderr
     assert PASSWORD not in refused.stderr and "Traceback" not in refused.stderr + dead.stderr
 
 

@@ -370,8 +370,8 @@ def test_a_list_that_was_cut_is_known_in_part() -> None:
 
 
 NEUTRON = (
-    "### networks\n[]\n### routers\n### ports\n" + fixture("neutron_list", "openstack_ports")
-    + "### security_groups\n[]\n### agents\n" + fixture("neutron_list", "openstack_agents")
+    "### networks\n[]\n### routers\n### ports\n" + fixture("neutron_list", "ports")
+    + "### security_groups\n[]\n### agents\n" + fixture("neutron_list", "agents")
 )  # fmt: skip
 
 
@@ -387,7 +387,7 @@ def test_what_neutron_lists() -> None:
     # Those that were asked for later.
     assert (neutron["security_group_rules"], neutron["floating_ips"]) == (None, None)
     assert "rules" not in found["about"]["topology"]["reason"]
-    rules = '### security_group_rules\n[{"ID": "a", "Port Range": "22:22", "Security Group": "g"}]\n### floating_ips\n'
+    rules = '### security_group_rules\n[{"id": "a", "port_range": "22:22", "security_group_id": "g"}]\n### floating_ips\n'
     later = built("api", topology__neutron=NEUTRON + rules)
     assert [(one["group"], one["ports"]) for one in as_data(later["topology"].neutrons_own)["security_group_rules"]] == [("g", "22:22")]
     assert as_data(later["topology"].neutrons_own)["floating_ips"] is None

@@ -49,6 +49,12 @@ def test_a_part_has_some_of_the_nodes_of_the_whole(tree):
     assert all(port in part["Port"] for port in opened)
 
 
+def test_a_part_can_have_all_copies_of_neutrons_objects(tree):
+    header, part = printed(tree, "nobody", more="+copies")
+    assert {"type": "NeutronPort"} in header["part"]["whole"]
+    assert part["NeutronPort"] == printed(tree)[1]["NeutronPort"]
+
+
 def test_a_name_is_found_in_any_case_and_with_any_letters(tree):
     port, copy = a_vm(tree)
     tree[f"{MODELS}/NeutronPort/{copy['at'][0]}"]["text"] += 'name: "\\303\\204 $(x)"\n'

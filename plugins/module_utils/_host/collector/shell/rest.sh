@@ -19,6 +19,18 @@ ask_api() {
   [ -n "$c_answer" ] || case $(connect $c_at) in *' open') return 1 ;; esac
 }
 
+#:: try_token
+# try_token PORT: unless rest_login has credentials, make the local API check a token that does not exist. Prints nothing if it cannot
+# connect, and else "### token" and any response.
+try_token() {
+  [ ! -r "$HOME/.midonetrc" ] || return 0
+  patience_s=10
+  c_at=$(api_at "$1")
+  case $(connect $c_at) in *' open') ;; *) return 0 ;; esac
+  printf 'GET /midonet-api/system_state HTTP/1.0\r\nHost: localhost\r\nAccept: */*\r\nX-Auth-Token: midonet-diagnostics\r\n\r\n' |
+    { section token; say $c_at; } || true
+}
+
 #:: c_rest
 # c_rest METHOD "PATH…" HEADER…: request each path from the API over one connection, and print each full response followed by "=== end".
 # Secrets go through standard input, because any user can read arguments. A request may take 10 s, or half the command's timeout.
@@ -191,13 +203,6 @@ rest_lean() {
 # rest_ids FIELD…: print the IDs of the objects on standard input that have all these fields set.
 rest_ids() {
   awk -v RS='}' -v fields="$*" "$(include programs/rest_ids.awk)"
-}
-
-#:: rest_neutron
-# rest_neutron: MidoNet's copy of Neutron's objects, as Neutron's plugin sent them.
-rest_neutron() {
-  together 'rest_get /neutron/networks' 'rest_get /neutron/ports' 'rest_get /neutron/security_groups' 'rest_get /neutron/floating_ips' \
-    'rest_get /neutron/subnets' 'rest_get /neutron/routers'
 }
 
 #:: rest_subnets

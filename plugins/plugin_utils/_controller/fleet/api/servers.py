@@ -41,4 +41,9 @@ def _api_servers(fleet: Fleet) -> Iterator[ApiServer]:
 def _why_no_hosts(fleet: Fleet, host: Host) -> str:
     origin = fleet.topology.origin
     has_read_nsdb = fleet.has_read_nsdb and origin.host == host.name
-    return "the API did not list its hosts" if has_read_nsdb else origin.reason_of(host.name)
+    if not has_read_nsdb:
+        return origin.reason_of(host.name)
+    config = host.api["config"]
+    if host.api["answers"] and not host.api["login"] and not (config and config["client_api_url"]):
+        return "the API host has no ~/.midonetrc to log in with"
+    return "the API did not list its hosts"

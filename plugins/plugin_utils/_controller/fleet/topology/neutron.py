@@ -49,9 +49,11 @@ _UUID = re.compile(r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}")
 def build_neutron_differences(fleet: Fleet) -> Built[Iterable[NeutronDifference] | None]:
     """One entry for each object in which Neutron and MidoNet differ, and for each list without one; null when Neutron was not asked."""
     answers = fleet.topology.neutron_answers
+    if not _has_neutron(fleet.topology):
+        return None, about("not_applicable", "MidoNet is not known to have objects of Neutron")
     if not answers:
-        has_neutron = bool(fleet.topology.neutron.ports)
-        return None, about("unknown" if has_neutron else "not_applicable", "Neutron was not asked")
+        reading = fleet.topology.origin.reading
+        return None, about("unknown", "NSDB was not read in full" if reading and reading.unread else "Neutron was not asked")
     answer = max(answers, key=lambda answer: not _why_not_comparable(answer))
     evidence = [{"host": answer.host, "item": "topology.neutron"}]
     reason = _why_not_comparable(answer)
@@ -62,13 +64,17 @@ def build_neutron_differences(fleet: Fleet) -> Built[Iterable[NeutronDifference]
     return _Comparison(fleet, answer, topology).differences(), about("known", "", (), evidence)
 
 
+def _has_neutron(topology: Topology) -> bool:
+    return any(side.networks or side.ports for side in (topology.neutron, topology.neutrons_own))
+
+
 def _why_not_comparable(answer: NeutronAnswer) -> str:
     """Why nothing can be compared; empty when it can."""
     neutron, copy = answer.objects, answer.copy
     if not _lists_networks_and_ports(neutron):
         return answer.error or "Neutron did not list its networks and ports in time"
     if not _lists_networks_and_ports(copy) or answer.changing is None:
-        return answer.error or "MidoNet's API did not list its copy of Neutron's networks and ports"
+        return answer.error or "MidoNet's copy of Neutron's networks and ports was not read"
     has_networks = neutron.networks or copy.networks
     if has_networks and set(neutron.networks).isdisjoint(set(copy.networks)):
         return "Neutron and MidoNet have no network in common: the credentials are for another cloud, or NSDB is empty"
@@ -86,6 +92,8 @@ class _Comparison:
         neutron = answer.objects
         malformed = (objects.malformed for objects in answer.copy.catalogs.values())
         self._left_out = set(answer.changing or ()).union(*malformed)
+        for side in (neutron, answer.copy):  # NSDB keeps a rule inside its group
+            self._left_out |= _ids_referring_to(side.security_group_rules.values(), "group", self._left_out)
         self._fleet = fleet
         self._neutron = neutron
         self._topology = topology
@@ -93,8 +101,6 @@ class _Comparison:
         self._host_by_tap = _hosts_by_active_link(fleet)
         self._compared_ids = _relevant_ids(neutron, self._copy, self._host_by_tap).difference(self._left_out)
         self._fixes = Fixes(fleet, neutron, topology, self._vm_host)
-        # Other users see neither bindings nor the objects of other projects.
-        self._is_admin = any(port.host for port in neutron.ports.values())
 
     def differences(self) -> list[NeutronDifference]:
         doubts = {kind: self._why_not_compared(kind) for kind in kinds.KINDS}
@@ -104,8 +110,6 @@ class _Comparison:
         for kind, doubt in doubts.items():
             found = [] if doubt else [*self._drift_entries(drifts[kind], harm), *self._further_entries(kind, drifts[kind])]
             entries += found or [_entry(kind.list_name.replace("_", " "), "", None if doubt else "", reason=doubt or None)]
-        if not self._is_admin and any(port.host for port in self._copy.ports.values()):
-            entries.append(_entry("other projects", "", None, reason="the credentials for Neutron are not an administrator's"))
         return entries
 
     def _sides(self, kind: kinds.Kind) -> tuple[dict[str, NeutronObject], dict[str, NeutronObject]]:
@@ -125,8 +129,8 @@ class _Comparison:
 
     def _drifts(self, kind: kinds.Kind) -> list[Drift]:
         in_neutron, in_midonet = self._sides(kind)
-        visible_ids = in_neutron.keys() | in_midonet.keys() if self._is_admin else in_neutron.keys()
-        pairs = (Drift(kind, in_neutron.get(uuid), in_midonet.get(uuid)) for uuid in sorted(visible_ids & self._compared_ids))
+        listed_ids = in_neutron.keys() | in_midonet.keys()
+        pairs = (Drift(kind, in_neutron.get(uuid), in_midonet.get(uuid)) for uuid in sorted(listed_ids & self._compared_ids))
         return [pair for pair in pairs if _how_it_differs(pair)]
 
     def _drift_entries(self, drifts: Sequence[Drift], harm: Harm) -> Iterator[NeutronDifference]:
@@ -313,7 +317,7 @@ def _router_ids(neutron: NeutronObjects, copy: NeutronObjects, networks: set[str
     ports = [port for side in (neutron, copy) for port in side.ports.values() if port.kind in _ROUTER_PORTS]
     ports = [port for port in ports if port.network_id in networks and any(map(is_ipv4, port.addresses or ()))]
     in_both = set(neutron.routers) & set(copy.routers)
-    # Older records lack a port's router, and other clients its owner too.
+    # Older records lack a port's router.
     lists_router_ports = any(port.kind in _ROUTER_PORTS and port.device_id for port in neutron.ports.values())
     routers = set(copy.routers) | {port.device_id for port in ports if port.device_id}
     return routers | (_ids_referring_to(ports, "device_id", in_both) if lists_router_ports else set())

@@ -21,7 +21,7 @@ INTERFACE = "network:router_interface"
 
 
 class Field(NamedTuple):
-    """may_be_unset: null is a value. In other fields it means that a client or a release does not report them."""
+    """may_be_unset: null is a value. In other fields it means that a release does not report them."""
 
     name: str
     label: str

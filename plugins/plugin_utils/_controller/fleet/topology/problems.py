@@ -43,6 +43,7 @@ class TopologyCoverage(TypedDict):
     complete: Annotated[bool, "All devices were read, with their routes, rules, groups, tables, DHCP and services."]
     reason: Annotated[str | None, "How much is missing."]
     has_broken_nodes: Annotated[bool, "All nodes arrived, but some are broken."]
+    nsdb_failure: Annotated[str, "Why the API stands in for NSDB; empty if it does not, or if no host tried NSDB."]
 
 
 class BrokenNode(TypedDict):
@@ -158,7 +159,9 @@ def coverage_of(topology: Topology) -> TopologyCoverage:
     reading = topology.origin.reading
     reason = _why_incomplete(topology)
     has_broken_nodes = bool(topology.all_broken()) and not (reading and reading.unread)
-    return TopologyCoverage(complete=reason is None, reason=reason, has_broken_nodes=has_broken_nodes)
+    return TopologyCoverage(
+        complete=reason is None, reason=reason, has_broken_nodes=has_broken_nodes, nsdb_failure=topology.origin.nsdb_failure
+    )
 
 
 def _why_incomplete(topology: Topology) -> str | None:
@@ -170,5 +173,6 @@ def _why_incomplete(topology: Topology) -> str | None:
         return "only the part that one question needs was read"
     if missing := gaps(topology):
         where = "" if reading else " through the API, and no host could read NSDB"
-        return f"{names.listing(missing, len(missing))} could not be read{where}"
+        why = f" ({origin.nsdb_failure})" if origin.nsdb_failure else ""
+        return f"{names.listing(missing, len(missing))} could not be read{where}{why}"
     return origin.reason if reading and origin.cut_command_ids else None

@@ -34,7 +34,7 @@ class NeutronObject:
     """What all of Neutron's objects have."""
 
     id: Annotated[str, "UUID.", named("id")]
-    project: Annotated[str | None, "Its project.", named("tenant_id|project_id|project")] = None
+    project: Annotated[str | None, "Its project.", named("tenant_id|project_id")] = None
 
 
 @dataclass(slots=True)
@@ -119,8 +119,8 @@ class FloatingAddress(NeutronObject):
 
     address: Annotated[str, "The external address.", named("floating_ip_address", shortest_address)]
     fixed_address: Annotated[str | None, "The associated fixed address, if any.", named("fixed_ip_address")] = None
-    port_id: Annotated[str | None, "UUID of the port that has that address.", named("port_id|port")] = None
-    router_id: Annotated[str | None, "UUID of the router that translates it; null if not reported.", named("router_id|router")] = None
+    port_id: Annotated[str | None, "UUID of the port that has that address.", named("port_id")] = None
+    router_id: Annotated[str | None, "UUID of the router that translates it; null if not reported.", named("router_id")] = None
     status: Annotated[str | None, "active, down or error; null in MidoNet's copy.", _STATUS] = None
 
 
@@ -135,13 +135,13 @@ class SecurityGroup(NeutronObject):
 class GroupRule(NeutronObject):
     """A rule of a security group."""
 
-    group: Annotated[str | None, "UUID of its group; some clients print the name.", named("security_group_id|security_group")] = None
+    group: Annotated[str | None, "UUID of its group.", named("security_group_id")] = None
     direction: Annotated[str | None, "ingress (to the port) or egress; null if not reported.", named("direction", lower)] = None
     ether_type: Annotated[str | None, "ipv4 or ipv6.", named("ethertype", lower)] = None
-    protocol: Annotated[str | None, "IP protocol; null: any.", named("protocol|ip_protocol", _unless_any)] = None
+    protocol: Annotated[str | None, "IP protocol; null: any.", named("protocol", _unless_any)] = None
     ports: Annotated[str | None, "First and last port (22:22); null: any.", named("port_range")] = None
-    remote: Annotated[str | None, "The remote network; null: any.", named("remote_ip_prefix|ip_range", _unless_any)] = None
-    remote_group: Annotated[str | None, "The remote security group.", named("remote_group_id|remote_group|remote_security_group")] = None
+    remote: Annotated[str | None, "The remote network; null: any.", named("remote_ip_prefix", _unless_any)] = None
+    remote_group: Annotated[str | None, "The remote security group.", named("remote_group_id")] = None
 
 
 @dataclass(slots=True)
@@ -223,11 +223,11 @@ class NeutronObjects:
 
 @dataclass(eq=False)
 class NeutronAnswer:
-    """What Neutron itself told one host."""
+    """What Neutron itself has listed."""
 
-    host: Annotated[str, "The host that asked."]
+    host: Annotated[str, "The host with whose evidence it is kept."]
     objects: Annotated[NeutronObjects, "Neutron's own lists."]
     copy: NeutronObjects  # MidoNet's copy at the same moment
-    changing: Annotated[list[str] | None, "UUIDs of objects that changed in MidoNet while Neutron was listing."] = None
-    error: Annotated[str | None, "Why lists are missing: no client, no credentials, or the client's error."] = None
+    changing: Annotated[list[str] | None, "UUIDs of objects that changed while both sides were read; null if not known."] = None
+    error: Annotated[str | None, "Why lists are missing: no openstacksdk, no credentials, or an error."] = None
     agents: Annotated[Catalog[NeutronAgent], "Neutron's agents."] = catalog("Neutron's agents")

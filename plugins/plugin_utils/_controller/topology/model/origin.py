@@ -55,6 +55,7 @@ class Origin:
     host: str = ""
     reason: str = ""
     readers: dict[str, About] = field(default_factory=dict)
+    nsdb_failure: str = ""  # if the API stands in: what the first host that tried NSDB has met
     vteps_host: str = ""  # if another host's API has listed the VTEPs
     is_legacy_nsdb: bool = False  # read from the tree of 2015.06 or older
 

@@ -55,6 +55,7 @@ class Topology:
     # Rules are decoded on demand, so this list grows. all_broken() has its final state.
     broken: Annotated[list[BrokenObject], "Objects that are malformed, or list one that does not exist."] = field(default_factory=list)
     test_chains: list[Chain] = field(default_factory=list)  # one for each connectivity test; no other list has a test's objects
+    copy_ages_s: dict[str, int] = field(default_factory=dict)  # as in `changes`, for the copies of Neutron's objects
     is_part: bool = False  # only what one question needs was read
     searched_names: Collection[str] = ()  # the ends of that question, in lower case
     directory: Directory = field(default_factory=Directory)

@@ -14,7 +14,7 @@ from functools import partial
 from typing import Any, NamedTuple, TypeVar
 
 from .....module_utils._host.facts import Evidence, _rest
-from .....module_utils._host.facts._context import Output, first_line
+from .....module_utils._host.facts._context import Output
 from .....module_utils._host.parsers import http_response, neutron_list
 from .....module_utils._host.parsers._parsed import OK
 from .....module_utils._host.parsers._sections import sections
@@ -40,6 +40,7 @@ T = TypeVar("T")
 COMMAND = "topology.neutron"
 COPY_COMMAND = "topology.neutron_copy"
 
+_LONGEST_ERROR = 400  # characters, for the reasons of the controller and of a host
 _COPY_PATH = "/neutron/"
 # By the name of their list in NeutronObjects, in the commands' output and in the API.
 _CLASSES: dict[str, Callable[..., Any]] = {
@@ -51,7 +52,7 @@ _CLASSES: dict[str, Callable[..., Any]] = {
     "security_groups": SecurityGroup,
     "security_group_rules": GroupRule,
 }
-# MidoNet leaves out an empty list, whereas a client leaves out one that it does not report.
+# MidoNet leaves out an empty list, whereas Neutron leaves out one that it does not report.
 _LEFT_OUT_IF_EMPTY: Raw = {"allowed_address_pairs": [], "routes": []}
 
 
@@ -84,11 +85,11 @@ def rules_inside(group: Raw) -> list[GroupRule]:
 def add_answers(evidence: Evidence, topology: Topology) -> None:
     """Add what Neutron has answered, and what MidoNet's API has answered about its copy."""
     output = _output_of(evidence, COMMAND)
-    # Either command may have asked for the copy. Its lists are from the same moment as Neutron's, so they replace those from NSDB.
+    # In older records, Neutron's lists come with a copy of their own.
     copy = _copy_from_api({**_output_of(evidence, COPY_COMMAND).sections, **output.sections})
     topology.neutron = replace(topology.neutron, **{name: objects for name, objects in copy.catalogs.items() if objects.was_read})
     if output.sections or output.error:
-        topology.neutron_answers.append(_answer(evidence.name, output, topology.neutron))
+        topology.neutron_answers.append(_answer(evidence.name, output, topology))
 
 
 def has_copy_failed(evidence: Evidence, copy: NeutronObjects) -> bool:
@@ -109,28 +110,64 @@ def _output_of(evidence: Evidence, command_id: str) -> _Output:
     if not evidence.was_collected(command_id, round_number):
         return _Output({}, "")
     texts = {section.name: section.text for section in sections(evidence.stdout(command_id, round_number)) if section.name}
-    return _Output(texts, _error_of(evidence.output(command_id, round_number)))
+    return _Output(texts, error_of(evidence.output(command_id, round_number)))
 
 
-def _error_of(output: Output) -> str:
-    # The older client starts with a deprecation notice.
-    errors = [line for line in (output.stderr or "").splitlines() if "deprecated" not in line]
+def error_of(output: Output) -> str:
+    """Why the command's lists are missing; empty if it gave no reason."""
     if output.truncated:
-        return "the lists of Neutron and MidoNet are too large to compare"
-    if output.state in ("timeout", "killed") or errors[:1] == ["Terminated"]:
+        return "Neutron's lists are too large to compare: raise midonet_api_bytes"
+    if output.state in ("timeout", "killed"):
         return "Neutron did not answer in time"
-    if output.state == "not_run":
-        return first_line(output.reason)
-    return first_line("\n".join(errors))
+    # Warnings of openstacksdk come before the program's own line.
+    lines = (output.reason if output.state == "not_run" else output.stderr or "").strip().splitlines()
+    return lines[-1][:_LONGEST_ERROR] if lines else ""
 
 
-def _answer(host: str, output: _Output, copy: NeutronObjects) -> NeutronAnswer:
+def changed_between(earlier: str, later: str) -> list[str]:
+    """UUIDs of the objects that differ between two outputs of the command, or that only one has."""
+    return sorted({uuid for uuid, _content in _contents(earlier) ^ _contents(later)})
+
+
+def _contents(text: str) -> set[tuple[str, str]]:
+    return {(entry["id"], _in_order(entry)) for section in sections(text) for entry in _whole_list(section.text) or ()}
+
+
+def _in_order(value: object) -> str:
+    """Neutron gives addresses, groups and routes in no fixed order."""
+    if isinstance(value, dict):
+        return f"{{{','.join(sorted(f'{key}:{_in_order(inner)}' for key, inner in value.items()))}}}"
+    if isinstance(value, list):
+        return f"[{','.join(sorted(map(_in_order, value)))}]"
+    return repr(value)
+
+
+def _changing(texts: Mapping[str, str], topology: Topology) -> list[str] | None:
+    """What came and went between Neutron's two listings shows only in the age of its copy."""
+    if "changing" not in texts:
+        return None
+    changing = {*texts["changing"].split(), *topology.changing}
+    with suppress(KeyError, ValueError):  # older records do not say how far apart the listings were
+        window_s = int(texts["seconds"])
+        changing.update(uuid for uuid, age_s in topology.copy_ages_s.items() if age_s <= window_s)
+    return sorted(changing)
+
+
+def _sees_one_project(neutron: NeutronObjects, copy: NeutronObjects) -> bool:
+    """Whether Neutron shows the ports of at most one project, although MidoNet has those of others."""
+    seen = {port.project for port in neutron.ports.values() if port.project}
+    unlisted = {port.project for port in copy.ports.values() if port.project and port.id not in neutron.ports}
+    return neutron.ports.was_read and len(seen) <= 1 and bool(unlisted - seen)
+
+
+def _answer(host: str, output: _Output, topology: Topology) -> NeutronAnswer:
     texts = output.sections
-    changing = texts["changing"].split() if "changing" in texts else None
-    answer = NeutronAnswer(host, NeutronObjects(), copy, changing, output.error or None)
+    answer = NeutronAnswer(host, NeutronObjects(), topology.neutron, _changing(texts, topology), output.error or None)
     for name, objects in answer.objects.catalogs.items():
         _fill(objects, _whole_list(texts.get(name, "")), partial(neutron_object, _CLASSES[name], "api"))
     _fill(answer.agents, _whole_list(texts.get("agents", "")), partial(neutron_object, NeutronAgent, "api"))
+    if _sees_one_project(answer.objects, answer.copy):
+        return replace(answer, objects=NeutronObjects(), error="the credentials for Neutron see only one project, and MidoNet has others")
     return answer
 
 

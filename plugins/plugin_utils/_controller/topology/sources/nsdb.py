@@ -42,7 +42,12 @@ def read(evidence: Evidence) -> Topology | None:
         evidence.note_gap("only the part that one question needs was read")
     if reading.unread or tree.part:
         evidence.truncated.add(COMMAND)
-    topology = Topology(Origin("nsdb", reading), changes=list(_changes(tree)), changing=frozenset(tree.changing), is_part=bool(tree.part))
+    topology = Topology(Origin("nsdb", reading), changing=frozenset(tree.changing), is_part=bool(tree.part))
+    for change in _changes(tree):
+        if change.kind.startswith(_NEUTRON_CLASSES):
+            topology.copy_ages_s[change.id] = change.age_s
+        else:
+            topology.changes.append(change)
     topology.searched_names = tree.part.names if tree.part else ()
     topology.broken += _undecodable(tree)
     topology.origin.is_legacy_nsdb = tree.generation == "legacy"
@@ -66,7 +71,7 @@ def _changes(tree: nsdb_nodes.Tree) -> Iterator[Change]:
         kind = get_str(node, "type")
         if written_s is None or tree.time_s is None or kind is None:
             continue
-        if kind.startswith(_NEUTRON_CLASSES) or has_test_id(str(node["at"])):
+        if has_test_id(str(node["at"])):
             continue
         yield Change(
             id=uuid_of(node),
