@@ -61,7 +61,10 @@ help: ## list the targets that a newcomer needs
 help-all: ## list all targets: also single linters, benchmarks and the lab
 	@$(call describe,[a-z-]*)
 
-setup: .venv/.run ## create .venv with the pinned ansible-core and optional packages, and link this tree as a collection in .build
+setup: .venv/.run records/demo ## create .venv with the pinned packages, link this tree as a collection in .build, and unpack the demo's records
+
+records/demo: | .venv/.run
+	@.venv/bin/python tools/real_records.py --unpack-demo
 
 demo: setup ## diagnose the recorded fleet in inventories/demo (no root, no SSH, no network)
 	@tools/demo.sh $(ARGS)

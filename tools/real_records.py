@@ -14,6 +14,8 @@ from pathlib import Path
 import yaml
 
 ROOT = Path(__file__).resolve().parents[1]
+# The records of the README's examples, by their name in records/demo.
+DEMO = {"broken": "cloud-migration-half-done", "before": "cloud-healthy", "after": "cloud-changed-1"}
 
 
 @dataclass(frozen=True)
@@ -52,8 +54,17 @@ def real_records() -> dict[str, RealRecord]:
     return records
 
 
+def unpack_demo(directory: Path) -> None:
+    records = real_records()
+    for name, recorded in DEMO.items():
+        records[recorded].unpack(directory).rename(directory / name)
+
+
 def main(name: str = "") -> int:
     """Returns 0 if the playbook ended as the record's truth demands."""
+    if name == "--unpack-demo":
+        unpack_demo(ROOT / "records/demo")
+        return 0
     records = real_records()
     if name not in records:
         print("make demo-real RECORD=NAME, with one of these names:\n")

@@ -18,6 +18,8 @@ description:
     printed every ten seconds.
   - Ctrl-C ends C(troubleshoot), C(smoke), C(watch) and C(recheck) with the diagnosis of what was collected so far, and exit
     code 2. A second Ctrl-C ends the run at once.
+  - The C(*_info) modules show one table for all hosts, unless they have a C(query). The C(ansible) command uses this callback only with
+    V(bin_ansible_callbacks=True), and then shows the results of all other modules as usual.
   - With C(-v) the results of all tasks are printed too, as JSON, one line each.
 requirements:
   - set as standard output callback in the configuration, V(stdout_callback=midonet.diagnostics.quiet)
@@ -37,8 +39,10 @@ from typing import Any
 
 from ansible import constants
 from ansible.plugins.callback import CallbackBase
+from ansible.plugins.loader import callback_loader
 
 from ..plugin_utils._controller.actions.progress import Progress
+from ..plugin_utils._controller.report import tables
 from ..plugin_utils._controller.report.plain import plain
 from ..plugin_utils._controller.texts import count, t
 
@@ -76,6 +80,25 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
         self._progress: Progress | None = None
         self._pid = os.getpid()
         self._ansible_sigint_handler: Any = None  # kept while ours is installed
+        self._ad_hoc: Any = None  # for the ansible command, the callback that it would use without ours
+        self._results_by_table: dict[tables.Table, dict[str, tables.Result]] = {}
+        self._written_to: set[str] = set()
+
+    def v2_playbook_on_start(self, playbook: Any) -> None:
+        if playbook._file_name == "__adhoc_playbook__":
+            self._ad_hoc = callback_loader.get("ansible.builtin.minimal")
+            self._ad_hoc.set_options()
+
+    def v2_playbook_on_task_start(self, task: Any, is_conditional: bool) -> None:
+        self._show_tables()
+
+    def v2_runner_on_skipped(self, result: Any) -> None:
+        if self._ad_hoc:
+            self._ad_hoc.v2_runner_on_skipped(result)
+
+    def v2_on_file_diff(self, result: Any) -> None:
+        if self._ad_hoc:
+            self._ad_hoc.v2_on_file_diff(result)
 
     def v2_playbook_on_play_start(self, play: Any) -> None:
         self._end_play()
@@ -100,6 +123,36 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
             self._release_sigint()
 
     def v2_runner_on_ok(self, result: Any) -> None:
+        if self._add_to_table(result):
+            return
+        if self._ad_hoc:
+            self._ad_hoc.v2_runner_on_ok(result)
+        else:
+            self._follow_run(result)
+
+    def _add_to_table(self, result: Any) -> bool:
+        """Returns whether a table will show the result."""
+        data, host, task = _unpack(result)
+        module = str(task.resolved_action or task.action).removeprefix("midonet.diagnostics.")
+        table = tables.table_for(module, data)
+        if table is None or task.args.get("query") or self._display.verbosity:
+            return False
+        self._handle_warnings(data)
+        self._results_by_table.setdefault(table, {})[host] = data
+        if task.args.get("dest"):
+            self._written_to.add(plain(task.args["dest"]))
+        return True
+
+    def _show_tables(self) -> None:
+        for table, results in self._results_by_table.items():
+            self._say(tables.render(table, results))
+            for directory in sorted(self._written_to):
+                self._say(t("table.files", directory=directory))
+            self._say(t("table.more"), "dark gray")
+        self._results_by_table.clear()
+        self._written_to.clear()
+
+    def _follow_run(self, result: Any) -> None:
         data, host, task = self._receive(result)
         if _runs(task, "record") and data.get("kind") in ("troubleshoot", "smoke", "recheck", "gather", "watch"):
             self._begin_run(dict(data))
@@ -112,6 +165,9 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
             self._say(f"ok: {host}: {task.get_name().strip()}: {_json(data)}")
 
     def v2_runner_on_failed(self, result: Any, ignore_errors: bool = False) -> None:
+        if self._ad_hoc:
+            self._ad_hoc.v2_runner_on_failed(result, ignore_errors)
+            return
         data, host, task = self._receive(result)
         message = str(data.get("msg") or data.get("message") or _json(data))
         if _runs(task, "verdict") or task.name == "Set the exit code":
@@ -121,6 +177,9 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
             self._say_once(f"{label}: {host}: {message}", "red")
 
     def v2_runner_on_unreachable(self, result: Any) -> None:
+        if self._ad_hoc:
+            self._ad_hoc.v2_runner_on_unreachable(result)
+            return
         data, host, _task = self._receive(result)
         message = str(data.get("msg") or _json(data))
         # Our own errors apply to the whole run, not to the host that happened to run the task.
@@ -168,7 +227,8 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
         self._display.display(line, color=colour)
 
     def _end_play(self) -> None:
-        """Print the summary of a collection round."""
+        """Print the summary of a collection round, or the table of the last task."""
+        self._show_tables()
         if self._progress:
             self._progress.stop()
             self._progress = None

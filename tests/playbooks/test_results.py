@@ -123,6 +123,7 @@ def test_metrics(record: Path) -> None:
     done = subprocess.run(
         [sys.executable, str(CI / "prometheus.py"), OLDER, str(record / "diagnosis.json")], check=True, capture_output=True, text=True
     )
-    sample = re.compile(r'(# TYPE \w+ gauge|\w+(\{(\w+="[\w.]+",?)+\})? [\d.]+)')
+    sample = re.compile(r'(# HELP \w+ .+|# TYPE \w+ gauge|\w+(\{(\w+="[\w.]+",?)+\})? [\d.]+)')
     assert all(sample.fullmatch(line) for line in done.stdout.splitlines())
+    assert re.findall(r"# HELP (\w+)", done.stdout) == re.findall(r"# TYPE (\w+)", done.stdout)  # promtool demands both
     assert 'midonet_diagnosis_outcome{outcome="faults"} 1\n' in done.stdout

@@ -188,6 +188,10 @@ outlier:
   own_address: own address of {link}
   gateway: gateway on {link}
   network: network of {link}
+table:
+  host: asked
+  files: "wrote matrix.html, matrix.csv and matrix.json to {directory}"
+  more: -v shows all the data.
 # A difference that is the cause.
 twin:
   title: "{hosts}: {difference}"

@@ -56,31 +56,33 @@ def contrasts(failure: Failure) -> list[list[Contrast]]:
 
 
 def _contrasts_of(factor: Factor, failure: Failure) -> list[Contrast]:
-    """Nearly always the first working twin refutes every candidate, and no further host is read."""
     sites = failure.failing(factor)
     suspects = next(sites)
     candidates = [setting for setting in _settings_of(suspects) if _is_candidate(factor, setting, failure.text)]
     if not candidates:
         return []
 
-    working = []
-    for twin in failure.working(factor):
-        working.append(twin)
-        candidates = [setting for setting in candidates if not _refutes(twin, factor, setting)]
-        if not candidates:
-            return []
-
-    if not working and not factor.harmful:
+    candidates, working = _unrefuted(candidates, factor, failure.working(factor))
+    can_be_judged = working or factor.harmful
+    if not candidates or not can_be_judged:
         return []
 
     for site in sites:
         suspects += [twin for twin in site if twin not in suspects]
         candidates = [setting for setting in _settings_of(site) if setting in candidates]
-        if not candidates:
-            return []
-
     found = (_contrast(factor, setting, suspects, working) for setting in candidates)
     return list(filter(_ought_to_be_equal, found))
+
+
+def _unrefuted(candidates: list[_Setting], factor: Factor, working: Iterable[Twin]) -> tuple[list[_Setting], list[Twin]]:
+    """The candidates that are left, and the twins that were asked. Nearly always the first refutes all, and no further host is read."""
+    asked = []
+    for twin in working:
+        asked.append(twin)
+        candidates = [setting for setting in candidates if not _refutes(twin, factor, setting)]
+        if not candidates:
+            break
+    return candidates, asked
 
 
 def _settings_of(twins: Iterable[Twin]) -> list[_Setting]:

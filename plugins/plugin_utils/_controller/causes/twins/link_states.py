@@ -21,7 +21,7 @@ def link_states(facts: HostFacts) -> Sections:
     """By interface: how a member of a bond carries its traffic, and the bridge that takes the frames from an interface's address."""
     links = facts["links"] or []
     kinds = {link["name"]: link["kind"] for link in links}
-    with_address = {address["link"] for address in facts["addresses"] or () if address["family"] == "inet"}
+    with_address = _links_with_address(facts)
     one_way_bonds = {bond["name"] for bond in facts["bonds"] or () if bond["mode"] in _ONE_WAY_MODES}
     states: dict[str, dict[str, str]] = {link["name"]: {} for link in links}
     for link in links:
@@ -31,6 +31,10 @@ def link_states(facts: HostFacts) -> Sections:
         elif kinds.get(master) in ("bridge", "openvswitch") and link["name"] in with_address:
             states[link["name"]]["an address and the master"] = master
     return states
+
+
+def _links_with_address(facts: HostFacts) -> set[str | None]:
+    return {address["link"] for address in facts["addresses"] or () if address["family"] == "inet"}
 
 
 def _traffic(growth: Growth, may_only_send: bool) -> str:

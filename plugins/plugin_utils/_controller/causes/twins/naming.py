@@ -131,7 +131,8 @@ def _describe_twins(contrast: Contrast) -> str:
     """The closest working twins: those beside the failing one, else those on other hosts, else its own past."""
     present = [twin for twin in contrast.working if not twin.is_past]
     failing_hosts = contrast.hosts
-    with_usual_value = [twin for twin in present if twin.settings.get(contrast.name) == _usual_value(contrast)] or present
+    usual_value = _usual_value(contrast)
+    with_usual_value = [twin for twin in present if twin.settings.get(contrast.name) == usual_value] or present
     siblings = [twin.section for twin in with_usual_value if twin.host == failing_hosts[0] and twin.section]
     other_hosts = sorted({twin.host for twin in with_usual_value}.difference(failing_hosts))
     if siblings and contrast.factor.of != "host":

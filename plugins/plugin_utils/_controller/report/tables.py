@@ -1,0 +1,118 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The results of an *_info module as one table for all hosts. A table is a summary; the module's result has everything."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any, NamedTuple
+
+from ..model import duration
+from ..texts import t
+from .plain import hosts, natural_order, plain, width_of
+
+Result = Mapping[str, Any]
+
+
+class Table(NamedTuple):
+    """rows: the paths of the entries that each make a row. columns: paths in such an entry, or in one that encloses it."""
+
+    rows: str
+    columns: str
+
+
+# By module. Where it has several, the result decides.
+TABLES: Mapping[str, Sequence[Table]] = {
+    "bgp_info": [Table("bgp.routers.peers", "namespace address remote_as state uptime_s prefixes_received prefixes_sent")],
+    "cassandra_info": [Table("cassandra.ring", "running native_answers address up state datacenter rack")],
+    "datapath_info": [Table("datapath.ports", "flows lost number name rx_packets tx_packets rx_dropped tx_dropped")],
+    "firewall_info": [Table("firewall.chains firewall.rules firewall.nftables.chains firewall.nftables.rules", "name policy packets text")],
+    "flows_info": [Table("dump", "flows complete packets never_used matched unknown_flows note")],
+    "host_bindings_info": [Table("bindings", "interface port link_exists link_up in_datapath")],
+    "nsdb_info": [Table("nsdb.zookeeper nsdb.cassandra", "zookeeper_sessions server result")],
+    "ping_info": [Table("probes.ping probes.ping_full_size", "peer payload_bytes sent received rtt_avg_ms path_mtu error")],
+    "reachability_info": [
+        Table("questions.answers", "source to service verdict summary"),
+        Table("matrix", "vms destinations transits not_simulated"),
+    ],
+    "topology_info": [Table("topology", "origin.source hosts zones routers bridges ports chains broken")],
+    "tunnel_zone_info": [Table("tunnel_zones.members", "name type host address alive")],
+    "zookeeper_info": [Table("zookeeper", "running serving mode version zxid outstanding connections followers_synced")],
+}
+
+
+def table_for(module: str, result: Result) -> Table | None:
+    """None for another module, and for a result that no_log or a loop has reshaped."""
+    return next((table for table in TABLES.get(module, ()) if table.rows.partition(".")[0] in result), None)
+
+
+def render(table: Table, results: Mapping[str, Result]) -> str:
+    """The table of these results, by host, followed by what could not be read. A host without entries keeps one row."""
+    columns = table.columns.split()
+    rows = [[t("table.host"), *map(_heading, columns)]]
+    for host in natural_order(results):
+        for entry in _entries_or_parent(results[host], table.rows.split()):
+            cells = [_cell(_value(entry, column), column) for column in columns]
+            rows.append([plain(host), *cells])
+    return "\n".join([*_aligned(rows), *_gaps(results)])
+
+
+def _entries_or_parent(result: Result, paths: Sequence[str]) -> list[Result]:
+    entries = [entry for path in paths for entry in _entries(result, path.split("."))]
+    if entries:
+        return entries
+    parent = paths[0].rpartition(".")[0]
+    return _entries_or_parent(result, [parent]) if parent else [{}]
+
+
+def _entries(parent: Result, path: Sequence[str]) -> Iterator[Result]:
+    """The entries at the end of a path, each with the values of those that enclose it."""
+    if not path:
+        yield parent
+        return
+    value = parent.get(path[0])
+    inherited = {name: own for name, own in parent.items() if not isinstance(own, (list, Mapping))}
+    for child in value if isinstance(value, list) else [value]:
+        if isinstance(child, Mapping):
+            yield from _entries({**inherited, **child}, path[1:])
+
+
+def _value(entry: Result, column: str) -> Any:
+    value: Any = entry
+    for name in column.split("."):
+        value = value.get(name) if isinstance(value, Mapping) else None
+    return value
+
+
+def _heading(column: str) -> str:
+    return column.rpartition(".")[2].removesuffix("_s").replace("_", " ")
+
+
+def _cell(value: Any, column: str) -> str:
+    if value is None or value == "":
+        return "-"
+    if isinstance(value, bool):
+        return t("word.yes" if value else "word.no")
+    if isinstance(value, list):
+        return str(len(value))
+    return duration(value) if column.endswith("_s") else plain(value)
+
+
+def _aligned(rows: Sequence[Sequence[str]]) -> Iterator[str]:
+    widths = [max(map(width_of, column)) for column in zip(*rows, strict=True)]
+    for row in rows:
+        cells = (cell + " " * (width - width_of(cell)) for cell, width in zip(row, widths, strict=True))
+        yield "  ".join(cells).rstrip()
+
+
+def _gaps(results: Mapping[str, Result]) -> Iterator[str]:
+    """One line for each reason why values are missing, with the hosts that give it."""
+    hosts_by_reason: dict[str, set[str]] = defaultdict(set)
+    for host, result in results.items():
+        about = result.get("about") or {}
+        for status in [about] if "state" in about else about.values():
+            if status["state"] != "known":
+                hosts_by_reason[status["reason"] or status["state"]].add(host)
+    for reason, names in sorted(hosts_by_reason.items()):
+        yield f"? {hosts(names)}: {plain(reason)}"

@@ -1,0 +1,62 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The README's examples run as printed, with the clone's configuration, on the records that `make setup` unpacks."""
+
+from __future__ import annotations
+
+import re
+import shlex
+import shutil
+
+import pytest
+from real_records import unpack_demo
+
+from .shop import ROOT, Ended, Shop
+
+EXAMPLES = re.findall(r"(?m)^ansible.* \S*(?:inventories/real|records/demo).*", (ROOT / "README.md").read_text())
+# By playbook or module: the exit code, and words of the answer.
+ANSWERS = {
+    "troubleshoot": (2, "is bound to compute1"),
+    "smoke": (2, "faults: 1 cause"),
+    "compare": (2, "the outside lost connections to web2"),
+    "locate": (2, "Whose move: the operator's"),
+    "trace": (2, "web1 cannot reach db1 on tcp/22"),
+    "bgp_info": (0, "gw1 bgp-f7ff3d3 198.51.100.1 64513 established"),
+    "reachability_info": (0, "not simulated controller 6 17 0 0 wrote matrix.html"),
+}
+
+
+def run(shop: Shop, command: str) -> Ended:
+    if not (shop.path / "records").exists():
+        unpack_demo(shop.path / "records/demo")
+        (shop.path / "inventories").mkdir()
+        shutil.copy(ROOT / "inventories/real.yml", shop.path / "inventories")
+    return shop.run(*shlex.split(command), ANSIBLE_CONFIG=str(ROOT / "ansible.cfg"))
+
+
+def test_each_example_has_an_answer() -> None:
+    assert [re.findall(r"diagnostics\.(\w+)", example)[0] for example in EXAMPLES] == list(ANSWERS)
+
+
+@pytest.mark.newest_only
+@pytest.mark.parametrize("name", ANSWERS)
+def test_example(shop: Shop, name: str) -> None:
+    [example] = [example for example in EXAMPLES if f"diagnostics.{name} " in example]
+    ended = run(shop, example)
+    code, words = ANSWERS[name]
+    assert ended.code == code, ended.output
+    assert words in " ".join(ended.output.split())
+
+
+def test_one_table_has_all_hosts_and_says_what_is_missing(shop: Shop) -> None:
+    ended = run(shop, "ansible all -i inventories/real.yml -m midonet.diagnostics.zookeeper_info")
+    assert [line.split()[0] for line in ended.lines] == ["asked", "compute1", "controller", "gw1", "?", "-v"]
+    assert "standalone" in ended.lines[2]
+    assert ended.lines[4].startswith("? compute1, gw1: ")
+
+
+def test_data_and_other_modules_are_shown_as_without_our_callback(shop: Shop) -> None:
+    ask = "ansible api -i inventories/real.yml -m"
+    assert '"mode": "standalone"' in run(shop, f"{ask} midonet.diagnostics.zookeeper_info -v").output
+    assert '"standalone"' in run(shop, f"{ask} midonet.diagnostics.zookeeper_info -a query=zookeeper.mode").output
+    assert "rc=3 >>\nproof" in run(shop, f"{ask} raw -a 'echo proof; exit 3'").output
