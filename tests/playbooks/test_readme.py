@@ -41,7 +41,7 @@ def test_each_example_has_an_answer() -> None:
 @pytest.mark.newest_only
 @pytest.mark.parametrize("name", ANSWERS)
 def test_example(shop: Shop, name: str) -> None:
-    [example] = [example for example in EXAMPLES if f"diagnostics.{name} " in example]
+    [example] = [example for example in EXAMPLES if f"diagnostics.{name}" in example]
     ended = run(shop, example)
     code, words = ANSWERS[name]
     assert ended.code == code, ended.output

@@ -139,7 +139,7 @@ class ActionModule(FleetAction):
 
     def _look_up(self, record: Record, names: list[str], task_vars: Mapping[str, Any]) -> list[str]:
         """Begin to look up the names of servers. Returns the hosts that must list their guests."""
-        is_replay = bool(public.read(task_vars, self.template, ("midonet_replay",))["replay"])
+        is_replay = bool(task_vars.get(public.OF_HOST))  # not evaluated: it may use variables that the implicit localhost lacks
         return common.as_user_error(lambda: lookup.begin(record, names, is_replay, self.note))
 
     def _how_started(self, settings: Settings, is_tested: bool) -> dict[str, Any]:
