@@ -81,6 +81,7 @@ cassandra:
         host_id: {description: Its UUID., type: str}
     uptime_s: {description: 'Uptime, in seconds.', type: int}
     native_transport: {description: Whether the native transport is active., type: bool}
+    gossip: {description: Whether gossip with the other nodes is active., type: bool}
     heap_used_bytes: {description: 'Heap in use, in bytes.', type: int}
     heap_max_bytes: {description: 'Maximum heap size, in bytes.', type: int}
     exceptions: {description: Number of uncaught exceptions since startup., type: int}
@@ -210,6 +211,7 @@ cassandra:
         host_id: e5da51ec-6940-431d-a9be-982d006de1c7}
     uptime_s: 763
     native_transport: true
+    gossip: true
     heap_used_bytes: 109953679
     heap_max_bytes: 259522560
     exceptions: 0

@@ -138,6 +138,8 @@ checks:
     log: cassandra
     warns_when: down_views > 0 or not normal or missing_views > 0 or (known(other_schema) and other_schema)
     message:
+      - when: down_views > 0 and not gossip
+        text: gossip is off on Cassandra node {address}, so it is seen as down by {down_for}
       - when: down_views > 0
         text: Cassandra node {address} is seen as down by {down_views} of {viewers} nodes ({down_for})
       - when: other_schema
@@ -154,10 +156,10 @@ checks:
         text: Check that {address} reaches its seeds on port 7000, and read their logs. Then restart it.
       - when: down_views < 1
         text: Wait until {address} has finished; `nodetool netstats` there shows whether its data is still moving.
+      - when: not gossip
+        text: Find in system.log on {host} why gossip was stopped. Unless a disk has failed, run `nodetool enablegossip` on {host}.
       - when: running
-        text: >-
-          Cassandra is running on {host}, but its gossip does not reach {down_for}. Check `nodetool info` there (Gossip active), port 7000 between
-          them, and the logs at both ends.
+        text: Cassandra is running on {host}, but its gossip does not reach {down_for}. Check port 7000 between them, and the logs at both ends.
       - when: not running
         text: Start Cassandra on {host}.
       - Check whether {address} is up. If it is gone for good, take it out of the ring (nodetool removenode).

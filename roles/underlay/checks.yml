@@ -14,8 +14,13 @@ checks:
     skip_when: not admin_up
     skip_reason: an interface that is administratively down shows no carrier
     fails_when: not carrier
-    message: "{name} has no carrier; it is used for {used_for:words}"
+    message:
+      - when: is_stray_bridge
+        text: the routes for {used_for:words} lead into {name}, a bridge without any port
+      - "{name} has no carrier; it is used for {used_for:words}"
     remedy:
+      - when: is_stray_bridge
+        text: If the network of {name} on {host} merely overlaps that of the cloud's hosts, give it another one. Otherwise put its card back into it.
       - when: kind in ['bond', 'team', 'bridge', 'vlan']
         text: Check the interfaces below {name} on {host}, and their cables and switch ports.
       - Check the cable, transceiver and switch port of {name} on {host}.
@@ -1615,7 +1620,7 @@ checks:
     info_when: dropped >= limit('underlay_link_drop_least') and ratio >= limit('underlay_discard_warn_ratio')
     message:
       - when: place == 'checksum'
-        text: "{dropped} of {dropped + passed} UDP packets were discarded for a wrong checksum in {seconds:.0f} s; VXLAN tunnels use UDP"
+        text: "{dropped} of {dropped + passed} UDP packets were discarded for a wrong checksum in {seconds:.0f} s; VXLAN tunnels use UDP, and the sender may be at fault"
       - when: place == 'ipsec'
         text: "IPsec discarded {dropped} of {dropped + passed} packets in {seconds:.0f} s ({counter})"
       - when: place == 'too_large'

@@ -136,8 +136,8 @@ checks:
         text: Restart ZooKeeper on {host} with the same server lines in zoo.cfg as the others. Changes that only this server has are lost.
       - when: fleet.ensemble.has_quorum
         text: >-
-          The other servers have a quorum. Read the ZooKeeper logs on {host} and on the leader for why it does not join, and check the leader's port
-          2888.
+          The other servers have a quorum. Read the ZooKeeper logs on {host} and on the leader for why it does not join. If it cannot connect,
+          check the leader's port 2888.
       - "Restore the quorum first: the ZooKeeper log on {host} shows which servers it misses."
     proof:
       run: echo srvr | nc -w 3 localhost 2181

@@ -22,6 +22,8 @@ MAP = "neighbor 203.0.113.2 route-map M out\n"
         (LIST + "ip prefix-list L seq 5 permit 198.51.0.0/16 le 24", None),
         (LIST + "ip prefix-list L seq 5 permit 198.51.0.0/16 ge 25", "prefix-list L"),
         (LIST + "ip prefix-list L seq 5 permit ***", None),
+        ("neighbor UP filter-list 1 out\nip as-path access-list 1 permit ^64512$", "filter-list 1"),
+        ("neighbor UP filter-list 1 out\nbgp as-path access-list 1 seq 5 permit ^$", None),
         (MAP, "route-map M"),
         (MAP + "route-map M permit 10\n match ip address prefix-list L", "route-map M"),
         (MAP + "route-map M deny 10\nroute-map M permit 20", "route-map M"),

@@ -64,6 +64,7 @@ class Cassandra(TypedDict):
     ring: Annotated[list[RingMember] | None, "The nodes of the ring as this node sees them; null if not reported."]
     uptime_s: Annotated[int | None, "Uptime, in seconds."]
     native_transport: Annotated[bool | None, "The native transport is active."]
+    gossip: Annotated[bool | None, "Gossip with the other nodes is active."]
     heap_used_bytes: Annotated[int | None, "Heap in use, in bytes."]
     heap_max_bytes: Annotated[int | None, "Maximum heap size, in bytes."]
     exceptions: Annotated[int | None, "Uncaught exceptions since startup (count)."]
@@ -120,6 +121,7 @@ def build(evidence: Evidence) -> Cassandra:
         ring=cast("list[RingMember] | None", ring),
         uptime_s=info["uptime_s"],
         native_transport=info["native_transport"],
+        gossip=info["gossip"],
         heap_used_bytes=info["heap_used_bytes"],
         heap_max_bytes=info["heap_max_bytes"],
         exceptions=info["exceptions"],

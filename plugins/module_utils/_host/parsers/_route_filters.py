@@ -15,9 +15,11 @@ from ipaddress import IPv4Network
 from typing import Sequence
 
 _OTHER_FAMILY = re.compile(r"address-family (?!ipv4(?: unicast)?$)")
-_USE = re.compile(r"neighbor (\S+) (prefix-list|route-map) (\S+) (in|out)")
+_USE = re.compile(r"neighbor (\S+) (prefix-list|route-map|filter-list) (\S+) (in|out)")
 _LIST_ENTRY = re.compile(r"ip prefix-list (\S+) (?:seq \d+ )?(permit|deny) (.+)")
 _MAP_ENTRY = re.compile(r"route-map (\S+) (permit|deny) \d+")
+_PATH_ENTRY = re.compile(r"(?:ip|bgp) as-path access-list (\S+) (?:seq \d+ )?(permit|deny) (.+)")
+_NEEDS_AN_AS = re.compile(r"[\^_]?\d[\d_]*\$?")
 _BY_PREFIX_LIST = "match ip address prefix-list "
 
 
@@ -28,6 +30,7 @@ class RouteFilters:
         self._names: dict[tuple[str, str, str], str] = {}  # by neighbour, kind and direction
         self._lists: dict[str, list[tuple[str, str]]] = {}  # each entry's action and range
         self._maps: dict[str, list[tuple[str, list[str]]]] = {}  # each entry's action and clauses
+        self._path_lists: dict[str, list[tuple[str, str]]] = {}  # each entry's action and pattern
         is_ipv4 = True
         clauses: list[str] = []
         for line in map(str.strip, config.split("\n")):
@@ -38,6 +41,8 @@ class RouteFilters:
                 self._names[neighbour, kind, direction] = name
             elif entry := _LIST_ENTRY.fullmatch(line):
                 self._lists.setdefault(entry[1], []).append((entry[2], entry[3]))
+            elif entry := _PATH_ENTRY.fullmatch(line):
+                self._path_lists.setdefault(entry[1], []).append((entry[2], entry[3]))
             elif entry := _MAP_ENTRY.fullmatch(line):
                 clauses = []
                 self._maps.setdefault(entry[1], []).append((entry[2], clauses))
@@ -48,9 +53,12 @@ class RouteFilters:
         """The filter that is certain to deny the network, such as "prefix-list PUBLIC"; None if there is none.
 
         neighbour_names  the neighbour's address, then its peer group
-        direction        in or out
+        direction        in, or out for one of the router's own networks
         """
-        for kind, denies in (("prefix-list", self._list_denies), ("route-map", self._map_denies)):
+        tests = {"prefix-list": self._list_denies, "route-map": self._map_denies}
+        if direction == "out":
+            tests["filter-list"] = lambda name, network: self._denies_empty_path(name)
+        for kind, denies in tests.items():
             names = (self._names.get((neighbour, kind, direction)) for neighbour in neighbour_names)
             name = next(filter(None, names), None)
             try:
@@ -65,6 +73,11 @@ class RouteFilters:
             if _is_in_range(network, prefix_range):
                 return action == "deny"
         return True
+
+    def _denies_empty_path(self, name: str) -> bool:
+        """A router's own networks are filtered before it adds its AS number. A pattern that is not a plain AS path may match them."""
+        permitted = (pattern for action, pattern in self._path_lists.get(name, ()) if action == "permit")
+        return name in self._path_lists and all(map(_NEEDS_AN_AS.fullmatch, permitted))
 
     def _map_denies(self, name: str, network: IPv4Network) -> bool:
         for action, clauses in self._maps.get(name, ()):

@@ -35,6 +35,8 @@ an offload under a silent tunnel:
 a newer driver that turns the offload on:
   simulator: [*tools, *card, *offload, {host: A, item: underlay.link_settings, regex: [[4.2.1-k, 5.1.0-k]]}, {host: A, drop_tunnels: all}]
   title: tx-udp_tnl-segmentation on
+another kind of card:
+  simulator: [*tools, *card, {host: A, item: underlay.link_settings, regex: [[4.2.1-k, 1.4.16], [ixgbe, vmxnet3]]}, {host: A, drop_tunnels: all}]
 an offload cannot lose pings: {simulator: [*tools, *card, *offload, *lossy]}
 
 a member of a bond that receives nothing:

@@ -111,8 +111,9 @@ def _contrast(factor: Factor, setting: _Setting, suspects: Sequence[Twin], worki
 
 def _ought_to_be_equal(contrast: Contrast) -> bool:
     """Where the twins work with various values, one more value means nothing."""
-    if contrast.factor.lower_by:
-        return bool(contrast.working_values)
+    needs_their_value = contrast.factor.lower_by or contrast.factor.within
+    if needs_their_value and not contrast.working_values:
+        return False
     if contrast.factor.needs_agreement and len(set(contrast.working_values)) > 1:
         return False
     return bool(contrast.working)

@@ -33,6 +33,7 @@ class Factor:
     sections: Sequence[str] = ("*",)
     groups: Sequence[str] = ()
     unless: str = ""
+    within: str = ""
     place: str = ""
     acts_through: str = ""
     defaults: Mapping[str, str] = field(default_factory=dict)

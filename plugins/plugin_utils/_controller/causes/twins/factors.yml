@@ -8,6 +8,7 @@
 #   sources    the outputs that show it (../settings.py); sections, names: patterns for what to compare in them
 #   groups     only hosts in these groups have it
 #   unless     a section with this setting is switched off, and neither works nor fails
+#   within     only twins that agree in this setting are compared
 #   defaults   the values of settings that are left out
 #   place      what a title calls the section
 #   acts_through  an earlier factor that this one changes; if both differ, they are one difference
@@ -105,8 +106,8 @@
   names: [tx-udp_tnl-*, rx-udp_tunnel-*, tx-gre-*, tx-checksum-ip-generic, tx-gso-partial, hw-tc-offload]
   harmful: "on"
   test: &captures >-
-    tunnel packets that `timeout 10 tcpdump -nvv -c 100 -i {section} udp or proto gre` shows on {host} are missing or have bad checksums at
-    their destination, or the reverse
+    the network is not at fault: UDP that an ordinary program (nc -u) sends between {host} and a failing peer reaches the tunnel's port both
+    ways, as `timeout 10 tcpdump -nl -c 100 -i {section} udp` shows on each. With GRE, check that no switch or router filters it
   fix: run `ethtool -K {section} {name} off` on {host}, which may interrupt the link, and make it permanent
 - <<: *offload
   id: segmentation
@@ -123,7 +124,7 @@
   of: interface
   sources: [underlay.link_settings]
   names: [version, firmware-version]
-  place: the driver of {section}
+  within: driver
   test: *captures
   fix: give the card of {section} on {host} the driver and firmware of the working hosts, which interrupts the link
 
@@ -220,11 +221,11 @@
   sources: [bgp.config]
   sections: ["*.*.*.*"]
   unless: shutdown
-  names: [passive, ttl-security, ebgp-multihop, port, bfd, strict-capability-match, dont-capability-negotiate, timers, no activate, MD5 key,
+  names: [passive, ttl-security, ebgp-multihop, port, bfd, strict-capability-match, dont-capability-negotiate, no activate, MD5 key,
           update-source, local-as]
   defaults: {ebgp-multihop: "1", MD5 key: not set}
   place: the BGP neighbour {section}
-  test: the router at {section} is set up like the peers of the working sessions
+  test: BGP runs on the router at {section}, and that it is set up like the peers of the working sessions
   fix: set up the neighbour {section} on {host} like the working ones, which interrupts its session
 - {<<: *neighbour, id: session_filters, causes: [bgp_routes], names: ["* in", no activate], defaults: {}}
 - <<: *neighbour

@@ -125,6 +125,7 @@ class Failure:
 
 
 def _settings_of(factor: Factor, settings: Mapping[str, str]) -> dict[str, str]:
-    """The factor's settings, without those that the redaction hid."""
+    """The factor's settings, without those that the redaction hid. With `within`, "version" becomes "ixgbe version"."""
     effective = {**factor.defaults, **settings}
-    return {name: value for name, value in effective.items() if factor.covers_name(name) and _MASKED not in name + value}
+    prefix = f"{settings[factor.within]} " if factor.within in settings else ""
+    return {prefix + name: value for name, value in effective.items() if factor.covers_name(name) and _MASKED not in name + value}

@@ -8,7 +8,7 @@ from collections import Counter
 from collections.abc import Iterable
 from typing import Annotated, NamedTuple
 
-from .....module_utils._host.facts.cassandra import RingMember
+from .....module_utils._host.facts.cassandra import Cassandra, RingMember
 from .....module_utils._host.parsers._parsed import blank
 from ...network import ip
 from ...network.addresses import is_address
@@ -23,6 +23,7 @@ class RingNode(HostEntry):
     address: Annotated[str | None, "Address of the node."]
     key: Annotated[str, "The same, as key."]
     running: Annotated[bool | None, "Whether Cassandra runs on its host; null if no host that answered has this address."]
+    gossip: Annotated[bool | None, "Whether it says that its gossip is active."]
     same_seeds: Annotated[bool | None, "Whether all nodes that answered list the same seeds."]
     viewers: Annotated[int | None, "Nodes that reported their view."]
     up_views: Annotated[int | None, "Views in which it is up."]
@@ -108,6 +109,7 @@ def _ring(fleet: Fleet, viewers: list[Host]) -> list[RingNode]:
     ring: list[RingNode] = []
     for address, sightings in sorted(sightings_by_address.items()):
         name = fleet.named(address)
+        server = fleet.by_name[name].cassandra if name in fleet.by_name else blank(Cassandra)
         states = sorted({str(sighting.member["state"]) for sighting in sightings if sighting.member["state"]})
         other_schema = has_other_schema.get(address)
         ring.append(
@@ -115,7 +117,8 @@ def _ring(fleet: Fleet, viewers: list[Host]) -> list[RingNode]:
                 "host": name,
                 "address": address,
                 "key": address,
-                "running": fleet.by_name[name].cassandra["running"] if name in fleet.by_name else None,
+                "running": server["running"],
+                "gossip": server["gossip"],
                 "same_seeds": len(seed_lists) == 1,
                 "viewers": len(viewers),
                 "up_views": sum(sighting.member["up"] is True for sighting in sightings),

@@ -38,6 +38,7 @@ class UsedLink(HostEntry):
     qdisc: Annotated[str | None, "Its root queueing discipline."]
     master: Annotated[str | None, "Bond or bridge that it belongs to."]
     parent: Annotated[str | None, "Interface below it."]
+    is_stray_bridge: Annotated[bool | None, "It is a bridge without ports and without the default route, as docker0 may be."]
     rx_errors: Annotated[int | None, "Receive errors since boot."]
     tx_errors: Annotated[int | None, "Send errors since boot."]
     used_for: Annotated[list[str] | None, "Why it matters: tunnel, default_route, zookeeper, cassandra, uplink."]
@@ -225,9 +226,16 @@ def _used_link(host: Host, link: Link, used_for: list[str]) -> UsedLink:
         qdisc=details["qdisc"],
         master=link["master"],
         parent=link["parent"],
+        is_stray_bridge=_is_stray_bridge(host, link, used_for),
         rx_errors=details["rx_errors"],
         tx_errors=details["tx_errors"],
         used_for=used_for,
         delta=details["delta"],
         reason=None,
     )
+
+
+def _is_stray_bridge(host: Host, link: Link, used_for: list[str]) -> bool:
+    if link["kind"] != "bridge" or "default_route" in used_for or not host.is_complete("links"):
+        return False
+    return all(other["master"] != link["name"] for other in host.all_links.values())
