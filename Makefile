@@ -201,6 +201,10 @@ bench-linear: .venv/.lint ## check that every parser takes linear time and memor
 live: .venv/.lint .venv-molecule/.made ## run the quick tests that need root and network namespaces
 	@tools/live.sh .venv
 
+.PHONY: live-slices
+live-slices: .venv/.lint .venv-molecule/.made ## compare slices on isolated workers of ansible-runner with whole runs (root; a quarter of an hour)
+	.venv/bin/python -m pytest -v -m slow tests/live/slices $(ARGS)
+
 .PHONY: live-tools
 live-tools: .venv/.lint ## run the opt-in tools as root, through sudo and through su, kill them half-way, and compare the hosts (root; half an hour)
 	.venv/bin/python -m pytest -v -rs -m "slow or not slow" tests/live/tools $(ARGS)

@@ -1,39 +1,8 @@
 ---
 # Name the causes, write the report and set the exit code.
-#
-# With --limit, localhost is excluded and the failure counts against an inventory host, so choose an affected one.
 
-- name: Report
-  hosts: localhost:all
-  gather_facts: false
-  serial: 1
-  become: false
-  tags: [always]
-  tasks:
-    - name: Name the causes and write the reports
-      midonet.diagnostics.diagnose:
-        record: "{{ hostvars['localhost']['ansible_facts']['midonet_run']['record'] | default('') }}"
-      delegate_to: localhost
-      delegate_facts: true
-      register: midonet_diagnosed
-      # If Ansible itself fails here, the verdict task finds no diagnosis and exits with a code other than 2.
-      ignore_errors: true
-
-    - name: End the play after the first host
-      ansible.builtin.meta: end_play
+- name: Diagnose
+  ansible.builtin.import_playbook: _diagnose.yml
 
 - name: Set the exit code
-  hosts: "{{ hostvars['localhost']['ansible_facts']['midonet_run']['blamed'] | default('localhost') }}:localhost:all"
-  gather_facts: false
-  serial: 1
-  become: false
-  tags: [always]
-  tasks:
-    - name: Set the exit code
-      midonet.diagnostics.verdict:
-        record: "{{ hostvars['localhost']['ansible_facts']['midonet_run']['record'] | default('') }}"
-        diagnosed: "{{ hostvars['localhost']['ansible_facts']['midonet_run']['diagnosed'] | default({}) }}"
-      delegate_to: localhost
-
-    - name: End the play after the first host
-      ansible.builtin.meta: end_play
+  ansible.builtin.import_playbook: _verdict.yml

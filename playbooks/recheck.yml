@@ -10,16 +10,8 @@
   ansible.builtin.import_playbook: _open.yml
   vars: {midonet_run_state: recheck}
 
-- name: Collect, round 1
-  ansible.builtin.import_playbook: _collect_round_1.yml
-  vars: {midonet_run_hosts: "{{ hostvars['localhost']['ansible_facts']['midonet_run']['hosts'] | default([]) }}"}
-
-- name: Read the topology
-  ansible.builtin.import_playbook: _topology.yml
-
-- name: Collect, round 2
-  ansible.builtin.import_playbook: _collect_round_2.yml
-  vars: {midonet_run_hosts: "{{ hostvars['localhost']['ansible_facts']['midonet_run']['hosts'] | default([]) }}"}
+- name: Ask the hosts
+  ansible.builtin.import_playbook: _ask.yml
 
 - name: Close the record
   ansible.builtin.import_playbook: _close.yml

@@ -160,7 +160,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
             self._states[data["state"]] += 1
         if data.get("verdict"):
             colour = "green" if data["verdict"] == "healthy" else "yellow"
-            self._say_once(data["msg"], colour)
+            self._say_once(data.get("summary") or data["msg"], colour)
         if self._display.verbosity:
             self._say(f"ok: {host}: {task.get_name().strip()}: {_json(data)}")
 
@@ -171,7 +171,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
         data, host, task = self._receive(result)
         message = str(data.get("msg") or data.get("message") or _json(data))
         if _runs(task, "verdict") or task.name == "Set the exit code":
-            self._say_once(message, "red")
+            self._say_once(data.get("summary") or message, "red")  # the screen has shown the causes
         else:
             label = t("word.ignored" if ignore_errors else "word.error")
             self._say_once(f"{label}: {host}: {message}", "red")

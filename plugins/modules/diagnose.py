@@ -60,6 +60,11 @@ causes:
   elements: str
   sample:
     - ZooKeeper has no quorum
+remedies:
+  description: The fix for each of RV(causes).
+  returned: success
+  type: list
+  elements: str
 worst:
   description: The worst status of all findings.
   returned: success

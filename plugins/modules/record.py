@@ -26,8 +26,10 @@ options:
       - V(plan) chooses the peers and servers that each host probes in round 2.
       - V(wait) diagnoses the answers so far of a run with C(midonet_wait), pauses, and returns the hosts to query again.
       - V(close) marks the run as finished.
+      - V(fetch) copies the records that O(kind) needs from the variable C(midonet_handover), and V(store) copies the run's record there.
+        Delegate both to that host.
     type: str
-    choices: [open, reopen, recheck, merge, readers, plan, wait, close]
+    choices: [open, reopen, recheck, merge, readers, plan, wait, close, fetch, store]
     default: open
   record:
     description: The record to choose readers for, plan, wait for or close.
@@ -40,7 +42,7 @@ options:
   kind:
     description: The kind of run; V(role) for a role used alone, V(plan) to print what would be run.
     type: str
-    choices: [troubleshoot, smoke, watch, gather, plan, role, locate, trace]
+    choices: [troubleshoot, smoke, watch, split, gather, merge, plan, role, locate, trace]
     default: troubleshoot
   roles:
     description: The roles whose checks are evaluated. By default, the run's options decide.

@@ -67,8 +67,12 @@ EXAMPLES = r"""
 
 RETURN = r"""
 msg:
-  description: The verdict in one line.
+  description: The verdict, and a line for each cause with its fix.
   returned: always
+  type: str
+summary:
+  description: The verdict in one line.
+  returned: for a record that was diagnosed
   type: str
   sample: "faults: 2 causes"
 verdict:

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from accuracy_harness import Record, pipeline
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.inventory import slice_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.slices import slice_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import SERVERS
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.merge import merge
 from simulator.simulate import World
@@ -26,11 +26,13 @@ WAYS = {
 def merged(world: World, whole: Record, way: str, count: int, with_plan: bool = True) -> tuple[dict[str, Any], list[str]]:
     """The diagnosis of the merged slices, and the notes of the merge."""
     directory, hosts = whole.path.with_name(f"{way}-{count}"), whole.manifest["hosts"]
-    servers = _round_one(whole, [name for name in hosts if SERVERS.intersection(hosts[name]["groups"])], directory / "servers")
-    slices = {}
+    server_names = [name for name in hosts if SERVERS.intersection(hosts[name]["groups"])]
+    slices = {"plan": _round_one(whole, server_names, directory / "plan")}
     for index in range(count):
-        record = slices[str(index)] = _round_one(whole, WAYS[way](hosts, index, count), directory / str(index))
-        params = pipeline.plan(record, servers if with_plan and way != "ours" else None).params
+        names = [name for name in WAYS[way](hosts, index, count) if name not in server_names]
+        slices[str(index)] = _round_one(whole, names, directory / str(index))
+    for record in slices.values():
+        params = pipeline.plan(record, slices["plan"] if with_plan else None).params
         for name in record.hosts():
             asked, outputs = params.get(name, {}), whole.outputs(name).values()
             second = [one for one in outputs if one.round == 2 and one.item not in ("underlay.ping", "underlay.ping_full_size")]

@@ -10,23 +10,29 @@ from .shop import ROOT
 
 DEMO = ("-i", str(ROOT / "inventories" / "demo"))
 HEALTHY = ("-e", f"midonet_replay={ROOT / 'inventories' / 'demo-healthy'}")
-EXTENT = "configured: traffic between hosts, new connections, the way out and in, DHCP, making changes"
 
 
 def test_slices_share_one_plan(shop):
-    """One slice of ours, and the rest without any server, as AWX may cut it."""
-    gather = ("ansible-playbook", "midonet.diagnostics.gather", *DEMO, *HEALTHY, "-e", "midonet_keep_records=1")
-    assert shop.run(*gather, "-e", "midonet_slice=1/2").code == 0
-    assert shop.run(*gather, "--limit", "compute2,compute4,compute6,gw2", "-e", "midonet_plan=records").code == 0
-    first, second = shop.records()
-    assert not (first / "hosts" / "compute2").exists()
-    for file in (first / "plan/params/compute1.json", second / "plan/params/compute2.json"):
-        assert len(json.loads(file.read_text())["tunnel_peers"]) == 7
+    """The slice has an inventory without servers, as AWX may cut it. The other slice is missing."""
+    place = f"localhost:{shop.path}/handover"
+
+    def job(playbook, *arguments):
+        options = ("-e", f"midonet_handover={place} midonet_record_dir={playbook}")
+        return shop.run("ansible-playbook", f"midonet.diagnostics.{playbook}", *HEALTHY, *options, *arguments)
+
+    assert job("split", *DEMO).code == 0
+    (shop.path / "cut.ini").write_text("[compute]\ncompute[1:5]\n[gateway]\ngw[1:2]\n")
+    assert job("gather", "-i", "cut.ini").code == 0
+    (record,) = (shop.path / "gather").iterdir()
+    assert len(json.loads((record / "plan/params/compute2.json").read_text())["tunnel_peers"]) == 7
+    assert not (record / "plan/topology.json").exists()
+
+    (shop.path / "handover/slice-0.tar.gz").write_text("no archive")
     # AWX passes the artifacts of an earlier job on as variables.
-    options = "midonet_records=records midonet_keep_records=1 midonet_outcome=x midonet_unexplained=x"
-    ended = shop.run("ansible-playbook", "midonet.diagnostics.merge", "-e", options)
-    assert (ended.code, ended.lines[-1]) == (0, f"healthy ({EXTENT})"), ended.output
-    assert [(path / "report.html").exists() for path in shop.records()] == [True]
+    ended = job("merge", *DEMO, "-e", "midonet_outcome=x midonet_functions=x")
+    assert ended.code == 2 and ended.lines[-1].startswith("incomplete: no slice was handed over for compute6"), ended.output
+    assert "not used: slice-0.tar.gz" in ended.output and "not in the inventory" not in ended.output
+    assert (shop.path / "handover/report.html").stat().st_mode & 0o777 == 0o600
 
 
 def test_ctrl_c_ends_with_a_diagnosis(shop):

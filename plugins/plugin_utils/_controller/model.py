@@ -32,7 +32,7 @@ OTHER_HOST = "other_host"
 # Generation names used by older records and checks.
 EARLIER_GENERATIONS = {"A": "legacy", "B": "v5"}
 
-# The groups that every slice of a fleet includes.
+# The groups that a sliced run asks together, before its slices.
 SERVERS = frozenset({"zookeeper", "cassandra", "api"})
 
 Layer = Literal["underlay", "overlay", "simulation", "topology"]

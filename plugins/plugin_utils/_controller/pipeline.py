@@ -26,6 +26,7 @@ from typing import Any, NamedTuple
 from ...module_utils._host.facts import SUBSYSTEMS
 from ...module_utils._host.facts.connectivity import is_answered
 from . import fleet
+from .analysis import second_reading
 from .analysis.connections import connection_changes
 from .analysis.facts import LoadedFacts
 from .analysis.material import gather_material
@@ -34,7 +35,7 @@ from .analysis.results import certain_causes, results_by_role, results_for_trace
 from .analysis.rules import Rules, collection_checks, collection_edges, limits_of, parts_of, roles, roles_of, with_own_checks
 from .checks import Check
 from .connectivity import plan as connectivity
-from .fleet import unasked, watch
+from .fleet import coverage, unasked, watch
 from .host_facts import facts_of
 from .model import Finding
 from .record.findings import CheckResults
@@ -48,6 +49,7 @@ from .speed.json_stream import json_pieces
 
 __all__ = [
     "Plan",
+    "absent_agents",
     "checks_for",
     "collection_checks",
     "collection_edges",
@@ -61,6 +63,7 @@ __all__ = [
     "parts_of",
     "plan",
     "plan_connectivity",
+    "plan_second_reading",
     "render",
     "roles",
     "seconds_watched",
@@ -84,7 +87,7 @@ class Plan(NamedTuple):
 def plan(record: Record, servers: Record | None = None, prepared: Path | None = None) -> Plan:
     """Plan round 2 from the answers of round 1.
 
-    servers   for a slice: a record with the server hosts that the slice lacks
+    servers   for a slice: the record of the servers, with the topology
     prepared  as for evaluate()
     """
     kind = record.manifest.get("kind")
@@ -110,8 +113,7 @@ def _plan_slice(record: Record, servers: Record | None, prepared: Path | None) -
     own = LoadedFacts(record, prepared=prepared)
     of_servers = LoadedFacts(servers) if servers else own
     by_name = {host.name: host for host in of_servers.hosts + own.hosts}
-    topology = max(own.topology, of_servers.topology, key=lambda topology: (topology.ports.is_whole, topology.hosts.was_read))
-    params = fleet.plan_slice(by_name.values(), topology)
+    params = fleet.plan_slice(by_name.values(), of_servers.topology)
 
     probes_fleet = any("tunnel_peers" in host_params for host_params in params.values())
     with contextlib.suppress(RecordError):
@@ -123,6 +125,19 @@ def _plan_slice(record: Record, servers: Record | None, prepared: Path | None) -
 def plan_connectivity(record: Record, external_address: str) -> tuple[connectivity.Plan, dict[str, str]]:
     """Plan a connectivity test from the answers of round 1, and say why hosts are left out. Raises CannotTest."""
     return connectivity.plan_test(LoadedFacts(record).indexed(), external_address)
+
+
+def plan_second_reading(record: Record) -> second_reading.SecondReading | None:
+    """For merged slices, what must be asked again; None if nothing. Raises FileError as evaluate() does."""
+    rules = Rules.of(record)
+    results = results_by_role(record, roles_of(record), rules).values()
+    return second_reading.plan(record, rules.checks, chain.from_iterable(of_role.not_quiet() for of_role in results))
+
+
+def absent_agents(record: Record) -> list[str]:
+    """The names of the live agents in NSDB that are on none of the record's hosts."""
+    registered, _source = coverage.build_registered_hosts(LoadedFacts(record).indexed())
+    return [agent["name"] for agent in registered or () if agent["alive"] and not agent["in_inventory"]]
 
 
 def has_working_endpoints(record: Record, host: str) -> bool:

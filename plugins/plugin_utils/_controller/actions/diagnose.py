@@ -9,6 +9,8 @@ from typing import Any, NamedTuple
 
 from .. import pipeline
 from ..record.record import Record, RecordError
+from ..record.untrusted import as_dict
+from ..report.confirm import as_given, rerun
 from ..report.pictures import hosts_at_fault
 from ..report.recheck import Changes, changes
 from ..report.screen import screen
@@ -20,6 +22,9 @@ from .base import FleetAction
 from .errors import UserError, one_line
 from .makers import with_makers
 from .record_dir import prune
+from .settings import is_in_worker
+
+_OPTIONS = ("midonet_color", "midonet_keep_records", "midonet_record", "midonet_record_dir", "midonet_handover")
 
 
 class RunResult(NamedTuple):
@@ -34,10 +39,11 @@ class ActionModule(FleetAction):
     """Evaluates any remaining checks, finds the causes and writes the reports."""
 
     def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
-        options = public.read(task_vars, self.template, ("midonet_color", "midonet_keep_records", "midonet_record", "midonet_record_dir"))
+        options = public.read(task_vars, self.template, _OPTIONS)
         record = common.open_record(arguments.get("record"))
         diagnosis, note = with_makers(common.as_user_error(lambda: pipeline.diagnose(record)))
-        report = display.short_path(record.path / "report.html")
+        stored_report = f"{options['handover']}/report.html" if options["handover"] else ""
+        report = stored_report or display.short_path(record.path / "report.html")
         text = screen(diagnosis, display.width(), display.coloured(options["color"]), report)
         self.say("\n" + text.rstrip("\n") + "\n")
         if note:
@@ -64,6 +70,7 @@ class ActionModule(FleetAction):
             "report": str(record.path / "report.html"),
             "screen": str(record.path / "screen.txt"),
             "causes": [cause["title"] for cause in diagnosis["causes"]],
+            "remedies": [cause["remedy"] for cause in diagnosis["causes"]],
             "worst": diagnosis["verdict"]["worst"],
             "exceeded": verdict.exceeded,
             "outcome": verdict.outcome,
@@ -75,7 +82,7 @@ class ActionModule(FleetAction):
             **result,
             "ansible_facts": {"midonet_run": {"record": str(record.path), "diagnosed": result, "blamed": blamed}},
             # As set_stats does: AWX keeps these for the next job of a workflow.
-            "ansible_stats": {"data": _artifacts(record, diagnosis, verdict), "per_host": False, "aggregate": False},
+            "ansible_stats": {"data": _artifacts(record, diagnosis, verdict, stored_report), "per_host": False, "aggregate": False},
         }
 
     def _report_fixes(self, record: Record) -> Changes:
@@ -113,8 +120,13 @@ def _affected_hosts(diagnosis: Mapping[str, Any]) -> Iterator[str]:
         yield from cause["explains"]["hosts"]
 
 
-def _artifacts(record: Record, diagnosis: Mapping[str, Any], verdict: RunResult) -> dict[str, Any]:
+def _artifacts(record: Record, diagnosis: Mapping[str, Any], verdict: RunResult, stored_report: str) -> dict[str, Any]:
     causes = [{name: cause[name] for name in ("title", "prove", "remedy", "confirm")} for cause in diagnosis["causes"]]
+    own_report = str(record.path / "report.html")
+    if is_in_worker():  # no record will be left to read or to recheck
+        own_report = ""
+        full_run = rerun(*as_given(as_dict(record.manifest.get("given"))), record="")
+        causes = [{**cause, "confirm": [full_run]} for cause in causes]
     unexplained = [{name: message[name] for name in ("title", "hosts", "waiver")} for message in diagnosis["unexplained"]]
     return {
         "midonet_outcome": verdict.outcome,
@@ -122,7 +134,7 @@ def _artifacts(record: Record, diagnosis: Mapping[str, Any], verdict: RunResult)
         "midonet_functions": {function["name"]: {key: function[key] for key in ("state", "detail")} for function in diagnosis["functions"]},
         "midonet_causes": causes,
         "midonet_unexplained": unexplained,
-        "midonet_report": str(record.path / "report.html"),
+        "midonet_report": stored_report or own_report,
     }
 
 

@@ -5,10 +5,9 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
-from ..model import SERVERS
 from . import common, layers
 from .errors import UserError
 from .options import did_you_mean
@@ -20,24 +19,29 @@ def hosts_of_run(
     """The manifest entries of the hosts to query. Raises UserError if there are none."""
     group_names = common.group_names(options)
     _validate_group_options(task_vars.get("groups", {}), group_names, extra_vars)
-    members = _members_by_group(task_vars, group_names)
-    default_groups = common.groups_without_inventory(arguments)
-    hosts = {}
-    for host in sorted(common.play_hosts(task_vars)):
-        groups = [group for group in members if host in members[group]] or default_groups
-        if groups:
-            hosts[host] = {"groups": groups, **_address_and_labels(task_vars, host)}
+    hosts = hosts_in_groups(task_vars, options, common.groups_without_inventory(arguments))
     if hosts:
         return hosts
 
     listed_groups = ", ".join(group_names.values())
     limit = task_vars.get("ansible_limit")
-    if limit and any(members.values()):
+    if limit and any(_members_by_group(task_vars, group_names).values()):
         raise UserError(f"--limit {limit} matches no host in the groups {listed_groups}")
     raise UserError(
         f"the inventory has no host in any of the groups {listed_groups}: pass -i INVENTORY with these groups, "
         "or map your own with -e midonet_compute_group=… (see inventories/example)"
     )
+
+
+def hosts_in_groups(task_vars: Mapping[str, Any], options: Mapping[str, Any], fallback: Sequence[str] = ()) -> dict[str, dict[str, Any]]:
+    """The manifest entries of the play's hosts. One that is in none of the five groups gets those in `fallback`, or is left out."""
+    members = _members_by_group(task_vars, common.group_names(options))
+    hosts = {}
+    for host in sorted(common.play_hosts(task_vars)):
+        groups = [group for group in members if host in members[group]] or list(fallback)
+        if groups:
+            hosts[host] = {"groups": groups, **_address_and_labels(task_vars, host)}
+    return hosts
 
 
 def hosts_left_out(task_vars: Mapping[str, Any], options: Mapping[str, Any], hosts: Collection[str]) -> set[str]:
@@ -71,13 +75,6 @@ def members_left_out(task_vars: Mapping[str, Any], options: Mapping[str, Any], a
     """For each group of which some hosts were asked, its other hosts in the inventory."""
     members = _members_by_group(task_vars, common.group_names(options))
     return {group: sorted(members[group].difference(hosts)) for group, hosts in asked.items() if hosts}
-
-
-def slice_of(hosts: Mapping[str, dict[str, Any]], number: int, count: int) -> dict[str, dict[str, Any]]:
-    """All servers, and every `count`th of the other hosts from the `number`th on."""
-    others = [name for name, entry in hosts.items() if not SERVERS.intersection(entry["groups"])]
-    left_out = set(others) - set(others[number - 1 :: count])
-    return {name: entry for name, entry in hosts.items() if name not in left_out}
 
 
 def _validate_group_options(inventory: Mapping[str, list[str]], group_names: Mapping[str, str], extra_vars: Collection[str]) -> None:

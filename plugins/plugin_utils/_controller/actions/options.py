@@ -186,6 +186,14 @@ def _slice(value: Any) -> tuple[int, int]:
     raise _InvalidValue("a slice such as 2/7, the second of seven")
 
 
+def _place(value: Any) -> str:
+    # sftp and scp would expand other characters.
+    text = _text(value)
+    if text and not re.fullmatch(r"\w[\w.-]*:(/[\w.+-]+)+/?", text):
+        raise _InvalidValue("a host and a plain, absolute directory, such as bastion:/srv/midonet/nightly")
+    return text.rstrip("/")
+
+
 def _switch(value: Any) -> bool:
     read_word = _one_of("always", "never", true="always", yes="always", false="never", no="never")
     return read_word(value) == "always"
@@ -203,7 +211,7 @@ OF_EXTERNAL_TEST = ("midonet_external_address", "midonet_external_target")
 OF_HOST = "midonet_replay"
 
 # Our own artifacts, which AWX passes to the next job as extra variables.
-_ARTIFACTS = ("midonet_outcome", "midonet_summary", "midonet_causes", "midonet_unexplained", "midonet_report")
+_ARTIFACTS = ("midonet_outcome", "midonet_summary", "midonet_functions", "midonet_causes", "midonet_unexplained", "midonet_report")
 
 OPTIONS: dict[str, Option] = {
     option.name: option
@@ -217,7 +225,7 @@ OPTIONS: dict[str, Option] = {
             "midonet_keep_records", _optional_integer(1, 100_000, "a number of records"), None, "How many records to keep; all when empty."
         ),
         Option("midonet_slice", _slice, None, "The slice of the fleet to gather, such as 2/7."),
-        Option("midonet_plan", _path, "", "A record of the servers, from which a slice without an API host plans its probes."),
+        Option("midonet_handover", _place, "", "HOST:/DIRECTORY, through which split, gather and merge pass their records."),
         Option("midonet_record", _path, "", "The record to analyse or recheck."),
         Option("midonet_records", _paths, [], "The records to merge, as directories or tar archives."),
         Option("midonet_before", _path, "", "The earlier record to compare."),
@@ -275,6 +283,9 @@ OPTIONS: dict[str, Option] = {
         Option(SECRET, _text, "", "Keeps pseudonyms stable across runs; random by default."),
     )
 }
+
+# Options that name files on the controller.
+OF_FILES = tuple(name for name, option in OPTIONS.items() if option.read in (_path, _paths))
 
 
 def did_you_mean(name: str, known: Iterable[str]) -> str:

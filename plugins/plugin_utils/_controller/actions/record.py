@@ -28,22 +28,23 @@ from ....module_utils._host.collector.stream import NOT_RUN, decode
 from .. import COLLECTION, pipeline
 from ..commands import select
 from ..host_facts import facts_of
-from ..model import SERVERS
 from ..record import merge
 from ..record.files import Directory
 from ..record.names import safe_name
+from ..record.numbers import number_secrets
 from ..record.record import Record, RecordError
 from ..report import plain, recheck
 from ..schema import FileError
 from ..texts import count, t
-from . import common, current_run, display, layers, lookup, readers, waiting, watch
+from . import common, current_run, display, layers, lookup, readers, slices, waiting, watch
 from . import options as public
 from .base import FleetAction
 from .errors import NAME, UserError, one_line
-from .inventory import batch_of, hosts_left_out, hosts_of_batch, hosts_of_run, slice_of
+from .handover import Handover
+from .inventory import batch_of, hosts_in_groups, hosts_left_out, hosts_of_batch, hosts_of_run
 from .path import refuse_unused_tools, vm_names
 from .record_dir import free_path, has_room, last_healthy, prune, records_in, unused_path
-from .settings import Settings, command_line_options
+from .settings import Settings, command_line_options, is_in_worker
 
 # In the parent process, so that no worker repeats it. Errors surface when the record is opened.
 with contextlib.suppress(FileError):
@@ -69,6 +70,8 @@ class ActionModule(FleetAction):
             "plan": self._plan,
             "wait": self._wait,
             "close": self._close,
+            "fetch": self._fetch,
+            "store": self._store,
         }
         if state not in states:
             raise UserError(f"record: state={state} is not one of {', '.join(states)}{public.did_you_mean(str(state), states)}")
@@ -82,9 +85,14 @@ class ActionModule(FleetAction):
         kind = str(arguments.get("kind", "troubleshoot"))
         settings = Settings(self, task_vars)
         options = settings.options
+        slices.validate_options(kind, options, settings.extra_vars)
         hosts = _hosts_to_ask(kind, settings, task_vars, arguments)
-        if kind == "gather":
-            record_of_servers(options["plan"])  # only to validate it
+        extent: dict[str, Any] = {"left_out": len(hosts_left_out(task_vars, options, hosts))}
+        if kind == "split":
+            kind = "gather"
+            hosts, extent["plan"] = slices.split(hosts)
+        elif options["handover"]:
+            extent["plan"] = {"id": slices.plan_of(slices.fetched_plan()).get("id")}
         commands = common.commands_of_run(options)
         rules = settings.rules()
         rules["options"]["host_deadline"] = options["host_deadline"]
@@ -113,7 +121,7 @@ class ActionModule(FleetAction):
             **timing,
             **self._how_started(settings, is_tested),
             "last_healthy": last_healthy(record_dir),
-            "left_out": len(hosts_left_out(task_vars, options, hosts)),
+            **extent,
             "hosts": hosts,
         }
         record = common.as_user_error(lambda: Record.create(free_path(directory, now), manifest))
@@ -127,7 +135,7 @@ class ActionModule(FleetAction):
             del result["ansible_facts"]
             result["others"] = sorted(hosts.keys() - batch_of(task_vars))
         elif kind == "gather":
-            host_patterns = hosts if options["slice"] else common.group_names(options).values()
+            host_patterns = hosts if options["handover"] else common.group_names(options).values()
             result["ansible_facts"]["midonet_run"]["hosts"] = list(host_patterns)
         elif kind in ("locate", "trace"):
             result["ansible_facts"]["midonet_run"]["searched"] = self._look_up(record, vm_names(kind, options), task_vars)
@@ -254,6 +262,9 @@ class ActionModule(FleetAction):
     def _merge(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Merge records given as directories, tar archives or directories of records."""
         settings = Settings(self, task_vars)
+        slices.validate_options("merge", settings.options, settings.extra_vars)
+        if settings.options["handover"]:
+            return self._merge_slices(settings, task_vars)
         paths = _expand_record_paths(arguments.get("records") or settings.options["records"])
         directory = self._with_room(public.record_dir(settings.options["record_dir"]), 0)
 
@@ -262,13 +273,60 @@ class ActionModule(FleetAction):
                 return merge.merge(records, free_path(directory, datetime.now(timezone.utc)))
 
         record, notes = common.as_user_error(merge_records)
+        self._tell_of_merge(record, notes)
+        record.update_manifest({"judged_by": self._rules_for(settings, record)})
+        return _result(record.path, len(record.hosts()))
+
+    def _tell_of_merge(self, record: Record, notes: Sequence[str]) -> None:
         for note in notes[:_MAX_NOTES]:
             self.note(one_line(note))
         if len(notes) > _MAX_NOTES:
             self.note(f"… and {len(notes) - _MAX_NOTES} more")
         self.note(display.short_path(record.path), "record")
-        record.update_manifest({"judged_by": self._rules_for(settings, record)})
-        return _result(record.path, len(record.hosts()))
+
+    def _merge_slices(self, settings: Settings, task_vars: Mapping[str, Any]) -> dict[str, Any]:
+        """Merge what was handed over, and choose the hosts that must confirm a difference."""
+        options = settings.options
+        if options["records"]:
+            raise UserError("merge takes either midonet_records or midonet_handover")
+        directory = self._with_room(public.record_dir(options["record_dir"]), 0)
+        record, notes = slices.merge_fetched(free_path(directory, datetime.now(timezone.utc)), self.note)
+        self._tell_of_merge(record, notes)
+        rules = self._rules_for(settings, record)
+        record.update_manifest({"judged_by": rules, **self._how_started(settings, is_tested=False)})
+        current_run.begin(record.path, "merge")
+
+        reading = common.as_user_error(lambda: pipeline.plan_second_reading(record))
+        if reading is None:
+            return _result(record.path, len(record.hosts()))
+        hosts = reading["hosts"]
+        lacking = set(hosts).difference(common.play_hosts(task_vars))
+        if lacking:
+            raise UserError(f"merge must ask {plain.hosts(lacking)} again: run it on the whole inventory, with job slicing 1")
+        self.note(t("progress.confirming", hosts=plain.hosts(hosts)))
+        record.update_manifest({"second_reading": reading, "finished": None})
+        for host in hosts:
+            record.forget_answer(host)
+        result = _result(record.path, len(hosts))
+        result["ansible_facts"]["midonet_run"]["hosts"] = hosts
+        return result
+
+    def _fetch(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
+        """Fetch what earlier jobs have handed over."""
+        kind = str(arguments.get("kind"))
+        settings = Settings(self, task_vars)
+        slices.validate_options(kind, settings.options, settings.extra_vars)
+        Handover(self, settings.options["handover"]).fetch(slices.NEEDED_FILES[kind])
+        return {"record": ""}
+
+    def _store(self, _arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
+        """Hand over the run's record."""
+        record = common.open_record(current_run.current_run().record)
+        place = public.read(task_vars, self.template, ("midonet_handover",))["handover"]
+        for file in slices.files_to_store(record):
+            Handover(self, place).store(file)
+            self.note(f"{place}/{file.name}", "stored")
+        return {"record": str(record.path)}
 
     def _readers(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Choose the hosts that try to read the topology."""
@@ -277,7 +335,7 @@ class ActionModule(FleetAction):
         if current_run.current_run().kind in ("locate", "trace"):  # the readers start from the UUIDs of servers
             common.as_user_error(lambda: lookup.finish(record, task_vars, self.note))
         attempts = []
-        if not self._leaves_topology_to_plan(record, task_vars):
+        if not slices.is_slice(record):
             asked_again = record.manifest.get("recheck", {}).get("hosts")
             attempts = common.as_user_error(lambda: readers.plan(record, set(common.play_hosts(task_vars)), asked_again))
         result = {"record": str(record.path), "readers": attempts}
@@ -286,21 +344,12 @@ class ActionModule(FleetAction):
         by_source = {source: [attempt["host"] for attempt in attempts if attempt["source"] == source] for source in ("nsdb", "api")}
         return {**result, "ansible_facts": {"midonet_readers": by_source}}
 
-    def _leaves_topology_to_plan(self, record: Record, task_vars: Mapping[str, Any]) -> bool:
-        """Whether this is a slice for which the record in midonet_plan has the topology."""
-        if record.manifest.get("kind") != "gather" or not public.read(task_vars, self.template, ("midonet_plan",))["plan"]:
-            return False
-        # A merge keeps the later answer of a server, which must then include a reading too.
-        return all(SERVERS.isdisjoint(record.planned_groups(host)) for host in record.hosts())
-
     def _plan(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Write each host's parameters for round 2, based on the answers from round 1."""
         record = common.open_record(arguments.get("record"))
         record_ansible_errors(record, task_vars)
-        servers = None
-        if record.manifest.get("kind") == "gather":
-            options = public.read(task_vars, self.template, ("midonet_plan",))
-            servers = record_of_servers(options["plan"])
+        _refuse_test_of_a_slice(record, task_vars)
+        servers = slices.fetched_plan() if slices.is_slice(record) else None
         plan = pipeline.plan(record, servers, common.prepared_facts(1))
         for title in plan.certain[:_MAX_NOTES]:
             self.say(f"{t('progress.found'):<10} {plain.plain(one_line(title))}")
@@ -368,10 +417,12 @@ class ActionModule(FleetAction):
         raise_if_collector_is_broken(record)
         with contextlib.suppress(RecordError):
             record.update_manifest({"finished": _timestamp(datetime.now(timezone.utc))})
-        if record.manifest.get("kind") == "gather" and not record.manifest.get("left_out"):
-            options = public.read(task_vars, self.template, ("midonet_keep_records", "midonet_plan"))
-            if not options["plan"]:  # a slice must not delete the other slices
-                prune(record.path, options["keep_records"])
+        if record.manifest.get("kind") == "merge":
+            number_secrets(record)
+        # The parts of a fleet must not delete each other.
+        is_part = record.manifest.get("left_out") or slices.plan_of(record)
+        if record.manifest.get("kind") == "gather" and not is_part:
+            prune(record.path, public.read(task_vars, self.template, ("midonet_keep_records",))["keep_records"])
         if arguments.get("tell"):
             self.note(display.short_path(record.path), "record")
         return {"record": str(record.path)}
@@ -380,11 +431,11 @@ class ActionModule(FleetAction):
 def _hosts_to_ask(kind: str, settings: Settings, task_vars: Mapping[str, Any], arguments: Mapping[str, Any]) -> dict[str, dict[str, Any]]:
     """The manifest entries of a new record's hosts: the play's, or a slice or a role's batch of them."""
     options = settings.options
+    if kind == "gather" and options["handover"]:
+        # AWX cuts the inventory without regard to groups, so any of them may be empty.
+        number, total = options["slice"] or (1, 1)
+        return slices.slice_of(hosts_in_groups(task_vars, options), number, total)
     hosts = hosts_of_run(task_vars, options, settings.extra_vars, arguments)
-    if options["slice"]:
-        if kind != "gather":
-            raise UserError("midonet_slice only works with midonet.diagnostics.gather: gather every slice, then merge the records")
-        return slice_of(hosts, *options["slice"])
     if arguments.get("roles") == ["connectivity"] and set(task_vars["ansible_play_hosts"]) - batch_of(task_vars):
         raise UserError("the role connectivity needs all of its hosts at once: use it in a play without serial")
     return hosts_of_batch(hosts, batch_of(task_vars)) if kind == "role" else hosts
@@ -420,6 +471,16 @@ def _wants_connectivity(kind: str, settings: Settings, rules: Mapping[str, Any])
     if "connectivity" not in rules.get("roles", layers.ROLES):
         raise UserError("the connectivity test would not be evaluated: add connectivity to the layers or tags")
     return True
+
+
+def _refuse_test_of_a_slice(record: Record, task_vars: Mapping[str, Any]) -> None:
+    """Raise UserError for a connectivity test in a sliced job. AWX does not say that a job is one: it only cuts the inventory."""
+    is_tested = record.manifest.get("connectivity") and record.manifest.get("kind") != "role"
+    if not is_tested or not is_in_worker() or task_vars.get("ansible_limit"):
+        return
+    absent = pipeline.absent_agents(record)
+    if absent:
+        raise UserError(f"this job lacks {plain.hosts(absent)}, as a slice does; {slices.NO_CONNECTIVITY}")
 
 
 def _diagnosis_so_far(record: Record) -> dict[str, Any]:
@@ -543,21 +604,6 @@ def try_collector() -> str:
     if decode(process.stdout, nonce, ()).complete:
         return ""
     return one_line(process.stderr.decode("utf-8", "replace")) or f"exit code {process.returncode} and no output"
-
-
-def record_of_servers(path: str) -> Record | None:
-    """The record that midonet_plan names; in a directory of records, the last finished one with an API host.
-
-    Raises UserError when there is no such record.
-    """
-    if not path:
-        return None
-    candidates = records_in(Path(path)) or [Path(path)]
-    for candidate in reversed(candidates):
-        record = common.open_record(candidate)
-        if record.manifest.get("finished") and any("api" in record.host(name).groups for name in record.hosts()):
-            return record
-    raise UserError(f"midonet_plan={path} has no finished record with an API host: gather with --limit api,zookeeper,cassandra first")
 
 
 def _timestamp(utc: datetime) -> str:

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Mapping, Sequence
 from fnmatch import fnmatchcase
 from pathlib import Path
@@ -46,9 +47,14 @@ def layers_of_run(task_vars: Mapping[str, Any], options: Mapping[str, Any]) -> l
 
 # Options that select records and only apply to one run.
 _SINGLE_RUN_OPTIONS = (
-    *(f"midonet_{name}" for name in ("record", "records", "before", "after", "anonymise", "slice", "plan", "minutes", "wait")),
+    *(f"midonet_{name}" for name in ("record", "records", "before", "after", "anonymise", "slice", "handover", "minutes", "wait")),
     public.SECRET,
 )
+
+
+def is_in_worker() -> bool:
+    """Whether ansible-runner runs this job. Under AWX, its files are gone when it ends."""
+    return "AWX_ISOLATED_DATA_DIR" in os.environ
 
 
 def command_line_options(extra_vars: Mapping[str, Any]) -> dict[str, Any]:
@@ -56,7 +62,8 @@ def command_line_options(extra_vars: Mapping[str, Any]) -> dict[str, Any]:
     options = {name: context.CLIARGS.get(name) for name in ANSIBLE_OPTIONS}
     options["inventory"] = _inventory_sources(options["inventory"])
     options |= {name: value for name, value in extra_vars.items() if name in public.OPTIONS and name not in _SINGLE_RUN_OPTIONS}
-    return {name: value for name, value in options.items() if value}
+    short_lived = ("inventory", "private_key_file", *public.OF_FILES) if is_in_worker() else ()
+    return {name: value for name, value in options.items() if value and name not in short_lived}
 
 
 def _inventory_sources(sources: Sequence[str] | None) -> list[str]:

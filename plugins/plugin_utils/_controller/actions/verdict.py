@@ -51,11 +51,23 @@ def _run_verdict(diagnosed: Mapping[str, Any], crashes: list[str], log: Path) ->
     failures = list(dict.fromkeys([*crashes, *diagnosed.get("tool_errors", ())]))
     has_diagnosis = "outcome" in diagnosed
     if has_diagnosis and not failures:
-        return {"failed": diagnosed["exceeded"], "verdict": diagnosed["outcome"], "msg": diagnosed["summary"]}
+        return {
+            "failed": diagnosed["exceeded"],
+            "verdict": diagnosed["outcome"],
+            "summary": diagnosed["summary"],
+            "msg": _in_full(diagnosed),
+        }
     reason = failures[0] if failures else "the diagnosis is missing"
     report = "the report was still written" if has_diagnosis else "there is no report"
     see_log = f"; see {log}" if crashes else ""
     return errors.crash_result(f"{reason}{_and_more(failures)}; {report}{see_log}")
+
+
+def _in_full(diagnosed: Mapping[str, Any]) -> str:
+    """The verdict, and a line for each cause: AWX shows the last task's message as the result of a job."""
+    causes = zip(diagnosed.get("causes", ()), diagnosed.get("remedies", ()), strict=False)
+    lines = [f"{number}. {title}; fix: {remedy}" for number, (title, remedy) in enumerate(causes, 1)]
+    return "\n".join([diagnosed["summary"], *lines])
 
 
 def _role_verdict(arguments: Mapping[str, Any], crashes: list[str], host: str) -> dict[str, Any]:

@@ -29,7 +29,7 @@ from .rules import Rules
 
 # In the error log, each entry begins with this, the time and a one-line summary.
 _ERROR_HEADER = "==== "
-_KINDS_THAT_COLLECT = ("troubleshoot", "smoke", "gather", "watch")
+_KINDS_THAT_COLLECT = ("troubleshoot", "smoke", "gather", "merge", "watch")
 
 
 class _AllResults:
@@ -156,18 +156,16 @@ def _with_run_details(material: Material, record: Record, rules: Rules) -> Mater
     layers = as_list(as_dict(manifest.get("options")).get("layers"))
     threshold: Threshold = manifest["threshold"] if manifest.get("threshold") in THRESHOLDS else "fail"
     login, options = as_given(_command_line(record))
-
-    needed = {check.id: check.role for check in rules.checks if check.needed_for}
-    if left_out:  # agents outside the inventory cannot be told from hosts that --limit left out
-        del needed["meta.inventory.matches"]
+    slices = as_dict(manifest.get("slices"))
 
     return replace(
         material,
-        needed=needed,
+        needed={check.id: check.role for check in rules.checks if check.needed_for},
         required=[name for name in FUNCTIONS if name in as_list(manifest.get("require"))],
         threshold=threshold,
         accept_incomplete=bool(manifest.get("accept_incomplete")),
-        scope=scope(kind, layers, left_out),
+        scope=scope(kind, layers, left_out, is_sliced=bool(slices)),
+        not_handed_over=list(map(as_text, as_list(slices.get("missing")))),
         has_test=bool(manifest.get("connectivity")),
         is_limited=bool(left_out) or kind == "role",
         interrupted=kind in _KINDS_THAT_COLLECT and manifest.get("finished", "") is None,

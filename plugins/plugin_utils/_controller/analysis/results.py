@@ -21,6 +21,7 @@ from ..report.pictures import checks_drawn
 from ..speed.garbage import without_garbage_collection
 from .facts import LoadedFacts
 from .rules import Rules, checks_of_trace, roles_of
+from .second_reading import without_later_changes
 
 _FACTS_OF_EVERY_RULE = frozenset({"broken_nodes", "topology_coverage"})
 _UNDECIDED = frozenset({"unknown", "error"})
@@ -103,9 +104,10 @@ def _evaluate_roles(record: Record, roles: Sequence[str], rules: Rules, every: b
     checks_by_role = {role: rules.checks_of(role) for role in roles}
     try:
         outcomes = _evaluate_in_full(checks, facts, rules) if every else _count_passes(checks, facts, rules, host_roles)
+        outcomes = without_later_changes(record, checks, outcomes)
         results = _file_by_role(outcomes, checks_by_role, rules, host_roles, facts.errors, every)
     except Exception:  # whatever it is, find out which check caused it
-        outcomes = _evaluate_one_by_one(checks, facts, rules)
+        outcomes = without_later_changes(record, checks, _evaluate_one_by_one(checks, facts, rules))
         results = _file_by_role(outcomes, checks_by_role, rules, host_roles, facts.errors, every=True)
     facts.hosts.clear()
     return results

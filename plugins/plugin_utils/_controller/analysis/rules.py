@@ -159,6 +159,11 @@ def _checks_for(record: Record) -> tuple[Sequence[Check], causes.Edges]:
 
 
 def _for_its_kind(checks: Sequence[Check], record: Record) -> Sequence[Check]:
+    slices = as_dict(record.manifest.get("slices"))
+    if slices:  # they may start at any time
+        checks = [check for check in checks if check.id != "meta.evidence.age"]
+    if record.manifest.get("left_out") or slices.get("missing"):  # those hosts cannot be told from agents outside the inventory
+        checks = [check for check in checks if check.id != "meta.inventory.matches"]
     return checks_of_trace(checks) if record.manifest.get("kind") == "trace" else checks
 
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Extract a record from a tar archive.
+"""Pack a record as a tar archive, and extract it.
 
 Archives are untrusted: only a record's own files are extracted, only into the target directory, and only up to a size limit. PRIVATE to
 the collection: may change without notice.
@@ -42,6 +42,15 @@ class _Budget:
         self._left -= abs(size)
         if self._left < 0:
             raise RecordError(self._refusal)
+
+
+def pack(record: Path, archive: Path) -> None:
+    """Write a record's directory as a compressed archive. Raises RecordError."""
+    try:
+        with tarfile.open(archive, "w:gz", compresslevel=3) as stream:
+            stream.add(record, arcname=record.name)
+    except OSError as error:
+        raise RecordError(f"{archive} cannot be written: {error.strerror or error}") from error
 
 
 def unpack(archive: Path, directory: Path) -> None:

@@ -15,7 +15,6 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any, NamedTuple
 
-from ..model import SERVERS
 from .anonymous import Aliases
 from .archive import unpack
 from .names import safe_name
@@ -61,7 +60,9 @@ def opened(paths: Sequence[str | Path]) -> Iterator[dict[str, Record]]:
         yield records
 
 
-def merge(named: Mapping[str, Record], target: Path, rewrite: Rewrite = str, without: Collection[str] = ()) -> tuple[Record, list[str]]:
+def merge(
+    named: Mapping[str, Record], target: Path, rewrite: Rewrite = str, without: Collection[str] = (), keeps_hashes: bool = False
+) -> tuple[Record, list[str]]:
     """Merge the records, keyed by display name, into a new one at `target`. Also returns notes about any conflicts.
 
     If a host is in several records, the most complete answer wins, then the latest. The first record's rules apply. Raises RecordError
@@ -69,6 +70,7 @@ def merge(named: Mapping[str, Record], target: Path, rewrite: Rewrite = str, wit
 
     rewrite  transforms each text, including host names
     without  hosts whose answers are left out
+    keeps_hashes  do not number the secrets yet, because more answers will be added
     """
     records = list(named.values())
     notes = list(_rule_conflicts(named))
@@ -76,11 +78,11 @@ def merge(named: Mapping[str, Record], target: Path, rewrite: Rewrite = str, wit
     notes += [f"{host} {_DUPLICATE_NOTE}" for host in duplicates]
     isolated = _isolated_slices(named, answers)
     if isolated:
-        notes.append(f"hosts of {', '.join(isolated)} did not probe the other slices: use gather with midonet_slice or midonet_plan")
+        notes.append(f"hosts of {', '.join(isolated)} did not probe the other slices: run split first, and gather with midonet_handover")
 
     merged = Record.create(target, _rewrite_json(_merged_manifest(records, answers), rewrite))
     try:
-        numbers = Numbers()
+        numbers = None if keeps_hashes else Numbers()
         for host in sorted(answers):
             if host not in without:
                 _copy_answer(answers[host], merged, numbers, rewrite)
@@ -125,14 +127,14 @@ def _rule_conflicts(named: Mapping[str, Record]) -> Iterator[str]:
 
 
 def _best_answers(records: Iterable[Record]) -> tuple[dict[str, _Answer], list[str]]:
-    """The answer to keep for each host, and the hosts with several answers. Servers are not listed, because every slice has them."""
+    """The answer to keep for each host, and the hosts with several answers."""
     answers: dict[str, _Answer] = {}
     duplicates = []
     for record in sorted(records, key=_start_time):
         for host in record.hosts():
             answer = _Answer(record, record.host(host))
             earlier = answers.get(host)
-            if earlier and SERVERS.isdisjoint(answer.entry.groups):
+            if earlier:
                 duplicates.append(host)
             if earlier is None or answer.rank <= earlier.rank:
                 answers[host] = answer
@@ -158,6 +160,8 @@ def _start_time(record: Record) -> str:
 def _merged_manifest(records: Sequence[Record], answers: Mapping[str, _Answer]) -> dict[str, Any]:
     first = records[0].manifest
     manifest = {key: first[key] for key in ("tool", "options", "given", *_RULES) if key in first}
+    if len(records) == 1:  # such as the archive of a sliced run, which must keep its diagnosis
+        manifest |= {key: first[key] for key in ("left_out", "slices", "second_reading") if key in first}
     manifest["started"] = min(filter(None, map(_start_time, records)), default=None)
 
     # If any slice was interrupted, so is the merged run.
@@ -176,7 +180,7 @@ def _rewrite_json(data: Mapping[str, Any], rewrite: Rewrite) -> dict[str, Any]:
     return rewritten
 
 
-def _copy_answer(answer: _Answer, merged: Record, numbers: Numbers, rewrite: Rewrite) -> None:
+def _copy_answer(answer: _Answer, merged: Record, numbers: Numbers | None, rewrite: Rewrite) -> None:
     record, entry = answer
     target_directory = safe_name(rewrite(entry.name))
     for file in filter(is_answer_file, record.files.names("hosts", entry.directory)):
@@ -186,7 +190,9 @@ def _copy_answer(answer: _Answer, merged: Record, numbers: Numbers, rewrite: Rew
         except OSError:
             continue  # a link or directory, which the record's reader reports
         text = data.decode("utf-8", "surrogateescape")
-        text = rewrite(numbers.renumber(text, str(record.path)))
+        if numbers:
+            text = numbers.renumber(text, str(record.path))
+        text = rewrite(text)
         try:
             merged.files.write("hosts", target_directory, file, data=text.encode("utf-8", "surrogateescape"))
         except OSError as error:

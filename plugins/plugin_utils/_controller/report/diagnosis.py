@@ -541,6 +541,8 @@ def _worst_status(index: _FindingIndex, unconfirmed: Iterable[Finding]) -> Statu
 def _gaps(index: _FindingIndex, material: Material, functions: Sequence[FunctionStatus], silent: set[str]) -> list[NotChecked]:
     """The reasons why the run is incomplete."""
     gaps = verdict.gaps(index.of("unknown"), material.needed, silent, material.uids)
+    if material.not_handed_over:
+        gaps.insert(0, verdict.missing_slices(material.not_handed_over))
     if material.interrupted:
         gaps.insert(0, verdict.interrupted())
     for finding in _in_order(material.unconfirmed):

@@ -137,6 +137,8 @@ class Functions:
             return _unknown_from(verdict.gaps(unchecked, needed, silent, material.uids)[0])
         if material.providers[function] is None:
             return None
+        if material.not_handed_over:
+            return _unknown_from(verdict.missing_slices(material.not_handed_over))
         if material.interrupted:
             return _unknown_from(verdict.interrupted())
         if function == "tunnels" and material.has_test and not material.tested_pairs:

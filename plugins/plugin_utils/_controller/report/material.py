@@ -53,6 +53,7 @@ class Material:
     passed_on    for each check that can show a function working, the hosts on which it passed; "" is the fleet
     has_test     a connectivity test was asked for
     is_limited   the operator chose a part of the inventory
+    not_handed_over  the hosts of missing slices
     interrupted  the run was stopped before everything was collected
     login        Ansible's connection options: inventory, user, privileges
     options      playbook options to repeat in a recheck
@@ -84,6 +85,7 @@ class Material:
     has_test: bool = False
     is_limited: bool = False
     interrupted: bool = False
+    not_handed_over: Sequence[str] = ()
     login: str = "-i INVENTORY"
     options: str = ""
     record: str = ""

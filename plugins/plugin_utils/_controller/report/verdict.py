@@ -101,6 +101,11 @@ def interrupted() -> NotChecked:
     return {"text": t("gap.interrupted"), "hosts": [], "fix": t("gap.interrupted_fix")}
 
 
+def missing_slices(names: Collection[str]) -> NotChecked:
+    """The gap for hosts of the plan that are in no slice."""
+    return {"text": t("gap.no_slice", hosts=hosts(names)), "hosts": sorted(names, key=natural), "fix": t("gap.no_slice_fix")}
+
+
 def unknown_functions(functions: Iterable[FunctionStatus]) -> list[NotChecked]:
     unknown = (function for function in functions if function["state"] == "unknown")
     return [{"text": function["detail"], "hosts": function["hosts"], "fix": function["fix"]} for function in unknown]
@@ -117,11 +122,13 @@ def described(function: FunctionStatus) -> str:
     return f"{t('function.' + function['name'])}: {t('function_state.' + function['state'])} ({function['detail']})"
 
 
-def scope(kind: str, layers: Sequence[str], hosts_left_out: int) -> str:
+def scope(kind: str, layers: Sequence[str], hosts_left_out: int, is_sliced: bool = False) -> str:
     """Describe what the run skipped on purpose; empty for a full run."""
     parts = []
     if kind == "smoke":
         parts.append(t("gap.smoke"))
+    if is_sliced:
+        parts.append(t("gap.sliced"))
     if layers:
         parts.append(t("gap.layers", layers=", ".join(layers)))
     if hosts_left_out:

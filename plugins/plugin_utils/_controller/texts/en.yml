@@ -44,6 +44,7 @@ nouns:
   warning: ["# warning", "# warnings"]
 
 word:
+  stored: stored
   test: test
   wait: wait
   watch: watch
@@ -108,6 +109,7 @@ progress:
   error: "{n:check} crashed"
   pass: "{n} passed"
   nothing: nothing to check
+  confirming: the plan is older than the slices, so the topology is read again, with {hosts}
   inventory: reading the variables of {n:host}
   analysing: analysing {n:host}
   looking_up: looking up {names}
@@ -315,6 +317,10 @@ gap:
   no_pair: the connectivity test sent no packet through a tunnel
   no_pair_fix: run it on at least two working agents of one tunnel zone
   required: "required, but not seen working: {function}"
+  no_slice: no slice was handed over for {hosts}
+  no_slice_fix: gather the missing slices, then merge again
+  later_reading: "not compared: the topology or the servers changed after {host} was asked"
+  sliced: "in slices: tunnel counters from different moments were not compared"
   smoke: one round of checks
   layers: only {layers}
   limit: "{n:host} left out by --limit"

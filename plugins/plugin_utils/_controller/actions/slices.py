@@ -1,0 +1,134 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A run in three kinds of job, which share no disk (docs/slices.md).
+
+    split   asks the servers and reads the topology. Its record is the plan, and lists the other hosts
+    gather  asks some of those
+    merge   diagnoses what has been handed over
+
+Functions raise UserError.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import re
+import secrets
+from collections.abc import Callable, Mapping
+from contextlib import ExitStack
+from pathlib import Path
+from typing import Any
+
+from ..model import SERVERS
+from ..record import archive, merge
+from ..record.record import Record, RecordError
+from ..record.untrusted import as_dict
+from . import common
+from .errors import UserError, one_line
+from .handover import inbox, outbox
+
+Hosts = dict[str, dict[str, Any]]  # manifest entries, by name
+
+_PLAN = "plan.tar.gz"
+# By playbook, the files that it fetches.
+NEEDED_FILES = {"gather": re.compile(re.escape(_PLAN)), "merge": re.compile(r"(plan|slice-[0-9a-f]+)\.tar\.gz")}
+
+NO_CONNECTIVITY = (
+    "the connectivity test needs all hosts in one job: run midonet.diagnostics.connectivity with job slicing 1, "
+    "and a limit if you want only some hosts"
+)
+
+
+def validate_options(kind: str, options: Mapping[str, Any], extra_vars: Mapping[str, Any]) -> None:
+    """Refuse the options of slices where they would be ignored, or are not enough."""
+    if options["connectivity"] and (options["handover"] or options["slice"]):
+        raise UserError(NO_CONNECTIVITY)
+    if options["slice"] and kind != "gather":
+        raise UserError("midonet_slice only works with midonet.diagnostics.gather: run split, gather every slice, then merge")
+    if options["handover"] and kind not in ("split", "gather", "merge"):
+        raise UserError("midonet_handover only works with split, gather and merge")
+    is_sliced = kind == "split" or options["slice"] or options["handover"]
+    if is_sliced and not extra_vars.get("midonet_handover"):
+        raise UserError("slices need a place for their records: use -e midonet_handover=HOST:/DIRECTORY in split, gather and merge")
+
+
+def split(fleet: Hosts) -> tuple[Hosts, dict[str, Any]]:
+    """The servers, and the "plan" of their manifest."""
+    others = slice_of(fleet, 1, 1)
+    servers = {name: entry for name, entry in fleet.items() if name not in others}
+    if not servers:
+        raise UserError("split found no ZooKeeper, Cassandra or API host: run it on the whole inventory, with job slicing 1")
+    return servers, {"id": secrets.token_hex(8), "hosts": list(others)}
+
+
+def slice_of(hosts: Hosts, number: int, count: int) -> Hosts:
+    """Of the hosts that are no servers, every `count`th from the `number`th on."""
+    others = [name for name, entry in hosts.items() if SERVERS.isdisjoint(entry["groups"])]
+    return {name: hosts[name] for name in others[number - 1 :: count]}
+
+
+def fetched_plan() -> Record:
+    """The record that split has handed over."""
+    if not (inbox() / _PLAN).exists():
+        raise UserError(f"midonet_handover has no {_PLAN}: run midonet.diagnostics.split first")
+    directory = inbox() / "plan"
+    try:
+        if not directory.exists():
+            directory.mkdir()
+            archive.unpack(inbox() / _PLAN, directory)
+        plan = Record.open(directory)
+    except RecordError as error:
+        raise UserError(f"{_without_inbox(error)}; run midonet.diagnostics.split again") from error
+    if not isinstance(plan_of(plan).get("hosts"), list):
+        raise UserError(f"{_PLAN} is no plan: run midonet.diagnostics.split again")
+    return plan
+
+
+def plan_of(record: Record) -> dict[str, Any]:
+    """{"id"} for a slice, {"id", "hosts"} for the plan itself, and {} for any other record."""
+    return as_dict(record.manifest.get("plan"))
+
+
+def is_slice(record: Record) -> bool:
+    return plan_of(record).keys() == {"id"}
+
+
+def merge_fetched(target: Path, note: Callable[[str], None]) -> tuple[Record, list[str]]:
+    """Merge the plan with its slices, as merge.merge(). The manifest's "slices" lists the hosts that are "missing"."""
+    plan = fetched_plan()
+    records = {_PLAN: plan}
+    with ExitStack() as stack:
+        for file in sorted(inbox().glob("slice-*")):
+            try:
+                (record,) = stack.enter_context(merge.opened([file])).values()
+            except RecordError as error:
+                note(f"not used: {_without_inbox(error)}")
+                continue
+            if plan_of(record).get("id") == plan_of(plan).get("id"):
+                records[file.name] = record
+            else:
+                note(f"not used: {file.name} belongs to another plan")
+        merged, notes = common.as_user_error(lambda: merge.merge(records, target, keeps_hashes=True))
+    missing = set(map(str, plan_of(plan)["hosts"])).difference(merged.hosts())
+    merged.update_manifest({"kind": "merge", "left_out": plan.manifest.get("left_out", 0), "slices": {"missing": sorted(missing)}})
+    return merged, notes
+
+
+def files_to_store(record: Record) -> list[Path]:
+    """The record as an archive, and its report if it has one."""
+    packed = outbox() / _archive_name(record)
+    common.as_user_error(lambda: archive.pack(record.path, packed))
+    return [file for file in (packed, record.path / "report.html") if file.exists()]
+
+
+def _archive_name(record: Record) -> str:
+    """AWX does not tell a slice its number. It is named after its hosts, so that running it again replaces it."""
+    if is_slice(record):
+        digest = hashlib.sha256(json.dumps(record.hosts()).encode()).hexdigest()
+        return f"slice-{digest[:12]}.tar.gz"
+    return _PLAN if plan_of(record) else "record.tar.gz"
+
+
+def _without_inbox(error: RecordError) -> str:
+    return one_line(str(error).replace(f"{inbox()}/", ""))

@@ -1,0 +1,48 @@
+"""What slices find against an older topology must be confirmed, and a newer one must not blame hosts that were asked before it."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import second_reading
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.rules import collection_checks
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Evidence, Finding, Subject
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+
+TOPOLOGY = (Evidence("zk", "topology.nsdb"),)
+
+
+def port(host, status="fail"):
+    return Finding("overlay.datapath.bound_ports", Subject("port", host, "tap1"), status, "overlay", "", evidence=TOPOLOGY)
+
+
+def tunnel(host, peer):
+    return Finding("overlay.tunnel.delivery", Subject("pair", host, peer=peer), "fail", "overlay", "", evidence=TOPOLOGY)
+
+
+@pytest.fixture
+def record(tmp_path):
+    computes = {name: {"groups": ["compute"]} for name in ("c1", "c2", "c3")}
+    return Record.create(tmp_path / "record", {"hosts": {"zk": {"groups": ["zookeeper"]}, **computes}})
+
+
+@pytest.mark.parametrize(
+    ("findings", "hosts"),
+    [
+        ([port("zk"), port("c1", "info")], None),
+        ([port("c1")], ["c1", "zk"]),
+        ([tunnel("c2", "c1")], ["zk"]),
+        ([port("c1"), tunnel("c2", "c1")], ["c1", "c2", "zk"]),
+    ],
+)
+def test_who_is_asked_again(record, findings, hosts):
+    reading = second_reading.plan(record, collection_checks(), findings)
+    assert (reading and reading["hosts"]) == hosts
+
+
+@pytest.mark.parametrize(("before", "after"), [("pass", "info"), ("unknown", "unknown")])
+def test_a_later_change_is_not_compared(record, before, after):
+    confirmed = [port("c1"), tunnel("c2", "c3")]
+    record.update_manifest({"second_reading": second_reading.plan(record, collection_checks(), [*confirmed, port("c2", before)])})
+    *kept, later = second_reading.without_later_changes(record, collection_checks(), [*confirmed, port("c2")])
+    assert kept == confirmed
+    assert later.status == after and later.message.startswith("not compared")
