@@ -91,7 +91,7 @@ checks:
     breaks: [tunnels, connections, outside, dhcp, metadata, changes]
     subjects: fleet.agent_starts
     subject: {kind: host}
-    none_reason: the inventory has no agent host
+    none_reason: the run has no agent host
     skip_when: not running
     skip_reason: no agent is running
     fails_when: stage == 'connecting'
@@ -229,7 +229,7 @@ checks:
     needed_for: [tunnels, connections, outside, dhcp, metadata]
     subjects: fleet.packet_processing
     subject: {kind: host}
-    none_reason: the inventory has no agent host
+    none_reason: the run has no agent host
     skip_when: activity == 'not_shown'
     skip_reason: the agent's traffic shows neither that it works nor that it does not
     fails_when: activity in ['stalled', 'abandoning', 'frozen']
@@ -314,7 +314,7 @@ checks:
     asserts: The agent's host ID is unique.
     subjects: fleet.agents
     subject: {kind: host, key: host_id}
-    none_reason: the inventory has no agent host
+    none_reason: the run has no agent host
     fails_when: len(twins) > 0
     message: "{host} shares host ID {host_id} with {twins}: probably a cloned image"
     remedy: >-
@@ -351,7 +351,7 @@ checks:
     asserts: The agent uses the same ZooKeeper servers as the others.
     subjects: fleet.agents
     subject: {kind: host, key: host_id}
-    none_reason: the inventory has no agent host
+    none_reason: the run has no agent host
     fails_when: >-
       (known(semicolons) and semicolons) or not same_zookeeper_servers or not (not known(same_root_key) or same_root_key)
       or (known(foreign_servers) and len(foreign_servers) > 0)
@@ -438,7 +438,7 @@ checks:
     asserts: All agents run the same version, and none is newer than the API servers.
     subjects: fleet.agent_versions
     subject: {kind: host}
-    none_reason: the inventory has no agent host
+    none_reason: the run has no agent host
     skip_when: not installed
     skip_reason: the agent package is not installed
     fails_when: not same_release and not upgrading
@@ -472,7 +472,7 @@ checks:
     guide: [G19]
     subjects: fleet.bound_ports
     subject: {kind: port, name: interface, key: key}
-    none_reason: no virtual port is bound to a host in the inventory
+    none_reason: no virtual port is bound to a host of the run
     fails_when: len(also_on) > 0 or (len(more_ports) > 0 and not is_shared_device)
     warns_when: len(also_on_dead) > 0
     info_when: len(more_ports) > 0
@@ -517,7 +517,7 @@ checks:
     guide: [G19]
     subjects: fleet.bound_ports
     subject: {kind: port, name: interface, key: key}
-    none_reason: no virtual port is bound to a host in the inventory
+    none_reason: no virtual port is bound to a host of the run
     # Up to 2015.06 a binding is stored at the port, which others send by, and at the host, whose agent plugs by it.
     fails_when: not told_to_host
     warns_when: len(stale_on) > 0
@@ -548,7 +548,7 @@ checks:
     guide: [G19, G41]
     subjects: fleet.bound_ports
     subject: {kind: port, name: interface, key: key}
-    none_reason: no virtual port is bound to a host in the inventory
+    none_reason: no virtual port is bound to a host of the run
     # vm.tap and underlay.link judge an interface that is missing or down.
     skip_when: not active_told or not interface_up
     skip_reason: the interface is not up, or this API version does not report whether ports are active
@@ -570,7 +570,7 @@ checks:
     breaks: [metadata]
     subjects: fleet.metadata_proxies
     subject: {kind: host}
-    none_reason: the inventory has no compute host
+    none_reason: the run has no compute host
     skip_when: enabled_hosts == 0
     skip_reason: no compute host is known to serve metadata
     fails_when: not enabled and enabled_hosts > disabled_hosts
@@ -587,7 +587,7 @@ checks:
     needed_for: [metadata]
     subjects: fleet.metadata_proxies
     subject: {kind: host}
-    none_reason: the inventory has no compute host
+    none_reason: the run has no compute host
     skip_when: not enabled or not agent_running
     skip_reason: the agent does not serve metadata, or is not running
     # udev may also have been faster than the agent, and old neighbour entries may be gone. So only requests that arrive now prove it.
@@ -628,7 +628,7 @@ checks:
     needed_for: [metadata]
     subjects: fleet.metadata_proxies
     subject: {kind: connection, name: nova_server}
-    none_reason: the inventory has no compute host
+    none_reason: the run has no compute host
     skip_when: not enabled or (enabled and not known(nova_result))
     skip_reason: the agent does not serve metadata, or no connection to Nova was tried
     fails_when: nova_result != 'open' and not nova_probe_lost
@@ -658,7 +658,7 @@ checks:
     guide: [G28, G30]
     subjects: fleet.log_levels
     subject: {kind: program, name: program}
-    none_reason: the inventory has no agent or API host
+    none_reason: the run has no agent or API host
     skip_when: not told
     skip_reason: neither mn-conf nor logback.xml sets a level
     warns_when: level in ['DEBUG', 'TRACE', 'ALL']
@@ -752,7 +752,7 @@ checks:
       changes: {signature: [zookeeper_refuses]}
     subjects: fleet.log_messages
     subject: {kind: program, name: name}
-    none_reason: the inventory has no agent host
+    none_reason: the run has no agent host
     where: service == 'agent'
     fails_when: weight == 'lost'
     warns_when: weight == 'unexplained'

@@ -114,7 +114,7 @@ checks:
     breaks: [changes]
     subjects: fleet.api_servers
     subject: {kind: server}
-    none_reason: the inventory has no API host
+    none_reason: the run has no API host
     skip_when: agents < 2
     skip_reason: fewer than two agents are running
     fails_when: known_agents == 0
@@ -215,7 +215,7 @@ checks:
     breaks: {changes: {signature: [zookeeper_refuses, topology_lock_timeout, neutron_sync_failed]}}
     subjects: fleet.log_messages
     subject: {kind: server, name: name}
-    none_reason: the inventory has no API host
+    none_reason: the run has no API host
     where: service == 'api'
     skip_when: not kept
     skip_reason: there is no log in the default location

@@ -13,7 +13,7 @@ checks:
     redundant: true
     subjects: fleet.uplink_ports
     subject: {kind: port, name: interface, key: key}
-    none_reason: the inventory has no gateway whose uplinks are ports of a virtual router
+    none_reason: the run has no gateway whose uplinks are ports of a virtual router
     skip_when: bound and not plugged and not alive
     skip_reason: its agent is not alive in NSDB
     fails_when: (not bound and len(free_ports) > 0) or (bound and not plugged)
@@ -179,7 +179,7 @@ checks:
     guide: [G31, G53]
     subjects: fleet.gateways
     subject: {kind: host}
-    none_reason: the inventory has no gateway
+    none_reason: the run has no gateway
     skip_when: not numbers_told
     skip_reason: this MidoNet version does not list which routers use BGP
     fails_when: namespaces < bgp_uplinks

@@ -130,7 +130,7 @@ checks:
     breaks: []    # connections only need Cassandra to survive a migration or a restart
     subjects: fleet.ring
     subject: {kind: server, name: address, key: key}
-    none_reason: the inventory has no Cassandra server
+    none_reason: the run has no Cassandra server
     # A node that is joining is not yet known to all.
     fails_when: >-
       rejects_tables or (missing_views > 0 and normal)
@@ -182,7 +182,7 @@ checks:
     guide: [G54]
     subjects: fleet.log_messages
     subject: {kind: server, name: name}
-    none_reason: the inventory has no Cassandra server
+    none_reason: the run has no Cassandra server
     where: service == 'cassandra'
     skip_when: not kept
     skip_reason: there is no log in the default location
@@ -211,7 +211,7 @@ checks:
     asserts: The node has the same cluster name as the others and listens on a reachable address.
     subjects: fleet.cassandra_configs
     subject: {kind: server}
-    none_reason: the inventory has no Cassandra server
+    none_reason: the run has no Cassandra server
     fails_when: not same_cluster or not listens_on_own or only_for_itself
     # Seeds may be called by addresses that the inventory does not know.
     warns_when: seeds_known < 1
@@ -222,7 +222,7 @@ checks:
         - when: not listens_on_own
           text: cassandra.yaml on {host} has listen_address {listen_address}, which the host does not have
         - cassandra.yaml on {host} has listen_address {listen_address} and rpc_address {rpc_address}, so other hosts cannot reach it
-      warn: none of the seeds on {host} ({seeds}) is a Cassandra server in the inventory
+      warn: none of the seeds on {host} ({seeds}) is a Cassandra server of the run
     remedy:
       fail:
         - when: not same_cluster

@@ -34,7 +34,7 @@ checks:
     needed_for: [tunnels]
     subjects: fleet.agents
     subject: {kind: host, key: host_id}
-    none_reason: the inventory has no agent host
+    none_reason: the run has no agent host
     fails_when: zone_count < 1
     warns_when: len(zone_types) > 1
     message:
@@ -69,7 +69,7 @@ checks:
     breaks: [tunnels]
     subjects: fleet.zone_company
     subject: {kind: host}
-    none_reason: the inventory has no agent host
+    none_reason: the run has no agent host
     skip_when: zone_count < 1
     skip_reason: the host is not in a tunnel zone
     fails_when: apart_count > 0
@@ -165,7 +165,7 @@ checks:
     breaks: [tunnels]
     subjects: fleet.announced_mtus
     subject: {kind: link, name: link}
-    none_reason: the inventory has no compute host
+    none_reason: the run has no compute host
     fails_when: told > room
     message: DHCP gives VMs an MTU of {told}; tunnels over {link}, with MTU {mtu}, only have room for {room}
     remedy: >-
@@ -183,7 +183,7 @@ checks:
     breaks: [tunnels, connections, outside, dhcp, metadata, changes]
     subjects: fleet.agents
     subject: {kind: host, key: host_id}
-    none_reason: the inventory has no agent host
+    none_reason: the run has no agent host
     fails_when: not alive
     message:
       - when: not registered
@@ -262,7 +262,7 @@ checks:
     needed_for: [tunnels]
     subjects: fleet.tunnel_ports
     subject: {kind: port, name: name}
-    none_reason: the inventory has no agent host
+    none_reason: the run has no agent host
     fails_when: not present
     message: "the datapath of {host} has no port {name}, which carries {zone_type} tunnels"
     remedy:
@@ -353,7 +353,7 @@ checks:
     guide: [G17]
     subjects: fleet.agent_settings
     subject: {kind: host}
-    none_reason: the inventory has no agent host
+    none_reason: the run has no agent host
     fails_when: flows >= max_flow_count
     warns_when: flows >= limit('overlay_datapath_flows_warn_ratio') * max_flow_count
     message: "{flows} flows are installed; the limit is {max_flow_count}"
@@ -374,7 +374,7 @@ checks:
     effect: true
     subjects: fleet.log_messages
     subject: {kind: program, name: name}
-    none_reason: the inventory has no agent host
+    none_reason: the run has no agent host
     where: service == 'datapath'
     fails_when: weight == 'lost'
     warns_when: weight == 'unexplained'
@@ -398,7 +398,7 @@ checks:
     guide: [G17, G19]
     subjects: fleet.bindings
     subject: {kind: port, name: interface, key: key}
-    none_reason: no virtual port is bound to a host in the inventory
+    none_reason: no virtual port is bound to a host of the run
     skip_when: not link_exists or not admin_up or guest_explains or (purpose == 'uplink' and not carrier)
     skip_reason: the interface is missing, down or unused
     fails_when: not in_datapath
@@ -432,7 +432,7 @@ checks:
     breaks: [tunnels]
     subjects: fleet.agent_settings
     subject: {kind: host}
-    none_reason: the inventory has no agent host
+    none_reason: the run has no agent host
     fails_when: overlay_udp_port != common_overlay_udp_port or (known(vtep_udp_port) and overlay_udp_port == vtep_udp_port)
     message:
       - when: overlay_udp_port == vtep_udp_port
@@ -474,7 +474,7 @@ checks:
     guide: [G16]
     subjects: fleet.tunnel_ports
     subject: {kind: port, name: name}
-    none_reason: the inventory has no agent host
+    none_reason: the run has no agent host
     skip_when: not present or (present and not known(delta))
     skip_reason: needs the port and a second sample of its counters
     fails_when: delta.rx_errors + delta.tx_errors > 0
@@ -497,7 +497,7 @@ checks:
     guide: [G16]
     subjects: fleet.tunnel_ports
     subject: {kind: port, name: name}
-    none_reason: the inventory has no agent host
+    none_reason: the run has no agent host
     skip_when: not present or (present and not known(delta))
     skip_reason: needs the port and a second sample of its counters
     fails_when: >-
@@ -529,7 +529,7 @@ checks:
     guide: [G16]
     subjects: fleet.tunnel_ports
     subject: {kind: port, name: name}
-    none_reason: the inventory has no agent host
+    none_reason: the run has no agent host
     # What gateways send may come back by another one.
     skip_when: >-
       not has_machines or not present or (present and not known(delta))

@@ -81,7 +81,7 @@ checks:
     needed_for: [tunnels, connections]
     subjects: fleet.expected_agents
     subject: {kind: host, key: group}
-    none_reason: the inventory has no compute or gateway hosts
+    none_reason: the run has no compute or gateway hosts
     fails_when: stranded_taps > 0
     unknown_when: not found and others > 0
     info_when: not found and others == 0

@@ -123,7 +123,7 @@ checks:
     breaks: [connections]
     subjects: fleet.vm_ports
     subject: {kind: port, name: interface, key: key}
-    none_reason: no bridge port is bound to a host in the inventory
+    none_reason: no bridge port is bound to a host of the run
     # A port that is down in Neutron too is its tenant's choice.
     fails_when: not admin_up and attached and not disabled_in_neutron
     warns_when: not admin_up and attached

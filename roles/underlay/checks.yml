@@ -390,7 +390,7 @@ checks:
     asserts: LRO is off on uplinks (it breaks forwarded traffic).
     subjects: fleet.uplinks
     subject: {kind: link, name: name}
-    none_reason: the inventory has no gateway with an uplink
+    none_reason: the run has no gateway with an uplink
     warns_when: len(merging_links) > 0
     message: "large receive offload is enabled on {merging_links}: merged packets are too large for tunnels and VMs"
     remedy:
@@ -488,7 +488,7 @@ checks:
     breaks: [outside]
     subjects: fleet.uplinks
     subject: {kind: link, name: name}
-    none_reason: the inventory has no gateway with an uplink
+    none_reason: the run has no gateway with an uplink
     # Nobody between machine and uplink tells the sender that its packet is too long: the datapath throws it away.
     fails_when: mtu < limit('underlay_vm_mtu') or (mtu < common_mtu and mtu < limit('underlay_outside_mtu'))
     message:
@@ -1345,7 +1345,7 @@ checks:
     breaks: [tunnels]
     subjects: fleet.agent_settings
     subject: {kind: host}
-    none_reason: the inventory has no agent host
+    none_reason: the run has no agent host
     fails_when: len(taken_udp_ports) > 0
     message: UDP port {taken_udp_ports} is in use, so the kernel cannot open it for tunnels
     remedy: Stop that program on {host} or move it to another port, then restart the agent, which interrupts VM traffic.
@@ -1365,7 +1365,7 @@ checks:
     guide: [G10]
     subjects: fleet.bindings
     subject: {kind: port, name: interface, key: key}
-    none_reason: no virtual port is bound to a host in the inventory
+    none_reason: no virtual port is bound to a host of the run
     skip_when: not link_exists
     skip_reason: the interface does not exist
     fails_when: taken_by != ''

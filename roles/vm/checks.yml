@@ -37,7 +37,7 @@ checks:
     guide: [G47]
     subjects: fleet.bindings
     subject: {kind: port, name: interface, key: key}
-    none_reason: no virtual port is bound to a host in the inventory
+    none_reason: no virtual port is bound to a host of the run
     skip_when: guest_explains
     skip_reason: its guest is not running here, or has lost the tap
     fails_when: not link_exists

@@ -122,7 +122,7 @@ checks:
     redundant: true
     subjects: fleet.ensemble_states
     subject: {kind: server}
-    none_reason: the inventory has no ZooKeeper server
+    none_reason: the run has no ZooKeeper server
     fails_when: not serving or (mode == 'standalone' and fleet.ensemble.voters > 1) or read_only
     log: zookeeper
     message:
@@ -339,7 +339,7 @@ checks:
     asserts: The server list and myid are consistent across the ensemble.
     subjects: fleet.ensemble_servers
     subject: {kind: server}
-    none_reason: the inventory has no ZooKeeper server
+    none_reason: the run has no ZooKeeper server
     fails_when: not same_list or not my_id_listed or my_id_taken or loopback != ''
     warns_when: voters == 2 or voters == 4 or voters == 6
     message:
@@ -425,7 +425,7 @@ checks:
     guide: [G44]
     subjects: fleet.ensemble
     subject: {kind: ensemble}
-    none_reason: the inventory has no ZooKeeper server
+    none_reason: the run has no ZooKeeper server
     skip_when: voters < 2 or leader_count == 0
     skip_reason: there is no leader, or the server runs standalone
     warns_when: followers_synced < voters - 1
@@ -447,7 +447,7 @@ checks:
     breaks: [changes]
     subjects: fleet.zookeeper_replicas
     subject: {kind: server}
-    none_reason: the inventory has no ZooKeeper server
+    none_reason: the run has no ZooKeeper server
     skip_when: not comparable and not (sampled_twice and progress == 'ahead')
     skip_reason: no other server was at the same transaction in both samples
     fails_when: differs_in in ['nodes', 'ephemeral nodes'] or progress == 'ahead'
@@ -480,7 +480,7 @@ checks:
     breaks: [changes]
     subjects: fleet.zookeeper_replicas
     subject: {kind: server}
-    none_reason: the inventory has no ZooKeeper server
+    none_reason: the run has no ZooKeeper server
     skip_when: not sampled_twice
     skip_reason: needs two samples of the server and of its leader
     fails_when: progress == 'stuck' or (progress == 'commits_nothing' and waiting >= limit('zookeeper_outstanding_warn'))
@@ -548,7 +548,7 @@ checks:
     guide: [G44]
     subjects: fleet.zookeeper_members
     subject: {kind: host}
-    none_reason: the inventory has no agent host, or no ZooKeeper server
+    none_reason: the run has no agent host, or no ZooKeeper server
     skip_when: not running or (known(uptime_s) and uptime_s < limit('zookeeper_client_grace_s')) or not fleet.ensemble.has_quorum
     skip_reason: no agent is running, or it has only just started, or the ensemble is not serving
     warns_when: not is_client
@@ -594,7 +594,7 @@ checks:
     guide: [G44]
     subjects: fleet.zookeeper_loads
     subject: {kind: server, peer: peer, key: client}
-    none_reason: the inventory has no ZooKeeper server
+    none_reason: the run has no ZooKeeper server
     skip_when: not serving
     skip_reason: the server is not serving
     # Whoever is refused has all its connections; where the server does not tell them, its log does.
@@ -679,7 +679,7 @@ checks:
     guide: [G54]
     subjects: fleet.log_messages
     subject: {kind: server, name: name}
-    none_reason: the inventory has no ZooKeeper server
+    none_reason: the run has no ZooKeeper server
     where: service == 'zookeeper'
     skip_when: not kept
     skip_reason: there is no log in the default location

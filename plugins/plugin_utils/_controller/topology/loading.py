@@ -101,7 +101,7 @@ def _why_incomplete(topology: Topology) -> str:
     """Empty if the host whose reading is used has read everything that it was asked for."""
     origin = topology.origin
     if not origin.readers:
-        return "the inventory has no API host"
+        return "the run has no API host"
     if origin.host and origin.readers[origin.host]["state"] == "known":
         return ""
     if origin.host:

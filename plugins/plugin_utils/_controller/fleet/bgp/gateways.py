@@ -53,7 +53,7 @@ def build_gateways(fleet: Fleet, router_bindings: list[Binding]) -> Built[list[G
 
 @fleet_fact("bgp")
 def build_bgp(fleet: Fleet, gateways: list[Gateway]) -> Built[BgpSummary | None]:
-    """BGP of all gateways; null when the inventory has none."""
+    """BGP of all gateways; null when the run has none."""
     # Gateways without an agent are summarised only in a fleet that has no others.
     summarised = gateways or [_gateway(fleet, host, uplinks=0) for host in bgp_hosts(fleet)]
     if not summarised:

@@ -161,7 +161,7 @@ def _tap_bound_elsewhere(fleet: Fleet, host: Host, link: Link, port_id: str, hos
     if bound_host is None:
         tap["bound_host"] = host_id
         tap["works_there"] = None
-        tap["reason"] = f"the port is bound to {host_id}, which is not in the inventory"
+        tap["reason"] = f"the port is bound to {host_id}, which was not asked"
         return tap
     tap["bound_host"] = bound_host.name
     tap["works_there"] = _has_vm_attached(bound_host, link["name"])

@@ -58,7 +58,7 @@ class Voter(HostEntry):
     results: Annotated[list[str], "Their results: refused, timeout or unreachable."]
 
 
-NO_SERVER = "the inventory has no ZooKeeper server"
+NO_SERVER = "the run has no ZooKeeper server"
 _STATUS_COMMAND_IDS = ("zookeeper.srvr", "zookeeper.mntr")
 _PEERS_COMMAND_ID = "zookeeper.peers"
 _NOT_ATTEMPTED = ("no_tool", "unresolved", None)  # results that say nothing about the other server
@@ -73,7 +73,7 @@ def build_ensemble_states(fleet: Fleet) -> Built[list[EnsembleState]]:
 
 @fleet_fact("ensemble")
 def build_ensemble(fleet: Fleet, ensemble_states: list[EnsembleState]) -> Built[Ensemble | None]:
-    """The ZooKeeper ensemble; null when the inventory has no server."""
+    """The ZooKeeper ensemble; null when the run has no server."""
     servers = zookeeper_hosts(fleet)
     if not servers:
         return None, about("not_applicable", NO_SERVER)

@@ -52,7 +52,7 @@ _MAX_CITED_AGENTS = 50
 
 @fleet_fact("zookeeper_sessions")
 def build_zookeeper_sessions(fleet: Fleet) -> Built[ZookeeperSessions | None]:
-    """How many agents that reach ZooKeeper have a session; null when the inventory has no server."""
+    """How many agents that reach ZooKeeper have a session; null when the run has no server."""
     servers = zookeeper_hosts(fleet)
     if not servers:
         return None, about("not_applicable", NO_SERVER)
@@ -214,7 +214,7 @@ def _why_connection_may_be_unseen(host: Host, connections: _Connections) -> str 
             return f"{names} did not list clients: {first.why('zookeeper')}"
         return f"{names} did not list clients"
     if connections.servers_outside_inventory:
-        return f"it may be a client of {', '.join(connections.servers_outside_inventory)}, which is not in the inventory"
+        return f"it may be a client of {', '.join(connections.servers_outside_inventory)}, which was not asked"
     return None
 
 
