@@ -87,12 +87,11 @@ class ActionModule(FleetAction):
         options = settings.options
         slices.validate_options(kind, options, settings.extra_vars)
         hosts = _hosts_to_ask(kind, settings, task_vars, arguments)
-        extent: dict[str, Any] = {"left_out": len(hosts_left_out(task_vars, options, hosts))}
-        if kind == "split":
+        left_out = len(hosts_left_out(task_vars, options, hosts))
+        of_slices: dict[str, Any] = {}
+        if options["handover"]:
+            hosts, of_slices["plan"] = slices.share_of(kind, hosts)
             kind = "gather"
-            hosts, extent["plan"] = slices.split(hosts)
-        elif options["handover"]:
-            extent["plan"] = {"id": slices.plan_of(slices.fetched_plan()).get("id")}
         commands = common.commands_of_run(options)
         rules = settings.rules()
         rules["options"]["host_deadline"] = options["host_deadline"]
@@ -121,7 +120,8 @@ class ActionModule(FleetAction):
             **timing,
             **self._how_started(settings, is_tested),
             "last_healthy": last_healthy(record_dir),
-            **extent,
+            "left_out": left_out,
+            **of_slices,
             "hosts": hosts,
         }
         record = common.as_user_error(lambda: Record.create(free_path(directory, now), manifest))

@@ -53,10 +53,12 @@ def validate_options(kind: str, options: Mapping[str, Any], extra_vars: Mapping[
         raise UserError("slices need a place for their records: use -e midonet_handover=HOST:/DIRECTORY in split, gather and merge")
 
 
-def split(fleet: Hosts) -> tuple[Hosts, dict[str, Any]]:
-    """The servers, and the "plan" of their manifest."""
-    others = slice_of(fleet, 1, 1)
-    servers = {name: entry for name, entry in fleet.items() if name not in others}
+def share_of(kind: str, hosts: Hosts) -> tuple[Hosts, dict[str, Any]]:
+    """Those of its hosts that split or gather asks, and the "plan" of its manifest."""
+    if kind == "gather":
+        return hosts, {"id": plan_of(fetched_plan()).get("id")}
+    others = slice_of(hosts, 1, 1)
+    servers = {name: entry for name, entry in hosts.items() if name not in others}
     if not servers:
         raise UserError("split found no ZooKeeper, Cassandra or API host: run it on the whole inventory, with job slicing 1")
     return servers, {"id": secrets.token_hex(8), "hosts": list(others)}

@@ -39,12 +39,8 @@ def plan(record: Record, checks: Sequence[Check], findings: Iterable[Finding]) -
     doubtful = [finding for finding in problems if finding.subject.host not in servers and not finding.waiver]
     if not doubtful:
         return None
-    differing = {finding.subject.host for finding in doubtful if _differs_from(servers, finding)}
-    # A loss shows only in counters of the same moment, so the other end is asked too.
-    pairs = ({finding.subject.host, finding.subject.peer} for finding in problems if finding.subject.peer)
-    with_peers = differing.union(*(pair for pair in pairs if pair & differing))
     return SecondReading(
-        hosts=sorted(servers | (with_peers & sliced)),
+        hosts=sorted(servers | (_hosts_that_differ(servers, doubtful) & sliced)),
         problems=sorted(map(_key, problems)),
         undecided=sorted({finding.check for finding in comparisons if finding.status == "unknown"}),
     )
@@ -81,6 +77,13 @@ def _not_compared(finding: Finding, had_agreed: bool) -> Finding:
 def _comparing(checks: Iterable[Check]) -> set[str]:
     """The checks that read more than one host's own answer."""
     return {check.id for check in checks if check.of_fleet or check.lists}
+
+
+def _hosts_that_differ(servers: Collection[str], problems: Sequence[Finding]) -> set[str]:
+    """With the far ends of their failing tunnels, because a loss shows only in counters of the same moment."""
+    differing = {finding.subject.host for finding in problems if _differs_from(servers, finding)}
+    pairs = ({finding.subject.host, finding.subject.peer} for finding in problems if finding.subject.peer)
+    return differing.union(*(pair for pair in pairs if pair & differing))
 
 
 def _differs_from(servers: Collection[str], finding: Finding) -> bool:

@@ -749,7 +749,7 @@ unseen:
   zone: '{host} has no address in a tunnel zone'
   nat: '{vm} is behind source NAT'
   silent: '{host} did not answer'
-  inventory: '{host} is not in the inventory, or outside --limit'
+  inventory: '{host} is not among the hosts of this run'
   flows: 'the flows of {host} ({n}) were not read: too many, skipped, or not a trace record'
   other: '{host} did not report this'
 

@@ -59,7 +59,7 @@ neutron-port-unbound-trace:
   vars: {midonet_from: 10.20.1.11, midonet_to: 10.20.1.12}
   exit: 2
   says: [is not bound to any host]
-  never: [not in the inventory, second fault]
+  never: [not in the inventory, not among the hosts, second fault]
 neutron-agent-killed:
   truth: the agent on hv1 was killed with SIGKILL
   exit: 2

@@ -280,7 +280,7 @@ def test_a_host_that_is_not_in_the_inventory() -> None:
         told, facts, (trace.resolve_endpoint(built(told), "10.0.0.1"), "c1"), (trace.resolve_endpoint(built(told), "10.0.0.2"), None)
     )
     assert path["outcome"] == "unknown"
-    assert "c2.example.org is not in the inventory" in path["answer"]
+    assert "c2.example.org is not among the hosts" in path["answer"]
 
 
 def test_one_service_of_many() -> None:
