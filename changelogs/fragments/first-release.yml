@@ -16,7 +16,7 @@ minor_changes:
   - Each layer is a role, which can guard a playbook of your own.
   - The module ``midonet_facts`` and the ``*_info`` modules answer single questions.
   - The inventory plugin ``midonet`` takes the hosts from MidoNet's API.
-  - The playbooks ``plan``, ``gather`` and ``merge`` collect a large fleet in slices.
+  - The playbooks ``split``, ``gather`` and ``merge`` collect a large fleet in slices.
   - The playbook ``watch`` looks for faults that come and go, and ``recheck`` tests a fix.
 known_issues:
   - The collection was tested on small real clouds, a lab and generated fleets, but never on a production cloud.

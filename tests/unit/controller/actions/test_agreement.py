@@ -40,8 +40,12 @@ def test_what_runs_once_stops_the_playbook_when_it_fails(name):
 
 @pytest.mark.parametrize("name", [name for name in sorted(PLAYBOOKS) if not name.startswith("_") and name != "compare"])
 def test_every_playbook_begins_by_opening_the_record(name):
-    """So the refusals that tests/playbooks tries with one playbook hold for all."""
-    while "ansible.builtin.import_playbook" in (first := PLAYBOOKS[name][0]):
+    """So the refusals that tests/playbooks tries with one playbook hold for all. Only the files of slices are fetched before."""
+
+    def first_play(playbook):
+        return next(play for play in PLAYBOOKS[playbook] if play.get("ansible.builtin.import_playbook") != "_handover.yml")
+
+    while "ansible.builtin.import_playbook" in (first := first_play(name)):
         assert "when" not in first
         name = first["ansible.builtin.import_playbook"].removesuffix(".yml")
     assert name == "_open"
