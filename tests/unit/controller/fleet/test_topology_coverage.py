@@ -16,7 +16,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collecto
 from answers import Answered, fleet_facts
 
 PAIRS = ("2015.06-agents", "2015.06-every-kind", "5.6.0-agents", "5.6.0-every-kind")
-WHOLE = {"complete": True, "reason": None, "has_broken_nodes": False}
+WHOLE = {"complete": True, "reason": None, "has_broken_nodes": False, "nsdb_failure": ""}
 
 
 def coverage(outputs: list[Output]) -> dict[str, Any]:

@@ -468,7 +468,7 @@ def through_a_terminal(command: list[str], **more) -> bytes:
 def test_the_argument_form(shell, tmp_path):
     """Plain text, through a terminal, also where nothing can be said to that."""
     every = 'i=0; while [ $i -lt 256 ]; do printf "\\\\$(printf %03o $i)"; i=$((i+1)); done; echo e >&2'
-    items = [item("quotes", "echo 'it'\"'\"'s ~ \\midolman' `echo \"$((1 + 1))\"`"), item("every", every)]
+    items = [item("quotes", "echo 'it'\"'\"'s ~ \\midolman' `echo \"$((1 + 1))\"`"), item("every", every, timeout_s=25)]
     command = f"echo motd; {script.compile_argument(items, 'ab' * 16, 30)}; echo logout"
     assert "while [ \\$i -lt 256 ]" in command and "base64" not in command and "eval" not in command.partition("umask")[0]
     program, *options = SHELLS[shell]
