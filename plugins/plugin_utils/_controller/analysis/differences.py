@@ -14,6 +14,7 @@ from ....module_utils._host.facts import SUBSYSTEMS
 from .. import causes
 from ..causes.settings import Sections, lasting_settings
 from ..causes.twins import link_states
+from ..causes.twins.failures import Reader
 from ..host_facts import facts_of
 from ..model import Cause, Finding
 from ..record.record import Record, RecordError
@@ -74,13 +75,13 @@ def _interfaces_by_host(findings_by_check: Iterable[Iterable[Finding]]) -> dict[
     return interfaces
 
 
-def _settings_reader(record: Record | None) -> Callable[[str, str], Sections]:
+def _settings_reader(record: Record | None) -> Reader:
     if record is None:
-        return lambda _host, _source: {}
+        return lambda _host, _source, _interfaces: {}
     return lru_cache(_CACHED_OUTPUTS)(partial(_read_settings, record, set(record.hosts())))
 
 
-def _read_settings(record: Record, hosts: Collection[str], host: str, source: str) -> Sections:
+def _read_settings(record: Record, hosts: Collection[str], host: str, source: str, interfaces: Sequence[str]) -> Sections:
     """Output that was cut short is left out, because a setting that is missing from it would pass for its default."""
     if host not in hosts:
         return {}
@@ -88,7 +89,7 @@ def _read_settings(record: Record, hosts: Collection[str], host: str, source: st
         return link_states.link_states(facts_of(record, host, SUBSYSTEMS.keys() - link_states.SUBSYSTEMS))
     outputs = (output for output in record.outputs_beside(host, source).values() if output.item == source)
     samples = [output.stdout for output in outputs if output.state in ("ok", "failed") and not output.truncated]
-    return lasting_settings(source, samples)
+    return lasting_settings(source, samples, interfaces)
 
 
 def _subsystems_to_skip(suspects: Iterable[str], groups: Mapping[str, tuple[str, ...]]) -> tuple[str, ...]:

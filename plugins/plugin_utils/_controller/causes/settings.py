@@ -43,10 +43,12 @@ def settings(command_id: str, text: str) -> Iterator[Setting]:
             yield section[:_MAX_LENGTH], name[:_MAX_LENGTH], value
 
 
-def lasting_settings(command_id: str, samples: Sequence[str]) -> Sections:
-    """The settings that all samples of a command's output show."""
+def lasting_settings(command_id: str, samples: Sequence[str], interfaces: Sequence[str] = ()) -> Sections:
+    """The settings that all samples of a command's output show. With `interfaces`, a host's many other links may be left out."""
     if not samples:
         return {}
+    if interfaces and command_id == "underlay.ip_link":
+        samples = [_blocks_of(interfaces, sample) for sample in samples]
     later_samples = [set(settings(command_id, sample)) for sample in samples[1:]]
     sections: dict[str, dict[str, str]] = {}
     for setting in settings(command_id, samples[0]):
@@ -54,6 +56,11 @@ def lasting_settings(command_id: str, samples: Sequence[str]) -> Sections:
             section, name, value = setting
             sections.setdefault(section, {})[name] = PRESENT if isinstance(value, bool) else value.removesuffix(" [fixed]")
     return sections
+
+
+def _blocks_of(interfaces: Sequence[str], ip_link: str) -> str:
+    names = "|".join(map(re.escape, interfaces))
+    return "".join(re.findall(rf"\n\d+: (?:{names})[:@].*(?:\n .*)*", f"\n{ip_link}"))
 
 
 def _name_and_value(text: str) -> tuple[str, str | bool]:

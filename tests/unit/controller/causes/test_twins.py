@@ -50,7 +50,7 @@ def _cause(mode: str, part: str, now: dict[str, Any], when_healthy: dict[str, An
     """The cause of a failure of host a. now, when_healthy: by host, the settings of its interfaces."""
 
     def reader(settings: dict[str, Any]) -> Any:
-        return lambda host, source: settings.get(host, {}) if source == "underlay.ip_link" else {}
+        return lambda host, source, _interfaces: settings.get(host, {}) if source == "underlay.ip_link" else {}
 
     surroundings = Surroundings(
         dict.fromkeys(now, ("compute",)), lambda host: dict.fromkeys(now[host], ("tunnel",)), reader(now), reader(when_healthy or {})

@@ -15,6 +15,8 @@ from ..settings import Sections
 from ..traits import FailureMode
 from .factors import Factor
 
+Reader = Callable[[str, str, tuple[str, ...]], Sections]
+
 _MASKED = "***"
 
 
@@ -38,14 +40,14 @@ class Surroundings:
 
     groups        by host that answered, its inventory groups
     interfaces    a host's interfaces in use and the cards below them, each with what it is used for
-    read          (host, source) → the settings that both samples show; empty if they are unknown
+    read          (host, source, the interfaces that matter) → the settings that both samples show; empty if they are unknown
     read_healthy  the same for the last healthy run
     """
 
     groups: Mapping[str, Collection[str]]
     interfaces: Callable[[str], Mapping[str, Collection[str]]]
-    read: Callable[[str, str], Sections]
-    read_healthy: Callable[[str, str], Sections]
+    read: Reader
+    read_healthy: Reader
 
 
 class _Site(NamedTuple):
@@ -113,15 +115,15 @@ class Failure:
         for host in hosts:
             if factor.groups and set(factor.groups).isdisjoint(self.surroundings.groups.get(host, ())):
                 continue
+            interfaces = self._interfaces_of(host) if factor.of == "interface" else ()
             for source in factor.sources:
-                for section, settings in read(host, source).items():
-                    if self._is_involved(factor, host, section) and factor.unless not in settings:
+                for section, settings in read(host, source, interfaces).items():
+                    is_involved = section in interfaces if factor.of == "interface" else factor.covers_section(section)
+                    if is_involved and factor.unless not in settings:
                         yield Twin(host, section, _settings_of(factor, settings), is_past)
 
-    def _is_involved(self, factor: Factor, host: str, section: str) -> bool:
-        if factor.of == "interface":
-            return not self._uses.isdisjoint(self.surroundings.interfaces(host).get(section, ()))
-        return factor.covers_section(section)
+    def _interfaces_of(self, host: str) -> tuple[str, ...]:
+        return tuple(name for name, uses in self.surroundings.interfaces(host).items() if not self._uses.isdisjoint(uses))
 
 
 def _settings_of(factor: Factor, settings: Mapping[str, str]) -> dict[str, str]:
