@@ -39,6 +39,7 @@ build_ignore:
   - findings
   - ansible.cfg
   - inventories/demo*
+  - inventories/real.yml
   - molecule
   - pyproject.toml
   - records

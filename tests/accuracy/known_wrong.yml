@@ -6,4 +6,9 @@
 #   hosts       of smallest, 30, 300 and lost (30 hosts, a tenth of the evidence lost); the first three when missing
 #   rule        what would have to change
 #   reason      what is said, and why it is wrong
-known: []
+known:
+  - fault: [S66]
+    generation: v5
+    hosts: [lost]
+    rule: the kernel's message should be only a possible cause while the table's size is unknown
+    reason: the full conntrack table is named from the kernel's log, without the fix that its own check gives

@@ -118,7 +118,7 @@ def _proof(
     command = _filled_in(_for_generation(proof, generations.get(hosts[0])), first)
     if command:
         return on_hosts(command, hosts, login)
-    return _ad_hoc(f"midonet.diagnostics.{proof.module}", hosts[:1], login)
+    return _ad_hoc(f"midonet.diagnostics.{proof.module} -v", hosts[:1], login)  # the table would only sum it up
 
 
 def _hosts_to_ask(proof: Proof, findings: Sequence[Mapping[str, Any]], members: Mapping[str, str]) -> list[str]:

@@ -509,7 +509,8 @@ def _unknown(findings: Sequence[Finding], silent: set[str]) -> list[UnknownGroup
         }
         for (reason, checks), hosts in groups.items()
     ]
-    return sorted(entries, key=lambda entry: (entry["no_answer"], -entry["count"], entry["reason"], entry["checks"]))
+    # The screen has room for few. What is unknown of the whole cloud, such as whether Neutron agrees, comes first.
+    return sorted(entries, key=lambda entry: (entry["no_answer"], bool(entry["hosts"]), -entry["count"], entry["reason"], entry["checks"]))
 
 
 def _verdict(index: _FindingIndex, material: Material, functions: Sequence[FunctionStatus], silent: set[str], tool_failed: bool) -> Verdict:

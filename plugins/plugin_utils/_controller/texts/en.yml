@@ -193,7 +193,7 @@ outlier:
 table:
   host: asked
   files: "wrote matrix.html, matrix.csv and matrix.json to {directory}"
-  more: -v shows all the data.
+  more: -v shows all the data. A dash means none, unless a line with ? says that it is unknown.
 # A difference that is the cause.
 twin:
   title: "{hosts}: {difference}"

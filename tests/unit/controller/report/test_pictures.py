@@ -134,8 +134,8 @@ def test_the_graph_has_each_symptom_once_even_in_a_cycle() -> None:
     ("found", "commands"),
     [
         ([finding("underlay.link.carrier", "a", name="eth1")], ["ansible a -i x -m raw -a 'ip -s link show eth1'"]),
-        ([finding("underlay.link.carrier", "a", name="eth1; reboot")], ["ansible a -i x -m midonet.diagnostics.midonet_facts"]),
-        ([finding("underlay.link.carrier", "a", name="-h")], ["ansible a -i x -m midonet.diagnostics.midonet_facts"]),
+        ([finding("underlay.link.carrier", "a", name="eth1; reboot")], ["ansible a -i x -m midonet.diagnostics.midonet_facts -v"]),
+        ([finding("underlay.link.carrier", "a", name="-h")], ["ansible a -i x -m midonet.diagnostics.midonet_facts -v"]),
         ([finding("underlay.link.carrier", "a b", name="eth1")], []),
         ([finding("zookeeper.quorum")], ["ansible zk1 -i x -m raw -a 'echo srvr | nc -w 3 localhost 2181'"]),
         (
@@ -165,8 +165,8 @@ def test_a_binding_is_proved_by_the_lists_of_the_hosts(check: str) -> None:
     ("query", "ending"),
     [
         (["chain", "c1", "list", "rule"], "-m raw -a 'midonet-cli -e chain c1 list rule'"),
-        (["chain", "c1; reboot", "list", "rule"], "topology_info"),
-        ([], "topology_info"),
+        (["chain", "c1; reboot", "list", "rule"], "topology_info -v"),
+        ([], "topology_info -v"),
     ],
 )
 def test_a_proof_can_use_a_field_that_no_message_reads(query: list[str], ending: str) -> None:

@@ -19,7 +19,7 @@ from .remedies import Command, remedy
 _LOG_IN = 'token=$(openstack token issue -f value -c id); call() { echo "header = X-Auth-Token:$token" | curl -fsS -K - "$@"; }'
 _DEFINE_SEND = (
     'send() { call -o /dev/null -X "$1" -H "Content-Type: application/vnd.org.midonet.$3+json" -d "$4" '
-    "\"$(sed -n 's/^api_url *= *//p' ~/.midonetrc)/$2\"; }"
+    "\"${MIDO_API_URL:-$(sed -n 's/^api_url *= *//p' ~/.midonetrc)}/$2\"; }"
 )
 # Neutron wraps an object as {"port": {…}}, and MidoNet takes it bare.
 _DEFINE_GET = (
