@@ -7,8 +7,8 @@
 #   rule        what would have to change
 #   reason      what is said, and why it is wrong
 known:
-  - fault: [S66]
+  - fault: S66
     generation: v5
-    hosts: [lost]
+    hosts: lost
     rule: the kernel's message should be only a possible cause while the table's size is unknown
     reason: the full conntrack table is named from the kernel's log, without the fix that its own check gives
