@@ -1620,7 +1620,9 @@ checks:
     info_when: dropped >= limit('underlay_link_drop_least') and ratio >= limit('underlay_discard_warn_ratio')
     message:
       - when: place == 'checksum'
-        text: "{dropped} of {dropped + passed} UDP packets were discarded for a wrong checksum in {seconds:.0f} s; VXLAN tunnels use UDP, and the sender may be at fault"
+        text: >-
+          {dropped} of {dropped + passed} UDP packets were discarded for a wrong checksum in {seconds:.0f} s; VXLAN tunnels use UDP,
+          and the sender may be at fault
       - when: place == 'ipsec'
         text: "IPsec discarded {dropped} of {dropped + passed} packets in {seconds:.0f} s ({counter})"
       - when: place == 'too_large'

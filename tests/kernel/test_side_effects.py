@@ -247,7 +247,6 @@ def test_every_playbook_leaves_the_datapath_alone(guest: Guest, tmp_path: Path) 
             "locate": {**skip, "midonet_vm": "10.0.0.11"},
             "recheck": {**skip, "midonet_record": str(records["troubleshoot"].path), "midonet_minutes": "0.05"},
             "smoke": skip,
-            "split": {**skip, "midonet_handover": f"localhost:{tmp_path}/handover"},
             "trace": {"midonet_from": "10.0.0.11", "midonet_to": "10.0.0.12", "midonet_capture": "true", "midonet_probe": "true"},
             "watch": {**skip, "midonet_minutes": "0.05"},
         }
@@ -256,7 +255,8 @@ def test_every_playbook_leaves_the_datapath_alone(guest: Guest, tmp_path: Path) 
     assert ("vm.capture", 3) in records["trace"].outputs(HOST)
     playbooks = {path.stem for path in ROOT.glob("playbooks/[a-z]*.yml")}
     # The connectivity test adds ports on purpose; tests/live/tools checks that it leaves nothing.
-    assert playbooks - CONTROLLER_ONLY_PLAYBOOKS - {"connectivity"} == set(records)
+    # split runs the commands of gather, but only on servers, and the guest is none.
+    assert playbooks - CONTROLLER_ONLY_PLAYBOOKS - {"connectivity", "split"} == set(records)
 
 
 def test_control_unguarded_tools_load_modules(guest: Guest) -> None:
