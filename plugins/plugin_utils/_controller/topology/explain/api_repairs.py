@@ -19,7 +19,7 @@ from .remedies import Command, remedy
 _LOG_IN = 'token=$(openstack token issue -f value -c id); call() { echo "header = X-Auth-Token:$token" | curl -fsS -K - "$@"; }'
 _DEFINE_SEND = (
     'send() { call -o /dev/null -X "$1" -H "Content-Type: application/vnd.org.midonet.$3+json" -d "$4" '
-    "\"${MIDO_API_URL:-$(sed -n 's/^api_url *= *//p' ~/.midonetrc)}/$2\"; }"
+    "\"$(sed -n 's/^api_url *= *//p' ~/.midonetrc)/$2\"; }"
 )
 # Neutron wraps an object as {"port": {…}}, and MidoNet takes it bare.
 _DEFINE_GET = (
@@ -143,7 +143,7 @@ def repair(purpose: str, requests: Iterable[Request]) -> str:
 
 def rebuild(topology: Topology, purpose: str, requests: Iterable[Request]) -> str:
     """Like repair, for a partly lost object. Up to 2015.06, whose API lists no tunnel keys, MidoNet refuses to delete a rule like that."""
-    if topology.origin.is_legacy_nsdb or not any(port.tunnel_key for port in topology.ports.values()):
+    if not any(port.tunnel_key for port in topology.ports.values()):
         return "No safe command is known for MidoNet before 5.0. Replace the object with a new one in Neutron."
     return repair(purpose, requests)
 
