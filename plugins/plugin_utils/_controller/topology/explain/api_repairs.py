@@ -143,7 +143,7 @@ def repair(purpose: str, requests: Iterable[Request]) -> str:
 
 def rebuild(topology: Topology, purpose: str, requests: Iterable[Request]) -> str:
     """Like repair, for a partly lost object. Up to 2015.06, whose API lists no tunnel keys, MidoNet refuses to delete a rule like that."""
-    if not any(port.tunnel_key for port in topology.ports.values()):
+    if topology.origin.is_legacy_nsdb or not any(port.tunnel_key for port in topology.ports.values()):
         return "No safe command is known for MidoNet before 5.0. Replace the object with a new one in Neutron."
     return repair(purpose, requests)
 
