@@ -147,6 +147,7 @@ def _route_options(lines: Iterable[str]) -> Iterator[Setting]:
 
 
 def _module_origin(lines: Iterable[str]) -> Iterator[Setting]:
+    """A module that was built outside the kernel may print neither version nor intree. Its licence shows that it was read."""
     for section, name, value in _config_lines(lines):
         if name in ("version", "intree", "license"):
             yield section, name, value

@@ -43,8 +43,11 @@ a member of a bond that receives nothing:
   oddity: bond-and-vlan
   simulator:
     - *lossy
-    - {host: A, item: underlay.ip_link, round: 2, regex: [['(61: ens1f0:(?:.*\n){8} +\d+ +)712345', '\g<1>719345']]}
+    - &deaf {host: A, item: underlay.ip_link, round: 2, regex: [['(61: ens1f0:(?:.*\n){8} +\d+ +)712345', '\g<1>719345']]}
   title: the bond member ens1f0 has traffic outwards only (idle on ens1f1)
+all members of a bond receive nothing:
+  oddity: bond-and-vlan
+  simulator: [*lossy, *deaf, {host: A, item: underlay.ip_link, round: 2, regex: [['(62: ens1f1:(?:.*\n){8} +\d+ +)0', '\g<1>7000']]}]
 idle members of a bond: {oddity: bond-and-vlan, simulator: [*lossy]}
 
 a follower with a short initLimit:

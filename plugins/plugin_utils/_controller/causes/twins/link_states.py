@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from .....module_utils._host.facts import HostFacts
-from .....module_utils._host.facts.links import Growth
+from .....module_utils._host.facts.links import Growth, Link
 from ..settings import Sections
 
 SOURCE = "links"
@@ -24,13 +24,23 @@ def link_states(facts: HostFacts) -> Sections:
     with_address = _links_with_address(facts)
     one_way_bonds = {bond["name"] for bond in facts["bonds"] or () if bond["mode"] in _ONE_WAY_MODES}
     states: dict[str, dict[str, str]] = {link["name"]: {} for link in links}
+    for name, kind in kinds.items():
+        if kind in ("bond", "team"):
+            states |= _member_states(name, links, may_only_send=name in one_way_bonds)
     for link in links:
         master = link["master"] or ""
-        if kinds.get(master) in ("bond", "team") and link["carrier"] and link["delta"]:
-            states[link["name"]]["traffic"] = _traffic(link["delta"], may_only_send=master in one_way_bonds)
-        elif kinds.get(master) in ("bridge", "openvswitch") and link["name"] in with_address:
+        if kinds.get(master) in ("bridge", "openvswitch") and link["name"] in with_address:
             states[link["name"]]["an address and the master"] = master
     return states
+
+
+def _member_states(bond: str, links: list[Link], may_only_send: bool) -> dict[str, dict[str, str]]:
+    """Empty unless a member is well. Otherwise the fault is the whole bond's, and no member could take over another's traffic."""
+    members = [link for link in links if link["master"] == bond and link["carrier"]]
+    traffic = {member["name"]: _traffic(member["delta"], may_only_send) for member in members if member["delta"]}
+    if {"normal", "idle"}.isdisjoint(traffic.values()):
+        return {}
+    return {name: {"traffic": state} for name, state in traffic.items()}
 
 
 def _links_with_address(facts: HostFacts) -> set[str | None]:
