@@ -204,8 +204,14 @@ checks:
         Configure Keystone authentication on {host} (cluster.auth.provider_class in mn-conf, or web.xml before 5.0). Check first that Neutron has
         valid credentials.
     proof:
-      run: midonet-cli -e list host
-      look_for: a refused login
+      # Without credentials, a made-up token shows whether the API reaches Keystone.
+      run: >-
+        if [ -r ~/.midonetrc ]; then midonet-cli -e list host;
+        else curl -sS -m 15 -H X-Auth-Token:made-up http://localhost:8181/midonet-api/system_state; fi
+      run_legacy: >-
+        if [ -r ~/.midonetrc ]; then midonet-cli -e list host;
+        else curl -sS -m 15 -H X-Auth-Token:made-up http://localhost:8080/midonet-api/system_state; fi
+      look_for: a refused login of midonet-cli, a failed connection to Keystone, or no answer
 
   - id: api.log.errors
     label: API log errors

@@ -18,8 +18,9 @@ from .remedies import Command, remedy
 # Any user can read a program's arguments, so curl gets the token on standard input, from a built-in of the shell.
 _LOG_IN = 'token=$(openstack token issue -f value -c id); call() { echo "header = X-Auth-Token:$token" | curl -fsS -K - "$@"; }'
 _DEFINE_SEND = (
+    "api=${MIDO_API_URL:-$(sed -n 's/^api_url *= *//p' ~/.midonetrc 2>/dev/null)}; "
     'send() { call -o /dev/null -X "$1" -H "Content-Type: application/vnd.org.midonet.$3+json" -d "$4" '
-    "\"$(sed -n 's/^api_url *= *//p' ~/.midonetrc)/$2\"; }"
+    '"${api:-http://localhost:8181/midonet-api}/$2"; }'
 )
 # Neutron wraps an object as {"port": {…}}, and MidoNet takes it bare.
 _DEFINE_GET = (
