@@ -317,6 +317,7 @@ checks:
     subject: {kind: port, name: name, key: key}
     fails_when: difference != '' and in_use
     warns_when: difference != ''
+    split_by: difference
     message:
       - when: len(vm_ports) > 0
         text: "{name} {difference} (VMs: {vms})"

@@ -104,3 +104,22 @@ def test_a_floating_ip_from_a_network_on_an_interface(has_arp_entry):
         bodies["/bridges/4bdf79d8-46ea-4322-8540-29edba9d6466/arp_table"] = []
     found = [problem.text for problem in audit.problems(recorded_cloud.topology_of(bodies)) if problem.subject.kind == "floating IP"]
     assert ["no ARP entry for its router on network partner" in text for text in found] == ([] if has_arp_entry else [True])
+
+
+def test_unrelated_drifts_on_one_host_are_separate_causes(tmp_path):
+    cloud = real_neutron.cloud()
+    ports = {port["name"]: port for port in cloud.neutron["/v2.0/ports"]["ports"]}
+    ports["web1"]["mac_address"] = "fa:16:3e:00:00:01"
+    ports["app1"]["admin_state_up"] = False
+    causes = pipeline.diagnose(real_neutron.write_record(cloud, tmp_path))["causes"]
+    drifts = [cause["findings"] for cause in causes if cause["findings"][0]["check"] == "topology.sync"]
+    assert sorted([finding["subject"]["name"] for finding in findings] for findings in drifts) == [["port app1"], ["port web1"]]
+
+
+def test_an_edge_without_an_uplink_is_not_told_to_set_a_gateway():
+    listings = real_neutron.cloud().midonet
+    for port in listings["/ports"]:
+        if port.get("interfaceName") == "eth1":
+            port.update(hostId=None, interfaceName=None, active=False)
+    fix = real_neutron.ask(recorded_cloud.topology_of(listings), "web1", "8.8.8.8", "tcp/443").round_trip.decision.fix
+    assert "has no uplink" in fix

@@ -112,16 +112,22 @@ def _route(topology: Topology, ending: Ending, steps: Sequence[Step]) -> Decisio
     router = names.device(topology, ending.device)
     route = steps[-1].route if steps and steps[-1].kind is StepKind.ROUTE else None
     if route is None:
-        command = Command.of("openstack", "router", "set", "--external-gateway", external_network(topology), router.id)
-        fix = remedy("Attach the destination's subnet, or set a gateway: `{}`.", command)
-        if any(port.is_uplink for port in topology.device(ending.device).ports.all()):
-            fix = "Check its uplinks and BGP sessions: the routes of a port that is not active do not count."
+        fix = _get_a_route(topology, ending.device)
         if has_static_uplinks(topology, ending.device):
             return _no_static_route(topology, ending)
         return Decision(router, f"{router} has no route to {ending.packet.destination}", fix)
     subject = names.of_route(route)
     fix = remedy("If it is not wanted, delete it: `midonet-cli -e router {} delete route {}` on an API host.", ending.device, route.id)
     return Decision(subject, f"{router} has a {route.type} route for {subject.name} (route {route.id})", fix, nodes=[subject.id])
+
+
+def _get_a_route(topology: Topology, router: str) -> str:
+    if any(port.is_uplink for port in topology.device(router).ports.all()):
+        return "Check its uplinks and BGP sessions: the routes of a port that is not active do not count."
+    if router in topology.neutron.edge_routers:
+        return "It is the way out of an external network, but has no uplink. Bind one of its ports to an interface of a gateway host."
+    command = Command.of("openstack", "router", "set", "--external-gateway", external_network(topology), router)
+    return remedy("Attach the destination's subnet, or set a gateway: `{}`.", command)
 
 
 def _no_static_route(topology: Topology, ending: Ending) -> Decision:

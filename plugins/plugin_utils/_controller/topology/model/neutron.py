@@ -220,6 +220,12 @@ class NeutronObjects:
         """Those on which routers have their gateways."""
         return {port.network_id for port in self.ports.values() if port.kind == "network:router_gateway"}
 
+    @cached_property
+    def edge_routers(self) -> set[str | None]:
+        """Those that have an interface on an external network, where other routers have only a gateway."""
+        interfaces = (port for port in self.ports.values() if port.kind == "network:router_interface")
+        return {port.device_id for port in interfaces if port.network_id in self.external_networks}
+
 
 @dataclass(eq=False)
 class NeutronAnswer:
