@@ -31,6 +31,7 @@ def test_slices_share_one_plan(shop):
     # AWX passes the artifacts of an earlier job on as variables.
     ended = job("merge", *DEMO, "-e", "midonet_outcome=x midonet_functions=x")
     assert ended.code == 2 and ended.lines[-1].startswith("incomplete: no slice was handed over for compute6"), ended.output
+    assert "before the merge" in " ".join(ended.output.split()), ended.output
     assert "not used: slice-0.tar.gz" in ended.output and "not in the inventory" not in ended.output
     assert (shop.path / "handover/report.html").stat().st_mode & 0o777 == 0o600
 

@@ -290,7 +290,8 @@ class ActionModule(FleetAction):
         if options["records"]:
             raise UserError("merge takes either midonet_records or midonet_handover")
         directory = self._with_room(public.record_dir(options["record_dir"]), 0)
-        record, notes = slices.merge_fetched(free_path(directory, datetime.now(timezone.utc)), self.note)
+        now = datetime.now(timezone.utc)
+        record, notes = slices.merge_fetched(free_path(directory, now), _timestamp(now), self.note)
         self._tell_of_merge(record, notes)
         rules = self._rules_for(settings, record)
         record.update_manifest({"judged_by": rules, **self._how_started(settings, is_tested=False)})

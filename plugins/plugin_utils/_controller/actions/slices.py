@@ -96,8 +96,8 @@ def is_slice(record: Record) -> bool:
     return plan_of(record).keys() == {"id"}
 
 
-def merge_fetched(target: Path, note: Callable[[str], None]) -> tuple[Record, list[str]]:
-    """Merge the plan with its slices, as merge.merge(). The manifest's "slices" lists the hosts that are "missing"."""
+def merge_fetched(target: Path, now: str, note: Callable[[str], None]) -> tuple[Record, list[str]]:
+    """Merge the plan with its slices, as merge.merge(). now: a timestamp, for the manifest's "slices"."""
     plan = fetched_plan()
     records = {_PLAN: plan}
     with ExitStack() as stack:
@@ -113,7 +113,8 @@ def merge_fetched(target: Path, note: Callable[[str], None]) -> tuple[Record, li
                 note(f"not used: {file.name} belongs to another plan")
         merged, notes = common.as_user_error(lambda: merge.merge(records, target, keeps_hashes=True))
     missing = set(map(str, plan_of(plan)["hosts"])).difference(merged.hosts())
-    merged.update_manifest({"kind": "merge", "left_out": plan.manifest.get("left_out", 0), "slices": {"missing": sorted(missing)}})
+    slices = {"missing": sorted(missing), "started": plan.manifest.get("started"), "finished": now}
+    merged.update_manifest({"kind": "merge", "left_out": plan.manifest.get("left_out", 0), "slices": slices})
     return merged, notes
 
 

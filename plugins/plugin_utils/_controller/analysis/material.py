@@ -164,7 +164,7 @@ def _with_run_details(material: Material, record: Record, rules: Rules) -> Mater
         required=[name for name in FUNCTIONS if name in as_list(manifest.get("require"))],
         threshold=threshold,
         accept_incomplete=bool(manifest.get("accept_incomplete")),
-        scope=scope(kind, layers, left_out, is_sliced=bool(slices)),
+        scope=scope(kind, layers, left_out, _times(slices) if slices else None),
         not_handed_over=list(map(as_text, as_list(slices.get("missing")))),
         has_test=bool(manifest.get("connectivity")),
         is_limited=bool(left_out) or kind == "role",

@@ -11,10 +11,10 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any, Final
 
-from ..model import Finding
+from ..model import Finding, duration
 from ..texts import count, t
 from .plain import hosts, listed, natural, not_checked, plain
-from .types import FunctionStatus, NotChecked, Outcome
+from .types import FunctionStatus, NotChecked, Outcome, Times
 
 FAULTS: Final = "faults"
 INCOMPLETE: Final = "incomplete"
@@ -122,13 +122,14 @@ def described(function: FunctionStatus) -> str:
     return f"{t('function.' + function['name'])}: {t('function_state.' + function['state'])} ({function['detail']})"
 
 
-def scope(kind: str, layers: Sequence[str], hosts_left_out: int, is_sliced: bool = False) -> str:
-    """Describe what the run skipped on purpose; empty for a full run."""
+def scope(kind: str, layers: Sequence[str], hosts_left_out: int, slices: Times | None = None) -> str:
+    """Describe what the run skipped on purpose; empty for a full run. slices: from split to merge, if it was sliced."""
     parts = []
     if kind == "smoke":
         parts.append(t("gap.smoke"))
-    if is_sliced:
-        parts.append(t("gap.sliced"))
+    if slices:
+        age = duration(slices["seconds"]) if slices["seconds"] else ""
+        parts.append(t("gap.sliced", age=age))
     if layers:
         parts.append(t("gap.layers", layers=", ".join(layers)))
     if hosts_left_out:

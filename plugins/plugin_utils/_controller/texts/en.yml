@@ -320,7 +320,9 @@ gap:
   no_slice: no slice was handed over for {hosts}
   no_slice_fix: gather the missing slices, then merge again
   later_reading: "not compared: the topology or the servers changed after {host} was asked"
-  sliced: "in slices: tunnel counters from different moments were not compared"
+  sliced:
+    - "in slices, begun {age} before the merge: tunnel counters from different moments were not compared"
+    - "in slices: tunnel counters from different moments were not compared"
   smoke: one round of checks
   layers: only {layers}
   limit: "{n:host} left out by --limit"
@@ -791,7 +793,7 @@ drop:
 lookup:
   no_credentials: the controller has no credentials for Nova
   no_neutron_credentials: the controller has no OS_* or clouds.yaml
-  no_nova: ['Nova and Keystone could not be asked for names: {why}', 'Nova could not be asked']
+  no_nova: ['Nova could not be asked for names: {why}', 'Nova could not be asked']
   silent: the guests of {hosts} could not be listed, so a server there is not found by its name
   unlisted: the guests of {n:host} could not be listed
   limited: hosts outside --limit were not asked
