@@ -38,6 +38,8 @@
    regex: ['eth1: <\S+>(.*)state UP', 'eth1: <NO-CARRIER,BROADCAST,MULTICAST,UP>\1state DOWN']}
 - {check: underlay.link.carrier, host: c1, item: underlay.ip_link, name: eth1, expect: skipped, note: admin down,
    regex: ['eth1: <\S+>(.*)state UP', 'eth1: <BROADCAST,MULTICAST>\1state DOWN']}
+- {check: underlay.link.carrier, host: c1, item: underlay.ip_link, name: eth1, expect: fail, says: a bridge without any port, fix: merely overlaps,
+   regex: ['eth1: <\S+>(.*)state UP(.*\n.*\n)', 'eth1: <NO-CARRIER,BROADCAST,MULTICAST,UP>\1state DOWN\2    bridge forward_delay 1500\n']}
 - {check: underlay.link.carrier, host: c1, item: underlay.ip_link, expect: unknown, says: timed out}
 
 - {check: underlay.link.admin_up, host: c1, item: underlay.ip_link, name: eth0, expect: fail,
@@ -573,6 +575,8 @@
 
 - {check: cassandra.ring, host: [k1, k2], item: cassandra.nodetool_status, at: k2, expect: fail, replace: ["UN  10.0.0.20", "DN  10.0.0.20"]}
 - {check: cassandra.ring, host: [k1, k2], item: cassandra.nodetool_status, at: k2, expect: warn, replace: ["UN  10.0.0.20", "UJ  10.0.0.20"]}
+- {check: cassandra.ring, host: k2, item: cassandra.nodetool_details, expect: fail, says: gossip is off, fix: enablegossip, replace: ["Gossip active    : true", "Gossip active    : false"],
+   and: [{host: [k1, k2], item: cassandra.nodetool_status, replace: ["UN  10.0.0.20", "DN  10.0.0.20"]}]}
 - {check: cassandra.ring, host: [k1, k2], item: cassandra.nodetool_status, at: k1, expect: unknown}
 
 - {check: cassandra.config.cluster, host: k1, item: cassandra.config, expect: fail, says: 127.0.0.1, note: clients elsewhere do not reach it, replace: ["rpc_address: 10.0.0.19", "rpc_address: 127.0.0.1"]}

@@ -159,3 +159,10 @@ def test_a_silent_host_that_others_reach() -> None:
 def test_a_run_without_any_result_is_not_healthy() -> None:
     verdict = diagnosis(Material(hosts=[], findings=[]))["verdict"]
     assert (verdict["outcome"], verdict["exceeded"]) == ("incomplete", True)
+
+
+def test_what_is_unknown_of_the_whole_cloud_comes_first() -> None:
+    of_hosts = [finding("underlay.time.offset", host, "unknown", reason="no time daemon") for host in ("compute1", "compute2")]
+    of_cloud = finding("topology.sync", "", "unknown", reason="Neutron does not answer")
+    made = valid(replace(healthy_fleet(), findings=[*of_hosts, of_cloud]))
+    assert [group["reason"] for group in made["unknown"]] == ["Neutron does not answer", "no time daemon"]
