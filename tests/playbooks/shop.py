@@ -17,6 +17,7 @@ import pytest
 ROOT = Path(__file__).resolve().parents[2]
 COLLECTIONS = ROOT / ".build"
 PROGRAMS = Path(sys.executable).parent
+_READ_AT_IMPORT = ("ANSIBLE_", "LC_", "COLUMNS")  # prefixes of variables
 
 FLEET = """
 all:
@@ -53,7 +54,8 @@ class ForkServers:
         self._servers: dict[frozenset[tuple[str, str]], subprocess.Popen[str]] = {}
 
     def run(self, argv: list[str], cwd: Path, environment: dict[str, str]) -> Ended:
-        server = self._server_for({**environment, "HOME": str(self._home)})
+        settings = {name: value for name, value in environment.items() if name.startswith(_READ_AT_IMPORT)}
+        server = self._server_for({**settings, "HOME": str(self._home), "PATH": os.environ["PATH"]})
         with tempfile.NamedTemporaryFile(dir=self._home) as output:
             request = {"argv": argv, "cwd": str(cwd), "environment": environment, "output": output.name}
             print(json.dumps(request), file=server.stdin, flush=True)
@@ -64,7 +66,7 @@ class ForkServers:
             server.communicate()
 
     def _server_for(self, environment: dict[str, str]) -> subprocess.Popen[str]:
-        key = frozenset((name, value) for name, value in environment.items() if name != "PATH")
+        key = frozenset(environment.items())
         if key not in self._servers:
             # A copy of the collection is there to be changed, so each run must load it anew.
             options = [] if environment["ANSIBLE_COLLECTIONS_PATH"] == str(COLLECTIONS) else ["--only-ansible"]
