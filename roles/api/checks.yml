@@ -188,9 +188,9 @@ checks:
     remedy:
       fail:
         - when: login.blamed == 'identity_service'
-          text: Check that Keystone is running and reachable, and its address on {host} (`mn-conf get cluster.auth`, or web.xml before 5.0).
+          text: Check that Keystone is running and reachable, and its address on {host} (`mn-conf get cluster.auth.keystone.host`, or web.xml before 5.0).
         - when: login.blamed == 'silence'
-          text: Restart Keystone if it does not answer either. Find its address on {host} with `mn-conf get cluster.auth` (web.xml before 5.0).
+          text: Restart Keystone if it does not answer either. `mn-conf get cluster.auth.keystone.host` on {host} gives its address (web.xml before 5.0).
         - when: login.blamed == 'own_credentials'
           text: Correct the API's Keystone account on {host} (cluster.auth.keystone in mn-conf, or web.xml before 5.0).
         - when: login.blamed == 'token'
