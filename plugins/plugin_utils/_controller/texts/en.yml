@@ -148,7 +148,7 @@ cause:
   over_running: >-
     This run no longer finds what the log complains of, so restart the service on {host}, which interrupts its work. If the error returns: {fix}.
   recover: "{fix}. If the service on {host} does not recover, restart it, which interrupts its work."
-  similar: "{n} like this: {example}"
+  similar: "1 of {n}: {example}"
 
 # The first stage at which a service fails.
 obstacle:
