@@ -15,8 +15,8 @@ def port(host, status="fail"):
     return Finding("overlay.datapath.bound_ports", Subject("port", host, "tap1"), status, "overlay", "", evidence=TOPOLOGY)
 
 
-def tunnel(host, peer):
-    return Finding("overlay.tunnel.delivery", Subject("pair", host, peer=peer), "fail", "overlay", "", evidence=TOPOLOGY)
+def tunnel(host, peer, status="fail"):
+    return Finding("overlay.tunnel.delivery", Subject("pair", host, peer=peer), status, "overlay", "", evidence=TOPOLOGY)
 
 
 @pytest.fixture
@@ -30,7 +30,9 @@ def record(tmp_path):
     [
         ([port("zk"), port("c1", "info")], None),
         ([port("c1")], ["c1", "zk"]),
-        ([tunnel("c2", "c1")], ["zk"]),
+        ([tunnel("c2", "c1")], ["c1", "c2", "zk"]),
+        ([tunnel("c2", "c1", "unknown")], ["c1", "c2", "zk"]),
+        ([tunnel("c2", "c1", "pass"), tunnel("c2", "of a missing slice", "unknown")], None),
         ([port("c1"), tunnel("c2", "c1")], ["c1", "c2", "zk"]),
     ],
 )
@@ -39,9 +41,15 @@ def test_who_is_asked_again(record, findings, hosts):
     assert (reading and reading["hosts"]) == hosts
 
 
+def test_a_broken_rack_is_not_asked_again(tmp_path):
+    computes = {f"c{number}": {"groups": ["compute"]} for number in range(60)}
+    record = Record.create(tmp_path / "record", {"hosts": {"zk": {"groups": ["zookeeper"]}, **computes}})
+    assert second_reading.plan(record, collection_checks(), [tunnel(name, "c0") for name in computes])["hosts"] == ["zk"]
+
+
 @pytest.mark.parametrize(("before", "after"), [("pass", "info"), ("unknown", "unknown")])
 def test_a_later_change_is_not_compared(record, before, after):
-    confirmed = [port("c1"), tunnel("c2", "c3")]
+    confirmed = [port("c1"), tunnel("c2", "elsewhere")]
     record.update_manifest({"second_reading": second_reading.plan(record, collection_checks(), [*confirmed, port("c2", before)])})
     *kept, later = second_reading.without_later_changes(record, collection_checks(), [*confirmed, port("c2")])
     assert kept == confirmed

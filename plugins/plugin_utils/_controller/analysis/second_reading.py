@@ -19,6 +19,8 @@ from ..record.untrusted import as_dict, as_list, as_text
 from ..texts import t
 
 _PROBLEMS = ("fail", "warn")
+# Without a limit, a broken rack would have one controller ask the whole fleet.
+_MOST_PAIRED_HOSTS = 50
 
 
 class SecondReading(TypedDict):
@@ -37,10 +39,11 @@ def plan(record: Record, checks: Sequence[Check], findings: Iterable[Finding]) -
     comparisons = [finding for finding in findings if finding.check in comparing]
     problems = [finding for finding in comparisons if finding.status in _PROBLEMS]
     doubtful = [finding for finding in problems if finding.subject.host not in servers and not finding.waiver]
-    if not doubtful:
+    paired = _ends_of_unsettled_pairs(sliced, comparisons)
+    if not doubtful and not paired:
         return None
     return SecondReading(
-        hosts=sorted(servers | (_hosts_that_differ(servers, doubtful) & sliced)),
+        hosts=sorted(servers | paired | (_hosts_that_differ(servers, doubtful) & sliced)),
         problems=sorted(map(_key, problems)),
         undecided=sorted({finding.check for finding in comparisons if finding.status == "unknown"}),
     )
@@ -79,6 +82,17 @@ def _comparing(checks: Iterable[Check]) -> set[str]:
     return {check.id for check in checks if check.of_fleet or check.lists}
 
 
+def _ends_of_unsettled_pairs(sliced: set[str], comparisons: Iterable[Finding]) -> set[str]:
+    """A failure may be older than a repair at the other end, and only counters of one moment tell a silent tunnel from a dead one.
+
+    All of them or none: asking only one end of a pair again would hide what its counters have shown.
+    """
+    unsettled = (finding.subject for finding in comparisons if finding.status in (*_PROBLEMS, "unknown") and not finding.waiver)
+    pairs = ({subject.host, subject.peer} for subject in unsettled if subject.kind == "pair")
+    ends = {host for pair in pairs if pair <= sliced for host in pair}
+    return ends if len(ends) <= _MOST_PAIRED_HOSTS else set()
+
+
 def _hosts_that_differ(servers: Collection[str], problems: Sequence[Finding]) -> set[str]:
     """With the far ends of their failing tunnels, because a loss shows only in counters of the same moment."""
     differing = {finding.subject.host for finding in problems if _differs_from(servers, finding)}
@@ -87,7 +101,6 @@ def _hosts_that_differ(servers: Collection[str], problems: Sequence[Finding]) ->
 
 
 def _differs_from(servers: Collection[str], finding: Finding) -> bool:
-    """Probes between two hosts are not repeated: a broken rack would have one controller ask the whole fleet."""
     return finding.subject.kind != "pair" and any(evidence.host in servers for evidence in finding.evidence)
 
 
