@@ -101,7 +101,7 @@ def plan(record: Record, servers: Record | None = None, prepared: Path | None = 
     certain = []
     to_watch = None
     with contextlib.suppress(Exception):  # the diagnosis will meet the same error and report it; round 2 must not be lost
-        params = fleet.plan_whole(facts.hosts, facts.topology)
+        params = fleet.plan_whole(facts.hosts, facts.topology, bool(record.manifest.get("fleet_probes")))
         if record.manifest.get("watch_s"):
             to_watch = fleet.plan_watch(facts.hosts, facts.topology)
         if checks:

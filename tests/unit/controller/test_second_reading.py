@@ -2,11 +2,16 @@
 
 from __future__ import annotations
 
+import shutil
+
 import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import second_reading
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.rules import collection_checks
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Evidence, Finding, Subject
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.merge import merge
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from simulator import generate
 
 TOPOLOGY = (Evidence("zk", "topology.nsdb"),)
 
@@ -54,3 +59,16 @@ def test_a_later_change_is_not_compared(record, before, after):
     *kept, later = second_reading.without_later_changes(record, collection_checks(), [*confirmed, port("c2")])
     assert kept == confirmed
     assert later.status == after and later.message.startswith("not compared")
+
+
+def test_a_host_that_is_asked_again_pings_the_peers_of_its_slice(tmp_path):
+    world, _expected = generate.fleet(10, "v5", 1, laid=())
+    part = generate.write(world, tmp_path / "slice")
+    hosts = {name: entry for name, entry in part.manifest["hosts"].items() if name != "compute02"}
+    shutil.rmtree(part.path / "hosts/compute02")
+    part.update_manifest({"kind": "gather", "hosts": hosts})
+    part = Record.open(part.path)
+    in_slice = pipeline.plan(part).params["compute01"]["tunnel_peers"]
+    merged, _notes = merge({"slice": part}, tmp_path / "merged")
+    merged.update_manifest({"kind": "merge"})
+    assert pipeline.plan(merged).params["compute01"]["tunnel_peers"] == in_slice

@@ -83,9 +83,12 @@ def lists(hosts: Iterable[Host], topology: Topology, wanted: Collection[str] | N
             yield name, value, source
 
 
-def plan_whole(hosts: Iterable[Host], topology: Topology) -> dict[str, dict[str, Any]]:
-    """The parameters of the second round by host (RoundTwo). An unknown parameter is left out, and with it the commands that need it."""
-    return _plan_round_two(index_hosts(hosts, topology), sliced=False)
+def plan_whole(hosts: Iterable[Host], topology: Topology, was_sliced: bool = False) -> dict[str, dict[str, Any]]:
+    """The parameters of the second round by host (RoundTwo). An unknown parameter is left out, and with it the commands that need it.
+
+    was_sliced  ping the peers that the slices pinged: in another sample, a failing pair could be missing
+    """
+    return _plan_round_two(index_hosts(hosts, topology), sliced=was_sliced and bool(topology.zone_members.known))
 
 
 def plan_watch(hosts: Sequence[Host], topology: Topology) -> dict[str, dict[str, list[str]]]:

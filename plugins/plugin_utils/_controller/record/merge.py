@@ -162,6 +162,8 @@ def _merged_manifest(records: Sequence[Record], answers: Mapping[str, _Answer]) 
     manifest = {key: first[key] for key in ("tool", "options", "given", *_RULES) if key in first}
     if len(records) == 1:  # such as the archive of a sliced run, which must keep its diagnosis
         manifest |= {key: first[key] for key in ("left_out", "slices", "second_reading") if key in first}
+    if any(record.manifest.get("fleet_probes") for record in records):
+        manifest["fleet_probes"] = True
     manifest["started"] = min(filter(None, map(_start_time, records)), default=None)
 
     # If any slice was interrupted, so is the merged run.
