@@ -112,7 +112,7 @@ def _route(topology: Topology, ending: Ending, steps: Sequence[Step]) -> Decisio
     router = names.device(topology, ending.device)
     route = steps[-1].route if steps and steps[-1].kind is StepKind.ROUTE else None
     if route is None:
-        fix = _get_a_route(topology, ending.device)
+        fix = _missing_route_fix(topology, ending.device)
         if has_static_uplinks(topology, ending.device):
             return _no_static_route(topology, ending)
         return Decision(router, f"{router} has no route to {ending.packet.destination}", fix)
@@ -121,7 +121,7 @@ def _route(topology: Topology, ending: Ending, steps: Sequence[Step]) -> Decisio
     return Decision(subject, f"{router} has a {route.type} route for {subject.name} (route {route.id})", fix, nodes=[subject.id])
 
 
-def _get_a_route(topology: Topology, router: str) -> str:
+def _missing_route_fix(topology: Topology, router: str) -> str:
     if any(port.is_uplink for port in topology.device(router).ports.all()):
         return "Check its uplinks and BGP sessions: the routes of a port that is not active do not count."
     if router in topology.neutron.edge_routers:
