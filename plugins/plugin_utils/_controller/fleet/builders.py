@@ -11,6 +11,7 @@ import inspect
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass
+from functools import cached_property
 from graphlib import TopologicalSorter
 from typing import Annotated, Any, TypeVar, get_args, get_type_hints
 
@@ -29,7 +30,7 @@ class Builder:
     function: Callable[..., Any]
     is_fact: bool
 
-    @property
+    @cached_property
     def parameters(self) -> list[str]:
         return list(inspect.signature(self.function).parameters)
 

@@ -12,10 +12,11 @@ from typing import Any
 import pytest
 import yaml
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks, fleet, pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.results import _fleet_facts_read_by
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks import counting
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import QUIET, Finding
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.speed import packed
-from answers import Answered, fleet_facts, topology_of
+from answers import Answered, topology_of
 from simulator import healthy, nsdb_edits
 
 HERE = Path(__file__).resolve().parent
@@ -30,12 +31,19 @@ LIMITS = checks.load_limits(sorted(ROLES.glob("*/defaults/main.yml")))
 def judge(ids: list[str], built: list[dict[str, Any]]) -> list[Any]:
     """The evaluator's findings, after making sure that the compiled checks on compressed facts agree with them."""
     chosen, packer = [CHECKS[one] for one in ids], packed.Packer()
-    found = checks.evaluate(chosen, built, fleet_facts(built), LIMITS)
+    topology = topology_of(built)
+    found = checks.evaluate(chosen, built, fleet.build(built, topology), LIMITS)
     hosts = [fleet.read_host(facts, pipeline.parts_of(chosen), packer) for facts in built]
     wanted = counting.Wanted({}, lambda _check: frozenset())
     short = list(
         counting.evaluate_counting(
-            chosen, [one.facts for one in hosts], fleet.lists(hosts, topology_of(built)), LIMITS, (), date.today(), wanted
+            chosen,
+            [one.facts for one in hosts],
+            fleet.lists(hosts, topology, _fleet_facts_read_by(chosen)),
+            LIMITS,
+            (),
+            date.today(),
+            wanted,
         )
     )
     assert sorted(repr(one) for one in short if isinstance(one, Finding)) == sorted(repr(one) for one in found if one.status not in QUIET)

@@ -82,10 +82,11 @@ def test_any_value_may_be_missing(every: list[dict[str, Any]], name: str) -> Non
     place = [one["host"]["name"] for one in every].index(name)
     mine = copy.deepcopy(every[place])
     others = [one for one in every if one["host"]["name"] in {"c2", "z2", "a1"} - {name}]
-    valid = copy.deepcopy(fleet_facts([*others, mine]))
+    topology = topology_of([*others, mine])
+    valid = copy.deepcopy(fleet.build([*others, mine], topology))
     for container, key in list(_holes(mine, known_schemas()["facts"])):
         kept, container[key] = container[key], None
-        for part, value in fleet_facts([*others, mine]).items():
+        for part, value in fleet.build([*others, mine], topology).items():
             assert value == valid[part] or problem(value, SCHEMA["properties"][part]) is None, key
         container[key] = kept
 
