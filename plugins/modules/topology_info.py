@@ -521,6 +521,8 @@ topology:
         changing: {description: UUIDs of objects that changed while both sides were read; null if not known., type: list,
           elements: str}
         error: {description: 'Why lists are missing: no openstacksdk, no credentials, or an error.', type: str}
+        is_outage: {description: 'Whether the error is that Neutron did not answer, or answered with a server error.',
+          type: bool}
         agents:
           description: Neutron's agents.
           type: list

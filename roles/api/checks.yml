@@ -213,6 +213,22 @@ checks:
         else curl -sS -m 15 -H X-Auth-Token:made-up http://localhost:8080/midonet-api/system_state; fi
       look_for: a refused login of midonet-cli, a failed connection to Keystone, or no answer
 
+  - id: api.neutron
+    label: no answer from Neutron
+    asserts: Neutron answers requests.
+    needed_for: [changes]
+    subjects: fleet.neutron_service
+    subject: {kind: fleet}
+    # Not a failure: a firewall in front of the controller looks the same as a stopped Neutron.
+    unknown_when: outage != ''
+    message:
+      unknown: "{outage}"
+    remedy:
+      unknown: >-
+        Try `openstack network list` where it usually works. If it fails, start neutron-server or read its log. If it works, let the controller
+        reach Neutron, or raise midonet_host_deadline if it is slow.
+    proof: {output: topology.neutron}
+
   - id: api.log.errors
     label: API log errors
     asserts: The API server repeats no warning or error.

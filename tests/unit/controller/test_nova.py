@@ -8,6 +8,8 @@ import os
 import threading
 
 import pytest
+import recorded_cloud
+import recorded_nsdb
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import collect, common, neutron
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory import login, nova
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory.client import ApiError
@@ -64,3 +66,6 @@ def test_the_controller_lists_neutron_or_says_why_not(cloud, port, failing, word
     [redacted] = collect.redact(answer, common.commands(), {"pseudonym_key": "", "host_deadline": 600}).outputs
     assert words in (redacted.stdout or redacted.stderr)
     assert TOKEN not in repr(output)
+    reading = recorded_nsdb.output_of(recorded_nsdb.recording("5.6.0-neutron-tree"))
+    [listing] = recorded_cloud.from_outputs([reading, redacted]).neutron_answers
+    assert listing.is_outage == (failing == "/v2.0/ports")

@@ -1401,3 +1401,7 @@
    text: "start 1790000000.5\ntunnel 198.18.0.3 0 2000 20 lost\n"}
 - {check: connectivity.watch.tunnel, and: *tested, host: c1, expect: unknown, note: only the underlay was watched, item: underlay.watch, round: 2,
    text: "start 1790000000.5\nprocess midolman 0 900 9 up\n"}
+
+- {check: api.neutron, host: a1, item: topology.neutron, at: "", expect: pass, append: "", and: [*neutron]}
+- {check: api.neutron, host: a1, item: topology.neutron, round: 2, at: "", expect: unknown, says: Neutron does not answer, fix: start neutron-server, text: &only_the_copy "### /neutron/networks\nHTTP/1.1 200 OK\n\n[{\"id\": \"n\"}]\n", output: {stderr: Neutron does not answer}}
+- {check: api.neutron, host: a1, item: topology.neutron, round: 2, at: "", expect: skipped, text: *only_the_copy, output: {stderr: Neutron answered HTTP 403}}

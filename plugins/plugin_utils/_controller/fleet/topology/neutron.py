@@ -37,6 +37,11 @@ class NeutronDifference(TypedDict):
     reason: Annotated[str | None, "Why a list was not compared."]
 
 
+class NeutronService(TypedDict):
+    host: Annotated[str, "Always empty: Neutron need not run on a host of the inventory."]
+    outage: Annotated[str, "How it failed to list its objects; empty if it listed them."]
+
+
 _MANY = 4  # the rules of one default security group
 _ROUTER_PORTS = (kinds.GATEWAY, kinds.INTERFACE)
 # A VM that runs on the port is hurt by any other difference, whatever the rules say.
@@ -62,6 +67,19 @@ def build_neutron_differences(fleet: Fleet) -> Built[Iterable[NeutronDifference]
     # The topology may come from another host, and this one's copy is from the same moment as Neutron's lists.
     topology = replace(fleet.topology, neutron=answer.copy)
     return _Comparison(fleet, answer, topology).differences(), about("known", "", (), evidence)
+
+
+@fleet_fact("neutron_service")
+def build_neutron_service(fleet: Fleet) -> Built[Iterable[NeutronService] | None]:
+    """Whether Neutron answers: one entry. Null without Neutron, or without credentials that may list its objects."""
+    answers = fleet.topology.neutron_answers
+    listed = [answer for answer in answers if _lists_networks_and_ports(answer.objects)]
+    failed = [answer for answer in answers if answer.is_outage]
+    if not _has_neutron(fleet.topology) or not (listed or failed):
+        return None, about("not_applicable", "there is no Neutron, or no login for it")
+    answer = (listed or failed)[0]
+    service = NeutronService(host="", outage="" if listed else str(answer.error))
+    return [service], about("known", "", (), [{"host": answer.host, "item": "topology.neutron"}])
 
 
 def _has_neutron(topology: Topology) -> bool:

@@ -236,4 +236,5 @@ class NeutronAnswer:
     copy: NeutronObjects  # MidoNet's copy at the same moment
     changing: Annotated[list[str] | None, "UUIDs of objects that changed while both sides were read; null if not known."] = None
     error: Annotated[str | None, "Why lists are missing: no openstacksdk, no credentials, or an error."] = None
+    is_outage: Annotated[bool, "The error is that Neutron did not answer, or answered with a server error."] = False
     agents: Annotated[Catalog[NeutronAgent], "Neutron's agents."] = catalog("Neutron's agents")

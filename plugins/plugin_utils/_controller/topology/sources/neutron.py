@@ -7,6 +7,7 @@ A list that is cut or has a malformed entry stays unread, because each missing e
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Mapping
 from contextlib import suppress
 from dataclasses import replace
@@ -42,6 +43,8 @@ COPY_COMMAND = "topology.neutron_copy"
 
 _LONGEST_ERROR = 400  # characters, for the reasons of the controller and of a host
 _COPY_PATH = "/neutron/"
+# What neutron_lists.py and its callers report when the login has worked and Neutron has not.
+_OUTAGE = re.compile(r"Neutron (does not answer|did not answer|answered HTTP 5)|Neutron's objects got no answer")
 # By the name of their list in NeutronObjects, in the commands' output and in the API.
 _CLASSES: dict[str, Callable[..., Any]] = {
     "networks": NeutronNetwork,
@@ -163,6 +166,7 @@ def _sees_one_project(neutron: NeutronObjects, copy: NeutronObjects) -> bool:
 def _answer(host: str, output: _Output, topology: Topology) -> NeutronAnswer:
     texts = output.sections
     answer = NeutronAnswer(host, NeutronObjects(), topology.neutron, _changing(texts, topology), output.error or None)
+    answer.is_outage = bool(_OUTAGE.search(output.error))
     for name, objects in answer.objects.catalogs.items():
         _fill(objects, _whole_list(texts.get(name, "")), partial(neutron_object, _CLASSES[name], "api"))
     _fill(answer.agents, _whole_list(texts.get("agents", "")), partial(neutron_object, NeutronAgent, "api"))
