@@ -30,7 +30,7 @@ def test_slices_share_one_plan(shop):
     (shop.path / "handover/slice-0.tar.gz").write_text("no archive")
     # AWX passes the artifacts of an earlier job on as variables.
     ended = job("merge", *DEMO, "-e", "midonet_outcome=x midonet_functions=x")
-    assert ended.code == 2 and ended.lines[-1].startswith("incomplete: no slice was handed over for compute6"), ended.output
+    assert ended.code == 2 and ended.lines[-1].startswith("incomplete: no usable slice was handed over for compute6"), ended.output
     assert "before the merge" in " ".join(ended.output.split()), ended.output
     assert "not used: slice-0.tar.gz" in ended.output and "not in the inventory" not in ended.output
     assert (shop.path / "handover/report.html").stat().st_mode & 0o777 == 0o600

@@ -52,6 +52,24 @@ def test_a_broken_rack_is_not_asked_again(tmp_path):
     assert second_reading.plan(record, collection_checks(), [tunnel(name, "c0") for name in computes])["hosts"] == ["zk"]
 
 
+def test_an_agent_on_a_server_is_asked_again_with_its_peer(record):
+    record.update_manifest({"hosts": {**record.manifest["hosts"], "both": {"groups": ["api", "gateway"]}}})
+    reading = second_reading.plan(record, collection_checks(), [tunnel("c1", "both", "unknown")])
+    assert (reading["hosts"], reading["uncompared"]) == (["both", "c1", "zk"], [])
+
+
+def test_tunnels_that_are_too_many_to_compare_do_not_pass(tmp_path, monkeypatch):
+    monkeypatch.setattr(second_reading, "_MOST_PAIRED_HOSTS", 1)
+    world, _expected = generate.fleet(10, "v5", 1, laid=())
+    record = generate.write(world, tmp_path / "merged")
+    reading = second_reading.plan(record, collection_checks(), [tunnel("compute01", "compute02", "unknown")])
+    assert reading["hosts"] == []
+    record.update_manifest({"second_reading": reading})
+    verdict = pipeline.diagnose(record)["verdict"]
+    assert (verdict["outcome"], verdict["exceeded"]) == ("incomplete", True)
+    assert [gap["hosts"] for gap in verdict["not_checked"]] == [["compute01", "compute02"]]
+
+
 @pytest.mark.parametrize(("before", "after"), [("pass", "info"), ("unknown", "unknown")])
 def test_a_later_change_is_not_compared(record, before, after):
     confirmed = [port("c1"), tunnel("c2", "elsewhere")]

@@ -9,8 +9,6 @@ from typing import Any, NamedTuple
 
 from .. import pipeline
 from ..record.record import Record, RecordError
-from ..record.untrusted import as_dict
-from ..report.confirm import as_given, rerun
 from ..report.pictures import hosts_at_fault
 from ..report.recheck import Changes, changes
 from ..report.screen import screen
@@ -43,7 +41,9 @@ class ActionModule(FleetAction):
         record = common.open_record(arguments.get("record"))
         diagnosis, note = with_makers(common.as_user_error(lambda: pipeline.diagnose(record)))
         stored_report = f"{options['handover']}/report.html" if options["handover"] else ""
-        report = stored_report or display.short_path(record.path / "report.html")
+        is_short_lived = is_in_worker() and not options["record_dir"]
+        own_report = "" if is_short_lived else display.short_path(record.path / "report.html")
+        report = stored_report or own_report
         text = screen(diagnosis, display.width(), display.coloured(options["color"]), report)
         self.say("\n" + text.rstrip("\n") + "\n")
         if note:
@@ -122,11 +122,7 @@ def _affected_hosts(diagnosis: Mapping[str, Any]) -> Iterator[str]:
 
 def _artifacts(record: Record, diagnosis: Mapping[str, Any], verdict: RunResult, stored_report: str) -> dict[str, Any]:
     causes = [{name: cause[name] for name in ("title", "prove", "remedy", "confirm")} for cause in diagnosis["causes"]]
-    own_report = str(record.path / "report.html")
-    if is_in_worker():  # no record will be left to read or to recheck
-        own_report = ""
-        full_run = rerun(*as_given(as_dict(record.manifest.get("given"))), record="")
-        causes = [{**cause, "confirm": [full_run]} for cause in causes]
+    own_report = "" if is_in_worker() else str(record.path / "report.html")
     unexplained = [{name: message[name] for name in ("title", "hosts", "waiver")} for message in diagnosis["unexplained"]]
     return {
         "midonet_outcome": verdict.outcome,

@@ -153,9 +153,10 @@ class ActionModule(FleetAction):
     def _how_started(self, settings: Settings, is_tested: bool) -> dict[str, Any]:
         """Entries of the manifest. The recheck command that the report suggests must repeat a connectivity test."""
         given = command_line_options(settings.extra_vars)
+        entries = {"given": given, "in_worker": is_in_worker()}
         if not is_tested or self._task.check_mode:
-            return {"given": given}
-        return {"given": {**given, "midonet_connectivity": "true"}, "connectivity": True}
+            return entries
+        return {**entries, "given": {**given, "midonet_connectivity": "true"}, "connectivity": True}
 
     def _reopen(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Open an existing record for analysis. Uses a copy if it is read-only or must be anonymised."""
@@ -298,14 +299,16 @@ class ActionModule(FleetAction):
         current_run.begin(record.path, "merge")
 
         reading = common.as_user_error(lambda: pipeline.plan_second_reading(record))
-        if reading is None:
+        if reading is not None:
+            record.update_manifest({"second_reading": reading})
+        if reading is None or not reading["hosts"]:
             return _result(record.path, len(record.hosts()))
         hosts = reading["hosts"]
         lacking = set(hosts).difference(common.play_hosts(task_vars))
         if lacking:
             raise UserError(f"merge must ask {plain.hosts(lacking)} again: run it on the whole inventory, with job slicing 1")
         self.note(t("progress.confirming", hosts=plain.hosts(hosts)))
-        record.update_manifest({"second_reading": reading, "finished": None})
+        record.update_manifest({"finished": None})
         for host in hosts:
             record.forget_answer(host)
         result = _result(record.path, len(hosts))

@@ -12,6 +12,7 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
 from typing import TypedDict
 
+from ....module_utils._host.facts._agent_presence import AGENT_GROUPS
 from ..checks import Check
 from ..model import SERVERS, Finding, Quiet
 from ..record.record import Record
@@ -19,6 +20,7 @@ from ..record.untrusted import as_dict, as_list, as_text
 from ..texts import t
 
 _PROBLEMS = ("fail", "warn")
+_DELIVERY_CHECK = "overlay.tunnel.delivery"
 # Without a limit, a broken rack would have one controller ask the whole fleet.
 _MOST_PAIRED_HOSTS = 50
 
@@ -29,6 +31,7 @@ class SecondReading(TypedDict):
     hosts: list[str]  # those that are asked again
     problems: list[str]  # the comparisons that failed or warned with the first reading
     undecided: list[str]  # the checks that could not be carried out with it
+    uncompared: list[str]  # the ends of tunnels whose packets were not seen arriving, if they are too many to ask again
 
 
 def plan(record: Record, checks: Sequence[Check], findings: Iterable[Finding]) -> SecondReading | None:
@@ -39,11 +42,18 @@ def plan(record: Record, checks: Sequence[Check], findings: Iterable[Finding]) -
     comparisons = [finding for finding in findings if finding.check in comparing]
     problems = [finding for finding in comparisons if finding.status in _PROBLEMS]
     doubtful = [finding for finding in problems if finding.subject.host not in servers and not finding.waiver]
-    paired = _ends_of_unsettled_pairs(sliced, comparisons)
+    agents = {host for host in record.hosts() if set(AGENT_GROUPS).intersection(record.planned_groups(host))}
+    # A failure may be older than a repair at the other end, and only counters of one moment tell a silent tunnel from a dead one.
+    paired = _ends_of_pairs(agents, comparisons, (*_PROBLEMS, "unknown"))
     if not doubtful and not paired:
         return None
+    if len(paired) > _MOST_PAIRED_HOSTS:  # all or none: asking only one end again would hide what its counters have shown
+        paired = set()
+    asked = servers | paired | (_hosts_that_differ(servers, doubtful) & sliced) if doubtful or paired else set()
+    deliveries = (finding for finding in comparisons if finding.check == _DELIVERY_CHECK)
     return SecondReading(
-        hosts=sorted(servers | paired | (_hosts_that_differ(servers, doubtful) & sliced)),
+        hosts=sorted(asked),
+        uncompared=sorted(_ends_of_pairs(agents, deliveries, ("unknown",)) - asked),
         problems=sorted(map(_key, problems)),
         undecided=sorted({finding.check for finding in comparisons if finding.status == "unknown"}),
     )
@@ -82,15 +92,10 @@ def _comparing(checks: Iterable[Check]) -> set[str]:
     return {check.id for check in checks if check.of_fleet or check.lists}
 
 
-def _ends_of_unsettled_pairs(sliced: set[str], comparisons: Iterable[Finding]) -> set[str]:
-    """A failure may be older than a repair at the other end, and only counters of one moment tell a silent tunnel from a dead one.
-
-    All of them or none: asking only one end of a pair again would hide what its counters have shown.
-    """
-    unsettled = (finding.subject for finding in comparisons if finding.status in (*_PROBLEMS, "unknown") and not finding.waiver)
-    pairs = ({subject.host, subject.peer} for subject in unsettled if subject.kind == "pair")
-    ends = {host for pair in pairs if pair <= sliced for host in pair}
-    return ends if len(ends) <= _MOST_PAIRED_HOSTS else set()
+def _ends_of_pairs(agents: set[str], findings: Iterable[Finding], statuses: Collection[str]) -> set[str]:
+    subjects = (finding.subject for finding in findings if finding.status in statuses and not finding.waiver)
+    pairs = ({subject.host, subject.peer} for subject in subjects if subject.kind == "pair")
+    return {host for pair in pairs if pair <= agents for host in pair}
 
 
 def _hosts_that_differ(servers: Collection[str], problems: Sequence[Finding]) -> set[str]:

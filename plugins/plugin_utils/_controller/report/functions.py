@@ -141,6 +141,8 @@ class Functions:
             return _unknown_from(verdict.missing_slices(material.not_handed_over))
         if material.interrupted:
             return _unknown_from(verdict.interrupted())
+        if function == "tunnels" and material.uncompared:
+            return _unknown_from(verdict.uncompared_tunnels(material.uncompared))
         if function == "tunnels" and material.has_test and not material.tested_pairs:
             return _Assessment("unknown", t("gap.no_pair"), fix=t("gap.no_pair_fix"))
         return None

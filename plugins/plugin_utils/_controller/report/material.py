@@ -54,6 +54,7 @@ class Material:
     has_test     a connectivity test was asked for
     is_limited   the operator chose a part of the inventory
     not_handed_over  the hosts of missing slices
+    uncompared  the ends of tunnels that slices could not tell from dead ones
     interrupted  the run was stopped before everything was collected
     login        Ansible's connection options: inventory, user, privileges
     options      playbook options to repeat in a recheck
@@ -86,6 +87,7 @@ class Material:
     is_limited: bool = False
     interrupted: bool = False
     not_handed_over: Sequence[str] = ()
+    uncompared: Sequence[str] = ()
     login: str = "-i INVENTORY"
     options: str = ""
     record: str = ""

@@ -106,6 +106,11 @@ def missing_slices(names: Collection[str]) -> NotChecked:
     return {"text": t("gap.no_slice", hosts=hosts(names)), "hosts": sorted(names, key=natural), "fix": t("gap.no_slice_fix")}
 
 
+def uncompared_tunnels(names: Collection[str]) -> NotChecked:
+    """The gap for the ends of tunnels that slices could not tell from dead ones."""
+    return {"text": t("gap.uncompared", n=len(names)), "hosts": sorted(names, key=natural), "fix": t("gap.uncompared_fix")}
+
+
 def unknown_functions(functions: Iterable[FunctionStatus]) -> list[NotChecked]:
     unknown = (function for function in functions if function["state"] == "unknown")
     return [{"text": function["detail"], "hosts": function["hosts"], "fix": function["fix"]} for function in unknown]

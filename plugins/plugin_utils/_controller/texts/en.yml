@@ -317,7 +317,9 @@ gap:
   no_pair: the connectivity test sent no packet through a tunnel
   no_pair_fix: run it on at least two working agents of one tunnel zone
   required: "required, but not seen working: {function}"
-  no_slice: no slice was handed over for {hosts}
+  uncompared: tunnel packets between {n:host} were not seen arriving, and merge cannot ask all doubtful pairs again
+  uncompared_fix: run midonet.diagnostics.connectivity with job slicing 1
+  no_slice: no usable slice was handed over for {hosts}
   no_slice_fix: gather the missing slices, then merge again
   later_reading: "not compared: the topology or the servers changed after {host} was asked"
   sliced:
