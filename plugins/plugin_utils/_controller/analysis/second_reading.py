@@ -36,24 +36,19 @@ class SecondReading(TypedDict):
 
 def plan(record: Record, checks: Sequence[Check], findings: Iterable[Finding]) -> SecondReading | None:
     """What to ask again, given the findings with the first reading; None if nothing needs to be confirmed."""
-    servers = {host for host in record.hosts() if SERVERS.intersection(record.planned_groups(host))}
-    sliced = set(record.hosts()) - servers
+    servers = _members(record, SERVERS)
+    agents = _members(record, AGENT_GROUPS)
     comparing = _comparing(checks)
     comparisons = [finding for finding in findings if finding.check in comparing]
     problems = [finding for finding in comparisons if finding.status in _PROBLEMS]
-    doubtful = [finding for finding in problems if finding.subject.host not in servers and not finding.waiver]
-    agents = {host for host in record.hosts() if set(AGENT_GROUPS).intersection(record.planned_groups(host))}
-    # A failure may be older than a repair at the other end, and only counters of one moment tell a silent tunnel from a dead one.
-    paired = _ends_of_pairs(agents, comparisons, (*_PROBLEMS, "unknown"))
-    if not doubtful and not paired:
-        return None
-    if len(paired) > _MOST_PAIRED_HOSTS:  # all or none: asking only one end again would hide what its counters have shown
-        paired = set()
-    asked = servers | paired | (_hosts_that_differ(servers, doubtful) & sliced) if doubtful or paired else set()
+    asked = _hosts_to_ask(servers, agents, comparisons).intersection(record.hosts())
     deliveries = (finding for finding in comparisons if finding.check == _DELIVERY_CHECK)
+    uncompared = _ends_of_pairs(agents, deliveries, ("unknown",)) - asked
+    if not asked and not uncompared:
+        return None
     return SecondReading(
         hosts=sorted(asked),
-        uncompared=sorted(_ends_of_pairs(agents, deliveries, ("unknown",)) - asked),
+        uncompared=sorted(uncompared),
         problems=sorted(map(_key, problems)),
         undecided=sorted({finding.check for finding in comparisons if finding.status == "unknown"}),
     )
@@ -90,6 +85,22 @@ def _not_compared(finding: Finding, had_agreed: bool) -> Finding:
 def _comparing(checks: Iterable[Check]) -> set[str]:
     """The checks that read more than one host's own answer."""
     return {check.id for check in checks if check.of_fleet or check.lists}
+
+
+def _members(record: Record, groups: Collection[str]) -> set[str]:
+    return {host for host in record.hosts() if set(groups).intersection(record.planned_groups(host))}
+
+
+def _hosts_to_ask(servers: set[str], agents: set[str], comparisons: Sequence[Finding]) -> set[str]:
+    problems = (finding for finding in comparisons if finding.status in _PROBLEMS and not finding.waiver)
+    doubtful = [finding for finding in problems if finding.subject.host not in servers]
+    # A failure may be older than a repair at the other end, and only counters of one moment tell a silent tunnel from a dead one.
+    paired = _ends_of_pairs(agents, comparisons, (*_PROBLEMS, "unknown"))
+    if len(paired) > _MOST_PAIRED_HOSTS:  # all or none: asking only one end again would hide what its counters have shown
+        paired = set()
+    if not doubtful and not paired:
+        return set()
+    return servers | paired | _hosts_that_differ(servers, doubtful)
 
 
 def _ends_of_pairs(agents: set[str], findings: Iterable[Finding], statuses: Collection[str]) -> set[str]:

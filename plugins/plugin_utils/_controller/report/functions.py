@@ -141,9 +141,13 @@ class Functions:
             return _unknown_from(verdict.missing_slices(material.not_handed_over))
         if material.interrupted:
             return _unknown_from(verdict.interrupted())
-        if function == "tunnels" and material.uncompared:
+        return self._unknown_tunnels() if function == "tunnels" else None
+
+    def _unknown_tunnels(self) -> _Assessment | None:
+        material = self._material
+        if material.uncompared:
             return _unknown_from(verdict.uncompared_tunnels(material.uncompared))
-        if function == "tunnels" and material.has_test and not material.tested_pairs:
+        if material.has_test and not material.tested_pairs:
             return _Assessment("unknown", t("gap.no_pair"), fix=t("gap.no_pair_fix"))
         return None
 
