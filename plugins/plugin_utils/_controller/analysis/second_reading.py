@@ -20,7 +20,6 @@ from ..record.untrusted import as_dict, as_list, as_text
 from ..texts import t
 
 _PROBLEMS = ("fail", "warn")
-_DELIVERY_CHECK = "overlay.tunnel.delivery"
 # Without a limit, a broken rack would have one controller ask the whole fleet.
 _MOST_PAIRED_HOSTS = 50
 
@@ -42,7 +41,8 @@ def plan(record: Record, checks: Sequence[Check], findings: Iterable[Finding]) -
     comparisons = [finding for finding in findings if finding.check in comparing]
     problems = [finding for finding in comparisons if finding.status in _PROBLEMS]
     asked = _hosts_to_ask(servers, agents, comparisons).intersection(record.hosts())
-    deliveries = (finding for finding in comparisons if finding.check == _DELIVERY_CHECK)
+    tunnel_witnesses = {check.id for check in checks if "tunnels" in check.definition.get("shows", ())}
+    deliveries = (finding for finding in comparisons if finding.check in tunnel_witnesses)
     uncompared = _ends_of_pairs(agents, deliveries, ("unknown",)) - asked
     if not asked and not uncompared:
         return None
