@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from pathlib import Path
 
 import pytest
@@ -49,6 +50,24 @@ def test_it_does_not_run_unasked(shop: Shop) -> None:
     ended = shop.play("smoke")
     assert "healthy (configured: traffic between hosts," in ended.lines[-1], ended.output
     assert not commands_run(shop)
+
+
+@pytest.mark.newest_only
+@pytest.mark.parametrize(
+    ("removed", "limit", "refusal"),
+    [
+        ("compute2", "all", "this job lacks compute2, as a slice does"),
+        ("compute2", "all:!compute1", "which is more than its limit excludes"),
+        ("no host", "all:!compute1", None),
+    ],
+)
+def test_a_worker_refuses_it_in_a_slice_but_not_for_a_limit(shop: Shop, removed: str, limit: str, refusal: str | None) -> None:
+    replay(shop, "healthy")
+    inventory = shop.path / "fleet.yml"
+    inventory.write_text(re.sub(f", {removed}: {{.*?}}", "", inventory.read_text()))
+    ended = shop.play("connectivity", "--limit", limit, AWX_ISOLATED_DATA_DIR=str(shop.path))
+    assert (ended.code == 4, bool(commands_run(shop))) == (bool(refusal), not refusal), ended.output
+    assert (refusal or "") in " ".join(ended.output.split())
 
 
 def test_check_mode_only_says_what_it_would_create(shop: Shop) -> None:

@@ -51,6 +51,12 @@ def hosts_left_out(task_vars: Mapping[str, Any], options: Mapping[str, Any], hos
     return fleet - set(hosts)
 
 
+def agents_left_out(task_vars: Mapping[str, Any], options: Mapping[str, Any], hosts: Collection[str]) -> set[str]:
+    """The compute and gateway hosts that --limit left out."""
+    members = _members_by_group(task_vars, common.group_names(options))
+    return (members["compute"] | members["gateway"]) - set(hosts)
+
+
 def batch_of(task_vars: Mapping[str, Any]) -> set[str]:
     """The hosts that run the current task: those of the batch that have not failed."""
     return set(task_vars.get("ansible_play_batch") or ())

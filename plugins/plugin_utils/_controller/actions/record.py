@@ -41,7 +41,7 @@ from . import options as public
 from .base import FleetAction
 from .errors import NAME, UserError, one_line
 from .handover import Handover
-from .inventory import batch_of, hosts_in_groups, hosts_left_out, hosts_of_batch, hosts_of_run
+from .inventory import agents_left_out, batch_of, hosts_in_groups, hosts_left_out, hosts_of_batch, hosts_of_run
 from .path import refuse_unused_tools, vm_names
 from .record_dir import free_path, has_room, last_healthy, prune, records_in, unused_path
 from .settings import Settings, command_line_options, is_in_worker
@@ -352,7 +352,7 @@ class ActionModule(FleetAction):
         """Write each host's parameters for round 2, based on the answers from round 1."""
         record = common.open_record(arguments.get("record"))
         record_ansible_errors(record, task_vars)
-        _refuse_test_of_a_slice(record, task_vars)
+        self._refuse_test_of_a_slice(record, task_vars)
         servers = slices.fetched_plan() if slices.is_slice(record) else None
         plan = pipeline.plan(record, servers, common.prepared_facts(1))
         for title in plan.certain[:_MAX_NOTES]:
@@ -370,6 +370,18 @@ class ActionModule(FleetAction):
                 record.write_json(f"plan/params/{safe_name(host)}.json", params)
                 hosts_with_params += bool(params)
         return {"record": str(record.path), "hosts": hosts_with_params}
+
+    def _refuse_test_of_a_slice(self, record: Record, task_vars: Mapping[str, Any]) -> None:
+        """Raise UserError for a connectivity test in a sliced job. AWX does not say that a job is one: it only cuts the inventory."""
+        is_tested = record.manifest.get("connectivity") and record.manifest.get("kind") != "role"
+        if not is_tested or not is_in_worker():
+            return
+        absent = pipeline.absent_agents(record)
+        # Hosts that were not asked cannot be matched with NSDB's, whose names may differ, so they are only counted.
+        excluded = agents_left_out(task_vars, Settings(self, task_vars).options, record.hosts())
+        if len(absent) > len(excluded):
+            why = "which is more than its limit excludes" if excluded else "as a slice does"
+            raise UserError(f"this job lacks {plain.hosts(absent)}, {why}; {slices.NO_CONNECTIVITY}")
 
     def _plan_watch(self, record: Record, params: Mapping[str, Mapping[str, Any]], task_vars: Mapping[str, Any]) -> None:
         """Keep the parameters of the watch, and say how long it will take."""
@@ -475,16 +487,6 @@ def _wants_connectivity(kind: str, settings: Settings, rules: Mapping[str, Any])
     if "connectivity" not in rules.get("roles", layers.ROLES):
         raise UserError("the connectivity test would not be evaluated: add connectivity to the layers or tags")
     return True
-
-
-def _refuse_test_of_a_slice(record: Record, task_vars: Mapping[str, Any]) -> None:
-    """Raise UserError for a connectivity test in a sliced job. AWX does not say that a job is one: it only cuts the inventory."""
-    is_tested = record.manifest.get("connectivity") and record.manifest.get("kind") != "role"
-    if not is_tested or not is_in_worker() or task_vars.get("ansible_limit"):
-        return
-    absent = pipeline.absent_agents(record)
-    if absent:
-        raise UserError(f"this job lacks {plain.hosts(absent)}, as a slice does; {slices.NO_CONNECTIVITY}")
 
 
 def _diagnosis_so_far(record: Record) -> dict[str, Any]:
