@@ -323,7 +323,12 @@ checks:
         text: "{name} {difference} (VMs: {vms})"
       - "{name} {difference}"
     remedy: "{fix:remedy}"
-    proof: {output: topology.neutron}
+    proof:
+      query: >-
+        topology.{neutron: neutron_answers[0].objects.*[] | [?id=='{key}'], midonet: neutron.*[] | [?id=='{key}'],
+        error: neutron_answers[0].error}
+      look_for: the object as Neutron has it, and MidoNet's copy. Unless there is an error, an empty list means that this side lacks it
+      output: topology.neutron
     explains:
       - checks: [topology.port.vm_admin]
         join: port

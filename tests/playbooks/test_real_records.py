@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 import json
+import shlex
 from pathlib import Path
 
 import pytest
 from real_records import RealRecord, real_records
 
 from .in_process import InProcess
-from .shop import Ended, Shop
+from .shop import ROOT, Ended, Shop
 
 pytestmark = pytest.mark.newest_only
 
@@ -54,3 +55,17 @@ def test_every_record_has_a_truth() -> None:
     directories = {real.archive.parent for real in RECORDS.values()}
     archives = {archive for directory in directories for archive in directory.glob("*.tar.xz")}
     assert archives == {real.archive for real in RECORDS.values()}
+
+
+def test_the_proof_of_a_drift_shows_both_sides_of_that_object(shop: Shop) -> None:
+    record = RECORDS["cloud-changed-while-cluster-down"].unpack(shop.path)
+    inventory = (ROOT / "inventories/real.yml").read_text()
+    (shop.path / "fleet.yml").write_text(inventory.replace("{{ inventory_dir }}/../records/demo/broken", str(record)))
+    shop.play("troubleshoot", "--become")
+    causes = json.loads((shop.records()[-1] / "diagnosis.json").read_text())["causes"]
+    [proof] = next(cause["prove"] for cause in causes if "203.0.113.22" in cause["title"])
+    output = shop.run(*shlex.split(proof)).output
+    sides = json.loads(output[output.index("{") :])["result"]
+    [in_neutron], [in_midonet] = sides["neutron"], sides["midonet"]
+    assert in_neutron["id"] == in_midonet["id"]
+    assert in_neutron["port_id"] != in_midonet["port_id"]

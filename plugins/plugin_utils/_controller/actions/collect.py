@@ -327,11 +327,10 @@ def list_neutron_on_controller(command: Command, options: Mapping[str, Any]) -> 
 
 
 def _replay_neutron(record: Record, host: str, options: Mapping[str, Any]) -> None:
-    """Copy Neutron's lists if the replayed record has them with this host. Older records have them in round 2."""
+    """Copy Neutron's lists if the replayed record has them with this host."""
     commands = _commands_named([readers.NEUTRON_COMMAND], options)
-    for round_number in (1, 2):
-        if not record.has_output(host, readers.NEUTRON_COMMAND):
-            record.add_evidence(host, redact(replay(options["replay"], host, commands, round_number), commands, options).outputs)
+    if not record.has_output(host, readers.NEUTRON_COMMAND):
+        record.add_evidence(host, redact(replay(options["replay"], host, commands, 1), commands, options).outputs)
 
 
 def _usable_outputs(record: Record, host: str, is_outdated: bool) -> dict[str, Output]:
@@ -451,7 +450,7 @@ def replay(source: str, host: str, commands: Iterable[Command], round_number: in
     if host not in record.hosts():
         return HostAnswer("not_reached", f"{source} does not contain this host")
     entry = record.host(host)
-    recorded = _with_retired_listings(record.outputs(host))
+    recorded = _with_neutron_in_round_1(_with_retired_listings(record.outputs(host)))
     outputs = tuple(recorded[command.id, round_number] for command in commands if (command.id, round_number) in recorded)
     state: AnswerState = entry.state
     reason = entry.rounds.get(round_number, entry.reason)
@@ -459,6 +458,12 @@ def replay(source: str, host: str, commands: Iterable[Command], round_number: in
     if state == "partial" and round_was_complete:
         state = "complete"
     return HostAnswer(state, reason, outputs, dict(entry.clock) or None, entry.generation)
+
+
+def _with_neutron_in_round_1(recorded: Mapping[tuple[str, int], Output]) -> Mapping[tuple[str, int], Output]:
+    """An older record has Neutron's lists in round 2."""
+    late = recorded.get((readers.NEUTRON_COMMAND, 2))
+    return {(late.item, 1): replace(late, round=1), **recorded} if late else recorded
 
 
 def _with_retired_listings(recorded: Mapping[tuple[str, int], Output]) -> Mapping[tuple[str, int], Output]:

@@ -39,6 +39,7 @@ class Proof(NamedTuple):
     both_ends: bool = False  # run it on the finding's peer too
     look_for: str = ""  # what the output shows while the fault lasts
     module: str = "midonet_facts"  # the module that shows the data, where there is no command
+    query: str = ""  # JMESPath, for the part of the module's result that concerns the finding
     group: str = "compute"  # where to prove a finding without a host; "api" always applies
     output: str = ""  # ID of the collected command whose output is quoted
     section: str = ""  # pattern for the "### section" of that output to quote

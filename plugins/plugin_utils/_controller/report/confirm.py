@@ -118,7 +118,10 @@ def _proof(
     command = _filled_in(_for_generation(proof, generations.get(hosts[0])), first)
     if command:
         return on_hosts(command, hosts, login)
-    return _ad_hoc(f"midonet.diagnostics.{proof.module} -v", hosts[:1], login)  # the table would only sum it up
+    query = _filled_in(proof.query, first)
+    # Without either, the module's table would only sum it up.
+    option = f"-a {shlex.quote(f'query={json.dumps(query)}')}" if query else "-v"
+    return _ad_hoc(f"midonet.diagnostics.{proof.module} {option}", hosts[:1], login)
 
 
 def _hosts_to_ask(proof: Proof, findings: Sequence[Mapping[str, Any]], members: Mapping[str, str]) -> list[str]:
