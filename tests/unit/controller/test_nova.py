@@ -42,6 +42,12 @@ def test_an_error_quotes_no_token(cloud, path, status):
     assert TOKEN not in str(raised.value)
 
 
+def test_a_service_that_the_catalog_lacks_is_named_as_such(cloud):
+    os.environ["OS_INTERFACE"] = "internal"
+    output = neutron.list_on_controller(next(command for command in common.commands() if command.id == "topology.neutron"))
+    assert "catalog has no endpoint" in output.stderr
+
+
 def test_a_login_that_never_ends_is_given_up(monkeypatch):
     released = threading.Event()
     monkeypatch.setattr(login, "log_in_to_keystone", lambda *_arguments: released.wait())

@@ -18,6 +18,8 @@ from .client import SERVER_ERROR, ApiError, Client, Credentials, Outage, Refused
 
 T = TypeVar("T")
 
+# Older releases of openstacksdk raise the first, newer ones the second.
+_NOT_IN_CATALOG = ("EndpointNotFound", "ServiceDisabledException")
 _CLOUDS_FILES = ("clouds.yaml", "~/.config/openstack/clouds.yaml", "/etc/openstack/clouds.yaml")
 _WHAT_TO_SET = (
     "Source an administrator's openrc file (OS_*), or set OS_CLOUD to an entry of clouds.yaml, OS_TOKEN to a Keystone token, or "
@@ -150,7 +152,7 @@ def ask_openstack(cloud: str, deadline_s: float, doing: str, ask: Callable[[Any]
         except ApiError as error:
             outcomes.put(error)
         except Exception as error:  # its text may quote a token
-            outcomes.put(ApiError(f"{doing} failed with {type(error).__name__}"))
+            outcomes.put(_failure(doing, type(error).__name__))
 
     # The library's timeout is for one read from a socket, and not for all requests together.
     threading.Thread(target=log_in_and_ask, daemon=True).start()
@@ -161,6 +163,12 @@ def ask_openstack(cloud: str, deadline_s: float, doing: str, ask: Callable[[Any]
     if isinstance(outcome, ApiError):
         raise outcome
     return outcome
+
+
+def _failure(doing: str, error_type: str) -> ApiError:
+    if error_type in _NOT_IN_CATALOG:
+        return ApiError(f"{doing} failed: Keystone's catalog has no endpoint for it; check OS_REGION_NAME and OS_INTERFACE")
+    return ApiError(f"{doing} failed with {error_type}")
 
 
 def _address_of(region: Any) -> str:
