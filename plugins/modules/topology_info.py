@@ -732,7 +732,14 @@ topology:
       security_groups: []
       security_group_rules: []
     neutron_copy_failed: false
-    neutron_answers: []
+    neutron_answers:
+      - host: api1
+        objects: {networks: null, subnets: null, routers: null, ports: null, floating_ips: null, security_groups: null,
+          security_group_rules: null}
+        changing: null
+        error: the API host has no credentials for Neutron (clouds.yaml or /root/admin-openrc)
+        is_outage: false
+        agents: null
     changes:
       - {id: 80162ae9-8198-5698-99d7-22e44bcac9c4, kind: TunnelZone, age_s: 5590733, created: true, writer: api, written: settings}
     changing: []
