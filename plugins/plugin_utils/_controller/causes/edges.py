@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass
+from functools import cached_property
 from typing import Any
 
 from .conditions import Condition, HostCondition, Match
@@ -35,11 +36,6 @@ class Edge:
     always: bool = False
     from_warning: bool = False
 
-    @property
-    def host_conditions(self) -> list[HostCondition]:
-        """The conditions of either side that test another check's result."""
-        return [condition for condition in (*self.on_cause, *self.on_effect) if isinstance(condition, HostCondition)]
-
 
 class Edges(Sequence[Edge]):
     """All edges, and the traits of their checks."""
@@ -57,6 +53,12 @@ class Edges(Sequence[Edge]):
     def __iter__(self) -> Iterator[Edge]:
         return iter(self._edges)
 
+    @cached_property
+    def host_conditions(self) -> list[HostCondition]:
+        """The conditions of all edges that test another check's result."""
+        conditions = (condition for edge in self for condition in (*edge.on_cause, *edge.on_effect))
+        return [condition for condition in conditions if isinstance(condition, HostCondition)]
+
 
 def checks_to_know(edges: Edges, unevaluated: Collection[str]) -> set[str]:
     """The checks whose passing findings are needed even if they never failed.
@@ -66,11 +68,10 @@ def checks_to_know(edges: Edges, unevaluated: Collection[str]) -> set[str]:
     traits = edges.traits
     needed = {*traits.members_from.values(), *traits.lists_interfaces}
     consulted = set(traits.shows_partition)
-    for edge in edges:
-        for condition in edge.host_conditions:
-            consulted.add(condition.check)
-            if condition.asks == "member":
-                needed.add(condition.check)
+    for condition in edges.host_conditions:
+        consulted.add(condition.check)
+        if condition.asks == "member":
+            needed.add(condition.check)
     for rule in traits.needs_confirmation.values():
         needed.add(rule.confirmed_by)
         consulted.update(rule.witnesses)
