@@ -9,13 +9,14 @@ from __future__ import annotations
 
 import base64
 import hashlib
+import json
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from functools import partial
+from functools import cache, partial
 from itertools import groupby
 from operator import itemgetter
 from pathlib import Path
-from typing import Any, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple
 from urllib.parse import quote as url_quote
 
 from ..model import STATUSES, Finding
@@ -29,6 +30,9 @@ from .hurt_projects import HurtProjects
 from .path_screen import Notes, described, step_state
 from .plain import hosts, label, moment, perhaps_from, plain, value_text, why, with_commands
 from .quotes import Quote, key_lines, quotes_of
+
+if TYPE_CHECKING:
+    import jinja2
 
 _TEMPLATES = Path(__file__).parent / "templates"
 # These limits keep the page small for any fleet. diagnosis.json has everything.
@@ -130,8 +134,20 @@ def _boxes(steps: Iterable[Mapping[str, Any]], way: str, place: str) -> list[tup
 
 def render(name: str, details: CheckDetails, scripts: Sequence[str] = (), /, **values: Any) -> str:
     """The template NAME.html.j2 as a complete document. scripts: the files that it needs besides report.js."""
+    script = "\n".join((_TEMPLATES / file).read_text("utf-8") for file in ("report.js", *scripts))
+    style = (_TEMPLATES / "report.css").read_text("utf-8")
+    environment = _environment(json.dumps(details.own))
+    return environment.get_template(f"{name}.html.j2").render(
+        **values, script=script, style=style, script_hash=_hash(script), style_hash=_hash(style)
+    )
+
+
+@cache
+def _environment(own_checks: str) -> jinja2.Environment:
+    """It keeps the templates that it has compiled. own_checks: CheckDetails.own as JSON, on which some filters depend."""
     import jinja2  # noqa: PLC0415 (10 ms that only these reports take)
 
+    details = CheckDetails(json.loads(own_checks))
     environment = jinja2.Environment(
         loader=jinja2.FileSystemLoader(_TEMPLATES), autoescape=True, undefined=jinja2.StrictUndefined, trim_blocks=True, lstrip_blocks=True
     )
@@ -143,11 +159,7 @@ def render(name: str, details: CheckDetails, scripts: Sequence[str] = (), /, **v
     environment.filters.update(number=lambda value: f"{value:,}", hosts=lambda names, most=12: hosts(names, most))
     environment.globals.update(t=lambda key, **values: plain(t(key, **values)), count=count, most=_LIST, statuses=STATUSES)
     environment.globals.update(host_states=pictures.HOST_STATES, tunnel_states=pictures.TUNNEL_STATES, verdict=verdict, texts=catalogue())
-    script = "\n".join((_TEMPLATES / file).read_text("utf-8") for file in ("report.js", *scripts))
-    style = (_TEMPLATES / "report.css").read_text("utf-8")
-    return environment.get_template(f"{name}.html.j2").render(
-        **values, script=script, style=style, script_hash=_hash(script), style_hash=_hash(style)
-    )
+    return environment
 
 
 def _url(path: str) -> str:
