@@ -46,8 +46,8 @@ matrix := 2.16 2.19 2.20 2.21 2.22
 quick_linters := generated density imports shellcheck changelog ruff
 slow_linters := ansible-lint mypy docs importer yamllint
 
-# One process more than there are processors, because the tests of timeouts mostly wait.
-side_by_side = -n $$(($$(getconf _NPROCESSORS_ONLN) + 1)) --dist worksteal
+# Two processes more than there are processors, because the tests of timeouts mostly wait.
+side_by_side = -n $$(($$(getconf _NPROCESSORS_ONLN) + 2)) --dist worksteal
 
 .PHONY: help help-all setup demo quick test test-all lint ruff density mypy imports yamllint ansible-lint changelog docs importer generated generate shellcheck sanity artefact release units units-oldest accuracy bench-analyse bench-parse bench-linear live kernel \
 	lab-up lab-shell lab-down lab-list faults fault unfault try-faults matrix setup-test farm clean FORCE

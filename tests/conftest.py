@@ -15,3 +15,8 @@ yaml.SafeLoader = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 settings.register_profile("quick", max_examples=25, derandomize=True, deadline=None)
 settings.register_profile("thorough", max_examples=500, deadline=None)
 settings.load_profile("quick")
+
+
+def pytest_sessionfinish() -> None:
+    """pytest ends with five full garbage collections, which would examine every cached fleet."""
+    gc.freeze()
