@@ -202,7 +202,7 @@ live: .venv/.lint .venv-molecule/.made ## run the quick tests that need root and
 	@tools/live.sh .venv
 
 .PHONY: live-slices
-live-slices: .venv/.lint .venv-molecule/.made ## compare slices on isolated workers of ansible-runner with whole runs (root; a quarter of an hour)
+live-slices: .venv/.lint .venv-molecule/.made ## compare slices on isolated workers of ansible-runner with whole runs (root; ten minutes)
 	.venv/bin/python -m pytest -v -m slow tests/live/slices $(ARGS)
 
 .PHONY: live-tools
