@@ -119,7 +119,7 @@ def _proof(
     if command:
         return on_hosts(command, hosts, login)
     query = _filled_in(proof.query, first)
-    # Without either, the module's table would only sum it up.
+    # A query or -v makes the module print its data. Its table would only sum it up.
     option = f"-a {shlex.quote(f'query={json.dumps(query)}')}" if query else "-v"
     return _ad_hoc(f"midonet.diagnostics.{proof.module} {option}", hosts[:1], login)
 
