@@ -1,6 +1,10 @@
 ---
 # Close the record, show the results for the VMs, and set the exit code.
 
+- name: Confirm what is only suspected
+  ansible.builtin.import_playbook: _second_look.yml
+  vars: {midonet_run_offline: "{{ midonet_record is defined }}"}
+
 - name: Close the record
   ansible.builtin.import_playbook: _close.yml
   when: midonet_record is not defined

@@ -1,6 +1,6 @@
 ---
 # Read the virtual topology once: from NSDB on the first of a few hosts that can, or else from the API. The first attempt also
-# asks Neutron, which is asked again once the topology is read.
+# asks Neutron.
 #
 # In a fleet run this follows round 1, so that ZooKeeper's first statistics do not include our own requests.
 #

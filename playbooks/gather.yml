@@ -1,5 +1,5 @@
 ---
-# Collect a record without checking it, either for someone else to analyse or as one slice of a large fleet (docs/slices.md).
+# Collect a record without a diagnosis, either for someone else to analyse or as one slice of a large fleet (docs/slices.md).
 #
 #   ansible-playbook midonet.diagnostics.gather -i INVENTORY [-e midonet_handover=HOST:/DIRECTORY -e midonet_slice=2/7]
 
@@ -13,6 +13,9 @@
 
 - name: Ask the hosts
   ansible.builtin.import_playbook: _ask.yml
+
+- name: Confirm what is only suspected
+  ansible.builtin.import_playbook: _second_look.yml
 
 - name: Close the record
   ansible.builtin.import_playbook: _close.yml

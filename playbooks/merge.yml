@@ -15,8 +15,9 @@
   ansible.builtin.import_playbook: _open.yml
   vars: {midonet_run_state: merge}
 
-- name: Ask the hosts
-  ansible.builtin.import_playbook: _ask.yml
+- name: Confirm what is only suspected
+  ansible.builtin.import_playbook: _second_look.yml
+  vars: {midonet_run_offline: "{{ not midonet_handover | default('') }}"}
 
 - name: Close the record
   ansible.builtin.import_playbook: _close.yml

@@ -13,6 +13,9 @@
 - name: Ask the hosts
   ansible.builtin.import_playbook: _ask.yml
 
+- name: Confirm what is only suspected
+  ansible.builtin.import_playbook: _second_look.yml
+
 - name: Close the record
   ansible.builtin.import_playbook: _close.yml
 

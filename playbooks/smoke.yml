@@ -36,6 +36,9 @@
   ansible.builtin.import_playbook: _connectivity.yml
   vars: {midonet_run_half: end}
 
+- name: Confirm what is only suspected
+  ansible.builtin.import_playbook: _second_look.yml
+
 - name: Check all layers
   ansible.builtin.import_playbook: _check_layers.yml
 

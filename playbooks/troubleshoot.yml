@@ -3,8 +3,8 @@
 #
 #   ansible-playbook midonet.diagnostics.troubleshoot -i INVENTORY
 #
-# Each host runs two tasks, one per round of commands; nothing is changed on it. Then each layer's role reports on its groups. The
-# first role evaluates the checks of all, because they share the facts, which take most of the time to build.
+# Each host runs two tasks, one per round of commands; nothing is changed on it. Then the checks of all roles are evaluated,
+# because they share the facts. Where readings disagree, those hosts are asked again. At last each layer's role reports on its groups.
 
 - name: Open the record
   ansible.builtin.import_playbook: _open.yml
@@ -18,6 +18,9 @@
 
 - name: Collect, round 2
   ansible.builtin.import_playbook: _collect_round_2.yml
+
+- name: Confirm what is only suspected
+  ansible.builtin.import_playbook: _second_look.yml
 
 - name: "Underlay: links, addresses, routes, clocks, disks and the paths between hosts"
   hosts: "{{ midonet_compute_group | default('compute') }}:{{ midonet_gateway_group | default('gateway') }}:\

@@ -18,6 +18,9 @@
 - name: Watch, then collect round 2
   ansible.builtin.import_playbook: _collect_round_2.yml
 
+- name: Confirm what is only suspected
+  ansible.builtin.import_playbook: _second_look.yml
+
 - name: Close the record
   ansible.builtin.import_playbook: _close.yml
 

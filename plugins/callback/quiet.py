@@ -54,6 +54,11 @@ def _runs(task: Any, *modules: str) -> bool:
     return str(task.action).endswith(tuple(f".{module}" for module in modules))
 
 
+def _asks_again(task: Any) -> bool:
+    """A run that waits, or takes a second look, prints its own lines."""
+    return bool(task.args.get("again") or task.args.get("look"))
+
+
 def _unpack(result: Any) -> tuple[dict[str, Any], str, Any]:
     """(data, host, task) of a result, in ansible-core 2.16 and in 2.21."""
     data = getattr(result, "result", None)
@@ -111,8 +116,8 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
         self._end_play()
 
     def v2_runner_on_start(self, host: Any, task: Any) -> None:
-        if _runs(task, "collect") and task.args.get("again"):
-            return  # a run that waits prints its own lines
+        if _runs(task, "collect") and _asks_again(task):
+            return
         if _runs(task, "collect") and self._run and not task.args.get("topology"):
             if self._progress is None:
                 watches = bool(task.args.get("watch"))
@@ -156,7 +161,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
         data, host, task = self._receive(result)
         if _runs(task, "record") and data.get("kind") in ("troubleshoot", "smoke", "recheck", "gather", "watch"):
             self._begin_run(dict(data))
-        if _runs(task, "collect") and data.get("state") in _STATES and data.get("asked") and not task.args.get("again"):
+        if _runs(task, "collect") and data.get("state") in _STATES and data.get("asked") and not _asks_again(task):
             self._states[data["state"]] += 1
         if data.get("verdict"):
             colour = "green" if data["verdict"] == "healthy" else "yellow"

@@ -59,6 +59,9 @@ options:
     description: Replace the host's earlier answer.
     type: bool
     default: false
+  look:
+    description: The number of the second look that the answer belongs to, from M(midonet.diagnostics.record).
+    type: int
   problem:
     description: The reason why there is no record. If set, the task ends the play for its host with this message.
     type: str

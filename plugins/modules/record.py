@@ -25,11 +25,12 @@ options:
       - V(readers) chooses the hosts that try to read the virtual topology.
       - V(plan) chooses the peers and servers that each host probes in round 2.
       - V(wait) diagnoses the answers so far of a run with C(midonet_wait), pauses, and returns the hosts to query again.
+      - V(look) evaluates the checks, and prepares a further look if a disagreement between readings is not confirmed yet.
       - V(close) marks the run as finished.
       - V(fetch) copies the records that O(kind) needs from the variable C(midonet_handover), and V(store) copies the run's record there.
         Delegate both to that host.
     type: str
-    choices: [open, reopen, recheck, merge, readers, plan, wait, close, fetch, store]
+    choices: [open, reopen, recheck, merge, readers, plan, wait, look, close, fetch, store]
     default: open
   record:
     description: The record to choose readers for, plan, wait for or close.
@@ -112,6 +113,11 @@ readers:
   type: list
   elements: dict
   sample: [{host: api1, source: nsdb}, {host: zk1, source: nsdb}, {host: api1, source: api}]
+look:
+  description: The next look's number, the hosts to ask in which rounds, and the attempts to read the topology. Empty if none is needed.
+  returned: with O(state=look)
+  type: dict
+  sample: {number: 1, hosts: [compute2], rounds: [1], readers: [{host: zk1, source: nsdb}]}
 others:
   description: The hosts of the record that are not in the current batch of C(serial).
   returned: when a role opens the record

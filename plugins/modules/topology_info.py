@@ -518,8 +518,6 @@ topology:
           description: Neutron's own lists.
           type: dict
           contains: *id005
-        changing: {description: UUIDs of objects that changed while both sides were read; null if not known., type: list,
-          elements: str}
         error: {description: 'Why lists are missing: no openstacksdk, no credentials, or an error.', type: str}
         is_outage: {description: 'Whether the error is that Neutron did not answer, or answered with a server error.',
           type: bool}
@@ -736,7 +734,6 @@ topology:
       - host: api1
         objects: {networks: null, subnets: null, routers: null, ports: null, floating_ips: null, security_groups: null,
           security_group_rules: null}
-        changing: null
         error: the API host has no credentials for Neutron (clouds.yaml or /root/admin-openrc)
         is_outage: false
         agents: null

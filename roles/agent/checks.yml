@@ -472,6 +472,7 @@ checks:
     guide: [G19]
     subjects: fleet.bound_ports
     subject: {kind: port, name: interface, key: key}
+    rests_on: [key]
     none_reason: no virtual port is bound to a host of the run
     fails_when: len(also_on) > 0 or (len(more_ports) > 0 and not is_shared_device)
     warns_when: len(also_on_dead) > 0
@@ -487,7 +488,8 @@ checks:
       - when: len(also_on) == 0 and len(also_on_dead) == 0
         text: Find out which port {interface} on {host} belongs to, and remove the other binding with mm-ctl --unbind-port ID.
       - >-
-        Check first where the VM runs (openstack server show). Then remove the other binding with mm-ctl --unbind-port ID on the wrong host, or with
+        Check first where the VM runs, and that it is not starting, stopping or migrating (openstack server show).
+        Then remove the other binding with mm-ctl --unbind-port ID on the wrong host, or with
         midonet-cli if that host is gone.
     proof:
       # `port ID show` prints no binding.
@@ -517,6 +519,7 @@ checks:
     guide: [G19]
     subjects: fleet.bound_ports
     subject: {kind: port, name: interface, key: key}
+    rests_on: [key]
     none_reason: no virtual port is bound to a host of the run
     # Up to 2015.06 a binding is stored at the port, which others send by, and at the host, whose agent plugs by it.
     fails_when: not told_to_host
@@ -525,7 +528,9 @@ checks:
       fail: virtual port {key} is bound to {interface} on {host}, but is missing from the host's binding list, so the agent does not plug it in
       warn: virtual port {key} has moved to {host}, but is still listed on {stale_on}
     remedy:
-      fail: Run `mm-ctl --bind-port {key} {interface}` on {host}.
+      fail: >-
+        If a VM uses it, that must still run on {host}, and not be starting, stopping or migrating.
+        Run `mm-ctl --bind-port {key} {interface}` on {host}.
       warn: >-
         If {stale_on} no longer has the interface, delete the old binding: `midonet-cli -e host {stale_host_id} delete binding port {key}` on an API host.
     proof:
@@ -548,6 +553,7 @@ checks:
     guide: [G19, G41]
     subjects: fleet.bound_ports
     subject: {kind: port, name: interface, key: key}
+    rests_on: [key]
     none_reason: no virtual port is bound to a host of the run
     # vm.tap and underlay.link judge an interface that is missing or down.
     skip_when: not active_told or not interface_up
@@ -555,6 +561,7 @@ checks:
     fails_when: not active
     message: "{interface} on {host} is up, but NSDB shows its virtual port {key} as inactive"
     remedy: >-
+      If a VM uses it, that must still run on {host}, and not be starting, stopping or migrating.
       Run `mm-ctl --unbind-port {key} && sleep 5 && mm-ctl --bind-port {key} {interface}` on {host}, which interrupts only this port. If that
       doesn't help, search /var/log/midolman/midolman.log for {interface}, then restart the agent, which interrupts all VM traffic.
     proof:

@@ -13,6 +13,7 @@ checks:
     redundant: true
     subjects: fleet.uplink_ports
     subject: {kind: port, name: interface, key: key}
+    rests_on: []
     none_reason: the run has no gateway whose uplinks are ports of a virtual router
     skip_when: bound and not plugged and not alive
     skip_reason: its agent is not alive in NSDB
@@ -179,6 +180,7 @@ checks:
     guide: [G31, G53]
     subjects: fleet.gateways
     subject: {kind: host}
+    rests_on: []
     none_reason: the run has no gateway
     skip_when: not numbers_told
     skip_reason: this MidoNet version does not list which routers use BGP
@@ -633,6 +635,7 @@ checks:
     redundant: true
     subjects: fleet.bgp_routers
     subject: {kind: namespace, name: namespace}
+    rests_on: []
     none_reason: no gateway has a BGP namespace
     skip_when: daemons < 1
     skip_reason: no BGP daemon is running

@@ -95,6 +95,7 @@ checks:
     breaks: [tunnels]
     subjects: fleet.tunnel_endpoints
     subject: {kind: address, name: address, peer: owner, key: zone}
+    rests_on: []
     none_reason: no agent host is a member of a tunnel zone
     # Whoever holds the address is right.
     fails_when: not address_on_host and (same_address > 1 or owner != '' or not in_common_subnet)
@@ -398,6 +399,7 @@ checks:
     guide: [G17, G19]
     subjects: fleet.bindings
     subject: {kind: port, name: interface, key: key}
+    rests_on: [key, carrier]
     none_reason: no virtual port is bound to a host of the run
     skip_when: not link_exists or not admin_up or guest_explains or (purpose == 'uplink' and not carrier)
     skip_reason: the interface is missing, down or unused
@@ -409,6 +411,7 @@ checks:
       - when: not carrier
         text: "{interface} on {host} is bound, but has no carrier. Check that its VM or container is running."
       - >-
+        If a VM uses it, that must still run on {host}, and not be starting, stopping or migrating.
         Run `mm-ctl --unbind-port {key} && sleep 5 && mm-ctl --bind-port {key} {interface}` on {host}, which interrupts only this port. If
         that doesn't help, search the agent log for {interface}. If an older interface of that name was deleted, the agent may have missed
         that: restart it, which interrupts VM traffic.
@@ -655,6 +658,7 @@ checks:
     breaks: [tunnels]
     subjects: fleet.tunnel_traffic
     subject: {kind: pair, name: to_address}
+    rests_on: []
     none_reason: no tunnel carried a packet between the two samples
     skip_when: peer != '' and not arrived
     skip_reason: nothing arrives

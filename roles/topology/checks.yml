@@ -73,6 +73,7 @@ checks:
     breaks: [outside]
     subjects: fleet.virtual_routers
     subject: {kind: router, name: name, key: key}
+    rests_on: []
     none_reason: no virtual router with ports on gateways has an AS number
     where: is_edge and known(asn) and asn > 0
     skip_when: len(learnt_by) < 1 or not routes_offered
@@ -123,6 +124,7 @@ checks:
     breaks: [connections]
     subjects: fleet.vm_ports
     subject: {kind: port, name: interface, key: key}
+    rests_on: [key]
     none_reason: no bridge port is bound to a host of the run
     # A port that is down in Neutron too is its tenant's choice.
     fails_when: not admin_up and attached and not disabled_in_neutron
@@ -141,6 +143,7 @@ checks:
     breaks: [connections]
     subjects: fleet.taps
     subject: {kind: port, name: interface, key: key}
+    rests_on: [key, bound_host]
     none_reason: no host has a tap for a known virtual port
     skip_when: not bound_here and (works_there or not carrier)
     skip_reason: no VM is attached here, or the VM is being migrated
@@ -150,7 +153,8 @@ checks:
         text: a VM is attached to {interface} on {host}, but its virtual port {key} is bound to {bound_host}{changed:aside}
       - a VM is attached to {interface} on {host}, but its virtual port {key} is not bound{changed:aside}
     remedy: >-
-      Check first where Nova expects the VM (openstack server show). If on {host}, run `mm-ctl --bind-port {key} {interface}` there. Otherwise stop
+      Check first that the VM is not starting, stopping or migrating (openstack server show). If Nova then has it on {host}, run
+      `mm-ctl --bind-port {key} {interface}` there; a guest that booted without a network may have given up DHCP. If Nova has it elsewhere, stop
       the leftover VM.
     proof:
       run: midonet-cli -e list host | cut -d' ' -f1,2 | sed 's/$/ list binding/' | midonet-cli | grep -e {key} -e {name}
@@ -179,6 +183,7 @@ checks:
     breaks: [connections]
     subjects: fleet.topology_problems
     subject: {kind: object, name: name, key: key}
+    rests_on: [key, nodes]
     where: kind == 'missing_chain'
     fails_when: problem != '' and len(vm_ports) > 0
     info_when: problem != ''
@@ -198,6 +203,7 @@ checks:
     breaks: &its_function {connections: {function: [connections]}, outside: {function: [outside]}, dhcp: {function: [dhcp]}}
     subjects: fleet.topology_problems
     subject: {kind: object, name: name, key: key}
+    rests_on: [key, kind, nodes]
     none_reason: MidoNet's copy of Neutron's objects was not read, or there is none
     where: kind in ['not_made', 'too_open', 'drift']
     fails_when: problem != '' and len(vm_ports) > 0 and kind != 'drift'
@@ -224,6 +230,7 @@ checks:
     keeps: [key]
     subjects: fleet.topology_problems
     subject: {kind: object, name: name, key: key}
+    rests_on: [key, kind, nodes]
     where: kind in ['broken', 'not_simulated', 'not_computed']
     unknown_when: kind == 'not_computed'
     fails_when: problem != '' and kind == 'broken'
@@ -259,6 +266,7 @@ checks:
     not_in_trace: true
     subjects: fleet.topology_problems
     subject: {kind: object, name: name, key: key}
+    rests_on: [key, nodes]
     where: kind in ['dead_end', 'choice']
     warns_when: problem != '' and len(vm_ports) > 0 and kind == 'dead_end'
     info_when: problem != '' and len(vm_ports) > 0
@@ -273,6 +281,7 @@ checks:
     needed_for: [connections, outside, dhcp]
     subjects: fleet.topology_coverage
     subject: {kind: fleet}
+    rests_on: [reason]
     unknown_when: not complete
     info_when: nsdb_failure != ''
     message:
@@ -291,6 +300,7 @@ checks:
     asserts: Each object in NSDB can be decoded, and the rules and routes that it lists exist.
     subjects: fleet.broken_nodes
     subject: {kind: object, name: name, key: key}
+    rests_on: [key, missing]
     # These only report a state. Without any other, checks pass over its object, which must not look healthy.
     # A 5.6.0 agent gives up each port whose filter has a malformed rule.
     fails_when: key != '' and not (kind in ['TraceRequest', 'HostState', 'Interface', 'BgpStatus'])
@@ -315,6 +325,7 @@ checks:
     guide: [G26]
     subjects: fleet.neutron_differences
     subject: {kind: port, name: name, key: key}
+    rests_on: [objects]
     fails_when: difference != '' and in_use
     warns_when: difference != ''
     split_by: difference

@@ -1,14 +1,52 @@
 ---
 # What ties a VM or a container to the virtual network: its interface, whatever that is called.
 checks:
+  - id: vm.transit
+    label: servers stuck on their way
+    asserts: A server that starts, stops or moves is done within five minutes.
+    needed_for: [connections]
+    subjects: fleet.transits
+    subject: {kind: port, name: interface, key: key}
+    rests_on: [key, transit]
+    none_reason: no server is on its way
+    fails_when: is_stuck
+    info_when: not is_stuck
+    keeps: [server_id]
+    split_by: transit
+    volatile: [seconds]
+    message:
+      fail:
+        - when: transit == 'migrating'
+          text: "{server} has been migrating for {seconds:duration}, and has no network until it resumes"
+        - "{server} has been {transit} for {seconds:duration}"
+      info:
+        - when: transit == 'migrating'
+          text: "{server} is migrating, and has no network until it resumes"
+        - "{server} is {transit}"
+    remedy:
+      fail:
+        - when: transit == 'migrating' and known(server_id)
+          text: >-
+            Leave its port as it is. `nova server-migration-list {server_id}` shows the migration and its ID. If that is still running, pause
+            the guest until the copy is done: `nova live-migration-force-complete {server_id} ID`. Aborting it would leave the port unbound.
+        - Leave its port as it is while Nova works on it. Search nova-compute's log for the server to see what it is waiting for.
+      info: Leave its port as it is, and check again in a few minutes.
+    proof: {run: 'virsh list --all; ip link show {name}', look_for: 'a paused or missing guest', output: vm.libvirt, line: '"{name}"'}
+    explains:
+      - checks: [overlay.tunnel.destination]
+        join: pair
+        because: The destination host drops packets for a VM that cannot receive them.
+
   - id: vm.guest.state
     label: servers down or cut off
     asserts: The guest of each bound port runs and holds its tap, unless it was stopped or paused.
     subjects: fleet.guests
     subject: {kind: port, name: interface, key: key}
+    rests_on: [key, condition]
     none_reason: no bound port has a libvirt guest
     fails_when: outcome == 'fail'
     warns_when: outcome == 'warn'
+    unknown_when: condition == 'unknown'
     info_when: outcome == 'info'
     keeps: [condition, server_id]
     split_by: condition
@@ -37,6 +75,7 @@ checks:
     guide: [G47]
     subjects: fleet.bindings
     subject: {kind: port, name: interface, key: key}
+    rests_on: [key, interface]
     none_reason: no virtual port is bound to a host of the run
     skip_when: guest_explains
     skip_reason: its guest is not running here, or has lost the tap
@@ -56,11 +95,14 @@ checks:
           text: Search /var/log/midolman on {host} for {interface} to see why the container did not start. It needs libreswan or haproxy.
         - when: known(meant_tap)
           text: >-
-            The binding looks misspelt: {host} has {meant_tap}, and no port is bound to it. If that is this port's VM, run
+            The binding looks misspelt: {host} has {meant_tap}, and no port is bound to it. If that is this port's VM, and it is
+            not starting, stopping or migrating, run
             `mm-ctl --unbind-port {key} && sleep 5 && mm-ctl --bind-port {key} {meant_tap}` on {host}. This interrupts nothing: the port has no traffic.
         - when: purpose == 'uplink'
           text: Create {interface} on {host} and make it permanent. If it was renamed, bind port {key} to the new name.
-        - Check with `virsh list` whether the VM is running on {host}. If it has moved, bind its port on the new host.
+        - >-
+          Check with `virsh list` whether the VM is running on {host}. If it has moved, and is no longer starting or migrating, bind its
+          port on the new host.
     proof:
       run: ip link show {name} || ip -o link show | grep ' tap'
       look_for: no such device, and perhaps a tap with a similar name and no master
@@ -85,6 +127,7 @@ checks:
     breaks: [connections]
     subjects: fleet.bindings
     subject: {kind: port, name: interface, key: key}
+    rests_on: [key, admin_up, carrier]
     where: purpose != 'uplink'
     none_reason: no tap is bound to a virtual port
     skip_when: not link_exists or (known(guest_explains) and guest_explains)
@@ -127,6 +170,7 @@ checks:
     needed_for: [connections]
     subjects: fleet.bindings
     subject: {kind: port, name: interface, key: key}
+    rests_on: [key, carrier]
     where: purpose != 'uplink'
     none_reason: no tap is bound to a virtual port
     skip_when: not link_exists or not admin_up or guest_explains
@@ -139,6 +183,7 @@ checks:
       - when: not carrier
         text: "{interface} on {host} is bound, but has no carrier. Check that its VM or container is running."
       - >-
+        The VM must still run on {host}, and not be starting, stopping or migrating (openstack server show).
         Run `mm-ctl --unbind-port {key} && sleep 5 && mm-ctl --bind-port {key} {interface}` on {host}, which interrupts only this port. If
         that doesn't help, search the agent log for {interface}.
     proof:

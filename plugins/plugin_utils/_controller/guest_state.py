@@ -92,6 +92,7 @@ _CONDITIONS = {
         "fail",
         "operator",
         "is cut off on {host}: {tap} was {loss} while the guest ran",
+        "It must still run on {host}, and not be starting, stopping or migrating. "
         "A reboot inside the guest does not help. {restart} If the port stays inactive, the agent has missed the deletion: restart "
         "midolman, which interrupts all VMs on {host}, and then the guest again. {caution}",
     ),
@@ -131,7 +132,8 @@ _CONDITIONS = {
         "fail",
         "operator",
         "runs on {runs_on}, but its port is bound to {host}",
-        "Check where Nova expects it: `openstack server show {uuid}`. Bind the port there, or stop the leftover guest.",
+        "Check first that it is not starting, stopping or migrating: `openstack server show {uuid}`. "
+        "Then bind the port where Nova has it, or stop the leftover guest.",
     ),
 }
 

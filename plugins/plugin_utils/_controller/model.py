@@ -8,6 +8,7 @@ types. PRIVATE to the collection: may change without notice.
 
 from __future__ import annotations
 
+import re
 import traceback
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
@@ -28,6 +29,14 @@ CONSEQUENCE = "true_of_all"
 
 # Among the values of a finding from a log: the other host that the message names (fleet/log_messages.py).
 OTHER_HOST = "other_host"
+
+# Among the values of a finding: what its server is doing, such as "migrating" (fleet/agent/transits.py).
+TRANSIT = "transit"
+
+# Among the values of a suspicion that was not confirmed (analysis/second_look): "gone", or "unsettled" if it may be a fault.
+SECOND_LOOK = "second_look"
+
+UUID = re.compile(r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}")
 
 # Generation names used by older records and checks.
 EARLIER_GENERATIONS = {"A": "legacy", "B": "v5"}
@@ -117,6 +126,16 @@ class Finding:
     values: dict[str, Any] = field(default_factory=dict)  # every value that the verdict used, by its name in the check
     evidence: tuple[Evidence, ...] = ()
     waiver: Waiver | None = None
+
+    @property
+    def is_doubt(self) -> bool:
+        """Whether it is unknown by its check's own condition, and not for lack of evidence."""
+        return self.status == "unknown" and self.message == self.reason
+
+    @property
+    def is_unsettled(self) -> bool:
+        """Whether it may be a fault that no second look could confirm or rule out. That makes a run incomplete."""
+        return self.values.get(SECOND_LOOK) == "unsettled"
 
 
 # A quiet finding in short: status, reason, the subject's host, name, peer and key, and the values that causes and pictures need.

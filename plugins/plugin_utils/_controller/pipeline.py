@@ -3,6 +3,7 @@
 """From a record to its reports: facts, findings, diagnosis. Used by live runs and for existing records.
 
     plan        the answers of round 1 → the parameters of round 2
+    plan_look   the findings so far → what to ask again
     evaluate    one role's checks → findings/<role>.json
     diagnose    all findings → diagnosis.json
     render      the diagnosis → report.html, report.md, affected.csv, junit.xml, screen.txt
@@ -18,7 +19,8 @@ from __future__ import annotations
 
 import contextlib
 import json
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+import pickle
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from itertools import chain
 from pathlib import Path
 from typing import Any, NamedTuple
@@ -26,13 +28,13 @@ from typing import Any, NamedTuple
 from ...module_utils._host.facts import SUBSYSTEMS
 from ...module_utils._host.facts.connectivity import is_answered
 from . import fleet
-from .analysis import second_reading
 from .analysis.connections import connection_changes
 from .analysis.facts import LoadedFacts
 from .analysis.material import gather_material
 from .analysis.reports import write_reports
-from .analysis.results import certain_causes, results_by_role, results_for_trace
+from .analysis.results import begin_review, certain_causes, consider_looks, keep_results, results_by_role, results_for_trace
 from .analysis.rules import Rules, collection_checks, collection_edges, limits_of, parts_of, roles, roles_of, with_own_checks
+from .analysis.second_look.review import Questions
 from .checks import Check
 from .connectivity import plan as connectivity
 from .fleet import coverage, unasked, watch
@@ -63,7 +65,7 @@ __all__ = [
     "parts_of",
     "plan",
     "plan_connectivity",
-    "plan_second_reading",
+    "plan_look",
     "render",
     "roles",
     "seconds_watched",
@@ -127,11 +129,22 @@ def plan_connectivity(record: Record, external_address: str) -> tuple[connectivi
     return connectivity.plan_test(LoadedFacts(record).indexed(), external_address)
 
 
-def plan_second_reading(record: Record) -> second_reading.SecondReading | None:
-    """For merged slices, what must be asked again; None if nothing. Raises FileError as evaluate() does."""
-    rules = Rules.of(record)
-    results = results_by_role(record, roles_of(record), rules).values()
-    return second_reading.plan(record, rules.checks, chain.from_iterable(of_role.not_quiet() for of_role in results))
+def plan_look(record: Record, available: Collection[str], state: Path, prepared: Path | None = None) -> Questions | None:
+    """What the next look must ask. None if there is to be none; the final findings are then kept in the record.
+
+    available  the hosts that may be asked
+    state      a file for what is known between two looks. It must be private to this run, because it is pickled
+    Raises FileError as evaluate() does.
+    """
+    rules = Rules.of(record, same_run=True)
+    review = pickle.loads(state.read_bytes()) if record.looks() else begin_review(record, roles_of(record), rules, prepared=prepared)
+    consider_looks(review, record, rules)
+    questions = review.questions(record, available)
+    if questions is None:
+        keep_results(review, record, rules)
+    else:
+        state.write_bytes(pickle.dumps(review))
+    return questions
 
 
 def absent_agents(record: Record) -> list[str]:

@@ -10,7 +10,7 @@ from typing import Any
 
 from ...module_utils._host.facts import build_subsystem, libvirt
 from ...module_utils._host.facts._context import Outputs
-from .inventory.nova import Server
+from .inventory.nova import Server, ServerState
 from .record.record import Record
 from .record.untrusted import as_dict, as_list, as_text
 from .topology.model import Directory, Owner
@@ -24,12 +24,13 @@ class Lookup:
 
     resolved  by name or UUID in lower case, its servers. A server that several hosts have is listed once for each
     gaps      why a server may have been missed, as phrases without names
-    absent    as in Directory
+    absent, states  as in Directory
     """
 
     resolved: dict[str, list[Server]] = field(default_factory=dict)
     gaps: list[str] = field(default_factory=list)
     absent: dict[str, list[str]] = field(default_factory=dict)
+    states: dict[str, ServerState] = field(default_factory=dict)
 
     @classmethod
     def of(cls, record: Record) -> Lookup:
@@ -37,12 +38,14 @@ class Lookup:
         entries = map(as_dict, as_list(saved.get("names")))
         resolved = {as_text(entry.get("name")): list(map(_as_server, as_list(entry.get("servers")))) for entry in entries}
         absent = {server: _as_texts(hosts) for server, hosts in as_dict(saved.get("absent")).items()}
-        return cls(resolved, _as_texts(saved.get("gaps")), absent)
+        states = {server: _as_state(as_dict(state)) for server, state in as_dict(saved.get("states")).items()}
+        return cls(resolved, _as_texts(saved.get("gaps")), absent, states)
 
     def save(self, record: Record) -> None:
         """Raises RecordError."""
         names = [{"name": name, "servers": servers} for name, servers in self.resolved.items()]
-        record.update_manifest({"lookup": {"names": names, "gaps": self.gaps, "absent": self.absent}})
+        states = {server: state._asdict() for server, state in self.states.items()}
+        record.update_manifest({"lookup": {"names": names, "gaps": self.gaps, "absent": self.absent, "states": states}})
 
     @property
     def unknown(self) -> list[str]:
@@ -68,7 +71,7 @@ class Lookup:
 
     def directory(self) -> Directory:
         uuids = {name: sorted({str(server["id"]) for server in servers}) for name, servers in self.resolved.items()}
-        directory = Directory(resolved=uuids, gaps=self.gaps, absent=self.absent)
+        directory = Directory(resolved=uuids, gaps=self.gaps, absent=self.absent, states=self.states)
         directory.add(map(owner_of, self.servers))
         return directory
 
@@ -101,6 +104,12 @@ def owner_of(server: Server) -> Owner:
 
 def _as_texts(saved: Any) -> list[str]:
     return list(map(as_text, as_list(saved)))
+
+
+def _as_state(saved: Mapping[str, Any]) -> ServerState:
+    status, task, fault, host = (as_text(saved.get(key)) for key in ("status", "task", "fault", "host"))
+    seconds = saved.get("unchanged_s")
+    return ServerState(status, task, fault, host, seconds if isinstance(seconds, int) else None)
 
 
 def _as_server(saved: Any) -> Server:

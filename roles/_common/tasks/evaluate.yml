@@ -1,5 +1,18 @@
 ---
 # The second half of every role that is a layer, after collect.yml.
+- name: See whether something is only suspected
+  midonet.diagnostics.record:
+    state: look
+    record: "{{ _common_opened.record }}"
+  register: _common_next # noqa: var-naming[no-role-prefix]
+  run_once: true # noqa: run-once[task]
+  delegate_to: localhost
+  become: false
+
+- name: Take a second look
+  ansible.builtin.include_tasks: look.yml
+  when: _common_next.look.number is defined
+
 - name: Check all hosts that were asked
   midonet.diagnostics.judge:
     role: "{{ _common_layer }}"

@@ -13,6 +13,7 @@ import time
 from nsdb_kinds import UUID, describe, is_object
 
 MOST_PASSES = 4
+MOST_QUICK_PASSES = 8
 BUCKETS = 4096
 # Objects a second. A reading that would have to be quicker is not begun; the controller then allows more time.
 SLOWEST_RATE = 500
@@ -28,7 +29,11 @@ class KeySet(object):
     def __init__(self, keys=()):
         self.buckets = collections.defaultdict(lambda: bytearray(b"\n"))
         for key in keys:
-            self.bucket_of(key).extend(key.encode("utf-8") + b"\n")
+            self.add(key)
+
+    def add(self, key):
+        """It must not be in the set yet."""
+        self.bucket_of(key).extend(key.encode("utf-8") + b"\n")
 
     def bucket_of(self, key):
         return self.buckets[hash(key) % BUCKETS]
@@ -82,13 +87,15 @@ class WholeReading(object):
         self.late_writes = {}  # by kind and key, the last transaction of the objects that were written during the reading
         self.changing = set()  # IDs of the objects that this pass found written or deleted
         self.named_by_changing = set()
+        self.unlisted = set()  # IDs that changing objects name, and that no listing had
+        self.overlaps_writes = False
 
     def summary(self):
         """Its part of the header."""
         listed = collections.OrderedDict((name, len(keys)) for name, keys in self.listed.items())
         for name, count in self.counted.items():
             listed.setdefault(name, count)
-        return {"listed": listed, "changing": sorted(self.changing)}
+        return {"listed": listed, "changing": sorted(self.changing), "overlaps_writes": self.overlaps_writes}
 
     def read(self, tree):
         """Print all nodes. Raises NeedsMoreTime, and the errors of the session."""
@@ -96,21 +103,40 @@ class WholeReading(object):
         objects = sum(self.counted.values())
         if not self.listed and objects > left_s * SLOWEST_RATE:
             raise NeedsMoreTime("%d objects need more time" % objects)
-        half_time = time.time() + left_s / 2
+        self.read_in_passes(tree, until=time.time() + left_s / 2)
+        if tree.zookeeper.zxid != self.first_zxid and tree.count() != self.counted:
+            self.overlaps_writes = True
+
+    def read_in_passes(self, tree, until):
+        """Read again until a pass meets no write. In a busy cloud each listing meets one, so the later passes do without."""
         start_zxid = self.first_zxid
-        for number in range(MOST_PASSES):
-            # All kinds are listed before any is read. Otherwise a rule could vanish unnoticed after its chain was read.
-            self.list_nodes(tree)
+        for number in range(MOST_PASSES + MOST_QUICK_PASSES):
+            if number < MOST_PASSES:
+                # All kinds are listed before any is read. Otherwise a rule could vanish unnoticed after its chain was read.
+                self.list_nodes(tree)
+            else:
+                self.look_for_unlisted(tree)
             self.read_nodes(tree)
             # The first pass cannot tell what was created after it had listed.
             if tree.zookeeper.zxid == start_zxid or (number and not self.changing):
                 self.changing = set()
                 return
+            self.overlaps_writes = self.overlaps_writes or bool(self.changing)
             self.mark_related()
-            if time.time() > half_time or number == MOST_PASSES - 1:
+            if time.time() > until or number == MOST_PASSES + MOST_QUICK_PASSES - 1:
                 return
             start_zxid = tree.zookeeper.zxid
             self.changing, self.named_by_changing = set(), set()
+
+    def look_for_unlisted(self, tree):
+        """Queue the objects that are newer than the last listing, as far as others name them."""
+        for kind in tree.kinds:
+            if not is_object(kind) or len(kind.open_steps) > 1:
+                continue
+            for key, node in tree.nodes(kind, self.unlisted):
+                if node is not None:
+                    self.listed[kind.name].add(key)
+                    self.stale[kind.name].add(key)
 
     def list_nodes(self, tree):
         """List every kind anew. Withdraw the nodes that have gone since the last pass, and queue the new ones for reading."""
@@ -162,12 +188,12 @@ class WholeReading(object):
             return
         naming = self.references.keys_naming(self.changing)
         related = self.changing | self.named_by_changing
-        unlisted = set(related)
+        self.unlisted = set(related)
         for name, keys in self.listed.items():
             for key in keys:
                 steps = key.split("/")
                 if fingerprint(key) in naming or not related.isdisjoint(steps):
                     self.stale[name].add(key)
-                    unlisted.difference_update(steps)
+                    self.unlisted.difference_update(steps)
         # What they name may be newer than the listing.
-        self.changing.update(unlisted)
+        self.changing.update(self.unlisted)

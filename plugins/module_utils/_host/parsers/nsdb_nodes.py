@@ -45,6 +45,7 @@ class Tree(NamedTuple):
     changing: list[str]  # IDs of the objects that changed each time that they were read
     nodes: dict[str, list[Node]]  # by kind; "changes" has the newest objects
     part: Part | None = None  # None: it set out to read everything
+    overlaps_writes: bool = False  # objects were written during the reading, so it may be no snapshot
 
 
 _NOTHING = Tree(None, None, None, None, {}, [], {})
@@ -67,6 +68,7 @@ def parse(text: str) -> Parsed[Tree]:
         changing=get_strings(about, "changing"),
         nodes={kind: _nodes(section, unread) for kind, section in parts.items()},
         part=_part(get_object(about, "part")) if "part" in about else None,
+        overlaps_writes=about.get("overlaps_writes") is True,
     )
     return outcome(text, tree, True, unread)
 

@@ -144,6 +144,8 @@ class HostAction(FleetAction):
         return super().record_path() if "record" in self._task.args else current_run().record
 
     def note_crash(self, record: str, reason: str, task_vars: Mapping[str, Any]) -> None:
+        if self._task.args.get("look"):  # the host's first answer holds
+            return
         with contextlib.suppress(Exception):
             record_module = importlib.import_module(_RECORD_MODULE)
             host = self._task.args.get("host") or task_vars["inventory_hostname"]

@@ -29,7 +29,7 @@ from ..analysis.prepared import prepare
 from ..commands import CommandError, select
 from ..host_facts import topology_of
 from ..record.names import safe_name
-from ..record.record import ANSWERED, AnswerState, Record, RecordError
+from ..record.record import ANSWERED, LOOKS, AnswerState, Record, RecordError
 from ..report.plain import plain
 from ..server_names import LIBVIRT_COMMAND, Lookup
 from ..speed.garbage import freeze_before_forking
@@ -116,6 +116,9 @@ class ActionModule(HostAction):
         host = str(task_vars["inventory_hostname"])
         groups = common.groups_of_host(task_vars, options) or common.groups_without_inventory(arguments)
         record = Record.for_writing(self.record_path())
+        if arguments.get("look"):
+            record = Record.for_writing(record.path / LOOKS / str(arguments["look"]))
+            options = {**options, "replay": _replayed_look(options["replay"], int(arguments["look"]))}
 
         if arguments.get("topology"):
             return self._read_topology(record, groups, options, arguments["topology"], task_vars)
@@ -155,7 +158,7 @@ class ActionModule(HostAction):
                 record.write_answer(host, groups, round_number, redacted.state, redacted.reason, outputs, answer.clock, answer.generation)
             except RecordError as error:
                 return _task_result("failed", one_line(f"its output could not be saved: {error}"), asked=len(commands))
-        if len(common.play_hosts(task_vars)) > LARGE_FLEET:
+        if len(common.play_hosts(task_vars)) > LARGE_FLEET and not arguments.get("look"):
             _prepare_facts(record, host, round_number)
         return _task_result(redacted.state, redacted.reason, asked=len(commands), answered=answer.count_finished())
 
@@ -169,38 +172,35 @@ class ActionModule(HostAction):
     def _read_topology(
         self, record: Record, groups: list[str], options: Mapping[str, Any], source: readers.Source, task_vars: Mapping[str, Any]
     ) -> dict[str, Any]:
-        """Make this host's attempt to read the topology, unless it is no longer needed. Neutron is asked before and after the reading."""
+        """Make this host's attempt to read the topology, unless it is no longer needed. The first attempt asks Neutron."""
         host = str(task_vars["inventory_hostname"])
         progress = readers.Progress.of(record)
-        listings = self._neutron_listings(record, groups, readers.with_time_to_read(options), task_vars)
-        if listings and progress.wants_neutron:
+        listing = neutron.Listing(record)
+        if progress.wants_neutron and not options["replay"]:
             progress.wants_neutron = False
-            listings.begin()
+            self._list_neutron(record, groups, readers.with_time_to_read(options), task_vars)
 
         if progress.wants(source) and not record.failed_to_answer(host):
             if source == "nsdb":
-                with_copies = listings is not None and listings.has_begun()
-                outputs = self._read_nsdb(record, groups, readers.with_time_to_read(options), with_copies, task_vars)
+                outputs = self._read_nsdb(record, groups, readers.with_time_to_read(options), listing.has_succeeded(), task_vars)
                 progress.add(host, source, outputs, succeeded=readers.has_read_nsdb(outputs))
             else:
                 self._read_api(record, groups, options, progress, task_vars)
+            progress.is_final = bool(options["replay"]) and not common.open_record(options["replay"]).looks()
             if options["replay"]:
                 _replay_neutron(record, host, options)
 
-        if listings and progress.reader and (lists := listings.finish()):
+        if progress.reader and (lists := listing.take()):
             record.add_evidence(progress.reader, [lists])
             progress.reading_s += lists.duration_ms / 1000
         progress.save(record)
         return {"done": not progress.wants(source)}
 
-    def _neutron_listings(
-        self, record: Record, groups: list[str], options: Mapping[str, Any], task_vars: Mapping[str, Any]
-    ) -> neutron.Listings | None:
-        """None if Neutron is to be left alone."""
+    def _list_neutron(self, record: Record, groups: list[str], options: Mapping[str, Any], task_vars: Mapping[str, Any]) -> None:
         host = str(task_vars["inventory_hostname"])
         commands = _commands_named([readers.NEUTRON_COMMAND], options)
-        if not commands or options["replay"]:
-            return None
+        if not commands:
+            return
 
         def on_host() -> Output:
             answer = redact(ask(self, task_vars, host, commands, 1, {}, options), commands, options)
@@ -209,7 +209,7 @@ class ActionModule(HostAction):
             return next(iter(answer.outputs), Output(readers.NEUTRON_COMMAND, state="not_run", reason=f"{host}: {answer.reason}"))
 
         on_controller = partial(list_neutron_on_controller, commands[0], options)
-        return neutron.Listings(record, host, on_controller, on_host if "api" in groups else None)
+        neutron.Listing(record).make(on_controller, on_host if "api" in groups else None)
 
     def _read_api(
         self, record: Record, groups: list[str], options: Mapping[str, Any], progress: readers.Progress, task_vars: Mapping[str, Any]
@@ -307,7 +307,7 @@ class ActionModule(HostAction):
         named_ids = arguments.get("commands")
         if named_ids:
             return [command for command in commands if command.id in named_ids and common.runs_on(command, groups)]
-        kind = "" if "record" in arguments else current_run().kind
+        kind = "" if "record" in arguments and not arguments.get("look") else current_run().kind
         commands = select(commands, groups, round_number, params=params)
         if not options["replay"]:  # which costs the API nothing, and older records have these on every API host
             commands = readers.without_api_details(commands)
@@ -324,6 +324,12 @@ def list_neutron_on_controller(command: Command, options: Mapping[str, Any]) -> 
     if not output.stdout:  # the reason is our own text, and redaction would garble what it says about a login
         return output
     return redact(HostAnswer("complete", outputs=(output,)), [command], options).outputs[0]
+
+
+def _replayed_look(source: str, number: int) -> str:
+    """The part of a replayed record that answers at this look: that look, or else the last thing that it has."""
+    looks = common.open_record(source).looks()[:number] if source else []
+    return str(looks[-1].path) if looks else source
 
 
 def _replay_neutron(record: Record, host: str, options: Mapping[str, Any]) -> None:

@@ -109,3 +109,8 @@ def file_option(name: str, value: str) -> Path:
 def prepared_facts(round_number: int) -> Path:
     """Where workers leave the facts of a round: in Ansible's private directory for this run, which it removes on exit."""
     return Path(constants.DEFAULT_LOCAL_TMP) / f"midonet-facts-{round_number}"
+
+
+def newest_facts() -> Path:
+    """As prepared_facts(), for the last round that has any."""
+    return prepared_facts(2 if prepared_facts(2).exists() else 1)

@@ -40,8 +40,7 @@ class ActionModule(FleetAction):
             raise UserError(f"judge: {role!r} is not a role of this collection{public.did_you_mean(role, layers.ROLES)}")
         record = common.open_record(arguments.get("record"))
         number_secrets(record)
-        last_round = 2 if common.prepared_facts(2).exists() else 1
-        evaluation = common.as_user_error(lambda: pipeline.evaluate(record, role, common.prepared_facts(last_round)))
+        evaluation = common.as_user_error(lambda: pipeline.evaluate(record, role, common.newest_facts()))
         counts: Counter[str] = Counter()
         for counts_of_check in evaluation.counts.values():
             counts.update(counts_of_check)
@@ -124,6 +123,8 @@ def _members(record: Record, role: str) -> dict[str, list[str]]:
 def _as_dict(finding: Finding, needed_for: Sequence[str], how_to_ask: str) -> dict[str, Any]:
     """Convert a finding to a dictionary for playbooks."""
     subject = finding.subject
+    if finding.is_unsettled and not needed_for:
+        needed_for = ["connections"]
     message, remedy = finding.message, finding.remedy
     if finding.status in ("unknown", "error"):
         message = finding.reason

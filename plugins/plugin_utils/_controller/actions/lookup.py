@@ -7,10 +7,12 @@ Nova is asked first. For a name that it does not give, every compute host lists 
 
 from __future__ import annotations
 
+import secrets
 from collections.abc import Callable, Collection, Iterable, Mapping
 from typing import Any
 
 from ....module_utils._host.collector.command import Output
+from ....module_utils._host.redaction.outputs import Pseudonymiser
 from ..inventory import nova
 from ..inventory.client import ApiError
 from ..inventory.login import has_openstack_settings
@@ -24,12 +26,15 @@ from ..topology.model import Directory, Topology
 from ..trace.endpoints.resolve import ResolvedEndpoint, inventory_names, short_name
 from . import common
 from .current_run import chosen_cloud
+from .errors import one_line
 
 Note = Callable[[str], None]
 
 _SOUGHT_FILE = "plan/sought.json"  # the manifest is too large to be read for each host
 _SEARCH_S = 15
 _LISTING_S = 60  # for all servers of the cloud
+_MOST_STATES = 100
+_SECONDS_PER_STATE = 0.5
 
 
 def begin(record: Record, asked: Iterable[str], is_replay: bool, note: Note) -> list[str]:
@@ -87,6 +92,24 @@ def finish_unplugged(record: Record, topology: Topology, server_id: str, task_va
     lookup = Lookup.of(record)
     lookup.resolved[server_id] = found
     lookup.absent[server_id] = sorted(host_id for host_id, host in hosts_by_id.items() if host in without_it)
+    lookup.save(record)
+
+
+def ask_for_states(record: Record, servers: Iterable[str | None], note: Note) -> None:
+    """Save what Nova is doing with the first of these servers, if there are credentials. Raises RecordError."""
+    cloud = chosen_cloud()
+    uuids = list(dict.fromkeys(filter(None, servers)))[:_MOST_STATES]
+    if not uuids or not has_openstack_settings(cloud):
+        return
+    try:
+        states = nova.server_states(cloud, uuids, _SEARCH_S + len(uuids) * _SECONDS_PER_STATE)
+    except ApiError as error:
+        note(plain.plain(t("lookup.no_states", why=error)))
+        return
+    # A fault may quote a command line, or the URL of a database.
+    redact = Pseudonymiser(secrets.token_bytes(32)).scrub_text
+    lookup = Lookup.of(record)
+    lookup.states = {uuid: state._replace(fault=state.fault and one_line(redact(state.fault))) for uuid, state in states.items()}
     lookup.save(record)
 
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Ask Neutron for its lists before the topology is read, and again after it. What differs between the two was changing.
+"""Ask Neutron for its lists before the topology is read, and keep them for the host that reads it.
 
 The controller asks, with the inventory's login. If it cannot, the API host runs the same program with credentials of its own.
 """
@@ -9,12 +9,11 @@ from __future__ import annotations
 
 import hashlib
 import json
-import math
 import runpy
 import time
 import warnings
 from collections.abc import Callable
-from dataclasses import asdict, dataclass, replace
+from dataclasses import asdict
 from typing import Any
 
 from ....module_utils._host.collector.command import Command, Output
@@ -22,7 +21,7 @@ from ..inventory.client import ApiError
 from ..inventory.login import ask_openstack, has_openstack_settings
 from ..record.record import Record
 from ..texts import t
-from ..topology.sources.neutron import changed_between, error_of
+from ..topology.sources.neutron import error_of
 from . import layers
 from .current_run import chosen_cloud, private_file
 from .readers import NEUTRON_COMMAND
@@ -30,67 +29,41 @@ from .readers import NEUTRON_COMMAND
 Ask = Callable[[], Output]  # the result is redacted
 
 
-@dataclass(frozen=True)
-class _First:
-    output: Output
-    api_host: str  # that listed; empty if the controller did, or nobody could
-    began_s: float
+class Listing:
+    """Neutron's lists until a topology has been read. They are in a file, because each attempt may run in a process of its own."""
 
-
-class Listings:
-    """Both listings, as one attempt to read the topology sees them. Each attempt may run in a process of its own.
-
-    on_host  None unless the host of this attempt is an API host
-    """
-
-    def __init__(self, record: Record, host: str, on_controller: Ask, on_host: Ask | None) -> None:
+    def __init__(self, record: Record) -> None:
         self._file = private_file(f"neutron-{hashlib.sha256(bytes(record.path)).hexdigest()}.json")
-        self._host = host
-        self._on_controller = on_controller
-        self._on_host = on_host
 
-    def begin(self) -> None:
-        """Make the first listing."""
-        self._file.write_text(json.dumps(asdict(self._list_anywhere())), encoding="utf-8")
+    def make(self, on_controller: Ask, on_host: Ask | None) -> None:
+        """on_host: None unless the host of this attempt is an API host."""
+        self._file.write_text(json.dumps(asdict(_list_anywhere(on_controller, on_host))), encoding="utf-8")
 
-    def has_begun(self) -> bool:
-        """Whether there is a first listing to compare a topology with."""
-        first = self._first()
-        return first is not None and has_lists(first.output)
+    def has_succeeded(self) -> bool:
+        """Whether there are lists to compare a topology with."""
+        return self._file.exists() and has_lists(self._read())
 
-    def finish(self) -> Output | None:
-        """The second listing with what has changed, or why there is none. None if that is done, or is another host's task."""
-        first = self._first()
-        if first is None or first.api_host not in ("", self._host):
-            return None
-        self._file.unlink()
-        if not has_lists(first.output):
-            return first.output
-        window_s = math.ceil(time.time() - first.began_s)
-        second = self._on_host() if first.api_host and self._on_host else self._on_controller()
-        if not has_lists(second):
-            return _failure(error_of(second))
-        changing = "".join(f"{uuid}\n" for uuid in changed_between(first.output.stdout, second.stdout))
-        text = f"{second.stdout}### seconds\n{window_s}\n### changing\n{changing}"
-        return replace(second, stdout=text, duration_ms=first.output.duration_ms + second.duration_ms)
-
-    def _list_anywhere(self) -> _First:
-        began_s = time.time()
-        of_controller = self._on_controller()
-        if has_lists(of_controller) or self._on_host is None:
-            return _First(of_controller, "", began_s)
-        began_s = time.time()
-        of_host = self._on_host()
-        if has_lists(of_host):
-            return _First(of_host, self._host, began_s)
-        reasons = dict.fromkeys(filter(None, map(error_of, (of_controller, of_host))))
-        return _First(_failure("; ".join(reasons)), "", began_s)
-
-    def _first(self) -> _First | None:
+    def take(self) -> Output | None:
+        """The lists, or why there are none. None if they were not made, or have been taken."""
         if not self._file.exists():
             return None
-        saved = json.loads(self._file.read_text(encoding="utf-8"))
-        return _First(Output(**saved["output"]), saved["api_host"], saved["began_s"])
+        output = self._read()
+        self._file.unlink()
+        return output
+
+    def _read(self) -> Output:
+        return Output(**json.loads(self._file.read_text(encoding="utf-8")))
+
+
+def _list_anywhere(on_controller: Ask, on_host: Ask | None) -> Output:
+    of_controller = on_controller()
+    if has_lists(of_controller) or on_host is None:
+        return of_controller
+    of_host = on_host()
+    if has_lists(of_host):
+        return of_host
+    reasons = dict.fromkeys(filter(None, map(error_of, (of_controller, of_host))))
+    return _failure("; ".join(reasons))
 
 
 def list_on_controller(command: Command) -> Output:

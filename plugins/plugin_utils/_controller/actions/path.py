@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import secrets
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from itertools import chain
 from typing import Any
@@ -15,6 +15,7 @@ from .. import pipeline, trace
 from ..analysis.tickets import port_evidence
 from ..fleet.underlay.packet_filter import host_rule, link_rule
 from ..host_facts import facts_of, topology_of
+from ..model import UUID
 from ..record.record import Record, RecordError, evidence_file_of
 from ..report.html import path_html
 from ..report.path_screen import path_screen, server_screen
@@ -50,6 +51,10 @@ class ActionModule(FleetAction):
         kind = "locate" if options["vm"] else "trace"
         names = vm_names(kind, options)
         topology = _topology(record)
+        is_first_step = arguments.get("state", "find") == "find" and not arguments.get("searched")
+        if is_first_step and not readers.Progress.of(record).is_final:
+            common.as_user_error(lambda: lookup.ask_for_states(record, _servers_meant(topology, names), self.note))
+            topology = _topology(record)
         endpoints, choices = _resolve_endpoints(topology, names)
         addresses = {host: record.host(host).address for host in record.hosts()}
         if arguments.get("state", "find") == "find":
@@ -159,6 +164,7 @@ class ActionModule(FleetAction):
         if record.manifest.get("probe") and not trace.can_probe(source, destination, service):
             verdict = trace.downgrade_silence_without_probes(verdict)
         diagnosis, underlay = common.as_user_error(lambda: pipeline.diagnose_for_trace(record))
+        verdict = trace.unless_in_flux(verdict, endpoints, diagnosis["in_flux"])
         verdict, causes = trace.match_causes(verdict, endpoints, diagnosis["causes"])
         firewall_is_a_cause = any(finding["check"] == _FIREWALL_CHECK for finding in _findings_of(causes))
         if not firewall_is_a_cause:
@@ -192,6 +198,16 @@ def refuse_unused_tools(kind: str, options: Mapping[str, Any], extra_vars: Colle
             raise UserError(f"{public.PREFIX}{name} works only with {' or '.join(kinds)}, and not on a record")
 
 
+def _servers_meant(topology: Topology, names: Sequence[str]) -> Iterator[str | None]:
+    """Their UUIDs. A server without a port, such as one in ERROR, is known only to Nova."""
+    for name in names:
+        try:
+            yield trace.resolve_server(topology, name)[0]["server"]
+        except trace.EndpointNotFound:
+            text = name.strip().lower()
+            yield from [text] if UUID.fullmatch(text) else topology.directory.servers_named(text)
+
+
 def _resolve_endpoints(topology: Topology, names: Sequence[str]) -> tuple[list[trace.ResolvedEndpoint], list[str]]:
     """All ports of one VM, or the two ends of a trace with notes on how they were chosen.
 
@@ -200,6 +216,8 @@ def _resolve_endpoints(topology: Topology, names: Sequence[str]) -> tuple[list[t
     try:
         servers = [trace.resolve_server(topology, name) for name in names]
     except trace.EndpointNotFound as error:
+        if isinstance(error, trace.PortlessServer) and len(names) == 1:
+            return [error.endpoint], []
         raise UserError(str(error)) from None
     if servers[0][0]["kind"] in ("dhcp", "metadata"):
         raise UserError(f"{names[0]} can only be the far end of a trace: -e midonet_to={names[0]}")

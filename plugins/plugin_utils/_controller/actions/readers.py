@@ -20,7 +20,7 @@ Source = Literal["nsdb", "api"]
 
 NSDB_COMMAND = "topology.nsdb"
 NEUTRON_COMMAND = "topology.neutron"
-# Neutron's lists can only be compared with the topology that was read between them.
+# Neutron's lists can only be compared with the topology that was read right after them.
 READING = (NSDB_COMMAND, NEUTRON_COMMAND)
 # Every API host runs a brief form of this in round 1, which tests the API itself.
 LISTING_COMMAND = "topology.rest"
@@ -57,6 +57,7 @@ class Progress:
     nsdb_failure: str = ""  # what the first host that could not read NSDB has met
     nsdb_s: float = 0  # spent on NSDB, by all hosts
     reading_s: float = 0  # spent by the attempt that succeeded, and on Neutron
+    is_final: bool = False  # it was replayed from a record that has no second look
 
     @classmethod
     def of(cls, record: Record) -> Progress:
@@ -90,17 +91,32 @@ def plan(record: Record, available: Collection[str], asked_again: Collection[str
     available    the hosts that this run may ask
     asked_again  if the record has answers from an earlier run or attempt, the hosts whose answers are new
     """
-    roles = record.rules.get("roles") or ["topology"]
-    if _ROLES_WITHOUT_TOPOLOGY.issuperset(roles):
+    attempts = _attempts(record, available)
+    api_readers = [attempt["host"] for attempt in attempts if attempt["source"] == "api"]
+    progress = Progress(wants_neutron=wants_neutron(record))
+    if asked_again is not None and attempts:
+        _forget_reading(record, (*READING, *API_DETAILS) if api_readers else READING)
+        progress.outdated = [host for host in api_readers if host not in asked_again]
+    progress.save(record)
+    return attempts
+
+
+def attempts_again(record: Record, available: Collection[str]) -> list[Attempt]:
+    """For a second look: NSDB is not tried again if the API had to stand in."""
+    has_read_api = Progress.of(record).source == "api"
+    return [attempt for attempt in _attempts(record, available) if attempt["source"] == "api" or not has_read_api]
+
+
+def wants_neutron(record: Record) -> bool:
+    return not _ROLES_WITH_NEUTRON.isdisjoint(record.rules.get("roles") or ["topology"])
+
+
+def _attempts(record: Record, available: Collection[str]) -> list[Attempt]:
+    if _ROLES_WITHOUT_TOPOLOGY.issuperset(record.rules.get("roles") or ["topology"]):
         return []
     candidates = {group: _candidates(record, available, group) for group in _GROUPS_IN_TURN}
     nsdb_readers = _in_turn(candidates)[:_NSDB_READERS]
     api_readers = candidates["api"][:_API_READERS]
-    progress = Progress(wants_neutron=not _ROLES_WITH_NEUTRON.isdisjoint(roles))
-    if asked_again is not None and nsdb_readers:
-        _forget_reading(record, (*READING, *API_DETAILS) if api_readers else READING)
-        progress.outdated = [host for host in api_readers if host not in asked_again]
-    progress.save(record)
     return [*(Attempt(host=host, source="nsdb") for host in nsdb_readers), *(Attempt(host=host, source="api") for host in api_readers)]
 
 

@@ -31,12 +31,11 @@ from ..host_facts import facts_of
 from ..record import merge
 from ..record.files import Directory
 from ..record.names import safe_name
-from ..record.numbers import number_secrets
 from ..record.record import Record, RecordError
 from ..report import plain, recheck
 from ..schema import FileError
 from ..texts import count, t
-from . import common, current_run, display, layers, lookup, readers, slices, waiting, watch
+from . import common, current_run, display, layers, lookup, readers, second_look, slices, waiting, watch
 from . import options as public
 from .base import FleetAction
 from .errors import NAME, UserError, one_line
@@ -69,6 +68,7 @@ class ActionModule(FleetAction):
             "readers": self._readers,
             "plan": self._plan,
             "wait": self._wait,
+            "look": self._look,
             "close": self._close,
             "fetch": self._fetch,
             "store": self._store,
@@ -265,7 +265,7 @@ class ActionModule(FleetAction):
         settings = Settings(self, task_vars)
         slices.validate_options("merge", settings.options, settings.extra_vars)
         if settings.options["handover"]:
-            return self._merge_slices(settings, task_vars)
+            return self._merge_slices(settings)
         paths = _expand_record_paths(arguments.get("records") or settings.options["records"])
         directory = self._with_room(public.record_dir(settings.options["record_dir"]), 0)
 
@@ -285,8 +285,8 @@ class ActionModule(FleetAction):
             self.note(f"… and {len(notes) - _MAX_NOTES} more")
         self.note(display.short_path(record.path), "record")
 
-    def _merge_slices(self, settings: Settings, task_vars: Mapping[str, Any]) -> dict[str, Any]:
-        """Merge what was handed over, and choose the hosts that must confirm a difference."""
+    def _merge_slices(self, settings: Settings) -> dict[str, Any]:
+        """Merge what was handed over."""
         options = settings.options
         if options["records"]:
             raise UserError("merge takes either midonet_records or midonet_handover")
@@ -297,23 +297,7 @@ class ActionModule(FleetAction):
         rules = self._rules_for(settings, record)
         record.update_manifest({"judged_by": rules, **self._how_started(settings, is_tested=False)})
         current_run.begin(record.path, "merge")
-
-        reading = common.as_user_error(lambda: pipeline.plan_second_reading(record))
-        if reading is not None:
-            record.update_manifest({"second_reading": reading})
-        if reading is None or not reading["hosts"]:
-            return _result(record.path, len(record.hosts()))
-        hosts = reading["hosts"]
-        lacking = set(hosts).difference(common.play_hosts(task_vars))
-        if lacking:
-            raise UserError(f"merge must ask {plain.hosts(lacking)} again: run it on the whole inventory, with job slicing 1")
-        self.note(t("progress.confirming", hosts=plain.hosts(hosts)))
-        record.update_manifest({"finished": None})
-        for host in hosts:
-            record.forget_answer(host)
-        result = _result(record.path, len(hosts))
-        result["ansible_facts"]["midonet_run"]["hosts"] = hosts
-        return result
+        return _result(record.path, len(record.hosts()))
 
     def _fetch(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Fetch what earlier jobs have handed over."""
@@ -426,6 +410,17 @@ class ActionModule(FleetAction):
         attempts = common.as_user_error(lambda: readers.plan(record, set(record.hosts()), hosts)) if reads_topology else []
         return {"record": str(record.path), "ask": hosts, "readers": attempts}
 
+    def _look(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
+        """Evaluate what is known, and prepare a further look if something is only suspected."""
+        record = common.open_record(arguments.get("record"))
+        record_ansible_errors(record, task_vars)
+        available = set(common.play_hosts(task_vars)).intersection(record.hosts())
+        look = common.as_user_error(lambda: second_look.prepare(record, available, self.note))
+        result = {"record": str(record.path), "look": look}
+        if self._task.run_once:  # it is registered for all hosts
+            return result
+        return {**result, "ansible_facts": {"midonet_look": {**result, "hosts": sorted(available) if look else []}}}
+
     def _close(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Mark the run as finished in the manifest."""
         record = common.open_record(arguments.get("record"))
@@ -433,8 +428,6 @@ class ActionModule(FleetAction):
         raise_if_collector_is_broken(record)
         with contextlib.suppress(RecordError):
             record.update_manifest({"finished": _timestamp(datetime.now(timezone.utc))})
-        if record.manifest.get("kind") == "merge":
-            number_secrets(record)
         # The parts of a fleet must not delete each other.
         is_part = record.manifest.get("left_out") or slices.plan_of(record)
         if record.manifest.get("kind") == "gather" and not is_part:

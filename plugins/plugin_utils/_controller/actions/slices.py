@@ -111,7 +111,7 @@ def merge_fetched(target: Path, now: str, note: Callable[[str], None]) -> tuple[
                 records[file.name] = record
             else:
                 note(f"not used: {file.name} belongs to another plan")
-        merged, notes = common.as_user_error(lambda: merge.merge(records, target, keeps_hashes=True))
+        merged, notes = common.as_user_error(lambda: merge.merge(records, target))
     missing = set(map(str, plan_of(plan)["hosts"])).difference(merged.hosts())
     slices = {"missing": sorted(missing), "started": plan.manifest.get("started"), "finished": now}
     merged.update_manifest({"kind": "merge", "left_out": plan.manifest.get("left_out", 0), "slices": slices})

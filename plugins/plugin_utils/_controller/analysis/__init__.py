@@ -8,7 +8,7 @@ batches      builds those facts on all processors
 prepared     builds them while hosts are still answering
 stamps       whether the findings in a record are still valid
 results      the findings of each role, from the record or evaluated now
-second_reading  confirms what slices found against an older topology
+second_look  confirms that two readings really disagree
 material     everything that goes into the diagnosis
 differences  what sets suspected hosts apart from their peers
 reports      the files that are rendered from a diagnosis

@@ -12,6 +12,7 @@ from pathlib import Path
 from sys import intern
 from typing import Any
 
+from ....module_utils._host.facts import links
 from .. import fleet
 from ..checks import Check
 from ..fleet.index import Fleet, index_hosts
@@ -90,7 +91,18 @@ class LoadedFacts:
         for host in self.hosts:
             host.name = intern(host.name)
         self.hosts.sort(key=lambda host: host.name)
-        self.topology = topology_of(record)
+        self._topology_record = record
+
+    @cached_property
+    def topology(self) -> Topology:
+        return topology_of(self._topology_record)
+
+    def after(self, look: Record, checks: Iterable[Check]) -> LoadedFacts:
+        """The facts of a look, with these for the hosts that did not answer it."""
+        later = LoadedFacts(look, checks)
+        renewed = {host.name: host for host in later.hosts if look.has_output(host.name, *links.COMMANDS)}
+        later.hosts = [renewed.get(host.name, host) for host in self.hosts]
+        return later
 
     def indexed(self) -> Fleet:
         return index_hosts(self.hosts, self.topology)

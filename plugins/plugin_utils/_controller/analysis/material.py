@@ -157,7 +157,6 @@ def _with_run_details(material: Material, record: Record, rules: Rules) -> Mater
     threshold: Threshold = manifest["threshold"] if manifest.get("threshold") in THRESHOLDS else "fail"
     login, options = as_given(_command_line(record))
     slices = as_dict(manifest.get("slices"))
-    second_reading = as_dict(manifest.get("second_reading"))
     can_be_rechecked = kind != "role" and not manifest.get("in_worker")
 
     return replace(
@@ -168,7 +167,6 @@ def _with_run_details(material: Material, record: Record, rules: Rules) -> Mater
         accept_incomplete=bool(manifest.get("accept_incomplete")),
         scope=scope(kind, layers, left_out, _times(slices) if slices else None),
         not_handed_over=list(map(as_text, as_list(slices.get("missing")))),
-        uncompared=list(map(as_text, as_list(second_reading.get("uncompared")))),
         has_test=bool(manifest.get("connectivity")),
         is_limited=bool(left_out) or kind == "role",
         interrupted=kind in _KINDS_THAT_COLLECT and manifest.get("finished", "") is None,

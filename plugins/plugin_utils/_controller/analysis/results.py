@@ -9,6 +9,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 
+from ....module_utils._host.facts import links
 from .. import causes, fleet
 from ..checks import Check, evaluate_lazily
 from ..checks.counting import Wanted, evaluate_counting
@@ -18,10 +19,11 @@ from ..record import findings as findings_file
 from ..record.findings import CheckResults, ResultsBuilder
 from ..record.record import Record, RecordError
 from ..report.pictures import checks_drawn
+from ..server_names import directory_of
 from ..speed.garbage import without_garbage_collection
 from .facts import LoadedFacts
 from .rules import Rules, checks_of_trace, roles_of
-from .second_reading import without_later_changes
+from .second_look.review import Look, Review
 
 _FACTS_OF_EVERY_RULE = frozenset({"broken_nodes", "topology_coverage"})
 _UNDECIDED = frozenset({"unknown", "error"})
@@ -38,11 +40,51 @@ def results_by_role(
     if stored is not None:
         return stored
     all_roles = list(dict.fromkeys([*roles, *roles_of(record)]))
-    results = _evaluate_roles(record, all_roles, rules, every, prepared)
+    review = begin_review(record, all_roles, rules, every, prepared)
+    consider_looks(review, record, rules)
+    results = keep_results(review, record, rules)
+    return {role: results[role] for role in roles}
+
+
+def begin_review(record: Record, roles: Sequence[str], rules: Rules, every: bool = False, prepared: Path | None = None) -> Review:
+    """Evaluate these roles on the first answers, and find the suspicions."""
+    return Review.begin(record, rules, _evaluate_roles(record, roles, rules, every, prepared))
+
+
+@without_garbage_collection()
+def consider_looks(review: Review, record: Record, rules: Rules) -> None:
+    """Repeat the suspected checks on each look of the record that the review has not seen yet."""
+    looks = record.looks()
+    if not review.open or len(looks) == review.looks_taken:
+        return
+    facts = LoadedFacts(record, rules.checks)
+    known_servers = directory_of(record)
+    for number, look in enumerate(looks, start=1):
+        facts = facts.after(look, rules.checks)
+        if number <= review.looks_taken or not review.open:
+            continue
+        facts.topology.directory.add(known_servers.servers.values())
+        outcomes = _evaluate_or_isolate(review.checks_to_repeat(rules), facts, rules)
+        answered = {host for host in look.hosts() if look.has_output(host, *links.COMMANDS)}
+        review.consider(Look(facts.topology, outcomes, answered, filter(look.failed_to_answer, look.hosts())))
+
+
+def _evaluate_or_isolate(checks: Sequence[Check], facts: LoadedFacts, rules: Rules) -> list[Finding]:
+    """The findings that are not quiet."""
+    try:
+        outcomes = list(_count_passes(checks, facts, rules, host_roles={}))
+    except Exception:  # whatever it is, find out which check caused it
+        outcomes = list(_evaluate_one_by_one(checks, facts, rules))
+    return [outcome for outcome in outcomes if isinstance(outcome, Finding) and outcome.status not in QUIET]
+
+
+def keep_results(review: Review, record: Record, rules: Rules) -> dict[str, CheckResults]:
+    """Conclude the review, and keep its results in the record if that can be written."""
+    results = review.conclude(record, rules)
     with contextlib.suppress(RecordError):
         for role_results in results.values():
             findings_file.write(record, role_results, rules.stamp)
-    return {role: results[role] for role in roles}
+    return results
 
 
 def results_for_trace(record: Record, roles: Sequence[str], rules: Rules) -> dict[str, CheckResults]:
@@ -54,7 +96,10 @@ def results_for_trace(record: Record, roles: Sequence[str], rules: Rules) -> dic
     # The trace has decoded the rules that its packets depend on. Unless something is broken, the other hundred thousand add nothing.
     if not topology_of(record).broken:
         checks = [check for check in checks if _FACTS_OF_EVERY_RULE.isdisjoint(_fleet_facts_read_by([check]))]
-    return _evaluate_roles(record, roles, replace(rules, checks=checks), every=False, prepared=None)
+    rules = replace(rules, checks=checks)
+    review = begin_review(record, roles, rules)
+    consider_looks(review, record, rules)
+    return review.conclude(record, rules)
 
 
 def checks_needing_quiet_subjects(statuses_by_check: Mapping[str, Collection[str]], rules: Rules) -> set[str]:
@@ -104,10 +149,9 @@ def _evaluate_roles(record: Record, roles: Sequence[str], rules: Rules, every: b
     checks_by_role = {role: rules.checks_of(role) for role in roles}
     try:
         outcomes = _evaluate_in_full(checks, facts, rules) if every else _count_passes(checks, facts, rules, host_roles)
-        outcomes = without_later_changes(record, checks, outcomes)
         results = _file_by_role(outcomes, checks_by_role, rules, host_roles, facts.errors, every)
     except Exception:  # whatever it is, find out which check caused it
-        outcomes = without_later_changes(record, checks, _evaluate_one_by_one(checks, facts, rules))
+        outcomes = _evaluate_one_by_one(checks, facts, rules)
         results = _file_by_role(outcomes, checks_by_role, rules, host_roles, facts.errors, every=True)
     facts.hosts.clear()
     return results

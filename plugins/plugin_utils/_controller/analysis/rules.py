@@ -55,6 +55,8 @@ class Rules:
         stamp_of_facts = stamps.stamp_of_facts(record, same_run)
         inputs = (
             stamp_of_facts,
+            manifest.get("lookup"),
+            [(stamps.stamp_of_facts(look, same_run), look.manifest.get("lookup")) for look in record.looks()],
             [path.read_text("utf-8") for path in _check_files()],
             known_messages(),
             str(texts.catalogue()),

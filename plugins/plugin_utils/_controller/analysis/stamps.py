@@ -24,6 +24,7 @@ _PACKAGES_OF_FACTS = (
     "plugin_utils/_controller/fleet",
 )
 _PACKAGES_OF_FINDINGS = (
+    "plugin_utils/_controller/analysis",
     "plugin_utils/_controller/checks",
     "plugin_utils/_controller/record",
     "plugin_utils/_controller/speed",

@@ -314,7 +314,7 @@ def _add_message(finding: Finding, check: Check, frame: Frame) -> None:
 
 
 def _read_kept_fields(finding: Finding, check: Check, frame: Frame) -> None:
-    if finding.status in ("fail", "warn", "info"):
+    if finding.status in ("fail", "warn", "info") or finding.is_doubt:
         for kept in check.keeps:
             kept.run(frame)
 

@@ -218,8 +218,8 @@ class _Compiler:
         )
 
     def _kept_fields(self) -> tuple[Expression, ...]:
-        """Those under keeps, and those by which a failure breaks a function."""
-        key_of_field = dict.fromkeys(self.raw.get("keeps", ()), "keeps")
+        """Those under keeps and rests_on, and those by which a failure breaks a function."""
+        key_of_field = {name: key for key in ("keeps", "rests_on") for name in self.raw.get(key, ())}
         breaks = self.raw.get("breaks")
         for values in breaks.values() if isinstance(breaks, dict) else ():
             key_of_field.update(dict.fromkeys(values, "breaks"))

@@ -1,12 +1,16 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Ask Nova for the names of servers, and Keystone for those of their projects. It only reads."""
+"""Ask Nova for the names and states of servers, and Keystone for the names of their projects. It only reads."""
 
 from __future__ import annotations
 
 import re
 from collections.abc import Collection, Iterator, Mapping
-from typing import Any, TypedDict
+from datetime import datetime
+from email.utils import parsedate_to_datetime
+from http import HTTPStatus
+from typing import Any, NamedTuple, TypedDict
+from urllib.parse import quote
 
 from .login import ask_openstack
 
@@ -19,6 +23,42 @@ class Server(TypedDict):
     project_id: str | None
     project: str | None
     host: str | None
+
+
+class ServerState(NamedTuple):
+    """What Nova is doing with a server. Texts are empty where Nova has none."""
+
+    status: str  # such as ACTIVE or SHELVED_OFFLOADED
+    task: str = ""  # such as spawning or migrating
+    fault: str = ""  # why it is in ERROR: free text
+    host: str = ""  # Nova's name for it; the old one until a migration ends
+    unchanged_s: int | None = None  # since Nova last updated it, by Nova's clock
+
+
+def server_states(cloud: str, servers: Collection[str], deadline_s: float) -> dict[str, ServerState]:
+    """By UUID, the states of those of these servers that exist. Raises ApiError, whose text has no secret."""
+    return ask_openstack(cloud, deadline_s, "asking for the state of servers", lambda connection: dict(_states(connection, servers)))
+
+
+def _states(connection: Any, servers: Collection[str]) -> Iterator[tuple[str, ServerState]]:
+    """One request for each, because Nova's list can lack the fault (docs/behaviour.md)."""
+    for uuid in servers:
+        response = connection.compute.get(f"/servers/{quote(uuid, safe='')}")
+        if response.status_code == HTTPStatus.NOT_FOUND:
+            continue
+        response.raise_for_status()
+        yield uuid, _state(response.json()["server"], response.headers.get("Date"))
+
+
+def _state(server: Mapping[str, Any], now: str | None) -> ServerState:
+    updated = datetime.strptime(server["updated"], "%Y-%m-%dT%H:%M:%S%z")
+    return ServerState(
+        status=server["status"],
+        task=server.get("OS-EXT-STS:task_state") or "",
+        fault=server.get("fault", {}).get("message") or "",
+        host=server.get("OS-EXT-SRV-ATTR:host") or "",
+        unchanged_s=round((parsedate_to_datetime(now) - updated).total_seconds()) if now else None,
+    )
 
 
 def find_servers(cloud: str, names: Collection[str] | None, deadline_s: float) -> list[Server]:

@@ -15,7 +15,7 @@ from typing import Any, NamedTuple
 
 from .files import Directory
 from .names import is_safe
-from .record import ERROR_LOG, EVIDENCE_CAP, EVIDENCE_SUFFIX, JSON_CAP, RecordError
+from .record import ERROR_LOG, EVIDENCE_CAP, EVIDENCE_SUFFIX, JSON_CAP, LOOK_NUMBERS, LOOKS, RecordError
 
 # An archive may unpack to a multiple of its size, or to a fixed number of bytes if it is small.
 _MAX_RATIO = 200
@@ -99,10 +99,17 @@ def _locate(name: str) -> _Location | None:
         return None
     match parts:
         case [*_, file] if file in ("manifest.json", ERROR_LOG):
-            return _Location(parts[:-1], (file,))
+            return _split(parts, depth=1)
         case [*_, "hosts", host, file] if is_safe(host) and _is_safe_answer_file(file):
-            return _Location(parts[:-3], ("hosts", host, file))
+            return _split(parts, depth=3)
     return None
+
+
+def _split(parts: tuple[str, ...], depth: int) -> _Location:
+    """depth: of the file in its record. A look is a record too, and belongs to the one around it."""
+    if parts[:-depth][-2:] in [(LOOKS, number) for number in LOOK_NUMBERS]:
+        depth += 2
+    return _Location(parts[:-depth], parts[-depth:])
 
 
 def _is_safe_answer_file(file: str) -> bool:

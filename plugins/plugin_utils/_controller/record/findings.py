@@ -84,6 +84,14 @@ class CheckResults:
         for check, stored in self.quiet.items():
             yield Quiet(check, stored["kind"], stored["layer"], _quiet_counts(stored), (), ())
 
+    def revise(self, check: str, findings: Collection[Finding]) -> None:
+        """Replace those findings of a check that are not quiet."""
+        self.counts[check] = {status: number for status, number in self.counts[check].items() if status in QUIET}
+        self.counts[check].update(Counter(finding.status for finding in findings).items())
+        self.packed[check] = [_pack(list(_rows(findings)))]
+        self.findings = [readable for readable in self.findings if readable["check"] != check]
+        self.findings += [to_json(finding, self.asserts) for finding in islice(findings, _READABLE)]
+
     def __iter__(self) -> Iterator[Finding]:
         yield from self.not_quiet()
         for check in self.quiet:

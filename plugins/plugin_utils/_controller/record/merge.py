@@ -19,7 +19,7 @@ from .anonymous import Aliases
 from .archive import unpack
 from .names import safe_name
 from .numbers import Numbers
-from .record import ANSWER_STATES, ERROR_LOG, EVIDENCE_CAP, JSON_CAP, HostEntry, Record, RecordError, is_answer_file
+from .record import ANSWER_STATES, ERROR_LOG, EVIDENCE_CAP, JSON_CAP, LOOKS, HostEntry, Record, RecordError, is_answer_file
 from .untrusted import as_text
 
 # Settings that must match for all slices to be checked consistently.
@@ -60,9 +60,7 @@ def opened(paths: Sequence[str | Path]) -> Iterator[dict[str, Record]]:
         yield records
 
 
-def merge(
-    named: Mapping[str, Record], target: Path, rewrite: Rewrite = str, without: Collection[str] = (), keeps_hashes: bool = False
-) -> tuple[Record, list[str]]:
+def merge(named: Mapping[str, Record], target: Path, rewrite: Rewrite = str, without: Collection[str] = ()) -> tuple[Record, list[str]]:
     """Merge the records, keyed by display name, into a new one at `target`. Also returns notes about any conflicts.
 
     If a host is in several records, the most complete answer wins, then the latest. The first record's rules apply. Raises RecordError
@@ -70,7 +68,6 @@ def merge(
 
     rewrite  transforms each text, including host names
     without  hosts whose answers are left out
-    keeps_hashes  do not number the secrets yet, because more answers will be added
     """
     records = list(named.values())
     notes = list(_rule_conflicts(named))
@@ -82,11 +79,15 @@ def merge(
 
     merged = Record.create(target, _rewrite_json(_merged_manifest(records, answers), rewrite))
     try:
-        numbers = None if keeps_hashes else Numbers()
+        numbers = Numbers()
         for host in sorted(answers):
             if host not in without:
                 _copy_answer(answers[host], merged, numbers, rewrite)
         _copy_error_logs(records, merged, rewrite)
+        # A look speaks only about the answers that it followed.
+        is_copy = len(records) == 1 and not without
+        for look in records[0].looks() if is_copy and target.parent.name != LOOKS else ():
+            merge({str(look.path): look}, target / LOOKS / look.path.name, rewrite)
     except BaseException:
         # A partial record would look as if hosts had not answered.
         shutil.rmtree(target, ignore_errors=True)
@@ -105,10 +106,11 @@ def anonymised(record: Record, target: Path) -> tuple[Record, Aliases]:
         places += [host.address, *host.labels.values()]
     aliases = Aliases(record.hosts(), places)
 
-    aliases.look(json.dumps(record.manifest))
-    for host in hosts:
-        for file in record.evidence_files(host.directory):
-            aliases.look(record.read_text(f"hosts/{host.directory}/{file}"))
+    for part in (record, *record.looks()):
+        aliases.look(json.dumps(part.manifest))
+        for directory in map(part.directory, part.hosts()):
+            for file in part.evidence_files(directory):
+                aliases.look(part.read_text(f"hosts/{directory}/{file}"))
 
     copy, _notes = merge({str(record.path): record}, target, aliases.rewrite)
     manifest = _rewrite_json(record.manifest, aliases.rewrite)
@@ -161,7 +163,7 @@ def _merged_manifest(records: Sequence[Record], answers: Mapping[str, _Answer]) 
     first = records[0].manifest
     manifest = {key: first[key] for key in ("tool", "options", "given", *_RULES) if key in first}
     if len(records) == 1:  # such as the archive of a sliced run, which must keep its diagnosis
-        manifest |= {key: first[key] for key in ("left_out", "slices", "second_reading") if key in first}
+        manifest |= {key: first[key] for key in ("left_out", "slices", "lookup") if key in first}
     if any(record.manifest.get("fleet_probes") for record in records):
         manifest["fleet_probes"] = True
     manifest["started"] = min(filter(None, map(_start_time, records)), default=None)
@@ -182,7 +184,7 @@ def _rewrite_json(data: Mapping[str, Any], rewrite: Rewrite) -> dict[str, Any]:
     return rewritten
 
 
-def _copy_answer(answer: _Answer, merged: Record, numbers: Numbers | None, rewrite: Rewrite) -> None:
+def _copy_answer(answer: _Answer, merged: Record, numbers: Numbers, rewrite: Rewrite) -> None:
     record, entry = answer
     target_directory = safe_name(rewrite(entry.name))
     for file in filter(is_answer_file, record.files.names("hosts", entry.directory)):
@@ -192,9 +194,7 @@ def _copy_answer(answer: _Answer, merged: Record, numbers: Numbers | None, rewri
         except OSError:
             continue  # a link or directory, which the record's reader reports
         text = data.decode("utf-8", "surrogateescape")
-        if numbers:
-            text = numbers.renumber(text, str(record.path))
-        text = rewrite(text)
+        text = rewrite(numbers.renumber(text, str(record.path)))
         try:
             merged.files.write("hosts", target_directory, file, data=text.encode("utf-8", "surrogateescape"))
         except OSError as error:

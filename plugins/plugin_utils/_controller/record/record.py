@@ -6,6 +6,7 @@
     plan/                            the scripts that were run on the hosts
     hosts/<safe name>/host.json      how one host answered: schemas/host.schema.json
     hosts/<safe name>/<role>.evidence    its output: see text.py
+    looks/<number>/                  what was asked again to confirm a suspicion: a record of its own
     hosts.json findings/ diagnosis.json report.html report.md affected.csv junit.xml screen.txt    derived
 
 Reading is tolerant, because a record may be truncated, edited by hand or malicious. Unreadable parts are listed in `problems`, and
@@ -20,6 +21,7 @@ import os
 from collections.abc import Collection, Iterable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
+from itertools import takewhile
 from pathlib import Path
 from typing import Any, Literal, NamedTuple, cast
 
@@ -45,6 +47,8 @@ ANSWERED: tuple[AnswerState, ...] = ("complete", "partial")
 # Where crashes of our own code are logged while hosts are queried; see actions/errors.py.
 ERROR_LOG = "errors.log"
 EVIDENCE_SUFFIX = ".evidence"
+LOOKS = "looks"
+LOOK_NUMBERS = ("1", "2", "3")
 
 _DECODER = json.JSONDecoder(parse_constant=lambda _word: None)
 
@@ -182,6 +186,11 @@ class Record:
         """Add read errors from another process."""
         for problem in problems:
             self._add_problem(problem)
+
+    def looks(self) -> list[Record]:
+        """The further looks that the run took, in their order. A symbolic link is none."""
+        numbers = takewhile(lambda number: self.files.names(LOOKS, number), LOOK_NUMBERS)
+        return [Record(self.path / LOOKS / number) for number in numbers]
 
     # ---- hosts
 

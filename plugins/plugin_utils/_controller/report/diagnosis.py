@@ -12,7 +12,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from itertools import chain
 
-from ..model import EVALUATED, LAYERS, STATUSES, Cause, Finding, Message, Status, Subject, Symptom
+from ..model import EVALUATED, LAYERS, SECOND_LOOK, STATUSES, TRANSIT, Cause, Finding, Message, Status, Subject, Symptom
 from ..texts import t
 from . import verdict
 from .check_details import CheckDetails
@@ -92,6 +92,7 @@ def diagnosis(material: Material) -> Diagnosis:
         "waived_causes": [_cause(cause) for cause in material.waived],
         "unknown": _unknown(index.of("unknown"), silent),
         "notes": _notes(_in_order(index.of("info")), material.details),
+        "in_flux": list(map(finding_dict, filter(_is_in_flux, chain(*map(index.of, STATUSES))))),
         "broken": [finding_dict(finding) for finding in index.of("error")],
         "tool_errors": tool_errors,
         "functions": functions,
@@ -134,8 +135,9 @@ def finding_dict(finding: Finding, with_evidence: bool = True) -> FindingEntry:
 
 
 def _notes(infos: Sequence[Finding], details: CheckDetails) -> list[Note]:
-    """Notes on hosts without an agent, on the whole fleet, and the first few of the checks that ask for one."""
-    notes: list[Note] = []
+    """Notes on what changed, on hosts without an agent, on the whole fleet, and the first few of the checks that ask for one."""
+    notes = _notes_on_flux(infos)
+    infos = [info for info in infos if not _is_in_flux(info)]
     without_agent = {info.subject.host for info in infos if info.check == "meta.inventory.agent"}
     if without_agent:
         notes.append({"check": "meta.inventory.agent", "message": t("gap.no_agent", hosts=host_list(without_agent)), "remedy": ""})
@@ -145,6 +147,21 @@ def _notes(infos: Sequence[Finding], details: CheckDetails) -> list[Note]:
         on_hosts = [info for info in infos if info.check == check and info.subject.kind != "fleet"]
         notes += map(_note, on_hosts[:_NOTES_PER_CHECK])
     return notes
+
+
+def _is_in_flux(finding: Finding) -> bool:
+    return TRANSIT in finding.values or SECOND_LOOK in finding.values
+
+
+def _notes_on_flux(infos: Sequence[Finding]) -> list[Note]:
+    """One line for all servers that are on their way; without any, one for the suspicions that came to nothing."""
+    transits = sorted((info for info in infos if TRANSIT in info.values), key=lambda info: info.values[TRANSIT] != "migrating")
+    servers = list({info.values.get("server_id") or info.subject.key: info.message for info in transits}.values())
+    if servers:
+        message = t("look.on_their_way", servers="; ".join(servers[:_NOTES_PER_CHECK]), more=len(servers[_NOTES_PER_CHECK:]))
+        return [{"check": transits[0].check, "message": message, "remedy": ""}]
+    gone = [info for info in infos if SECOND_LOOK in info.values]
+    return [{"check": gone[0].check, "message": t("look.changed", n=len(gone)), "remedy": ""}] if gone else []
 
 
 def _note(finding: Finding) -> Note:

@@ -131,7 +131,7 @@ class Functions:
         material = self._material
         needed = self._needed(function)
         undecided = (*self._findings.get("unknown", ()), *self._findings.get("error", ()))
-        unchecked = [finding for finding in undecided if finding.check in needed and self._concerns(function, finding)]
+        unchecked = [finding for finding in undecided if self._leaves_open(function, finding) and self._concerns(function, finding)]
         if unchecked:
             silent = {host.name for host in material.hosts if not host.answered} & {finding.subject.host for finding in unchecked}
             return _unknown_from(verdict.gaps(unchecked, needed, silent, material.uids)[0])
@@ -141,15 +141,13 @@ class Functions:
             return _unknown_from(verdict.missing_slices(material.not_handed_over))
         if material.interrupted:
             return _unknown_from(verdict.interrupted())
-        return self._unknown_tunnels() if function == "tunnels" else None
-
-    def _unknown_tunnels(self) -> _Assessment | None:
-        material = self._material
-        if material.uncompared:
-            return _unknown_from(verdict.uncompared_tunnels(material.uncompared))
-        if material.has_test and not material.tested_pairs:
+        if function == "tunnels" and material.has_test and not material.tested_pairs:
             return _Assessment("unknown", t("gap.no_pair"), fix=t("gap.no_pair_fix"))
         return None
+
+    def _leaves_open(self, function: Function, undecided: Finding) -> bool:
+        may_break = undecided.is_unsettled and function in self._details.get(undecided.check, "breaks", ())
+        return may_break or function in self._details.get(undecided.check, "needed_for", ())
 
     def _needed(self, function: Function) -> dict[str, str]:
         """The role of each check that the function needs."""

@@ -54,7 +54,6 @@ class Material:
     has_test     a connectivity test was asked for
     is_limited   the operator chose a part of the inventory
     not_handed_over  the hosts of missing slices
-    uncompared  the ends of tunnels that slices could not tell from dead ones
     interrupted  the run was stopped before everything was collected
     login        Ansible's connection options: inventory, user, privileges
     options      playbook options to repeat in a recheck
@@ -87,7 +86,6 @@ class Material:
     is_limited: bool = False
     interrupted: bool = False
     not_handed_over: Sequence[str] = ()
-    uncompared: Sequence[str] = ()
     login: str = "-i INVENTORY"
     options: str = ""
     record: str = ""

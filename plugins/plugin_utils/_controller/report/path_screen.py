@@ -16,6 +16,7 @@ _OUTCOME = {"works": (" ok ", "green"), "broken": (" !! ", "red"), "unknown": ("
 _STAGE_MARKS = {
     "broken": (" !! ", "red"),
     "suspect": (" !  ", "yellow"),
+    "in_flux": (" ?  ", "yellow"),
     "unknown": (" ?  ", "yellow"),
     "limited": (" -  ", ""),
     "unconfirmed": (" ?  ", "yellow"),

@@ -24,7 +24,7 @@ def server_page(topology: Topology, ports: Sequence[Mapping[str, Any]], verdict:
     answer = Row(verdict["move"], _SIGN_OF_OUTCOME[verdict["outcome"]], " ".join(reasons))
     sections = [(", ".join(port["addresses"]), _rows(port)) for port in ports]
     first = ports[0]
-    drawing = Drawings(topology, _broken(ports)).of(first["project"]) if first["kind"] == "vm" else None
+    drawing = Drawings(topology, _broken(ports)).of(first["project"]) if first["kind"] == "vm" and first["port"] else None
     return locate_html(first["asked"], date, answer, sections, drawing, [port["port"] for port in ports])
 
 

@@ -406,6 +406,7 @@ class Diagnosis(_WithOwnChecks):
     waived_causes: Annotated[list[CauseEntry], "Waived causes and their symptoms. They do not affect the verdict."]
     unknown: Annotated[list[UnknownGroup], "What could not be checked, by reason."]
     notes: Annotated[list[Note], "Information about the whole fleet that is not a fault."]
+    in_flux: Annotated[list[FindingEntry], "Servers that are on their way, and suspicions that a second look did not confirm."]
     broken: Annotated[list[FindingEntry], "Checks that crashed."]
     tool_errors: Annotated[list[str], "Internal errors, one line each. If there are any, the diagnosis is incomplete."]
     functions: Annotated[list[FunctionStatus], "What works, what is broken, and what is unknown."]

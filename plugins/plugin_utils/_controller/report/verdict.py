@@ -56,7 +56,7 @@ def gaps(unknown: Iterable[Finding], needed: Collection[str], silent: Collection
     unprivileged = set()
     by_reason: dict[tuple[str, str], list[Finding]] = {}
     for finding in unchecked:
-        if finding.check not in needed:
+        if finding.check not in needed and not finding.is_unsettled:
             continue
         if uids.get(finding.subject.host, _ROOT) != _ROOT:
             unprivileged.add(finding.subject.host)
@@ -104,11 +104,6 @@ def interrupted() -> NotChecked:
 def missing_slices(names: Collection[str]) -> NotChecked:
     """The gap for hosts of the plan that are in no slice."""
     return {"text": t("gap.no_slice", hosts=hosts(names)), "hosts": sorted(names, key=natural), "fix": t("gap.no_slice_fix")}
-
-
-def uncompared_tunnels(names: Collection[str]) -> NotChecked:
-    """The gap for the ends of tunnels that slices could not tell from dead ones."""
-    return {"text": t("gap.uncompared", n=len(names)), "hosts": sorted(names, key=natural), "fix": t("gap.uncompared_fix")}
 
 
 def unknown_functions(functions: Iterable[FunctionStatus]) -> list[NotChecked]:

@@ -109,7 +109,7 @@ progress:
   error: "{n:check} crashed"
   pass: "{n} passed"
   nothing: nothing to check
-  confirming: the plan is older than the slices, so the topology is read again, with {hosts}
+  looking: ["{n:difference} between readings; asking NSDB and {hosts} again", "{n:difference} between readings; asking NSDB again"]
   inventory: reading the variables of {n:host}
   analysing: analysing {n:host}
   looking_up: looking up {names}
@@ -317,11 +317,8 @@ gap:
   no_pair: the connectivity test sent no packet through a tunnel
   no_pair_fix: run it on at least two working agents of one tunnel zone
   required: "required, but not seen working: {function}"
-  uncompared: tunnel packets between {n:host} were not seen arriving, and merge cannot ask all doubtful pairs again
-  uncompared_fix: run midonet.diagnostics.connectivity with job slicing 1
   no_slice: no usable slice was handed over for {hosts}
   no_slice_fix: gather the missing slices, then merge again
-  later_reading: "not compared: the topology or the servers changed after {host} was asked"
   sliced:
     - "in slices, begun {age} before the merge: tunnel counters from different moments were not compared"
     - "in slices: tunnel counters from different moments were not compared"
@@ -516,6 +513,7 @@ vm: {owner: owner, address: address, role: is, MAC: MAC, name: name, host: host,
 
 # In the answers and fixes of trace, {a} sends to {b}; {x} and {y} are their hosts.
 trace_answer:
+  in_flux: '{answer} This may not last: {why}.'
   blocked: 'The virtual topology stops this traffic: {summary}.'
   may_block: 'The virtual topology may stop this traffic: {summary}.'
   not_simulated: 'Nothing is known to be broken, but {summary}.'
@@ -663,13 +661,16 @@ trace_fix:
     metadata API.
   only_address: If it does not answer, trace to the VM that gets the packets.
   agent_gone: Start the agent on {x}, and check its log for why it exited or lost its session.
-  unbound: 'Ask Nova where the VM is (openstack server show), and bind its port on that host: mm-ctl --bind-port {port} TAP.
+  unbound: 'Ask Nova where the VM is (openstack server show). Unless it is starting, stopping or migrating, bind its port on that host:
+    mm-ctl --bind-port {port} TAP.
     troubleshoot finds the host and the tap.'
   guest_idle: Ask its tenant whether it should run.
   guest_broken: Read its log in /var/log/libvirt/qemu on {x}.
-  no_tap: 'Ask Nova where the VM is (openstack server show), and bind its port there: mm-ctl --bind-port {port} {tap} on that host.'
+  no_tap: 'Ask Nova where the VM is (openstack server show). Unless it is starting, stopping or migrating, bind its port there:
+    mm-ctl --bind-port {port} {tap} on that host.'
   tap_down: 'Start the VM, or bring its interface up: ip link set {tap} up on {x}.'
-  not_plugged: 'If the agent on {x} is running, bind the port again there: mm-ctl --unbind-port {port}, then mm-ctl --bind-port {port} {tap}.
+  not_plugged: 'If the agent on {x} is running, and the VM is not starting, stopping or migrating, bind the port again there:
+    mm-ctl --unbind-port {port}, then mm-ctl --bind-port {port} {tap}.
     This interrupts only that port. If it doesn''t help, search the agent log for {tap}.'
   inactive: Check on {x} that the VM is running and that {tap} is up (ip link show {tap}), then search the agent log for it.
   silent:
@@ -792,7 +793,20 @@ drop:
   no_router_mac: probably because {vm} sends them to the MAC address {mac}, which no router port has; check its ARP entry for the gateway
   foreign_mac: probably because it sends from the MAC address {mac}, which does not belong to its port
 
+look:
+  gone: "gone at a second look: {message}"
+  overtaken: "changed after its host was asked: {message}"
+  changing: "not confirmed, because it kept changing: {message}"
+  unread: "not confirmed, because it could not be read again: {message}"
+  unasked: "not confirmed, because its hosts were too many to ask again, or not in this run: {message}"
+  fix: run again; if many hosts differ, choose some of them with --limit
+  again: Leave its port as it is, and check again in a few minutes.
+  tunnel_fix: run midonet.diagnostics.connectivity with job slicing 1
+  on_their_way: ["On their way, which is no fault: {servers}; and {more} more", "On their way, which is no fault: {servers}"]
+  changed: "The cloud changed during the run: {n:difference} between readings did not last"
+
 lookup:
+  no_states: 'Nova could not be asked what its servers are doing: {why}'
   no_credentials: the controller has no credentials for Nova
   no_neutron_credentials: the controller has no OS_* or clouds.yaml
   no_nova: ['Nova could not be asked for names: {why}', 'Nova could not be asked']
@@ -845,12 +859,12 @@ locate:
   other_mac: Its MAC address is {neutron} in Neutron but {midonet} in MidoNet
   other_address: Its address is {neutron} in Neutron but {midonet} in MidoNet's DHCP
   active_in_neutron: The port is active in Neutron but unbound in MidoNet
-  down_in_neutron: The port is down in Neutron but active in MidoNet
   no_ports: no ports were read
   no_leases: addresses of VMs are not in this record
   no_neutron: Neutron, which knows names and floating addresses, was not asked
 
 stage_name:
+  server: server
   guest: guest
   agent: agent
   tap: tap
@@ -876,6 +890,7 @@ move:
   limited: 'Whose move: {party}, unless this is intended'
   unknown: 'Whose move: not known yet'
   unconfirmed: 'Whose move: not known yet; no fault was found in the cloud'
+  in_flux: 'Whose move: nobody''s yet; the server is on its way'
   nobody: 'Whose move: nobody''s, as far as the cloud can tell'
   no_server: ['It is no VM, but {role}', It is outside the cloud]
   because: 'Reason: {text}'
@@ -883,6 +898,9 @@ move:
   summary: ['{move} (stage: {stage})', '{move}']
 
 stage_text:
+  nova: ['Nova shows the server as {status} ({detail})', 'Nova shows the server as {status}']
+  stuck: '{state}, without progress for {time}'
+  shelved: the port is not bound and no host has the server, so it is probably shelved
   guest: the server {state}
   no_guest: no guest of libvirt is known on this port
   libvirt_unread: 'libvirt''s state could not be read: {reason}'
@@ -942,6 +960,11 @@ guest_answer:
   none: does not answer {service} (usually its firewall)
 
 stage_fix:
+  at_rest: 'If it should run: {command}.'
+  error: Find the request that failed with {command}, and search Nova's logs for its ID.
+  stuck: Search Nova's logs for the server to see what it is waiting for.
+  late_binding: >-
+    Its port was bound {age} ago. If the guest booted before that, it may have given up DHCP, and must renew its lease or reboot. {fix}
   replies: Its owner should check that the service runs and listens on this address, and that the guest's firewall lets it in.
   only_local: Its owner should check that the guest's default route leads to {gateway}, and then its firewall.
   troubleshoot: Run troubleshoot, which queries all hosts.
@@ -949,7 +972,7 @@ stage_fix:
   become: Run locate again with --become.
   no_host: Make sure that the host is up, in the inventory and reachable by Ansible. Then run locate again.
   no_session: Check whether {host} is up, and whether midolman runs there and can reach ZooKeeper.
-  unbound_server: Run {command}. If the server is ACTIVE, the operator must bind its port. If it is shelved, its tenant must unshelve it.
+  unbound_server: Run {command}. If the server is ACTIVE and has no task, the operator must bind its port. If it is shelved, its tenant must unshelve it.
   unbound_port: Run {command} to see what should use it.
   no_carrier: Check whether its guest runs on {host}.
   probe: Run locate with -e midonet_probe=true, which asks the guest by ARP.

@@ -8,7 +8,8 @@ from dataclasses import dataclass
 
 from ....module_utils._host.facts import HostFacts
 from ....module_utils._host.facts.links import Link
-from ..guest_state import GuestState
+from ..fleet.agent.transits import PLUG_LIMIT_S
+from ..guest_state import GuestState, unasked_hosts
 from ..texts import t
 from ..topology.explain import drops
 from ..topology.explain.remedies import remedy
@@ -16,7 +17,10 @@ from ..topology.model import Topology
 from ..trace import ResolvedEndpoint
 from .faults import Faults
 from .parties import party_of
+from .server import server_stage
 from .stage import Stage, Status
+
+_LIKE_LIBVIRT = ("SHUTOFF", "SUSPENDED", "PAUSED")  # Nova's statuses that say no more than the domain's state
 
 
 @dataclass(frozen=True)
@@ -39,6 +43,22 @@ class Attachment:
         return next((link for link in links or () if link["name"] == self.vm["interface"]), None)
 
     def stages(self) -> list[Stage]:
+        """What a host shows of the guest wins over Nova, which calls a crashed server SHUTOFF, and may call a running one ERROR."""
+        if in_flux := self.faults.in_flux():
+            return [in_flux]
+        in_nova = server_stage(self.topology, self.vm)
+        if in_nova is None:
+            return self._on_host()
+        if in_nova.status is Status.WORKS:
+            return [in_nova, *self._on_host()]
+        outcome = self.guest_state.outcome if self.guest_state else "unknown"
+        if outcome == "pass" or self.faults.of_port("binding"):
+            return [in_nova._replace(status=Status.WARNING), *self._on_host()]
+        # Only libvirt's fix knows whether a start through Nova would work.
+        is_plainly_stopped = outcome == "info" and self.topology.directory.states[str(self.vm["server"])].status in _LIKE_LIBVIRT
+        return self._on_host() if outcome in ("fail", "warn") or is_plainly_stopped else [in_nova]
+
+    def _on_host(self) -> list[Stage]:
         """What a failed stage entails is left out: a stopped server has no tap, and a dead agent activates no port."""
         if not self.vm["host_id"]:
             return self._unbound()
@@ -118,4 +138,15 @@ class Attachment:
             return faults
         kind = "server" if self.vm["server"] else "port"
         fix = t(f"stage_fix.unbound_{kind}", command=remedy("`openstack {} show {}`", kind, self.vm["server"] or self.vm["port"]))
+        if self.vm["server"] in self.topology.directory.states:  # Nova has it running
+            return [Stage("binding", Status.BROKEN, t("stage_text.unbound"), "operator", t("stage_fix.troubleshoot"))]
+        if self._looks_shelved():
+            return [Stage("binding", Status.SUSPECT, t("stage_text.shelved"), "tenant", fix)]
         return [Stage("binding", Status.BROKEN, t("stage_text.unbound"), fix=fix)]
+
+    def _looks_shelved(self) -> bool:
+        """Whether no host has the server, and its port is not one that Neutron has only just made."""
+        without_it = self.topology.directory.absent.get(self.vm["server"] or "")
+        change = self.topology.last_changes.get(self.vm["port"])
+        may_be_new = change is None or (change.writer != "binding" and change.age_s <= PLUG_LIMIT_S)
+        return without_it is not None and not unasked_hosts(self.topology, without_it) and not may_be_new

@@ -74,6 +74,17 @@ class Faults:
                 stages.append(Stage(name, Status.WARNING, finding["message"], "operator", finding["remedy"]))
         return stages
 
+    def in_flux(self) -> Stage | None:
+        """Why the port's own stages cannot be judged now, if that is so."""
+        for finding in self._diagnosis["in_flux"]:
+            if finding["subject"]["key"] != self._vm["port"] or finding["check"] == NEUTRON_SYNC_CHECK:
+                continue
+            if finding["status"] == "fail":
+                return Stage("server", Status.BROKEN, finding["message"], "operator", finding["remedy"])
+            status = Status.IN_FLUX if finding["status"] == "info" else Status.UNKNOWN
+            return Stage("server", status, finding["message"], fix=finding["remedy"])
+        return None
+
     def of_host(self) -> list[Stage]:
         """All causes on the port's host, also those that are not known to break anything that it needs."""
         causes = self._causes_on_providers("connections")

@@ -8,6 +8,7 @@ from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from ....module_utils._host.facts.links import Link
+from ..model import duration
 from ..network.prefixes import is_ipv4
 from ..texts import t
 from ..trace import GuestProbe
@@ -16,6 +17,8 @@ from .stage import Stage, Status
 
 # One or two frames may be broadcasts that need no answer.
 _FEWEST_FRAMES = 3
+# A real Nova mostly bound a new port within 55 s, and small guests give up DHCP after a minute.
+_LATE_BINDING_S = 120
 
 
 class _Frames(NamedTuple):
@@ -33,6 +36,18 @@ def address_stages(attachment: Attachment, probes: Sequence[GuestProbe]) -> list
         return [Stage("address", Status.BROKEN, t("stage_text.no_carrier"), fix=t("stage_fix.no_carrier", host=vm["host"]))]
     own = [probe for probe in probes if (probe.service, probe.source) == ("arp", "0.0.0.0") and probe.destination in vm["addresses"]]
     return [_by_arp(attachment, probe) for probe in own] or [_by_traffic(attachment, attachment.link)]
+
+
+def with_late_binding(attachment: Attachment, stage: Stage) -> Stage:
+    """An address stage, which says so if the guest may have booted before its port was bound."""
+    topology, port = attachment.topology, attachment.vm["port"]
+    change = topology.last_changes.get(port)
+    if stage.status is Status.WORKS or change is None or change.writer != "binding":
+        return stage
+    delay_s = topology.copy_ages_s.get(port, topology.changes[-1].age_s) - change.age_s
+    if delay_s < _LATE_BINDING_S:
+        return stage
+    return stage._replace(fix=t("stage_fix.late_binding", age=duration(change.age_s), fix=stage.fix).strip())
 
 
 def _by_arp(attachment: Attachment, probe: GuestProbe) -> Stage:

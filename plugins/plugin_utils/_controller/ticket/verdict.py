@@ -17,14 +17,15 @@ from ..topology.reachability import Decider
 from ..trace import GuestProbe, ResolvedEndpoint, simulate_needs
 from .attachment import Attachment
 from .faults import Faults
-from .liveness import address_stages
+from .liveness import address_stages, with_late_binding
 from .network import Network
 from .replies import reply_stage
+from .server import server_stage
 from .stage import Stage, Status
 
 Outcome = Literal["healthy", "faults", "incomplete"]
 
-_FAILED = (Status.BROKEN, Status.SUSPECT)
+_FAILED = (Status.BROKEN, Status.SUSPECT, Status.IN_FLUX)
 _QUIET = (Status.WORKS, Status.SKIPPED)
 # A limit does not matter if this stage works: on another port of the server, or with a static address.
 _MADE_UP_BY = {
@@ -81,6 +82,8 @@ def answer_ticket(topology: Topology, diagnosis: Mapping[str, Any], ports: Seque
     """Whether the server with these ports works. service: what should get in, or ANY. Never raises."""
     if ports[0].vm["kind"] != "vm":
         return _no_server(ports[0].vm)
+    if not ports[0].vm["port"]:
+        return _portless(topology, ports[0].vm)
     decider = Decider(topology)
     by_port = []
     for port in ports:
@@ -96,13 +99,20 @@ def _no_server(end: ResolvedEndpoint) -> Ticket:
     return Ticket([[]], Verdict("faults" if troubles else "healthy", None, t("move.no_server", role=end["role"]), troubles))
 
 
+def _portless(topology: Topology, vm: ResolvedEndpoint) -> Ticket:
+    stage = server_stage(topology, vm)
+    if stage is None or stage.status is Status.WORKS:
+        stage = Stage("server", Status.BROKEN, vm["troubles"][0])
+    return Ticket([[stage]], decide([stage]))
+
+
 def _stages(attachment: Attachment, network: Network, probes: Sequence[GuestProbe]) -> list[Stage]:
     """Each stage comes before those that depend on it, and those that cut a server off before those that only impair it."""
     on_host = attachment.stages()
     if any(stage.status in _FAILED for stage in on_host):
         return [*on_host, *network.groups()]
     dhcp = network.dhcp()
-    address = [_after_dhcp(stage, dhcp) for stage in address_stages(attachment, probes)]
+    address = [_after_dhcp(with_late_binding(attachment, stage), dhcp) for stage in address_stages(attachment, probes)]
     gateway = network.gateway()
     paths = [*gateway, *attachment.tunnels(), *network.way_out(), *network.way_in(), *network.groups(), *network.metadata()]
     named = {stage.subject for stage in (*dhcp, *paths) if stage.status is Status.BROKEN}
@@ -139,6 +149,8 @@ def decide(stages: Sequence[Stage]) -> Verdict:
         return _verdict("faults", "certain", _first_of_each_party(broken))
     if suspect:
         return _verdict("incomplete", "probable", [suspect[0], *limited])
+    if in_flux := by_status[Status.IN_FLUX]:
+        return Verdict("incomplete", None, t("move.in_flux"), in_flux[:1])
     if unknown:
         return _verdict("incomplete", "certain", [unknown[0], *limited])
     outcome: Outcome = "incomplete" if unconfirmed else "healthy"

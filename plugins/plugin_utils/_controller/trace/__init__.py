@@ -17,7 +17,7 @@ along one path, and a PacketTrace follows a single captured packet.
 
 from __future__ import annotations
 
-from .conclude.causes import match_causes
+from .conclude.causes import match_causes, unless_in_flux
 from .conclude.conclusion import downgrade_silence_without_probes
 from .conclude.firewall import add_firewall_rule
 from .conclude.rendering import RenderedResult, render_expectation, render_result
@@ -26,6 +26,7 @@ from .diagnose import diagnose_trace
 from .endpoints.pairs import choose_pair
 from .endpoints.resolve import (
     EndpointNotFound,
+    PortlessServer,
     ResolvedEndpoint,
     all_port_endpoints,
     find_inventory_name,
@@ -52,6 +53,7 @@ __all__ = [
     "Inquiry",
     "LossReason",
     "Needs",
+    "PortlessServer",
     "RenderedResult",
     "ResolvedEndpoint",
     "ToolResults",
@@ -78,5 +80,6 @@ __all__ = [
     "resolve_endpoint",
     "resolve_server",
     "simulate_needs",
+    "unless_in_flux",
     "with_missing_ports",
 ]

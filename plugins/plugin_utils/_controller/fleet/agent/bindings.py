@@ -18,6 +18,7 @@ from ..index import Fleet, NsdbBinding
 from ..overlay.tunnels import is_in_datapath
 from .bound_interfaces import Purpose, Purposes
 from .guests import Guests, shows_all_guests
+from .transits import Transits
 
 
 class Binding(HostEntry):
@@ -67,23 +68,23 @@ _ONE_SLIP = 0.9
 
 
 @fleet_fact("bindings")
-def build_bindings(fleet: Fleet, guest_lookup: Guests) -> Built[Iterable[Binding] | None]:
-    """Virtual ports bound to interfaces of hosts of the inventory; null when no topology was read."""
+def build_bindings(fleet: Fleet, guest_lookup: Guests, transit_by_port: Transits) -> Built[Iterable[Binding] | None]:
+    """Virtual ports bound to interfaces of hosts of the inventory, but for those in transits; null when no topology was read."""
     evidence = ("underlay.ip_link", "overlay.datapath")
     shared = fleet.shared("topology.rest")
     if not fleet.topology.bindings.was_read:
         return None, about("unknown", fleet.topology.origin.reason, evidence, shared)
-    return _bindings(fleet, guest_lookup), about("known", fleet.topology.origin.reason, evidence, shared)
+    return _bindings(fleet, guest_lookup, transit_by_port), about("known", fleet.topology.origin.reason, evidence, shared)
 
 
 @fleet_fact("bound_ports")
-def build_bound_ports(fleet: Fleet) -> Built[Iterable[BoundPort] | None]:
+def build_bound_ports(fleet: Fleet, transit_by_port: Transits) -> Built[Iterable[BoundPort] | None]:
     """The same bindings, compared with those of the whole cloud; null when no topology was read."""
     evidence = ("underlay.ip_link",)
     shared = fleet.shared("topology.rest")
     if not fleet.topology.bindings.was_read:
         return None, about("unknown", fleet.topology.origin.reason, evidence, shared)
-    return _bound_ports(fleet), about("known", fleet.topology.origin.reason, evidence, shared)
+    return _bound_ports(fleet, transit_by_port), about("known", fleet.topology.origin.reason, evidence, shared)
 
 
 def tap_name(port_id: str) -> str:
@@ -99,10 +100,10 @@ def lists_all_links(host: Host) -> bool:
 # --- each binding against its host
 
 
-def _bindings(fleet: Fleet, guests: Guests) -> Iterator[Binding]:
+def _bindings(fleet: Fleet, guests: Guests, transits: Transits) -> Iterator[Binding]:
     purposes = Purposes(fleet)
     for bound in fleet.bindings:
-        if not bound.host:
+        if not bound.host or bound.port in transits:
             continue
         binding = _binding(fleet, bound, purposes.of(bound))
         is_unattached = binding["link_exists"] is False or binding["carrier"] is False
@@ -190,10 +191,10 @@ def _foreign_bridge(link: Link, in_datapath: bool | None) -> str | None:
 # --- each binding against all others
 
 
-def _bound_ports(fleet: Fleet) -> Iterator[BoundPort]:
+def _bound_ports(fleet: Fleet, transits: Transits) -> Iterator[BoundPort]:
     cloud = _CloudBindings(fleet)
     for name, interface, port_id, host_id in fleet.bindings:
-        if name:
+        if name and port_id not in transits:
             yield cloud.compare(fleet.by_name[name], interface, port_id, host_id)
 
 

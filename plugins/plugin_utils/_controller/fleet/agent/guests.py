@@ -16,6 +16,7 @@ from ..builders import fleet_fact, intermediate
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet, NsdbBinding
+from .transits import Transits
 
 
 class Guest(HostEntry):
@@ -109,7 +110,7 @@ def guest_lookup(fleet: Fleet) -> Guests:
 
 
 @fleet_fact("guests")
-def build_guests(fleet: Fleet, guest_lookup: Guests) -> Built[Iterable[Guest] | None]:
+def build_guests(fleet: Fleet, guest_lookup: Guests, transit_by_port: Transits) -> Built[Iterable[Guest] | None]:
     """The libvirt guest of each bound port that has one; null without libvirt or a topology."""
     evidence = ("vm.libvirt",)
     answered = [host for host in fleet.agents if host.links is not None or host.facts["libvirt"]]
@@ -117,13 +118,13 @@ def build_guests(fleet: Fleet, guest_lookup: Guests) -> Built[Iterable[Guest] | 
         return None, about("not_applicable", "no host showed libvirt")
     if not fleet.topology.bindings.was_read:
         return None, about("unknown", fleet.topology.origin.reason, evidence)
-    return _guests(fleet, guest_lookup), about(evidence=evidence)
+    return _guests(fleet, guest_lookup, transit_by_port), about(evidence=evidence)
 
 
-def _guests(fleet: Fleet, guests: Guests) -> Iterator[Guest]:
+def _guests(fleet: Fleet, guests: Guests, transits: Transits) -> Iterator[Guest]:
     for binding in fleet.bindings:
         host = fleet.by_name.get(binding.host)
-        if host is None:
+        if host is None or binding.port in transits:
             continue
         state = guests.of(binding)
         if state is not None:

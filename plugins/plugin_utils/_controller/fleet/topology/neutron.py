@@ -4,18 +4,19 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import cached_property
 from itertools import chain
 from typing import Annotated, TypedDict
 
+from ...model import UUID
 from ...network.prefixes import is_ipv4
 from ...topology.explain import names, security_groups
 from ...topology.explain.remedies import remedy
 from ...topology.model import NeutronAnswer, NeutronObjects, NeutronPort, NeutronRouter, Topology, group_by
 from ..agent.bindings import tap_name
+from ..agent.transits import Transits, has_just_migrated
 from ..builders import fleet_fact
 from ..entry import Built, about
 from ..index import Fleet
@@ -29,6 +30,7 @@ class NeutronDifference(TypedDict):
     host: Annotated[str, "The host on which the port's VM runs; empty for other objects."]
     name: Annotated[str, "The kind of object and its name, or the name of a whole list."]
     key: Annotated[str, "UUID of the object; empty for a whole list."]
+    objects: Annotated[list[str], "UUIDs of all objects that differ in this way: several for the rules of one group."]
     difference: Annotated[str | None, "How it differs; empty for a list without differences, null for one that was not compared."]
     fix: Annotated[str, "What to do about it."]
     in_use: Annotated[bool, "A running VM is hurt by it, or is open to more than was asked for."]
@@ -47,11 +49,10 @@ _ROUTER_PORTS = (kinds.GATEWAY, kinds.INTERFACE)
 # A VM that runs on the port is hurt by any other difference, whatever the rules say.
 _FILTER_FIELDS = ("security_groups", "port_security", "address_pairs")
 _MOST_NAMED_VMS = 5
-_UUID = re.compile(r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}")
 
 
 @fleet_fact("neutron_differences")
-def build_neutron_differences(fleet: Fleet) -> Built[Iterable[NeutronDifference] | None]:
+def build_neutron_differences(fleet: Fleet, transit_by_port: Transits) -> Built[Iterable[NeutronDifference] | None]:
     """One entry for each object in which Neutron and MidoNet differ, and for each list without one; null when Neutron was not asked."""
     answers = fleet.topology.neutron_answers
     if not _has_neutron(fleet.topology):
@@ -66,7 +67,7 @@ def build_neutron_differences(fleet: Fleet) -> Built[Iterable[NeutronDifference]
         return None, about("unknown", reason, (), evidence)
     # The topology may come from another host, and this one's copy is from the same moment as Neutron's lists.
     topology = replace(fleet.topology, neutron=answer.copy)
-    return _Comparison(fleet, answer, topology).differences(), about("known", "", (), evidence)
+    return _Comparison(fleet, answer, topology, transit_by_port).differences(), about("known", "", (), evidence)
 
 
 @fleet_fact("neutron_service")
@@ -91,7 +92,7 @@ def _why_not_comparable(answer: NeutronAnswer) -> str:
     neutron, copy = answer.objects, answer.copy
     if not _lists_networks_and_ports(neutron):
         return answer.error or "Neutron did not list its networks and ports in time"
-    if not _lists_networks_and_ports(copy) or answer.changing is None:
+    if not _lists_networks_and_ports(copy):
         return answer.error or "MidoNet's copy of Neutron's networks and ports was not read"
     has_networks = neutron.networks or copy.networks
     if has_networks and set(neutron.networks).isdisjoint(set(copy.networks)):
@@ -106,13 +107,14 @@ def _lists_networks_and_ports(side: NeutronObjects) -> bool:
 class _Comparison:
     """Neutron against MidoNet's copy, limited to the objects that both must have."""
 
-    def __init__(self, fleet: Fleet, answer: NeutronAnswer, topology: Topology) -> None:
+    def __init__(self, fleet: Fleet, answer: NeutronAnswer, topology: Topology, transits: Transits) -> None:
         neutron = answer.objects
         malformed = (objects.malformed for objects in answer.copy.catalogs.values())
-        self._left_out = set(answer.changing or ()).union(*malformed)
+        self._left_out = set(answer.changing).union(*malformed)
         for side in (neutron, answer.copy):  # NSDB keeps a rule inside its group
             self._left_out |= _ids_referring_to(side.security_group_rules.values(), "group", self._left_out)
         self._fleet = fleet
+        self._transits = transits
         self._neutron = neutron
         self._topology = topology
         self._copy = topology.neutron
@@ -158,9 +160,10 @@ class _Comparison:
             ports = [getattr(side, "port_id", None) or side.id for side in (first.in_neutron, first.in_midonet) if side]
             host = next(filter(None, map(self._vm_host, ports)), "")
             vms = list(dict.fromkeys(vm for drift in together for vm in harm.vms_hurt_by(drift)))
-            text = _UUID.sub(lambda uuid: self._names.get(uuid[0]) or uuid[0], _how_it_differs(first, len(together)))
+            text = UUID.sub(lambda uuid: self._names.get(uuid[0]) or uuid[0], _how_it_differs(first, len(together)))
             entry = _entry(self._label(together), first.either.id, text, self._fixes.of(together), host)
             entry["in_use"] = bool(vms) or (bool(host) and self._hurts_any_vm(first))
+            entry["objects"] = [drift.either.id for drift in together]
             entry["vm_ports"] = vms
             entry["vms"] = names.listing((names.port(self._topology, vm).name for vm in vms), _MOST_NAMED_VMS)
             yield entry
@@ -240,7 +243,7 @@ class _Comparison:
         outside_inventory = _hosts_outside_inventory(fleet)
         for port in ports:
             vm_host = self._vm_host(port.id)
-            if not vm_host:
+            if not vm_host or port.id in self._transits:
                 continue
             name = f"port {port.name or port.id}"
             if nsdb_ports.lacks(port.id):
@@ -248,14 +251,14 @@ class _Comparison:
                 yield {**_entry(name, port.id, text, self._fixes.without_virtual_port(port.id), vm_host), "in_use": True}
             elif bound_to.get(port.id) == vm_host:
                 other_host = _bound_host_without_tap(fleet, port, outside_inventory)
-                if other_host not in ("", vm_host):
+                if other_host not in ("", vm_host) and not has_just_migrated(fleet.topology, nsdb_ports[port.id], fleet.by_name[vm_host]):
                     text = f"is bound to {other_host} in Neutron but to {vm_host} in MidoNet"
                     yield {**_entry(name, port.id, text, self._fixes.bound_elsewhere(port.id), vm_host), "in_use": True}
 
 
 def _entry(name: str, key: str, difference: str | None, fix: str = "", host: str = "", reason: str | None = None) -> NeutronDifference:
     return NeutronDifference(
-        host=host, name=name, key=key, difference=difference, fix=fix, in_use=False, vm_ports=[], vms="", reason=reason
+        host=host, name=name, key=key, objects=[key], difference=difference, fix=fix, in_use=False, vm_ports=[], vms="", reason=reason
     )
 
 

@@ -160,7 +160,8 @@ class Fixes:
     def bound_elsewhere(self, port_id: str) -> str:
         vm_host = self._vm_host(port_id)
         name = self._hosts[vm_host].name if vm_host in self._hosts else None
-        return remedy("If Nova has its VM on {} too, run `openstack port set --host {} {}`.", vm_host, name or vm_host, port_id)
+        text = "If Nova has its VM on {} too, and it is not migrating, run `openstack port set --host {} {}`."
+        return remedy(text, vm_host, name or vm_host, port_id)
 
 
 def _create_network(network: str) -> list[Request]:

@@ -35,6 +35,7 @@ class TopologyProblem(TypedDict):
     cli_query: Annotated[list[str], "The words with which midonet-cli shows it; empty if it cannot."]
     vm_ports: Annotated[list[str], "UUIDs of the ports of the running VMs that it hurts."]
     vms: Annotated[str, "The first of them, as a phrase."]
+    nodes: Annotated[str, "UUIDs of the further objects that show it, with spaces between them."]
     changed: Annotated[str, "When and by whom the object that shows it was last changed, as a clause; empty if NSDB does not tell."]
     reason: Annotated[str | None, "Why it is unknown."]
 
@@ -142,6 +143,7 @@ def _entry(topology: Topology, problem: audit.Problem) -> TopologyProblem:
         cli_query=list(problem.cli_query),
         vm_ports=vms,
         vms=names.listing((names.port(topology, vm).name for vm in vms), _MOST_NAMED_VMS),
+        nodes=" ".join(filter(None, problem.nodes)),
         changed=changes.last_change(topology, problem.nodes),
         reason=None,
     )
@@ -150,7 +152,18 @@ def _entry(topology: Topology, problem: audit.Problem) -> TopologyProblem:
 def _no_problem(kind: Kind, why_unknown: str | None) -> TopologyProblem:
     problem = None if why_unknown else ""
     return TopologyProblem(
-        kind=kind, name="", key="", problem=problem, function="", fix="", cli_query=[], vm_ports=[], vms="", changed="", reason=why_unknown
+        kind=kind,
+        name="",
+        key="",
+        problem=problem,
+        function="",
+        fix="",
+        cli_query=[],
+        vm_ports=[],
+        vms="",
+        nodes="",
+        changed="",
+        reason=why_unknown,
     )
 
 

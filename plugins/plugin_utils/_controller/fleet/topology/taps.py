@@ -13,6 +13,7 @@ from ...topology.explain import admin_state, names
 from ...topology.explain.changes import last_write
 from ...topology.model import NeutronPort, Port
 from ..agent.bindings import lists_all_links, tap_name
+from ..agent.transits import Transits
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
@@ -46,7 +47,7 @@ _TapBindings = list[tuple[str, str]]  # the port ID and the host ID of each bind
 
 
 @fleet_fact("taps")
-def build_taps(fleet: Fleet) -> Built[Iterable[Tap] | None]:
+def build_taps(fleet: Fleet, transit_by_port: Transits) -> Built[Iterable[Tap] | None]:
     """The taps of known virtual ports, each on the host where it is; one entry with null leaves for an agent host that did not list its
     interfaces; null when no topology was read.
     """
@@ -54,7 +55,8 @@ def build_taps(fleet: Fleet) -> Built[Iterable[Tap] | None]:
     shared = fleet.shared("topology.rest")
     if not fleet.topology.bindings.was_read:
         return None, about("unknown", fleet.topology.origin.reason, evidence, shared)
-    return _taps(fleet), about("known", fleet.topology.origin.reason, evidence, shared)
+    settled = (tap for tap in _taps(fleet) if tap["key"] not in transit_by_port)
+    return settled, about("known", fleet.topology.origin.reason, evidence, shared)
 
 
 @fleet_fact("vm_ports")

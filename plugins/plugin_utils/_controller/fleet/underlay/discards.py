@@ -7,12 +7,13 @@ A counter counts unless it is listed here as harmless, as another program's busi
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import Annotated, Literal, NamedTuple
 
 from .....module_utils._host.parsers._parsed import blank
 from ..agent.guests import condition_behind
 from ..agent.processing import has_stopped
+from ..agent.transits import Transits
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
@@ -61,18 +62,20 @@ _NO_COUNTER = blank(DiscardCounter)
 
 
 @fleet_fact("discards")
-def build_discards(fleet: Fleet, link_uses: Mapping[str, LinkUses]) -> Built[Iterable[DiscardCounter]]:
+def build_discards(fleet: Fleet, link_uses: Mapping[str, LinkUses], transit_by_port: Transits) -> Built[Iterable[DiscardCounter]]:
     """Counters of discarded packets that grew; one entry for each host without any."""
     counters = fleet.new_list()
+    taps_in_transit = {transit["interface"] for transit in transit_by_port.values()}
     for host in fleet.hosts:
-        counters.extend(_counters_of(host, link_uses.get(host.name, {})))
+        counters.extend(_counters_of(host, link_uses.get(host.name, {}), taps_in_transit))
     return counters, about(evidence=_EVIDENCE)
 
 
-def _counters_of(host: Host, link_uses: LinkUses) -> list[DiscardCounter]:
+def _counters_of(host: Host, link_uses: LinkUses, taps_in_transit: Collection[str]) -> list[DiscardCounter]:
     growths = [*_in_stack(host), *_in_queues(host, link_uses), *_towards_vms(host, link_uses), *_in_agent(host)]
     # The tap of a guest that does not run drops everything, and vm.guest.state says why.
     growths = [growth for growth in growths if condition_behind(host, growth.link) in ("running", "unknown")]
+    growths = [growth for growth in growths if growth.link not in taps_in_transit]
     if growths:
         return [_counter(host, growth) for growth in growths]
     quiet: DiscardCounter = {**_NO_COUNTER, "host": host.name, "counter": ""}

@@ -71,4 +71,4 @@ def problems(topology: Topology) -> list[Problem]:
             with suppress(NotSimulated, MalformedAddress):
                 for problem in inspect(cloud, subject):
                     found.append(replace(problem, function=function))  # noqa: PERF401  # one by one, to keep those before an unread list
-    return [problem for problem in found if problem.subject.id not in topology.changing]
+    return found

@@ -139,6 +139,8 @@ def repair(purpose: str, requests: Iterable[Request]) -> str:
     sends = [_send(request, variables.get(request.source)) for request in requests]
     definitions = [_LOG_IN, _DEFINE_SEND, _DEFINE_GET] if reads else [_LOG_IN, _DEFINE_SEND]
     command = Command(f"({'; '.join(definitions)}; {' && '.join([*reads, *sends])})")
+    if any(request.path.startswith("hosts/") for request in requests):
+        purpose += " This binds the port, so its VM must not have moved, and not be starting, stopping or migrating."
     return purpose + remedy(" On an API host, as OpenStack's administrator, run `{}`.", command)
 
 

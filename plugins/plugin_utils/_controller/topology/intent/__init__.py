@@ -41,7 +41,7 @@ def problems(topology: Topology) -> list[Problem]:
     except NotComputed as error:
         violations, verified = [not_computed(str(error))], set()
     violations += map(Violation, ends.problems(Cloud(topology), guests, decider))
-    return _settled(topology, join(violations, decider.problems, verified))
+    return join(violations, decider.problems, verified)
 
 
 def differences(topology: Topology) -> list[Problem]:
@@ -52,7 +52,7 @@ def differences(topology: Topology) -> list[Problem]:
             violations, _verified = Filters(Engine(topology, space), Grants(topology.neutron, space, guests), guests).verify()
     except NotComputed:
         return audited
-    return _settled(topology, join(violations, audited, guests.by_port.keys()))
+    return join(violations, audited, guests.by_port.keys())
 
 
 def _verify(topology: Topology, guests: Guests, decider: Decider) -> tuple[list[Violation], set[str]]:
@@ -66,7 +66,3 @@ def _verify(topology: Topology, guests: Guests, decider: Decider) -> tuple[list[
         neutron = NeutronPromises(topology.neutron, grants, guests)
         implied = ImpliedPromises(topology, grants, guests, neutron)
         return [*of_filters, *Paths(engine, grants, guests, decider).verify(neutron, implied)], verified
-
-
-def _settled(topology: Topology, found: list[Problem]) -> list[Problem]:
-    return [problem for problem in found if problem.subject.id not in topology.changing]

@@ -234,7 +234,7 @@ class NeutronAnswer:
     host: Annotated[str, "The host with whose evidence it is kept."]
     objects: Annotated[NeutronObjects, "Neutron's own lists."]
     copy: NeutronObjects  # MidoNet's copy at the same moment
-    changing: Annotated[list[str] | None, "UUIDs of objects that changed while both sides were read; null if not known."] = None
+    changing: list[str] = field(default_factory=list)  # in older records, the objects that changed while both sides were read
     error: Annotated[str | None, "Why lists are missing: no openstacksdk, no credentials, or an error."] = None
     is_outage: Annotated[bool, "The error is that Neutron did not answer, or answered with a server error."] = False
     agents: Annotated[Catalog[NeutronAgent], "Neutron's agents."] = catalog("Neutron's agents")

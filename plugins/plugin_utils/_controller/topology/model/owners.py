@@ -8,6 +8,8 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
+from ...inventory.nova import ServerState
+
 
 class Owner(NamedTuple):
     """Whose a port is. Names are a tenant's free text and may be out of date: explain/names.py words them for screens."""
@@ -37,6 +39,7 @@ class Directory:
     resolved  by a name that the run looked up, in lower case, the UUIDs of the servers that had it then
     gaps      why that search may have missed a server, as phrases
     absent    by the UUID of a server that was sought on all hosts, the UUIDs of the hosts that do not have it
+    states    by UUID, of the servers that Nova was asked about
     """
 
     servers: dict[str, Owner] = field(default_factory=dict)
@@ -44,6 +47,7 @@ class Directory:
     resolved: dict[str, list[str]] = field(default_factory=dict)
     gaps: list[str] = field(default_factory=list)
     absent: dict[str, list[str]] = field(default_factory=dict)
+    states: dict[str, ServerState] = field(default_factory=dict)
 
     def add(self, owners: Iterable[Owner]) -> None:
         """The first name of an ID stays, so add the best source first."""

@@ -56,6 +56,8 @@ class Topology:
     broken: Annotated[list[BrokenObject], "Objects that are malformed, or list one that does not exist."] = field(default_factory=list)
     test_chains: list[Chain] = field(default_factory=list)  # one for each connectivity test; no other list has a test's objects
     copy_ages_s: dict[str, int] = field(default_factory=dict)  # as in `changes`, for the copies of Neutron's objects
+    versions: dict[str, int] = field(default_factory=dict)  # by UUID, ZooKeeper's time of the last write; only of the newest objects
+    overlaps_writes: bool = True  # its objects may be of different moments
     is_part: bool = False  # only what one question needs was read
     searched_names: Collection[str] = ()  # the ends of that question, in lower case
     directory: Directory = field(default_factory=Directory)

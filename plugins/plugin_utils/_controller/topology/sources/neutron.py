@@ -127,30 +127,12 @@ def error_of(output: Output) -> str:
     return lines[-1][:_LONGEST_ERROR] if lines else ""
 
 
-def changed_between(earlier: str, later: str) -> list[str]:
-    """UUIDs of the objects that differ between two outputs of the command, or that only one has."""
-    return sorted({uuid for uuid, _content in _contents(earlier) ^ _contents(later)})
-
-
-def _contents(text: str) -> set[tuple[str, str]]:
-    return {(entry["id"], _in_order(entry)) for section in sections(text) for entry in _whole_list(section.text) or ()}
-
-
-def _in_order(value: object) -> str:
-    """Neutron gives addresses, groups and routes in no fixed order."""
-    if isinstance(value, dict):
-        return f"{{{','.join(sorted(f'{key}:{_in_order(inner)}' for key, inner in value.items()))}}}"
-    if isinstance(value, list):
-        return f"[{','.join(sorted(map(_in_order, value)))}]"
-    return repr(value)
-
-
-def _changing(texts: Mapping[str, str], topology: Topology) -> list[str] | None:
-    """What came and went between Neutron's two listings shows only in the age of its copy."""
+def _changing(texts: Mapping[str, str], topology: Topology) -> list[str]:
+    """Older records have no second look. They list Neutron twice; what came and went in between shows in the age of its copy."""
     if "changing" not in texts:
-        return None
+        return []
     changing = {*texts["changing"].split(), *topology.changing}
-    with suppress(KeyError, ValueError):  # older records do not say how far apart the listings were
+    with suppress(KeyError, ValueError):  # the oldest do not say how far apart the listings were
         window_s = int(texts["seconds"])
         changing.update(uuid for uuid, age_s in topology.copy_ages_s.items() if age_s <= window_s)
     return sorted(changing)

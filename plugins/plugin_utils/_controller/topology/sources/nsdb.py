@@ -43,7 +43,9 @@ def read(evidence: Evidence) -> Topology | None:
     if reading.unread or tree.part:
         evidence.truncated.add(COMMAND)
     topology = Topology(Origin("nsdb", reading), changing=frozenset(tree.changing), is_part=bool(tree.part))
-    for change in _changes(tree):
+    topology.overlaps_writes = tree.overlaps_writes
+    for change, written_s in _changes(tree):
+        topology.versions.setdefault(change.id, written_s)
         if change.kind.startswith(_NEUTRON_CLASSES):
             topology.copy_ages_s[change.id] = change.age_s
         else:
@@ -65,7 +67,8 @@ def _undecodable(tree: nsdb_nodes.Tree) -> list[BrokenObject]:
     return [BrokenObject(kind, uuid_of(node)) for kind, nodes in tree.nodes.items() for node in nodes if "malformed" in node]
 
 
-def _changes(tree: nsdb_nodes.Tree) -> Iterator[Change]:
+def _changes(tree: nsdb_nodes.Tree) -> Iterator[tuple[Change, int]]:
+    """Newest first, each with its time by ZooKeeper's clock."""
     for node in tree.nodes.get("changes", ()):
         written_s = get_int(node, "mtime")
         kind = get_str(node, "type")
@@ -73,7 +76,7 @@ def _changes(tree: nsdb_nodes.Tree) -> Iterator[Change]:
             continue
         if has_test_id(str(node["at"])):
             continue
-        yield Change(
+        change = Change(
             id=uuid_of(node),
             kind=kind,
             age_s=max(0, tree.time_s - written_s),
@@ -81,3 +84,4 @@ def _changes(tree: nsdb_nodes.Tree) -> Iterator[Change]:
             writer=_WRITERS.get(get_int(node, "owner") or 0),
             written=_WRITTEN.get(get_int(node, "change") or 0),
         )
+        yield change, written_s

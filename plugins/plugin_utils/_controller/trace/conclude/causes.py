@@ -34,6 +34,15 @@ def match_causes(result: TraceResult, endpoints: Iterable[ResolvedEndpoint], cau
     return result, matching
 
 
+def unless_in_flux(result: TraceResult, endpoints: Iterable[ResolvedEndpoint], in_flux: Iterable[Mapping[str, Any]]) -> TraceResult:
+    """The result without its fix if an end is on its way, or changed during the run. in_flux: as in the diagnosis."""
+    ports = {endpoint["port"] for endpoint in endpoints} - {""}
+    finding = next((finding for finding in in_flux if finding["subject"]["key"] in ports), None)
+    if finding is None or result.outcome == "works":
+        return result
+    return replace(result.wrapped_in("in_flux", why=finding["message"]), fix=finding["remedy"], checks=())
+
+
 def _hosts_of_relevant_findings(cause: Cause, result: TraceResult, taps: set[str | None]) -> set[str]:
     """The hosts in those of a cause's findings that can explain the result."""
     hosts = set()

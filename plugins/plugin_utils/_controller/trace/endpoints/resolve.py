@@ -67,6 +67,16 @@ class AmbiguousName(EndpointNotFound):
     """Several endpoints have this name."""
 
 
+class PortlessServer(EndpointNotFound):
+    """The name means a known server that has no port. `endpoint` has only its owner."""
+
+    def __init__(self, topology: Topology, asked: str, server: str) -> None:
+        super().__init__(_explain_portless(topology, server))
+        owner = topology.directory.owner(server)
+        self.endpoint = _endpoint_without_port(asked, "vm", [])
+        self.endpoint.update({"server": server, "owner": object_names.owner(owner, with_ids=True), "troubles": [str(self)]})
+
+
 def resolve_server(topology: Topology, asked: str) -> list[ResolvedEndpoint]:
     """An endpoint for each port of the server with this name or UUID. Anything else gives one endpoint.
 
@@ -169,6 +179,8 @@ def _resolve_name(topology: Topology, asked: str) -> list[ResolvedEndpoint]:
         return [_cloud_address(text, role)]
     for reason in _explain_near_misses(topology, asked, text):
         raise EndpointNotFound(reason)
+    for server in _Name(topology, text).servers:
+        raise PortlessServer(topology, asked, server)
     if is_ipv4(text) and (role := _describe_translated(topology, text)):
         return [_cloud_address(text, role)]
     return [_endpoint_without_port(asked, "outside", [_parse_outside_address(topology, asked, knows_vms=bool(vms.ports))])]
@@ -201,7 +213,7 @@ def has_further_address(topology: Topology, endpoint: ResolvedEndpoint) -> bool:
 
 def has_attachment(endpoint: ResolvedEndpoint) -> bool:
     """Whether its packets can be seen on a tap or an uplink."""
-    return endpoint["kind"] in ("vm", "outside")
+    return endpoint["outside"] or (endpoint["kind"] == "vm" and bool(endpoint["port"]))
 
 
 def _describe_cloud_address(topology: Topology, address: str) -> str:
@@ -267,8 +279,6 @@ def _explain_near_misses(topology: Topology, asked: str, text: str) -> Iterator[
     for lease in topology.leases.known:
         if name.fits(None, [lease.address, lease.mac], [lease.name]):
             yield t("locate.only_lease", vm=asked, mac=lease.mac)
-    for server in name.servers:
-        yield _explain_portless(topology, server)
 
 
 def _should_exist_in_midonet(topology: Topology, port: NeutronPort) -> bool:
@@ -386,7 +396,11 @@ class _Name:
     def __init__(self, topology: Topology, text: str) -> None:
         self._text = text
         is_free = bool(free_name(text))
-        self.servers = topology.directory.servers_named(text) if is_free else list(topology.directory.servers.keys() & {text})
+        directory = topology.directory
+        is_known_uuid = text in directory.servers or text in directory.states
+        self.servers = [text] if is_known_uuid else []
+        if is_free:
+            self.servers = directory.servers_named(text)
         is_qualified = "/" in text and bool(self.servers)
         self._may_name_port = is_free and not is_qualified
 
@@ -583,8 +597,6 @@ def _compare_with_neutron(port: Port, neutron_port: NeutronPort, mac: str | None
         found.append(t("locate.other_address", neutron=", ".join(missing), midonet=", ".join(leased)))
     if neutron_port.status == "active" and not (port.host_id or port.peer_id):
         found.append(t("locate.active_in_neutron"))
-    elif neutron_port.status == "down" and port.active:
-        found.append(t("locate.down_in_neutron"))
     return found
 
 

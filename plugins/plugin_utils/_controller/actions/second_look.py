@@ -1,0 +1,51 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Prepare the next look of a run. roles/_common/tasks/look.yml takes it."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Collection
+from dataclasses import replace
+from typing import Any
+
+from .. import pipeline
+from ..record.names import safe_name
+from ..record.numbers import number_secrets
+from ..record.record import LOOKS, Record
+from ..report import plain
+from ..server_names import Lookup
+from ..texts import t
+from . import common, lookup, readers, slices
+from .current_run import private_file
+
+# A real agent took up to 2.2 s to activate a port. Two looks within that time would confirm that it is inactive.
+_LEAST_APART_S = 3
+
+
+def prepare(record: Record, available: Collection[str], note: Callable[[str], None]) -> dict[str, Any]:
+    """The look's "number", "hosts", "rounds" and "readers"; {} if the run needs no further one. Raises FileError."""
+    if slices.plan_of(record) or readers.Progress.of(record).is_final:  # merge looks for all slices
+        return {}
+    earliest = time.monotonic() + _LEAST_APART_S
+    looks = record.looks()
+    number_secrets(looks[-1] if looks else record)  # it rewrites evidence, which would outdate the findings
+    questions = pipeline.plan_look(record, available, private_file("review"), common.newest_facts())
+    if questions is None:
+        return {}
+    note(t("progress.looking", n=questions.suspicions, hosts=plain.hosts(questions.hosts)))
+
+    attempts = readers.attempts_again(record, available)
+    hosts = {host: record.manifest["hosts"][host] for host in (*questions.hosts, *(attempt["host"] for attempt in attempts))}
+    number = len(looks) + 1
+    look = Record.create(record.path / LOOKS / str(number), {"hosts": hosts})
+    readers.Progress(wants_neutron=readers.wants_neutron(record)).save(look)
+    replace(Lookup.of(record), states={}).save(look)
+    if record.manifest.get("slices"):
+        params = pipeline.plan(record).params
+        for host in questions.hosts:
+            look.write_json(f"plan/params/{safe_name(host)}.json", {name: value for name, value in params.get(host, {}).items() if value})
+
+    time.sleep(max(0, earliest - time.monotonic()))
+    lookup.ask_for_states(look, questions.servers, note)
+    return {"number": number, "hosts": questions.hosts, "rounds": questions.rounds, "readers": attempts}

@@ -1,0 +1,136 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Servers that are on their way: they start, stop or move, so their taps and bindings need not agree yet (docs/living.md).
+
+The facts about bindings leave these ports out. So no check offers a fix that would get in Nova's way.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator, Mapping
+from typing import Annotated, Literal
+
+from ...network.addresses import short_name
+from ...topology.explain import names
+from ...topology.model import Port, Topology
+from ..builders import fleet_fact, intermediate
+from ..entry import Built, HostEntry, about
+from ..hosts import Host
+from ..index import Fleet
+
+Activity = Literal["starting", "stopping", "moving", "migrating"]
+
+
+class Transit(HostEntry):
+    interface: Annotated[str, "Name of the tap; empty, like the host, if the port is not bound."]
+    key: Annotated[str, "UUID of the virtual port."]
+    server: Annotated[str, "The server, in words."]
+    server_id: Annotated[str | None, "Its UUID."]
+    transit: Annotated[Activity, "What it is doing: starting, stopping, moving (cold) or migrating (live)."]
+    seconds: Annotated[int | None, "For how long at least, in seconds."]
+    is_stuck: Annotated[bool | None, "That is longer than Nova waits for a port to be plugged."]
+
+
+Transits = Mapping[str, Transit]  # by port
+
+PLUG_LIMIT_S = 300  # Nova's vif_plugging_timeout
+# How Nova's task states begin. The others, such as a snapshot's, leave the port alone.
+_TASKS: dict[Activity, str] = {
+    "starting": "scheduling|block_device_mapping|networking|spawning|powering-on|reboot|rebuild|resuming|(un)?rescuing|unshelving",
+    "stopping": "powering-off|suspending|shelving|(soft-)?deleting",
+    "moving": "resize",
+    "migrating": "migrating",
+}
+
+
+@intermediate("transit_by_port")
+def transit_by_port(fleet: Fleet) -> Transits:
+    """Nova's word wins over what hosts show."""
+    return {transit["key"]: transit for transit in (*_shown_by_hosts(fleet), *_told_by_nova(fleet))}
+
+
+@fleet_fact("transits")
+def build_transits(fleet: Fleet, transit_by_port: Transits) -> Built[Iterable[Transit]]:
+    """The ports of the servers that are on their way."""
+    return list(transit_by_port.values()), about(evidence=["underlay.ip_link"], shared=fleet.shared("topology.rest"))
+
+
+def has_just_migrated(topology: Topology, port: Port, host: Host) -> bool:
+    """Whether the port's guest has resumed on this host so recently that Nova may not have told Neutron yet."""
+    return _is_newly_bound(topology, port) and _states_by_tap(host).get(port.interface) == ("running", "migrated")
+
+
+def activity_of(task: str) -> Activity | None:
+    """What one of Nova's task states does to a server's ports, if anything."""
+    return next((activity for activity, pattern in _TASKS.items() if re.match(pattern, task)), None)
+
+
+def _told_by_nova(fleet: Fleet) -> Iterator[Transit]:
+    topology = fleet.topology
+    for port in topology.ports.values():
+        state = topology.directory.states.get(port.server or "")
+        activity = activity_of(state.task) if state else None
+        if state is None or activity is None:
+            continue
+        has_left = bool(port.host_id) and short_name(names.host(topology, port.host_id)) != short_name(state.host)
+        # Nova keeps updating a server while its memory is copied. The outage began with the binding.
+        is_cut_off = activity == "migrating" and has_left
+        yield _transit(fleet, port, activity, _binding_age_s(topology, port) if is_cut_off else state.unchanged_s)
+
+
+def _shown_by_hosts(fleet: Fleet) -> Iterator[Transit]:
+    topology = fleet.topology
+    ports = {(fleet.member(port.host_id), port.interface): port for port in topology.ports.values() if port.host_id}
+    attached = {name for host in fleet.agents for name, tap in host.facts["taps"].items() if tap["carrier"]}
+    for host in fleet.agents:
+        guests = _states_by_tap(host)
+        for name, tap in host.facts["taps"].items():
+            port = ports.get((host.name, name))
+            if port is None or not tap["admin_up"]:
+                continue
+            state, reason = guests.get(name, (None, None))
+            if reason == "migration":
+                yield _transit(fleet, port, "migrating", _binding_age_s(topology, port))
+            elif _awaits_guest(state, reason, tap["carrier"]) and _is_newly_bound(topology, port):
+                runs_elsewhere = name in attached and not tap["carrier"]
+                yield _transit(fleet, port, "migrating" if runs_elsewhere else "starting", _binding_age_s(topology, port))
+
+
+def _awaits_guest(state: str | None, reason: str | None, has_carrier: bool | None) -> bool:
+    """Nova makes the tap, binds the port, defines the domain and starts it, in this order."""
+    has_never_run = state in (None, "stopped") and reason is None
+    return reason == "starting up" or (has_never_run and not has_carrier)
+
+
+def _states_by_tap(host: Host) -> dict[str | None, tuple[str, str | None]]:
+    """libvirt's state of each guest, with its reason."""
+    libvirt = host.facts["libvirt"]
+    domains = libvirt["domains"] if libvirt else []
+    return {interface["tap"]: (domain["state"], domain["reason"]) for domain in domains for interface in domain["interfaces"]}
+
+
+def _is_newly_bound(topology: Topology, port: Port) -> bool:
+    change = topology.last_changes.get(port.id)
+    return change is not None and change.age_s <= PLUG_LIMIT_S
+
+
+def _binding_age_s(topology: Topology, port: Port) -> int | None:
+    """A lower bound: NSDB dates only the last write to a port, and a reading has the dates of only the newest objects."""
+    if not topology.changes:
+        return None
+    return topology.last_changes.get(port.id, topology.changes[-1]).age_s
+
+
+def _transit(fleet: Fleet, port: Port, activity: Activity, seconds: int | None) -> Transit:
+    return Transit(
+        host=fleet.member(port.host_id or ""),
+        interface=port.interface or "",
+        key=port.id,
+        server=names.port(fleet.topology, port.id).name,
+        server_id=port.server,
+        transit=activity,
+        seconds=seconds,
+        is_stuck=None if seconds is None else seconds > PLUG_LIMIT_S,
+        reason=f"a server is {activity}, and nothing tells since when" if seconds is None else None,
+    )
