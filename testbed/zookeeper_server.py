@@ -1,18 +1,20 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A real ZooKeeper on loopback for a benchmark, and a client that measures its round trips."""
+"""A real ZooKeeper on loopback for tests and benchmarks, and a client that writes to it and measures its round trips."""
 
 from __future__ import annotations
 
 import contextlib
+import shutil
 import socket
 import struct
 import subprocess
 import threading
 import time
 import zlib
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from pathlib import Path
+from typing import NamedTuple
 
 from formats.nsdb import Node
 
@@ -22,15 +24,51 @@ DEBIAN_CLASSPATH = ":".join(f"/usr/share/java/{name}.jar" for name in DEBIAN_ARC
 SESSION_MS = 24 * 3600 * 1000  # no session sends pings
 START_S = 180
 PAUSE_S = 0.01
-EXISTS = 3
+CREATE, DELETE, EXISTS, SET_DATA, MULTI = 1, 2, 3, 5, 14
+FAILED = -1  # in place of the operation, in the reply to a multi
+ANY_VERSION = -1
+ALL_PERMISSIONS = 31
 SNAPSHOT_VERSION = 2
 OPEN_TO_ANYONE = -1  # in place of the number of an access list
 AGENTS_SESSION = 1  # owns the ephemeral nodes
 NODE_AGE_S = 30.25 * 86400  # a screen says "30 days" for hours, whether it rounds or cuts
 
 
+class Write(NamedTuple):
+    """One part of a multi: CREATE, DELETE or SET_DATA."""
+
+    operation: int
+    path: str
+    node: Node = Node()
+
+
+class Stat(NamedTuple):
+    """The transactions that created and last wrote a node, and their times in milliseconds."""
+
+    czxid: int
+    mzxid: int
+    ctime: int
+    mtime: int
+    version: int = 0
+
+
+def is_installed() -> bool:
+    """Whether Java and Debian's ZooKeeper exist."""
+    return bool(shutil.which("java")) and all(Path(archive).exists() for archive in DEBIAN_CLASSPATH.split(":"))
+
+
 def _sized(data: bytes) -> bytes:
     return struct.pack("!i", len(data)) + data
+
+
+def _packed(write: Write) -> bytes:
+    head = struct.pack("!i?i", write.operation, False, -1) + _sized(write.path.encode())
+    if write.operation == DELETE:
+        return head + struct.pack("!i", ANY_VERSION)
+    if write.operation == SET_DATA:
+        return head + _sized(write.node.data) + struct.pack("!i", ANY_VERSION)
+    access_list = struct.pack("!ii", 1, ALL_PERMISSIONS) + _sized(b"world") + _sized(b"anyone")
+    return head + _sized(write.node.data) + access_list + struct.pack("!i", write.node.is_ephemeral)
 
 
 class Session:
@@ -52,6 +90,14 @@ class Session:
         self._socket.sendall(_sized(struct.pack("!ii", 1, EXISTS) + _sized(path.encode()) + b"\0"))
         _request, _transaction, error = struct.unpack_from("!iqi", self._reply())
         return not error
+
+    def multi(self, writes: Iterable[Write]) -> None:
+        """Write all in one transaction. Raises RuntimeError if the server refuses it."""
+        end_mark = struct.pack("!i?i", -1, True, -1)
+        self._socket.sendall(_sized(struct.pack("!ii", 1, MULTI) + b"".join(map(_packed, writes)) + end_mark))
+        _request, _transaction, error, first_operation = struct.unpack_from("!iqii", self._reply())
+        if error or first_operation == FAILED:
+            raise RuntimeError("ZooKeeper refused a multi")
 
     def round_trip_ms(self) -> float:
         began = time.perf_counter()
@@ -77,7 +123,7 @@ class Session:
             sampler.join()
 
 
-def _write_snapshot(nodes: Mapping[str, Node], directory: Path) -> None:
+def _write_snapshot(nodes: Mapping[str, Node], stats: Mapping[str, Stat], directory: Path) -> None:
     """As ZooKeeper's FileSnap does. That is much quicker than a request for each node, and the nodes can be old."""
     first_ms = int((time.time() - NODE_AGE_S) * 1000)
     database_id, sessions, access_lists = -1, 1, 0
@@ -86,19 +132,21 @@ def _write_snapshot(nodes: Mapping[str, Node], directory: Path) -> None:
     for zxid, (path, node) in enumerate({"": Node(), **nodes}.items()):
         written_ms = first_ms + zxid
         owner = AGENTS_SESSION if node.is_ephemeral else 0
-        stat = struct.pack("!qqqq12xqq", zxid, zxid, written_ms, written_ms, owner, zxid)  # its three versions are 0
+        written = stats.get(path) or Stat(zxid, zxid, written_ms, written_ms)
+        stat = struct.pack("!qqqqi8xqq", *written, owner, written.czxid)  # its other two versions are 0
         snapshot += _sized(path.encode()) + _sized(node.data) + struct.pack("!q", OPEN_TO_ANYONE) + stat
     end_mark = _sized(b"/")
     snapshot += end_mark
     snapshot += struct.pack("!q", zlib.adler32(snapshot)) + end_mark
     directory.mkdir(parents=True)
-    (directory / f"snapshot.{len(nodes):x}").write_bytes(snapshot)
+    last_zxid = max([len(nodes), *(written.mzxid for written in stats.values())])
+    (directory / f"snapshot.{last_zxid:x}").write_bytes(snapshot)
 
 
 @contextlib.contextmanager
-def filled(nodes: Mapping[str, Node], directory: Path, classpath: str) -> Iterator[Session]:
-    """Start a standalone server with these nodes. Its data are in a new directory."""
-    _write_snapshot(nodes, directory / "version-2")
+def filled(nodes: Mapping[str, Node], directory: Path, classpath: str, stats: Mapping[str, Stat] | None = None) -> Iterator[Session]:
+    """Start a standalone server with these nodes. Its data are in a new directory. A node without a stat is a month old."""
+    _write_snapshot(nodes, stats or {}, directory / "version-2")
     with socket.socket() as free:
         free.bind(("127.0.0.1", 0))
         port = free.getsockname()[1]
