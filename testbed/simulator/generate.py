@@ -35,11 +35,13 @@ def fleet(
     *,
     ports: int = 0,
     nameless: bool = False,
+    deleted: int = 0,
 ) -> tuple[World, inject.Expected]:
     """Build a fleet with traps and faults. Returns its simulated state and the expected diagnosis."""
     built: Fleet = layout.build(hosts, generation, seed)
     if ports:
         tenants.populate(built, ports)
+        tenants.delete_servers(built, deleted)
         if nameless:
             tenants.drop_port_names(built)
     traps.lay(built, traps.TRAPS if laid is None else laid)
@@ -61,6 +63,7 @@ def main(arguments: list[str] | None = None) -> int:
     )
     parser.add_argument("--ports", type=int, default=0, help="so many of Neutron's ports, in a public cloud, instead of one network (v5)")
     parser.add_argument("--nameless", action="store_true", help="with --ports: the VMs' ports have no names, as Nova leaves them")
+    parser.add_argument("--deleted", type=int, default=0, help="with --ports: so many VMs were deleted, and their groups keep the addresses")
     parser.add_argument("--seed", type=int, default=1, help="the same seed makes the same fleet")
     parser.add_argument("--fault", action="append", default=[], metavar="ID", help="a fault of testbed/faults; may be repeated")
     parser.add_argument("--traps", default="all", help="all, none, or names with commas between them")
@@ -86,9 +89,8 @@ def main(arguments: list[str] | None = None) -> int:
     if unknown:
         parser.error(f"no such trap: {', '.join(sorted(unknown))}")
     try:
-        made, expected = fleet(
-            given.hosts, given.generation, given.seed, tuple(given.fault), laid, given.peculiar, ports=given.ports, nameless=given.nameless
-        )
+        of_tenants = {"ports": given.ports, "nameless": given.nameless, "deleted": given.deleted}
+        made, expected = fleet(given.hosts, given.generation, given.seed, tuple(given.fault), laid, given.peculiar, **of_tenants)
         write(made, given.out, given.lose, given.heavy)
         if given.flows:
             write_flows(made.fleet, given.flows)

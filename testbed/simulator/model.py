@@ -503,6 +503,7 @@ class Fleet:
     tenant_id: str = ""
     group_id: str = ""  # the security group of all machines
     neutron: dict[str, list[dict[str, Any]]] = field(default_factory=dict)  # the objects of a public cloud by kind (tenants.py)
+    left_addresses: list[tuple[str, str]] = field(default_factory=list)  # group and address of deleted ports, which MidoNet keeps
     networks_elsewhere: list[tuple[str, str]] = field(default_factory=list)  # id and name of those that Neutron alone knows
     announced: tuple[str, ...] = ("198.51.100.0/24",)  # the networks that NSDB has for the edge router to announce
     group_admits: tuple[str, ...] = ("icmp", "tcp", "udp")

@@ -102,6 +102,33 @@ def drop_port_names(fleet: Fleet) -> None:
         port["name"] = ""
 
 
+def delete_servers(fleet: Fleet, count: int) -> None:
+    """Delete so many of the tenants' VMs, drawn by the seed. Raises ValueError if there are fewer."""
+    for port in random.Random(f"deleted {fleet.seed}").sample(vm_ports(fleet), count):
+        delete_port(fleet, port)
+
+
+def delete_port(fleet: Fleet, port: Row) -> None:
+    """Delete a VM with its port and its floating IP. Its address stays in the lists of its groups, without a port ID."""
+    release_floating_ips(fleet, port)
+    fleet.neutron["ports"].remove(port)
+    fleet.left_addresses += [(group, address_of(port)) for group in port["security_groups"]]
+    for host in fleet.of("compute"):
+        host.vms = [vm for vm in host.vms if vm.port != port["id"]]
+
+
+def floating_ips_of(fleet: Fleet, port: Row) -> list[Row]:
+    """The floating IPs that lead to a port."""
+    return [floating for floating in fleet.neutron["floating_ips"] if floating["port_id"] == port["id"]]
+
+
+def release_floating_ips(fleet: Fleet, port: Row) -> None:
+    """Delete a port's floating IPs, and the ports that hold their addresses."""
+    for floating in floating_ips_of(fleet, port):
+        fleet.neutron["floating_ips"].remove(floating)
+        fleet.neutron["ports"] = [other for other in fleet.neutron["ports"] if other["device_id"] != floating["id"]]
+
+
 def address_of(port: Row) -> str:
     """The first fixed address of one of Neutron's ports."""
     return str(port["fixed_ips"][0]["ip_address"])

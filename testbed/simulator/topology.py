@@ -58,6 +58,7 @@ def _with_tenants(world: World, things: dict[str, list[Row]]) -> Mapping[str, ob
     bindings: list[Row] = [{"id": vm.port, "binding:host_id": host.name, "admin_state_up": vm.port_admin_up} for host, vm in vms]
     translated = translator.translate(neutron)
     translated["ports"] = _merged(translated["ports"], [_tap(world, host, vm) for host, vm in vms])
+    translated["ip_addrs"] += [{"ipAddrGroupId": group, "addr": address} for group, address in world.fleet.left_addresses]
     return {
         **things,
         **{kind: things.get(kind, []) + rows for kind, rows in translated.items()},
