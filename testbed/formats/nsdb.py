@@ -22,7 +22,7 @@ from collections import defaultdict
 from typing import NamedTuple
 
 ROOT = "/midonet/zoom/0"
-BY_API, BY_NEUTRON = 0x101, 0x102
+BY_API, BY_NEUTRON, BY_BINDING = 0x101, 0x102, 0x201
 STATIC_VERSION = 2**31 - 1
 
 _FILTERS = "inbound_filter_id:id outbound_filter_id:id"

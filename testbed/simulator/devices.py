@@ -42,7 +42,7 @@ def datapath_ports(host: Host) -> list[DatapathPort]:
     ]
     for number, link in enumerate(_pluggable(host), start=len(built_in)):
         if link.master == DATAPATH:
-            ports.append(DatapathPort(number, link.name, "NetDev", link.rx, link.tx))
+            ports.append(DatapathPort(link.number or number, link.name, "NetDev", link.rx, link.tx))
     return ports
 
 
@@ -173,6 +173,7 @@ def _tap(host: Host, vm: Vm) -> Link:
         kind="tun",
         rx=vm.rx,
         tx=vm.tx,
+        number=vm.number,
         master=_master(host, vm.is_plugged),
     )
 

@@ -83,6 +83,7 @@ class Link:
     parent: str = ""  # what `ip` prints after "@"
     multicast: bool = True
     udp_port: int = 0  # of a VXLAN device
+    number: int = 0  # in `ip link` and in the datapath; 0: by its position
 
     @property
     def works(self) -> bool:
@@ -144,6 +145,7 @@ class Clock:
     zone_offset_s: int = 0
     reach: str = "377"
     reachable: bool = True  # the source answered lately
+    now_s: int = STARTED  # the true time at which the host answers
 
 
 @dataclass
@@ -261,6 +263,8 @@ class Vm:
     bound_to: str = ""  # NSDB has the binding under this host's identity; empty: under that of the host where the machine is
     bound: bool = True
     port_admin_up: bool = True  # a port that is administratively down stays plugged in and active
+    active: bool | None = None  # in NSDB, where that lags behind the datapath
+    number: int = 0  # of its tap: see Link
     is_of_tenant: bool = False  # its port is in Fleet.neutron, and not in the fleet's one network
     guest: str = ""  # its state (printers/libvirt.py); empty: running if its tap has a carrier, else unknown to libvirt
     server: str = ""  # Nova's ID

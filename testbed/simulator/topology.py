@@ -55,6 +55,7 @@ def _with_tenants(world: World, things: dict[str, list[Row]]) -> Mapping[str, ob
     """Add the public cloud. The fleet decides where its VMs run, and has the edge router's uplinks and BGP."""
     neutron = world.fleet.neutron
     vms = [(host, vm) for host, vm in _all_vms(world.fleet) if vm.is_of_tenant]
+    vms.sort(key=lambda placed: placed[1].bound)  # a migrating VM is on two hosts, and the last one counts
     bindings: list[Row] = [{"id": vm.port, "binding:host_id": host.name, "admin_state_up": vm.port_admin_up} for host, vm in vms]
     translated = translator.translate(neutron)
     translated["ports"] = _merged(translated["ports"], [_tap(world, host, vm) for host, vm in vms])
@@ -191,7 +192,8 @@ def _tap(world: World, host: Host, vm: Vm) -> Row:
     assert host.agent is not None
     own = host.agent.listed_id or host.agent.host_id
     binding = {"hostId": vm.bound_to or own, "interfaceName": vm.tap} if vm.bound else {}
-    is_active = world.alive(host) and vm.is_plugged and vm.bound_to in ("", own)
+    is_reported = vm.is_plugged if vm.active is None else vm.active
+    is_active = world.alive(host) and is_reported and vm.bound_to in ("", own)
     return {"id": vm.port, **binding, "adminStateUp": vm.port_admin_up, "active": is_active}
 
 

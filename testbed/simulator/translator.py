@@ -111,7 +111,8 @@ def _group_rules(rule: Row) -> list[Row]:
     if rule["port_range_min"] is None:
         return [{**accept, "id": rule["id"], **_ALL_FRAGMENTS}]
     ports = {"start": rule["port_range_min"], "end": rule["port_range_max"]}
-    return [{**accept, "id": rule["id"], "tpDst": ports, "fragmentPolicy": "header"}, {**accept, "fragmentPolicy": "nonheader"}]
+    later_fragments = {**accept, "id": _derived_id(rule["id"], "nonheader"), "fragmentPolicy": "nonheader"}
+    return [{**accept, "id": rule["id"], "tpDst": ports, "fragmentPolicy": "header"}, later_fragments]
 
 
 def _firewall_rule(rule: Row) -> Row:
@@ -189,11 +190,12 @@ class _Translator:
     def _subnet_of(self, port: Row) -> Row:
         return self._subnets[port["fixed_ips"][0]["subnet_id"]]
 
-    def _add_chain(self, name: str, rules: list[Row], **fields: object) -> str:
+    def _add_chain(self, name: str, rules: list[Row], revision: int = 0, **fields: object) -> str:
+        """A rule keeps its ID while others come and go. A new revision replaces the rules, as the update of a port does."""
         chain = _derived_id(name)
         self.things["chains"].append({"id": chain, "name": name, **fields})
         for position, rule in enumerate(rules, start=1):
-            self.things["rules"].append({"id": _derived_id(name, position), "chainId": chain, "position": position, "fragmentPolicy": None, **rule})
+            self.things["rules"].append({"id": _derived_id(name, revision, rule), "chainId": chain, "position": position, "fragmentPolicy": None, **rule})
         return chain
 
     def add_network(self, network: Row) -> None:
@@ -211,13 +213,14 @@ class _Translator:
 
     def add_vm(self, port: Row) -> None:
         name = f"OS_PORT_{port['id']}"
+        revision = port.get("revision_number", 0)
         # Of all jumps, only this one is noted in the chain that it leads to.
         anti_spoof = {"id": _derived_id(name, "jump"), **_jump(f"{name}_ANTI_SPOOF")}
-        self._add_chain(f"{name}_ANTI_SPOOF", _anti_spoof_rules(port), jump_rule_ids=[anti_spoof["id"]])
+        self._add_chain(f"{name}_ANTI_SPOOF", _anti_spoof_rules(port), revision, jump_rule_ids=[anti_spoof["id"]])
         egress = [_jump(f"OS_SG_{group}_EGRESS") for group in port["security_groups"]]
         ingress = [_jump(f"OS_SG_{group}_INGRESS") for group in port["security_groups"]]
-        inbound = self._add_chain(f"{name}_INBOUND", [anti_spoof, _ACCEPT_REPLIES, *egress, _DROP_BUT_ARP])
-        outbound = self._add_chain(f"{name}_OUTBOUND", [_ACCEPT_REPLIES, *ingress, _DROP_BUT_ARP])
+        inbound = self._add_chain(f"{name}_INBOUND", [anti_spoof, _ACCEPT_REPLIES, *egress, _DROP_BUT_ARP], revision)
+        outbound = self._add_chain(f"{name}_OUTBOUND", [_ACCEPT_REPLIES, *ingress, _DROP_BUT_ARP], revision)
         self._add_bridge_port(port, inboundFilterId=inbound, outboundFilterId=outbound)
         self.things["dhcp_hosts"].append({**_dhcp_key(self._subnet_of(port)), "macAddr": port["mac_address"], "ipAddr": address_of(port)})
 

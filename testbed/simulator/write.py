@@ -120,29 +120,14 @@ def answers(
     fleet = world.fleet
     of_topology = _topology(world, lose, heavy, tries_nsdb)
     peers, pinged = probe_peers(world), _pinged_servers(fleet)
-    clients: dict[str, list[Host]] = {}
-    for client, server in world.sessions.items():
-        clients.setdefault(world.way(fleet.hosts[client], server.rpartition(":")[0]).to, []).append(fleet.hosts[client])
-    visits: dict[str, list[str]] = {}
-    for server_host in fleet.of("zookeeper"):
-        for visitor in server_host.zookeeper.more_connections if server_host.zookeeper else ():
-            visits.setdefault(visitor, []).append(f"{server_host.address}:2181")
+    clients, visits = _clients(world), _visits(fleet)
     for name in sorted(fleet.hosts):
         host = fleet.hosts[name]
         chance = random.Random(f"answers {fleet.seed} {name}")
         if not host.powered:
             yield name, ([], [])
             continue
-        pids: dict[str, int] = {}
-        first = [
-            *_agent(world, host, pids),
-            *_underlay(world, host, pids, 1),
-            *_sessions(world, host, pids, visits.get(host.address, [])),
-            *_overlay(host),
-            *of_topology.get(name, []),
-            *_bgp(world, host),
-        ]
-        first += [*_zookeeper(world, host, clients.get(name, [])), *_cassandra(world, host), *_api(world, host)]
+        first = _first(world, host, clients.get(name, []), visits.get(host.address, []), of_topology.get(name, []))
         first += _heavy(world, host) if heavy else []
         second = _second(world, host, peers.get(name), pinged.get(name, []), chance)
         # The server's queue is looked at twice.
@@ -152,6 +137,56 @@ def answers(
             [(item, edited(item, said, host.edits, round)) for item, said in one] for round, one in enumerate((first, second), 1)
         )
         yield name, (_outputs(first, 1, fleet, name, lose), _outputs(second, 2, fleet, name, lose))
+
+
+def state_of(world: World, host: Host) -> dict[str, Said]:
+    """By command, what a host prints in round 1, without the topology."""
+    clients = _clients(world).get(host.name, [])
+    visits = _visits(world.fleet).get(host.address, [])
+    return dict(_first(world, host, clients, visits, []) + _examples(host, 1, heavy=False))
+
+
+def sample_of(world: World, host: Host, number: int) -> dict[str, Said]:
+    """By command, what a host prints in round 2, but with the counters of this sample."""
+    chance = random.Random(f"answers {world.fleet.seed} {host.name}")
+    peers = probe_peers(world).get(host.name)
+    pinged = _pinged_servers(world.fleet).get(host.name, [])
+    said = _second(world, host, peers, pinged, chance, number)
+    said += [one for one in _zookeeper(world, host, _clients(world).get(host.name, []), number) if one[0] == "zookeeper.srvr"]
+    return dict(said + _examples(host, 2, heavy=False))
+
+
+def _clients(world: World) -> dict[str, list[Host]]:
+    """By ZooKeeper server, the hosts that have a session with it."""
+    clients: dict[str, list[Host]] = {}
+    for name, server in world.sessions.items():
+        client = world.fleet.hosts[name]
+        clients.setdefault(world.way(client, server.rpartition(":")[0]).to, []).append(client)
+    return clients
+
+
+def _visits(fleet: Fleet) -> dict[str, list[str]]:
+    """By address, the ZooKeeper servers that other programs there are connected to."""
+    visits: dict[str, list[str]] = {}
+    for server_host in fleet.of("zookeeper"):
+        for visitor in server_host.zookeeper.more_connections if server_host.zookeeper else ():
+            visits.setdefault(visitor, []).append(f"{server_host.address}:2181")
+    return visits
+
+
+def _first(world: World, host: Host, clients: list[Host], visits: list[str], of_topology: Answers) -> Answers:
+    pids: dict[str, int] = {}
+    return [
+        *_agent(world, host, pids),
+        *_underlay(world, host, pids, 1),
+        *_sessions(world, host, pids, visits),
+        *_overlay(host),
+        *of_topology,
+        *_bgp(world, host),
+        *_zookeeper(world, host, clients),
+        *_cassandra(world, host),
+        *_api(world, host),
+    ]
 
 
 def pings(world: World, name: str, source: str, peers: list[str], size: int) -> list[Output]:
@@ -438,7 +473,7 @@ def _zookeeper(world: World, host: Host, clients: list[Host], round: int = 1) ->
         ("zookeeper.srvr", servers.srvr(server, mode, connections + 1, round)),
         ("zookeeper.mntr", servers.mntr(server, mode, connections + 1, followers)),
         ("zookeeper.isro", servers.isro(server, mode)),
-        ("zookeeper.cons", servers.cons(server, mode, sessions)),
+        ("zookeeper.cons", servers.cons(server, mode, sessions, host.clock.now_s)),
         ("zookeeper.conf", servers.conf(server, mode)),
         ("zookeeper.log", _ok(logs.zookeeper(host))),
     ]
@@ -468,15 +503,17 @@ def _api(world: World, host: Host) -> Answers:
     ]
 
 
-def _second(world: World, host: Host, probes: tuple[str, list[str], int] | None, servers_: list[str], chance: random.Random) -> Answers:
+def _second(
+    world: World, host: Host, probes: tuple[str, list[str], int] | None, servers_: list[str], chance: random.Random, sample: int = 2
+) -> Answers:
     links = devices.links(host)
     found: Answers = [
-        ("underlay.ip_link", _ok(network.ip_link(links, host.generation, 2))),
+        ("underlay.ip_link", _ok(network.ip_link(links, host.generation, sample))),
         ("underlay.firewall", _ok(system.firewall(host.firewall))),
-        ("underlay.activity", _ok(kernel.activity(host, links, 2))),
+        ("underlay.activity", _ok(kernel.activity(host, links, sample))),
     ]
     if host.datapath:
-        found.append(("overlay.datapath", _datapath(host, host.datapath, 2)))
+        found.append(("overlay.datapath", _datapath(host, host.datapath, sample)))
     if probes and host.is_agent:
         found += _pings(world, host, probes, chance)
     if servers_:

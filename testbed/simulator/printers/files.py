@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from simulator.model import STARTED, Host, Speaker, drawn_between
+from simulator.model import Host, Speaker, drawn_between
 from simulator.printers.system import date_line
 
 # path, size in bytes, mode, owner; sizes of logs are drawn.
@@ -15,7 +15,7 @@ File = tuple[str, int, str, str]
 
 def files(host: Host) -> str:
     """The clock, then one line a file."""
-    now = STARTED + round(host.clock.skew_s)
+    now = host.clock.now_s + round(host.clock.skew_s)
     lines = [date_line(host.clock, "%Y-%m-%d %H:%M:%S %z")]
     for path, size, mode, owner in (one for one in _all(host) if one[0] not in host.missing_files):
         logged = path.startswith("/var/log/")

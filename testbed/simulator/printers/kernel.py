@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 
-from simulator.model import BETWEEN_ROUNDS, STARTED, Host, Link, drawn_between
+from simulator.model import BETWEEN_ROUNDS, Host, Link, drawn_between
 from simulator.printers.security import denial_line
 from simulator.printers.system import date_line
 
@@ -57,7 +57,7 @@ def activity(host: Host, links: Iterable[Link], round: int) -> str:
     lines = [f"/proc/stat:cpu  {' '.join(str(sum(column)) for column in zip(*each, strict=True))} 0 0"]
     lines += [f"/proc/stat:cpu{number} {' '.join(map(str, one))} 0 0" for number, one in enumerate(each)]
     blocked = drawn_between(0, 1, "blocked", host.name, round) + int(machine.iowait * machine.processors)
-    lines += [f"/proc/stat:btime {STARTED - host.uptime_s}", f"/proc/stat:procs_running {1 + int(machine.busy * machine.processors)}", f"/proc/stat:procs_blocked {blocked}"]
+    lines += [f"/proc/stat:btime {host.clock.now_s - host.uptime_s}", f"/proc/stat:procs_running {1 + int(machine.busy * machine.processors)}", f"/proc/stat:procs_blocked {blocked}"]
     received = drawn_between(10_000_000, 90_000_000, "received", host.name) + (round - 1) * 5310
     failed = (round - 1) * machine.reassembly_failures
     lines += [f"/proc/net/snmp:Ip: {_IP}"]

@@ -14,6 +14,11 @@ _SIGNS = {
     "link_down": ("running", "booted", "S", None),
     "frozen": ("running", "booted", "T", None),
     "paused": ("paused", "user", "S", None),
+    "starting": ("paused", "starting up", "S", None),
+    "arriving": ("paused", "migration", "S", None),
+    "leaving": ("paused", "migration", "S", None),
+    "migrated": ("running", "migrated", "S", None),
+    "destroyed": (None, None, "none", "destroyed"),
     "stopped": (None, None, "none", "shutdown"),
     "crashed": (None, None, "none", "crashed"),
     "failed": (None, None, "none", "failed early"),
@@ -30,9 +35,10 @@ def _domain(vm: Vm) -> dict[str, object]:
     status, reason, process, ended = _SIGNS[vm.guest or "running"]
     held = "yes" if vm.exists and vm.carrier else "no"
     link = "down" if vm.guest == "link_down" else None
+    defined = "no" if vm.guest == "arriving" else "yes"
     interface = {"mac": vm.mac, "tap": vm.tap, "type": "ethernet", "managed": None, "link": link, "held": held if status else None}
     return {
-        "domain": f"instance-{vm.port[:8][::-1]}", "uuid": vm.server or vm.port[:8][::-1] + vm.port[8:], "defined": "yes",
+        "domain": f"instance-{vm.port[:8][::-1]}", "uuid": vm.server or vm.port[:8][::-1] + vm.port[8:], "defined": defined,
         "status": status, "reason": reason, "process": process, "ended": ended,
         "name": vm.server_name, "project_id": vm.project, "project": vm.project_name, "interfaces": [interface],
     }  # fmt: skip

@@ -102,7 +102,7 @@ def ip_link(links: Iterable[Link], generation: Generation, round: int) -> str:
     """`ip -s -s -d link show`."""
     lines: list[str] = []
     for number, link in enumerate(links, start=1):
-        lines.append(_head(number, link, generation, "mode DEFAULT "))
+        lines.append(_head(link.number or number, link, generation, "mode DEFAULT "))
         received, sent = link.rx.at(round), link.tx.at(round)
         missed = (round - 1) * link.more_missed
         if generation == "legacy":
@@ -134,7 +134,7 @@ def ip_addr(links: Iterable[Link], generation: Generation) -> str:
     """`ip addr show`."""
     lines: list[str] = []
     for number, link in enumerate(links, start=1):
-        lines += [_head(number, link, generation, ""), f"    {_hardware(link)}"]
+        lines += [_head(link.number or number, link, generation, ""), f"    {_hardware(link)}"]
         for address in link.addresses:
             if link.kind == "loopback":
                 lines.append(f"    inet {address} scope host {link.name}")

@@ -23,4 +23,18 @@ def lists(fleet: Fleet) -> str:
         "security_groups": [{"id": fleet.group_id, "name": "default", "tenant_id": fleet.tenant_id}],
         "agents": [{"id": host.agent.host_id, "agent_type": "Midonet Agent", "host": host.name, "alive": True, "admin_state_up": True} for host in fleet.agents if host.agent],
     }  # fmt: skip
+    return _printed(parts)
+
+
+def tenants_lists(fleet: Fleet) -> str:
+    """The lists of a public cloud (tenants.py)."""
+    parts = {kind: fleet.neutron[kind] for kind in ("networks", "subnets", "ports", "floating_ips", "routers")}
+    groups = [dict(group) for group in fleet.neutron["security_groups"]]
+    rules = [rule for group in groups for rule in group.pop("security_group_rules")]
+    parts["security_group_rules"] = [rule | {"ethertype": rule["ethertype"].replace("ip", "IP")} for rule in rules]
+    parts["security_groups"] = groups
+    return _printed(parts)
+
+
+def _printed(parts: dict[str, Rows]) -> str:
     return "".join(f"### {name}\n{json.dumps(rows)}\n" for name, rows in parts.items())

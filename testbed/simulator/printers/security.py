@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from simulator.model import STARTED, Denial, Host
+from simulator.model import Denial, Host
 from simulator.printers.system import date_line
 
 
@@ -22,7 +22,7 @@ def security(host: Host) -> str:
 
 def denial_line(host: Host, denial: Denial, number: int) -> str:
     """From the word audit on, as both logs have it."""
-    epoch = STARTED + round(host.clock.skew_s) - denial.ago_s
+    epoch = host.clock.now_s + round(host.clock.skew_s) - denial.ago_s
     head = f"audit({epoch}.{denial.ago_s % 1000:03d}:{456 + number}):"
     pid = 1400 + denial.ago_s % 20000
     if denial.system == "selinux":

@@ -94,7 +94,7 @@ def isro(server: ZooKeeper, mode: str) -> Said:
     return ("rw" if mode else "null"), "", 0
 
 
-def cons(server: ZooKeeper, mode: str, clients: Iterable[tuple[str, int, int]]) -> Said:
+def cons(server: ZooKeeper, mode: str, clients: Iterable[tuple[str, int, int]], now_s: int) -> Said:
     """`cons`: (address, port, seconds that the session is old) of each client, and the question itself."""
     if not server.running:
         return REFUSED
@@ -106,8 +106,8 @@ def cons(server: ZooKeeper, mode: str, clients: Iterable[tuple[str, int, int]]) 
     for number, (address, port, age) in enumerate(clients):
         count = 40 + age // 10
         lines.append(
-            f" /{address}:{port}[1](queued=0,recved={count},sent={count},sid=0x{server.my_id:x}4ec1b2ee3c{number:04x},lop=PING,est={(STARTED - age) * 1000 + number},"
-            f"to=30000,lcxid=0x{count:x},lzxid=0x1a00000042,lresp={(STARTED - 3) * 1000},llat=0,minlat=0,avglat=0,maxlat={number % 60})\n"
+            f" /{address}:{port}[1](queued=0,recved={count},sent={count},sid=0x{server.my_id:x}4ec1b2ee3c{number:04x},lop=PING,est={(now_s - age) * 1000 + number},"
+            f"to=30000,lcxid=0x{count:x},lzxid=0x1a00000042,lresp={(now_s - 3) * 1000},llat=0,minlat=0,avglat=0,maxlat={number % 60})\n"
         )
     return "".join(lines) + " /127.0.0.1:40982[0](queued=0,recved=1,sent=0)\n\n", "", 0
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from datetime import datetime, timedelta, timezone
 
-from simulator.model import STARTED, Clock, Filesystem, Firewall, Host, Kernel
+from simulator.model import Clock, Filesystem, Firewall, Host, Kernel
 
 
 def system(host: Host) -> tuple[str, str, int]:
@@ -67,7 +67,7 @@ def kernel_modules(kernel: Kernel) -> tuple[str, str, int]:
 
 def local_time(clock: Clock, late_s: float = 0) -> datetime:
     """The host's local time."""
-    return datetime.fromtimestamp(STARTED + late_s + round(clock.skew_s), timezone(timedelta(seconds=clock.zone_offset_s)))
+    return datetime.fromtimestamp(clock.now_s + late_s + round(clock.skew_s), timezone(timedelta(seconds=clock.zone_offset_s)))
 
 
 def date_line(clock: Clock, pattern: str, late_s: float = 0) -> str:
@@ -78,7 +78,7 @@ def date_line(clock: Clock, pattern: str, late_s: float = 0) -> str:
 
 def clock(clock: Clock) -> str:
     """`date '+%s %z %Z'`."""
-    return f"{STARTED + round(clock.skew_s)} {local_time(clock).strftime('%z')} {clock.zone}\n"
+    return f"{clock.now_s + round(clock.skew_s)} {local_time(clock).strftime('%z')} {clock.zone}\n"
 
 
 def _sources(clock: Clock) -> str:
