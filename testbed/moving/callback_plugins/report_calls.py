@@ -1,0 +1,55 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Report each call of the collection's transport to ../calls.py, which may answer in the host's place.
+
+It is a callback only because Ansible loads those before it forks. All above the transport runs as in a real cloud, and not as a replay.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import socket
+import time
+from collections.abc import Sequence
+from dataclasses import replace
+from typing import Any
+
+from ansible.plugins.callback import CallbackBase
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Command, Output, Params
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.stream import Answer
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.transport import Transport
+
+_run_on_host = Transport.run
+_TRUE_CLOCK = {"skew_s": 0.0, "skew_error_s": 0.03}
+
+
+class CallbackModule(CallbackBase):
+    CALLBACK_VERSION = 2.0
+    CALLBACK_TYPE = "aggregate"
+    CALLBACK_NAME = "report_calls"
+
+    def v2_playbook_on_start(self, playbook: object) -> None:
+        Transport.run = _run
+
+
+def _run(
+    transport: Transport, commands: Sequence[Command], params: Params | None, deadline_s: float, round_number: int = 1, token_key: str = ""
+) -> Answer:
+    answer = Answer(complete=True, host_epoch_s=time.time())
+    reply = _report(str(transport._task_vars["inventory_hostname"]), round_number, commands)
+    if reply is None:
+        return _run_on_host(transport, commands, params, deadline_s, round_number, token_key)
+    real = [command for command in commands if command.id in reply["to_run"]]
+    if real:
+        answer = _run_on_host(transport, real, params, deadline_s, round_number, token_key)
+    generated = [Output(**fields) for fields in reply["outputs"]]
+    return replace(answer, outputs=[*generated, *answer.outputs], generation="v5", clock=_TRUE_CLOCK)
+
+
+def _report(host: str, round_number: int, commands: Sequence[Command]) -> Any:
+    call = [host, round_number, [command.id for command in commands]]
+    with socket.socket(socket.AF_UNIX) as connection:
+        connection.connect(os.environ["MOVING_CALLS"])
+        connection.sendall(json.dumps(call).encode() + b"\n")
+        return json.loads(connection.makefile("rb").readline())

@@ -1,0 +1,167 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A public cloud whose NSDB follows its model. Only the objects around one port are translated for a change, which keeps it cheap."""
+
+from __future__ import annotations
+
+import contextlib
+import itertools
+import random
+import threading
+import time
+from collections import defaultdict
+from collections.abc import Callable, Iterator
+from dataclasses import replace
+from ipaddress import IPv4Address
+from typing import Any
+
+from formats import nsdb
+from simulator import layout, tenants, topology
+from simulator.model import Fleet, Host, Vm
+from simulator.simulate import World
+from simulator.tenants import Row
+
+from moving.tree import Nodes, Tree
+
+_FIRST_TAP_NUMBER = 100
+_INTERFACE = "network:router_interface"
+
+
+class Cloud:
+    """Threads hold `lock` while they change or read it.
+
+    taken            IDs of the ports that a change or a fault is using
+    keeps_addresses  a deleted port's address stays in its groups, as in MidoNet
+    """
+
+    def __init__(self, world: World, keeps_addresses: bool = True) -> None:
+        self.world = world
+        self.fleet = world.fleet
+        self.keeps_addresses = keeps_addresses
+        self.began_s = int(time.time())
+        self.chance = random.Random(f"moving {self.fleet.seed}")
+        self.lock = threading.RLock()
+        self.tap_numbers = itertools.count(_FIRST_TAP_NUMBER)
+        self.computes = [host for host in self.fleet.of("compute") if world.alive(host)]
+        # The faults of testbed/faults fall on a host's first VM.
+        self.taken = {host.vms[0].port for host in self.computes}
+        self._tunnel_keys: dict[str, int] = defaultdict(itertools.count(1).__next__)
+        self._used_addresses = set(_addresses_in_use(self.fleet))
+        self._note_places()
+        self.tree = Tree(self.nodes_of(self.things_of(self.fleet)))
+
+    def _note_places(self) -> None:
+        ports = {port["id"]: port for port in tenants.vm_ports(self.fleet)}
+        for host in self.fleet.of("compute"):
+            for vm in host.vms:
+                vm.number = next(self.tap_numbers)
+                ports[vm.port].update({"binding:host_id": host.name, "admin_state_up": vm.port_admin_up})
+
+    # ---- finding and drawing
+
+    def take(self, fits: Callable[[Row], object] = bool) -> Row:
+        """Draw the port of a working VM that nothing else is using. Raises LookupError if none fits."""
+        hosts = {host.name for host in self.computes}
+        ports = tenants.vm_ports(self.fleet)
+        self.chance.shuffle(ports)
+        for port in ports:
+            is_free = port["id"] not in self.taken and port["binding:host_id"] in hosts
+            if is_free and fits(port):
+                self.taken.add(port["id"])
+                return port
+        raise LookupError("no free VM fits: the cloud needs more ports")
+
+    def place_of(self, port: Row) -> tuple[Host, Vm]:
+        """The host that Neutron names for a port, and the VM there."""
+        host = self.fleet.hosts[port["binding:host_id"]]
+        return host, next(vm for vm in host.vms if vm.port == port["id"])
+
+    def find(self, kind: str, identity: str) -> Row:
+        """One of Neutron's objects."""
+        return next(row for row in self.fleet.neutron[kind] if row["id"] == identity)
+
+    def router_of(self, port: Row) -> Row:
+        """The router of a port's network."""
+        neighbours = (other for other in self.fleet.neutron["ports"] if other["network_id"] == port["network_id"])
+        interface = next(other for other in neighbours if other["device_owner"] == _INTERFACE)
+        return self.find("routers", interface["device_id"])
+
+    def port_like(self, example: Row) -> Row:
+        """A port of a new device in the same network and groups. Neutron does not have it yet."""
+        identity = self._draw_port_id()
+        return example | {
+            "id": identity,
+            "mac_address": Vm(identity, tap="").mac,
+            "fixed_ips": [example["fixed_ips"][0] | {"ip_address": self._next_address(example)}],
+            "allowed_address_pairs": [],
+            "device_id": layout.identity(self.chance),
+            "binding:host_id": "",
+            "status": "ACTIVE",
+        }
+
+    def _draw_port_id(self) -> str:
+        macs = {port["mac_address"] for port in self.fleet.neutron["ports"]}
+        while True:
+            identity = layout.identity(self.chance)
+            if Vm(identity, tap="").mac not in macs:
+                return identity
+
+    def _next_address(self, example: Row) -> str:
+        """A deleted port's address is not used again: in another project, that would be a fault."""
+        network = example["network_id"]
+        left = {address for _group, address in self.fleet.left_addresses}
+        address = IPv4Address(tenants.address_of(example))
+        while (network, str(address)) in self._used_addresses or str(address) in left:
+            address += 1
+        self._used_addresses.add((network, str(address)))
+        return str(address)
+
+    # ---- NSDB
+
+    @contextlib.contextmanager
+    def in_neutron(self, port: Row) -> Iterator[None]:
+        """The block changes a port, its groups or its floating IP. NSDB follows with one multi."""
+        before = self.nodes_of(self.things_around(port))
+        yield
+        self.tree.merge(before, self.nodes_of(self.things_around(port)), nsdb.BY_NEUTRON)
+
+    @contextlib.contextmanager
+    def on_host(self, port: Row) -> Iterator[None]:
+        """The block changes a port's tap, binding or state. NSDB follows with one multi."""
+        before = self._nodes_of_hosts(port)
+        yield
+        self.tree.merge(before, self._nodes_of_hosts(port), nsdb.BY_BINDING)
+
+    def _nodes_of_hosts(self, port: Row) -> Nodes:
+        things = self.things_around(port)
+        return self.nodes_of({kind: things[kind] for kind in ("hosts", "interfaces", "ports")})
+
+    def nodes_of(self, things: dict[str, Any]) -> Nodes:
+        """Their nodes. A port keeps its tunnel key while others come and go."""
+        ports = [port | {"tunnelKey": self._tunnel_keys[port["id"]]} if "tunnelKey" in port else port for port in things["ports"]]
+        return nsdb.nodes(things | {"ports": ports})
+
+    def things_of(self, fleet: Fleet) -> dict[str, Any]:
+        """The things of the fleet or a part of it. Neutron's ports name the host that Nova does, wherever they are bound."""
+        return {**topology.api(replace(self.world, fleet=fleet)).things, "neutron": fleet.neutron}
+
+    def things_around(self, port: Row) -> dict[str, Any]:
+        """The things of a cloud with no other VM."""
+        hosts = {host.name: replace(host, vms=[vm for vm in host.vms if vm.port == port["id"]]) for host in self.computes}
+        return self.things_of(replace(self.fleet, hosts=hosts, neutron=self._neutron_around(port)))
+
+    def _neutron_around(self, port: Row) -> dict[str, list[Row]]:
+        router = self.router_of(port)
+        floating = {row["id"] for row in tenants.floating_ips_of(self.fleet, port)}
+        holders = [other for other in self.fleet.neutron["ports"] if other["device_id"] in floating]
+        wanted = {router["id"], *floating, *port["security_groups"]}
+        for one in (port, self.find("ports", router["gw_port_id"]), *holders):
+            wanted |= {one["id"], one["network_id"], one["fixed_ips"][0]["subnet_id"]}
+        return {kind: [row for row in rows if row["id"] in wanted] for kind, rows in self.fleet.neutron.items()}
+
+
+def _addresses_in_use(fleet: Fleet) -> Iterator[tuple[str, str]]:
+    """Pairs of a network's ID and an address."""
+    for port in fleet.neutron["ports"]:
+        for entry in (*port["fixed_ips"], *port["allowed_address_pairs"]):
+            yield port["network_id"], entry["ip_address"].removesuffix("/32")

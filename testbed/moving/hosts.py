@@ -1,0 +1,109 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Generated hosts that answer from the cloud's state and this machine's clock at the moment of the call, in any round."""
+
+from __future__ import annotations
+
+import json
+import time
+from collections import Counter
+from dataclasses import asdict, replace
+from pathlib import Path
+
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
+from simulator import topology, write
+from simulator.model import Fleet, Host
+from simulator.peculiar import edited
+from simulator.printers import neutron, rest
+from simulator.write import Said
+
+from moving.calls import Call, Reply
+from moving.cloud import Cloud
+
+NSDB_COMMAND = "topology.nsdb"
+_SLOW_COMMANDS = ("overlay.datapath", "vm.libvirt")
+_NO_CREDENTIALS = "the API host has no credentials for Neutron (clouds.yaml or /root/admin-openrc)\n"
+
+
+def write_inventory(fleet: Fleet, path: Path) -> Path:
+    """The connection is local, because the reader of NSDB really runs."""
+    groups: dict[str, dict[str, dict[str, object]]] = {}
+    for host in fleet.hosts.values():
+        for group in host.groups:
+            groups.setdefault(group, {"hosts": {}})["hosts"][host.name] = {"ansible_host": host.management}
+    path.write_text(json.dumps({"all": {"children": groups, "vars": {"ansible_connection": "local"}}}))
+    return path
+
+
+class Hosts:
+    """The hosts during one run.
+
+    lag_s  the datapath and libvirt are read so much later than the links: a real host's answer is no snapshot either
+    """
+
+    def __init__(self, cloud: Cloud, lag_s: float = 0, has_neutron: bool = True) -> None:
+        self._cloud = cloud
+        self._lag_s = lag_s
+        self._has_neutron = has_neutron
+        self._times_asked: Counter[tuple[str, str]] = Counter()
+
+    def answer(self, call: Call) -> Reply:
+        """A command that the simulator cannot print is left out, as in a replay."""
+        real = [command for command in call.commands if command.startswith(NSDB_COMMAND)]
+        slow = [command for command in call.commands if command in _SLOW_COMMANDS]
+        outputs = self._outputs(call, [command for command in call.commands if command not in real + slow])
+        if slow:
+            time.sleep(self._lag_s)
+            outputs += self._outputs(call, slow)
+        return Reply(outputs=[asdict(output) for output in outputs], to_run=real)
+
+    def _outputs(self, call: Call, commands: list[str]) -> list[Output]:
+        if not commands:
+            return []
+        host = self._cloud.fleet.hosts[call.host]
+        with self._cloud.lock:
+            said = self._print(host, commands)
+            printed = [command for command in commands if command in said]
+            return [_output(command, call.round, edited(command, said[command], host.edits, call.round)) for command in printed]
+
+    def _print(self, host: Host, commands: list[str]) -> dict[str, Said]:
+        world = self._cloud.world
+        self._times_asked.update((host.name, command) for command in commands)
+        sample = max(self._times_asked[host.name, command] for command in commands)
+        # Counters and the uptime beside them grow by the sample, so their rates are the same on all hosts.
+        said = write.sample_of(world, self._at(host, self._cloud.began_s), sample)
+        if "topology.rest" in commands:
+            said["topology.rest"] = self._brief_lists()
+        if "topology.neutron" in commands:
+            said["topology.neutron"] = self._neutron_lists()
+        if said.keys() >= set(commands):
+            return said
+        now_s = int(time.time())
+        hosts = {name: self._at(other, now_s) for name, other in world.fleet.hosts.items()}
+        world_now = replace(world, fleet=replace(world.fleet, hosts=hosts))
+        return write.state_of(world_now, hosts[host.name]) | said
+
+    def _at(self, host: Host, now_s: int) -> Host:
+        """The host with its clock and its uptimes at that time."""
+        passed_s = now_s - self._cloud.began_s
+        agent = host.agent and replace(host.agent, uptime_s=host.agent.uptime_s + passed_s)
+        return replace(host, clock=replace(host.clock, now_s=now_s), uptime_s=host.uptime_s + passed_s, agent=agent)
+
+    def _brief_lists(self) -> Said:
+        without_tenants = replace(self._cloud.fleet, neutron={})
+        return rest.brief_lists(topology.api(replace(self._cloud.world, fleet=without_tenants))), "", 0
+
+    def _neutron_lists(self) -> Said:
+        if not self._has_neutron:
+            return "", _NO_CREDENTIALS, 0
+        return neutron.tenants_lists(self._cloud.fleet), "", 0
+
+
+def _output(command: str, round_number: int, said: Said) -> Output:
+    text, complaint, code = said
+    started = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
+    output = Output(command, round_number, exit_code=code, duration_ms=10, stdout=text, stderr=complaint, started=started)
+    if not code:
+        return output
+    last_line = complaint.rstrip("\n").rpartition("\n")[2]
+    return replace(output, state="failed", reason=last_line or f"exit code {code}")

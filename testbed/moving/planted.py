@@ -1,0 +1,156 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Faults that resemble a change, or hide among changes. Plant them before NSDB is served, so that they can have an age."""
+
+from __future__ import annotations
+
+import json
+import time
+from collections.abc import Callable, Mapping
+from functools import partial
+from typing import Any, NamedTuple
+
+from formats import nsdb
+from simulator import tenants
+from simulator.tenants import Row
+from zookeeper_server import CREATE, DELETE, SET_DATA, Write
+
+from moving import changes
+from moving.changes import Change, Stage, advance
+from moving.cloud import Cloud
+from moving.tree import MODELS
+
+# On either side of Nova's limit for plugging a port, which is 300 s.
+_YOUNG_S = 60
+_OLD_S = 660
+_UNUSED_UDP_PORT = 987
+
+
+class Planted(NamedTuple):
+    """A fault in a cloud.
+
+    marks      its findings contain one of these: a name of its object, or "check@host"
+    meanwhile  an endless change that belongs to it
+    """
+
+    marks: tuple[str, ...]
+    meanwhile: Change = iter(())
+
+    def is_named_by(self, cause: Mapping[str, Any]) -> bool:
+        """Whether all findings of a cause in diagnosis.json are about this fault. A false one may be folded into a true cause."""
+        return all(map(self.is_subject_of, cause["findings"]))
+
+    def is_subject_of(self, finding: Mapping[str, Any]) -> bool:
+        """Whether a finding is about this fault."""
+        text = f"{finding['check']}@{finding['subject']['host']} {json.dumps(finding)}"
+        return any(mark in text for mark in self.marks)
+
+
+def plant(cloud: Cloud, name: str) -> Planted:
+    """Plant one of FAULTS."""
+    make, age_s = FAULTS[name]
+    cloud.tree.past_s = time.time() - age_s
+    return make(cloud)
+
+
+def _about(port: Row, *more: str) -> Planted:
+    in_name_of_tap = port["id"][:11]
+    return Planted((in_name_of_tap, port["device_id"], *more))
+
+
+def _failed_migration(cloud: Cloud) -> Planted:
+    port = cloud.take()
+    advance(changes.migrate(cloud, port, fails=True))
+    return _about(port)
+
+
+def _stuck_migration(cloud: Cloud) -> Planted:
+    port = cloud.take()
+    advance(changes.migrate(cloud, port), "copying")
+    return _about(port)
+
+
+def _broken_boot(cloud: Cloud, last_stage: str) -> Planted:
+    """The guest runs, although the plugging of its port got no further than a stage."""
+    example = cloud.take()
+    port = cloud.port_like(example)
+    advance(changes.boot(cloud, example, port), last_stage)
+    _host, vm = cloud.place_of(port)
+    changes.start_qemu(cloud, port, vm, "running")
+    return _about(port)
+
+
+def _crashed_guest(cloud: Cloud) -> Planted:
+    port = cloud.take()
+    advance(changes.stop(cloud, port, "crashed"))
+    return _about(port)
+
+
+def _inactive_after_restart(cloud: Cloud) -> Planted:
+    """An agent's new session has made all of its nodes again, except that of one port."""
+    port = cloud.take()
+    host, vm = cloud.place_of(port)
+    assert host.agent is not None
+    host.agent.uptime_s = round(cloud.began_s - cloud.tree.past_s)
+    with cloud.on_host(port):
+        vm.active = False
+    folder = f"{nsdb.ROOT}/state/{host.agent.host_id}"
+    of_session = {path: node for path, node in cloud.tree.nodes.items() if node.is_ephemeral and path.startswith(folder)}
+    cloud.tree.commit([Write(DELETE, path) for path in of_session])
+    cloud.tree.commit([Write(CREATE, path, node) for path, node in of_session.items()])
+    return _about(port)
+
+
+def _wrong_rule_in_busy_group(cloud: Cloud) -> Planted:
+    """MidoNet's rule has another port number than Neutron's. Other rules of the group come and go every second."""
+    port = cloud.take(partial(tenants.floating_ips_of, cloud.fleet))
+    rule = changes.add_rule(cloud, port, _UNUSED_UDP_PORT)
+    path = f"{MODELS}/Rule/{rule['id']}"
+    wrong = cloud.tree.nodes[path].data.replace(b": %d\n" % _UNUSED_UDP_PORT, b": %d\n" % (_UNUSED_UDP_PORT + 1))
+    cloud.tree.commit([Write(SET_DATA, path, nsdb.Node(wrong))])
+    marks = (rule["id"], f"udp/{_UNUSED_UDP_PORT}", f"udp/{_UNUSED_UDP_PORT + 1}")
+    return Planted(marks, _keep_writing(cloud, port))
+
+
+def _keep_writing(cloud: Cloud, port: Row) -> Change:
+    while True:
+        yield from changes.open_and_close(cloud, port, open_s=(1, 1))
+        yield Stage("closed", (1, 1))
+
+
+def _floating_ip_without_nat(cloud: Cloud) -> Planted:
+    port = cloud.take(lambda port: not tenants.floating_ips_of(cloud.fleet, port))
+    changes.add_rule(cloud, port, _UNUSED_UDP_PORT)  # so that a connection is lost
+    floating = changes.add_floating_ip(cloud, port)
+    _lose(cloud, port, "rules", lambda rule: rule["type"] == "dnat")
+    return _about(port, floating["id"], floating["floating_ip_address"])
+
+
+def _no_lease_in_busy_network(cloud: Cloud) -> Planted:
+    """Each boot and deletion in the shared network rewrites the object that lacks the entry."""
+    port = cloud.take(lambda port: cloud.find("networks", port["network_id"])["shared"])
+    _lose(cloud, port, "dhcp_hosts", lambda lease: lease["macAddr"] == port["mac_address"])
+    return _about(port, port["mac_address"])
+
+
+def _lose(cloud: Cloud, port: Row, kind: str, is_lost: Callable[[Row], bool]) -> None:
+    """Delete some of a port's things through MidoNet's API, behind Neutron's back."""
+    things = cloud.things_around(port)
+    kept = [row for row in things[kind] if not is_lost(row)]
+    cloud.tree.merge(cloud.nodes_of(things), cloud.nodes_of(things | {kind: kept}), nsdb.BY_API)
+
+
+# By name: how it is made, and how many seconds ago.
+FAULTS: dict[str, tuple[Callable[[Cloud], Planted], int]] = {
+    "failed-migration": (_failed_migration, _YOUNG_S),
+    "stuck-migration": (_stuck_migration, _OLD_S),
+    "failed-plug": (partial(_broken_boot, last_stage="tap made"), _OLD_S),
+    "new-failed-plug": (partial(_broken_boot, last_stage="tap made"), _YOUNG_S),
+    "new-vm-outside-datapath": (partial(_broken_boot, last_stage="bound"), _YOUNG_S),
+    "crashed-guest": (_crashed_guest, _YOUNG_S),
+    "inactive-after-restart": (_inactive_after_restart, _YOUNG_S),
+    "wrong-rule-in-busy-group": (_wrong_rule_in_busy_group, _OLD_S),
+    "floating-ip-without-nat": (_floating_ip_without_nat, _OLD_S),
+    "new-floating-ip-without-nat": (_floating_ip_without_nat, _YOUNG_S),
+    "no-lease-in-busy-network": (_no_lease_in_busy_network, _OLD_S),
+}

@@ -1,0 +1,117 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The cloud that moves: NSDB follows the model, and servers pass through the states that a real Nova showed."""
+
+from __future__ import annotations
+
+import json
+from typing import NamedTuple
+
+import pytest
+from formats import nsdb
+from moving import changes, planted
+from moving.calls import Call
+from moving.changes import advance
+from moving.cloud import Cloud
+from moving.hosts import Hosts
+from moving.schedule import Schedule
+from moving.tree import MODELS, Nodes, fields_of
+from simulator import generate, tenants
+from simulator.model import Host
+from simulator.tenants import Row
+
+
+class Seen(NamedTuple):
+    """A port on one host."""
+
+    tap: bool = False
+    bound: bool = False
+    active: bool = False
+    runs: bool = False
+
+
+WORKING = Seen(tap=True, bound=True, active=True, runs=True)
+
+
+@pytest.fixture
+def cloud() -> Cloud:
+    world, _expected = generate.fleet(4, "v5", seed=1, laid=(), ports=80)
+    return Cloud(world)
+
+
+def seen(cloud: Cloud, port: Row, host: Host) -> Seen:
+    reply = Hosts(cloud).answer(Call(host.name, 3, ["underlay.ip_link", "vm.libvirt"]))
+    links, guests = (output["stdout"] for output in reply["outputs"])
+    tap = f"tap{port['id'][:11]}"
+    binding = nsdb.text("Port", {"host_id": host.agent.host_id}).encode()
+    return Seen(
+        tap=tap in links,
+        bound=binding in cloud.tree.nodes[f"{MODELS}/Port/{port['id']}"].data,
+        active=f"{nsdb.ROOT}/state/{host.agent.host_id}/Port/{port['id']}/active" in cloud.tree.nodes,
+        runs=any(json.loads(line)["status"] == "running" for line in guests.splitlines() if tap in line),
+    )
+
+
+def contents(nodes: Nodes) -> dict[str, list[bytes]]:
+    """Without the writers, and in no order."""
+    return {path: sorted(fields_of(node.data)) for path, node in nodes.items() if "/objects/" not in path}
+
+
+def test_many_small_changes_give_the_translation_of_the_whole(cloud: Cloud) -> None:
+    schedule = Schedule(cloud, interval_s=3)
+    schedule.catch_up()
+    assert schedule.begun > 10
+    assert contents(cloud.tree.nodes) == contents(cloud.nodes_of(cloud.things_of(cloud.fleet)))
+
+
+def test_a_boot_makes_the_tap_then_the_binding_then_the_domain(cloud: Cloud) -> None:
+    example = cloud.take()
+    port = cloud.port_like(example)
+    boot = changes.boot(cloud, example, port)
+    advance(boot, "tap made")
+    host, _vm = cloud.place_of(port)
+    assert seen(cloud, port, host) == Seen(tap=True)
+    advance(boot, "bound")
+    assert seen(cloud, port, host) == Seen(tap=True, bound=True)
+    advance(boot)
+    assert seen(cloud, port, host) == WORKING
+
+
+def test_a_migration_binds_on_the_target_first_and_leaves_the_port_down(cloud: Cloud) -> None:
+    source, target = cloud.computes
+    port = cloud.take(lambda port: port["binding:host_id"] == source.name)
+    migration = changes.migrate(cloud, port)
+    advance(migration, "copying")
+    assert seen(cloud, port, source) == Seen(tap=True, runs=True)
+    assert seen(cloud, port, target) == Seen(tap=True, bound=True, active=True)
+    assert port["binding:host_id"] == source.name
+    advance(migration)
+    assert seen(cloud, port, source) == Seen()
+    assert seen(cloud, port, target) == WORKING
+    assert (port["binding:host_id"], port["status"]) == (target.name, "DOWN")
+
+
+def test_a_failed_migration_leaves_the_server_running_and_unbound(cloud: Cloud) -> None:
+    port = cloud.take()
+    advance(changes.migrate(cloud, port, fails=True))
+    assert {seen(cloud, port, host) for host in cloud.computes} == {Seen(tap=True, runs=True), Seen()}
+
+
+def test_a_deleted_port_is_inactive_first_and_leaves_its_address_behind(cloud: Cloud) -> None:
+    port = cloud.take()
+    host, _vm = cloud.place_of(port)
+    deletion = changes.delete(cloud, port)
+    advance(deletion, "inactive")
+    assert seen(cloud, port, host) == Seen(bound=True)
+    advance(deletion)
+    assert not [path for path in cloud.tree.nodes if port["id"] in path]
+    without_port_id = nsdb.text("IPAddrGroup", {"ipAddrPorts": [{"ipAddress": tenants.address_of(port)}]}).encode()
+    for group in port["security_groups"]:
+        assert without_port_id in fields_of(cloud.tree.nodes[f"{MODELS}/IPAddrGroup/{group}"].data)
+
+
+@pytest.mark.parametrize("name", planted.FAULTS)
+def test_a_planted_fault_changes_nsdb(cloud: Cloud, name: str) -> None:
+    before = dict(cloud.tree.nodes)
+    assert planted.plant(cloud, name).marks
+    assert cloud.tree.nodes != before
