@@ -276,6 +276,10 @@ bench: .venv/.lint ## compare the whole troubleshoot with an earlier commit (roo
 bench-topology: .venv/.lint ## compare reading and judging 10,000 ports with an earlier commit (Java and Debian's zookeeper, or ARGS="--classpath ...")
 	.venv/bin/python benchmarks/topology.py b722533f $(ARGS)
 
+.PHONY: bench-living
+bench-living: .venv/.lint ## diagnose a cloud of 2,000 ports that keeps changing (Java and Debian's zookeeper; long; ARGS="--only healthy --runs 2")
+	.venv/bin/python benchmarks/living.py 35c90b8f $(ARGS)
+
 .PHONY: bench-traces
 bench-traces: .venv/.lint ## compare trace at 10,000 and 20,000 ports with an earlier commit (Java and Debian's zookeeper; ARGS="--pairs 5")
 	.venv/bin/python benchmarks/traces.py bdf7936b $(ARGS)
