@@ -16,9 +16,13 @@ from moving.hosts import NSDB_COMMAND
 
 BEFORE_READING = "after round 1, before NSDB is read"
 WHILE_READING = "after the ports and chains were read, before the rules"
+# The reader makes further passes while it meets changes.
+WHILE_LISTING = tuple(f"in pass {number}, after the ports were listed, before the floating IPs" for number in (1, 2, 3, 4))
 AFTER_READING = "after NSDB was read, before any other call"
 BEFORE_ROUND_2 = "before any host's round 2"
 AFTER_ROUND_2 = "before the first call to a host that has answered round 2"
+
+_GET_CHILDREN = 8
 
 Action = Callable[[], object]
 
@@ -30,10 +34,11 @@ class Moments:
         self.waiting: dict[str, list[Action]] = {}
         self._lock = threading.Lock()
         self._has_read = False
+        self._listings = iter(WHILE_LISTING)
         self._past_round_2: set[str] = set()
 
     def at(self, moment: str, action: Action) -> None:
-        """Plan an action. WHILE_READING needs in_front_of()."""
+        """Plan an action. The moments within a reading need in_front_of()."""
         self.waiting.setdefault(moment, []).append(action)
 
     def before_call(self, call: Call) -> None:
@@ -58,6 +63,9 @@ class Moments:
             yield relay.server_address[1]
 
     def _before_request(self, request: bytes) -> None:
+        operation = int.from_bytes(request[8:12], "big")
+        if operation == _GET_CHILDREN and b"/models/FloatingIp" in request:
+            self._reach(next(self._listings, ""))
         if b"/models/Rule/" in request:
             self._reach(WHILE_READING)
 

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import json
 import time
 from collections.abc import Callable, Mapping
 from functools import partial
@@ -29,7 +28,7 @@ _UNUSED_UDP_PORT = 987
 class Planted(NamedTuple):
     """A fault in a cloud.
 
-    marks      its findings contain one of these: a name of its object, or "check@host"
+    marks      its findings' subjects or messages have one of these: a name of its object, or "check@host"
     meanwhile  an endless change that belongs to it
     """
 
@@ -42,7 +41,8 @@ class Planted(NamedTuple):
 
     def is_subject_of(self, finding: Mapping[str, Any]) -> bool:
         """Whether a finding is about this fault."""
-        text = f"{finding['check']}@{finding['subject']['host']} {json.dumps(finding)}"
+        subject = finding["subject"]
+        text = f"{finding['check']}@{subject['host']} {subject['key']} {subject['name']} {finding['message']}"
         return any(mark in text for mark in self.marks)
 
 
@@ -108,8 +108,7 @@ def _wrong_rule_in_busy_group(cloud: Cloud) -> Planted:
     path = f"{MODELS}/Rule/{rule['id']}"
     wrong = cloud.tree.nodes[path].data.replace(b": %d\n" % _UNUSED_UDP_PORT, b": %d\n" % (_UNUSED_UDP_PORT + 1))
     cloud.tree.commit([Write(SET_DATA, path, nsdb.Node(wrong))])
-    marks = (rule["id"], f"udp/{_UNUSED_UDP_PORT}", f"udp/{_UNUSED_UDP_PORT + 1}")
-    return Planted(marks, _keep_writing(cloud, port))
+    return Planted((rule["id"],), _keep_writing(cloud, port))
 
 
 def _keep_writing(cloud: Cloud, port: Row) -> Change:
