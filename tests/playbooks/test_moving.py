@@ -1,0 +1,121 @@
+"""A cloud that changes at chosen moments of a run. No change is a cause, and the faults that resemble them still are.
+
+Ansible and ZooKeeper take seconds to start, so each run has several changes.
+"""
+
+from __future__ import annotations
+
+import json
+from functools import partial
+from typing import Any
+
+import pytest
+import zookeeper_server
+from moving import calls, changes, hosts, planted
+from moving.changes import advance
+from moving.cloud import Cloud
+from moving.moments import AFTER_READING, AFTER_ROUND_2, BEFORE_READING, BEFORE_ROUND_2, WHILE_LISTING, WHILE_READING, Moments
+from simulator import generate, tenants
+
+from .shop import Shop
+
+pytestmark = [
+    pytest.mark.newest_only,
+    pytest.mark.skipif(not zookeeper_server.is_installed(), reason="NOT RUN: needs Java and Debian's libzookeeper-java"),
+]
+
+
+class Scene:
+    """A small cloud, its faults, and the changes that are planned for one run."""
+
+    def __init__(self, shop: Shop) -> None:
+        world, _expected = generate.fleet(4, "v5", seed=1, laid=(), ports=50, nameless=True)
+        self.cloud = Cloud(world)
+        self._shop = shop
+        self._hosts = hosts.Hosts(self.cloud)
+        self._moments = Moments()
+        self._faults: dict[str, planted.Planted] = {}
+
+    def plant(self, *names: str) -> None:
+        self._faults = {name: planted.plant(self.cloud, name) for name in names}
+
+    def at(self, moment: str, change: changes.Change, to: str = "") -> None:
+        """Plan to advance a change to a stage, or to its end."""
+        self._moments.at(moment, partial(advance, change, to))
+
+    def assert_only_the_faults_are_causes(self) -> None:
+        code, diagnosis = self._troubleshoot()
+        findings = [finding for cause in diagnosis["causes"] for finding in cause["findings"]]
+        assert set(self._moments.waiting) <= {AFTER_ROUND_2, *WHILE_LISTING[1:]}, "a moment that every run has did not come"
+        assert set(map(self._fault_or_message, findings)) == set(self._faults)
+        assert (code, diagnosis["verdict"]["outcome"]) == ((2, "faults") if self._faults else (0, "healthy"))
+
+    def _fault_or_message(self, finding: dict[str, Any]) -> str:
+        names = (name for name, fault in self._faults.items() if fault.is_subject_of(finding))
+        return next(names, f"{finding['check']}: {finding['message']}")
+
+    def _troubleshoot(self) -> tuple[int, dict[str, Any]]:
+        hosts.write_inventory(self.cloud.fleet, self._shop.path / "fleet.yml")
+        with (
+            self.cloud.tree.served(self._shop.path / "zookeeper") as zookeeper_port,
+            self._moments.in_front_of(zookeeper_port) as port,
+            calls.received(self._answer) as environment,
+        ):
+            ended = self._shop.play("troubleshoot", MIDO_ZOOKEEPER_HOSTS=f"127.0.0.1:{port}", **environment)
+        print(ended.output)
+        return ended.code, json.loads((self._shop.records()[0] / "diagnosis.json").read_text("utf-8"))
+
+    def _answer(self, call: calls.Call) -> calls.Reply:
+        with self.cloud.lock:
+            self._moments.before_call(call)
+            if hosts.NSDB_COMMAND in call.commands:
+                for fault in self._faults.values():
+                    next(fault.meanwhile, None)
+        return self._hosts.answer(call)
+
+
+@pytest.fixture
+def scene(shop: Shop) -> Scene:
+    return Scene(shop)
+
+
+def test_servers_that_change_after_their_hosts_have_answered(scene: Scene) -> None:
+    cloud = scene.cloud
+    scene.plant("failed-migration", "new-vm-outside-datapath", "inactive-after-restart")
+    for change in (changes.boot, changes.stop, changes.migrate):
+        scene.at(BEFORE_READING, change(cloud, cloud.take()))
+    scene.assert_only_the_faults_are_causes()
+
+
+def test_multis_in_the_middle_of_the_reading(scene: Scene) -> None:
+    cloud = scene.cloud
+    floating_ips_of = partial(tenants.floating_ips_of, cloud.fleet)
+    scene.plant("new-floating-ip-without-nat", "wrong-rule-in-busy-group")
+    for moment in (WHILE_READING, *WHILE_LISTING):
+        scene.at(moment, changes.toggle_floating_ip(cloud, cloud.take(floating_ips_of)))
+        scene.at(moment, changes.toggle_floating_ip(cloud, cloud.take(lambda port: not floating_ips_of(port))))
+        scene.at(moment, changes.boot(cloud, cloud.take()), to="scheduled")
+    scene.at(WHILE_READING, changes.open_and_close(cloud, cloud.take()), to="open")
+    scene.assert_only_the_faults_are_causes()
+
+
+def test_servers_that_are_on_their_way_for_the_whole_run(scene: Scene) -> None:
+    cloud = scene.cloud
+    advance(changes.boot(cloud, cloud.take()), to="scheduled")
+    advance(changes.boot(cloud, cloud.take()), to="starting")
+    advance(changes.migrate(cloud, cloud.take()), to="copying")
+    advance(changes.delete(cloud, cloud.take()), to="inactive")
+    scene.plant("stuck-migration", "failed-plug")
+    scene.assert_only_the_faults_are_causes()
+
+
+def test_a_cloud_that_changes_at_every_moment_is_healthy(scene: Scene) -> None:
+    cloud = scene.cloud
+    for change, stage in ((changes.boot, "bound"), (changes.migrate, "bound"), (changes.delete, "unbound")):
+        steps = change(cloud, cloud.take())
+        scene.at(BEFORE_READING, steps, to=stage)
+        scene.at(BEFORE_ROUND_2, steps)
+    scene.at(AFTER_READING, changes.toggle_floating_ip(cloud, cloud.take()))
+    scene.at(AFTER_ROUND_2, changes.migrate(cloud, cloud.take()))
+    scene.at(AFTER_ROUND_2, changes.delete(cloud, cloud.take()))
+    scene.assert_only_the_faults_are_causes()
