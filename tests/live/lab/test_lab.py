@@ -7,15 +7,19 @@ molecule/default builds it, asks each service by its own client, and runs the pl
 
 from __future__ import annotations
 
+import json
 import os
 import signal
 import subprocess
 import sys
 import time
 from collections.abc import Iterator
+from functools import partial
 from pathlib import Path
 
 import pytest
+from moving import calls
+from moving.moments import BEFORE_READING, BEFORE_ROUND_2, Moments
 
 ROOT = Path(__file__).resolve().parents[3]
 # A name of its own: other labs of this machine are left alone.
@@ -73,6 +77,32 @@ def test_trace_names_a_dropping_rule_while_the_api_is_stopped(clean: None, gener
     playbook = [str(Path(sys.executable).with_name("ansible-playbook")), "midonet.diagnostics.trace"]
     traced = lab("run", *playbook, "-i", str(STATE / "inventory.yml"), "-e", options)
     assert "no rule in the security groups of port 10.0.0.42 (group-10.0.0.42) lets tcp/22 in" in " ".join(traced.stdout.split())
+
+
+def on_host(host: str, line: str) -> None:
+    done = lab("exec", host, "sh", "-ec", line)
+    assert done.returncode == 0, done.stdout + done.stderr
+
+
+def test_vms_that_change_during_a_run_are_no_cause_but_one_outside_the_datapath_is(clean: None, tmp_path: Path) -> None:
+    assert lab("up", *FLEET).returncode == 0
+    on_host("compute1", "/opt/lab/vm boot 101; /opt/lab/vm boot 102")
+    on_host("compute2", "/opt/lab/vm boot 103; /opt/lab/vm boot 104; /opt/lab/plug out tap00000104-00")
+    moments = Moments()
+    for moment, host, line in (
+        (BEFORE_READING, "compute1", "/opt/lab/vm boot 105; /opt/lab/vm stop 101"),
+        (BEFORE_READING, "compute2", "/opt/lab/vm arrive 102; /opt/lab/vm delete 103"),
+        (BEFORE_ROUND_2, "compute1", "/opt/lab/vm leave 102"),
+        (BEFORE_ROUND_2, "api1", "/opt/lab/nsdb groups 10.0.0.105 in:tcp/22 out:any; /opt/lab/nsdb unfloat 10.0.0.102"),
+    ):
+        moments.at(moment, partial(on_host, host, line))
+    playbook = [str(Path(sys.executable).with_name("ansible-playbook")), "midonet.diagnostics.troubleshoot"]
+    with calls.received(moments.before_call) as variables:
+        settings = [f"{name}={value}" for name, value in variables.items()]
+        ended = lab("run", "env", *settings, *playbook, "-i", str(STATE / "inventory.yml"), "-e", f"midonet_record_dir={tmp_path}")
+    assert not moments.waiting, ended.stdout + ended.stderr
+    causes = json.loads(next(tmp_path.glob("*/diagnosis.json")).read_text("utf-8"))["causes"]
+    assert {finding["subject"]["text"] for cause in causes for finding in cause["findings"]} == {"compute2:tap00000104-00"}, ended.stdout
 
 
 @pytest.mark.parametrize("seconds", [0.6, 1.5])
