@@ -219,6 +219,20 @@ checks:
         because: Agents log each packet that meets the broken object.
         when: [{effect: signature, in: [address_group_missing, dhcp_beside_ipv6]}]
 
+  - id: topology.sg.leftovers
+    label: addresses of deleted ports
+    asserts: The address lists of security groups have no addresses of deleted ports.
+    not_in_trace: true
+    subjects: fleet.topology_problems
+    subject: {kind: object, name: name, key: key}
+    none_reason: MidoNet's copy of Neutron's objects was not read, or there is none
+    where: kind == 'leftover'
+    # Only a warning, because MidoNet 5 always keeps them. topology.translation fails if another project gets in by one.
+    warns_when: problem != ''
+    message: "{problem}"
+    remedy: "{fix:remedy}"
+    proof: {run: 'midonet-cli -e {cli_query}', output: topology.nsdb, line: ip_addr_ports}
+
   - id: topology.promises
     label: broken promises of the topology
     asserts: >-

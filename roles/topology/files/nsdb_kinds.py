@@ -228,7 +228,7 @@ V5 = [
     ),
     kind_of("MacEntry", "tables/Network/*/mac_table/*/*", decode=table_entry),
     kind_of("ArpEntry", "tables/Network/*/ip4_mac_table/*", decode=table_entry),
-    model("IPAddrGroup", "name ip_addr_ports ip_address"),
+    model("IPAddrGroup", "name ip_addr_ports ip_address port_ids"),
     model("PortGroup", "name tenant_id port_ids"),
     model("LoadBalancer", BALANCING + " pool_ids"),
     model("Pool", BALANCING + " pool_member_ids vip_ids"),

@@ -975,6 +975,10 @@
 - {check: topology.promises, host: a1, item: topology.neutron_copy, at: "", expect: info, says: "some paths were not simulated", text: "### /neutron/ports\nHTTP/1.1 200 OK\n\n[{\"id\":\"11f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000\",\"mac_address\":\"fa:16:3e:00:00:c1\",\"fixed_ips\":[{\"ip_address\":\"10.9.0.11\"}]}]\n", and: [{host: a1, item: topology.rest, regex: ['(### /ports\n[^\[]*\[)', '\1{"type":"Router","id":"7","peerId":"8","adminStateUp":true,"deviceId":"5a7d6f1e-33c2-4d0e-90a2-17d1e0000001","portAddress":"10.9.0.1","portMac":"02:00:00:00:00:07","networkAddress":"10.9.0.0","networkLength":24},{"type":"Bridge","id":"8","peerId":"7","adminStateUp":true,"deviceId":"6b1d2c3e-44d3-4e1f-91b3-28e2f0000001"},']}, {host: a1, item: topology.rules, replace: ["### /chains/11f2c21f-6b3a-1f5e", "### /gone/"]}]}
 - {check: topology.promises, host: a1, item: topology.rest, at: "", expect: unknown}
 
+- {check: topology.sg.leftovers, host: a1, item: topology.neutron_copy, at: "", expect: warn, says: "10.9.0.77 in", text: "### /neutron/ports\nHTTP/1.1 200 OK\n\n[{\"id\":\"8\",\"device_owner\":\"network:dhcp\"}]\n### /neutron/security_groups\nHTTP/1.1 200 OK\n\n[{\"id\":\"5a7d6f1e-33c2-4d0e-90a2-17d1e0000077\",\"security_group_rules\":[{\"id\":\"9\",\"remote_group_id\":\"5a7d6f1e-33c2-4d0e-90a2-17d1e0000077\"}]}]\n", and: [{host: a1, item: topology.rules, regex: ['\Z', '\n### /ip_addr_groups/5a7d6f1e-33c2-4d0e-90a2-17d1e0000077/ip_addrs\nHTTP/1.1 200 OK\n\n[{"addr":"10.9.0.77"}]\n']}]}
+- {check: topology.sg.leftovers, host: a1, item: topology.neutron_copy, at: "", expect: pass, text: "### /neutron/ports\nHTTP/1.1 200 OK\n\n[{\"id\":\"8\",\"device_owner\":\"network:dhcp\"}]\n", and: *linked}
+- {check: topology.sg.leftovers, host: a1, item: topology.rest, at: "", expect: unknown}
+
 - {check: topology.disabled, host: a1, item: topology.rest, at: "", expect: warn, says: "network tenant-net is administratively down", replace: ['"name":"tenant-net","adminStateUp":true', '"name":"tenant-net","adminStateUp":false']}
 - {check: topology.disabled, host: a1, item: topology.rest, at: "", expect: unknown}
 

@@ -16,6 +16,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 
 TRIALS = json.loads((real_fixes.FOLDER / "trials.json").read_text())
 BEHAVIOUR = Path(__file__).resolve().parents[4] / "docs/behaviour.md"
+# The API shows these like the addresses of deleted ports, which have their own clean-up.
+LIKE_LEFTOVERS = ("member-left", "member-left-port")
 SWITCHED_OFF_IN_NEUTRON = re.compile("Neutron has disabled was set up|missed that (a network|a router|a port|DHCP|SNAT) was disabled")
 
 
@@ -31,7 +33,7 @@ def test_the_healthy_cloud_gets_no_advice(recording, tmp_path):
     assert real_fixes.advice(real_fixes.cloud("healthy", recording), None, tmp_path) == []
 
 
-@pytest.mark.parametrize("fault", TRIALS)
+@pytest.mark.parametrize("fault", [fault for fault in TRIALS if fault not in LIKE_LEFTOVERS])
 def test_the_fix_is_the_one_that_was_run(fault, tmp_path):
     cloud = real_fixes.cloud(fault, TRIALS[fault].get("recording", "listings"))
     [(_finding, fix), *_others] = real_fixes.advice(cloud, TRIALS[fault]["question"], tmp_path)
@@ -43,6 +45,12 @@ def test_the_fix_is_the_one_that_was_run(fault, tmp_path):
     is_destructive = any(word in command for command in commands for word in (" delete ", " unset ", "send DELETE"))
     prose = " ".join(fix.split("`")[::2]).lower()
     assert not is_destructive or "delete" in prose or "interrupts" in prose
+
+
+@pytest.mark.parametrize("fault", LIKE_LEFTOVERS)
+def test_the_address_that_was_deleted_is_named(fault, tmp_path):
+    [(finding, _fix)] = real_fixes.advice(real_fixes.cloud(fault, "drifts"), None, tmp_path)
+    assert f"now has {TRIALS[fault]['commands'][0].split()[-1]}" in finding
 
 
 def test_a_partly_lost_object_gets_no_command_before_5_0(tmp_path):

@@ -16,8 +16,9 @@ from ..entry import Built, Entry, about
 from ..index import Fleet
 
 Kind = Literal[
-    "missing_chain", "not_made", "too_open", "drift", "broken", "disabled", "dead_end", "choice", "not_simulated", "not_computed"
-]
+    "missing_chain", "not_made", "too_open", "drift", "leftover", "broken", "disabled", "dead_end", "choice",
+    "not_simulated", "not_computed",
+]  # fmt: skip
 
 
 class TopologyProblem(TypedDict):
@@ -25,7 +26,7 @@ class TopologyProblem(TypedDict):
         Kind,
         "not_made: MidoNet lacks what Neutron asked for; too_open: it lets more pass; drift: it differs, which hurts no VM; "
         "broken: something else stops what Neutron promised; choice: a tenant's or the operator's own; "
-        "not_computed: a whole promise could not be checked.",
+        "leftover: addresses of deleted ports; not_computed: a whole promise could not be checked.",
     ]
     name: Annotated[str, "The kind of object and its name."]
     key: Annotated[str, "UUID of the object; empty in the entry that stands for a kind without problems."]
@@ -119,7 +120,7 @@ def _entries(topology: Topology) -> list[TopologyProblem]:
     if audit.Kind.NOT_COMPUTED in found:
         clear -= {audit.Kind.BROKEN}
     if not topology.neutron.ports and topology.ports.is_whole:
-        clear -= {audit.Kind.NOT_MADE, audit.Kind.TOO_OPEN, audit.Kind.DRIFT}  # there is nothing to compare with
+        clear -= {audit.Kind.NOT_MADE, audit.Kind.TOO_OPEN, audit.Kind.DRIFT, audit.Kind.LEFTOVER}  # there is nothing to compare with
     reason = _why_unknown(topology)
     return entries + [_no_problem(kind.value, reason) for kind in audit.Kind if kind in clear]
 

@@ -23,6 +23,7 @@ class Kind(Enum):
     NOT_MADE = "not_made"  # Neutron asked for it, and MidoNet lacks it or has something else
     TOO_OPEN = "too_open"  # MidoNet lets more pass than Neutron asked for
     DRIFT = "drift"  # MidoNet differs from Neutron, and no running VM is the worse for it
+    LEFTOVER = "leftover"  # MidoNet always leaves it behind
     BROKEN = "broken"  # something that Neutron did not ask for stops what it promised
     DISABLED = "disabled"
     DEAD_END = "dead_end"

@@ -15,6 +15,7 @@ from typing import NamedTuple
 from ..model import Subnet, Topology
 from .remedies import Command, remedy
 
+_RUN = " On an API host, as OpenStack's administrator, run `{}`."
 # Any user can read a program's arguments, so curl gets the token on standard input, from a built-in of the shell.
 _LOG_IN = 'token=$(openstack token issue -f value -c id); call() { echo "header = X-Auth-Token:$token" | curl -fsS -K - "$@"; }'
 _DEFINE_SEND = (
@@ -26,6 +27,17 @@ _DEFINE_SEND = (
 _DEFINE_GET = (
     "neutron=$(openstack endpoint list --service network --interface public -f value -c URL | head -n 1); "
     "get() { call \"$neutron/v2.0/$1\" | sed -n 's/^[^:]*:\\(.*\\)}$/\\1/p' | grep .; }"
+)
+# An entry without a port may still be a member's, if it was added by hand. So Neutron is asked, and again after the deletion, which
+# cannot be made conditional. A second answer that is missing also puts the address back.
+_CLEAN_ADDRESS_LISTS = (
+    'unused() { ports=$(get "ports?fields=security_groups&fixed_ips=ip_address%3D$ip") && ! echo "$ports" | grep -q "$group"; }; '
+    "for group in $(openstack security group list -f value -c ID); do list=ip_addr_groups/$group; "
+    'for ip in $(call "${api:-http://localhost:8181/midonet-api}/$list" | grep -o \'"[0-9.]*","portIds":\\[]\' | cut -d\'"\' -f2); do '
+    'case " $keep " in *" $group/$ip "*) continue;; esac; '
+    'unused && send DELETE "$list/versions/4/ip_addrs/$ip" || continue; '
+    'if unused; then echo "deleted $ip from $group"; '
+    'else send POST "$list/ip_addrs" IpAddrGroupAddr-v1 \'{"version":4,"addr":"\'$ip\'","ipAddrGroupId":"\'$group\'"}\'; fi; done; done'
 )
 
 
@@ -141,12 +153,19 @@ def repair(purpose: str, requests: Iterable[Request]) -> str:
     command = Command(f"({'; '.join(definitions)}; {' && '.join([*reads, *sends])})")
     if any(request.path.startswith("hosts/") for request in requests):
         purpose += " This binds the port, so its VM must not have moved, and not be starting, stopping or migrating."
-    return purpose + remedy(" On an API host, as OpenStack's administrator, run `{}`.", command)
+    return purpose + remedy(_RUN, command)
+
+
+def clean_address_lists(spared: Iterable[str]) -> str:
+    """A remedy that finds the addresses when it is run, so it has one size for any cloud. spared: each as GROUP/ADDRESS."""
+    steps = (_LOG_IN, _DEFINE_SEND, _DEFINE_GET, f"keep={Command.of(' '.join(spared))}", _CLEAN_ADDRESS_LISTS)
+    purpose = "Delete the addresses that no member has from the lists of all security groups, including any that were added by hand."
+    return purpose + remedy(_RUN, Command(f"({'; '.join(steps)})"))
 
 
 def rebuild(topology: Topology, purpose: str, requests: Iterable[Request]) -> str:
-    """Like repair, for a partly lost object. Up to 2015.06, whose API lists no tunnel keys, MidoNet refuses to delete a rule like that."""
-    if topology.origin.is_legacy_nsdb or not any(port.tunnel_key for port in topology.ports.values()):
+    """Like repair, for a partly lost object. Up to 2015.06, MidoNet refuses to delete a rule like that."""
+    if topology.is_before_5:
         return "No safe command is known for MidoNet before 5.0. Replace the object with a new one in Neutron."
     return repair(purpose, requests)
 

@@ -10,6 +10,7 @@ paths        the violations of these promises; exemptions, deliberate: the losse
 experiments  the route or rule behind such a violation
 filters      the violations of security groups and anti-spoofing
 ends         pool members, failover addresses, service containers and announcements
+deleted_ports  the addresses that they leave in security groups, and who gets in by them
 violations   their record, and their join with the differences
 """
 
@@ -23,6 +24,7 @@ from ..model import Topology
 from ..reachability import Decider
 from ..symbolic import Engine, NotComputed, header_space
 from . import ends
+from .deleted_ports import DeletedPorts
 from .filters import Filters
 from .grants import Grants
 from .implied import ImpliedPromises
@@ -35,12 +37,13 @@ __all__ = ["differences", "problems"]
 
 def problems(topology: Topology) -> list[Problem]:
     """All problems, in a stable order. Never raises: without sets, there are the audit's, and one of the kind NOT_COMPUTED."""
-    guests, decider = Guests(topology), Decider(topology)
+    guests, decider, deleted = Guests(topology), Decider(topology), DeletedPorts(topology)
     try:
-        violations, verified = _verify(topology, guests, decider)
+        violations, verified = _verify(topology, guests, decider, deleted)
     except NotComputed as error:
         violations, verified = [not_computed(str(error))], set()
     violations += map(Violation, ends.problems(Cloud(topology), guests, decider))
+    violations += map(Violation, deleted.warnings())
     return join(violations, decider.problems, verified)
 
 
@@ -49,20 +52,21 @@ def differences(topology: Topology) -> list[Problem]:
     guests, audited = Guests(topology), audit.problems(topology)
     try:
         with header_space(topology) as space:
-            violations, _verified = Filters(Engine(topology, space), Grants(topology.neutron, space, guests), guests).verify()
+            violations, _verified = Filters(Engine(topology, space), Grants(topology, space, guests), guests).verify()
     except NotComputed:
         return audited
     return join(violations, audited, guests.by_port.keys())
 
 
-def _verify(topology: Topology, guests: Guests, decider: Decider) -> tuple[list[Violation], set[str]]:
+def _verify(topology: Topology, guests: Guests, decider: Decider, deleted: DeletedPorts) -> tuple[list[Violation], set[str]]:
     """The violations, and the UUIDs of the ports whose filters were verified. Raises NotComputed."""
     if not guests.running:
         return [], set()
     with header_space(topology) as space:
         engine = Engine(topology, space, routed_upstream=True)  # ends.py checks the announcements
-        grants = Grants(topology.neutron, space, guests)
+        grants = Grants(topology, space, guests)
         of_filters, verified = Filters(engine, grants, guests).verify()
+        of_filters += map(Violation, deleted.faults(engine, guests))
         neutron = NeutronPromises(topology.neutron, grants, guests)
         implied = ImpliedPromises(topology, grants, guests, neutron)
         return [*of_filters, *Paths(engine, grants, guests, decider).verify(neutron, implied)], verified

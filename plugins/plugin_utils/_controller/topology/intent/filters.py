@@ -201,9 +201,7 @@ class Filters:
 
     def _former_members(self, group: str) -> Decision:
         topology = self._topology
-        extra = sorted(
-            set(topology.address_groups.resolve(group).known_ipv4_addresses) - topology.neutron.addresses_by_group.get(group, set())
-        )
+        extra = sorted(topology.extra_addresses(group) - topology.leftover_addresses.get(group, set()))
         subject = names.group(topology, group)
         text = f"MidoNet's address list of {subject} has {names.listing(extra)} although no port of the group does"
         deletions = [("ip-address-group", group, "delete", "ip", "address", address) for address in extra]

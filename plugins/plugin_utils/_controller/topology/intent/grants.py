@@ -11,7 +11,7 @@ from ...network.packet import ICMP
 from ...network.prefixes import is_ipv4
 from ..explain import security_groups
 from ..guests import Guests
-from ..model import GroupRule, NeutronObjects
+from ..model import GroupRule, Topology
 from ..simulation.values import Prefix
 from ..symbolic import Connections, Space
 from ..symbolic.sets import AddressVariable
@@ -20,7 +20,7 @@ Direction = Literal["ingress", "egress"]
 
 
 class Grant(NamedTuple):
-    """required: what must pass. permitted: what may, which includes stopped members of groups, and rules that are not understood."""
+    """required: what must pass. permitted: what may, such as stopped or deleted members of groups, and rules that are not understood."""
 
     required: Connections
     permitted: Connections
@@ -29,9 +29,10 @@ class Grant(NamedTuple):
 class Grants:
     """The far end of a grant is Space.client for ingress, and Space.server for egress. No method raises."""
 
-    def __init__(self, neutron: NeutronObjects, space: Space, guests: Guests) -> None:
+    def __init__(self, topology: Topology, space: Space, guests: Guests) -> None:
         self.space = space
-        self._neutron = neutron
+        self._neutron = topology.neutron
+        self._leftovers = topology.leftover_addresses
         self._guests = guests
         self._everything = Grant(space.everything, space.everything)
         self._not_understood = Grant(space.nothing, space.everything)
@@ -86,7 +87,7 @@ class Grants:
         running = far_end.within(frozenset(guest.address for port in ports for guest in self._guests.by_port.get(port.id, ())))
         if not self._neutron.ports.is_intact:
             return Grant(running, self.space.everything)
-        addresses = self._neutron.addresses_by_group.get(group, set())
+        addresses = self._neutron.addresses_by_group.get(group, set()) | self._leftovers.get(group, set())
         return Grant(running, far_end.within(frozenset(address for address in addresses if is_ipv4(address))))
 
     def _services(self, rule: GroupRule) -> Grant:

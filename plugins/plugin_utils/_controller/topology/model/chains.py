@@ -229,6 +229,7 @@ class Group:
 
     id: Annotated[str, "UUID."]
     members: Annotated[Listing[str], "IP addresses, or UUIDs of ports."] = unread("an address group")
+    claimed: frozenset[str] = frozenset()  # the addresses for which NSDB names a port
 
     @classmethod
     def of_ports(cls, uuid: str) -> Group:

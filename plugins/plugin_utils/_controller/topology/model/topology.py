@@ -10,6 +10,7 @@ from dataclasses import dataclass, field
 from functools import cached_property
 from typing import Annotated
 
+from ...network.prefixes import PRIVATE_NETWORKS, is_ipv4, is_within
 from .chains import Chain, Group, Rule
 from .devices import ArpEntry, BgpPeer, Bridge, Device, Lease, MacEntry, Port, Route, Router, Subnet
 from .hosts import Binding, Host, Vtep, Zone, ZoneMember
@@ -132,6 +133,29 @@ class Topology:
         if self.is_missing_group(group):
             raise NotSimulated(f"address group {group} does not exist, so agents cannot load the rule that names it")
         return self.address_groups.resolve(group).member_set
+
+    def extra_addresses(self, group: str) -> set[str]:
+        """The IPv4 addresses in a security group's list that none of its ports has."""
+        return set(self.address_groups.resolve(group).known_ipv4_addresses) - self.neutron.addresses_by_group.get(group, set())
+
+    @cached_property
+    def leftover_addresses(self) -> dict[str, set[str]]:
+        """By remote group, the extra addresses that deleted ports may have left. A private subnet may have been deleted too."""
+        if self.is_before_5 or not self.neutron.ports.is_intact:
+            return {}
+        subnets = {subnet.prefix for subnet in self.neutron.subnets.values() if is_ipv4(subnet.prefix)}
+        networks = (*PRIVATE_NETWORKS, *(prefix for prefix in subnets if not is_within(prefix, PRIVATE_NETWORKS)))
+        remote_groups = {rule.remote_group for rule in self.neutron.security_group_rules.values()}
+        return {
+            group: {address for address in self.extra_addresses(group) - self.address_groups[group].claimed if is_within(address, networks)}
+            for group in sorted(self.address_groups)
+            if group in remote_groups
+        }
+
+    @property
+    def is_before_5(self) -> bool:
+        """Up to 2015.06, the API lists no tunnel keys."""
+        return self.origin.is_legacy_nsdb or not any(port.tunnel_key for port in self.ports.values())
 
     # Lists across all owners
 

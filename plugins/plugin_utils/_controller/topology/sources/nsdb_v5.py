@@ -320,7 +320,9 @@ def _subnet(node: Node) -> Subnet:
 
 def _address_group(node: Node) -> Group:
     group = Group(uuid_of(node))
-    group.members.fill(checked(str, member.get("ip_address")) for member in list_in(node, "ip_addr_ports", dict))
+    entries = list_in(node, "ip_addr_ports", dict)
+    group.members.fill(checked(str, entry.get("ip_address")) for entry in entries)
+    group.claimed = frozenset(entry["ip_address"] for entry in entries if entry.get("port_ids"))
     return group
 
 

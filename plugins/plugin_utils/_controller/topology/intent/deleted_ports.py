@@ -1,0 +1,155 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""MidoNet 5 keeps a deleted port's address in the lists of its groups. That is one warning, and a fault where a stranger gets in by it."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator
+from copy import copy
+from dataclasses import replace
+from functools import cached_property
+from itertools import filterfalse, product
+from typing import NamedTuple
+
+from ..audit import Kind, Problem
+from ..explain import api_repairs, names
+from ..guests import Guests
+from ..links import floating_ips
+from ..model import Group, Topology, group_by, is_neutrons_own
+from ..symbolic import Engine, Fate
+
+_SUBJECT = names.Named("address lists", "address-lists", "of security groups")
+_PUBLIC = "public"
+
+
+class _Heir(NamedTuple):
+    """A port that now has a leftover address of a group, as a fixed or floating one or by its router's SNAT."""
+
+    group: str
+    address: str
+    port: str
+
+
+class DeletedPorts:
+    """No method raises for a broken topology."""
+
+    def __init__(self, topology: Topology) -> None:
+        self._topology = topology
+        self._neutron = topology.neutron
+        unused = {group: addresses - self._used_by_members(group) for group, addresses in topology.leftover_addresses.items()}
+        self._unwanted = {group: addresses for group, addresses in unused.items() if addresses}
+
+    def warnings(self) -> Iterator[Problem]:
+        """At most one."""
+        topology = self._topology
+        if not self._unwanted:
+            return
+        kept = (f"{address} in {names.group(topology, group).name}" for group, left in self._unwanted.items() for address in sorted(left))
+        text = f"MidoNet keeps the addresses of deleted ports in their security groups ({names.listing(kept)})"
+        heirs = names.listing(dict.fromkeys(f"{names.port(topology, heir.port)} now has {heir.address}" for heir in self._heirs))
+        effect = f"{heirs}, without being a member" if heirs else "a port that gets one will count as a member"
+        yield Problem(Kind.LEFTOVER, _SUBJECT, f"{text}: {effect}", self._clean_up, [], cli_query=_query(next(iter(self._unwanted))))
+
+    def faults(self, engine: Engine, guests: Guests) -> Iterator[Problem]:
+        """A suspect gains access if it reaches more than it would after the clean-up."""
+        topology, space = self._topology, engine.space
+        suspects = [(heir, why) for heir in self._heirs if (why := self._suspicion(heir))]
+        if not suspects:
+            return
+        cleaned = Engine(self._cleaned(), space, routed_upstream=True)
+        for heir, why in suspects:
+            for guest in guests.by_port.get(heir.port, ()):
+                gained = engine.row(guest).labelled(Fate.ANSWERED) - cleaned.row(guest).labelled(Fate.ANSWERED)
+                vms = sorted(vm for vm in self._admitting[heir.group] if gained & space.receiver.equal_to(vm) & space.valid)
+                if vms:
+                    subject, port = names.group(topology, heir.group), names.port(topology, heir.port)
+                    text = f"MidoNet's address list of {subject} has {heir.address}, which admits {port} although it is no member: {why}"
+                    yield Problem(Kind.TOO_OPEN, subject, text, self._clean_up, vms, cli_query=_query(heir.group), nodes=[heir.group])
+
+    def _suspicion(self, heir: _Heir) -> str:
+        """Why its access would be a fault; empty if it would not."""
+        projects = {self._neutron.ports[port].project for port in self._admitting[heir.group]}
+        if projects - {self._neutron.ports[heir.port].project}:
+            return "it belongs to another project"
+        change = self._topology.last_changes.get(heir.group)
+        return "the list was edited outside Neutron" if change and change.writer == "api" else ""
+
+    @cached_property
+    def _heirs(self) -> list[_Heir]:
+        """Tenants use the same private addresses, so only those count that can arrive untranslated."""
+        ports = self._neutron.ports
+        heirs = []
+        for group, addresses in self._unwanted.items():
+            realms = {_PUBLIC, *(self._realms.get(ports[vm].network_id, "") for vm in self._admitting[group])}
+            members = {port.id for port in self._neutron.ports_by_group.get(group, ())}
+            for realm, address in product(realms, addresses):
+                heirs += [_Heir(group, address, port) for port in self._holders[realm, address] - members]
+        return sorted(heirs)
+
+    @cached_property
+    def _holders(self) -> dict[tuple[str, str], set[str]]:
+        """The ports of VMs, by realm and address."""
+        gateways = (port for port in self._neutron.ports.values() if port.kind == "network:router_gateway")
+        gateways_by_realm = group_by(gateways, lambda port: self._realms.get(port.device_id))
+        gateways_by_realm.pop(_PUBLIC, None)
+        holders = defaultdict(set)
+        for port in filterfalse(is_neutrons_own, self._neutron.ports.values()):
+            realm = self._realms.get(port.network_id, "")
+            by_snat = [address for gateway in gateways_by_realm.get(realm, ()) for address in gateway.addresses or ()]
+            for address in port.addresses or ():
+                holders[realm, address].add(port.id)
+            for address in self._floating(port.id) or by_snat:
+                holders[_PUBLIC, address].add(port.id)
+        return holders
+
+    @cached_property
+    def _realms(self) -> dict[str | None, str]:
+        """By device, a name that it shares with all that are linked to it without SNAT."""
+        gateways = {router.gateway_port_id for router in self._neutron.routers.values() if router.snat is not False}
+        links = (port for port in self._topology.ports.values() if gateways.isdisjoint((port.id, port.peer_id)))
+        links_by_device = group_by(links, lambda port: port.device_id)
+        pending = [(bridge, bridge) for bridge in self._topology.bridges]
+        pending += [(str(network), _PUBLIC) for network in self._neutron.external_networks]
+        realms: dict[str | None, str] = {}
+        while pending:
+            device, realm = pending.pop()
+            realms.setdefault(device, realm)
+            pending += [(port.peer.device_id, realm) for port in links_by_device.pop(device, ()) if port.peer]
+        return realms
+
+    @cached_property
+    def _admitting(self) -> dict[str | None, set[str]]:
+        """By group, the ports that let its members in."""
+        admitting: dict[str | None, set[str]] = defaultdict(set)
+        for rule in self._neutron.security_group_rules.values():
+            if rule.direction == "ingress" and rule.remote_group in self._unwanted:
+                members = self._neutron.ports_by_group.get(str(rule.group), ())
+                admitting[rule.remote_group].update(port.id for port in members if port.id in self._topology.ports)
+        return admitting
+
+    def _used_by_members(self, group: str) -> set[str]:
+        """Members may depend on the entry of an allowed address pair or a floating IP."""
+        members = self._neutron.ports_by_group.get(group, ())
+        return {address.removesuffix("/32") for port in members for address in (*(port.address_pairs or ()), *self._floating(port.id))}
+
+    def _floating(self, port_id: str) -> list[str]:
+        return [floating.address for floating in floating_ips(self._topology, port_id)]
+
+    def _cleaned(self) -> Topology:
+        groups = copy(self._topology.address_groups)
+        for group, unwanted in self._unwanted.items():
+            remaining = set(groups[group].members.known) - unwanted
+            groups[group] = Group(group)
+            groups[group].members.fill(remaining)
+        return replace(self._topology, address_groups=groups)
+
+    @cached_property
+    def _clean_up(self) -> str:
+        topology = self._topology
+        spared = {group: topology.extra_addresses(group) - self._unwanted.get(group, set()) for group in topology.leftover_addresses}
+        return api_repairs.clean_address_lists(f"{group}/{address}" for group in spared for address in sorted(spared[group]))
+
+
+def _query(group: str) -> tuple[str, ...]:
+    return ("ip-address-group", group, "list", "ip")

@@ -1,0 +1,172 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What deleted servers leave behind: addresses in security groups, and floating IPs."""
+
+from __future__ import annotations
+
+import json
+import os
+import subprocess
+import tarfile
+from pathlib import Path
+
+import pytest
+import real_fixes
+import recorded_cloud
+import recorded_nsdb
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import intent
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.audit import Kind, Problem
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import api_repairs
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Change, Topology
+from recorded_cloud import Listings, rules, topology_of, uuid
+
+WEB = uuid("sg:web")  # db1 admits its members on tcp/5432
+
+
+def nova_record(name: str, folder: Path) -> Record:
+    with tarfile.open(recorded_cloud.RECORDED.parent / f"nova/records/nova-{name}.tar.xz") as archive:
+        archive.extractall(folder / name, filter="data")
+    return Record.open(next((folder / name).iterdir()))
+
+
+def neutron_port(bodies: Listings, name: str) -> dict:
+    return next(port for port in bodies["/neutron/ports"] if port["name"] == name)
+
+
+def with_extra(*addresses: str, group: str = WEB) -> Listings:
+    bodies = recorded_cloud.listings()
+    bodies[f"/ip_addr_groups/{group}/ip_addrs"] += [{"addr": address} for address in addresses]
+    return bodies
+
+
+def found(topology: Topology) -> dict[Kind, Problem]:
+    problems = [problem for problem in intent.problems(topology) if problem.kind is not Kind.CHOICE]
+    by_kind = {problem.kind: problem for problem in problems}
+    assert len(by_kind) == len(problems)
+    return by_kind
+
+
+def only_warning(bodies: Listings) -> Problem:
+    [warning] = found(topology_of(bodies)).values()
+    assert (warning.kind, warning.vms) == (Kind.LEFTOVER, [])
+    return warning
+
+
+@pytest.mark.parametrize("name", ["server-deleted", "server-migrating"])
+def test_a_really_deleted_server_leaves_one_warning(name, tmp_path):
+    [finding] = (one for one in pipeline.evaluate(nova_record(name, tmp_path), "topology") if "10.0.1.110" in one.message)
+    assert (finding.check, finding.status) == ("topology.sg.leftovers", "warn")
+    assert finding.remedy == api_repairs.clean_address_lists([])
+
+
+def test_all_groups_share_one_warning():
+    bodies = recorded_cloud.listings()
+    for path in (path for path in bodies if path.endswith("/ip_addrs")):
+        bodies[path] += [{"addr": "10.0.1.77"}, {"addr": "192.168.7.7"}]
+    assert "now has" not in only_warning(bodies).text
+
+
+def test_a_port_of_the_same_project_is_named():
+    assert "port tool1 now has 10.0.1.30" in only_warning(with_extra("10.0.1.30")).text
+
+
+def test_the_same_address_in_another_projects_own_network_gains_nothing():
+    [group] = neutron_port(recorded_cloud.listings(), "app2")["security_groups"]
+    assert "now has" not in only_warning(with_extra("10.0.1.30", group=group)).text
+
+
+@pytest.mark.parametrize(
+    ("address", "vm"), [("10.0.1.30", "tool1"), ("203.0.113.50", "pub1"), ("203.0.113.31", "app1"), ("203.0.113.11", "app2")]
+)
+def test_another_project_that_gets_in_is_a_fault(address, vm):
+    bodies = with_extra(address)
+    neutron_port(bodies, vm)["tenant_id"] = "another"
+    fault = found(topology_of(bodies))[Kind.TOO_OPEN]
+    assert f"{address}, which admits port {vm}" in fault.text
+    assert fault.vms == [uuid("port:db1")]
+
+
+def test_another_project_that_gets_in_anyway_gains_nothing():
+    bodies = with_extra("203.0.113.50")
+    rules(bodies, f"OS_SG_{uuid('sg:db')}_INGRESS").insert(0, {"id": "added", "position": 0, "type": "accept"})
+    assert "Neutron does not know" in found(topology_of(bodies))[Kind.TOO_OPEN].text
+
+
+@pytest.mark.parametrize(("writer", "is_fault"), [("api", True), ("neutron", False)])
+def test_access_by_a_list_that_was_edited_by_hand_is_a_fault(writer, is_fault):
+    topology = topology_of(with_extra("10.0.1.30"))
+    topology.changes.append(Change(WEB, "IPAddrGroup", 60, writer=writer))
+    assert (Kind.TOO_OPEN in found(topology)) == is_fault
+
+
+def test_an_address_from_outside_is_a_fault_beside_a_leftover():
+    problems = found(topology_of(with_extra("10.0.1.77", "198.18.7.7")))
+    assert real_fixes.commands(problems[Kind.TOO_OPEN].fix) == [f"midonet-cli -e ip-address-group {WEB} delete ip address 198.18.7.7"]
+    assert f"keep={WEB}/198.18.7.7;" in problems[Kind.LEFTOVER].fix
+
+
+def test_a_missing_member_is_a_fault_beside_a_leftover():
+    bodies = with_extra("10.0.1.77")
+    next(entry for entry in bodies[f"/ip_addr_groups/{WEB}/ip_addrs"] if entry["addr"] == "10.0.1.12")["addr"] = "10.0.1.78"
+    assert "lacks 10.0.1.12" in found(topology_of(bodies))[Kind.NOT_MADE].text
+
+
+def test_an_entry_with_a_port_is_no_leftover():
+    topology = topology_of(with_extra("10.0.1.77"))
+    topology.address_groups[WEB].claimed = frozenset(["10.0.1.77"])
+    assert list(found(topology)) == [Kind.TOO_OPEN]
+
+
+def test_nsdb_names_the_ports_of_real_members():
+    reading = recorded_nsdb.output_of(recorded_nsdb.recording("5.6.0-neutron-tree"))
+    groups = recorded_cloud.from_outputs(recorded_nsdb.redacted(reading)).address_groups.values()
+    assert any(group.claimed for group in groups)
+    assert all(group.claimed == group.member_set for group in groups)
+
+
+def test_midonet_before_5_0_leaves_nothing():
+    bodies = with_extra("10.0.1.77")
+    for port in bodies["/ports"]:
+        port.pop("tunnelKey", None)
+    assert list(found(topology_of(bodies))) == [Kind.TOO_OPEN]
+
+
+@pytest.mark.parametrize("address", ["10.0.1.100", "203.0.113.21"])
+def test_a_members_pair_or_floating_ip_is_spared(address):
+    warning = only_warning(with_extra("10.0.1.77", address))
+    assert address not in warning.text
+    assert f"keep={WEB}/{address};" in warning.fix
+
+
+CURL = """for url; do :; done
+case $* in
+*" -X "*) echo "$7 ${url##*/} ${11}" >>~/sent; rm -f ~/before ;;
+*/ip_addr_groups/web) echo '{"ipAddrPorts":[{"ipAddress":"10.0.0.4","portIds":["a"]},{"ipAddress":"10.0.0.5","portIds":[]}]}' ;;
+*) cat ~/before || cat ~/after ;;
+esac"""
+NOBODY, STRANGER, MEMBER = (json.dumps({"ports": [{"security_groups": [one]} for one in groups]}) for groups in ([], ["db"], ["web"]))
+DELETION, ADDITION = "DELETE 10.0.0.5 ", 'POST ip_addrs {"version":4,"addr":"10.0.0.5","ipAddrGroupId":"web"}'
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "spared", "sent"),
+    [
+        (NOBODY, NOBODY, ["web/10.0.0.55"], [DELETION]),
+        (STRANGER, STRANGER, [], [DELETION]),
+        (NOBODY, NOBODY, ["db/10.0.0.1", "web/10.0.0.5"], []),
+        (MEMBER, MEMBER, [], []),
+        ("", "", [], []),
+        (NOBODY, MEMBER, [], [DELETION, ADDITION]),
+        (NOBODY, "", [], [DELETION, ADDITION]),
+    ],
+)
+def test_the_clean_up_leaves_each_member_its_address(before, after, spared, sent, tmp_path):
+    files = {"curl": f"#!/bin/sh\n{CURL}", "openstack": "#!/bin/sh\necho web", "before": before, "after": after, "sent": ""}
+    for name, text in files.items():
+        (tmp_path / name).write_text(text)
+        (tmp_path / name).chmod(0o755)
+    [command] = real_fixes.commands(api_repairs.clean_address_lists(spared))
+    subprocess.run(["/bin/sh", "-c", command], env={"PATH": f"{tmp_path}:{os.defpath}", "HOME": str(tmp_path)}, check=True)
+    assert (tmp_path / "sent").read_text().splitlines() == sent
