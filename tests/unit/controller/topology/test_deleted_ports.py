@@ -16,7 +16,7 @@ import recorded_cloud
 import recorded_nsdb
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import intent
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import access, intent
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.audit import Kind, Problem
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import api_repairs
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Change, Topology
@@ -170,3 +170,44 @@ def test_the_clean_up_leaves_each_member_its_address(before, after, spared, sent
     [command] = real_fixes.commands(api_repairs.clean_address_lists(spared))
     subprocess.run(["/bin/sh", "-c", command], env={"PATH": f"{tmp_path}:{os.defpath}", "HOME": str(tmp_path)}, check=True)
     assert (tmp_path / "sent").read_text().splitlines() == sent
+
+
+@pytest.mark.parametrize("accepts", [True, False])
+def test_compare_passes_tenants_real_work_if_it_accepts_neutrons_changes(accepts, tmp_path):
+    comparison = pipeline.compare(nova_record("healthy", tmp_path), nova_record("server-deleted", tmp_path), "fail", accepts)
+    assert comparison["verdict"]["exceeded"] != accepts
+
+
+@pytest.mark.parametrize(("address", "by_neutron"), [("192.168.7.7", True), ("198.18.7.7", False)])
+def test_neutron_accounts_for_a_leftover_and_its_clean_up(address, by_neutron):
+    sides = recorded_cloud.topology(), topology_of(with_extra(address))
+    for earlier, later in (sides, reversed(sides)):
+        assert {change.cause.edit.by_neutron for change in access.changes(earlier, later).changes} == {by_neutron}
+
+
+def with_web1_replaced() -> Listings:
+    return json.loads(json.dumps(recorded_cloud.listings()).replace(uuid("port:web1"), "00000000-0000-4000-8000-000000000001"))
+
+
+def losses(later: Listings) -> list[access.Change]:
+    changes = access.changes(recorded_cloud.topology(), topology_of(later))
+    assert changes.contradicted == []
+    return [change for change in changes.changes if change.kind == "lost"]
+
+
+def test_an_equal_replacement_loses_nothing():
+    assert losses(with_web1_replaced()) == []
+
+
+def test_a_floating_ip_loses_the_services_that_the_replacement_lacks():
+    bodies = with_web1_replaced()
+    port = neutron_port(bodies, "web1")
+    port["name"] = "web3"
+    port["security_groups"].remove(WEB)
+    ingress = next(chain["id"] for chain in bodies["/chains"] if chain["name"] == f"OS_SG_{WEB}_INGRESS")
+    own = rules(bodies, f"OS_PORT_{port['id']}_OUTBOUND")
+    own[:] = [rule for rule in own if rule.get("jumpChainId") != ingress]
+    lost = losses(bodies)
+    assert "tcp/80" in lost[0].services and not lost[0].sources[0].id
+    assert {end.label for change in lost for end in change.destinations} == {"web1 at 203.0.113.21"}
+    assert {change.cause.edit[1:3] for change in lost} == {("floating IP 203.0.113.21 now belongs to port web3", True)}

@@ -43,7 +43,7 @@ class Changes(NamedTuple):
 
 
 def changes(earlier: Topology, later: Topology) -> Changes:
-    """VMs that came or went are no change, except that the outside may reach a new one. Raises NotComputed."""
+    """VMs that came or went are no change, unless the outside reaches a new one or a floating IP loses a service. Raises NotComputed."""
     with header_space(earlier, later) as space:
         before, after = Snapshot(earlier, space), Snapshot(later, space)
         comparison = _Comparison(before, after)
@@ -76,6 +76,8 @@ class _Direction:
             if port.address and port.id in new_or_gone:
                 self._absent |= receiver.equal_to(port.device_id) & self._space.server.equal_to(port.address)
         self._absent_for_outside = self._absent - receiver.within(frozenset(vms)) if kind == "gained" else self._absent
+        moved = _moved_floating_ips(passing.topology, failing.topology) if kind == "lost" else frozenset()
+        self._taken_over = self._space.server.within(moved)
         # Senders by their difference: of those that fail on all paths, and on some.
         self._entirely: dict[Connections, list[Sender]] = defaultdict(list)
         self._partly: dict[Connections, list[Sender]] = defaultdict(list)
@@ -84,9 +86,11 @@ class _Direction:
         """better, worse: the sender's labelled connections in the two snapshots."""
         space = self._space
         absent = self._absent if sender.passing else self._absent_for_outside
+        to_anybody = space.receiver.forget(worse)
+        # A floating IP outlives its VM, so it has lost what the next VM does not answer.
+        absent -= self._taken_over - space.possibly(to_anybody)
         # With chance, so that its example tells the port that SNAT must pick.
         entirely = better - space.possibly(worse) - absent
-        to_anybody = space.receiver.forget(worse)
         was_certain = space.certainly(space.receiver.forget(better))
         partly = ((better - to_anybody) & was_certain & space.possibly(to_anybody)) - entirely
         self._entirely[entirely].append(sender)
@@ -178,6 +182,11 @@ def _common_guests(before: Snapshot, after: Snapshot) -> Iterator[tuple[Guest, G
         successors = after.guests.by_port.get(old.port_id)
         if successors:
             yield old, next((new for new in successors if new.address == old.address), successors[0])
+
+
+def _moved_floating_ips(earlier: Topology, later: Topology) -> frozenset[str]:
+    old, new = earlier.neutron.associated_floating_ips, later.neutron.associated_floating_ips
+    return frozenset(address for address in old.keys() & new.keys() if old[address].port_id != new[address].port_id)
 
 
 def _only_in(own: Snapshot, other: Snapshot) -> list[Guest]:

@@ -15,6 +15,7 @@ from ..reachability import Decider, Question, Reachability, RoundTrip, ask, roun
 from ..simulation import World
 from ..symbolic import OUTSIDE, Connections, Example, Space
 from .edits import Edit, Found, Place, Versions, find_edit, presence_edits
+from .edits.neutron import floating_ip_updates
 from .snapshot import Snapshot
 
 
@@ -99,16 +100,19 @@ class Examiner:
         failed = [trip for trip in _walk(self.failing, sender.failing, witness) if not _reaches(trip, witness.receiver)]
         if not passed or not failed:
             return None
-        found = self._receiver_edit(witness.receiver) or self._path_edit(passed, failed)
+        found = self._receiver_edit(witness) or self._path_edit(passed, failed)
         return found or Found(self._obstacle(_question(self.failing, sender.failing, witness), _world(witness.example)))
 
-    def _receiver_edit(self, receiver: str) -> Found | None:
-        """All on the way to a new VM is new, but the VM is the news."""
-        port = self.passing.topology.ports.get(receiver)
+    def _receiver_edit(self, witness: Witness) -> Found | None:
+        """All on the way to a new VM is new, but the VM is the news. A VM that went matters only for its floating IP."""
+        port = self.passing.topology.ports.get(witness.receiver)
         if port is None:
             return None
         place = Place(port.device_id, port.id, is_reply=False)
-        return next((Found(edit, place) for edit in presence_edits(self.versions, receiver)), None)
+        edit = next(presence_edits(self.versions, port.id), None)
+        if edit and not self.versions.own_is_later:
+            edit = next(floating_ip_updates(self.versions, witness.example.server), edit)
+        return Found(edit, place) if edit else None
 
     def _path_edit(self, passed: Sequence[RoundTrip], failed: Sequence[RoundTrip]) -> Found | None:
         """Round trips with the same uplink, route and pool member differ in the least."""

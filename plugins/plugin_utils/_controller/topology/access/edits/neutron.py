@@ -45,6 +45,11 @@ def accounts_for_route(versions: Versions, route: Route) -> bool:
     return versions.differ(lambda topology: (route.destination, route.gateway) in _extra_routes(topology, route.router_id))
 
 
+def accounts_for_address(topology: Topology, group: str, address: str) -> bool:
+    """Whether a member of a security group has it, or a deleted one has left it."""
+    return address in topology.neutron.addresses_by_group.get(group, ()) or address in topology.leftover_addresses.get(group, ())
+
+
 def is_enabled(topology: Topology, object_id: str | None) -> bool | None:
     """Of Neutron's port, network or router; None if it has none with this UUID."""
     catalogs = (topology.neutron.ports, topology.neutron.networks, topology.neutron.routers)

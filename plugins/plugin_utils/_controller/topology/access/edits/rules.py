@@ -64,7 +64,7 @@ def _address_edits(versions: Versions, rule: Rule, group: str, address: str) -> 
     was_member, is_member = versions.read(lambda topology: address in topology.address_groups.resolve(group).members.known)
     if was_member == is_member:
         return
-    in_neutron = versions.read(lambda topology: address in topology.neutron.addresses_by_group.get(group, ()))
+    in_neutron = versions.read(lambda topology: neutron.accounts_for_address(topology, group, address))
     name = names.group(versions.own, group) if group in versions.own.neutron.security_groups else f"address group {group}"
     text = f"{address} {'joined' if is_member else 'left'} {name}"
     yield Edit(group, text, in_neutron == (was_member, is_member), (address,), rule)
