@@ -96,7 +96,7 @@ commands:
   - id: topology.neutron
     label: the comparison with Neutron
     describes: >-
-      Neutron's networks, subnets, routers, ports, floating addresses, agents and the security groups in use, in bulk, before and after the
+      Neutron's networks, subnets, routers, ports, floating addresses, agents and the security groups in use, in bulk, just before the
       topology is read. The controller asks. If it cannot, an API host does, with openstacksdk and root's openrc file or clouds.yaml.
     groups: [api]
     cost: heavy

@@ -36,6 +36,8 @@ class OpenStack(ThreadingHTTPServer):
         if path == "/v2.1/servers/detail":
             visible = [server for server in self.servers if "all_tenants" in query and re.search(query.get("name", ""), server["name"])]
             return {"servers": [server for server in visible if query.get("project_id") in (None, server["tenant_id"])]}
+        if path.startswith("/v2.1/servers/"):
+            return {"server": next(server for server in self.servers if path.endswith(server["id"]))}
         if path.startswith("/v2.0/"):
             return {path.removeprefix("/v2.0/"): [], "ports": self.ports}
         return {"version": {"id": path[1:], "status": "CURRENT", "links": [{"rel": "self", "href": self.url + path}]}}

@@ -4,15 +4,19 @@
 
 from __future__ import annotations
 
+import json
 import os
 import threading
+from pathlib import Path
 
 import pytest
 import recorded_cloud
 import recorded_nsdb
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import collect, common, neutron
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import collect, common, lookup, neutron
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory import login, nova
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory.client import ApiError
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.server_names import Lookup
 from nova_stand_in import TOKEN, openstack
 
 SERVERS = [("s1", "a", "Shop-1"), ("s2", "b", "shop-1"), ("s3", "a", "shop-10"), ("s4", "a", "büro (c++/x")]
@@ -40,6 +44,19 @@ def test_an_error_quotes_no_token(cloud, path, status):
     with pytest.raises(ApiError) as raised:
         nova.find_servers("", ["shop-1"], 600)
     assert TOKEN not in str(raised.value)
+
+
+def test_the_states_of_real_servers_are_kept_without_secrets(cloud, tmp_path):
+    recorded = json.loads(Path(recorded_cloud.__file__).with_name("nova").joinpath("nova-api.json").read_text())
+    cloud.servers = recorded["servers/detail?all_tenants=1"]["servers"][:3]
+    cloud.servers[1]["fault"] = {"message": "cannot reach mysql://nova:invented-secret@db/nova", "details": "a traceback"}
+    cloud.failing["/v2.1/servers/deleted"] = 404
+    record = Record.create(tmp_path / "record", {})
+    lookup.ask_for_states(record, ["deleted", *(server["id"] for server in cloud.servers)], pytest.fail)
+    states = Lookup.of(record).states.values()
+    assert [(state.status, state.host) for state in states] == [("ACTIVE", "gw1"), ("ERROR", ""), ("SHELVED_OFFLOADED", "")]
+    kept = (record.path / "manifest.json").read_text()
+    assert "cannot reach" in kept and "invented-secret" not in kept and "traceback" not in kept
 
 
 def test_a_service_that_the_catalog_lacks_is_named_as_such(cloud):

@@ -187,22 +187,17 @@ def test_a_run_that_waits_reads_again_before_it_ends_as_healthy(run, monkeypatch
 
 
 @pytest.mark.parametrize("asker", ["controller", "a1"])
-def test_neutron_is_asked_before_and_after_the_reading(run, asker):
-    listings = [
-        '[{"id":"1","security_groups":["7","8"]},{"id":"2","revision_number":1},{"id":"3"}]',
-        '[{"id":"1","security_groups":["8","7"]},{"id":"2","revision_number":3},{"id":"4"}]',
-    ]
-    run.neutron = {"a1": list(listings), asker: listings}
+def test_neutrons_lists_are_kept_with_the_host_that_reads(run, asker):
+    run.neutron = {"a1": ['[{"id":"1"}]'], asker: ['[{"id":"1"}]']}
     run.round_1(a1="failed")
     run.fail_nsdb("a1")
     run.read()
-    assert run.asked == [(asker, {NEUTRON}), ("a1", {NSDB}), ("z1", {NSDB}), (asker, {NEUTRON})]
-    assert run.record.outputs("z1")[NEUTRON, 1].stdout.endswith("### changing\n2\n3\n4\n")
+    assert run.asked == [(asker, {NEUTRON}), ("a1", {NSDB}), ("z1", {NSDB})]
+    assert '[{"id":"1"}]' in run.record.outputs("z1")[NEUTRON, 1].stdout
 
 
-@pytest.mark.parametrize(("listings", "reason"), [([], "controller failed; a1 failed"), (["[]"], "controller failed")])
-def test_without_two_listings_only_the_reason_is_kept(run, listings, reason):
-    run.neutron = {"controller": list(listings)}
+def test_without_a_listing_only_the_reason_is_kept(run):
+    run.neutron = {"controller": []}
     run.read()
     kept = run.record.outputs("a1")[NEUTRON, 1]
-    assert (kept.stdout, kept.stderr.strip()) == ("", reason)
+    assert (kept.stdout, kept.stderr.strip()) == ("", "controller failed; a1 failed")

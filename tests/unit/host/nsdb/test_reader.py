@@ -183,6 +183,29 @@ def test_a_rule_that_is_deleted_during_the_reading_is_not_broken(tree):
     assert topology.rules_of(rule.chain_id).is_whole and rule.id not in topology.rules_by_id
 
 
+def test_a_chain_that_grows_after_every_listing_is_read_whole(tree):
+    still = recorded_nsdb.topology_of(tree)
+    rule = still.rules.all()[0]
+    chain_path = f"{MODELS}/Chain/{rule.chain_id}"
+    numbers = itertools.count(1)
+    listings = []
+
+    def add_a_rule_after_a_listing(path):
+        if path == f"{MODELS}/Rule":
+            listings.append(path)
+        elif path == chain_path and listings:
+            listings.clear()
+            added = str(uuid.UUID(int=next(numbers)))
+            server.write(f"{MODELS}/Rule/{added}", tree[f"{MODELS}/Rule/{rule.id}"])
+            server.write(path, {**tree[path], "text": f"{server.tree[path]['text']}rule_ids {in_protobuf(added)}\n"})
+
+    with served(tree) as server:
+        server.before = add_a_rule_after_a_listing
+        topology = topology_from(read(server))
+    assert topology.rules_of(rule.chain_id).is_whole
+    assert (still.overlaps_writes, topology.overlaps_writes) == (False, True)
+
+
 def test_a_port_whose_filter_is_replaced_all_the_time_has_no_missing_chain(tree):
     healthy = recorded_nsdb.topology_of(tree)
     port = next(port for port in healthy.ports.values() if port.in_filter and port.active)

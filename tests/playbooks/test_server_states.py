@@ -1,0 +1,71 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""locate and trace for each state of a server in Nova (recorded/nova/NOTES.md), on edits of a real record."""
+
+from __future__ import annotations
+
+import pytest
+from nova_edits import (
+    CRASHED,
+    INACTIVE,
+    NO_CARRIER,
+    NO_DOMAIN,
+    ON_GW1,
+    SERVER,
+    STOPPED,
+    UNBOUND,
+    guest,
+    in_nova,
+    no_tap,
+    record_with,
+    written,
+)
+
+from .in_process import InProcess
+
+pytestmark = pytest.mark.newest_only
+
+NOWHERE = [UNBOUND, INACTIVE, no_tap(), NO_DOMAIN]
+MIGRATING = [ON_GW1, written(20), in_nova("MIGRATING", "migrating")]
+OPERATOR, TENANT, NOBODY_YET, NO_FAULT = "the operator's", "the tenant's", "nobody's yet", "not known yet; no fault"
+
+STATES = {
+    "building": ([*NOWHERE, in_nova("BUILD", "spawning")], NOBODY_YET, "is starting"),
+    "stuck": ([*NOWHERE, in_nova("BUILD", "spawning", unchanged_s=900)], OPERATOR, "starting for 15 min"),
+    "rescued": ([in_nova("RESCUE")], NO_FAULT, "RESCUE"),
+    "resized": ([in_nova("VERIFY_RESIZE")], NO_FAULT, "VERIFY_RESIZE"),
+    "paused": ([guest('"status":"paused","reason":"user"'), in_nova("PAUSED")], TENANT, "server unpause"),
+    "stopped": ([STOPPED, no_tap(), INACTIVE, in_nova("SHUTOFF")], TENANT, "server start"),
+    "stopped and plugged again": ([STOPPED, NO_CARRIER, written(100), in_nova("SHUTOFF")], TENANT, "server start"),
+    "killed": ([CRASHED, no_tap(), INACTIVE, in_nova("SHUTOFF")], OPERATOR, "has crashed"),
+    "shelved": ([*NOWHERE, in_nova("SHELVED_OFFLOADED")], TENANT, "server unshelve"),
+    "migrating": (MIGRATING, NOBODY_YET, "no network until it resumes"),
+    "left unbound": ([UNBOUND, in_nova("ACTIVE")], OPERATOR, "--bind-port"),
+    "left unbound, in error": ([UNBOUND, in_nova("ERROR")], OPERATOR, "--bind-port"),
+}
+
+
+def answer(in_process: InProcess, edits: list, playbook: str, **variables: str) -> str:
+    ended = in_process.read_record(playbook, {"midonet_record": str(record_with(in_process.path, edits).path), **variables})
+    assert ended.code == 2, ended.output
+    return " ".join(ended.output.split())
+
+
+@pytest.mark.parametrize("state", STATES)
+def test_whose_move_it_is(state: str, in_process: InProcess) -> None:
+    edits, party, words = STATES[state]
+    screen = answer(in_process, edits, "locate", midonet_vm=SERVER)
+    assert f"Whose move: {party}" in screen and words in screen
+    assert ("--bind-port" in screen) == (words == "--bind-port")
+
+
+def test_a_server_in_error_has_no_port(in_process: InProcess) -> None:
+    server = "f4711d87-a6e7-4955-82f7-1bed6bf90235"
+    screen = answer(in_process, [in_nova("ERROR", fault="No valid host was found", server=server)], "locate", midonet_vm=server)
+    assert f"Whose move: {OPERATOR}" in screen and "No valid host" in screen
+
+
+@pytest.mark.parametrize(("edits", "binds"), [(MIGRATING, False), ([ON_GW1], True)])
+def test_a_trace_leaves_a_migrating_port_alone(edits: list, binds: bool, in_process: InProcess) -> None:
+    screen = answer(in_process, edits, "trace", midonet_from="10.0.1.12", midonet_to=SERVER)
+    assert ("--bind-port" in screen, "no network until it resumes" in screen) == (binds, not binds)

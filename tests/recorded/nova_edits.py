@@ -1,0 +1,95 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Edits to the real records of nova/, for moments that no record has caught. They concern the server acme/web1 on compute1."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory.nova import ServerState
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import LOOKS, Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.server_names import Lookup
+from real_records import real_records
+from simulator import nsdb_edits
+
+Edit = Callable[[Record], None]
+
+READER = "192.0.2.10"
+PORT = "ea60cddb-3f65-48ee-88a0-77fe7e407cdc"
+SERVER = "93a69c96-95e1-4694-b2df-8776033e6f4e"
+TAP = "tapea60cddb-3f"
+GW1 = "23beae8b-1de1-42f1-81ff-51001d85cead"
+_READ_AT_S = 1798685523
+_BY_BINDING = 0x201
+
+
+def record_with(directory: Path, first: list[Edit], *looks: list[Edit]) -> Record:
+    """The record nova-healthy with edits, and a look at all its hosts for each further list of edits."""
+    real = real_records()["nova-healthy"]
+    path = directory / "record"
+    for number, edits in enumerate([first, *looks]):
+        target = path / LOOKS / str(number) if number else path
+        target.parent.mkdir(exist_ok=True)
+        real.unpack(directory).rename(target)
+        for edit in edits:
+            edit(Record.open(target))
+    return Record.open(path)
+
+
+def rewritten(host: str, command: str, rewrite: Callable[[str], str], rounds: tuple[int, ...] = (1, 2)) -> Edit:
+    def edit(record: Record) -> None:
+        outputs = [output for output in record.outputs(host).values() if output.item == command]
+        edited = [replace(output, stdout=rewrite(output.stdout)) if output.round in rounds else output for output in outputs]
+        assert edited != outputs
+        record.forget_outputs(host, [command])
+        record.add_evidence(host, edited)
+
+    return edit
+
+
+def replaced(host: str, command: str, pattern: str, new: str, rounds: tuple[int, ...] = (1, 2)) -> Edit:
+    return rewritten(host, command, lambda text: re.sub(pattern, new, text), rounds)
+
+
+def nodes(*changes: dict[str, Any]) -> Edit:
+    return rewritten(READER, "topology.nsdb", lambda text: nsdb_edits.edited(text, changes))
+
+
+def written(age_s: int, uuid: str = PORT, writer: int = _BY_BINDING) -> Edit:
+    return nodes({"kind": "changes", "id": uuid, "set": {"mtime": _READ_AT_S - age_s, "owner": writer}})
+
+
+def guest(fields: str) -> Edit:
+    """fields: JSON that overrides those of its domain."""
+    return replaced("compute1", "vm.libvirt", '"name":"web1"', f'{fields},"name":"web1"')
+
+
+def no_tap(*rounds: int) -> Edit:
+    return replaced("compute1", "underlay.ip_link", rf"\d+: {TAP}:.*\n( .*\n)*", "", rounds or (1, 2))
+
+
+def in_nova(status: str, task: str = "", fault: str = "", unchanged_s: int = 5, server: str = SERVER) -> Edit:
+    return Lookup(states={server: ServerState(status, task, fault, "compute1", unchanged_s)}).save
+
+
+def silent(host: str) -> Edit:
+    def edit(record: Record) -> None:
+        record.forget_answer(host)
+        record.write_answer(host, record.planned_groups(host), 1, "not_reached", "timed out", ())
+
+    return edit
+
+
+INACTIVE = nodes({"kind": "PortActive", "id": PORT, "remove": True})
+UNBOUND = nodes({"kind": "Port", "id": PORT, "set": {"host_id": None, "interface_name": None}})
+ON_GW1 = nodes({"kind": "Port", "id": PORT, "set": {"host_id": GW1}})
+NO_DOMAIN = replaced("compute1", "vm.libvirt", f".*{SERVER}.*\n", "")
+NO_CARRIER = replaced("compute1", "underlay.ip_link", f"{TAP}: <[^>]*>", f"{TAP}: <NO-CARRIER,BROADCAST,MULTICAST,UP>")
+OUT_OF_DATAPATH = replaced("compute1", "overlay.datapath", f".*{TAP}.*\n", "")
+ARRIVING = guest('"status":"paused","reason":"migration"')
+STOPPED = guest('"status":null,"process":"none","ended":"shutdown"')
+CRASHED = guest('"status":null,"process":"none","ended":"crashed"')

@@ -1,0 +1,161 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What becomes of a disagreement between readings, on edits of a real record. Beside each false alarm stands a real fault."""
+
+from __future__ import annotations
+
+import shutil
+
+import nova_edits as edits
+import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.second_look import review
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import archive
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.merge import anonymised, merge, opened
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from nova_edits import INACTIVE, NO_CARRIER, NO_DOMAIN, ON_GW1, READER, UNBOUND, in_nova, no_tap, record_with, replaced, silent, written
+from simulator import generate
+
+NOT_YET = [no_tap(), NO_DOMAIN]
+TORN = replaced(READER, "topology.nsdb", '"changing":', '"overlaps_writes": true, "changing":')
+WRONG_NAT = replaced(READER, "topology.nsdb", r'"nw_(start|end)":"10.0.1.11"', r'"nw_\1":"10.0.1.99"')
+RULE = "019d0892-d0b2-4ac1-9859-56f018569200"
+GAP = [
+    edits.nodes({"kind": "Rule", "id": RULE, "remove": True}),
+    replaced(READER, "topology.nsdb", r'"changing": ?\[', f'"changing":["{RULE}"'),
+]
+OTHER_MAC = replaced(READER, "topology.neutron", "fa:16:3e:46:92:64", "fa:16:3e:46:92:65")
+NO_NEUTRON = replaced(READER, "topology.neutron", "(?s).*", "")
+NO_MASTER = replaced("compute1", "underlay.ip_link", f"({edits.TAP}: .*) master midonet", r"\1")
+BY_NEUTRON = 0x102
+
+# The edits of the first answers and of each look, then the outcome or the checks of the causes.
+CASES = {
+    "a boot after the host's answer": (NOT_YET, [], "healthy"),
+    "a tap that stays away": (NOT_YET, NOT_YET, "vm.tap.name"),
+    "a new VM stays out of the datapath": (NOT_YET, *[[edits.OUT_OF_DATAPATH]] * 2, "overlay.datapath.bound_ports"),
+    "it keeps changing": ([INACTIVE], [UNBOUND], [INACTIVE], [UNBOUND], "incomplete"),
+    "it may have changed back": ([INACTIVE], [INACTIVE, written(1)], [], "healthy"),
+    "a port that is written all the time": (*[[INACTIVE, written(age_s)] for age_s in (4, 3, 2, 1)], "agent.bindings.port_active"),
+    "the host does not answer again": ([INACTIVE], [silent("compute1")], "incomplete"),
+    "NSDB cannot be read again": ([INACTIVE], [silent(READER)], "incomplete"),
+    "the datapath cannot be read again": ([edits.OUT_OF_DATAPATH], [replaced("compute1", "overlay.datapath", "(?s).*", "")], "incomplete"),
+    "a torn reading": ([TORN, WRONG_NAT], [], "healthy"),
+    "a wrong NAT rule in a busy cloud": ([TORN, WRONG_NAT], [TORN, WRONG_NAT], "topology.translation"),
+    "a gap that the next reading fills": (GAP, [], "healthy"),
+    "a fault behind a gap": (GAP, [WRONG_NAT], [WRONG_NAT], "topology.translation"),
+    "a reading with a gap clears nothing": ([TORN, WRONG_NAT], GAP, "incomplete"),
+    "Neutron was ahead": ([OTHER_MAC], [], "healthy"),
+    "MidoNet has missed an update": ([OTHER_MAC], [OTHER_MAC], "topology.sync"),
+    "Neutron cannot be asked again": ([OTHER_MAC], [NO_NEUTRON], "incomplete"),
+    "Nova migrates it": ([ON_GW1], [ON_GW1, written(20), in_nova("MIGRATING", "migrating")], "healthy"),
+    "Nova's updates do not hide a long copy": ([ON_GW1], *[[ON_GW1, written(400), in_nova("MIGRATING", "migrating")]] * 2, "vm.transit"),
+    "a failed migration": ([UNBOUND], [UNBOUND, in_nova("ACTIVE")], "topology.port.bound"),
+    "a snapshot excuses nothing": ([UNBOUND], [UNBOUND, in_nova("ACTIVE", "image_uploading")], "topology.port.bound"),
+    "a tap waits for its guest": ([NO_DOMAIN, NO_CARRIER, edits.OUT_OF_DATAPATH, written(100)], "healthy"),
+    "its guest never came": ([NO_DOMAIN, NO_CARRIER, edits.OUT_OF_DATAPATH, written(400)], "overlay.datapath.bound_ports"),
+    "a new guest has crashed": ([edits.CRASHED, NO_CARRIER, written(100)], "vm.guest.state"),
+    "libvirt migrates it": ([edits.ARRIVING, written(290)], "healthy"),
+    "that migration is stuck": ([edits.ARRIVING, written(310)], "vm.transit"),
+    "older: round 2 has the tap": ([no_tap(1), NO_DOMAIN], "healthy"),
+    "older: round 2 has it outside the datapath": ([no_tap(1), NO_DOMAIN, NO_MASTER, written(1)], "vm.tap.name"),
+    "older: stopped after the answer": ([INACTIVE, no_tap(2)], "healthy"),
+    "older: Neutron's write excuses nothing": ([INACTIVE, written(1, writer=BY_NEUTRON)], "agent.bindings.port_active"),
+    "older: unbound under a running guest": ([UNBOUND, INACTIVE, NO_MASTER, written(1)], "topology.port.bound"),
+}
+
+
+def result_of(record: Record) -> str:
+    diagnosis = pipeline.diagnose(record)
+    assert diagnosis["tool_errors"] == []
+    checks = {finding["check"] for cause in diagnosis["causes"] for finding in cause["findings"]}
+    return " ".join(sorted(checks)) or diagnosis["verdict"]["outcome"]
+
+
+def questions_for(record: Record):
+    return pipeline.plan_look(record, record.hosts(), record.path.with_name("state"))
+
+
+@pytest.mark.parametrize("name", CASES)
+def test_what_counts(name, tmp_path):
+    *readings, expected = CASES[name]
+    assert result_of(record_with(tmp_path, *readings)) == expected
+
+
+@pytest.mark.parametrize(
+    ("first", "hosts"),
+    [([], None), ([WRONG_NAT], None), ([TORN, WRONG_NAT], []), ([INACTIVE], ["compute1"]), ([ON_GW1], ["compute1", "gw1"])],
+)
+def test_only_the_hosts_of_suspicions_are_asked_again(first, hosts, tmp_path):
+    questions = questions_for(record_with(tmp_path, first))
+    assert (questions and questions.hosts) == hosts
+    assert not hosts or set(questions.servers) == {edits.SERVER}
+
+
+def test_the_symptoms_of_a_certain_failure_need_no_look(tmp_path):
+    agent_is_dead = replaced("compute1", "agent.processes", ".*midolman.*\n", "")
+    assert questions_for(record_with(tmp_path, [INACTIVE, agent_is_dead])) is None
+
+
+def test_what_exceeds_the_bound_is_unknown(tmp_path, monkeypatch):
+    monkeypatch.setattr(review, "MOST_HOSTS", 1)
+    record = record_with(tmp_path, [ON_GW1])
+    assert questions_for(record).hosts == []
+    Record.create(record.path / "looks/1", {})
+    assert questions_for(record) is None
+    verdict = pipeline.diagnose(record)["verdict"]
+    assert (verdict["outcome"], verdict["exceeded"]) == ("incomplete", True)
+    assert "too many" in verdict["not_checked"][0]["text"]
+
+
+@pytest.mark.parametrize("age_s", [20, 400])
+def test_no_fix_gets_in_the_way_of_a_migration(age_s, tmp_path):
+    diagnosis = pipeline.diagnose(record_with(tmp_path, [ON_GW1, written(age_s), in_nova("MIGRATING", "migrating")]))
+    shown = str([diagnosis[key] for key in ("causes", "warnings", "notes")])
+    assert "no network until it resumes" in shown
+    assert not any(words in shown for words in ("bind", "stop the", "restart"))
+
+
+def test_archives_and_anonymised_copies_keep_the_looks(tmp_path):
+    archive.pack(record_with(tmp_path, NOT_YET, [*NOT_YET, in_nova("BUILD", "spawning")]).path, tmp_path / "packed")
+    with opened([tmp_path / "packed"]) as records:
+        copy, _aliases = anonymised(*records.values(), tmp_path / "copy")
+    assert result_of(copy) == "healthy"
+    assert not any("compute1" in path.read_text() for path in (copy.path / "looks").rglob("*") if path.is_file())
+
+
+def test_a_look_is_not_followed_out_of_the_record(tmp_path):
+    record = record_with(tmp_path, NOT_YET, [])
+    (record.path / "looks/1").rename(tmp_path / "outside")
+    (record.path / "looks/1").symlink_to(tmp_path / "outside")
+    assert result_of(record) == "vm.tap.name"
+
+
+def test_a_damaged_look_clears_nothing(tmp_path):
+    record = record_with(tmp_path, NOT_YET, [])
+    for path in (record.path / "looks").rglob("*.*"):
+        if path.is_file():
+            path.write_text("[1")
+    assert result_of(record) == "incomplete"
+
+
+def test_tunnels_between_slices_do_not_pass_until_they_are_compared(tmp_path):
+    hours_later = replaced("gw1", "overlay.datapath", "(?s)### tunnels.*", "")
+    record = record_with(tmp_path, [hours_later])
+    record.update_manifest({"slices": {"missing": []}})
+    questions = questions_for(record)
+    assert (questions.hosts, questions.rounds) == ([READER, "compute1", "gw1"], [1, 2])
+    assert result_of(record) == "incomplete"
+
+
+def test_a_host_that_is_asked_again_pings_the_peers_of_its_slice(tmp_path):
+    world, _expected = generate.fleet(10, "v5", 1, laid=())
+    part = generate.write(world, tmp_path / "slice")
+    hosts = {name: entry for name, entry in part.manifest["hosts"].items() if name != "compute02"}
+    shutil.rmtree(part.path / "hosts/compute02")
+    part.update_manifest({"kind": "gather", "hosts": hosts})
+    part = Record.open(part.path)
+    in_slice = pipeline.plan(part).params["compute01"]["tunnel_peers"]
+    merged, _notes = merge({"slice": part}, tmp_path / "merged")
+    merged.update_manifest({"kind": "merge"})
+    assert pipeline.plan(merged).params["compute01"]["tunnel_peers"] == in_slice
