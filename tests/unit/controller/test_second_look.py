@@ -140,8 +140,9 @@ def test_a_damaged_look_clears_nothing(tmp_path):
 
 
 def test_tunnels_between_slices_do_not_pass_until_they_are_compared(tmp_path):
-    hours_later = replaced("gw1", "overlay.datapath", "(?s)### tunnels.*", "")
-    record = record_with(tmp_path, [hours_later])
+    sent = replaced("compute1", "overlay.datapath", "to 8 25 2330 .*", "to 8 925 92330 0 114 0 1096052", rounds=(2,))
+    not_counted = replaced("gw1", "overlay.datapath", "(?s)### tunnels.*", "")
+    record = record_with(tmp_path, [sent, not_counted])
     record.update_manifest({"slices": {"missing": []}})
     questions = questions_for(record)
     assert (questions.hosts, questions.rounds) == ([READER, "compute1", "gw1"], [1, 2])
