@@ -183,7 +183,7 @@ checks:
     breaks: [connections]
     subjects: fleet.topology_problems
     subject: {kind: object, name: name, key: key}
-    rests_on: [key, nodes]
+    rests_on: [key, nodes, vm_ports]
     where: kind == 'missing_chain'
     fails_when: problem != '' and len(vm_ports) > 0
     info_when: problem != ''
@@ -203,7 +203,7 @@ checks:
     breaks: &its_function {connections: {function: [connections]}, outside: {function: [outside]}, dhcp: {function: [dhcp]}}
     subjects: fleet.topology_problems
     subject: {kind: object, name: name, key: key}
-    rests_on: [key, kind, nodes]
+    rests_on: [key, kind, nodes, vm_ports]
     none_reason: MidoNet's copy of Neutron's objects was not read, or there is none
     where: kind in ['not_made', 'too_open', 'drift']
     fails_when: problem != '' and len(vm_ports) > 0 and kind != 'drift'
@@ -244,7 +244,7 @@ checks:
     keeps: [key]
     subjects: fleet.topology_problems
     subject: {kind: object, name: name, key: key}
-    rests_on: [key, kind, nodes]
+    rests_on: [key, kind, nodes, vm_ports]
     where: kind in ['broken', 'not_simulated', 'not_computed']
     unknown_when: kind == 'not_computed'
     fails_when: problem != '' and kind == 'broken'
@@ -280,7 +280,7 @@ checks:
     not_in_trace: true
     subjects: fleet.topology_problems
     subject: {kind: object, name: name, key: key}
-    rests_on: [key, nodes]
+    rests_on: [key, nodes, vm_ports]
     where: kind in ['dead_end', 'choice']
     warns_when: problem != '' and len(vm_ports) > 0 and kind == 'dead_end'
     info_when: problem != '' and len(vm_ports) > 0

@@ -103,15 +103,16 @@ class WholeReading(object):
         objects = sum(self.counted.values())
         if not self.listed and objects > left_s * SLOWEST_RATE:
             raise NeedsMoreTime("%d objects need more time" % objects)
-        self.read_in_passes(tree, until=time.time() + left_s / 2)
+        self.read_in_passes(tree, left_s)
         if tree.zookeeper.zxid != self.first_zxid and tree.count() != self.counted:
             self.overlaps_writes = True
 
-    def read_in_passes(self, tree, until):
+    def read_in_passes(self, tree, left_s):
         """Read again until a pass meets no write. In a busy cloud each listing meets one, so the later passes do without."""
+        last_listing, last_pass = time.time() + left_s / 2, time.time() + left_s * 3 / 4
         start_zxid = self.first_zxid
         for number in range(MOST_PASSES + MOST_QUICK_PASSES):
-            if number < MOST_PASSES:
+            if number == 0 or (number < MOST_PASSES and time.time() < last_listing):
                 # All kinds are listed before any is read. Otherwise a rule could vanish unnoticed after its chain was read.
                 self.list_nodes(tree)
             else:
@@ -123,7 +124,7 @@ class WholeReading(object):
                 return
             self.overlaps_writes = self.overlaps_writes or bool(self.changing)
             self.mark_related()
-            if time.time() > until or number == MOST_PASSES + MOST_QUICK_PASSES - 1:
+            if time.time() > last_pass or number == MOST_PASSES + MOST_QUICK_PASSES - 1:
                 return
             start_zxid = tree.zookeeper.zxid
             self.changing, self.named_by_changing = set(), set()

@@ -27,6 +27,7 @@ GAP = [
 OTHER_MAC = replaced(READER, "topology.neutron", "fa:16:3e:46:92:64", "fa:16:3e:46:92:65")
 NO_NEUTRON = replaced(READER, "topology.neutron", "(?s).*", "")
 NO_MASTER = replaced("compute1", "underlay.ip_link", f"({edits.TAP}: .*) master midonet", r"\1")
+TAP_ON_GW1 = edits.rewritten("gw1", "underlay.ip_link", lambda text: f"{text}99: {edits.TAP}: <NO-CARRIER,UP> mtu 1500 state DOWN\n")
 BY_NEUTRON = 0x102
 
 # The edits of the first answers and of each look, then the outcome or the checks of the causes.
@@ -55,6 +56,8 @@ CASES = {
     "a tap waits for its guest": ([NO_DOMAIN, NO_CARRIER, edits.OUT_OF_DATAPATH, written(100)], "healthy"),
     "its guest never came": ([NO_DOMAIN, NO_CARRIER, edits.OUT_OF_DATAPATH, written(400)], "overlay.datapath.bound_ports"),
     "a new guest has crashed": ([edits.CRASHED, NO_CARRIER, written(100)], "vm.guest.state"),
+    "the target waits for the guest": ([ON_GW1, TAP_ON_GW1, written(20)], "healthy"),
+    "Nova has given that up": ([ON_GW1, TAP_ON_GW1, written(99), in_nova("ACTIVE")], "overlay.datapath.bound_ports topology.port.bound"),
     "libvirt migrates it": ([edits.ARRIVING, written(290)], "healthy"),
     "that migration is stuck": ([edits.ARRIVING, written(310)], "vm.transit"),
     "older: round 2 has the tap": ([no_tap(1), NO_DOMAIN], "healthy"),

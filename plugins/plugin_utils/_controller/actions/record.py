@@ -415,7 +415,11 @@ class ActionModule(FleetAction):
         record = common.open_record(arguments.get("record"))
         record_ansible_errors(record, task_vars)
         available = set(common.play_hosts(task_vars)).intersection(record.hosts())
-        look = common.as_user_error(lambda: second_look.prepare(record, available, self.note))
+        try:
+            look = second_look.prepare(record, available, self.note)
+        except FileError as error:  # a full disk must not cost the diagnosis, which reports a wrong file itself
+            self.note(f"there is no second look: {one_line(error)}")
+            look = {}
         result = {"record": str(record.path), "look": look}
         if self._task.run_once:  # it is registered for all hosts
             return result

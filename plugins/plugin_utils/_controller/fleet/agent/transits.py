@@ -8,6 +8,7 @@ The facts about bindings leave these ports out. So no check offers a fix that wo
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Annotated, Literal
 
@@ -33,6 +34,7 @@ class Transit(HostEntry):
 
 
 Transits = Mapping[str, Transit]  # by port
+_Guest = tuple[str | None, str | None]  # its state in libvirt, and the reason
 
 PLUG_LIMIT_S = 300  # Nova's vif_plugging_timeout
 # How Nova's task states begin. The others, such as a snapshot's, leave the port alone.
@@ -82,29 +84,34 @@ def _told_by_nova(fleet: Fleet) -> Iterator[Transit]:
 def _shown_by_hosts(fleet: Fleet) -> Iterator[Transit]:
     topology = fleet.topology
     ports = {(fleet.member(port.host_id), port.interface): port for port in topology.ports.values() if port.host_id}
-    attached = {name for host in fleet.agents for name, tap in host.facts["taps"].items() if tap["carrier"]}
+    attached = Counter(name for host in fleet.agents for name, tap in host.facts["taps"].items() if tap["carrier"])
     for host in fleet.agents:
         guests = _states_by_tap(host)
         for name, tap in host.facts["taps"].items():
             port = ports.get((host.name, name))
             if port is None or not tap["admin_up"]:
                 continue
-            state, reason = guests.get(name, (None, None))
-            if reason == "migration":
-                yield _transit(fleet, port, "migrating", _binding_age_s(topology, port))
-            elif _awaits_guest(state, reason, tap["carrier"]) and _is_newly_bound(topology, port):
-                runs_elsewhere = name in attached and not tap["carrier"]
-                yield _transit(fleet, port, "migrating" if runs_elsewhere else "starting", _binding_age_s(topology, port))
+            runs_elsewhere = attached[name] > bool(tap["carrier"])
+            if activity := _activity_on_host(topology, port, guests.get(name, (None, None)), tap["carrier"], runs_elsewhere):
+                yield _transit(fleet, port, activity, _binding_age_s(topology, port))
 
 
-def _awaits_guest(state: str | None, reason: str | None, has_carrier: bool | None) -> bool:
+def _activity_on_host(topology: Topology, port: Port, guest: _Guest, has_carrier: bool | None, runs_elsewhere: bool) -> Activity | None:
     """Nova makes the tap, binds the port, defines the domain and starts it, in this order."""
+    state, reason = guest
+    if reason == "migration":
+        return "migrating"
     has_never_run = state in (None, "stopped") and reason is None
-    return reason == "starting up" or (has_never_run and not has_carrier)
+    awaits_guest = reason == "starting up" or (has_never_run and not has_carrier)
+    if not awaits_guest or not _is_newly_bound(topology, port):
+        return None
+    if not runs_elsewhere:
+        return "starting"
+    # A migration that failed early can leave the same behind. If Nova was asked, it tells the two apart.
+    return None if port.server in topology.directory.states else "migrating"
 
 
-def _states_by_tap(host: Host) -> dict[str | None, tuple[str, str | None]]:
-    """libvirt's state of each guest, with its reason."""
+def _states_by_tap(host: Host) -> dict[str | None, _Guest]:
     libvirt = host.facts["libvirt"]
     domains = libvirt["domains"] if libvirt else []
     return {interface["tap"]: (domain["state"], domain["reason"]) for domain in domains for interface in domain["interfaces"]}
