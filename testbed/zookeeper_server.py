@@ -23,6 +23,7 @@ DEBIAN_ARCHIVES = "zookeeper zookeeper-jute slf4j-api metrics-core snappy-java"
 DEBIAN_CLASSPATH = ":".join(f"/usr/share/java/{name}.jar" for name in DEBIAN_ARCHIVES.split())
 SESSION_MS = 24 * 3600 * 1000  # no session sends pings
 START_S = 180
+HANDSHAKE_S = 5  # a server that is starting may accept a connection and never answer it
 PAUSE_S = 0.01
 CREATE, DELETE, EXISTS, SET_DATA, MULTI = 1, 2, 3, 5, 14
 FAILED = -1  # in place of the operation, in the reply to a multi
@@ -74,11 +75,12 @@ def _packed(write: Write) -> bytes:
 class Session:
     def __init__(self, port: int) -> None:
         self.port = port
-        self._socket = socket.create_connection(("127.0.0.1", port), timeout=START_S)
+        self._socket = socket.create_connection(("127.0.0.1", port), timeout=HANDSHAKE_S)
         self._socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         self._replies = self._socket.makefile("rb")
         self._socket.sendall(_sized(struct.pack("!iqiq", 0, 0, SESSION_MS, 0) + _sized(bytes(16)) + b"\0"))
         self._reply()
+        self._socket.settimeout(START_S)
 
     def _reply(self) -> bytes:
         length = self._replies.read(4)
