@@ -129,7 +129,7 @@ def _no_lease_in_busy_network(cloud: Cloud) -> Planted:
     """Each boot and deletion in the shared network rewrites the object that lacks the entry."""
     port = cloud.take(lambda port: cloud.find("networks", port["network_id"])["shared"])
     _lose(cloud, port, "dhcp_hosts", lambda lease: lease["macAddr"] == port["mac_address"])
-    return _about(port, port["mac_address"])
+    return _about(port, f"({tenants.address_of(port)})")
 
 
 def _lose(cloud: Cloud, port: Row, kind: str, is_lost: Callable[[Row], bool]) -> None:
