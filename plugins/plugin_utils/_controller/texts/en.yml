@@ -12,6 +12,7 @@ nouns:
   check: ["# check", "# checks"]
   check needs: ["# check needs", "# checks need"]
   command: ["# command", "# commands"]
+  difference: ["# difference", "# differences"]
   failure: ["# failure", "# failures"]
   finding: ["# finding", "# findings"]
   former cause: ["# former cause", "# former causes"]

@@ -709,6 +709,7 @@
 - {check: vm.guest.state, host: c1, item: vm.libvirt, expect: fail, says: created again, fix: virsh destroy, replace: ['"held":"yes"', '"held":"no"']}
 - {check: vm.guest.state, host: c1, item: vm.libvirt, expect: unknown}
 - {check: vm.transit, host: c1, item: vm.libvirt, expect: fail, says: has been migrating, fix: Leave its port, regex: &arriving ['"running","reason":"\w+"', '"paused","reason":"migration"']}
+- {check: vm.transit, host: c1, item: vm.libvirt, expect: info, says: is migrating, regex: *arriving, and: [{host: a1, item: topology.nsdb, nodes: [{kind: changes, set: {mtime: 1795317240}}]}]}
 - {check: vm.transit, host: c1, item: vm.libvirt, expect: unknown, says: since when, regex: *arriving, and: [{host: a1, item: topology.nsdb, nodes: [{kind: changes, remove: true}]}]}
 
 - {check: vm.tap.up, host: c1, item: underlay.ip_link, expect: fail, replace: ["tap11f2c21f-6b: <BROADCAST,MULTICAST,UP,LOWER_UP>", "tap11f2c21f-6b: <BROADCAST,MULTICAST>"]}

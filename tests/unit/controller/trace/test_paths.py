@@ -429,7 +429,6 @@ def test_what_neutron_says_otherwise() -> None:
     assert [text.split()[0:4] for text in trace.resolve_endpoint(built(told), "tap-c2")["troubles"]] == [
         ["Its", "MAC", "address", "is"],
         ["Its", "address", "is", "10.0.0.3"],
-        ["The", "port", "is", "down"],
     ]
     with pytest.raises(trace.EndpointNotFound, match=r"10\.0\.0\.9 is port lost in Neutron, but MidoNet has no such port"):
         trace.resolve_endpoint(built(told), "10.0.0.9")

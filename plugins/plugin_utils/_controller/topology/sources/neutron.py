@@ -64,6 +64,7 @@ class _Output(NamedTuple):
 
     sections: dict[str, str]
     error: str
+    is_cut: bool = False
 
 
 def neutron_object(model_class: Callable[..., T], dialect: Dialect, raw: Raw) -> T:
@@ -113,7 +114,8 @@ def _output_of(evidence: Evidence, command_id: str) -> _Output:
     if not evidence.was_collected(command_id, round_number):
         return _Output({}, "")
     texts = {section.name: section.text for section in sections(evidence.stdout(command_id, round_number)) if section.name}
-    return _Output(texts, error_of(evidence.output(command_id, round_number)))
+    output = evidence.output(command_id, round_number)
+    return _Output(texts, error_of(output), output.truncated or output.state != "ok")
 
 
 def error_of(output: Output) -> str:
@@ -146,7 +148,7 @@ def _sees_one_project(neutron: NeutronObjects, copy: NeutronObjects) -> bool:
 
 
 def _answer(host: str, output: _Output, topology: Topology) -> NeutronAnswer:
-    texts = output.sections
+    texts = {} if output.is_cut else output.sections
     answer = NeutronAnswer(host, NeutronObjects(), topology.neutron, _changing(texts, topology), output.error or None)
     answer.is_outage = bool(_OUTAGE.search(output.error))
     for name, objects in answer.objects.catalogs.items():
