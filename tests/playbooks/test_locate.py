@@ -94,7 +94,7 @@ def test_a_dead_route_is_the_tenants_if_neutron_has_it(is_in_neutron, party):
 
 def first_problem(topology, vm: str, service: str):
     port = ticket.PortEvidence(trace.resolve_endpoint(topology, vm), None, [], None, None, [])
-    no_findings = {"functions": [], "causes": [], "warnings": [], "unknown": []}
+    no_findings = {"functions": [], "causes": [], "warnings": [], "unknown": [], "in_flux": []}
     [stages] = ticket.answer_ticket(topology, no_findings, [port], parse_service(service) if service else ANY).stages
     return next(((stage.name, stage.status, stage.party) for stage in stages if stage.party), None)
 
