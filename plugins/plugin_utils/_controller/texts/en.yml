@@ -962,7 +962,7 @@ guest_answer:
 
 stage_fix:
   at_rest: 'If it should run: {command}.'
-  error: Find the request that failed with {command}, and search Nova's logs for its ID.
+  error: Search the logs of nova-conductor and nova-compute for {server} to see what failed.
   stuck: Search Nova's logs for the server to see what it is waiting for.
   late_binding: >-
     Its port was bound {age} ago. If the guest booted before that, it may have given up DHCP, and must renew its lease or reboot. {fix}

@@ -33,8 +33,7 @@ def server_stage(topology: Topology, vm: ResolvedEndpoint) -> Stage | None:
     if activity_of(state.task) or state.status == "BUILD":
         return _on_its_way(state, text)
     if state.status == "ERROR":
-        events = remedy("`openstack server event list {}`", vm["server"])
-        return Stage("server", Status.BROKEN, text, "operator", t("stage_fix.error", command=events))
+        return Stage("server", Status.BROKEN, text, "operator", t("stage_fix.error", server=vm["server"]))
     if state.status in _AT_REST:
         command = remedy("`openstack server {} {}`", _AT_REST[state.status], vm["server"])
         return Stage("server", Status.BROKEN, text, "tenant", t("stage_fix.at_rest", command=command))

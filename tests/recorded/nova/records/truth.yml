@@ -137,3 +137,36 @@ nova-ticket-qemu-killed:
   vars: {midonet_vm: "globex/b1"}
   exit: 2
   says: ["Whose move: the operator's", has crashed]
+
+# Of the second cloud, with looks and Nova's states.
+nova-second-look-booting:
+  truth: healthy (smoke, while a server boots on compute1)
+  exit: 0
+  says: [is starting]
+nova-second-look-migrating:
+  truth: healthy (troubleshoot, while acme/a1 begins to live-migrate from gw1 to compute1)
+  exit: 0
+  says: ["is migrating, and has no network until it resumes"]
+nova-migration-stuck:
+  truth: the memory of acme/a1 is copied too slowly, and it has been cut off for 6 minutes (smoke)
+  exit: 2
+  causes: [vm.transit compute1]
+  never: [--bind-port]
+nova-migration-failed:
+  truth: the target refused the live migration of acme/a1 a minute ago, which left its port unbound (troubleshoot)
+  exit: 2
+  causes: [topology.port.bound compute1]
+  says: [--bind-port]
+nova-ticket-migrating:
+  truth: the server is being live-migrated (locate)
+  playbook: locate
+  vars: {midonet_vm: acme/a1}
+  exit: 2
+  says: ["Whose move: nobody's yet"]
+  never: [--bind-port]
+nova-ticket-error:
+  truth: Nova found no host for the server, which has no port (locate)
+  playbook: locate
+  vars: {midonet_vm: acme/err1}
+  exit: 2
+  says: ["Whose move: the operator's", No valid host was found]
