@@ -295,7 +295,7 @@ checks:
     needed_for: [connections, outside, dhcp]
     subjects: fleet.topology_coverage
     subject: {kind: fleet}
-    rests_on: [reason]
+    rests_on: []
     unknown_when: not complete
     info_when: nsdb_failure != ''
     message:

@@ -10,7 +10,7 @@ import array
 import collections
 import time
 
-from nsdb_kinds import UUID, describe, is_object
+from nsdb_kinds import UUID, describe, is_object, table_entry
 
 MOST_PASSES = 4
 MOST_QUICK_PASSES = 8
@@ -87,6 +87,7 @@ class WholeReading(object):
         self.late_writes = {}  # by kind and key, the last transaction of the objects that were written during the reading
         self.changing = set()  # IDs of the objects that this pass found written or deleted
         self.named_by_changing = set()
+        self.related = set()  # IDs of the objects that the last pass found changing, and those that they name
         self.unlisted = set()  # IDs that changing objects name, and that no listing had
         self.overlaps_writes = False
 
@@ -117,6 +118,7 @@ class WholeReading(object):
                 self.list_nodes(tree)
             else:
                 self.look_for_unlisted(tree)
+                self.list_related_tables(tree)
             self.read_nodes(tree)
             # The first pass cannot tell what was created after it had listed.
             if tree.zookeeper.zxid == start_zxid or (number and not self.changing):
@@ -136,8 +138,24 @@ class WholeReading(object):
                 continue
             for key, node in tree.nodes(kind, self.unlisted):
                 if node is not None:
-                    self.listed[kind.name].add(key)
-                    self.stale[kind.name].add(key)
+                    self.note_new(kind, key)
+
+    def list_related_tables(self, tree):
+        """A port comes and goes together with its entries in its network's tables."""
+        networks = {key for key in self.related if key in self.listed["Network"]}
+        for kind in tree.kinds:
+            if kind.decode is not table_entry:
+                continue
+            earlier = {key for key in self.listed[kind.name] if key.partition("/")[0] in networks}
+            keys = set(tree.keys(kind, [(network,) for network in networks]))
+            for key in earlier - keys:
+                self.note_deleted(kind, key)
+            for key in keys - earlier:
+                self.note_new(kind, key)
+
+    def note_new(self, kind, key):
+        self.listed[kind.name].add(key)
+        self.stale[kind.name].add(key)
 
     def list_nodes(self, tree):
         """List every kind anew. Withdraw the nodes that have gone since the last pass, and queue the new ones for reading."""
@@ -188,7 +206,7 @@ class WholeReading(object):
         if not self.changing:
             return
         naming = self.references.keys_naming(self.changing)
-        related = self.changing | self.named_by_changing
+        self.related = related = self.changing | self.named_by_changing
         self.unlisted = set(related)
         for name, keys in self.listed.items():
             for key in keys:

@@ -24,6 +24,7 @@ GAP = [
     edits.nodes({"kind": "Rule", "id": RULE, "remove": True}),
     replaced(READER, "topology.nsdb", r'"changing": ?\[', f'"changing":["{RULE}"'),
 ]
+ENTRY_WITHOUT_PORT = replaced(READER, "topology.nsdb", f'(:46:92:64",)"{edits.PORT}"', rf'\1"{RULE}"')
 OTHER_MAC = replaced(READER, "topology.neutron", "fa:16:3e:46:92:64", "fa:16:3e:46:92:65")
 NO_NEUTRON = replaced(READER, "topology.neutron", "(?s).*", "")
 NO_MASTER = replaced("compute1", "underlay.ip_link", f"({edits.TAP}: .*) master midonet", r"\1")
@@ -44,6 +45,8 @@ CASES = {
     "a torn reading": ([TORN, WRONG_NAT], [], "healthy"),
     "a wrong NAT rule in a busy cloud": ([TORN, WRONG_NAT], [TORN, WRONG_NAT], "topology.translation"),
     "a gap that the next reading fills": (GAP, [], "healthy"),
+    "two readings have a gap each": (GAP, GAP, [], "healthy"),
+    "a table was newer than the ports": ([TORN, ENTRY_WITHOUT_PORT], [], "healthy"),
     "a fault behind a gap": (GAP, [WRONG_NAT], [WRONG_NAT], "topology.translation"),
     "a reading with a gap clears nothing": ([TORN, WRONG_NAT], GAP, "incomplete"),
     "Neutron was ahead": ([OTHER_MAC], [], "healthy"),

@@ -206,6 +206,24 @@ def test_a_chain_that_grows_after_every_listing_is_read_whole(tree):
     assert (still.overlaps_writes, topology.overlaps_writes) == (False, True)
 
 
+def test_a_table_is_as_new_as_its_network(tree):
+    entry = next(path for path in tree if "/ip4_mac_table/" in path)
+    network_path = f"{MODELS}/Network/{entry.split('/')[-3]}"
+    passes = iter(range(5, -1, -1))
+
+    def write_until_after_the_last_listing(path):
+        left = next(passes, None) if path == network_path else None
+        if left is not None:
+            server.write(path, tree[path])
+        if left == 0:
+            server.delete(entry)
+
+    with served(tree) as server:
+        server.before = write_until_after_the_last_listing
+        topology = topology_from(read(server))
+    assert len(topology.arp_entries.all()) == len(recorded_nsdb.topology_of(tree).arp_entries.all()) - 1
+
+
 def test_a_port_whose_filter_is_replaced_all_the_time_has_no_missing_chain(tree):
     healthy = recorded_nsdb.topology_of(tree)
     port = next(port for port in healthy.ports.values() if port.in_filter and port.active)

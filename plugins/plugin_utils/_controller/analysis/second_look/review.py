@@ -131,7 +131,7 @@ class Review:
         """Settle what this look confirms or rules out."""
         self.looks_taken += 1
         topology = look.topology
-        had_gap = any(suspicion.kind == "fleet" for suspicion in self.open.values())
+        had_gap = any(suspicion.is_gap for suspicion in self.open.values())
         by_topic = group_by((finding for finding in look.findings if finding.check in self.rests_on), topic_of)
         # A finding about several objects is filed under the first, which may be gone by now.
         by_claim = {claim: topic for topic, findings in by_topic.items() for finding in findings for claim in self._claims(finding)}
@@ -161,12 +161,14 @@ class Review:
         elif now.claims:
             self.open[topic] = replace(now, constant=before.constant & now.constant, obstacle="changing")
         elif look.could_miss(before):
-            before.obstacle = "changing" if look.topology.changing else "unread"
+            before.obstacle = "changing" if look.topology.overlaps_writes else "unread"
         else:
             self._settle(topic, now.findings or [_gone(finding, "gone") for finding in before.findings])
 
     def _confirmed(self, before: Suspicion, now: Suspicion) -> list[Finding]:
         """The findings that are unchanged; none while a worse one is still changing."""
+        if now.findings and now.is_gap:  # two readings may each have lacked another object
+            return []
         lasting = {claim for claim, versions in now.claims.items() if before.claims.get(claim) == versions}
         # An object that was written meanwhile may have changed and changed back. That does not happen before every look.
         if self.looks_taken == len(LOOK_NUMBERS):

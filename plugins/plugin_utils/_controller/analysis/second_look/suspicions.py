@@ -21,6 +21,7 @@ from ..rules import Rules
 
 # Neutron makes some changes in several transactions, so a reading soon after one may show half of the change.
 _QUIET_S = 30
+_OF_TOPOLOGY = ("object", "fleet")  # the kinds of subject that rest on one reading alone
 
 
 @dataclass
@@ -35,8 +36,13 @@ class Suspicion:
 
     @property
     def kind(self) -> str:
-        """Of its subjects. "fleet" is a gap in the reading."""
+        """Of its subjects."""
         return self.findings[0].subject.kind
+
+    @property
+    def is_gap(self) -> bool:
+        """Whether it says that a part of the topology could not be read or verified."""
+        return self.kind in _OF_TOPOLOGY and any(finding.is_doubt for finding in self.findings)
 
 
 def is_sliced(record: Record) -> bool:
@@ -65,9 +71,12 @@ def find_suspected(record: Record, rules: Rules, results: Mapping[str, CheckResu
             return is_sliced(record) or finding.status != "unknown"
         if finding.check not in declared:
             return subject.host not in servers and any(source.host in servers for source in finding.evidence)
-        if subject.kind not in ("object", "fleet"):
+        if subject.kind not in _OF_TOPOLOGY:
             return True
-        return bool(topology.changing) if finding.status == "unknown" else not is_snapshot
+        if finding.is_doubt:  # a reading that was cut short, or came from the API, would have its gaps again
+            reading = topology.origin.reading
+            return reading is not None and not reading.unread and (topology.overlaps_writes or bool(topology.changing))
+        return not is_snapshot
 
     suspected = [finding for finding in comparisons if is_problem(finding) and spans_readings(finding)]
     return _without_symptoms(suspected, results, rules) if suspected else []
