@@ -29,6 +29,8 @@ OTHER_MAC = replaced(READER, "topology.neutron", "fa:16:3e:46:92:64", "fa:16:3e:
 NO_NEUTRON = replaced(READER, "topology.neutron", "(?s).*", "")
 NO_MASTER = replaced("compute1", "underlay.ip_link", f"({edits.TAP}: .*) master midonet", r"\1")
 TAP_ON_GW1 = edits.rewritten("gw1", "underlay.ip_link", lambda text: f"{text}99: {edits.TAP}: <NO-CARRIER,UP> mtu 1500 state DOWN\n")
+MISLED = replaced("compute1", "overlay.datapath", "192.0.2.21 to 8 .*", "192.0.2.99 to 8 925 92330 0 114 0 1096052", rounds=(2,))
+LONG_STILL = edits.nodes({"kind": "changes", "set": {"mtime": 1}})
 BY_NEUTRON = 0x102
 
 # The edits of the first answers and of each look, then the outcome or the checks of the causes.
@@ -49,6 +51,8 @@ CASES = {
     "a table was newer than the ports": ([TORN, ENTRY_WITHOUT_PORT], [], "healthy"),
     "a fault behind a gap": (GAP, [WRONG_NAT], [WRONG_NAT], "topology.translation"),
     "a reading with a gap clears nothing": ([TORN, WRONG_NAT], GAP, "incomplete"),
+    "packets were misled while the cloud changed": ([MISLED], [], "healthy"),
+    "misled packets pause in a still cloud": ([MISLED], [LONG_STILL], "overlay.tunnel.destination"),
     "Neutron was ahead": ([OTHER_MAC], [], "healthy"),
     "MidoNet has missed an update": ([OTHER_MAC], [OTHER_MAC], "topology.sync"),
     "Neutron cannot be asked again": ([OTHER_MAC], [NO_NEUTRON], "incomplete"),

@@ -15,6 +15,7 @@ from itertools import chain, product
 from typing import NamedTuple
 
 from ...checks import Check
+from ...fleet.agent.transits import PLUG_LIMIT_S
 from ...fleet.topology.problems import coverage_of
 from ...host_facts import topology_of
 from ...model import SECOND_LOOK, UUID, Finding, Vm
@@ -51,6 +52,10 @@ class Look:
         # An undecided check of the topology says nothing about any object.
         self._blind_spots = {(finding.check, finding.subject.host, finding.subject.host and finding.subject.key) for finding in undecided}
 
+    @property
+    def follows_a_change(self) -> bool:
+        return any(change.age_s <= PLUG_LIMIT_S for change in self.topology.changes)
+
     def has_failed(self, suspicion: Suspicion) -> bool:
         return not self.topology.origin.host or not suspicion.hosts <= self._answered
 
@@ -74,6 +79,7 @@ class Review:
 
     results: dict[str, CheckResults]  # by role
     rests_on: dict[str, Sequence[str]]  # for each check that compares readings, the fields in question
+    of_slices: bool
     open: dict[str, Suspicion] = field(default_factory=dict)  # by topic
     settled: dict[str, list[Finding]] = field(default_factory=dict)
     vms: dict[str, Vm] = field(default_factory=dict)  # by port
@@ -84,7 +90,7 @@ class Review:
     def begin(cls, record: Record, rules: Rules, results: dict[str, CheckResults]) -> Review:
         """Find the suspicions among the first results."""
         comparing = [check for check in rules.checks_of(*results) if compares_readings(check, record)]
-        review = cls(results, {check.id: check.definition.get("rests_on", ()) for check in comparing})
+        review = cls(results, {check.id: check.definition.get("rests_on", ()) for check in comparing}, is_sliced(record))
         suspected = find_suspected(record, rules, results, review._first_findings())
         if not suspected:
             return review
@@ -106,9 +112,9 @@ class Review:
             return None
         subjects = [finding.subject for suspicion in chosen for finding in suspicion.findings]
         servers = [self.vms[subject.key].server for subject in subjects if subject.key in self.vms]
-        if is_sliced(record):
+        if self.of_slices:
             hosts |= server_hosts(record).intersection(available) - self.silent
-        needs_counters = is_sliced(record) or any(subject.kind == "pair" for subject in subjects)
+        needs_counters = self.of_slices or any(subject.kind == "pair" for subject in subjects)
         return Questions(len(chosen), sorted(hosts), servers, [1, 2] if needs_counters else [1])
 
     def _within_bound(self, available: set[str]) -> tuple[list[Suspicion], set[str]]:
@@ -160,6 +166,8 @@ class Review:
             self._settle(topic, confirmed)
         elif now.claims:
             self.open[topic] = replace(now, constant=before.constant & now.constant, obstacle="changing")
+        elif before.kind == "pair" and not self.of_slices and not look.follows_a_change:
+            self._settle(topic, before.findings)  # no server has moved, so the misled traffic has only paused
         elif look.could_miss(before):
             before.obstacle = "changing" if look.topology.overlaps_writes else "unread"
         else:
