@@ -13,7 +13,6 @@ checks:
     redundant: true
     subjects: fleet.uplink_ports
     subject: {kind: port, name: interface, key: key}
-    rests_on: []
     none_reason: the run has no gateway whose uplinks are ports of a virtual router
     skip_when: bound and not plugged and not alive
     skip_reason: its agent is not alive in NSDB
@@ -635,7 +634,6 @@ checks:
     redundant: true
     subjects: fleet.bgp_routers
     subject: {kind: namespace, name: namespace}
-    rests_on: []
     none_reason: no gateway has a BGP namespace
     skip_when: daemons < 1
     skip_reason: no BGP daemon is running

@@ -73,7 +73,6 @@ checks:
     breaks: [outside]
     subjects: fleet.virtual_routers
     subject: {kind: router, name: name, key: key}
-    rests_on: []
     none_reason: no virtual router with ports on gateways has an AS number
     where: is_edge and known(asn) and asn > 0
     skip_when: len(learnt_by) < 1 or not routes_offered

@@ -11,7 +11,7 @@ checks:
     none_reason: no server is on its way
     fails_when: is_stuck
     info_when: not is_stuck
-    keeps: [server_id]
+    keeps: [server_id, is_presumed]
     split_by: transit
     volatile: [seconds]
     message:

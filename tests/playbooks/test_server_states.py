@@ -40,6 +40,7 @@ STATES = {
     "killed": ([CRASHED, no_tap(), INACTIVE, in_nova("SHUTOFF")], OPERATOR, "has crashed"),
     "shelved": ([*NOWHERE, in_nova("SHELVED_OFFLOADED")], TENANT, "server unshelve"),
     "migrating": (MIGRATING, NOBODY_YET, "no network until it resumes"),
+    "queued": ([in_nova("MIGRATING", "migrating")], NOBODY_YET, "is waiting to migrate"),
     "left unbound": ([UNBOUND, in_nova("ACTIVE")], OPERATOR, "--bind-port"),
     "left unbound, in error": ([UNBOUND, in_nova("ERROR")], OPERATOR, "--bind-port"),
 }

@@ -31,6 +31,9 @@ NO_MASTER = replaced("compute1", "underlay.ip_link", f"({edits.TAP}: .*) master 
 TAP_ON_GW1 = edits.rewritten("gw1", "underlay.ip_link", lambda text: f"{text}99: {edits.TAP}: <NO-CARRIER,UP> mtu 1500 state DOWN\n")
 MISLED = replaced("compute1", "overlay.datapath", "192.0.2.21 to 8 .*", "192.0.2.99 to 8 925 92330 0 114 0 1096052", rounds=(2,))
 LONG_STILL = edits.nodes({"kind": "changes", "set": {"mtime": 1}})
+AWAITED = [ON_GW1, TAP_ON_GW1, written(99)]
+IDLE_TAP = [NO_DOMAIN, NO_CARRIER, written(400)]
+ELSEWHERE_IN_NEUTRON = replaced(READER, "topology.neutron", '"binding:host_id":"compute1"', '"binding:host_id":"gw1"')
 BY_NEUTRON = 0x102
 
 # The edits of the first answers and of each look, then the outcome or the checks of the causes.
@@ -56,6 +59,8 @@ CASES = {
     "Neutron was ahead": ([OTHER_MAC], [], "healthy"),
     "MidoNet has missed an update": ([OTHER_MAC], [OTHER_MAC], "topology.sync"),
     "Neutron cannot be asked again": ([OTHER_MAC], [NO_NEUTRON], "incomplete"),
+    "a warning hides no unread failure": ([OTHER_MAC], *[[NO_NEUTRON, *IDLE_TAP]] * 2, "incomplete"),
+    "the links cannot be read again": ([ELSEWHERE_IN_NEUTRON], [replaced("compute1", "underlay.ip_link", "(?s).*", "")], "incomplete"),
     "Nova migrates it": ([ON_GW1], [ON_GW1, written(20), in_nova("MIGRATING", "migrating")], "healthy"),
     "Nova's updates do not hide a long copy": ([ON_GW1], *[[ON_GW1, written(400), in_nova("MIGRATING", "migrating")]] * 2, "vm.transit"),
     "a failed migration": ([UNBOUND], [UNBOUND, in_nova("ACTIVE")], "topology.port.bound"),
@@ -63,8 +68,8 @@ CASES = {
     "a tap waits for its guest": ([NO_DOMAIN, NO_CARRIER, edits.OUT_OF_DATAPATH, written(100)], "healthy"),
     "its guest never came": ([NO_DOMAIN, NO_CARRIER, edits.OUT_OF_DATAPATH, written(400)], "overlay.datapath.bound_ports"),
     "a new guest has crashed": ([edits.CRASHED, NO_CARRIER, written(100)], "vm.guest.state"),
-    "the target waits for the guest": ([ON_GW1, TAP_ON_GW1, written(20)], "healthy"),
-    "Nova has given that up": ([ON_GW1, TAP_ON_GW1, written(99), in_nova("ACTIVE")], "overlay.datapath.bound_ports topology.port.bound"),
+    "the target waits for the guest": (AWAITED, "healthy"),
+    "Nova has given that up": (AWAITED, *[[*AWAITED, in_nova("ACTIVE")]] * 2, "overlay.datapath.bound_ports topology.port.bound"),
     "libvirt migrates it": ([edits.ARRIVING, written(290)], "healthy"),
     "that migration is stuck": ([edits.ARRIVING, written(310)], "vm.transit"),
     "older: round 2 has the tap": ([no_tap(1), NO_DOMAIN], "healthy"),
@@ -127,11 +132,13 @@ def test_no_fix_gets_in_the_way_of_a_migration(age_s, tmp_path):
 
 
 def test_archives_and_anonymised_copies_keep_the_looks(tmp_path):
-    archive.pack(record_with(tmp_path, NOT_YET, [*NOT_YET, in_nova("BUILD", "spawning")]).path, tmp_path / "packed")
+    building = in_nova("BUILD", "spawning", fault="no image xylophone")
+    archive.pack(record_with(tmp_path, NOT_YET, [*NOT_YET, building]).path, tmp_path / "packed")
     with opened([tmp_path / "packed"]) as records:
         copy, _aliases = anonymised(*records.values(), tmp_path / "copy")
     assert result_of(copy) == "healthy"
-    assert not any("compute1" in path.read_text() for path in (copy.path / "looks").rglob("*") if path.is_file())
+    text = "".join(path.read_text() for path in (copy.path / "looks").rglob("*") if path.is_file())
+    assert "compute1" not in text and "xylophone" not in text
 
 
 def test_a_look_is_not_followed_out_of_the_record(tmp_path):

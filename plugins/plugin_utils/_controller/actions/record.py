@@ -32,6 +32,7 @@ from ..record import merge
 from ..record.files import Directory
 from ..record.names import safe_name
 from ..record.record import Record, RecordError
+from ..record.untrusted import as_dict
 from ..report import plain, recheck
 from ..schema import FileError
 from ..texts import count, t
@@ -208,6 +209,7 @@ class ActionModule(FleetAction):
                 "started": _timestamp(now),
                 "finished": None,
                 "judged_by": rules,
+                "lookup": {**as_dict(before.manifest.get("lookup")), "states": {}},  # Nova has moved on
                 "secrets": None,  # new secrets are not numbered yet
                 **self._how_started(settings, is_tested),
                 "recheck": {"record": str(before.path.resolve()), "hosts": hosts},

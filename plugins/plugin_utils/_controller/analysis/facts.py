@@ -12,9 +12,9 @@ from pathlib import Path
 from sys import intern
 from typing import Any
 
-from ....module_utils._host.facts import links
 from .. import fleet
 from ..checks import Check
+from ..fleet.agent.bindings import lists_all_links
 from ..fleet.index import Fleet, index_hosts
 from ..fleet.providers import providers
 from ..fleet.topology.problems import recent_changes
@@ -84,6 +84,7 @@ class LoadedFacts:
     def __init__(self, record: Record, checks: Iterable[Check] = (), prepared: Path | None = None) -> None:
         self.hosts: list[fleet.Host] = []
         self.errors: list[str] = []
+        self.renewed: set[str] = set()  # after a look, the hosts that answered it
         for batch in batches(record, parts_of(checks), prepared):
             self.hosts += batch.hosts
             self.errors += batch.errors
@@ -100,7 +101,8 @@ class LoadedFacts:
     def after(self, look: Record, checks: Iterable[Check]) -> LoadedFacts:
         """The facts of a look, with these for the hosts that did not answer it."""
         later = LoadedFacts(look, checks)
-        renewed = {host.name: host for host in later.hosts if look.has_output(host.name, *links.COMMANDS)}
+        renewed = {host.name: host for host in later.hosts if lists_all_links(host)}
+        later.renewed = set(renewed)
         later.hosts = [renewed.get(host.name, host) for host in self.hosts]
         return later
 

@@ -65,8 +65,8 @@ def consider_looks(review: Review, record: Record, rules: Rules) -> None:
             continue
         facts.topology.directory.add(known_servers.servers.values())
         outcomes = _evaluate_or_isolate(review.checks_to_repeat(rules), facts, rules)
-        answered = {host for host in look.hosts() if look.has_output(host, *links.COMMANDS)}
-        review.consider(Look(facts.topology, outcomes, answered, filter(look.failed_to_answer, look.hosts())))
+        asked = {host for host in look.hosts() if look.failed_to_answer(host) or look.has_output(host, *links.COMMANDS)}
+        review.consider(Look(facts.topology, outcomes, asked, facts.renewed))
 
 
 def _evaluate_or_isolate(checks: Sequence[Check], facts: LoadedFacts, rules: Rules) -> list[Finding]:

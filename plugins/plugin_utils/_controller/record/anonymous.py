@@ -44,8 +44,8 @@ _IN_HEX = re.compile(rf"(?<=^Reference ID    : ){_HEX}{{8}}(?= \(((?:[0-9]{{1,3}
 
 # Contexts in which names appear.
 _NAMED = re.compile(
-    r'"(?:[Nn]ame|[Hh]ost|host[Nn]ame|user(?:[Nn]ame)?|login|[Dd]escription|(?:tenant|project)_?[Ii]d|[Pp]roject|lastShutdownDescription)"'
-    r' *: *"((?:[^"\\]|\\.)*)"'
+    r'"(?:[Nn]ame|[Hh]ost|host[Nn]ame|user(?:[Nn]ame)?|login|[Dd]escription|(?:tenant|project)_?[Ii]d|[Pp]roject|lastShutdownDescription'
+    r'|fault)" *: *"((?:[^"\\]|\\.)*)"'
     r"|^(?:midonet> )?[a-z-]+ \S+ name (.+?)(?: (?:state|alive|type|addresses|infilter|outfilter) .*)?$"
     r"|^Linux (\S+) [0-9].*$"
     r"|[Hh]ostname:? (\S+?)(?=\\n|\s|$)"

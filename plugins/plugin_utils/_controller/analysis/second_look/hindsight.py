@@ -43,7 +43,7 @@ class Hindsight:
 
     def is_overtaken(self, findings: Sequence[Finding]) -> bool:
         """Whether these findings about one port all rest on answers that were out of date when the topology was read."""
-        port = self._topology.ports.get(findings[0].subject.key)
+        port = self._topology.ports.get(findings[0].subject.key) if findings else None
         if port is None or port.admin_up is False:
             return False
         return all(finding.subject.name.startswith("tap") and self._is_outdated(port, finding.subject) for finding in findings)

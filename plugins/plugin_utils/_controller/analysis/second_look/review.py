@@ -8,7 +8,7 @@ cannot come from a change in between. No clocks are compared.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from itertools import chain, product
@@ -43,10 +43,10 @@ class Questions(NamedTuple):
 class Look:
     """What a look has shown. The absence of a finding counts only where it was able to see."""
 
-    def __init__(self, topology: Topology, findings: Sequence[Finding], answered: set[str], silent: Iterable[str]) -> None:
+    def __init__(self, topology: Topology, findings: Sequence[Finding], asked: set[str], answered: set[str]) -> None:
         self.topology = topology
         self.findings = findings
-        self.asked = answered.union(silent)
+        self.asked = asked
         self._answered = answered
         undecided = (finding for finding in findings if finding.status in ("unknown", "error") and not finding.subject.peer)
         # An undecided check of the topology says nothing about any object.
@@ -161,6 +161,10 @@ class Review:
         if look.has_failed(before):
             before.obstacle = "unread"
             return
+        has_eased = not now.claims or worst(filter(is_problem, now.findings)) > worst(before.findings)
+        if has_eased and look.could_miss(before):
+            before.obstacle = "changing" if look.topology.overlaps_writes else "unread"
+            return
         confirmed = self._confirmed(before, now) if now.hosts.issubset(look.asked) else []
         if confirmed:
             self._settle(topic, confirmed)
@@ -168,8 +172,6 @@ class Review:
             self.open[topic] = replace(now, constant=before.constant & now.constant, obstacle="changing")
         elif before.kind == "pair" and not self.of_slices and not look.follows_a_change:
             self._settle(topic, before.findings)  # no server has moved, so the misled traffic has only paused
-        elif look.could_miss(before):
-            before.obstacle = "changing" if look.topology.overlaps_writes else "unread"
         else:
             self._settle(topic, now.findings or [_gone(finding, "gone") for finding in before.findings])
 

@@ -78,7 +78,8 @@ def find_suspected(record: Record, rules: Rules, results: Mapping[str, CheckResu
             return reading is not None and not reading.unread and (topology.overlaps_writes or bool(topology.changing))
         return not is_snapshot
 
-    suspected = [finding for finding in comparisons if is_problem(finding) and spans_readings(finding)]
+    doubtful = (finding for finding in comparisons if is_problem(finding) or finding.values.get("is_presumed"))
+    suspected = [finding for finding in doubtful if spans_readings(finding)]
     return _without_symptoms(suspected, results, rules) if suspected else []
 
 

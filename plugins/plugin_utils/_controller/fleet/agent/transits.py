@@ -20,7 +20,7 @@ from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
 
-Activity = Literal["starting", "stopping", "moving", "migrating"]
+Activity = Literal["starting", "stopping", "moving", "waiting to migrate", "migrating"]
 
 
 class Transit(HostEntry):
@@ -28,7 +28,8 @@ class Transit(HostEntry):
     key: Annotated[str, "UUID of the virtual port."]
     server: Annotated[str, "The server, in words."]
     server_id: Annotated[str | None, "Its UUID."]
-    transit: Annotated[Activity, "What it is doing: starting, stopping, moving (cold) or migrating (live)."]
+    transit: Annotated[Activity, "What it is doing: starting, stopping, moving (cold), waiting to migrate or migrating (live)."]
+    is_presumed: Annotated[bool, "Only its taps show a migration, and one that failed early can leave the same behind."]
     seconds: Annotated[int | None, "For how long at least, in seconds."]
     is_stuck: Annotated[bool | None, "That is longer than Nova waits for a port to be plugged."]
 
@@ -75,10 +76,13 @@ def _told_by_nova(fleet: Fleet) -> Iterator[Transit]:
         activity = activity_of(state.task) if state else None
         if state is None or activity is None:
             continue
-        has_left = bool(port.host_id) and short_name(names.host(topology, port.host_id)) != short_name(state.host)
-        # Nova keeps updating a server while its memory is copied. The outage began with the binding.
-        is_cut_off = activity == "migrating" and has_left
-        yield _transit(fleet, port, activity, _binding_age_s(topology, port) if is_cut_off else state.unchanged_s)
+        has_left = bool(port.host_id and state.host) and short_name(names.host(topology, port.host_id)) != short_name(state.host)
+        if activity != "migrating":
+            yield _transit(fleet, port, activity, state.unchanged_s)
+        elif has_left:  # Nova keeps updating a server while its memory is copied. The outage began with the binding.
+            yield _transit(fleet, port, activity, _binding_age_s(topology, port))
+        else:
+            yield _transit(fleet, port, "waiting to migrate", state.unchanged_s)
 
 
 def _shown_by_hosts(fleet: Fleet) -> Iterator[Transit]:
@@ -93,7 +97,8 @@ def _shown_by_hosts(fleet: Fleet) -> Iterator[Transit]:
                 continue
             runs_elsewhere = attached[name] > bool(tap["carrier"])
             if activity := _activity_on_host(topology, port, guests.get(name, (None, None)), tap["carrier"], runs_elsewhere):
-                yield _transit(fleet, port, activity, _binding_age_s(topology, port))
+                transit = _transit(fleet, port, activity, _binding_age_s(topology, port))
+                yield {**transit, "is_presumed": runs_elsewhere and not tap["carrier"]}
 
 
 def _activity_on_host(topology: Topology, port: Port, guest: _Guest, has_carrier: bool | None, runs_elsewhere: bool) -> Activity | None:
@@ -107,7 +112,7 @@ def _activity_on_host(topology: Topology, port: Port, guest: _Guest, has_carrier
         return None
     if not runs_elsewhere:
         return "starting"
-    # A migration that failed early can leave the same behind. If Nova was asked, it tells the two apart.
+    # If Nova was asked, it has told whether the migration is still going on.
     return None if port.server in topology.directory.states else "migrating"
 
 
@@ -137,6 +142,7 @@ def _transit(fleet: Fleet, port: Port, activity: Activity, seconds: int | None) 
         server=names.port(fleet.topology, port.id).name,
         server_id=port.server,
         transit=activity,
+        is_presumed=False,
         seconds=seconds,
         is_stuck=None if seconds is None else seconds > PLUG_LIMIT_S,
         reason=f"a server is {activity}, and nothing tells since when" if seconds is None else None,
