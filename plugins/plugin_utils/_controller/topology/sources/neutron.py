@@ -114,7 +114,7 @@ def _output_of(evidence: Evidence, command_id: str) -> _Output:
     if not evidence.was_collected(command_id, round_number):
         return _Output({}, "")
     texts = {section.name: section.text for section in sections(evidence.stdout(command_id, round_number)) if section.name}
-    output = evidence.output(command_id, round_number)
+    output: Output = evidence.output(command_id, round_number)
     return _Output(texts, error_of(output), output.truncated or output.state != "ok")
 
 
