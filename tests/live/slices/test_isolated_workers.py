@@ -143,7 +143,7 @@ def assert_same_causes(outcome: str) -> Job:
 
 
 def test_healthy() -> None:
-    assert "Read NSDB" not in assert_same_causes("healthy").output
+    assert "Read the topology again" not in assert_same_causes("healthy").output
 
 
 def test_missing_late_and_repeated_slices() -> None:
@@ -175,7 +175,7 @@ def test_ports_that_are_bound_meanwhile() -> None:
         merged = workflow.merge()
     finally:
         change("restore")
-    assert merged.gist == ("healthy", []) and "Read NSDB" in merged.output
+    assert merged.gist == ("healthy", []) and "Read the topology again" in merged.output
 
 
 def test_a_sliced_connectivity_test_is_refused() -> None:
