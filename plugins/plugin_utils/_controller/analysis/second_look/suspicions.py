@@ -73,14 +73,23 @@ def find_suspected(record: Record, rules: Rules, results: Mapping[str, CheckResu
             return subject.host not in servers and any(source.host in servers for source in finding.evidence)
         if subject.kind not in _OF_TOPOLOGY:
             return True
-        if finding.is_doubt:  # a reading that was cut short, or came from the API, would have its gaps again
-            reading = topology.origin.reading
-            return reading is not None and not reading.unread and (topology.overlaps_writes or bool(topology.changing))
-        return not is_snapshot
+        return _may_have_torn_gaps(topology) if finding.is_doubt else not is_snapshot
 
-    doubtful = (finding for finding in comparisons if is_problem(finding) or finding.values.get("is_presumed"))
-    suspected = [finding for finding in doubtful if spans_readings(finding)]
+    suspected = [finding for finding in filter(_needs_confirmation, comparisons) if spans_readings(finding)]
     return _without_symptoms(suspected, results, rules) if suspected else []
+
+
+def _needs_confirmation(finding: Finding) -> bool:
+    """A migration that only taps show is no problem, but Nova may know that it has failed."""
+    return is_problem(finding) or bool(finding.values.get("is_presumed"))
+
+
+def _may_have_torn_gaps(topology: Topology) -> bool:
+    """A reading that was cut short, or came from the API, would have its gaps again."""
+    reading = topology.origin.reading
+    if reading is None or reading.unread:
+        return False
+    return topology.overlaps_writes or bool(topology.changing)
 
 
 def _is_snapshot(topology: Topology) -> bool:
