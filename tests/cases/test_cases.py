@@ -116,6 +116,12 @@ def write_record(directory: Path, case: dict[str, Any], record: Path, fleets: Fl
             edited_hosts.add(host)
     for host in edited_hosts:
         _redact(record, host)
+    for host in case.get("down", ()):
+        groups = Record.open(record).planned_groups(host)
+        shutil.rmtree(record / "hosts" / host)
+        Record.open(record).write_answer(host, groups, 1, "not_reached", "ssh: connect to host: Connection timed out", ())
+    if "vars" in case:
+        Record.open(record).update_manifest({"maintenance": case["vars"]["midonet_maintenance"].split(",")})
     return roots
 
 
