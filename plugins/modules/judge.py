@@ -112,6 +112,12 @@ members:
   type: dict
   sample:
     zookeeper: [zk1, zk2, zk3]
+out_of_service:
+  description: By group, the members that are in maintenance, or on which everything is waived.
+  returned: with O(findings=true)
+  type: dict
+  sample:
+    gateway: [gw2]
 unasked:
   description: By group, a refusal that names the members that were not asked and that no other member vouches for.
   returned: with O(findings=true)

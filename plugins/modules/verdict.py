@@ -30,6 +30,9 @@ options:
     description: For a role used alone, the findings that M(midonet.diagnostics.judge) returned.
     type: list
     elements: dict
+  out_of_service:
+    description: For a role used alone, what M(midonet.diagnostics.judge) returned under this name. Each host fails the others of its group.
+    type: dict
   unasked:
     description: For a role used alone, the refusals that M(midonet.diagnostics.judge) returned. Each fails the hosts of its group.
     type: dict

@@ -346,6 +346,42 @@ checks:
         join: same
         because: The agent that lost the host ID has no session.
 
+  - id: agent.host_id.kept
+    label: changed host IDs
+    asserts: No port in use is bound to a former ID of its host.
+    breaks: [connections]
+    subjects: fleet.former_identities
+    subject: {kind: host, key: former_id}
+    none_reason: no dead host in NSDB has the name or address of a host of the run
+    fails_when: len(vm_ports) > 0
+    message: "{host} has a new host ID, {host_id}, but its ports are still bound to its former ID {former_id}"
+    remedy:
+      - when: new_bindings > 0
+        text: >-
+          Other ports already use the new ID, so keep it. In the tunnel zone, replace the member {former_id} with {host_id}. Then list the
+          ports that are left with `midonet-cli -e host {former_id} list binding` on an API host, and bind each again with mm-ctl on {host},
+          unless its VM is starting, stopping or migrating.
+      - >-
+        Unless a VM has been started on {host} since this run, give it its former ID back. Stop the agent, set host_uuid={former_id} in
+        /etc/midonet_host_id.properties (or /etc/midolman/host_uuid.properties), and start it. This interrupts nothing: its ports have no
+        traffic. The tunnel zone must list {former_id}, and not {host_id}.
+    proof:
+      run: grep -sH host_uuid /etc/midonet_host_id.properties /etc/midolman/host_uuid.properties
+      look_for: an ID other than {key}
+      output: agent.host_id
+    explains:
+      - checks: [overlay.zone.member, topology.port.bound, bgp.uplink.plugged]
+        join: same
+        because: The tunnel zone and the bindings belong to the former ID.
+      - checks: [overlay.host.alive]
+        join: same
+        because: NSDB knows the host by its former ID.
+        when: [{effect: registered, in: [false]}]
+      - checks: [bgp.redundancy]
+        join: all
+        because: The gateway's uplink belongs to its former ID.
+        when: [{member: bgp.uplink.plugged, where: cause.host}]
+
   - id: agent.config.zk_hosts
     label: wrong ZooKeeper lists
     asserts: The agent uses the same ZooKeeper servers as the others.
@@ -597,10 +633,10 @@ checks:
     none_reason: the run has no compute host
     skip_when: not enabled or not agent_running
     skip_reason: the agent does not serve metadata, or is not running
-    # udev may also have been faster than the agent, and old neighbour entries may be gone. So only requests that arrive now prove it.
+    # udev may also have been faster than the agent, so only a lack of answers proves it. A large table forgets the VMs that got one.
     fails_when: >-
       not link_exists or not link_up or not has_address or not listens
-      or (known(address_was_set) and address_was_set and unanswered > 0 and known(new_packets) and new_packets > 0)
+      or (known(address_was_set) and address_was_set and unanswered > 0 and (keeps_neighbours or (known(new_packets) and new_packets > 0)))
     warns_when: known(address_was_set) and address_was_set and unanswered > 0
     message:
       - when: not link_exists

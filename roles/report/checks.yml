@@ -24,6 +24,7 @@ checks:
     needs_confirmation:
       witnesses:
         underlay.ping.peer: {status: [fail]}
+        underlay.neigh.peers: {status: [fail]}
         nsdb.zookeeper.connect: {result: [timeout, unreachable]}
         nsdb.cassandra.connect: {result: [timeout, unreachable]}
       at_least: 2
@@ -79,6 +80,7 @@ checks:
     asserts: Compute and gateway hosts have a MidoNet agent.
     layer: simulation    # it is about MidoNet's services, unlike the rest of this role
     needed_for: [tunnels, connections]
+    impact: host
     subjects: fleet.expected_agents
     subject: {kind: host, key: group}
     none_reason: the run has no compute or gateway hosts
@@ -107,8 +109,11 @@ checks:
     subject: {kind: agent, name: name, key: id}
     none_reason: NSDB lists no agents
     unknown_when: alive and not in_inventory
+    warns_when: not alive and not in_inventory and bindings > 0
     message:
+      warn: ports are still bound to {name}, which is dead and not in the inventory
       unknown: NSDB shows a live agent on {name}, which is not in the inventory
     remedy:
+      warn: If {name} was scrapped, evacuate or delete its servers. Otherwise add it to the inventory.
       unknown: Add {name} to the inventory and run again.
     unknown_reason: NSDB does not show whether the agent is alive

@@ -133,6 +133,11 @@ class Finding:
         return self.status == "unknown" and self.message == self.reason
 
     @property
+    def is_in_flux(self) -> bool:
+        """Whether it is about a server that is on its way, or was a suspicion that a second look did not confirm."""
+        return TRANSIT in self.values or SECOND_LOOK in self.values
+
+    @property
     def is_unsettled(self) -> bool:
         """Whether it may be a fault that no second look could confirm or rule out. That makes a run incomplete."""
         return self.values.get(SECOND_LOOK) == "unsettled"
@@ -197,6 +202,11 @@ Certainty = Literal["direct evidence", "inferred", "possible"]
 HURT_PORTS = "vm_ports"
 
 
+# plugged: bound where it runs, to a live agent, active and in the datapath; unproven: it may run, and one of these is not shown;
+# left_out: it is on no host of the run
+Attachment = Literal["plugged", "unproven", "stopped", "left_out"]
+
+
 class Vm(NamedTuple):
     """A port of a VM. host: its inventory name, or empty. interface: empty if the port is not bound."""
 
@@ -212,6 +222,17 @@ class Vm(NamedTuple):
     server_name: str | None = None
     project: str | None = None
     project_name: str | None = None
+    attachment: Attachment = "plugged"
+
+
+class RedundancyGroup(NamedTuple):
+    """Hosts of a run that stand in for each other. The state of a member that neither serves nor is down is unknown."""
+
+    kind: str  # their inventory group
+    members: Sequence[str]
+    serving: Sequence[str]
+    down: Sequence[str]
+    needed: int = 1  # how many must serve
 
 
 @dataclass(frozen=True)

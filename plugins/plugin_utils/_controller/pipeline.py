@@ -30,6 +30,7 @@ from ...module_utils._host.facts.connectivity import is_answered
 from . import fleet
 from .analysis.connections import connection_changes
 from .analysis.facts import LoadedFacts
+from .analysis.history import diagnose_with_history
 from .analysis.material import gather_material
 from .analysis.reports import write_reports
 from .analysis.results import begin_review, certain_causes, consider_looks, keep_results, results_by_role, results_for_trace
@@ -126,7 +127,8 @@ def _plan_slice(record: Record, servers: Record | None, prepared: Path | None) -
 @without_garbage_collection()
 def plan_connectivity(record: Record, external_address: str) -> tuple[connectivity.Plan, dict[str, str]]:
     """Plan a connectivity test from the answers of round 1, and say why hosts are left out. Raises CannotTest."""
-    return connectivity.plan_test(LoadedFacts(record).indexed(), external_address)
+    in_maintenance = set(filter(Rules.of(record).is_in_maintenance, record.hosts()))
+    return connectivity.plan_test(LoadedFacts(record).indexed(), external_address, in_maintenance)
 
 
 def plan_look(record: Record, available: Collection[str], state: Path, prepared: Path | None = None) -> Questions | None:
@@ -206,7 +208,7 @@ def diagnose(record: Record) -> dict[str, Any]:
 @without_garbage_collection()
 def _build_diagnosis(record: Record) -> dict[str, Any]:
     rules = Rules.of(record)
-    return dict(diagnosis(gather_material(record, rules, results_by_role(record, roles_of(record), rules))))
+    return diagnose_with_history(gather_material(record, rules, results_by_role(record, roles_of(record), rules)), record)
 
 
 @without_garbage_collection()

@@ -34,6 +34,7 @@
     problem: "{{ _common_judged.problem | default('') }}"
     findings: "{{ _common_judged.findings | default([]) }}"
     members: "{{ _common_judged.members | default({}) }}"
+    out_of_service: "{{ _common_judged.out_of_service | default({}) }}"
     unasked: "{{ _common_judged.unasked | default({}) }}"
     accept_incomplete: "{{ _common_judged.accept_incomplete | default(false) }}"
     fail_on: "{{ lookup('ansible.builtin.vars', _common_layer ~ '_fail_on', default='never') }}"

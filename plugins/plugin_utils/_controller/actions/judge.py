@@ -10,6 +10,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from .. import pipeline
+from ..analysis.rules import Rules
 from ..checks import Check
 from ..model import STATUSES, Finding
 from ..record.numbers import number_secrets
@@ -61,11 +62,13 @@ class ActionModule(FleetAction):
         self._note_checks_of_other_roles(checks, role)
         needed_for = {check.id: check.needed_for for check in checks}
         how_to_ask = self._how_to_ask(record, role, task_vars)
+        entries = [_as_dict(finding, needed_for.get(finding.check, ()), how_to_ask) for finding in findings if finding.status != "skipped"]
         return {
-            "findings": [_as_dict(finding, needed_for.get(finding.check, ()), how_to_ask) for finding in findings],
+            "findings": entries,
             "members": _members(record, role),
             "accept_incomplete": bool(record.manifest.get("accept_incomplete")),
             "unasked": self._unasked(record, role, task_vars),
+            "out_of_service": self._out_of_service(record, role, task_vars),
         }
 
     def _unasked(self, record: Record, role: str, task_vars: Mapping[str, Any]) -> dict[str, str]:
@@ -73,6 +76,13 @@ class ActionModule(FleetAction):
         left_out = members_left_out(task_vars, self._group_options(task_vars), _members(record, role))
         unvouched = pipeline.unvouched_members(record, left_out)
         return {group: t("guard.unasked", group=group, hosts=plain.hosts(hosts)) for group, hosts in unvouched.items()}
+
+    def _out_of_service(self, record: Record, role: str, task_vars: Mapping[str, Any]) -> dict[str, list[str]]:
+        """By redundant group, the members that must not be counted on, whether they were asked or not."""
+        asked = _members(record, role)
+        left_out = members_left_out(task_vars, self._group_options(task_vars), asked)
+        rules = Rules.of(record, same_run=True)
+        return {group: list(filter(rules.is_out_of_service, [*asked[group], *others])) for group, others in left_out.items()}
 
     def _group_options(self, task_vars: Mapping[str, Any]) -> Mapping[str, Any]:
         return public.read(task_vars, self.template, [f"midonet_{group}_group" for group in layers.GROUPS])

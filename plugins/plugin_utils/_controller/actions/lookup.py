@@ -13,6 +13,7 @@ from typing import Any
 
 from ....module_utils._host.collector.command import Output
 from ....module_utils._host.redaction.outputs import Pseudonymiser
+from ..analysis.rules import Rules
 from ..inventory import nova
 from ..inventory.client import ApiError
 from ..inventory.login import has_openstack_settings
@@ -22,7 +23,7 @@ from ..record.untrusted import as_dict
 from ..report import plain
 from ..server_names import Lookup, directory_of, owner_of, servers_on
 from ..texts import t
-from ..topology.model import Directory, Topology
+from ..topology.model import Directory, Topology, group_by
 from ..trace.endpoints.resolve import ResolvedEndpoint, inventory_names, short_name
 from . import common
 from .current_run import chosen_cloud
@@ -111,6 +112,29 @@ def ask_for_states(record: Record, servers: Iterable[str | None], note: Note) ->
     lookup = Lookup.of(record)
     lookup.states = {uuid: state._replace(fault=state.fault and one_line(redact(state.fault))) for uuid, state in states.items()}
     lookup.save(record)
+
+
+def ask_for_maintenance(record: Record, note: Note) -> None:
+    """Save which compute hosts Nova has as disabled or idle, if there are credentials. Raises RecordError."""
+    cloud = chosen_cloud()
+    hosts = _compute_hosts(record)
+    if not hosts or not has_openstack_settings(cloud):
+        return
+    by_short_name = group_by(hosts, short_name)
+    declared = set(filter(Rules.of(record).is_in_maintenance, hosts))
+
+    def in_inventory(name: str) -> str:
+        namesakes = [name] if name in hosts else by_short_name.get(short_name(name), [])
+        return namesakes[0] if len(namesakes) == 1 else ""
+
+    try:
+        in_nova = nova.compute_hosts(cloud, lambda name: in_inventory(name) in declared, _SEARCH_S)
+    except ApiError as error:
+        note(plain.plain(t("service.no_nova", why=error)))
+        return
+    # A gateway or a server is not out of service because it takes no more VMs.
+    disabled = [host for host in map(in_inventory, in_nova.disabled) if record.planned_groups(host) == ["compute"]]
+    record.update_manifest({"nova": {"disabled": disabled, "idle": list(filter(None, map(in_inventory, in_nova.idle)))}})
 
 
 def hosts_with_servers(record: Record) -> set[str]:

@@ -263,6 +263,7 @@ OPTIONS: dict[str, Option] = {
         ),
         Option("midonet_require", _list_of("functions", FUNCTIONS), [], "Exit with 2 unless these functions are seen working."),
         Option("midonet_layers", _list_of("layers", LAYERS), [], "Check only these layers; all by default."),
+        Option("midonet_maintenance", _list, [], "Hosts that are out of service on purpose: names, groups, or patterns such as rack3-*."),
         Option("midonet_waivers", _path, "", "A file of accepted findings, each with a reason and an expiry date."),
         Option(
             "midonet_rules",

@@ -30,9 +30,9 @@ from ..commands import select
 from ..host_facts import facts_of
 from ..record import merge
 from ..record.files import Directory
-from ..record.names import safe_name
+from ..record.names import records_in, safe_name
 from ..record.record import Record, RecordError
-from ..record.untrusted import as_dict
+from ..record.untrusted import as_dict, as_list
 from ..report import plain, recheck
 from ..schema import FileError
 from ..texts import count, t
@@ -43,7 +43,7 @@ from .errors import NAME, UserError, one_line
 from .handover import Handover
 from .inventory import agents_left_out, batch_of, hosts_in_groups, hosts_left_out, hosts_of_batch, hosts_of_run
 from .path import refuse_unused_tools, vm_names
-from .record_dir import free_path, has_room, last_healthy, prune, records_in, unused_path
+from .record_dir import free_path, has_room, last_healthy, prune, unused_path
 from .settings import Settings, command_line_options, is_in_worker
 
 # In the parent process, so that no worker repeats it. Errors surface when the record is opened.
@@ -101,8 +101,7 @@ class ActionModule(FleetAction):
             public.validate_fail_on(task_vars, self.template, rules["roles"])
         refuse_unused_tools(kind, options, settings.extra_vars)
         if kind in ("locate", "trace"):
-            names = plain.plain(", ".join(vm_names(kind, options)))
-            self.say(t("progress.looking_up", names=names))
+            self.say(t("progress.looking_up", names=plain.plain(", ".join(vm_names(kind, options)))))
         timing = _timing(kind, settings, len(hosts), task_vars)
         is_tested = _wants_connectivity(kind, settings, rules)
         if "wait" in timing:
@@ -131,6 +130,7 @@ class ActionModule(FleetAction):
             self.say("\n".join([*script_lines, t("progress.planned")]))
 
         current_run.begin(record.path, kind)
+        self._find_maintenance(record, task_vars)
         result = _result(record.path, len(hosts), tested=list(hosts) if is_tested else ())
         if kind == "role":
             del result["ansible_facts"]
@@ -145,6 +145,15 @@ class ActionModule(FleetAction):
         elif "wait" in timing:
             result["ansible_facts"]["midonet_run"].update(awaited=list(hosts), attempts=waiting.ATTEMPTS + 1)
         return {**result, "kind": kind, "deadline": options["host_deadline"], "watch_s": timing.get("watch_s", 0)}
+
+    def _find_maintenance(self, record: Record, task_vars: Mapping[str, Any]) -> None:
+        """Ask Nova, and tell of names that mean no host. They are no error, because a slice has only a part of the inventory."""
+        known = task_vars.get("groups", {}).get("all", ())
+        for pattern in record.rules.get("maintenance", ()):
+            if not fnfilter(known, pattern):
+                self.note(t("service.no_host", pattern=pattern) + public.did_you_mean(pattern, known))
+        if not task_vars.get(public.OF_HOST) and record.manifest.get("kind") not in ("plan", "locate", "trace"):
+            common.as_user_error(lambda: lookup.ask_for_maintenance(record, self.note))
 
     def _look_up(self, record: Record, names: list[str], task_vars: Mapping[str, Any]) -> list[str]:
         """Begin to look up the names of servers. Returns the hosts that must list their guests."""
@@ -210,6 +219,7 @@ class ActionModule(FleetAction):
                 "finished": None,
                 "judged_by": rules,
                 "lookup": {**as_dict(before.manifest.get("lookup")), "states": {}},  # Nova has moved on
+                "nova": {},
                 "secrets": None,  # new secrets are not numbered yet
                 **self._how_started(settings, is_tested),
                 "recheck": {"record": str(before.path.resolve()), "hosts": hosts},
@@ -223,6 +233,7 @@ class ActionModule(FleetAction):
         common.as_user_error(lambda: write_scripts(record, commands, planned, settings.options["host_deadline"]))
         self.say(t("recheck.hosts", n=len(hosts), total=len(before.hosts()), hosts=plain.hosts(hosts), left=plain.hosts(left_out)))
         current_run.begin(path, "recheck")
+        self._find_maintenance(record, task_vars)
         result = _result(path, len(hosts), tested=hosts if is_tested else ())
         result["ansible_facts"]["midonet_run"]["hosts"] = hosts
         result["ansible_facts"]["midonet_run"]["watched"] = hosts if watch_s else []
@@ -242,7 +253,9 @@ class ActionModule(FleetAction):
         for waiver in rules.get("waivers") or record.manifest.get("waivers") or ():
             hosts = fnfilter(record.hosts(), waiver["host"]) if "host" in waiver else ["*"]
             waivers += [{**waiver, "host": host} for host in hosts]
-        return copy, json.loads(aliases.rewrite(json.dumps({**rules, "waivers": waivers})))
+        patterns = as_list(rules.get("maintenance", record.manifest.get("maintenance")))
+        maintenance = [host for pattern in patterns for host in fnfilter(record.hosts(), str(pattern))]
+        return copy, json.loads(aliases.rewrite(json.dumps({**rules, "waivers": waivers, "maintenance": maintenance})))
 
     def _rules_for(self, settings: Settings, record: Record) -> dict[str, Any]:
         rules, note = settings.rules_for(record)

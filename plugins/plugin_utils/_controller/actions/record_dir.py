@@ -7,12 +7,12 @@ from __future__ import annotations
 import contextlib
 import json
 import os
-import re
 import shutil
 from datetime import datetime
 from pathlib import Path
 
 from ..record.files import Directory
+from ..record.names import records_in
 from ..record.record import JSON_CAP, Record, RecordError
 from .errors import NAME, UserError
 
@@ -22,8 +22,6 @@ _BYTES_PER_HOST = 400_000
 
 _RECORDS_SEARCHED = 20  # for a healthy one
 
-# Record names: a timestamp, plus a number if several runs started in the same second.
-_RECORD_NAME = re.compile(r"(\d{4}-\d\d-\d\dT\d\d-\d\d-\d\d)(?:-(\d+))?")
 _ABANDONED_S = 86400  # after which an unfinished record no longer belongs to a running playbook
 
 
@@ -72,18 +70,6 @@ def unused_path(directory: Path, name: str) -> Path:
             pass  # Record.create explains it
         return path
     raise UserError(f"{directory} already has 99 records named {name}")
-
-
-def records_in(directory: Path) -> list[Path]:
-    """The records that runs have left in a directory, oldest first. Renamed ones and links don't count."""
-    records = []
-    for manifest in directory.glob("*/manifest.json"):
-        path = manifest.parent
-        match = _RECORD_NAME.fullmatch(path.name)
-        if match and not path.is_symlink():
-            timestamp, number = match.groups(default="1")
-            records.append((timestamp, int(number), path))
-    return [path for _timestamp, _number, path in sorted(records)]
 
 
 def prune(latest: Path, keep: int | None) -> None:

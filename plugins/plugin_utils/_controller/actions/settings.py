@@ -114,6 +114,11 @@ class Settings:
                 suggestion = public.did_you_mean(waiver.check, check_ids)
                 raise UserError(f"{path}: waiver {number}: there is no check {waiver.check}{suggestion}")
 
+    def maintenance(self) -> list[str]:
+        """The names and patterns of midonet_maintenance, with the hosts of each inventory group in its place."""
+        groups = self._vars.get("groups", {})
+        return [str(pattern) for name in self.options["maintenance"] for pattern in groups.get(name, [name])]
+
     def checks(self) -> list[dict[str, Any]]:
         """The custom checks as written, validated before the run."""
         files = self._custom_check_files()
@@ -146,6 +151,7 @@ class Settings:
         return {
             "limits": self.limits(),
             "waivers": self.waivers(),
+            "maintenance": self.maintenance(),
             "checks": self.checks(),
             "roles": layers_of_run(self._vars, self.options),
             "options": {"layers": self.options["layers"]},
@@ -171,7 +177,7 @@ class Settings:
         """The rules to apply on top of a record's own: only what the user has set for this run."""
         limits = {**_recorded_limits(manifest), **self.given_limits()}
         rules = {"limits": common.as_user_error(lambda: with_given(self.default_limits(), limits)), **self._exit_code_rules()}
-        for name in ("waivers", "checks"):
+        for name in ("waivers", "maintenance", "checks"):
             if current[name]:
                 rules[name] = current[name]
         layers_were_chosen = current["roles"] != list(layers.ROLES)
@@ -204,6 +210,7 @@ def _describe_differences(manifest: Mapping[str, Any], current: Mapping[str, Any
     changed_limits = [name for name, value in _recorded_limits(manifest).items() if name in limits and value != limits[name]]
     differences = {
         "waiver": _count_only_recorded(manifest.get("waivers"), current["waivers"]),
+        "maintenance declaration": _count_only_recorded(manifest.get("maintenance"), current["maintenance"]),
         "check": _count_only_recorded(manifest.get("checks"), current["checks"]),
         "threshold": len(changed_limits),
     }

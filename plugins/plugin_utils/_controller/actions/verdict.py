@@ -78,10 +78,18 @@ def _role_verdict(arguments: Mapping[str, Any], crashes: list[str], host: str) -
     failures = _failures_of(host, statuses, arguments) if statuses else []
     if failures:
         return {"failed": True, "msg": f"{_describe(failures[0], host)}{_and_more(failures)}"}
-    refusals = _refusals_for_unasked(host, arguments) if statuses else []
+    refusals = [*_refusals_for_maintenance(host, arguments), *_refusals_for_unasked(host, arguments)] if statuses else []
     if refusals:
         return {"failed": True, "msg": " ".join(refusals)}
     return {"msg": "nothing at or above the threshold"}
+
+
+def _refusals_for_maintenance(host: str, arguments: Mapping[str, Any]) -> list[str]:
+    """A member that is out of service may be stopped at any moment, even if it works now."""
+    members = arguments.get("members") or {}
+    by_group = arguments.get("out_of_service") or {}
+    others = {other for group, hosts in by_group.items() if host in members.get(group, ()) for other in hosts} - {host}
+    return [f"{other} (in the same group as {host}) is out of service, and does not count as a working member." for other in sorted(others)]
 
 
 def _refusals_for_unasked(host: str, arguments: Mapping[str, Any]) -> list[str]:

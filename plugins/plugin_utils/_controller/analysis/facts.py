@@ -5,29 +5,33 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from functools import cached_property
+from functools import cache, cached_property
+from itertools import starmap
 from pathlib import Path
 from sys import intern
-from typing import Any
+from typing import Any, TypeVar
 
 from .. import fleet
 from ..checks import Check
 from ..fleet.agent.bindings import lists_all_links
 from ..fleet.index import Fleet, index_hosts
-from ..fleet.providers import providers
+from ..fleet.providers import providers, redundancy_groups
 from ..fleet.topology.problems import recent_changes
-from ..fleet.topology.vms import all_vms
+from ..fleet.topology.vms import all_vms, hosts_with_unknown_vms
 from ..host_facts import topology_of
-from ..model import Function, Vm, crash_text
+from ..model import Function, RedundancyGroup, Vm, crash_text
 from ..record.record import Record, RecordError
 from ..record.untrusted import as_dict
 from ..report import timeline
+from ..report.account import Account
 from ..report.types import RecentChange, TimelineRow
 from ..topology.model import Topology
 from .batches import batches
-from .rules import Rules, parts_of
+from .rules import Rules, hosts_in_nova, parts_of
+
+T = TypeVar("T")
 
 _OVERVIEW_FILE = "hosts.json"
 
@@ -46,6 +50,8 @@ class HostOverview:
     timeline the outages during a watch
     providers  by function of the cloud, its hosts; None if it is not offered
     changes  the last hour's changes to the topology
+    groups, unknown_hosts  as in an Account, with the fields of each group
+    zones    the UUIDs of the tunnel zones
     """
 
     known: dict[str, dict[str, Any]]
@@ -55,6 +61,9 @@ class HostOverview:
     timeline: list[TimelineRow]
     providers: dict[Function, list[str] | None]
     changes: list[RecentChange]
+    groups: Sequence[Sequence[Any]]
+    unknown_hosts: list[str] | None
+    zones: list[str]
 
     @classmethod
     def of(cls, record: Record, rules: Rules) -> HostOverview:
@@ -68,6 +77,10 @@ class HostOverview:
     def save(self, record: Record, rules: Rules) -> None:
         with contextlib.suppress(RecordError):  # a read-only record can still be analysed
             record.write_json(_OVERVIEW_FILE, {"stamp": rules.stamp_of_facts, **vars(self)}, derived=True)
+
+    def account(self, rules: Rules) -> Account:
+        unknown_hosts = None if self.unknown_hosts is None else set(self.unknown_hosts)
+        return Account(list(starmap(Vm, self.vms)), list(starmap(RedundancyGroup, self.groups)), unknown_hosts, rules.details)
 
     @property
     def labels(self) -> dict[str, dict[str, str]]:
@@ -124,41 +137,40 @@ class LoadedFacts:
     def overview(self, record: Record) -> HostOverview:
         infos = {host.name: host.info for host in self.hosts}
         known = {name: _describe_host(record, name, infos.get(name, {})) for name in record.hosts()}
-        crashes = list(self._crashes())
-        return HostOverview(known, crashes, record.problems, self._vms(), self._timeline(), self._providers(), self._changes())
+        indexed = cache(self.indexed)
+        idle = hosts_in_nova(record, "idle")
+        unknown_hosts = self._guarded("placing the VMs", lambda: sorted(set(hosts_with_unknown_vms(indexed())) - idle))
+        vms = self._guarded("listing the VMs", lambda: all_vms(indexed(), idle))
+        groups = self._guarded("counting the servers", lambda: list(redundancy_groups(indexed())))
+        return HostOverview(
+            known=known,
+            crashes=list(self._crashes()),
+            unread=record.problems,
+            vms=vms or [],
+            timeline=self._guarded("the timeline", self._timeline) or [],
+            providers=self._guarded("finding the hosts of each function", lambda: providers(indexed())) or {},
+            changes=self._guarded("listing the changes", self._changes) or [],
+            groups=groups or [],
+            unknown_hosts=None if self.errors else unknown_hosts,
+            zones=sorted(self.topology.zones),
+        )
 
-    def _providers(self) -> dict[Function, list[str] | None]:
+    def _guarded(self, doing: str, build: Callable[[], T]) -> T | None:
         try:
-            return providers(self.indexed())
-        except Exception as error:  # the causes hold without them
-            self.errors.append(f"finding the hosts of each function: {crash_text(error)}")
-            return {}
-
-    def _vms(self) -> list[Vm]:
-        try:
-            return all_vms(self.indexed())
-        except Exception as error:  # the causes hold without them
-            self.errors.append(f"listing the VMs: {crash_text(error)}")
-            return []
+            return build()
+        except Exception as error:  # the causes hold without it
+            self.errors.append(f"{doing}: {crash_text(error)}")
+            return None
 
     def _changes(self) -> list[RecentChange]:
-        try:
-            return [
-                RecentChange(kind=owner.kind, id=owner.id, name=owner.name, age_s=change.age_s, writer=change.writer, text=text)
-                for owner, change, text in recent_changes(self.topology)
-            ]
-        except Exception as error:  # the causes hold without them
-            self.errors.append(f"listing the changes: {crash_text(error)}")
-            return []
+        return [
+            RecentChange(kind=owner.kind, id=owner.id, name=owner.name, age_s=change.age_s, writer=change.writer, text=text)
+            for owner, change, text in recent_changes(self.topology)
+        ]
 
     def _timeline(self) -> list[TimelineRow]:
-        if not any(host.state("watch") in ("known", "partial") for host in self.hosts):
-            return []
-        try:
-            return timeline.rows(fleet.watched(self.hosts, self.topology))
-        except Exception as error:  # the findings do not depend on it
-            self.errors.append(f"the timeline: {crash_text(error)}")
-            return []
+        was_watched = any(host.state("watch") in ("known", "partial") for host in self.hosts)
+        return timeline.rows(fleet.watched(self.hosts, self.topology)) if was_watched else []
 
     def _crashes(self) -> Iterator[str]:
         for host in self.hosts:

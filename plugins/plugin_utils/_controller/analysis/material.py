@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any
 
 from .. import causes
-from ..model import FUNCTIONS, STATUSES, Finding, Vm, crash_text
+from ..model import FUNCTIONS, STATUSES, Finding, crash_text
 from ..record.findings import CheckResults
 from ..record.record import ANSWERED, ERROR_LOG, Record
 from ..record.untrusted import as_dict, as_list, as_text
@@ -24,6 +24,7 @@ from ..report.types import Threshold, Times
 from ..report.verdict import scope
 from .differences import with_differences
 from .facts import HostOverview
+from .out_of_service import OutOfService
 from .results import checks_needing_quiet_subjects
 from .rules import Rules
 
@@ -103,7 +104,9 @@ def gather_material(record: Record, rules: Rules, by_role: Mapping[str, CheckRes
         findings=[*results.findings, *results.sightings_of(silent)],
         counts=results.counts_by_layer(rules),
         causes=root_causes,
-        vms=[Vm(*fields) for fields in overview.vms],
+        account=overview.account(rules),
+        out_of_service=list(OutOfService(overview, rules).entries()),
+        zones=overview.zones,
         waived=roots.waived,
         unconfirmed=roots.unconfirmed,
         unexplained=roots.unexplained,

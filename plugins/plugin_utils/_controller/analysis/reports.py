@@ -13,10 +13,10 @@ from ..host_facts import topology_of
 from ..model import Finding, Vm, crash_text
 from ..record.findings import CheckResults
 from ..record.record import Record, RecordError, evidence_file_of
+from ..report.account import affected_csv
 from ..report.check_details import CheckDetails
 from ..report.html import html
 from ..report.hurt_projects import hurt_projects
-from ..report.impact import affected_csv
 from ..report.junit import junit
 from ..report.markdown import markdown
 from ..report.pictures import checks_drawn

@@ -22,6 +22,7 @@ from ..report.pictures import checks_drawn
 from ..server_names import directory_of
 from ..speed.garbage import without_garbage_collection
 from .facts import LoadedFacts
+from .out_of_service import with_excuses
 from .rules import Rules, checks_of_trace, roles_of
 from .second_look.review import Look, Review
 
@@ -80,7 +81,7 @@ def _evaluate_or_isolate(checks: Sequence[Check], facts: LoadedFacts, rules: Rul
 
 def keep_results(review: Review, record: Record, rules: Rules) -> dict[str, CheckResults]:
     """Conclude the review, and keep its results in the record if that can be written."""
-    results = review.conclude(record, rules)
+    results = with_excuses(review.conclude(record, rules), record, rules)
     with contextlib.suppress(RecordError):
         for role_results in results.values():
             findings_file.write(record, role_results, rules.stamp)
@@ -99,7 +100,7 @@ def results_for_trace(record: Record, roles: Sequence[str], rules: Rules) -> dic
     rules = replace(rules, checks=checks)
     review = begin_review(record, roles, rules)
     consider_looks(review, record, rules)
-    return review.conclude(record, rules)
+    return with_excuses(review.conclude(record, rules), record, rules)
 
 
 def checks_needing_quiet_subjects(statuses_by_check: Mapping[str, Collection[str]], rules: Rules) -> set[str]:
@@ -121,6 +122,8 @@ def certain_causes(checks: Sequence[Check], facts: LoadedFacts, rules: Rules) ->
     findings = [outcome for outcome in outcomes if isinstance(outcome, Finding)]
 
     def is_certain(cause: Cause) -> bool:
+        if any(rules.is_out_of_service(root.subject.host) for root in cause.findings):
+            return False
         return cause.fails and cause.certainty == "direct evidence" and cause.findings[0].check in conclusive
 
     return [cause.title for cause in causes.find(findings, edges, {}).causes if is_certain(cause)]

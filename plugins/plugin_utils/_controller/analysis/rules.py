@@ -9,9 +9,10 @@ import json
 import tempfile
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
+from fnmatch import fnmatchcase
 from functools import lru_cache
 from pathlib import Path
-from typing import Any
+from typing import Any, Literal
 
 from .. import causes, texts
 from ..check_files import role_files
@@ -33,6 +34,7 @@ _HOST_ANSWERED = "meta.host.answered"
 class Rules:
     """Everything that decides a record's findings.
 
+    maintenance     patterns of the hosts that the operator has taken out of service, here or in Nova
     stamp           changes when a rule or the facts do
     stamp_of_facts  changes when the facts do
     """
@@ -42,6 +44,7 @@ class Rules:
     details: CheckDetails
     limits: Mapping[str, Any]
     waivers: Sequence[WaiverRule]
+    maintenance: Sequence[str]
     today: datetime.date
     stamp: str
     stamp_of_facts: str
@@ -53,6 +56,7 @@ class Rules:
         limits = limits_of(record)
         today = day_of(record)
         stamp_of_facts = stamps.stamp_of_facts(record, same_run)
+        maintenance = [*map(str, as_list(manifest.get("maintenance"))), *sorted(hosts_in_nova(record, "disabled"))]
         inputs = (
             stamp_of_facts,
             manifest.get("lookup"),
@@ -62,6 +66,7 @@ class Rules:
             str(texts.catalogue()),
             manifest.get("checks"),
             manifest.get("waivers"),
+            maintenance,
             limits,
             str(today),
         )
@@ -72,10 +77,21 @@ class Rules:
             details=CheckDetails.with_own(check.definition for check in checks[len(collection_checks()) :]),
             limits=limits,
             waivers=load_waivers(as_list(manifest.get("waivers"))),
+            maintenance=maintenance,
             today=today,
             stamp=stamps.stamp_of_findings(inputs),
             stamp_of_facts=stamp_of_facts,
         )
+
+    def is_in_maintenance(self, host: str) -> bool:
+        return any(fnmatchcase(host, pattern) for pattern in self.maintenance)
+
+    def is_waived(self, host: str) -> bool:
+        """Whether a waiver covers everything on the host."""
+        return any(rule.is_for_whole_hosts and fnmatchcase(host, rule.host) and not rule.expired(self.today) for rule in self.waivers)
+
+    def is_out_of_service(self, host: str) -> bool:
+        return self.is_in_maintenance(host) or self.is_waived(host)
 
     def checks_of(self, *wanted_roles: str) -> list[Check]:
         """The checks that these roles evaluate, role by role."""
@@ -133,6 +149,11 @@ def limits_of(record: Record) -> dict[str, Any]:
     """The thresholds: the defaults of the roles, overridden by the manifest."""
     defaults = collection_checks()[-1].limits  # a check knows those of all files before it
     return {**defaults, **as_dict(record.rules.get("limits"))}
+
+
+def hosts_in_nova(record: Record, state: Literal["disabled", "idle"]) -> set[str]:
+    """The hosts whose compute service an operator had disabled, or on which no server should run."""
+    return set(map(str, as_list(as_dict(record.manifest.get("nova")).get(state)))).intersection(record.hosts())
 
 
 def day_of(record: Record) -> datetime.date:

@@ -52,7 +52,7 @@ def stamp_of_facts(record: Record, same_run: bool) -> str:
             return str(stored)
 
     digest = hashlib.sha256(code_versions().facts.encode())
-    digest.update(json.dumps(record.manifest.get("hosts")).encode())
+    digest.update(json.dumps([record.manifest.get("hosts"), record.manifest.get("nova")]).encode())
     with record.files.holding("hosts"):
         for host in record.hosts():
             digest.update(f"\n{host!r} {record.stamp(host)}".encode("utf-8", "surrogatepass"))

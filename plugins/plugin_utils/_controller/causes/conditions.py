@@ -8,7 +8,7 @@ which becomes part of the join key (joins.py). A missing value fails a condition
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Container, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, Literal
 
@@ -100,7 +100,7 @@ class ConfirmationRule:
     """A check whose failure is only a cause if others confirm it. A silent host may be unreachable only from the controller.
 
     witnesses     check → values that its failing finding towards the host must have
-    at_least      how many different observers
+    at_least      how many different observers; one is enough if confirmed_by fails
     confirmed_by  a check about the host that must not pass; if it is unknown, the cause is inferred
     """
 
@@ -114,8 +114,8 @@ def all_hold(conditions: Iterable[Condition], finding: Finding, fleet: Fleet) ->
     return all(condition.holds(finding, fleet) for condition in conditions)
 
 
-def observers(rule: ConfirmationRule, fleet: Fleet) -> dict[str, set[str]]:
-    """Map each host to the hosts that failed to reach it, unless another one succeeded."""
+def observers(rule: ConfirmationRule, fleet: Fleet, probes: Container[str]) -> dict[str, set[str]]:
+    """Map each host to the hosts that failed to reach it, unless one of the probing checks got through. An ARP entry outlives its host."""
     if not any(_has_failures(check, fleet) for check in rule.witnesses):
         return {}
     missed_by: dict[str, set[str]] = {}
@@ -127,7 +127,7 @@ def observers(rule: ConfirmationRule, fleet: Fleet) -> dict[str, set[str]]:
                 continue
             if finding.status in FAILED and agrees(finding, wanted, fleet):
                 missed_by.setdefault(subject.peer, set()).add(subject.host)
-            elif finding.status == "pass":
+            elif finding.status == "pass" and check in probes:
                 reached.add(subject.peer)
     return {host: names for host, names in missed_by.items() if host not in reached}
 
@@ -143,9 +143,12 @@ def agrees(finding: Finding, wanted: Mapping[str, tuple[Any, ...]], fleet: Fleet
 
 def confirmation(rule: ConfirmationRule, host: str, fleet: Fleet, missed_by: Mapping[str, set[str]]) -> Certainty | None:
     """The certainty that the host is down; None if unconfirmed."""
-    if len(missed_by.get(host, ())) < rule.at_least or fleet.passed(rule.confirmed_by, host):
+    witnesses = missed_by.get(host, ())
+    if not witnesses or fleet.passed(rule.confirmed_by, host):
         return None
-    return "direct evidence" if fleet.failed(rule.confirmed_by, host) else "inferred"
+    if fleet.failed(rule.confirmed_by, host):
+        return "direct evidence"
+    return "inferred" if len(witnesses) >= rule.at_least else None
 
 
 def elements(finding: Finding, name: str, fleet: Fleet) -> tuple[Any, ...]:

@@ -90,7 +90,8 @@ class _Analysis:
         self.labels = labels
         self.effects = set(effects).difference(self.traits.seen_directly)
         self.fleet = Fleet(findings, self.traits.members_from, self.traits.other_hosts, labels, self.traits.served_by, quiet)
-        self.observers = {check: observers(rule, self.fleet) for check, rule in self.traits.needs_confirmation.items()}
+        probes = self.traits.shows_partition
+        self.observers = {check: observers(rule, self.fleet, probes) for check, rule in self.traits.needs_confirmation.items()}
         self.graph = Graph(failed(findings), edges, self.fleet, self._may_explain)
         self.nodes = self.graph.nodes
         self.partitions = partitions(self.fleet, self.traits, labels)

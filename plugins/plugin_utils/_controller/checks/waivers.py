@@ -52,6 +52,11 @@ class WaiverRule:
     def expired(self, today: datetime.date) -> bool:
         return datetime.date.fromisoformat(self.waiver.until) < today
 
+    @property
+    def is_for_whole_hosts(self) -> bool:
+        """Whether it waives everything on hosts that it names."""
+        return self.check == self.subject == self.status == "*" and bool(self.host.strip("*?"))
+
     def covers(self, finding: Finding) -> bool:
         subject = finding.subject
         if not fnmatchcase(finding.status, self.status):

@@ -87,10 +87,11 @@ class Plan:
         return endpoints
 
 
-def plan_test(fleet: Fleet, external_address: str) -> tuple[Plan, dict[str, str]]:
+def plan_test(fleet: Fleet, external_address: str, left_out: Container[str] = ()) -> tuple[Plan, dict[str, str]]:
     """The plan from the facts of round 1, and for each agent host that cannot take part, the reason. Raises CannotTest."""
-    obstacles = {host.name: obstacle for host in fleet.agents if (obstacle := _obstacle(fleet, host))}
-    usable = [host for host in fleet.agents if host.name not in obstacles]
+    in_service = [host for host in fleet.agents if host.name not in left_out]
+    obstacles = {host.name: obstacle for host in in_service if (obstacle := _obstacle(fleet, host))}
+    usable = [host for host in in_service if host.name not in obstacles]
     if not usable:
         raise CannotTest(next(iter(obstacles.values()), t("connectivity.no_agent")))
     agents = {host.name: Agent(str(host.host_id), number, _subnets(host)) for number, host in enumerate(usable, 1)}

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Agent hosts without an agent, and agents in NSDB that are missing from the inventory."""
+"""Agent hosts without an agent, agents in NSDB that are missing from the inventory, and hosts that NSDB has twice."""
 
 from __future__ import annotations
 
@@ -13,6 +13,7 @@ from ..network.addresses import short_name
 from ..topology.model import Host as NsdbHost
 from .builders import fleet_fact
 from .entry import Built, HostEntry, about
+from .hosts import Host
 from .index import Fleet
 
 
@@ -28,6 +29,14 @@ class RegisteredHost(TypedDict):
     name: Annotated[str, "Its host name."]
     alive: Annotated[bool | None, "Whether its agent has a session with ZooKeeper."]
     in_inventory: Annotated[bool, "Whether a host of the inventory has its identity, name or address."]
+    bindings: Annotated[int, "Virtual ports that are bound to it (count)."]
+
+
+class FormerIdentity(HostEntry):
+    host_id: Annotated[str, "The ID that the host has now."]
+    former_id: Annotated[str, "The ID of the dead host in NSDB that has its name or address."]
+    vm_ports: Annotated[list[str], "UUIDs of the ports that are bound to the former ID, and whose interfaces are in use on the host."]
+    new_bindings: Annotated[int, "Virtual ports that are bound to the new ID (count)."]
 
 
 @fleet_fact("expected_agents")
@@ -43,7 +52,38 @@ def build_registered_hosts(fleet: Fleet) -> Built[Iterable[RegisteredHost] | Non
     shared = fleet.shared("topology.rest")
     if not nsdb_hosts.was_read:
         return None, about("not_applicable", fleet.topology.origin.reason, shared=shared)
-    return [_registered_host(fleet, nsdb_host) for nsdb_host in nsdb_hosts.values()], about(shared=shared)
+    bindings = Counter(binding.host_id for binding in fleet.bindings)
+    return [_registered_host(fleet, nsdb_host, bindings[nsdb_host.id]) for nsdb_host in nsdb_hosts.values()], about(shared=shared)
+
+
+@fleet_fact("former_identities")
+def build_former_identities(fleet: Fleet) -> Built[Iterable[FormerIdentity]]:
+    """The dead hosts in NSDB whose name or address a host with another ID has."""
+    return _former_identities(fleet), about(evidence=["agent.host_id"], shared=fleet.shared("topology.rest"))
+
+
+def _former_identities(fleet: Fleet) -> Iterator[FormerIdentity]:
+    for former in fleet.topology.hosts.values():
+        if former.alive is not False or former.id in fleet.by_id:
+            continue
+        in_zones = [member.address or "" for member in fleet.topology.zone_members.known if member.host_id == former.id]
+        successors = filter(None, map(fleet.named, [*_aliases(former), *in_zones]))
+        host = fleet.by_name.get(next(successors, ""))
+        if host and host.host_id:
+            yield _former_identity(fleet, host, former.id)
+
+
+def _former_identity(fleet: Fleet, host: Host, former_id: str) -> FormerIdentity:
+    bound_anew = {binding.interface for binding in fleet.bindings if binding.host == host.name}
+    unbound = {name for name, link in host.all_links.items() if link["carrier"]} - bound_anew
+    return FormerIdentity(
+        host=host.name,
+        host_id=str(host.host_id),
+        former_id=former_id,
+        vm_ports=[binding.port for binding in fleet.bindings if binding.host_id == former_id and binding.interface in unbound],
+        new_bindings=len(bound_anew),
+        reason=None,
+    )
 
 
 def _expected_agents(fleet: Fleet) -> Iterator[ExpectedAgent]:
@@ -66,8 +106,11 @@ def _expected_agents(fleet: Fleet) -> Iterator[ExpectedAgent]:
                 )
 
 
-def _registered_host(fleet: Fleet, nsdb_host: NsdbHost) -> RegisteredHost:
+def _registered_host(fleet: Fleet, nsdb_host: NsdbHost, bindings: int) -> RegisteredHost:
+    in_inventory = nsdb_host.id in fleet.by_id or any(alias in fleet.by_address for alias in _aliases(nsdb_host))
+    return RegisteredHost(id=nsdb_host.id, name=nsdb_host.name or "", alive=nsdb_host.alive, in_inventory=in_inventory, bindings=bindings)
+
+
+def _aliases(nsdb_host: NsdbHost) -> tuple[str, ...]:
     name = nsdb_host.name or ""
-    aliases = (name, short_name(name), *nsdb_host.addresses)
-    in_inventory = nsdb_host.id in fleet.by_id or any(alias in fleet.by_address for alias in aliases)
-    return RegisteredHost(id=nsdb_host.id, name=name, alive=nsdb_host.alive, in_inventory=in_inventory)
+    return name, short_name(name), *nsdb_host.addresses

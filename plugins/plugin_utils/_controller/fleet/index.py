@@ -175,6 +175,11 @@ class Fleet:
             return address
         return self.named(short_name(address)) or None
 
+    def is_dead(self, host_id: str) -> bool:
+        """Whether NSDB shows that the agent with this identity has no session."""
+        registered = self.topology.hosts.get(host_id)
+        return registered is not None and registered.alive is False
+
     def member(self, host_id: str) -> str:
         """The inventory host with an identity in NSDB; empty when none or several have it."""
         holders = self.by_id.get(host_id, ())

@@ -1,13 +1,17 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Which hosts provide each function of the cloud."""
+"""Which hosts provide each function of the cloud, and which of them stand in for each other."""
 
 from __future__ import annotations
 
-from ..model import Function
-from ..topology.model import NeutronObjects, Port
+from collections.abc import Iterator, Mapping, Sequence
+
+from ..model import Function, RedundancyGroup
+from ..topology.model import NeutronObjects, Port, group_by
 from .agent import metadata
+from .bgp.daemons import count_working_sessions, daemons_of, has_peers
 from .index import Fleet
+from .zookeeper.ensemble import build_ensemble, build_ensemble_states
 
 
 def providers(fleet: Fleet) -> dict[Function, list[str] | None]:
@@ -15,7 +19,8 @@ def providers(fleet: Fleet) -> dict[Function, list[str] | None]:
     agents = [host.name for host in fleet.agents]
     is_single_host = len(agents) == 1 and len(fleet.topology.hosts) == 1
     computes = fleet.in_group("compute")
-    lacks_metadata = set(metadata.enabled_states(computes)) == {False}
+    answered = [host for host in computes if host.info["answer"] in ("complete", "partial")]
+    lacks_metadata = set(metadata.enabled_states(answered)) == {False}
     return {
         "tunnels": None if is_single_host else agents,
         "connections": agents,
@@ -24,6 +29,50 @@ def providers(fleet: Fleet) -> dict[Function, list[str] | None]:
         "metadata": None if lacks_metadata else [host.name for host in computes],
         "changes": agents,
     }
+
+
+def redundancy_groups(fleet: Fleet) -> Iterator[RedundancyGroup]:
+    """The servers of each kind, all gateways, and the gateways of each edge router or external network."""
+    states, _about = build_ensemble_states(fleet)
+    ensemble, _about = build_ensemble(fleet, states)
+    if ensemble:
+        voters = {state["host"]: state["serving"] for state in states if state["mode"] != "observer"}
+        yield _group("zookeeper", voters, ensemble["quorum_needed"])
+    nodes = {host.name: host.cassandra["native_answers"] for host in fleet.in_group("cassandra")}
+    yield _group("cassandra", nodes, needed=len(nodes) // 2 + 1)
+    yield _group("api", {host.name: host.api["answers"] and host.api["reads_database"] is not False for host in fleet.in_group("api")})
+
+    exits = _exits(fleet)
+    without_exit = {host.name: False if fleet.topology.ports.was_read else None for host in fleet.in_group("gateway")}
+    plain_routers = {host.name: None for host in fleet.hosts if host.is_plain_router}
+    yield _group("gateway", {**without_exit, **plain_routers, **_gateway_states(fleet, exits)})
+    for of_device in group_by(exits, lambda port: port.device_id).values():
+        yield _group("gateway", _gateway_states(fleet, of_device))
+
+
+def _group(kind: str, serves: Mapping[str, bool | None], needed: int = 1) -> RedundancyGroup:
+    serving = [host for host in serves if serves[host]]
+    down = [host for host in serves if serves[host] is False]
+    return RedundancyGroup(kind, list(serves), serving, down, needed)
+
+
+def _gateway_states(fleet: Fleet, exits: Sequence[Port]) -> dict[str, bool | None]:
+    by_host = group_by(exits, lambda port: fleet.member(port.host_id or ""))
+    return {host: _attracts_traffic(fleet, host, ports) for host, ports in by_host.items() if host}
+
+
+def _attracts_traffic(fleet: Fleet, gateway: str, exits: Sequence[Port]) -> bool | None:
+    """A gateway that does so hurts VMs when it fails. One that has withdrawn leaves their traffic to the others."""
+    usable = [port for port in exits if False not in (port.active, port.admin_up) and not fleet.is_dead(port.host_id or "")]
+    if not usable:
+        return False
+    daemons = daemons_of(fleet.by_name[gateway])
+    if daemons is None:
+        return None
+    needs_bgp = daemons or all(port.is_uplink and has_peers(fleet, port.device_id) for port in usable)
+    if not needs_bgp or any(map(count_working_sessions, daemons)):
+        return True
+    return None if any(daemon["peers"] is None and daemon["daemon_pids"] != [] for daemon in daemons) else False
 
 
 def _lacks_dhcp(fleet: Fleet) -> bool:
@@ -36,13 +85,16 @@ def _lacks_dhcp(fleet: Fleet) -> bool:
 def _gateways(fleet: Fleet) -> list[str] | None:
     """The hosts with a router's uplink, or with a physical network bound to an external one."""
     plain_routers = [host.name for host in fleet.hosts if host.is_plain_router]
-    ports = fleet.topology.ports
-    if not ports.was_read:
+    if not fleet.topology.ports.was_read:
         return [*(host.name for host in fleet.in_group("gateway")), *plain_routers]
-    exits = [port for port in ports.values() if port.is_uplink or _is_physical_on_external(fleet.topology.neutron, port)]
+    exits = _exits(fleet)
     if not exits:
         return plain_routers or None
     return sorted({fleet.member(port.host_id or "") for port in exits}.union(plain_routers) - {""})
+
+
+def _exits(fleet: Fleet) -> list[Port]:
+    return [port for port in fleet.topology.ports.values() if port.is_uplink or _is_physical_on_external(fleet.topology.neutron, port)]
 
 
 def _is_physical_on_external(neutron: NeutronObjects, port: Port) -> bool:

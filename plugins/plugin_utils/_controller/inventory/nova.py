@@ -1,11 +1,11 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Ask Nova for the names and states of servers, and Keystone for the names of their projects. It only reads."""
+"""Ask Nova for the names and states of servers and compute hosts, and Keystone for the names of their projects. It only reads."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterator, Mapping
 from datetime import datetime
 from email.utils import parsedate_to_datetime
 from http import HTTPStatus
@@ -33,6 +33,47 @@ class ServerState(NamedTuple):
     fault: str = ""  # why it is in ERROR: free text
     host: str = ""  # Nova's name for it; the old one until a migration ends
     unchanged_s: int | None = None  # since Nova last updated it, by Nova's clock
+
+
+class ComputeHosts(NamedTuple):
+    """By Nova's names."""
+
+    disabled: list[str]  # by an operator
+    idle: list[str]  # down, and none of their servers should run
+
+
+# How the reason begins when Nova's libvirt driver, its count of failed builds, or Masakari has disabled a service.
+_AUTOMATIC_REASONS = ("AUTO: ", "Auto-disabled", "Masakari")
+_AT_REST = ("SHUTOFF", "SUSPENDED", "SHELVED", "SHELVED_OFFLOADED", "SOFT_DELETED")
+
+
+def compute_hosts(cloud: str, is_declared: Callable[[str], bool], deadline_s: float) -> ComputeHosts:
+    """Servers are listed only for hosts that are disabled or declared. Raises ApiError, whose text has no secret."""
+
+    def ask(connection: Any) -> ComputeHosts:
+        services = _get(connection, "/os-services", binary="nova-compute")["services"]
+        disabled = [str(service["host"]) for service in services if _was_disabled_by_operator(service)]
+        down = [str(service["host"]) for service in services if service["state"] == "down"]
+        planned = [host for host in down if host in disabled or is_declared(host)]
+        return ComputeHosts(disabled, [host for host in planned if _is_idle(connection, host)])
+
+    return ask_openstack(cloud, deadline_s, "listing Nova's compute services", ask)
+
+
+def _was_disabled_by_operator(service: Mapping[str, Any]) -> bool:
+    return service["status"] == "disabled" and not (service["disabled_reason"] or "").startswith(_AUTOMATIC_REASONS)
+
+
+def _is_idle(connection: Any, host: str) -> bool:
+    """An empty list proves nothing, because Nova leaves out the cells that it cannot reach."""
+    servers = _get(connection, "/servers/detail", all_tenants="1", host=host)["servers"]
+    return bool(servers) and all(server["status"] in _AT_REST for server in servers)
+
+
+def _get(connection: Any, path: str, **query: str) -> Any:
+    response = connection.compute.get(path, params=query)
+    response.raise_for_status()
+    return response.json()
 
 
 def server_states(cloud: str, servers: Collection[str], deadline_s: float) -> dict[str, ServerState]:

@@ -87,7 +87,8 @@ class CheckResults:
     def revise(self, check: str, findings: Collection[Finding]) -> None:
         """Replace those findings of a check that are not quiet."""
         self.counts[check] = {status: number for status, number in self.counts[check].items() if status in QUIET}
-        self.counts[check].update(Counter(finding.status for finding in findings).items())
+        for finding in findings:
+            self.counts[check][finding.status] = self.counts[check].get(finding.status, 0) + 1
         self.packed[check] = [_pack(list(_rows(findings)))]
         self.findings = [readable for readable in self.findings if readable["check"] != check]
         self.findings += [to_json(finding, self.asserts) for finding in islice(findings, _READABLE)]

@@ -20,10 +20,10 @@ from .archive import unpack
 from .names import safe_name
 from .numbers import Numbers
 from .record import ANSWER_STATES, ERROR_LOG, EVIDENCE_CAP, JSON_CAP, LOOKS, HostEntry, Record, RecordError, is_answer_file
-from .untrusted import as_text
+from .untrusted import as_dict, as_list, as_text
 
 # Settings that must match for all slices to be checked consistently.
-_RULES = ("kind", "limits", "waivers", "checks", "roles", "threshold", "accept_incomplete", "require")
+_RULES = ("kind", "limits", "waivers", "maintenance", "checks", "roles", "threshold", "accept_incomplete", "require")
 
 # Keys of the manifest that contain the author's local paths.
 _LOCAL_KEYS = ("given", "last_healthy", "recheck")
@@ -116,6 +116,7 @@ def anonymised(record: Record, target: Path) -> tuple[Record, Aliases]:
     manifest = _rewrite_json(record.manifest, aliases.rewrite)
     for key in _LOCAL_KEYS:
         manifest[key] = {}
+    manifest["maintenance"] = []  # a pattern is part of a name, and gets no alias
     copy.update_manifest(manifest)
     return copy, aliases
 
@@ -164,6 +165,8 @@ def _merged_manifest(records: Sequence[Record], answers: Mapping[str, _Answer]) 
     manifest = {key: first[key] for key in ("tool", "options", "given", *_RULES) if key in first}
     if len(records) == 1:  # such as the archive of a sliced run, which must keep its diagnosis
         manifest |= {key: first[key] for key in ("left_out", "slices", "lookup") if key in first}
+    if of_nova := [as_dict(record.manifest["nova"]) for record in records if "nova" in record.manifest]:
+        manifest["nova"] = {state: [host for part in of_nova for host in as_list(part.get(state))] for state in ("disabled", "idle")}
     if any(record.manifest.get("fleet_probes") for record in records):
         manifest["fleet_probes"] = True
     manifest["started"] = min(filter(None, map(_start_time, records)), default=None)

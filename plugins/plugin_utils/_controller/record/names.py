@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Directory names for inventory names, which may be anything: "../../etc", "A" beside "a", 300 characters, any script.
+"""Names of the directories of records, and of hosts, which may be anything: "../../etc", "A" beside "a", 300 characters, any script.
 
 PRIVATE to the collection: may change without notice.
 """
@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import hashlib
 import re
+from pathlib import Path
 
 # Below the 255 bytes that file systems allow, with room for what people put around it.
 LONGEST = 120
@@ -16,6 +17,8 @@ _KEPT = frozenset(b"abcdefghijklmnopqrstuvwxyz0123456789_-.")
 _OUTER_DOT = re.compile(r"\A\.|\.\Z")
 _ESCAPED_BYTE = re.compile(rb"%([0-9a-f]{2})")
 _SAFE = re.compile(r"[a-z0-9_%-][a-z0-9_%.~-]*\Z")
+# Record names: a timestamp, plus a number if several runs started in the same second.
+_RECORD_NAME = re.compile(r"(\d{4}-\d\d-\d\dT\d\d-\d\d-\d\d)(?:-(\d+))?")
 
 
 def safe_name(name: str) -> str:
@@ -44,3 +47,15 @@ def name_of(directory: str) -> str:
     encoded, _tilde, _hash = directory.partition("~")
     raw = _ESCAPED_BYTE.sub(lambda match: bytes([int(match[1], 16)]), encoded.encode("ascii", "replace"))
     return raw.decode("utf-8", "replace")
+
+
+def records_in(directory: Path) -> list[Path]:
+    """The records that runs have left in a directory, oldest first. Renamed ones and links don't count."""
+    records = []
+    for manifest in directory.glob("*/manifest.json"):
+        path = manifest.parent
+        match = _RECORD_NAME.fullmatch(path.name)
+        if match and not path.is_symlink():
+            timestamp, number = match.groups(default="1")
+            records.append((timestamp, int(number), path))
+    return [path for _timestamp, _number, path in sorted(records)]

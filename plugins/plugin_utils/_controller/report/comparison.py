@@ -18,7 +18,7 @@ from ..model import EVALUATED, Finding, Subject
 from ..texts import t
 from .check_details import CheckDetails
 from .diagnosis import finding_dict
-from .entries import FindingKey, entry_key, finding_key, symptoms_of
+from .entries import FindingKey, entry_key, finding_key, findings_of
 from .plain import natural
 from .types import ConnectionChanges, Threshold
 from .verdict import unmet_requirements
@@ -292,7 +292,7 @@ def _cause_titles(diagnosis: Mapping[str, Any]) -> dict[FindingKey, str]:
     """Map each finding to the title of its cause."""
     titles: dict[FindingKey, str] = {}
     for cause in diagnosis["causes"]:
-        for finding in (*cause["findings"], *symptoms_of(cause)):
+        for finding in findings_of(cause):
             titles.setdefault(entry_key(finding), cause["title"])
     return titles
 

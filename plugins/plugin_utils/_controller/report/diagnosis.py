@@ -12,13 +12,14 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from itertools import chain
 
-from ..model import EVALUATED, LAYERS, SECOND_LOOK, STATUSES, TRANSIT, Cause, Finding, Message, Status, Subject, Symptom
+from ..model import EVALUATED, LAYERS, SECOND_LOOK, STATUSES, TRANSIT, Cause, Finding, Message, Status, Subject, Symptom, Vm
 from ..texts import t
 from . import verdict
+from .account import hurt_ports
 from .check_details import CheckDetails
 from .confirm import look_for, on_hosts, prove, rerun, trace
+from .entries import excused_hosts
 from .functions import Functions
-from .impact import Cloud
 from .material import HostSummary, Material
 from .plain import hosts as host_list
 from .plain import natural, natural_order
@@ -29,6 +30,7 @@ from .types import (
     FindingEntry,
     FunctionStatus,
     HostCoverage,
+    Impact,
     IncompleteHost,
     MessageEntry,
     NextStep,
@@ -40,6 +42,7 @@ from .types import (
     Threshold,
     UnknownGroup,
     Verdict,
+    VmState,
     WarningGroup,
 )
 from .waiver import waiver_for
@@ -55,18 +58,21 @@ _NOTES_PER_CHECK = 3
 _QUOTED_START = 80  # characters; findings shorten the messages that they quote
 
 
-def diagnosis(material: Material) -> Diagnosis:
-    """Build the diagnosis, with the most important results first."""
+def diagnosis(material: Material, reordered: Sequence[NumberedCause] = ()) -> Diagnosis:
+    """Build the diagnosis, with the most important results first. reordered: its own causes, if they are to have another order."""
     index = _index_findings(material.findings, material.counts, material.details.having("probes_peer"))
     _adopt_warnings(material.causes, index)
     _drop_waived_symptoms(material, index)
     _drop_messages(material, index)
     failed_causes, warned_causes = _causes(material, index)
+    if reordered:
+        failed_causes = [{**cause, "number": number} for number, cause in enumerate(reordered, start=1)]
     crashes = [f"{finding.check} on {finding.subject}: {finding.reason}" for finding in index.of("error")]
     tool_errors = sorted({*material.tool_errors, *crashes})
     hosts = _host_coverage([host for host in material.hosts if not material.asked or host.name in material.asked], index)
-    silent = {host.name for host in material.hosts if not host.answered}
-    functions = Functions(material, index.kept, index.by_check, index.waived, failed_causes).statuses()
+    silent = {host.name for host in material.hosts if not host.answered} - excused_hosts(material.out_of_service)
+    vms = _vms_by_state(material, index, failed_causes)
+    functions = Functions(material, index.kept, index.by_check, index.waived, failed_causes, vms.get("unknown", [])).statuses()
     result: Diagnosis = {
         "format": FORMAT,
         "tool": {"name": "midonet.diagnostics", "version": material.version},
@@ -92,7 +98,11 @@ def diagnosis(material: Material) -> Diagnosis:
         "waived_causes": [_cause(cause) for cause in material.waived],
         "unknown": _unknown(index.of("unknown"), silent),
         "notes": _notes(_in_order(index.of("info")), material.details),
-        "in_flux": list(map(finding_dict, filter(_is_in_flux, chain(*map(index.of, STATUSES))))),
+        "vms": {state: len(vms[state]) for state in sorted(vms)},
+        "out_of_service": list(material.out_of_service),
+        "history": [],
+        "zones": list(material.zones),
+        "in_flux": [finding_dict(finding) for status in STATUSES for finding in index.of(status) if finding.is_in_flux],
         "broken": [finding_dict(finding) for finding in index.of("error")],
         "tool_errors": tool_errors,
         "functions": functions,
@@ -137,7 +147,7 @@ def finding_dict(finding: Finding, with_evidence: bool = True) -> FindingEntry:
 def _notes(infos: Sequence[Finding], details: CheckDetails) -> list[Note]:
     """Notes on what changed, on hosts without an agent, on the whole fleet, and the first few of the checks that ask for one."""
     notes = _notes_on_flux(infos)
-    infos = [info for info in infos if not _is_in_flux(info)]
+    infos = [info for info in infos if not info.is_in_flux]
     without_agent = {info.subject.host for info in infos if info.check == "meta.inventory.agent"}
     if without_agent:
         notes.append({"check": "meta.inventory.agent", "message": t("gap.no_agent", hosts=host_list(without_agent)), "remedy": ""})
@@ -147,10 +157,6 @@ def _notes(infos: Sequence[Finding], details: CheckDetails) -> list[Note]:
         on_hosts = [info for info in infos if info.check == check and info.subject.kind != "fleet"]
         notes += map(_note, on_hosts[:_NOTES_PER_CHECK])
     return notes
-
-
-def _is_in_flux(finding: Finding) -> bool:
-    return TRANSIT in finding.values or SECOND_LOOK in finding.values
 
 
 def _notes_on_flux(infos: Sequence[Finding]) -> list[Note]:
@@ -353,10 +359,13 @@ def _causes(material: Material, index: _FindingIndex) -> tuple[list[NumberedCaus
 
 
 def _numbered(causes: Iterable[Cause], material: Material) -> list[NumberedCause]:
-    """Those that hurt the most VMs come first, but a doubtful cause never precedes a certain one."""
-    cloud = Cloud(material.vms, (host.name for host in material.hosts if "gateway" in host.groups), material.details)
-    with_impact = [(cause, cloud.impact(cause)) for cause in causes]
-    with_impact.sort(key=lambda entry: (entry[0].unproven, entry[0].certainty == "possible", -entry[1]["vm_count"]))
+    """Those that hurt the most VMs come first, but a doubtful cause precedes a certain one only if that hurts nobody."""
+
+    def rank(entry: tuple[Cause, Impact]) -> tuple[int, ...]:
+        cause, impact = entry
+        return cause.unproven, impact["only_capacity"], cause.certainty == "possible", -impact["vm_count"]
+
+    with_impact = sorted(((cause, material.account.impact(cause)) for cause in causes), key=rank)
     entries = [(_cause(cause), impact) for cause, impact in with_impact]
     recheck = rerun(material.login, material.options, material.record)
     members = _first_host_by_group(material.hosts)
@@ -364,6 +373,8 @@ def _numbered(causes: Iterable[Cause], material: Material) -> list[NumberedCause
     return [
         {
             "number": number,
+            "is_new": False,
+            "since": None,
             "impact": impact,
             "prove": prove(cause, material.login, members, generations, material.details),
             "look_for": look_for(cause, material.details),
@@ -372,6 +383,14 @@ def _numbered(causes: Iterable[Cause], material: Material) -> list[NumberedCause
         }
         for number, (cause, impact) in enumerate(entries, start=1)
     ]
+
+
+def _vms_by_state(material: Material, index: _FindingIndex, causes: Sequence[NumberedCause]) -> dict[VmState, list[Vm]]:
+    account = material.account
+    hurt = {port for cause in causes for port in hurt_ports(cause)}
+    accepted = [finding for finding in chain(index.waived, _symptoms_of(material.waived)) if not finding.subject.peer]
+    waived = chain(account.behind(accepted), *map(account.on_host, excused_hosts(material.out_of_service)))
+    return account.states(hurt, {vm.port for vm in waived if vm.attachment != "plugged"}, list(chain(*index.kept.values())))
 
 
 def _first_host_by_group(hosts: Iterable[HostSummary]) -> dict[str, str]:

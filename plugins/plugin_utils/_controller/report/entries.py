@@ -4,14 +4,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 from ..model import Finding
 from ..texts import t
 from ..topology.explain import names
 from ..topology.model import Owner
-from .plain import plain
+from .plain import moment, plain
 
 _MOST_PROJECTS = 2
 
@@ -36,13 +36,37 @@ def symptoms_of(cause: Mapping[str, Any]) -> Iterator[Mapping[str, Any]]:
 
 
 def silent_hosts(diagnosis: Mapping[str, Any]) -> list[Mapping[str, Any]]:
-    """The hosts that gave no usable answer."""
-    return [host for host in diagnosis["coverage"]["hosts"]["incomplete"] if host["state"] != "partial"]
+    """The hosts that gave no usable answer, and should have."""
+    excused = excused_hosts(diagnosis["out_of_service"])
+    return [host for host in diagnosis["coverage"]["hosts"]["incomplete"] if host["state"] != "partial" and host["host"] not in excused]
+
+
+def excused_hosts(out_of_service: Iterable[Mapping[str, Any]]) -> set[str]:
+    return {host for entry in out_of_service for host in entry["excused"]}
+
+
+def context_lines(diagnosis: Mapping[str, Any]) -> list[str]:
+    """About the hosts that are out of service, and about earlier runs."""
+    return [*(entry["text"] for entry in diagnosis["out_of_service"]), *diagnosis["history"]]
+
+
+def findings_of(cause: Mapping[str, Any]) -> list[Mapping[str, Any]]:
+    """A cause's own findings, and those that it explains."""
+    return [*cause["findings"], *symptoms_of(cause)]
+
+
+def age_of(cause: Mapping[str, Any]) -> str:
+    """Whether a cause is new, or since when it has been seen; empty if no earlier run tells."""
+    if cause["since"]:
+        return t("history.since", time=moment(cause["since"]))
+    return t("history.new") if cause["is_new"] else ""
 
 
 def impact_of(cause: Mapping[str, Any]) -> str:
     """Who lies behind a cause, in one line; empty if nobody is known to."""
     impact = cause["impact"]
+    if impact["only_capacity"]:
+        return "; ".join([t("cause.no_impact"), *impact["left"]])
     if not impact["vm_count"]:
         return ""
     counts = t("cause.impact", vms=impact["vm_count"], networks=impact["network_count"], floating=impact["floating_ip_count"])

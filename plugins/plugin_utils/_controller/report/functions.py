@@ -8,12 +8,14 @@ PRIVATE to the collection: may change without notice.
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
+from itertools import filterfalse
 from typing import Any, NamedTuple
 
-from ..model import FUNCTIONS, Finding, Function
+from ..model import FUNCTIONS, Finding, Function, Vm
 from ..texts import t
 from . import verdict
-from .entries import entry_key, finding_key, symptoms_of
+from .account import blamed_hosts, count_servers
+from .entries import entry_key, finding_key, findings_of
 from .material import Material
 from .plain import listed, natural_order
 from .types import FunctionState, FunctionStatus, NotChecked, NumberedCause
@@ -40,6 +42,7 @@ class Functions:
 
     findings  by status, those that did not pass and are not waived
     counts    by check and status, of all findings
+    unknown_vms  those that the account shows neither to work nor to be hurt
     """
 
     def __init__(
@@ -49,6 +52,7 @@ class Functions:
         counts: Mapping[str, Mapping[str, int]],
         waived: Sequence[Finding],
         causes: Sequence[NumberedCause],
+        unknown_vms: Sequence[Vm],
     ) -> None:
         self._material = material
         self._details = material.details
@@ -56,6 +60,10 @@ class Functions:
         self._counts = counts
         self._waived = [*waived, *(symptom.finding for cause in material.waived for symptom in cause.symptoms)]
         self._causes = causes
+        self._unknown_vms = unknown_vms
+        self._account = material.account
+        spared = [cause for cause in causes if cause["impact"]["only_capacity"]]
+        self._spared_hosts = {root["subject"]["host"] for cause in spared for root in cause["findings"] if not root["subject"]["peer"]}
         self._hosts = {function: frozenset(providers or ()) for function, providers in material.providers.items()}
 
     def statuses(self) -> list[FunctionStatus]:
@@ -79,24 +87,40 @@ class Functions:
     # Broken
 
     def _broken(self, function: Function) -> _Assessment | None:
-        failures = self._breaking(function, self._findings.get("fail", ()))
+        failures = self._with_victims(function, self._breaking(function, self._findings.get("fail", ())))
         if not failures:
             return None
         keys = set(map(finding_key, failures))
-        causes = [cause for cause in self._causes if not keys.isdisjoint(map(entry_key, _findings_of(cause)))]
+        causes = [cause for cause in self._causes if not keys.isdisjoint(map(entry_key, findings_of(cause)))]
         if not causes:
             return _unknown_from(verdict.unconfirmed(failures[0]))
         numbers = [cause["number"] for cause in causes]
         named = t("title.more", title=listed(list(map(str, numbers[:_MOST_CAUSES]))), n=len(numbers[_MOST_CAUSES:]))
-        where = self._extent(function, failures, causes)
+        where = self._extent(function, failures)
         detail = t("function_detail.causes" if numbers[1:] else "function_detail.cause", where=where, numbers=named)
         return _Assessment("broken", detail, {failure.subject.host for failure in failures} - {""}, causes=numbers)
 
-    def _extent(self, function: Function, failures: Sequence[Finding], causes: Sequence[NumberedCause]) -> str:
+    def _with_victims(self, function: Function, failures: list[Finding]) -> list[Finding]:
+        """Those by which a VM has lost the function; all of them if no host is left to provide it."""
+        failing = blamed_hosts(failures)
+        if failing >= self._hosts[function] and not self._material.is_limited:
+            return failures
+        spare = set(filter(self._account.is_spare, failing | self._spared_hosts))
+
+        def is_harmless(failure: Finding) -> bool:
+            subject = failure.subject
+            if self._details.get(failure.check, "impact") == "server":  # its clients cannot avoid it
+                return False
+            if subject.kind == "pair":
+                return not spare.isdisjoint((subject.host, subject.peer))
+            return subject.host in spare or (subject.kind == "host" and self._account.only_cost_capacity([failure], function))
+
+        return list(filterfalse(is_harmless, failures))
+
+    def _extent(self, function: Function, failures: Sequence[Finding]) -> str:
         """For how many VMs, pairs or hosts it is broken; empty if the failures do not tell."""
-        is_about_ports = all(failure.subject.kind in ("port", "object") for failure in failures)
-        if is_about_ports and len(causes) == 1:
-            return t("function_detail.vms", n=causes[0]["impact"]["vm_count"])
+        if all(failure.subject.kind in ("port", "object") for failure in failures):
+            return t("function_detail.vms", n=count_servers(self._account.behind(failures, function)))
         # Every host fails towards one that is cut off, so their number would overstate it.
         pairs = {frozenset((failure.subject.host, failure.subject.peer)) for failure in failures if failure.subject.kind == "pair"}
         if pairs:
@@ -132,6 +156,7 @@ class Functions:
         needed = self._needed(function)
         undecided = (*self._findings.get("unknown", ()), *self._findings.get("error", ()))
         unchecked = [finding for finding in undecided if self._leaves_open(function, finding) and self._concerns(function, finding)]
+        unchecked = [finding for finding in unchecked if not self._is_on_lost_spare(finding)]
         if unchecked:
             silent = {host.name for host in material.hosts if not host.answered} & {finding.subject.host for finding in unchecked}
             return _unknown_from(verdict.gaps(unchecked, needed, silent, material.uids)[0])
@@ -143,7 +168,18 @@ class Functions:
             return _unknown_from(verdict.interrupted())
         if function == "tunnels" and material.has_test and not material.tested_pairs:
             return _Assessment("unknown", t("gap.no_pair"), fix=t("gap.no_pair_fix"))
-        return None
+        return self._unaccounted() if function == "connections" else None
+
+    def _is_on_lost_spare(self, finding: Finding) -> bool:
+        return any(host in self._spared_hosts and self._account.is_spare(host) for host in (finding.subject.host, finding.subject.peer))
+
+    def _unaccounted(self) -> _Assessment | None:
+        """A running VM that falls between all checks must not pass."""
+        vms = [vm for vm in self._unknown_vms if vm.attachment != "plugged"]
+        if not vms or self._absent("connections"):
+            return None
+        detail = t("gap.unaccounted", vm=vms[0].name, host=vms[0].host, more=count_servers(vms) - 1)
+        return _Assessment("unknown", detail, {vm.host for vm in vms}, t("gap.unaccounted_fix", port=vms[0].port))
 
     def _leaves_open(self, function: Function, undecided: Finding) -> bool:
         may_break = undecided.is_unsettled and function in self._details.get(undecided.check, "breaks", ())
@@ -197,10 +233,6 @@ class Functions:
         """Such as "on 2 of 40 hosts"; empty without any."""
         number = len(set(names))
         return t("function_detail.share", n=number, total=len(self._hosts[function])) if number else ""
-
-
-def _findings_of(cause: NumberedCause) -> Iterable[Mapping[str, Any]]:
-    return (*cause["findings"], *symptoms_of(cause))
 
 
 def _has_values(finding: Finding, allowed: Mapping[str, Sequence[Any]]) -> bool:

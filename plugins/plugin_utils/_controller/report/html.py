@@ -25,7 +25,7 @@ from ..texts import catalogue, count, t
 from . import pictures, timeline, verdict
 from .check_details import CheckDetails
 from .drawing import Drawing
-from .entries import entry_key, impact_of, symptoms_of
+from .entries import age_of, context_lines, entry_key, impact_of, symptoms_of
 from .hurt_projects import HurtProjects
 from .path_screen import Notes, described, step_state
 from .plain import hosts, label, moment, perhaps_from, plain, value_text, why, with_commands
@@ -155,7 +155,7 @@ def _environment(own_checks: str) -> jinja2.Environment:
     environment.filters.update(plain=plain, why=why, words=value_text, moment=moment, url=_url)
     environment.filters.update(perhaps_from=partial(perhaps_from, details=details), label=partial(label, details=details))
     environment.filters.update(anchor=_anchor, files=_files, with_commands=with_commands, at_fault=pictures.hosts_at_fault)
-    environment.filters.update(impact_of=impact_of)
+    environment.filters.update(age_of=age_of, context_lines=context_lines, impact_of=impact_of)
     environment.filters.update(number=lambda value: f"{value:,}", hosts=lambda names, most=12: hosts(names, most))
     environment.globals.update(t=lambda key, **values: plain(t(key, **values)), count=count, most=_LIST, statuses=STATUSES)
     environment.globals.update(host_states=pictures.HOST_STATES, tunnel_states=pictures.TUNNEL_STATES, verdict=verdict, texts=catalogue())

@@ -12,8 +12,8 @@ from ..texts import t
 from ..topology.explain import names
 from ..topology.links import shared_filters
 from ..topology.model import Topology
+from .account import hurt_ports
 from .drawing import Broken, Drawing, Drawings
-from .impact import hurt_ports
 
 # These limits keep the report small. affected.csv has everybody.
 _MOST_PROJECTS = 20

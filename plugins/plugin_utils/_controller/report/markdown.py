@@ -13,7 +13,7 @@ from typing import Any
 
 from ..texts import count, t
 from .check_details import CheckDetails
-from .entries import impact_of
+from .entries import age_of, context_lines, impact_of
 from .pictures import hosts_at_fault
 from .plain import hosts, moment, plain, with_commands
 from .quotes import Quote, key_lines
@@ -38,6 +38,7 @@ def _lines(diagnosis: Mapping[str, Any], quote: Quote | None) -> Iterator[str]:
     result = count(len(causes), "cause") if causes else t(f"outcome.{verdict['outcome']}")
     yield f"## {t('word.diagnosis')}: {result}\n"
     yield _subtitle(diagnosis)
+    yield from (f"\n{_text(line)}" for line in context_lines(diagnosis))
     if diagnosis["tool_errors"]:
         yield f"\n{t('page.tool_failed')}: {_text(diagnosis['tool_errors'][0])}"
     for cause in causes[:_CAUSES]:
@@ -89,6 +90,8 @@ def _cause(cause: Mapping[str, Any], quote: Quote | None, details: CheckDetails)
         host, lines = evidence
         yield t("ticket.evidence", host=_text(host), line=" ".join(map(_code, lines)))
     yield from (t("ticket.log", title=_text(message["title"])) for message in cause["quotes"][:_MESSAGES])
+    if age := age_of(cause):
+        yield _text(age)
     if impact := impact_of(cause):
         yield t("ticket.impact", impact=_text(impact))
     at_fault = hosts_at_fault(cause)

@@ -9,9 +9,10 @@ import math
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 
-from ..model import EVALUATED, Cause, Finding, Function, Message, Vm
+from ..model import EVALUATED, Cause, Finding, Function, Message
+from .account import Account
 from .check_details import CheckDetails
-from .types import RecentChange, Threshold, TimelineRow, Times
+from .types import OutOfServiceEntry, RecentChange, Threshold, TimelineRow, Times
 
 
 @dataclass(frozen=True)
@@ -38,7 +39,7 @@ class Material:
     counts       status counts by layer and check; computed from `findings` if empty
     asserts      the assertion of each evaluated check, by ID
     details      how each check is reported
-    vms          the VMs of the cloud
+    account      the VMs of the cloud, and the hosts that they need
     waived       waived causes; their symptoms are waived too
     unconfirmed  failures that are not counted as causes
     unexplained  log messages that belong to no cause
@@ -65,7 +66,9 @@ class Material:
     findings: Iterable[Finding]
     counts: Mapping[tuple[str, str], Mapping[str, int]] = field(default_factory=dict)
     causes: Sequence[Cause] = ()
-    vms: Sequence[Vm] = ()
+    account: Account = field(default_factory=Account)
+    out_of_service: Sequence[OutOfServiceEntry] = ()
+    zones: Sequence[str] = ()
     waived: Sequence[Cause] = ()
     unconfirmed: Sequence[Finding] = ()
     unexplained: Sequence[Message] = ()

@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 
 from ..texts import t
 from .check_details import CheckDetails
-from .entries import symptoms_of
+from .entries import findings_of
 from .plain import plain
 
 # How long to watch a rate or loss of which a single sample is known, and at least any other.
@@ -30,8 +30,7 @@ def failures(diagnosis: Mapping[str, Any]) -> list[Mapping[str, Any]]:
     """The findings of the causes and their symptoms, and the failures that nothing confirms."""
     findings = list(diagnosis["unconfirmed"])
     for cause in diagnosis["causes"]:
-        findings += cause["findings"]
-        findings += symptoms_of(cause)
+        findings += findings_of(cause)
     return findings
 
 

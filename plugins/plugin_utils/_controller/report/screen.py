@@ -14,7 +14,7 @@ from typing import Any, NamedTuple
 from ..texts import t
 from .changes import changes_touching
 from .check_details import CheckDetails
-from .entries import impact_of, silent_hosts
+from .entries import age_of, context_lines, impact_of, silent_hosts
 from .page import Page
 from .plain import hosts, label, not_checked, perhaps_from, plain, shorten, width_of, wrap
 from .verdict import coverage, headline, witnesses
@@ -70,10 +70,14 @@ class _Screen(Page):
         causes = diagnosis["causes"]
         if not causes:
             self._no_cause(diagnosis)
-        title_lines = _ONLY_TITLE_LINES if len(causes) == 1 else _TITLE_LINES
+        has_new = any(cause["is_new"] for cause in causes)
+        unfolded = sum(not (has_new and cause["since"]) for cause in causes)
+        title_lines = _ONLY_TITLE_LINES if unfolded == 1 else _TITLE_LINES
         for number, cause in enumerate(causes[:_SHORT_CAUSES], start=1):
-            if number <= _FULL_CAUSES:
-                self._full_cause(cause, _FACTS.get(len(causes), _FEWEST_FACTS), title_lines)
+            if number > unfolded:
+                self._old_cause(cause)
+            elif number <= _FULL_CAUSES:
+                self._full_cause(cause, _FACTS.get(unfolded, _FEWEST_FACTS), title_lines)
             else:
                 self._short_cause(cause)
         if len(causes) > _SHORT_CAUSES:
@@ -138,6 +142,11 @@ class _Screen(Page):
         self._impact(cause)
         self._advice(cause)
 
+    def _old_cause(self, cause: Mapping[str, Any]) -> None:
+        self.blank()
+        self.put(f" {cause['number']:<2} ", plain(cause["title"]), "red", most=1)
+        self._impact(cause, most_lines=1)
+
     def _changes(self, changes: Sequence[Mapping[str, Any]]) -> None:
         if not changes:
             return
@@ -179,9 +188,9 @@ class _Screen(Page):
         for message in shown:
             self.line("", plain(message["waiver"]))  # not indented, so that it fits into an existing list
 
-    def _impact(self, cause: Mapping[str, Any]) -> None:
-        if impact := impact_of(cause):
-            self.put("    ", impact, most=3)
+    def _impact(self, cause: Mapping[str, Any], most_lines: int = 3) -> None:
+        if line := "; ".join(filter(None, (age_of(cause), impact_of(cause)))):
+            self.put("    ", line, most=most_lines)
 
     def _advice(self, cause: Mapping[str, Any]) -> None:
         """Never shortened, however many causes there are."""
@@ -289,6 +298,8 @@ class _Screen(Page):
         if diagnosis["causes"] and diagnosis["unexplained"]:
             first, *others = diagnosis["unexplained"]
             self.put(" ~  ", t("screen.unexplained", title=plain(first["title"]), more=len(others)), most=_WARNING_LINES)
+        for line in context_lines(diagnosis):
+            self.put(" -  ", plain(line), most=2)
         for note in diagnosis["notes"][:_NOTES]:
             self.put(" -  ", f"{plain(note['message'])}. {plain(note['remedy'])}", "dim", most=3)
         waived = diagnosis["waived"]

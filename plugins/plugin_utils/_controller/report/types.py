@@ -10,6 +10,7 @@ from ..model import Function, Layer, Status
 
 Threshold = Literal["fail", "warn", "never"]
 Outcome = Literal["faults", "incomplete", "unexplained", "healthy"]
+VmState = Literal["fine", "on_its_way", "not_running", "hurt", "waived", "unknown"]
 FunctionState = Literal["seen_working", "configured", "broken", "unknown", "not_offered", "left_out"]
 
 
@@ -279,17 +280,21 @@ class HurtProject(TypedDict):
 class Impact(TypedDict):
     """Who lies behind a cause. The counts are 0 if the API listed no ports."""
 
-    vm_count: Annotated[int, "VMs on the hosts, ports or objects that fail; for a gateway, all with a way out. A server counts once."]
+    vm_count: Annotated[int, "VMs on the hosts, ports or objects that fail; for a gateway in use, all with a way out."]
     network_count: Annotated[int, "Their networks."]
     floating_ip_count: Annotated[int, "Their floating IPs."]
     hosts: Annotated[list[str], "Their hosts."]
     projects: Annotated[list[HurtProject], "Their projects, the one with most VMs first."]
     vms: Annotated[list[HurtVm], "The first 1,000 of their ports."]
     more_ports: Annotated[list[str], "UUIDs of the other ports; affected.csv describes all."]
+    only_capacity: Annotated[bool, "It is certain that no VM is affected: only capacity or redundancy is lost."]
+    left: Annotated[list[str], "For each group of servers or gateways that has lost a member, how many are left, in words."]
 
 
 class NumberedCause(CauseEntry):
-    number: Annotated[int, "Its rank, starting at 1. Causes with more VMs behind them come first."]
+    number: Annotated[int, "Its rank, starting at 1. New causes come first, and then those with more VMs behind them."]
+    is_new: Annotated[bool, "The run before this one could have seen it and did not, or it has spread since."]
+    since: Annotated[str | None, "When the first of the earlier runs that saw it began, in ISO 8601; null if none did."]
     impact: Annotated[Impact, "Who lies behind it."]
     prove: Annotated[list[str], "Read-only commands that show the fault, ready to paste where the run was started."]
     look_for: Annotated[str, "What the first of these commands shows while the fault lasts; may be empty."]
@@ -368,6 +373,14 @@ class Verdict(TypedDict):
     tool_failed: Annotated[bool, "Whether an internal error occurred, which gives exit code 4."]
 
 
+class OutOfServiceEntry(TypedDict):
+    """Hosts that were declared in the same way."""
+
+    text: Annotated[str, "One line about them."]
+    hosts: Annotated[list[str], "Their inventory names."]
+    excused: Annotated[list[str], "Those of which nothing counts, not even their silence."]
+
+
 class NextStep(TypedDict):
     """One step."""
 
@@ -384,7 +397,7 @@ class _WithOwnChecks(TypedDict, total=False):
 class Diagnosis(_WithOwnChecks):
     """What is wrong in the fleet and why, what could not be checked, and how much was seen.
 
-    Everything but `times` is the same each time the same record is analysed.
+    Everything but `times` is the same each time the same record is analysed beside the same earlier one.
     """
 
     format: Annotated[int, "Version of this format."]
@@ -406,6 +419,10 @@ class Diagnosis(_WithOwnChecks):
     waived_causes: Annotated[list[CauseEntry], "Waived causes and their symptoms. They do not affect the verdict."]
     unknown: Annotated[list[UnknownGroup], "What could not be checked, by reason."]
     notes: Annotated[list[Note], "Information about the whole fleet that is not a fault."]
+    vms: Annotated[dict[str, int], "Ports of VMs by state: fine, on_its_way, not_running, hurt, waived and unknown."]
+    out_of_service: Annotated[list[OutOfServiceEntry], "The hosts that are in maintenance, and those that are waived as a whole."]
+    history: Annotated[list[str], "Lines about the earlier runs: causes that are gone, and records that were passed over."]
+    zones: Annotated[list[str], "UUIDs of the tunnel zones, by which a later run knows the cloud."]
     in_flux: Annotated[list[FindingEntry], "Servers that are on their way, and suspicions that a second look did not confirm."]
     broken: Annotated[list[FindingEntry], "Checks that crashed."]
     tool_errors: Annotated[list[str], "Internal errors, one line each. If there are any, the diagnosis is incomplete."]

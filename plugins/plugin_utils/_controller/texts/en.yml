@@ -19,6 +19,7 @@ nouns:
   host: ["# host", "# hosts"]
   host pair: ["# host pair", "# host pairs"]
   message is: ["# message is", "# messages are"]
+  maintenance declaration: ["# maintenance declaration", "# maintenance declarations"]
   more cause: ["# more cause", "# more causes"]
   more host: ["# more host", "# more hosts"]
   more project: ["# more project", "# more projects"]
@@ -132,6 +133,7 @@ cause:
   impact:
     - "affects {vms:VM} on {networks:network}, with {floating:floating IP}"
     - "affects {vms:VM} on {networks:network}"
+  no_impact: no VM is affected
   impact_whose: ["{impact}: {whose}", "{impact}"]
   impact_project: "{n} of {project}"
   impact_projects: ["{listed}, and those of {more:more project} (affected.csv)", "{listed}"]
@@ -310,6 +312,10 @@ gap:
   root_fix: run again with --become
   unconfirmed: "not confirmed by anything else: {message}"
   unconfirmed_fix: run again
+  unaccounted:
+    - "nothing shows that {vm} on {host} has its network, nor {more:other}"
+    - "nothing shows that {vm} on {host} has its network"
+  unaccounted_fix: run midonet.diagnostics.locate with -e midonet_vm={port}, and without --limit
   interrupted: the run was interrupted
   interrupted_fix: run again and let it finish
   nothing: no check produced a result
@@ -347,6 +353,31 @@ screen:
   others: others {n}
   error: "internal error: {error}"
   waived: "{n:finding} waived; the first waiver expires on {until}"
+
+# What is left of a group of servers.
+members:
+  zookeeper: "{n} ZooKeeper servers"
+  cassandra: "{n} Cassandra nodes"
+  api: "{n} API servers"
+  gateway: "{n} gateways"
+  left: "{n} of {members} are left"
+  one_left: "{n} of {members} is left"
+
+# Hosts that are out of service.
+service:
+  planned: "in maintenance: {hosts}"
+  waived: ["waived: everything on {hosts}, which hides {vms:VM}", "waived: everything on {hosts}"]
+  needed: ["{line}; the cloud may still depend on {hosts}", "{line}"]
+  skipped: a host is out of service
+  no_host: "midonet_maintenance: no host of the inventory matches {pattern}"
+  no_nova: "Nova did not tell which hosts are disabled: {why}"
+
+history:
+  new: new
+  since: seen since {time}
+  gone: ["no longer seen, with {more:more cause}: {title}", "no longer seen: {title}"]
+  damaged: the earlier record {record} is damaged, and was passed over
+  foreign: the earlier record {record} is of another cloud, and was passed over
 
 recheck:
   hosts: ["recheck {n:host} of {total}: {hosts}; excluded from this run: {left}", "recheck {n:host} of {total}: {hosts}"]

@@ -9,6 +9,7 @@ from typing import Any
 
 from ..guest_state import Party
 from ..model import HURT_PORTS, Function
+from ..report.account import hurt_ports
 from ..report.check_details import CheckDetails
 from ..report.entries import symptoms_of
 from ..texts import t
@@ -44,10 +45,13 @@ class Faults:
         return function not in self._functions or self._functions[function]["state"] != "not_offered"
 
     def breaking(self, name: str, function: Function) -> list[Stage]:
-        """The causes that break a function on the hosts that provide it to this port."""
+        """The causes that hurt this port, and break a function on the hosts that provide it."""
         status = self._functions.get(function)
         causes = [cause for cause in self._causes_on_providers(function) if status and cause["number"] in status["causes"]]
-        return [Stage(name, Status.BROKEN, cause["title"], "operator", cause["remedy"]) for cause in causes]
+        return [Stage(name, Status.BROKEN, cause["title"], "operator", cause["remedy"]) for cause in filter(self._hurts_port, causes)]
+
+    def _hurts_port(self, cause: Entry) -> bool:
+        return self._vm["port"] in hurt_ports(cause)
 
     def unless_doubted(self, working: Stage, function: Function) -> list[Stage]:
         """A stage in which no fault was found, or in its place what was not checked and what looks wrong."""

@@ -32,6 +32,7 @@ class MetadataProxy(HostEntry):
     listens: Annotated[bool | None, "A program listens on the proxy's port."]
     address_was_set: Annotated[bool | None, "A program replaced the interface's MAC address, which the agent reads only once."]
     unanswered: Annotated[int | None, "Packets that the interface has received, if the host has answered no VM; else 0 (count)."]
+    keeps_neighbours: Annotated[bool | None, "The neighbour table is so small that the kernel drops no old entry."]
     new_packets: Annotated[int | None, "Packets that it received between the two samples (count)."]
     nova_server: Annotated[str | None, "Nova's metadata API as address:port."]
     nova_is_local: Annotated[bool | None, "That address is the host's own loopback, as it is by default."]
@@ -45,6 +46,7 @@ PORT = 9697
 
 _EVIDENCE = ("agent.settings", "underlay.ip_link", "underlay.ip_addr", "underlay.sockets")
 _SCHEME_PORTS = {"http": 80, "https": 443}
+_SMALL_TABLE = 64  # half of the kernel's gc_thresh1, which also counts hidden entries and those of other namespaces
 _NO_PROXY = blank(MetadataProxy)
 _NO_METADATA = blank(Metadata)
 
@@ -131,6 +133,7 @@ def _add_interface(proxy: MetadataProxy, host: Host) -> None:
         # To answer a VM, the host has to resolve its address on this interface.
         has_answered = any(neighbour["link"] == INTERFACE for neighbour in host.neighbours)
         proxy["unanswered"] = 0 if has_answered else counters["rx_packets"]
+        proxy["keeps_neighbours"] = len(host.neighbours) < _SMALL_TABLE
 
 
 def _add_services(proxy: MetadataProxy, host: Host) -> None:

@@ -27,7 +27,7 @@ class Tap(HostEntry):
     bound: Annotated[bool | None, "NSDB has the port bound to some host."]
     bound_here: Annotated[bool | None, "NSDB has the port bound to this host."]
     bound_host: Annotated[str | None, "The host that NSDB has the port bound to; its UUID when it is none of the inventory; null: to none."]
-    works_there: Annotated[bool | None, "That host also has the tap, with a VM attached."]
+    works_there: Annotated[bool | None, "That host also has the tap, with a VM attached, and its agent is not dead."]
     changed: Annotated[str, "When and by whom the port was last changed, as a clause; only if it is not bound here."]
 
 
@@ -160,6 +160,9 @@ def _tap_bound_elsewhere(fleet: Fleet, host: Host, link: Link, port_id: str, hos
     tap = _unbound_tap(host, link, port_id)
     tap["bound"] = True
     bound_host = fleet.by_name.get(fleet.member(host_id))
+    if fleet.is_dead(host_id):
+        tap["bound_host"] = bound_host.name if bound_host else host_id
+        return tap
     if bound_host is None:
         tap["bound_host"] = host_id
         tap["works_there"] = None

@@ -1,22 +1,62 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The VMs of the cloud, to tell who is hurt by a cause."""
+"""The VMs of the cloud, and how each is attached. report/account.py tells who is hurt by a cause."""
 
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 
-from ...model import Vm
+from ...guest_state import has_ended
+from ...model import Attachment, Vm
 from ...topology.explain import names
 from ...topology.links import distances_from, floating_ips
 from ...topology.model import NotSimulated, Port, Topology, is_neutrons_own
-from ..index import Fleet
+from ..agent.bindings import tap_name
+from ..agent.guests import Guests
+from ..index import Fleet, NsdbBinding
+from ..overlay.tunnels import is_in_datapath
 
 
-def all_vms(fleet: Fleet) -> list[Vm]:
-    """An entry for each port of a VM."""
+def all_vms(fleet: Fleet, idle_hosts: Collection[str] = ()) -> list[Vm]:
+    """An entry for each port of a VM. idle_hosts: those on which Nova has no server that should run."""
     bound = _bound_vms(fleet)
-    return [*bound, *_unbound_vms(fleet.topology, {vm.port for vm in bound})]
+    guests = Guests(fleet)
+    attachments = {binding.port: _attachment(fleet, guests, binding, idle_hosts) for binding in fleet.bindings if binding.host}
+    running_on = {name: host.name for host in fleet.hosts for name, tap in host.facts["taps"].items() if tap["carrier"]}
+
+    def located(vm: Vm) -> Vm:
+        attachment = attachments.get(vm.port, "left_out")
+        actual_host = running_on.get(tap_name(vm.port))
+        if actual_host and attachment != "plugged" and vm.port in fleet.topology.ports:
+            return vm._replace(host=actual_host, attachment="unproven")
+        return vm._replace(attachment=attachment)
+
+    return list(map(located, [*bound, *_unbound_vms(fleet.topology, {vm.port for vm in bound})]))
+
+
+def hosts_with_unknown_vms(fleet: Fleet) -> list[str]:
+    """The agents' hosts for which NSDB does not tell which VMs belong there."""
+    topology = fleet.topology
+    if not (topology.ports.is_intact or topology.is_finished_part):
+        return [host.name for host in fleet.agents]
+    if all(binding.host for binding in fleet.bindings):
+        return []
+    identified = set(map(fleet.member, fleet.by_id))
+    return [host.name for host in fleet.agents if host.name not in identified]
+
+
+def _attachment(fleet: Fleet, guests: Guests, binding: NsdbBinding, idle_hosts: Collection[str]) -> Attachment:
+    host = fleet.by_name[binding.host]
+    if host.links is None:
+        return "stopped" if host.name in idle_hosts else "unproven"
+    link = host.link(binding.interface)
+    if link and link["carrier"]:
+        port = fleet.topology.ports.get(binding.port)
+        is_active = port is not None and port.active is not False and not fleet.is_dead(binding.host_id)
+        return "plugged" if is_active and is_in_datapath(host, binding.interface) else "unproven"
+    guest = guests.of(binding)
+    is_stopped = guest is not None and has_ended(guest.domain) and guest.outcome != "fail"
+    return "stopped" if is_stopped else "unproven"
 
 
 def _unbound_vms(topology: Topology, bound: Collection[str]) -> Iterator[Vm]:

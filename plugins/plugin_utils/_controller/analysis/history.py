@@ -1,0 +1,126 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Which causes are new, by the diagnosis of the run before. Findings are matched by the same keys as in `compare` and `recheck`.
+
+Each diagnosis passes the ages of its causes on, so only one earlier record is needed, and it is not analysed again.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from datetime import datetime
+from pathlib import Path
+from typing import Any
+
+from ..model import EVALUATED
+from ..record.names import records_in
+from ..record.record import Record, RecordError
+from ..report.account import hurt_ports
+from ..report.diagnosis import diagnosis as build_diagnosis
+from ..report.entries import FindingKey, entry_key, excused_hosts, findings_of
+from ..report.material import Material
+from ..report.types import NumberedCause
+from ..texts import t
+from .rules import roles, roles_of
+
+_RECORDS_SEARCHED = 20
+_OF_ONE_QUESTION = ("locate", "trace", "role")
+
+
+class Run:
+    """What a run has seen. Raises LookupError, TypeError, ValueError or AttributeError for a damaged diagnosis."""
+
+    def __init__(self, record: Record, diagnosis: Mapping[str, Any]) -> None:
+        self.hosts = set(record.hosts())
+        self.zones = set(diagnosis.get("zones", ()))
+        self.roots = [(str(cause["title"]), set(map(entry_key, cause["findings"]))) for cause in diagnosis["causes"]]
+        self.since: dict[FindingKey, str] = {}
+        self.hurt: dict[FindingKey, frozenset[str]] = {}
+        for cause in diagnosis["causes"]:
+            keys = [entry_key(finding) for finding in findings_of(cause) if finding["status"] == "fail"]
+            keys += map(entry_key, cause["findings"])
+            since = datetime.fromisoformat(cause.get("since") or diagnosis["times"]["started"]).isoformat()
+            self.since |= dict.fromkeys(keys, since)
+            self.hurt |= dict.fromkeys(keys, frozenset(hurt_ports(cause)))
+
+        self._seen_hosts = {"", *self.hosts} - excused_hosts(diagnosis.get("out_of_service", ()))
+        self._set_aside = set(map(entry_key, [*diagnosis["waived"], *diagnosis["unconfirmed"]]))
+        self._blind_spots = {(check, host) for gap in diagnosis["unknown"] for check in gap["checks"] for host in gap["hosts"] or [""]}
+        self._extent = diagnosis["kind"], diagnosis["verdict"]["scope"], bool(diagnosis["verdict"]["tested_pairs"])
+        self._evaluated = {check for check, counts in diagnosis["counts"]["by_check"].items() if any(map(counts.get, EVALUATED))}
+
+    def is_of_same_cloud(self, other: Run) -> bool:
+        """Two clouds may call their hosts the same."""
+        if self.zones and other.zones:
+            return not self.zones.isdisjoint(other.zones)
+        return not self.hosts.isdisjoint(other.hosts)
+
+    def rules_out(self, key: FindingKey, other: Run) -> bool:
+        """Whether this run would have had the other's failure, and does not."""
+        check, _kind, host, _name, peer, _key = key
+        has_looked = check in self._evaluated or self._extent == other._extent
+        could_see = {host, peer} <= self._seen_hosts and (check, host) not in self._blind_spots
+        return has_looked and could_see and key not in self.since and key not in self._set_aside
+
+
+def diagnose_with_history(material: Material, record: Record) -> dict[str, Any]:
+    """The diagnosis with the age of each cause, the newest first. Ages never change the verdict."""
+    ageless = build_diagnosis(material)
+    records = records_in(record.path.parent)
+    if record.path not in records[1:] or material.kind in _OF_ONE_QUESTION or material.times["seconds"] is None:
+        return dict(ageless)
+    now = Run(record, ageless)
+    before, notes = _run_before(now, records[: records.index(record.path)], material.scope)
+    if before is None:
+        return {**ageless, "history": notes}
+    gone = [title for title, roots in before.roots if all(now.rules_out(root, before) for root in roots)]
+    if gone and not material.asked:  # a recheck tells what was fixed in its own words
+        notes.insert(0, t("history.gone", title=gone[0], more=len(gone) - 1))
+    causes = _newest_first([_with_age(cause, before, now) for cause in ageless["causes"]])
+    return {**(build_diagnosis(material, causes) if causes else ageless), "history": notes}
+
+
+def _run_before(now: Run, earlier: Sequence[Path], scope: str) -> tuple[Run | None, list[str]]:
+    """The last diagnosed run on the same cloud that was not narrower, and a note if a later record was unusable."""
+    notes = []
+    for path in reversed(earlier[-_RECORDS_SEARCHED:]):
+        try:
+            run = _read_unless_narrower(Record.open(path), scope)
+        except (RecordError, OSError, LookupError, TypeError, ValueError, AttributeError):
+            notes.append(t("history.damaged", record=path.name))
+            continue
+        if run and run.is_of_same_cloud(now):
+            return run, notes[:1]
+        if run:
+            notes.append(t("history.foreign", record=path.name))
+    return None, notes[:1]
+
+
+def _read_unless_narrower(record: Record, scope: str) -> Run | None:
+    if "diagnosis.json" not in record.files.names() or record.manifest["kind"] in _OF_ONE_QUESTION or not record.manifest["finished"]:
+        return None
+    diagnosis = record.read_json("diagnosis.json")
+    is_partial = record.manifest.get("left_out") or set(roles_of(record)) != set(roles())
+    is_as_partial = bool(scope) and diagnosis["verdict"]["scope"] == scope
+    return None if is_partial and not is_as_partial else Run(record, diagnosis)
+
+
+def _with_age(cause: NumberedCause, before: Run, now: Run) -> NumberedCause:
+    """A cause that the run before could not have seen is neither new nor old."""
+    roots = set(map(entry_key, cause["findings"]))
+    if any(before.rules_out(root, now) for root in roots):
+        return {**cause, "is_new": True}
+    known = roots & before.since.keys()
+    if not known:
+        return cause
+    has_spread = any(all(port not in before.hurt[root] for root in known) for port in hurt_ports(cause))
+    if has_spread:
+        return {**cause, "is_new": True}
+    return {**cause, "since": max(before.since[root] for root in known)} if known == roots else cause
+
+
+def _newest_first(causes: Sequence[NumberedCause]) -> list[NumberedCause]:
+    """Tonight's fault is still above last month's in tonight's second run."""
+    recent = [cause for cause in causes if not cause["since"]]
+    old = [cause for cause in causes if cause["since"]]
+    return recent + sorted(old, key=lambda cause: (not cause["impact"]["only_capacity"], cause["since"]), reverse=True)

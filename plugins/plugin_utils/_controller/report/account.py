@@ -1,0 +1,238 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The one account of the VMs: whom a failure hurts, which hosts can be spared, and what has become of each running VM.
+
+PRIVATE to the collection: may change without notice.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from dataclasses import dataclass, field
+from functools import cached_property
+from typing import Any
+
+from ..model import HURT_PORTS, Cause, Finding, Function, RedundancyGroup, Vm
+from ..texts import t
+from ..topology.model import group_by
+from .check_details import CheckDetails
+from .plain import natural, plain
+from .spreadsheet import as_csv
+from .types import HurtProject, HurtVm, Impact, VmState
+
+_MOST_LISTED = 1000
+_BETWEEN_HOSTS = ("pair", "neighbour")  # kinds of subject
+_OF_OWN_HOST: tuple[Function, ...] = ("dhcp", "metadata", "changes")  # a VM needs no gateway for these
+_COLUMNS = ("project", "project_id", "server", "server_id", "port_id", "vm", "floating_ips", "network", "host", "cause", "title")
+
+
+@dataclass(frozen=True)
+class Account:
+    """unknown_hosts: those that may have further VMs; None if all may."""
+
+    vms: Sequence[Vm] = ()
+    groups: Sequence[RedundancyGroup] = ()
+    unknown_hosts: Collection[str] | None = None
+    details: CheckDetails = field(default_factory=CheckDetails)
+
+    @cached_property
+    def _running(self) -> list[Vm]:
+        return [vm for vm in self.vms if vm.attachment != "stopped" and (vm.interface or vm.host)]
+
+    @cached_property
+    def _by_host(self) -> dict[str, list[Vm]]:
+        return group_by((vm for vm in self._running if vm.host), lambda vm: vm.host)
+
+    @cached_property
+    def _by_port(self) -> dict[str, Vm]:
+        return {vm.port: vm for vm in self.vms}
+
+    @cached_property
+    def _by_tap(self) -> dict[tuple[str, str], Vm]:
+        return {(vm.host, vm.interface): vm for vm in self.vms if vm.host and vm.interface}
+
+    @cached_property
+    def _with_way_out(self) -> list[Vm]:
+        return [vm for vm in self._running if vm.has_way_out]
+
+    # Hosts
+
+    def on_host(self, host: str) -> list[Vm]:
+        """The VMs that run there, or should."""
+        return self._by_host.get(host, [])
+
+    def is_dispensable(self, host: str) -> bool:
+        """Whether enough other members of each of its groups serve."""
+        return all(_does_without(group, host) for group in self.groups if host in group.members)
+
+    def is_spare(self, host: str) -> bool:
+        """Whether it is certain that nothing depends on the host."""
+        return self._knows_vms_of(host) and self.is_dispensable(host) and not self.on_host(host) and not self._routed_by(host)
+
+    def what_is_left(self, hosts: Collection[str]) -> list[str]:
+        """Such as "1 of 2 gateways is left", for each kind of server that one of these hosts has ceased to be."""
+        phrases: dict[str, str] = {}
+        for group in self.groups:
+            if set(group.members).difference(group.serving).intersection(hosts):
+                members = t(f"members.{group.kind}", n=len(group.members))
+                phrases[group.kind] = t("members.left" if group.serving[1:] else "members.one_left", n=len(group.serving), members=members)
+        return list(phrases.values())
+
+    def _knows_vms_of(self, host: str) -> bool:
+        return self.unknown_hosts is not None and host not in self.unknown_hosts
+
+    def _routed_by(self, host: str) -> list[Vm]:
+        groups = (group for group in self.groups if group.kind == "gateway" and host in group.members)
+        has_handed_over = all(host in group.down and _does_without(group, host) for group in groups)
+        return [] if has_handed_over else self._with_way_out
+
+    # Failures
+
+    def behind(self, failures: Collection[Finding], function: Function | None = None) -> list[Vm]:
+        """The VMs that these failures hurt; with a function, those that lose it."""
+        hurt: list[Vm] = []
+        of_hosts = []
+        gateways = set()
+        # A fault of a server hurts only through the agents that it makes fail, even on a host that has VMs too.
+        for failure in (failure for failure in failures if self._scope(failure) != "server"):
+            if self._scope(failure) == "gateway":
+                gateways.add(failure.subject.host)
+            elif (named := self._named_by(failure)) is not None:
+                hurt += named
+            else:
+                of_hosts.append(failure)
+        for host in blamed_hosts(of_hosts):
+            hurt += self.on_host(host)
+            gateways.add(host)
+        if function not in _OF_OWN_HOST and ("" in gateways or any(map(self._routed_by, gateways))):
+            hurt += self._with_way_out
+        return list({vm.port: vm for vm in hurt}.values())
+
+    def only_cost_capacity(self, failures: Collection[Finding], function: Function | None = None) -> bool:
+        """Whether it is certain that these failures hurt no VM, and that the cloud can do without their hosts."""
+        if not all(failure.subject.host for failure in failures) or self.behind(failures, function):
+            return False
+        return all(self._knows_vms_of(host) and self.is_dispensable(host) for host in blamed_hosts(failures))
+
+    def _scope(self, finding: Finding) -> str:
+        return str(self.details.get(finding.check, "impact", "host"))
+
+    def _named_by(self, finding: Finding) -> list[Vm] | None:
+        """None if the finding is about a whole host."""
+        subject = finding.subject
+        if subject.kind == "fleet":
+            return self._running
+        ports = finding.values.get(HURT_PORTS) or [subject.key]
+        if named := [self._by_port[port] for port in ports if port in self._by_port]:
+            return named
+        if vm := self._by_tap.get((subject.host, subject.name)):
+            return [vm]
+        is_other_port = subject.kind == "port" and subject.key
+        return [] if is_other_port or not subject.host else None
+
+    def impact(self, cause: Cause) -> Impact:
+        """The far ends of probes are a sample, and their symptoms say nothing about who suffers."""
+        symptoms = [symptom.finding for symptom in cause.symptoms]
+        failures = [*cause.findings, *(finding for finding in symptoms if finding.status == "fail" and not finding.subject.peer)]
+        vms = sorted(self.behind(failures), key=lambda vm: (natural(vm.host), natural(vm.name)))
+        hosts = blamed_hosts(cause.findings)
+        # A server that goes on serving may do harm in ways that no check follows, and so may a port that is no VM's.
+        is_contained = self.what_is_left(hosts) or all(self._is_on_spare_agent(root) for root in cause.findings)
+        return {
+            "vm_count": count_servers(vms),
+            "network_count": len({vm.network_id for vm in vms}),
+            "floating_ip_count": sum(len(vm.floating_ips) for vm in vms),
+            "hosts": sorted({vm.host for vm in vms} - {""}, key=natural),
+            "projects": _projects(vms),
+            "vms": list(map(_listed, vms[:_MOST_LISTED])),
+            "more_ports": [vm.port for vm in vms[_MOST_LISTED:]],
+            "only_capacity": bool(is_contained) and self.only_cost_capacity(failures),
+            "left": self.what_is_left(hosts),
+        }
+
+    def _is_on_spare_agent(self, finding: Finding) -> bool:
+        is_server = any(finding.subject.host in group.serving for group in self.groups if group.kind != "gateway")
+        return not is_server and finding.subject.kind != "port"
+
+    # Each VM
+
+    def states(self, hurt: Collection[str], waived: Collection[str], findings: Collection[Finding]) -> dict[VmState, list[Vm]]:
+        """The VMs of the run by state. hurt, waived: ports. findings: all that did not pass."""
+        undecided = [finding for finding in findings if finding.status == "unknown" and self._is_needed(finding)]
+        unchecked = {vm.port for vm in self.behind(undecided)}
+        in_flux = {finding.subject.key for finding in findings if finding.status == "info" and finding.is_in_flux}
+        graded = {finding.subject.key for finding in findings if finding.status in ("info", "warn")}
+
+        def state(vm: Vm) -> VmState:
+            if vm.port in hurt:
+                return "hurt"
+            if vm.port in waived:
+                return "waived"
+            if vm.port in in_flux:
+                return "on_its_way"
+            if vm.attachment == "stopped" or (vm.attachment == "unproven" and vm.port in graded):
+                return "not_running"
+            return "fine" if vm.attachment == "plugged" and vm.port not in unchecked else "unknown"
+
+        return group_by((vm for vm in self.vms if vm.attachment != "left_out" or vm.port in hurt), state)
+
+    def _is_needed(self, undecided: Finding) -> bool:
+        return undecided.is_unsettled or "connections" in self.details.get(undecided.check, "needed_for", ())
+
+
+def _does_without(group: RedundancyGroup, host: str) -> bool:
+    return len(set(group.serving) - {host}) >= group.needed
+
+
+def blamed_hosts(findings: Collection[Finding]) -> set[str]:
+    """Every host fails towards one that is cut off. So of a pair, only the end with more failures is blamed, or both in a tie."""
+    subjects = [finding.subject for finding in findings]
+    pairs = {frozenset((subject.host, subject.peer)) for subject in subjects if subject.kind in _BETWEEN_HOSTS and subject.peer}
+    blamed = {subject.host for subject in subjects if subject.kind not in _BETWEEN_HOSTS or not subject.peer}
+    unexplained = [pair for pair in pairs if blamed.isdisjoint(pair)]
+    counts = Counter(host for pair in unexplained for host in pair)
+    for pair in unexplained:
+        most = max(counts[host] for host in pair)
+        blamed.update(host for host in pair if counts[host] == most)
+    return blamed - {""}
+
+
+def hurt_ports(cause: Mapping[str, Any]) -> list[str]:
+    """The UUIDs of all ports behind a cause of the diagnosis."""
+    return [*(vm["port"] for vm in cause["impact"]["vms"]), *cause["impact"]["more_ports"]]
+
+
+def affected_csv(causes: Iterable[Mapping[str, Any]], vms: Iterable[Vm]) -> str:
+    """Whom to tell: a row for each cause and each port that it hurts, in the order of projects."""
+    by_port = {vm.port: vm for vm in vms}
+    rows = []
+    for cause in causes:
+        for vm in map(by_port.__getitem__, hurt_ports(cause)):
+            whose = (vm.project_name, vm.project, vm.server_name, vm.server)
+            cells = (*whose, vm.port, vm.name, " ".join(vm.floating_ips), vm.network, vm.host, cause["number"], cause["title"])
+            rows.append([plain(cell or "") for cell in cells])
+    return as_csv(_COLUMNS, sorted(rows))
+
+
+def count_servers(vms: Iterable[Vm]) -> int:
+    return len({vm.server or vm.port for vm in vms})
+
+
+def _projects(vms: Iterable[Vm]) -> list[HurtProject]:
+    by_project = group_by((vm for vm in vms if vm.project), lambda vm: vm.project)
+    projects = [HurtProject(id=project, name=own[0].project_name, vm_count=count_servers(own)) for project, own in by_project.items()]
+    return sorted(projects, key=lambda project: (-project["vm_count"], project["name"] or project["id"]))
+
+
+def _listed(vm: Vm) -> HurtVm:
+    return HurtVm(
+        name=vm.name,
+        port=vm.port,
+        server=vm.server,
+        server_name=vm.server_name,
+        project=vm.project,
+        host=vm.host,
+        network=vm.network,
+        floating_ips=list(vm.floating_ips),
+    )
