@@ -10,6 +10,7 @@ import fnmatch
 import importlib
 import json
 import os
+import random
 import re
 import shutil
 import signal
@@ -30,7 +31,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redactio
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import commands, pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import text
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from simulator import generate, inject, nsdb_edits, write
+from simulator import generate, inject, layout, nsdb_edits, simulate, write
 
 HERE = Path(__file__).parent
 ROOT = HERE.parents[1]
@@ -104,13 +105,26 @@ def _generate(path: Path, fault: str, generation: str) -> list[str]:
     raise LookupError(f"no fleet is large enough for {fault}")
 
 
+def _simulate(path: Path, changes: list[dict[str, Any]]) -> None:
+    """Write the record of a plain fleet of 14 hosts, after these changes to its model."""
+    fleet = layout.build(14, "v5", 1)
+    chance = random.Random(1)
+    for change in changes:
+        inject.apply(fleet, change, fleet.hosts, chance)
+    write.write(simulate.world(fleet), path)
+
+
 def write_record(directory: Path, case: dict[str, Any], record: Path, fleets: Fleets) -> list[str]:
     """Write the record of a case, and return the hosts that are at fault in its base."""
-    base, roots = fleets.get(case["base"], case.get("generation", "v5"))
-    shutil.copytree(base, record)
+    roots: list[str] = []
+    if case["base"] == "generated":
+        _simulate(record, case["simulator"])
+    else:
+        base, roots = fleets.get(case["base"], case.get("generation", "v5"))
+        shutil.copytree(base, record)
     aliases = {"ROOT": roots[:1], "ALL": Record.open(record).hosts()}
     edited_hosts = set()
-    for edit in case["edits"]:
+    for edit in case.get("edits", ()):
         for host in aliases[edit["hosts"]] if isinstance(edit["hosts"], str) else edit["hosts"]:
             _edit(record, host, edit, directory)
             edited_hosts.add(host)
@@ -122,6 +136,8 @@ def write_record(directory: Path, case: dict[str, Any], record: Path, fleets: Fl
         Record.open(record).write_answer(host, groups, 1, "not_reached", "ssh: connect to host: Connection timed out", ())
     if "vars" in case:
         Record.open(record).update_manifest({"maintenance": case["vars"]["midonet_maintenance"].split(",")})
+    if "waivers" in case:
+        Record.open(record).update_manifest({"waivers": case["waivers"]})
     return roots
 
 
@@ -192,8 +208,21 @@ def _differences(expect: dict[str, Any], told: dict[str, Any]) -> list[str]:
             wrong.append(f"{name}: {sorted(found) or 'none'}, not {expect[name] or 'none'}")
     if len(told["causes"]) > expect.get("most_causes", 99):
         wrong.append(f"{len(told['causes'])} causes, not {expect['most_causes']}")
-    wrong += _wrong_words(expect, said)
+    wrong += _wrong_harm(expect, told) + _wrong_words(expect, said)
     return wrong + ([said[:4000]] if wrong else [])
+
+
+def _wrong_harm(expect: dict[str, Any], told: dict[str, Any]) -> list[str]:
+    wrong = []
+    broken = {function["name"] for function in told["functions"] if function["state"] == "broken"}
+    if "broken" in expect and broken != set(expect["broken"]):
+        wrong.append(f"broken: {sorted(broken) or 'none'}, not {expect['broken'] or 'none'}")
+    if "affected" in expect:
+        impacts = [cause["impact"] for cause in told["causes"] if cause.get("impact")]
+        ports = {vm["port"] for impact in impacts for vm in impact["vms"]} | {port for impact in impacts for port in impact["more_ports"]}
+        if len(ports) != expect["affected"]:
+            wrong.append(f"{len(ports)} ports are affected, not {expect['affected']}")
+    return wrong
 
 
 def _wrong_words(expect: dict[str, Any], said: str) -> list[str]:
