@@ -1,0 +1,23 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Cut one running VM off: the run is not green, and affected.csv lists that VM and no other.
+
+Each way is tried on one VM here, and on every VM in tests/accuracy/test_every_vm_cut_off.py.
+"""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import cut_off
+import pytest
+
+
+def test_the_untouched_cloud_is_green(tmp_path: Path) -> None:
+    assert cut_off.run(cut_off.cloud(), tmp_path) == (True, set())
+
+
+@pytest.mark.parametrize("way", cut_off.WAYS)
+def test_only_that_vm_is_affected(way: str, tmp_path: Path) -> None:
+    vm_count = len(cut_off.vms_of(cut_off.cloud()))
+    cut_off.assert_found_alone(way, cut_off.WAYS.index(way) * vm_count // len(cut_off.WAYS), tmp_path)
