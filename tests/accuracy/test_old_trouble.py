@@ -1,0 +1,111 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Three hosts have been dead for weeks. Waived, they stop no gate; not waived, they hide no new fault."""
+
+from __future__ import annotations
+
+import re
+from datetime import datetime, timedelta, timezone
+from pathlib import Path
+from typing import Any
+
+import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from simulator import layout, simulate, write
+from simulator.model import STARTED, Fleet, Host
+
+pytestmark = pytest.mark.parametrize("size", [30, pytest.param(300, marks=pytest.mark.slow)])
+
+NOW = datetime.fromtimestamp(STARTED, timezone.utc)
+MOST_LINES = 50
+
+
+def test_smoke_is_green_without_them(size: int, tmp_path: Path) -> None:
+    told = _diagnose(_smoke(layout.build(size, "v5", 1), tmp_path, waived=[]))
+    assert not told["verdict"]["exceeded"]
+
+
+def test_smoke_is_green_once_they_are_waived(size: int, tmp_path: Path) -> None:
+    fleet, dead = _fleet(size)
+    told = _diagnose(_smoke(fleet, tmp_path, waived=dead))
+    assert [cause["title"] for cause in told["causes"]] == []
+    assert [function["name"] for function in told["functions"] if function["state"] in ("broken", "unknown")] == []
+    assert not told["verdict"]["exceeded"]
+
+
+@pytest.mark.parametrize("has_vms", [True, False], ids=["with-vms", "empty"])
+def test_a_fourth_silent_host_stops_the_gate(size: int, has_vms: bool, tmp_path: Path) -> None:
+    fleet, dead = _fleet(size)
+    fourth = _live_compute(fleet)
+    _switch_off(fleet, fourth, has_vms)
+    told = _diagnose(_smoke(fleet, tmp_path, waived=dead))
+    assert told["verdict"]["exceeded"]
+
+
+def test_a_new_fault_of_one_vm_is_first(size: int, tmp_path: Path) -> None:
+    earlier, _dead = _fleet(size)
+    _diagnose(_troubleshoot(earlier, tmp_path, NOW - timedelta(weeks=2)))
+    fleet, dead = _fleet(size)
+    victim = _live_compute(fleet).vms[0]
+    victim.in_datapath = False
+    record = _troubleshoot(fleet, tmp_path, NOW)
+    told = _diagnose(record)
+    assert not pipeline.render(record, told)
+    screen = (record.path / "screen.txt").read_text("utf-8")
+
+    first, *old = told["causes"]
+    assert told["verdict"]["exceeded"]
+    assert [vm["port"] for vm in first["impact"]["vms"]] == [victim.port], screen
+    assert {host.name for host in dead} <= {finding["subject"]["host"] for cause in old for finding in cause["findings"]}, screen
+    assert victim.tap in re.split(r"^ *2  ", screen, flags=re.MULTILINE)[0], screen
+    assert len(screen.splitlines()) <= MOST_LINES, screen
+
+
+def _fleet(size: int) -> tuple[Fleet, list[Host]]:
+    """A fleet and its three dead hosts. The first still has several VMs, so that it hurts more than a fault of one."""
+    fleet = layout.build(size, "v5", 1)
+    fleet.age_s = int(timedelta(weeks=3).total_seconds())
+    dead = [host for host in fleet.of("compute") if len(host.vms) > 1][:3]
+    for host in dead:
+        _switch_off(fleet, host, has_vms=host is dead[0])
+    return fleet, dead
+
+
+def _switch_off(fleet: Fleet, host: Host, has_vms: bool) -> None:
+    host.powered = False
+    if not has_vms:
+        host.vms = []
+    for neighbour in fleet.agents:
+        if neighbour.rack == host.rack and neighbour is not host:
+            neighbour.neighbours[host.address] = (neighbour.underlay, host.links[host.underlay].mac, "FAILED")
+
+
+def _live_compute(fleet: Fleet) -> Host:
+    return [host for host in fleet.of("compute") if host.powered][-1]
+
+
+def _troubleshoot(fleet: Fleet, directory: Path, started: datetime) -> Record:
+    record = write.write(simulate.world(fleet), directory / started.strftime("%Y-%m-%dT%H-%M-%S"))
+    record.update_manifest({"started": started.isoformat(), "finished": (started + timedelta(minutes=1)).isoformat()})
+    return record
+
+
+def _smoke(fleet: Fleet, directory: Path, waived: list[Host]) -> Record:
+    """A record with the first round alone, as smoke collects it."""
+    waivers = [{"check": "*", "host": host.name, "reason": "Waits for a new mainboard.", "until": "2999-01-01"} for host in waived]
+    record = Record.create(directory / "smoke", {**write.manifest(fleet), "kind": "smoke", "waivers": waivers})
+    for name, (outputs, _second_round) in write.answers(simulate.world(fleet)):
+        host = fleet.hosts[name]
+        if host.powered:
+            clock = {"skew_s": host.clock.skew_s, "skew_error_s": host.clock.skew_error_s}
+            record.write_answer(name, host.groups, 1, "complete", "", outputs, clock)
+        else:
+            record.write_answer(name, host.groups, 1, "not_reached", write.NOT_REACHED.format(address=host.management), [])
+    return record
+
+
+def _diagnose(record: Record) -> dict[str, Any]:
+    told = pipeline.diagnose(record)
+    assert not told["tool_errors"]
+    return told
