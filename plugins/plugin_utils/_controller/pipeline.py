@@ -127,8 +127,8 @@ def _plan_slice(record: Record, servers: Record | None, prepared: Path | None) -
 @without_garbage_collection()
 def plan_connectivity(record: Record, external_address: str) -> tuple[connectivity.Plan, dict[str, str]]:
     """Plan a connectivity test from the answers of round 1, and say why hosts are left out. Raises CannotTest."""
-    in_maintenance = set(filter(Rules.of(record).is_in_maintenance, record.hosts()))
-    return connectivity.plan_test(LoadedFacts(record).indexed(), external_address, in_maintenance)
+    left_out = set(filter(Rules.of(record).is_out_of_service, record.hosts()))
+    return connectivity.plan_test(LoadedFacts(record).indexed(), external_address, left_out)
 
 
 def plan_look(record: Record, available: Collection[str], state: Path, prepared: Path | None = None) -> Questions | None:

@@ -29,7 +29,7 @@ from ..report.account import Account
 from ..report.types import RecentChange, TimelineRow
 from ..topology.model import Topology
 from .batches import batches
-from .rules import Rules, hosts_in_nova, parts_of
+from .rules import Rules, parts_of
 
 T = TypeVar("T")
 
@@ -138,7 +138,7 @@ class LoadedFacts:
         infos = {host.name: host.info for host in self.hosts}
         known = {name: _describe_host(record, name, infos.get(name, {})) for name in record.hosts()}
         indexed = cache(self.indexed)
-        idle = hosts_in_nova(record, "idle")
+        idle = record.hosts_in_nova("idle")
         unknown_hosts = self._guarded("placing the VMs", lambda: sorted(set(hosts_with_unknown_vms(indexed())) - idle))
         vms = self._guarded("listing the VMs", lambda: all_vms(indexed(), idle))
         groups = self._guarded("counting the servers", lambda: list(redundancy_groups(indexed())))

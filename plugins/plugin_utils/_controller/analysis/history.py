@@ -15,7 +15,6 @@ from typing import Any
 from ..model import EVALUATED
 from ..record.names import records_in
 from ..record.record import Record, RecordError
-from ..report.account import hurt_ports
 from ..report.diagnosis import diagnosis as build_diagnosis
 from ..report.entries import FindingKey, entry_key, excused_hosts, findings_of
 from ..report.material import Material
@@ -35,13 +34,13 @@ class Run:
         self.zones = set(diagnosis.get("zones", ()))
         self.roots = [(str(cause["title"]), set(map(entry_key, cause["findings"]))) for cause in diagnosis["causes"]]
         self.since: dict[FindingKey, str] = {}
-        self.hurt: dict[FindingKey, frozenset[str]] = {}
+        self.hurt: dict[FindingKey, frozenset[str]] = {}  # hosts, because VMs come and go behind an old cause
         for cause in diagnosis["causes"]:
             keys = [entry_key(finding) for finding in findings_of(cause) if finding["status"] == "fail"]
             keys += map(entry_key, cause["findings"])
             since = datetime.fromisoformat(cause.get("since") or diagnosis["times"]["started"]).isoformat()
             self.since |= dict.fromkeys(keys, since)
-            self.hurt |= dict.fromkeys(keys, frozenset(hurt_ports(cause)))
+            self.hurt |= dict.fromkeys(keys, frozenset(cause["impact"]["hosts"]))
 
         self._seen_hosts = {"", *self.hosts} - excused_hosts(diagnosis.get("out_of_service", ()))
         self._set_aside = set(map(entry_key, [*diagnosis["waived"], *diagnosis["unconfirmed"]]))
@@ -113,7 +112,8 @@ def _with_age(cause: NumberedCause, before: Run, now: Run) -> NumberedCause:
     known = roots & before.since.keys()
     if not known:
         return cause
-    has_spread = any(all(port not in before.hurt[root] for root in known) for port in hurt_ports(cause))
+    hurt_before = {before.hurt[root] for root in known}
+    has_spread = set(cause["impact"]["hosts"]).difference(*hurt_before)
     if has_spread:
         return {**cause, "is_new": True}
     return {**cause, "since": max(before.since[root] for root in known)} if known == roots else cause

@@ -4,11 +4,11 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from .. import causes
-from ..causes.titles import mentions
 from ..model import OTHER_HOST, Finding
 from ..record.findings import CheckResults
 from ..record.record import ANSWERED, Record
@@ -20,30 +20,57 @@ from ..topology.model import group_by
 from .facts import HostOverview
 from .rules import Rules
 
+_WORD = re.compile(r"[\w.-]+")
+
 
 class OutOfService:
     """Maintenance excuses what hurts no VM. A waiver also accepts the loss of the host's own VMs. Neither covers a group's last members."""
 
-    def __init__(self, overview: HostOverview, rules: Rules) -> None:
+    def __init__(self, overview: HostOverview, rules: Rules, is_guard: bool = False) -> None:
+        """is_guard: a role is asked whether its hosts work, so those that answer keep their own findings."""
+        self._is_guard = is_guard
         self._rules = rules
         self._account = overview.account(rules)
         self._waived = set(filter(rules.is_waived, overview.known))
         self._planned = set(filter(rules.is_in_maintenance, overview.known)) - self._waived
         self._answering = {host for host in self._planned if overview.known[host]["state"] in ANSWERED}
-        self._excused = {*filter(self._account.is_spare, self._planned), *filter(self._account.is_dispensable, self._waived)}
+        self._excused = {*filter(self._account.is_spare, self._planned), *filter(self._account.has_handed_over, self._waived)}
         self._against_topology = {check.id for check in rules.checks if "rests_on" in check.definition}
 
     def entries(self) -> Iterator[OutOfServiceEntry]:
+        last_members = self._account.members_short_of(self._planned | self._waived)
         for how, hosts in (("planned", self._planned), ("waived", self._waived)):
             if not hosts:
                 continue
             excused = hosts & self._excused
             hidden = count_servers(vm for host in excused for vm in self._account.on_host(host))
             parts = [t(f"service.{how}", hosts=plain.hosts(hosts), vms=hidden), *self._account.what_is_left(excused)]
-            text = t("service.needed", line="; ".join(parts), hosts=plain.hosts(hosts - excused))
+            text = t("service.needed", line="; ".join(parts), hosts=plain.hosts(hosts - (excused - last_members)))
             yield OutOfServiceEntry(text=text, hosts=plain.natural_order(hosts), excused=plain.natural_order(excused))
 
-    def excused_among(self, findings: Sequence[Finding]) -> set[int]:
+    def revised(self, findings: Sequence[Finding]) -> Iterator[Finding]:
+        """Excused findings are skipped. One that has a waiver stays, for the report's list of them."""
+        excused = self._excused_among(findings)
+        for finding in findings:
+            is_guarded = self._is_guard and finding.subject.host in self._answering and not finding.subject.peer
+            if finding.waiver:
+                yield replace(finding, waiver=None) if self._exceeds_waiver(finding) else finding
+            elif id(finding) in excused and not is_guarded:
+                yield replace(finding, status="skipped", reason=t("service.skipped"), remedy="", values={})
+            else:
+                yield finding
+
+    def _exceeds_waiver(self, finding: Finding) -> bool:
+        """A waiver for a whole host does not cover what the rest of the cloud loses by it."""
+        host = finding.subject.host
+        if finding.status != "fail" or host not in self._waived or host in self._excused:
+            return False
+        specific = (rule for rule in self._rules.waivers if not rule.is_for_whole_hosts and not rule.expired(self._rules.today))
+        if any(rule.covers(finding) for rule in specific):
+            return False
+        return host in self._account.members_short_of(()) or any(vm.host != host for vm in self._account.behind([finding]))
+
+    def _excused_among(self, findings: Sequence[Finding]) -> set[int]:
         """The id() of each finding that does not count."""
         excused = {id(finding) for finding in findings if self._is_excused(finding)}
         found = causes.find(findings, self._rules.edges)
@@ -65,7 +92,7 @@ class OutOfService:
         if subject.host in self._answering:
             return self._account.only_cost_capacity([finding])
         is_side_note = finding.status == "unknown" and not finding.is_unsettled and not self._rules.details.get(finding.check, "needed_for")
-        return is_side_note and any(mentions(finding.reason, host) for host in self._excused)
+        return is_side_note and not self._excused.isdisjoint(_WORD.findall(finding.reason))
 
     def _is_mere_echo(self, symptom: Finding) -> bool:
         """Whether another host only notices the absence, and loses no function by it."""
@@ -79,14 +106,9 @@ def with_excuses(by_role: dict[str, CheckResults], record: Record, rules: Rules)
     if not any(map(rules.is_out_of_service, record.hosts())):
         return by_role
     findings = [finding for results in by_role.values() for finding in results.not_quiet()]
-    excused = OutOfService(HostOverview.of(record, rules), rules).excused_among(findings)
-    by_check = group_by(findings, lambda finding: finding.check)
+    out_of_service = OutOfService(HostOverview.of(record, rules), rules, is_guard=record.manifest.get("kind") == "role")
+    by_check = group_by(out_of_service.revised(findings), lambda finding: finding.check)
     for results in by_role.values():
         for check in list(results.packed):
-            results.revise(check, [_skipped(finding) if id(finding) in excused else finding for finding in by_check.get(check, ())])
+            results.revise(check, by_check.get(check, []))
     return by_role
-
-
-def _skipped(finding: Finding) -> Finding:
-    """One that has a waiver stays, for the report's list of them."""
-    return finding if finding.waiver else replace(finding, status="skipped", reason=t("service.skipped"), remedy="", values={})

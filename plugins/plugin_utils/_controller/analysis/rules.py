@@ -6,13 +6,14 @@ from __future__ import annotations
 
 import datetime
 import json
+import re
 import tempfile
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
-from fnmatch import fnmatchcase
-from functools import lru_cache
+from fnmatch import fnmatchcase, translate
+from functools import cached_property, lru_cache
 from pathlib import Path
-from typing import Any, Literal
+from typing import Any
 
 from .. import causes, texts
 from ..check_files import role_files
@@ -56,7 +57,7 @@ class Rules:
         limits = limits_of(record)
         today = day_of(record)
         stamp_of_facts = stamps.stamp_of_facts(record, same_run)
-        maintenance = [*map(str, as_list(manifest.get("maintenance"))), *sorted(hosts_in_nova(record, "disabled"))]
+        maintenance = [*map(str, as_list(manifest.get("maintenance"))), *sorted(record.hosts_in_nova("disabled"))]
         inputs = (
             stamp_of_facts,
             manifest.get("lookup"),
@@ -84,7 +85,12 @@ class Rules:
         )
 
     def is_in_maintenance(self, host: str) -> bool:
-        return any(fnmatchcase(host, pattern) for pattern in self.maintenance)
+        return self._maintenance_pattern.fullmatch(host) is not None
+
+    @cached_property
+    def _maintenance_pattern(self) -> re.Pattern[str]:
+        """One for all, because a group or Nova may name a thousand hosts."""
+        return re.compile("|".join(map(translate, self.maintenance)) or "(?!)")
 
     def is_waived(self, host: str) -> bool:
         """Whether a waiver covers everything on the host."""
@@ -149,11 +155,6 @@ def limits_of(record: Record) -> dict[str, Any]:
     """The thresholds: the defaults of the roles, overridden by the manifest."""
     defaults = collection_checks()[-1].limits  # a check knows those of all files before it
     return {**defaults, **as_dict(record.rules.get("limits"))}
-
-
-def hosts_in_nova(record: Record, state: Literal["disabled", "idle"]) -> set[str]:
-    """The hosts whose compute service an operator had disabled, or on which no server should run."""
-    return set(map(str, as_list(as_dict(record.manifest.get("nova")).get(state)))).intersection(record.hosts())
 
 
 def day_of(record: Record) -> datetime.date:

@@ -5,16 +5,17 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 from functools import cache
 from typing import Annotated, TypedDict
 
 from ..network.addresses import short_name
 from ..topology.model import Host as NsdbHost
+from ..topology.model import group_by
 from .builders import fleet_fact
 from .entry import Built, HostEntry, about
 from .hosts import Host
-from .index import Fleet
+from .index import Fleet, NsdbBinding
 
 
 class ExpectedAgent(HostEntry):
@@ -58,29 +59,31 @@ def build_registered_hosts(fleet: Fleet) -> Built[Iterable[RegisteredHost] | Non
 
 @fleet_fact("former_identities")
 def build_former_identities(fleet: Fleet) -> Built[Iterable[FormerIdentity]]:
-    """The dead hosts in NSDB whose name or address a host with another ID has."""
+    """The dead hosts in NSDB whose name or tunnel address a host with another ID has."""
     return _former_identities(fleet), about(evidence=["agent.host_id"], shared=fleet.shared("topology.rest"))
 
 
 def _former_identities(fleet: Fleet) -> Iterator[FormerIdentity]:
+    bindings = cache(lambda: group_by(fleet.bindings, lambda binding: binding.host_id))
     for former in fleet.topology.hosts.values():
         if former.alive is not False or former.id in fleet.by_id:
             continue
+        name = former.name or ""
         in_zones = [member.address or "" for member in fleet.topology.zone_members.known if member.host_id == former.id]
-        successors = filter(None, map(fleet.named, [*_aliases(former), *in_zones]))
+        successors = filter(None, map(fleet.named, [name, short_name(name), *in_zones]))
         host = fleet.by_name.get(next(successors, ""))
         if host and host.host_id:
-            yield _former_identity(fleet, host, former.id)
+            yield _former_identity(host, former.id, bindings())
 
 
-def _former_identity(fleet: Fleet, host: Host, former_id: str) -> FormerIdentity:
-    bound_anew = {binding.interface for binding in fleet.bindings if binding.host == host.name}
+def _former_identity(host: Host, former_id: str, bindings: Mapping[str, list[NsdbBinding]]) -> FormerIdentity:
+    bound_anew = {binding.interface for binding in bindings.get(str(host.host_id), ())}
     unbound = {name for name, link in host.all_links.items() if link["carrier"]} - bound_anew
     return FormerIdentity(
         host=host.name,
         host_id=str(host.host_id),
         former_id=former_id,
-        vm_ports=[binding.port for binding in fleet.bindings if binding.host_id == former_id and binding.interface in unbound],
+        vm_ports=[binding.port for binding in bindings.get(former_id, ()) if binding.interface in unbound],
         new_bindings=len(bound_anew),
         reason=None,
     )
@@ -107,10 +110,7 @@ def _expected_agents(fleet: Fleet) -> Iterator[ExpectedAgent]:
 
 
 def _registered_host(fleet: Fleet, nsdb_host: NsdbHost, bindings: int) -> RegisteredHost:
-    in_inventory = nsdb_host.id in fleet.by_id or any(alias in fleet.by_address for alias in _aliases(nsdb_host))
-    return RegisteredHost(id=nsdb_host.id, name=nsdb_host.name or "", alive=nsdb_host.alive, in_inventory=in_inventory, bindings=bindings)
-
-
-def _aliases(nsdb_host: NsdbHost) -> tuple[str, ...]:
     name = nsdb_host.name or ""
-    return name, short_name(name), *nsdb_host.addresses
+    aliases = (name, short_name(name), *nsdb_host.addresses)
+    in_inventory = nsdb_host.id in fleet.by_id or any(alias in fleet.by_address for alias in aliases)
+    return RegisteredHost(id=nsdb_host.id, name=name, alive=nsdb_host.alive, in_inventory=in_inventory, bindings=bindings)

@@ -39,7 +39,8 @@ def redundancy_groups(fleet: Fleet) -> Iterator[RedundancyGroup]:
         voters = {state["host"]: state["serving"] for state in states if state["mode"] != "observer"}
         yield _group("zookeeper", voters, ensemble["quorum_needed"])
     nodes = {host.name: host.cassandra["native_answers"] for host in fleet.in_group("cassandra")}
-    yield _group("cassandra", nodes, needed=len(nodes) // 2 + 1)
+    # With three replicas, any two nodes may be the majority for some keys.
+    yield _group("cassandra", nodes, needed=len(nodes) - 1 if len(nodes) > 2 else len(nodes))
     yield _group("api", {host.name: host.api["answers"] and host.api["reads_database"] is not False for host in fleet.in_group("api")})
 
     exits = _exits(fleet)

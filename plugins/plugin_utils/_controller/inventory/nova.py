@@ -66,8 +66,9 @@ def _was_disabled_by_operator(service: Mapping[str, Any]) -> bool:
 
 def _is_idle(connection: Any, host: str) -> bool:
     """An empty list proves nothing, because Nova leaves out the cells that it cannot reach."""
-    servers = _get(connection, "/servers/detail", all_tenants="1", host=host)["servers"]
-    return bool(servers) and all(server["status"] in _AT_REST for server in servers)
+    page = _get(connection, "/servers/detail", all_tenants="1", host=host)
+    is_whole = bool(page["servers"]) and not page.get("servers_links")
+    return is_whole and all(server["status"] in _AT_REST for server in page["servers"])
 
 
 def _get(connection: Any, path: str, **query: str) -> Any:

@@ -20,7 +20,7 @@ from .archive import unpack
 from .names import safe_name
 from .numbers import Numbers
 from .record import ANSWER_STATES, ERROR_LOG, EVIDENCE_CAP, JSON_CAP, LOOKS, HostEntry, Record, RecordError, is_answer_file
-from .untrusted import as_dict, as_list, as_text
+from .untrusted import as_text
 
 # Settings that must match for all slices to be checked consistently.
 _RULES = ("kind", "limits", "waivers", "maintenance", "checks", "roles", "threshold", "accept_incomplete", "require")
@@ -165,8 +165,7 @@ def _merged_manifest(records: Sequence[Record], answers: Mapping[str, _Answer]) 
     manifest = {key: first[key] for key in ("tool", "options", "given", *_RULES) if key in first}
     if len(records) == 1:  # such as the archive of a sliced run, which must keep its diagnosis
         manifest |= {key: first[key] for key in ("left_out", "slices", "lookup") if key in first}
-    if of_nova := [as_dict(record.manifest["nova"]) for record in records if "nova" in record.manifest]:
-        manifest["nova"] = {state: [host for part in of_nova for host in as_list(part.get(state))] for state in ("disabled", "idle")}
+    manifest["nova"] = {state: _hosts_in_nova(state, records, answers) for state in ("disabled", "idle")}
     if any(record.manifest.get("fleet_probes") for record in records):
         manifest["fleet_probes"] = True
     manifest["started"] = min(filter(None, map(_start_time, records)), default=None)
@@ -180,6 +179,11 @@ def _merged_manifest(records: Sequence[Record], answers: Mapping[str, _Answer]) 
         for host, (_record, entry) in answers.items()
     }
     return manifest
+
+
+def _hosts_in_nova(state: str, records: Iterable[Record], answers: Mapping[str, _Answer]) -> list[str]:
+    """As it was when the host gave the answer that is kept."""
+    return sorted(host for record in records for host in record.hosts_in_nova(state) if answers[host].record is record)
 
 
 def _rewrite_json(data: Mapping[str, Any], rewrite: Rewrite) -> dict[str, Any]:

@@ -66,9 +66,17 @@ class Account:
         """Whether enough other members of each of its groups serve."""
         return all(_does_without(group, host) for group in self.groups if host in group.members)
 
+    def has_handed_over(self, host: str) -> bool:
+        """Whether at most its own VMs depend on the host."""
+        return self.is_dispensable(host) and not self._routed_by(host)
+
     def is_spare(self, host: str) -> bool:
         """Whether it is certain that nothing depends on the host."""
-        return self._knows_vms_of(host) and self.is_dispensable(host) and not self.on_host(host) and not self._routed_by(host)
+        return self.has_handed_over(host) and self._knows_vms_of(host) and not self.on_host(host)
+
+    def members_short_of(self, hosts: Collection[str]) -> set[str]:
+        """The members of the groups in which too few would serve without these hosts."""
+        return {member for group in self.groups if not _does_without(group, *hosts) for member in group.members}
 
     def what_is_left(self, hosts: Collection[str]) -> list[str]:
         """Such as "1 of 2 gateways is left", for each kind of server that one of these hosts has ceased to be."""
@@ -84,8 +92,8 @@ class Account:
 
     def _routed_by(self, host: str) -> list[Vm]:
         groups = (group for group in self.groups if group.kind == "gateway" and host in group.members)
-        has_handed_over = all(host in group.down and _does_without(group, host) for group in groups)
-        return [] if has_handed_over else self._with_way_out
+        has_withdrawn = all(host in group.down and _does_without(group, host) for group in groups)
+        return [] if has_withdrawn else self._with_way_out
 
     # Failures
 
@@ -181,8 +189,8 @@ class Account:
         return undecided.is_unsettled or "connections" in self.details.get(undecided.check, "needed_for", ())
 
 
-def _does_without(group: RedundancyGroup, host: str) -> bool:
-    return len(set(group.serving) - {host}) >= group.needed
+def _does_without(group: RedundancyGroup, *hosts: str) -> bool:
+    return len(set(group.serving).difference(hosts)) >= group.needed
 
 
 def blamed_hosts(findings: Collection[Finding]) -> set[str]:

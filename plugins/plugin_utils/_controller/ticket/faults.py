@@ -51,7 +51,9 @@ class Faults:
         return [Stage(name, Status.BROKEN, cause["title"], "operator", cause["remedy"]) for cause in filter(self._hurts_port, causes)]
 
     def _hurts_port(self, cause: Entry) -> bool:
-        return self._vm["port"] in hurt_ports(cause)
+        """Or may: the victims of a server's fault are not always known."""
+        ports = hurt_ports(cause)
+        return self._vm["port"] in ports if ports else not cause["impact"]["only_capacity"]
 
     def unless_doubted(self, working: Stage, function: Function) -> list[Stage]:
         """A stage in which no fault was found, or in its place what was not checked and what looks wrong."""

@@ -43,14 +43,16 @@ nova-host-in-maintenance:
     healthy (troubleshoot; compute1 is off, without servers, disabled and forced down in Nova; web1 was evacuated to gw1. No server is
     hurt)
   exit: 0
-  known_wrong: a host in maintenance counts as an outage
+  vars: {midonet_maintenance: compute1}
+  says: ["in maintenance: compute1"]
+  never: ["not reached: compute1"]
 nova-metadata-mac-replaced:
   truth: >-
     udev replaced the MAC address of the interface metadata on both hosts: no guest gets metadata (troubleshoot, with the default
     deadline, which both agents' hosts overran)
   exit: 2
   functions: {metadata: broken}
-  known_wrong: metadata that no guest can get is only a warning
+  causes: [agent.metadata.proxy compute1, agent.metadata.proxy gw1]
 nova-two-unbound-one-crashed:
   truth: >-
     port 0e359ce8 is unbound after a failed live migration; port b56aac0d is unbound: mm-ctl failed at boot; the QEMU of globex/b1 was

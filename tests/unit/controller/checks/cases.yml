@@ -364,6 +364,9 @@
 
 - {check: agent.host_id.unique, host: c1, item: agent.host_id, expect: fail, says: c2, replace: ["0e5e0c0b1a11", "0e5e0c0b1a12"]}
 - {check: agent.host_id.unique, host: c1, item: agent.host_id, expect: unknown}
+- {check: agent.host_id.kept, host: c1, item: agent.host_id, expect: fail, fix: former ID back, replace: ["0e5e0c0b1a11", "0e5e0c0b1aff"],
+   and: [{host: a1, item: topology.nsdb, nodes: [{kind: HostAlive, id: 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11, remove: true}]}]}
+- {check: agent.host_id.kept, host: a1, item: topology.nsdb, at: c1, expect: pass, note: nothing is bound to the former ID, nodes: [{kind: Host, add: {at: [2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1aff], name: c1}}]}
 
 - {check: agent.config.zk_hosts, host: c1, item: agent.config, expect: fail, says: "10.0.0.99", replace: ["10.0.0.16:2181", "10.0.0.99:2181"]}
 - {check: agent.config.zk_hosts, host: c1, item: agent.config, expect: fail, note: other root, replace: ["root_key = /midonet", "root_key = /midonet/v1"]}
@@ -1134,7 +1137,7 @@
                      append: "20: metadata: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1500 qdisc noqueue state UNKNOWN qlen 1000\n    inet 169.254.169.254/16 scope global metadata\n"}
 - &metadata_socket {check: agent.metadata.proxy, host: c1, item: underlay.sockets, expect: pass, and: [*metadata_on, *metadata_link, *metadata_address],
                     append: "tcp   LISTEN 0      0      [::ffff:169.254.169.254]:9697             *:*    users:((\"java\",pid=974,fd=132))\n"}
-- &metadata_udev {check: agent.metadata.proxy, host: c1, item: underlay.resources, expect: warn, says: MAC address, note: udev replaced it,
+- &metadata_udev {check: agent.metadata.proxy, host: c1, item: underlay.resources, expect: fail, says: MAC address, note: udev replaced it,
                   replace: ["### swapped", "/sys/class/net/metadata/addr_assign_type:3\n### swapped"], and: [*metadata_on, *metadata_link, *metadata_address, *metadata_socket]}
 - {check: agent.metadata.proxy, host: c1, item: underlay.ip_link, round: 2, expect: fail, says: MAC address, note: and a VM keeps asking, replace: ["4120 48 ", "4420 52 "],
    and: [*metadata_on, *metadata_link, *metadata_address, *metadata_socket, *metadata_udev]}

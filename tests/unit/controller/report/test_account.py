@@ -6,10 +6,9 @@ import csv
 from collections import Counter
 from dataclasses import replace
 
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import HURT_PORTS, Cause, Subject, Vm
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.check_details import CheckDetails
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import HURT_PORTS, Cause, RedundancyGroup, Subject, Vm
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.account import Account, affected_csv
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.diagnosis import Material, diagnosis
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.impact import Cloud, affected_csv
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.markdown import markdown
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.screen import screen
 from report_cases import finding, symptoms
@@ -25,7 +24,7 @@ CARRIER = "underlay.link.carrier"
 
 def hurt_by(found, effects=()) -> list[str]:
     cause = Cause("title", (found,), symptoms(list(effects), found.check) if effects else ())
-    return [vm["name"] for vm in Cloud(VMS, ["gateway1"], CheckDetails()).impact(cause)["vms"]]
+    return [vm["name"] for vm in Account(VMS, [RedundancyGroup("gateway", ["gateway1"], ["gateway1"], [])]).impact(cause)["vms"]]
 
 
 def test_a_broken_host_hurts_its_vms() -> None:
@@ -50,7 +49,7 @@ def test_servers_are_counted_by_project_and_all_their_ports_are_in_the_csv() -> 
     ports = [VMS[1]._replace(port=f"p{number}", server=f"s{number // 2}", project="a", project_name="=[x](y)") for number in range(1200)]
     vms = [*ports, VMS[1]._replace(port="other", project="b")]
     found = finding(CARRIER, "compute1", name="eth0", kind="link")
-    made = diagnosis(Material(hosts=[], findings=[found], causes=[Cause("no link", (found,))], vms=vms))
+    made = diagnosis(Material(hosts=[], findings=[found], causes=[Cause("no link", (found,))], account=Account(vms)))
     assert 'affects 601 VMs on 1 network: 600 of project "=[x](y)", 1 of project b' in screen(made, 100)
     assert "[x](y)" not in markdown(made)
     rows = csv.DictReader(affected_csv(made["causes"], vms).splitlines())
@@ -75,6 +74,6 @@ def test_a_server_hurts_only_through_the_agents_that_it_makes_fail() -> None:
 def test_the_cause_that_hurts_most_vms_comes_first() -> None:
     found = [finding(CARRIER, host, name="eth0", kind="link") for host in ("compute2", "compute1")]
     causes = [Cause(f"{entry.subject.host} has no link", (entry,)) for entry in found]
-    made = diagnosis(Material(hosts=[], findings=found, causes=causes, vms=VMS))
+    made = diagnosis(Material(hosts=[], findings=found, causes=causes, account=Account(VMS)))
     assert [cause["impact"]["vm_count"] for cause in made["causes"]] == [2, 1]
     assert "affects 2 VMs on 1 network" in screen(made, 100)
