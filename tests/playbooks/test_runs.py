@@ -244,6 +244,19 @@ def test_a_role_alone(shop):
     assert "; fix: " in ended.output
 
 
+@pytest.mark.newest_only
+def test_a_guard_does_not_count_on_a_member_in_maintenance(shop):
+    play = {"hosts": "zookeeper", "gather_facts": False, "roles": ["midonet.diagnostics.zookeeper"]}
+    (shop.path / "guard.yml").write_text(json.dumps([play]))
+    groups = {"zookeeper": {"hosts": dict.fromkeys(["zk1", "zk2", "zk3"])}, "repair": {"hosts": {"zk3": None}}}
+    variables = {"ansible_connection": "local", "midonet_replay": str(ROOT / "inventories" / "demo-healthy")}
+    (shop.path / "servers.yml").write_text(json.dumps({"all": {"children": groups, "vars": variables}}))
+    ended = shop.run("ansible-playbook", "-i", "servers.yml", "guard.yml", "-e", "zookeeper_fail_on=fail midonet_maintenance=repair,zk9")
+    assert ended.code == 2, ended.output
+    assert set(re.findall(r"zk3 \(in the same group as (\w+)\) is out of service", ended.output)) == {"zk1", "zk2"}, ended.output
+    assert "no host of the inventory matches zk9" in ended.output
+
+
 def test_a_wrong_option_of_a_role_alone(shop):
     (shop.path / "role.yml").write_text(ROLE)
     (shop.path / "web.yml").write_text("all: {children: {web: {hosts: {w1: }}}, vars: {ansible_connection: local}}")

@@ -22,6 +22,7 @@ class OpenStack(ThreadingHTTPServer):
         super().__init__(("127.0.0.1", 0), _Handler)
         self.projects, self.servers = projects, servers
         self.ports: list[dict[str, str]] = []
+        self.services: list[dict] = []
         self.failing: dict[str, int] = {}
         self.url = f"http://127.0.0.1:{self.server_address[1]}"
         self.environment = {"OS_AUTH_URL": f"{self.url}/v3", "OS_USER_ID": "admin", "OS_PASSWORD": PASSWORD, "OS_PROJECT_ID": "admin"}
@@ -33,6 +34,10 @@ class OpenStack(ThreadingHTTPServer):
             return {"token": {"expires_at": "2999-01-01T00:00:00Z", "methods": ["password"], "catalog": catalog}}
         if path == "/v3/projects":
             return {"projects": [{"id": project, "name": name} for project, name in self.projects.items()]}
+        if path == "/v2.1/os-services":
+            return {"services": [service for service in self.services if service["binary"] == query["binary"]]}
+        if path == "/v2.1/servers/detail" and "host" in query:
+            return {"servers": [server for server in self.servers if server.get("OS-EXT-SRV-ATTR:host") == query["host"]]}
         if path == "/v2.1/servers/detail":
             visible = [server for server in self.servers if "all_tenants" in query and re.search(query.get("name", ""), server["name"])]
             return {"servers": [server for server in visible if query.get("project_id") in (None, server["tenant_id"])]}

@@ -92,3 +92,22 @@ def test_the_controller_lists_neutron_or_says_why_not(cloud, port, failing, word
     reading = recorded_nsdb.output_of(recorded_nsdb.recording("5.6.0-neutron-tree"))
     [listing] = recorded_cloud.from_outputs([reading, redacted]).neutron_answers
     assert listing.is_outage == (failing == "/v2.0/ports")
+
+
+@pytest.mark.parametrize(
+    ("reason", "groups", "status", "disabled", "idle"),
+    [
+        ("maintenance", ["compute"], "SHUTOFF", True, True),
+        (None, ["compute"], "ACTIVE", True, False),
+        ("maintenance", ["compute", "gateway"], "SHUTOFF", False, True),
+        ("AUTO: Connection to libvirt lost: 1", ["compute"], "SHUTOFF", False, False),
+    ],
+)
+def test_only_an_operator_plans_maintenance_in_nova(cloud, tmp_path, reason, groups, status, disabled, idle):
+    recorded = json.loads(Path(recorded_cloud.__file__).with_name("nova").joinpath("nova-api.json").read_text())
+    cloud.services = [{**service, "disabled_reason": reason} for service in recorded["os-services"]["services"]]
+    cloud.servers = [{"status": status, "OS-EXT-SRV-ATTR:host": "compute1"}]
+    host = "compute1.example.org"
+    record = Record.create(tmp_path / "record", {"hosts": {host: {"groups": groups}, "gw1": {"groups": ["compute"]}}})
+    lookup.ask_for_maintenance(record, pytest.fail)
+    assert record.manifest["nova"] == {"disabled": [host] * disabled, "idle": [host] * idle}

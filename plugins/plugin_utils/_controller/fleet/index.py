@@ -196,7 +196,10 @@ def index_hosts(hosts: Iterable[Host], topology: Topology) -> Fleet:
     for registered in fleet.topology.hosts.values():
         _add_unreachable_host(fleet, registered)
     _add_resolved_names(fleet)
-    _add_last_zookeeper_server(fleet)
+    voters = (server["host"] for host in fleet.hosts for server in host.zookeeper_config["servers"] or ())
+    _add_last_server(fleet, "zookeeper", voters)
+    ring = (node["address"] for host in fleet.in_group("cassandra") for node in host.cassandra["ring"] or ())
+    _add_last_server(fleet, "cassandra", ring)
     return fleet
 
 
@@ -254,14 +257,11 @@ def _add_resolved_names(fleet: Fleet) -> None:
             fleet.by_address.setdefault(name, sorted(owners))
 
 
-def _add_last_zookeeper_server(fleet: Fleet) -> None:
+def _add_last_server(fleet: Fleet, group: str, addresses: Iterable[str | None]) -> None:
     """If exactly one server has no known address and one server address has no owner, match them up."""
-    silent = [host.name for host in fleet.in_group("zookeeper") if host.facts["addresses"] is None]
+    silent = [host.name for host in fleet.in_group(group) if host.facts["addresses"] is None]
     if len(silent) != 1:
         return
-    configured: set[str] = set()
-    for host in fleet.hosts:
-        configured.update(server["host"] for server in host.zookeeper_config["servers"] or ())
-    ownerless = [address for address in configured if address and address not in fleet.by_address]
+    ownerless = [address for address in set(addresses) if address and address not in fleet.by_address]
     if len(ownerless) == 1:
         fleet.by_address[ownerless[0]] = silent

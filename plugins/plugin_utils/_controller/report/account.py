@@ -23,7 +23,6 @@ from .types import HurtProject, HurtVm, Impact, VmState
 
 _MOST_LISTED = 1000
 _BETWEEN_HOSTS = ("pair", "neighbour")  # kinds of subject
-_OF_OWN_HOST: tuple[Function, ...] = ("dhcp", "metadata", "changes")  # a VM needs no gateway for these
 _COLUMNS = ("project", "project_id", "server", "server_id", "port_id", "vm", "floating_ips", "network", "host", "cause", "title")
 
 
@@ -62,17 +61,21 @@ class Account:
         """The VMs that run there, or should."""
         return self._by_host.get(host, [])
 
-    def is_dispensable(self, host: str) -> bool:
-        """Whether enough other members of each of its groups serve."""
-        return all(_does_without(group, host) for group in self.groups if host in group.members)
-
     def has_handed_over(self, host: str) -> bool:
         """Whether at most its own VMs depend on the host."""
-        return self.is_dispensable(host) and not self._routed_by(host)
+        return self._is_dispensable(host) and not self._is_gateway_in_use(host)
 
     def is_spare(self, host: str) -> bool:
         """Whether it is certain that nothing depends on the host."""
         return self.has_handed_over(host) and self._knows_vms_of(host) and not self.on_host(host)
+
+    def provides(self, host: str, function: Function) -> bool:
+        """Whether a VM may get this function from the host's agent."""
+        if self.on_host(host) or not self._knows_vms_of(host):
+            return True
+        if function == "outside":
+            return self._holds_way_out(host)
+        return function in ("tunnels", "connections") and self._is_gateway_in_use(host)
 
     def members_short_of(self, hosts: Collection[str]) -> set[str]:
         """The members of the groups in which too few would serve without these hosts."""
@@ -90,15 +93,22 @@ class Account:
     def _knows_vms_of(self, host: str) -> bool:
         return self.unknown_hosts is not None and host not in self.unknown_hosts
 
-    def _routed_by(self, host: str) -> list[Vm]:
-        groups = (group for group in self.groups if group.kind == "gateway" and host in group.members)
-        has_withdrawn = all(host in group.down and _does_without(group, host) for group in groups)
-        return [] if has_withdrawn else self._with_way_out
+    def _is_dispensable(self, host: str) -> bool:
+        return all(_does_without(group, host) for group in self.groups if host in group.members)
+
+    def _gateway_groups(self, host: str) -> list[RedundancyGroup]:
+        return [group for group in self.groups if group.kind == "gateway" and host in group.members]
+
+    def _is_gateway_in_use(self, host: str) -> bool:
+        return any(host not in group.down for group in self._gateway_groups(host))
+
+    def _holds_way_out(self, host: str) -> bool:
+        return self._is_gateway_in_use(host) or not all(group.serving for group in self._gateway_groups(host))
 
     # Failures
 
-    def behind(self, failures: Collection[Finding], function: Function | None = None) -> list[Vm]:
-        """The VMs that these failures hurt; with a function, those that lose it."""
+    def behind(self, failures: Collection[Finding]) -> list[Vm]:
+        """The VMs that these failures hurt."""
         hurt: list[Vm] = []
         of_hosts = []
         gateways = set()
@@ -113,15 +123,15 @@ class Account:
         for host in blamed_hosts(of_hosts):
             hurt += self.on_host(host)
             gateways.add(host)
-        if function not in _OF_OWN_HOST and ("" in gateways or any(map(self._routed_by, gateways))):
+        if "" in gateways or any(map(self._holds_way_out, gateways)):
             hurt += self._with_way_out
         return list({vm.port: vm for vm in hurt}.values())
 
-    def only_cost_capacity(self, failures: Collection[Finding], function: Function | None = None) -> bool:
+    def only_cost_capacity(self, failures: Collection[Finding]) -> bool:
         """Whether it is certain that these failures hurt no VM, and that the cloud can do without their hosts."""
-        if not all(failure.subject.host for failure in failures) or self.behind(failures, function):
+        if not all(failure.subject.host for failure in failures) or self.behind(failures):
             return False
-        return all(self._knows_vms_of(host) and self.is_dispensable(host) for host in blamed_hosts(failures))
+        return all(self._knows_vms_of(host) and self.has_handed_over(host) for host in blamed_hosts(failures))
 
     def _scope(self, finding: Finding) -> str:
         return str(self.details.get(finding.check, "impact", "host"))
@@ -146,7 +156,7 @@ class Account:
         vms = sorted(self.behind(failures), key=lambda vm: (natural(vm.host), natural(vm.name)))
         hosts = blamed_hosts(cause.findings)
         # A server that goes on serving may do harm in ways that no check follows, and so may a port that is no VM's.
-        is_contained = self.what_is_left(hosts) or all(self._is_on_spare_agent(root) for root in cause.findings)
+        is_contained = self.what_is_left(hosts) or all(self._is_about_agent(root) for root in cause.findings)
         return {
             "vm_count": count_servers(vms),
             "network_count": len({vm.network_id for vm in vms}),
@@ -159,7 +169,7 @@ class Account:
             "left": self.what_is_left(hosts),
         }
 
-    def _is_on_spare_agent(self, finding: Finding) -> bool:
+    def _is_about_agent(self, finding: Finding) -> bool:
         is_server = any(finding.subject.host in group.serving for group in self.groups if group.kind != "gateway")
         return not is_server and finding.subject.kind != "port"
 

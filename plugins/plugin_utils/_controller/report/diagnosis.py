@@ -583,7 +583,7 @@ def _gaps(index: _FindingIndex, material: Material, functions: Sequence[Function
     if material.interrupted:
         gaps.insert(0, verdict.interrupted())
     for finding in _in_order(material.unconfirmed):
-        if finding.status == "fail" and silent.isdisjoint((finding.subject.host, finding.subject.peer)):
+        if finding.status == "fail" and not finding.waiver and silent.isdisjoint((finding.subject.host, finding.subject.peer)):
             gaps.append(verdict.unconfirmed(finding))
             break
     gaps = gaps or verdict.unknown_functions(functions)

@@ -8,7 +8,6 @@ PRIVATE to the collection: may change without notice.
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
-from itertools import filterfalse
 from typing import Any, NamedTuple
 
 from ..model import FUNCTIONS, Finding, Function, Vm
@@ -62,8 +61,9 @@ class Functions:
         self._causes = causes
         self._unknown_vms = unknown_vms
         self._account = material.account
-        spared = [cause for cause in causes if cause["impact"]["only_capacity"]]
-        self._spared_hosts = {root["subject"]["host"] for cause in spared for root in cause["findings"] if not root["subject"]["peer"]}
+        roots = (root["subject"] for cause in causes for root in cause["findings"])
+        silent = {host.name for host in material.hosts if not host.answered}
+        self._lost_spares = set(filter(self._account.is_spare, silent.intersection(subject["host"] for subject in roots)))
         self._hosts = {function: frozenset(providers or ()) for function, providers in material.providers.items()}
 
     def statuses(self) -> list[FunctionStatus]:
@@ -102,25 +102,22 @@ class Functions:
 
     def _with_victims(self, function: Function, failures: list[Finding]) -> list[Finding]:
         """Those by which a VM has lost the function; all of them if no host is left to provide it."""
-        failing = blamed_hosts(failures)
-        if failing >= self._hosts[function] and not self._material.is_limited:
+        if blamed_hosts(failures) >= self._hosts[function] and not self._material.is_limited:
             return failures
-        spare = set(filter(self._account.is_spare, failing | self._spared_hosts))
 
-        def is_harmless(failure: Finding) -> bool:
+        def has_victim(failure: Finding) -> bool:
             subject = failure.subject
-            if self._details.get(failure.check, "impact") == "server":  # its clients cannot avoid it
-                return False
-            if subject.kind == "pair":
-                return not spare.isdisjoint((subject.host, subject.peer))
-            return subject.host in spare or (subject.kind == "host" and self._account.only_cost_capacity([failure], function))
+            if not subject.host or self._details.get(failure.check, "impact") == "server":  # its clients cannot avoid it
+                return True
+            ends = (subject.host, subject.peer) if subject.kind == "pair" and subject.peer else (subject.host,)
+            return subject.kind == "port" or all(self._account.provides(host, function) for host in ends)
 
-        return list(filterfalse(is_harmless, failures))
+        return list(filter(has_victim, failures))
 
     def _extent(self, function: Function, failures: Sequence[Finding]) -> str:
         """For how many VMs, pairs or hosts it is broken; empty if the failures do not tell."""
         if all(failure.subject.kind in ("port", "object") for failure in failures):
-            return t("function_detail.vms", n=count_servers(self._account.behind(failures, function)))
+            return t("function_detail.vms", n=count_servers(self._account.behind(failures)))
         # Every host fails towards one that is cut off, so their number would overstate it.
         pairs = {frozenset((failure.subject.host, failure.subject.peer)) for failure in failures if failure.subject.kind == "pair"}
         if pairs:
@@ -156,7 +153,7 @@ class Functions:
         needed = self._needed(function)
         undecided = (*self._findings.get("unknown", ()), *self._findings.get("error", ()))
         unchecked = [finding for finding in undecided if self._leaves_open(function, finding) and self._concerns(function, finding)]
-        unchecked = [finding for finding in unchecked if not self._is_on_lost_spare(finding)]
+        unchecked = [finding for finding in unchecked if self._lost_spares.isdisjoint((finding.subject.host, finding.subject.peer))]
         if unchecked:
             silent = {host.name for host in material.hosts if not host.answered} & {finding.subject.host for finding in unchecked}
             return _unknown_from(verdict.gaps(unchecked, needed, silent, material.uids)[0])
@@ -169,9 +166,6 @@ class Functions:
         if function == "tunnels" and material.has_test and not material.tested_pairs:
             return _Assessment("unknown", t("gap.no_pair"), fix=t("gap.no_pair_fix"))
         return self._unaccounted() if function == "connections" else None
-
-    def _is_on_lost_spare(self, finding: Finding) -> bool:
-        return any(host in self._spared_hosts and self._account.is_spare(host) for host in (finding.subject.host, finding.subject.peer))
 
     def _unaccounted(self) -> _Assessment | None:
         """A running VM that falls between all checks must not pass."""

@@ -361,7 +361,7 @@ members:
   api: "{n} API servers"
   gateway: "{n} gateways"
   left: "{n} of {members} are left"
-  one_left: "{n} of {members} is left"
+  one_left: ["{n} of {members} is left", "none of {members} is known to work"]
 
 # Hosts that are out of service.
 service:

@@ -1,0 +1,73 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""New before old, on edits of a real record that stand for the runs of several days."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.screen import screen
+from nova_edits import OUT_OF_DATAPATH, Edit, record_with, replaced, silent
+
+
+def no_metadata(host: str) -> Edit:
+    return replaced(host, "underlay.ip_link", "metadata: <[^>]*>", "metadata: <BROADCAST,MULTICAST>")
+
+
+OLD = no_metadata("gw1")
+
+
+def run(directory: Path, day: int, edits: list[Edit], **manifest) -> dict:
+    record = Record.open(record_with(directory, edits).path.rename(directory / f"2026-12-{day}T03-00-00"))
+    record.update_manifest({"started": f"2026-12-{day}T03:00:00+00:00", **manifest})
+    return pipeline.diagnose(record)
+
+
+def ages(diagnosis: dict) -> list[str]:
+    return ["new" if cause["is_new"] else (cause["since"] or "")[8:10] for cause in diagnosis["causes"]]
+
+
+def test_a_small_new_fault_comes_first_and_stays_there_until_it_is_gone(tmp_path):
+    assert ages(run(tmp_path, 10, [OLD])) == [""]
+    second = run(tmp_path, 11, [OLD, OUT_OF_DATAPATH])
+    assert ages(second) == ["new", "10"]
+    assert {function["name"]: function["causes"] for function in second["functions"]}["metadata"] == [2]
+    _title, line = screen(second).partition("\n 2  ")[2].partition("\n\n")[0].splitlines()
+    assert "seen since 2026-12-10 03:00 UTC" in line
+    assert ages(run(tmp_path, 12, [OLD, OUT_OF_DATAPATH])) == ["11", "10"]
+    last = run(tmp_path, 13, [OLD])
+    assert last["history"] == [f"no longer seen: {second['causes'][0]['title']}"]
+    assert last["verdict"]["exceeded"] and "ip link set metadata up" in screen(last)
+
+
+def test_a_fault_that_has_spread_is_new(tmp_path):
+    run(tmp_path, 10, [OLD])
+    assert ages(run(tmp_path, 11, [OLD, no_metadata("compute1")]))[0] == "new"
+
+
+def test_what_a_run_could_not_see_is_neither_gone_nor_new(tmp_path):
+    run(tmp_path, 10, [OUT_OF_DATAPATH])
+    assert run(tmp_path, 11, [silent("compute1")])["history"] == []
+    assert ages(run(tmp_path, 12, [OUT_OF_DATAPATH])) == [""]
+
+
+@pytest.mark.parametrize(
+    ("changes", "note"),
+    [({"causes": [7]}, "is damaged"), ({"counts": None}, "is damaged"), ({"zones": ["other"]}, "is of another cloud")],
+)
+def test_an_unusable_record_is_passed_over(changes, note, tmp_path):
+    run(tmp_path, 10, [OLD])
+    unusable = run(tmp_path, 11, []) | changes
+    (tmp_path / "2026-12-11T03-00-00/diagnosis.json").write_text(json.dumps(unusable))
+    diagnosis = run(tmp_path, 12, [OLD])
+    assert ages(diagnosis) == ["10"] and note in screen(diagnosis)
+
+
+def test_a_limited_run_does_not_break_the_chain(tmp_path):
+    run(tmp_path, 10, [OLD])
+    run(tmp_path, 11, [], left_out=1)
+    assert ages(run(tmp_path, 12, [OLD])) == ["10"]

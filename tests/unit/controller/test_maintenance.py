@@ -1,0 +1,112 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The account of the VMs, and hosts that are out of service, on edits of a real record. tests/cases/field-5 has larger fleets."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import merge
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.screen import screen
+from nova_edits import INACTIVE, OUT_OF_DATAPATH, PORT, STOPPED, no_tap, nodes, record_with, replaced, rewritten, silent
+from real_records import real_records
+
+COMPUTE1 = "68f0ee4d-e3e5-46ee-aa4a-4f1e90cb5b76"
+STRANGER = "7c1f52e0-94ab-4d37-8a60-3be5d90c41f2"
+OFF = [silent("compute1"), nodes({"kind": "HostAlive", "id": COMPUTE1, "remove": True})]
+BOUND_TO_STRANGER = nodes(
+    {"kind": "Host", "add": {"name": "compute9", "at": [STRANGER]}}, {"kind": "Port", "id": PORT, "set": {"host_id": STRANGER}}
+)
+
+
+def waived(host: str, check: str = "*", until: str = "2999-01-01") -> dict:
+    return {"waivers": [{"check": check, "host": host, "reason": "no spare part", "until": until}]}
+
+
+def diagnosed(record: Record, **manifest) -> dict:
+    record.update_manifest(manifest)
+    diagnosis = pipeline.diagnose(record)
+    assert not diagnosis["tool_errors"]
+    return diagnosis
+
+
+@pytest.fixture
+def drained(tmp_path) -> Record:
+    return Record.open(real_records()["nova-host-in-maintenance"].unpack(tmp_path))
+
+
+def test_an_empty_host_that_is_off_only_costs_capacity(drained):
+    diagnosis = diagnosed(drained)
+    [cause] = diagnosis["causes"]
+    assert cause["title"].startswith("compute1 is down") and "no VM is affected" in screen(diagnosis)
+    assert {function["state"] for function in diagnosis["functions"]} == {"seen_working", "configured"}
+    assert diagnosis["verdict"]["exceeded"]
+
+
+def test_novas_word_counts_and_survives_anonymising(drained, tmp_path):
+    assert diagnosed(drained, nova={"disabled": ["compute1"]})["verdict"]["outcome"] == "healthy"
+    copy, _aliases = merge.anonymised(drained, tmp_path / "copy")
+    assert diagnosed(copy)["verdict"]["outcome"] == "healthy"
+
+
+@pytest.mark.parametrize(
+    ("manifest", "is_green"),
+    [
+        ({"maintenance": ["comp*"]}, False),
+        ({"maintenance": ["comp*"], "nova": {"idle": ["compute1"]}}, True),
+        ({"nova": {"idle": ["compute1"]}}, False),
+        (waived("compute1"), True),
+        (waived("compute1", until="2020-01-01"), False),
+        (waived("compute1", check="overlay.*"), False),
+        (waived("*"), False),
+        ({"maintenance": [None, {}, "["], "nova": {"idle": [[]], "disabled": 7}}, False),
+    ],
+)
+def test_a_silent_host_with_bound_ports(manifest, is_green, tmp_path):
+    assert diagnosed(record_with(tmp_path, OFF), **manifest)["verdict"]["exceeded"] != is_green
+
+
+def test_a_waiver_does_not_cover_the_last_gateway(tmp_path):
+    record = Record.open(real_records()["gateway-agent-killed"].unpack(tmp_path))
+    assert diagnosed(record, **waived("g*"))["causes"]
+
+
+def test_a_host_that_nsdb_calls_otherwise_is_not_taken_for_empty(tmp_path):
+    renamed = nodes({"kind": "Host", "id": COMPUTE1, "set": {"name": "other"}})
+    assert diagnosed(record_with(tmp_path, [*OFF, renamed]), maintenance=["compute1"])["verdict"]["exceeded"]
+
+
+@pytest.mark.parametrize(("edits", "state"), [([OUT_OF_DATAPATH], "hurt"), ([STOPPED, no_tap(), INACTIVE], "not_running")])
+def test_only_a_running_vm_is_hurt_on_a_host_in_maintenance(edits, state, tmp_path):
+    diagnosis = diagnosed(record_with(tmp_path, edits), maintenance=["compute1"])
+    assert diagnosis["vms"].keys() == {"fine", state} and diagnosis["vms"][state] == 1
+    assert diagnosis["verdict"]["exceeded"] == (state == "hurt")
+
+
+def test_a_vm_whose_port_is_bound_beyond_the_limit_is_unknown(tmp_path):
+    alive = nodes({"kind": "HostAlive", "add": {"at": [STRANGER, STRANGER]}})
+    without_neutron = rewritten("192.0.2.10", "topology.neutron", lambda text: text.replace("compute1", ""))
+    diagnosis = diagnosed(record_with(tmp_path, [BOUND_TO_STRANGER, alive, without_neutron]), left_out=1)
+    assert (diagnosis["verdict"]["outcome"], diagnosis["vms"]["unknown"]) == ("incomplete", 1)
+    assert "web1" in diagnosis["verdict"]["not_checked"][0]["text"]
+
+
+def test_a_vm_whose_port_is_bound_to_a_scrapped_host_is_hurt(tmp_path):
+    diagnosis = diagnosed(record_with(tmp_path, [BOUND_TO_STRANGER, INACTIVE]))
+    assert diagnosis["vms"]["hurt"] == 1
+    assert "meta.inventory.matches" in [warning["check"] for warning in diagnosis["warnings"]]
+
+
+def test_a_large_neighbour_table_may_have_forgotten_who_got_metadata(tmp_path):
+    record = Record.open(real_records()["nova-metadata-mac-replaced"].unpack(tmp_path))
+    entries = "".join(f"192.0.2.{number} dev eth0 lladdr 02:00:00:00:00:{number:02x} STALE\n" for number in range(100, 230))
+    replaced("compute1", "underlay.ip_neigh", r"\A", entries)(record)
+    assert [root["subject"]["host"] for cause in diagnosed(record)["causes"] for root in cause["findings"]] == ["gw1"]
+
+
+def test_the_connectivity_test_leaves_the_host_out(drained):
+    assert list(pipeline.plan_connectivity(drained, "")[1]) == ["compute1"]
+    drained.update_manifest({"maintenance": ["compute1"]})
+    plan, obstacles = pipeline.plan_connectivity(drained, "")
+    assert (list(plan.agents), obstacles) == (["gw1"], {})
