@@ -67,7 +67,7 @@ def _add_traffic(outside: Outside, fleet: Fleet, uplinks: list[Binding]) -> None
     for uplink in uplinks:
         host = fleet.by_name[uplink["host"]]
         if uplink["link_exists"] is None:
-            outside["reason"] = host.why("links")
+            outside["reason"] = f"{host.name}: {host.why('links')}"
             return
         counters = host.facts["link_counters"].get(uplink["interface"])
         if counters:
