@@ -87,7 +87,7 @@ checks:
     label: agents still starting
     asserts: The agent has finished starting.
     effect: true
-    failure: {modes: [agent_start, agent_memory]}
+    failure: {modes: [agent_start]}
     breaks: [tunnels, connections, outside, dhcp, metadata, changes]
     subjects: fleet.agent_starts
     subject: {kind: host}
@@ -167,7 +167,7 @@ checks:
     asserts: The agent is not in a restart loop.
     rate: true
     effect: true
-    failure: {modes: [agent_start, agent_session]}
+    failure: {modes: [agent_start]}
     guide: [G22]
     groups: [compute, gateway]
     subjects: facts.agent
@@ -224,7 +224,6 @@ checks:
     label: agents that handle no packets
     asserts: The agent handles the packets that match no flow.
     effect: true
-    failure: {modes: [upcalls]}
     shows: {connections: forwarded first packets}
     needed_for: [tunnels, connections, outside, dhcp, metadata]
     subjects: fleet.packet_processing
@@ -275,7 +274,6 @@ checks:
     label: agents out of memory
     asserts: The agent has not run out of memory.
     effect: true
-    failure: {modes: [agent_memory]}
     groups: [compute, gateway]
     subjects: facts.agent
     subject: {kind: host}

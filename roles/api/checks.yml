@@ -61,7 +61,6 @@ checks:
     label: API errors
     asserts: The API answers requests.
     effect: true
-    failure: {modes: [api_load]}
     guide: [G50]
     groups: [api]
     needed_for: [changes]

@@ -466,7 +466,7 @@ checks:
     label: BGP sessions down
     asserts: The BGP session is established.
     effect: true
-    failure: {modes: [bgp_session, loss], over: [uplink]}
+    failure: {modes: [loss], over: [uplink], reasons: {down_reason: []}}
     guide: [G38, G42]
     needed_for: [outside]
     redundant: true
@@ -534,7 +534,7 @@ checks:
     asserts: The BGP session is stable.
     rate: true
     effect: true
-    failure: {modes: [bgp_session, loss, large_packets], over: [uplink]}
+    failure: {modes: [loss, large_packets], over: [uplink], reasons: {last_reset_reason: []}}
     guide: [G42]
     subjects: fleet.bgp_peers
     subject: {kind: peer, name: address, key: key}
@@ -571,7 +571,6 @@ checks:
     label: unexpected prefix counts
     asserts: The peer sends prefixes, and stays below the agent's limit.
     effect: true
-    failure: {modes: [bgp_routes]}
     guide: [G38]
     breaks: [outside]
     redundant: true

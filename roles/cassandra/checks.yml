@@ -71,7 +71,6 @@ checks:
     label: CQL unavailable
     asserts: Cassandra accepts CQL connections.
     effect: true
-    failure: {modes: [cassandra_clients]}
     guide: [G25]
     groups: [cassandra]
     needed_for: [connections]
@@ -125,7 +124,7 @@ checks:
     label: Cassandra ring degraded
     asserts: Every node in the ring sees this node as up and normal.
     effect: true
-    failure: {modes: [cassandra_member, silence], over: [cassandra]}
+    failure: {modes: [silence], over: [cassandra]}
     needed_for: [connections]
     breaks: []    # connections only need Cassandra to survive a migration or a restart
     subjects: fleet.ring

@@ -157,7 +157,7 @@ checks:
     label: full-size test packets lost
     asserts: The tunnel carries packets as large as the MTU that DHCP offers.
     effect: true
-    failure: {modes: [large_packets, segments], over: [tunnel]}
+    failure: {modes: [large_packets], over: [tunnel]}
     breaks: [tunnels]
     subjects: fleet.probed_paths
     subject: {kind: pair}
@@ -187,7 +187,7 @@ checks:
     label: stalled transfers
     asserts: A TCP transfer of several segments gets through the tunnel.
     effect: true
-    failure: {modes: [tunnel, segments, loss], over: [tunnel]}
+    failure: {modes: [tunnel, loss], over: [tunnel]}
     breaks: [tunnels]
     subjects: fleet.probed_paths
     subject: {kind: pair}

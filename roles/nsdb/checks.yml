@@ -6,7 +6,7 @@ checks:
     label: ZooKeeper unreachable
     asserts: The ZooKeeper server accepts a connection from the client.
     effect: true
-    failure: {modes: [connections, silence], over: [zookeeper]}
+    failure: {modes: [connections, silence], over: [zookeeper], reasons: {result: [timeout, unreachable]}}
     guide: [G24]
     subjects: fleet.zookeeper_clients
     subject: {kind: connection, name: server}
@@ -64,7 +64,7 @@ checks:
     label: NSDB sessions lost
     asserts: The agent or API server is connected to ZooKeeper.
     effect: true
-    failure: {modes: [agent_session, connections, loss], over: [zookeeper]}
+    failure: {modes: [connections, loss], over: [zookeeper]}
     guide: [G23]
     groups: [compute, gateway, api]
     needed_for: [connections, changes]
@@ -130,7 +130,7 @@ checks:
     asserts: The ZooKeeper session is stable.
     rate: true
     effect: true
-    failure: {modes: [agent_session, loss], over: [zookeeper]}
+    failure: {modes: [loss], over: [zookeeper]}
     guide: [G54]
     groups: [compute, gateway, api]
     subjects: facts.nsdb
@@ -154,7 +154,7 @@ checks:
     label: Cassandra unreachable
     asserts: The Cassandra server accepts a connection from the agent host.
     effect: true
-    failure: {modes: [connections, cassandra_clients, silence], over: [cassandra]}
+    failure: {modes: [connections, silence], over: [cassandra], reasons: {result: [timeout, unreachable]}}
     guide: [G25]
     subjects: fleet.cassandra_clients
     subject: {kind: connection, name: server}

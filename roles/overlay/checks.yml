@@ -219,7 +219,6 @@ checks:
     label: missing datapaths
     asserts: The datapath exists.
     effect: true
-    failure: {modes: [datapath]}
     guide: [G17, G51]
     groups: [compute, gateway]
     needed_for: [tunnels, connections, outside, dhcp, metadata, changes]
@@ -258,7 +257,6 @@ checks:
     label: missing tunnel ports
     asserts: The datapath has the port that carries the zone's tunnels.
     effect: true
-    failure: {modes: [datapath]}
     guide: [G17]
     needed_for: [tunnels]
     subjects: fleet.tunnel_ports
@@ -322,7 +320,6 @@ checks:
     asserts: Packets without a flow reach the agent.
     rate: true
     effect: true
-    failure: {modes: [upcalls]}
     guide: [G17]
     groups: [compute, gateway]
     breaks: [connections, outside, dhcp, metadata]
@@ -617,7 +614,7 @@ checks:
     asserts: Large tunnel packets arrive as well as small ones.
     rate: true
     effect: true
-    failure: {modes: [tunnel, large_packets, segments], over: [tunnel]}
+    failure: {modes: [tunnel, large_packets], over: [tunnel]}
     guide: [G20]
     breaks: [tunnels]
     subjects: fleet.tunnel_traffic

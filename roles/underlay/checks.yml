@@ -1583,7 +1583,6 @@ checks:
     asserts: Fragmented packets are reassembled.
     rate: true
     effect: true
-    failure: {modes: [reassembly]}
     subjects: facts.stack
     subject: {kind: host}
     skip_when: known(counters) and not known(delta)

@@ -68,7 +68,6 @@ checks:
     asserts: ZooKeeper answers ruok with imok.
     rate: true
     effect: true
-    failure: {modes: [zookeeper_load]}
     guide: [G43]
     groups: [zookeeper]
     subjects: facts.zookeeper
@@ -476,7 +475,6 @@ checks:
     asserts: The leader commits while requests wait, and the other servers apply what it has committed.
     rate: true
     effect: true
-    failure: {modes: [zookeeper_load]}
     breaks: [changes]
     subjects: fleet.zookeeper_replicas
     subject: {kind: server}
@@ -522,7 +520,7 @@ checks:
     asserts: ZooKeeper has few outstanding requests.
     rate: true
     effect: true
-    failure: {modes: [zookeeper_load, delay], over: [zookeeper]}
+    failure: {modes: [delay], over: [zookeeper]}
     guide: [G44]
     groups: [zookeeper]
     subjects: facts.zookeeper
@@ -563,7 +561,7 @@ checks:
     asserts: ZooKeeper responds quickly.
     rate: true
     effect: true
-    failure: {modes: [zookeeper_load, delay], over: [zookeeper]}
+    failure: {modes: [delay], over: [zookeeper]}
     guide: [G44]
     groups: [zookeeper]
     subjects: facts.zookeeper

@@ -30,6 +30,10 @@ CONSEQUENCE = "true_of_all"
 # Among the values of a finding from a log: the other host that the message names (fleet/log_messages.py).
 OTHER_HOST = "other_host"
 
+# Among the values of a service's failure: the last error in its log, and the stage at which it fails (fleet/stages.py).
+LAST_ERROR = "log"
+OBSTACLE = "obstacle"
+
 # Among the values of a finding: what its server is doing, such as "migrating" (fleet/agent/transits.py).
 TRANSIT = "transit"
 

@@ -26,7 +26,6 @@ _VLAN_ID = re.compile(r" +vlan (?:protocol \S+ )?id (\d+)")
 _NEIGHBOUR = re.compile(r"(no )?neighbor (\S+) (timers connect|\S+) ?(.*)")
 # Each session has its own value, so only whether they are set can be compared.
 _OPTIONS_WITH_OWN_VALUES = {"password": "MD5 key", "update-source": "update-source", "local-as": "local-as"}
-_HOLD_TIME = re.compile(r"timers bgp \d+ ([1-9]\d*)")
 _ROUTE_OPTION = re.compile(r"\b(via|mtu(?: lock)?|advmss|hoplimit|window|encap) (\S+)")
 # Secrets, and values that are either measurements or a host's own.
 _IGNORED = re.compile(
@@ -54,7 +53,7 @@ def lasting_settings(command_id: str, samples: Sequence[str], interfaces: Sequen
     for setting in settings(command_id, samples[0]):
         if all(setting in sample for sample in later_samples):
             section, name, value = setting
-            sections.setdefault(section, {})[name] = PRESENT if isinstance(value, bool) else value.removesuffix(" [fixed]")
+            sections.setdefault(section, {})[name] = PRESENT if isinstance(value, bool) else value
     return sections
 
 
@@ -97,8 +96,6 @@ def _bgp_options(lines: Iterable[str]) -> Iterator[Setting]:
             if option in _OPTIONS_WITH_OWN_VALUES:
                 option, arguments = _OPTIONS_WITH_OWN_VALUES[option], "set"
             yield address, negation + option, arguments or True
-        elif timers := _HOLD_TIME.fullmatch(line):
-            yield router, "hold time", timers[1]
         else:
             yield router, line, value
 

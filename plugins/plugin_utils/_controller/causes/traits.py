@@ -28,10 +28,18 @@ class Outage:
 
 @dataclass(frozen=True)
 class FailureMode:
-    """How a check's subject fails, in the terms of twins/factors.yml. over: the uses of the interfaces that its traffic takes."""
+    """How a check's subject fails, in the terms of twins/factors.yml.
+
+    over     the uses of the interfaces that its traffic takes
+    reasons  the values of a finding that say why it fails, each with the contents that leave this open
+    """
 
     modes: Sequence[str]
     over: Sequence[str] = ()
+    reasons: Mapping[str, Sequence[str]] = field(default_factory=dict)
+
+    def has_reason(self, values: Mapping[str, Any]) -> bool:
+        return any(values.get(name) and values[name] not in vague for name, vague in self.reasons.items())
 
 
 @dataclass(frozen=True)
@@ -121,6 +129,8 @@ def values_named(traits: Traits, check: str) -> Iterator[tuple[str, str, str]]:
         yield "other_hosts", check, traits.other_hosts[check]
     for name in traits.settings.get(check, ()):
         yield "settings", check, name
+    if mode := traits.failure.get(check):
+        yield from (("failure", check, name) for name in mode.reasons)
     for name in traits.per_path.get(check, ()):
         yield "per_path", check, name
     for name in traits.shows_partition.get(check, ()):

@@ -13,7 +13,7 @@ from itertools import chain
 from operator import itemgetter
 from typing import Any, NamedTuple
 
-from ..model import CONSEQUENCE, HURT_PORTS, Evidence, Finding, Status, Subject, duration
+from ..model import CONSEQUENCE, LAST_ERROR, OBSTACLE, HURT_PORTS, Evidence, Finding, Status, Subject, duration
 from ..texts import t
 from .check import Check
 from .escalation import with_escalation
@@ -357,7 +357,7 @@ def _with_last_error(context: Context, finding: Finding) -> Finding:
         finding,
         message=t("cause.logged", message=finding.message.rstrip("."), age=age, line=error["message"]),
         remedy=remedy,
-        values={**finding.values, "log": error["message"]},
+        values={**finding.values, LAST_ERROR: error["message"]},
         evidence=tuple(dict.fromkeys([*finding.evidence, Evidence(host, error["item"])])),
     )
 
@@ -373,6 +373,7 @@ def _with_obstacle(context: Context, finding: Finding) -> Finding:
         message=f"{finding.message}; {obstacle['reason']}",
         # It may name a process, and that name must not pass for a command.
         remedy=obstacle["remedy"].replace("`", "'") if obstacle["remedy"] else finding.remedy,
+        values={**finding.values, OBSTACLE: obstacle["reason"]},
         evidence=tuple(dict.fromkeys([*finding.evidence, Evidence(obstacle["host"], obstacle["item"])])),
     )
 

@@ -203,7 +203,6 @@ twin:
   counted: "on {n} working hosts"
   when_healthy: in the last healthy run
   unset: not set
-  lacks: no {name}
   remedy: "Before you change anything, check that {test}. If so, {fix}."
   otherwise: ["{fix} If not: {of_effect}", "{fix}"]
 unit: {mbps: Mb/s, ratio: "%", bytes: bytes, s: s, ms: ms}

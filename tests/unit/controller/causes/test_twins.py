@@ -37,6 +37,7 @@ def test_generated_fleet(name: str, tmp_path: Path) -> None:
     weights = [difference["weight"] for cause in diagnosis["causes"] for difference in cause["differences"]]
     assert not diagnosis["tool_errors"]
     assert bool(diagnosis["causes"]) != case.get("healthy", False)
+    assert diagnosis["verdict"]["exceeded"] != case.get("healthy", False)
     assert weights.count("cause") == ("title" in case)
     assert weights.count("candidate") == case.get("candidates", 0)
     if "title" in case:
@@ -46,7 +47,7 @@ def test_generated_fleet(name: str, tmp_path: Path) -> None:
         assert case.get("fix", "") in cause["remedy"]
 
 
-def _cause(mode: str, part: str, now: dict[str, Any], when_healthy: dict[str, Any] | None = None) -> Cause:
+def _cause(mode: str, part: str, now: dict[str, Any], when_healthy: dict[str, Any] | None = None, **values: str) -> Cause:
     """The cause of a failure of host a. now, when_healthy: by host, the settings of its interfaces."""
 
     def reader(settings: dict[str, Any]) -> Any:
@@ -55,13 +56,13 @@ def _cause(mode: str, part: str, now: dict[str, Any], when_healthy: dict[str, An
     surroundings = Surroundings(
         dict.fromkeys(now, ("compute",)), lambda host: dict.fromkeys(now[host], ("tunnel",)), reader(now), reader(when_healthy or {})
     )
-    effect = Cause("an effect", (finding("underlay.link.drops", "fail", host="a", name=part),))
-    [cause] = with_contrasts([effect], {"underlay.link.drops": FailureMode([mode])}, surroundings)
+    effect = Cause("an effect", (finding("underlay.link.drops", "fail", host="a", name=part, **values),))
+    [cause] = with_contrasts([effect], {"underlay.link.drops": FailureMode([mode], reasons={"result": ["timeout"]})}, surroundings)
     return cause
 
 
-def _vlan(number: int) -> dict[str, Any]:
-    return {"v": {"vlan id": str(number)}}
+def _queue(length: object) -> dict[str, Any]:
+    return {"e": {"qlen": str(length)}}
 
 
 def test_a_tap_is_held_against_the_other_taps_of_its_host() -> None:
@@ -71,19 +72,29 @@ def test_a_tap_is_held_against_the_other_taps_of_its_host() -> None:
 
 
 def test_the_last_of_many_working_hosts_refutes_a_difference() -> None:
-    fleet = {"a": {"e": {"qdisc": "tbf"}}, **{f"b{number}": {"e": {"qdisc": "mq"}} for number in range(200)}}
+    fleet = {"a": {"e": {"qdisc": "netem"}}, **{f"b{number}": {"e": {"qdisc": "mq"}} for number in range(200)}}
     assert "200 working hosts" in _cause("loss", "e", fleet).title
     assert _cause("loss", "e", {**fleet, "z": fleet["a"]}).title == "an effect"
 
 
-def test_a_setting_that_varies_among_working_hosts_need_not_be_equal() -> None:
-    assert _cause("silence", "v", {"a": _vlan(1), "b": _vlan(2), "c": _vlan(2)}).title == "a: v has vlan id 1 (2 on b and c)"
-    assert _cause("silence", "v", {"a": _vlan(1), "b": _vlan(2), "c": _vlan(3)}).title == "an effect"
+@pytest.mark.parametrize("length", [500, 0, "many", "²"])
+def test_a_value_that_is_only_different_is_no_title(length: object) -> None:
+    assert _cause("loss", "e", {"a": _queue(length), "b": _queue(1000)}).title == "an effect"
+
+
+def test_a_stated_reason_keeps_the_title() -> None:
+    fleet = {"a": _queue(5), "b": _queue(1000)}
+    assert _cause("loss", "e", fleet, result="refused").title == "an effect"
+    assert _cause("loss", "e", fleet, result="timeout").title == "a: e has qlen 5 (1000 on b)"
 
 
 def test_the_last_healthy_run_is_a_twin_too() -> None:
-    assert _cause("silence", "v", {"a": _vlan(1)}, {"a": _vlan(2)}).title == "a: v has vlan id 1 (2 in the last healthy run)"
-    assert _cause("silence", "v", {"a": _vlan(1), "b": _vlan(2)}, {"a": _vlan(1)}).title == "an effect"
+    assert _cause("loss", "e", {"a": _queue(5)}, {"a": _queue(1000)}).title == "a: e has qlen 5 (1000 in the last healthy run)"
+    assert _cause("loss", "e", {"a": _queue(5), "b": _queue(1000)}, {"a": _queue(5)}).title == "an effect"
+
+
+def test_every_factor_says_which_values_are_harmful() -> None:
+    assert [factor.id for factor in all_factors() if bool(factor.harmful) == bool(factor.below)] == []
 
 
 def test_a_name_from_a_host_is_one_word_of_a_command() -> None:

@@ -31,10 +31,8 @@ an offload under a silent tunnel:
     - &card {host: A, set: links.underlay.driver, to: ixgbe}
     - &offload {host: A, item: underlay.link_settings, regex: [['tx-udp_tnl-segmentation: .*', 'tx-udp_tnl-segmentation: on']]}
     - {host: A, drop_tunnels: all}
-  title: eth1 has tx-udp_tnl-segmentation on (off on
 a newer driver that turns the offload on:
   simulator: [*tools, *card, *offload, {host: A, item: underlay.link_settings, regex: [[4.2.1-k, 5.1.0-k]]}, {host: A, drop_tunnels: all}]
-  title: tx-udp_tnl-segmentation on
 another kind of card:
   simulator: [*tools, *card, {host: A, item: underlay.link_settings, regex: [[4.2.1-k, 1.4.16], [ixgbe, vmxnet3]]}, {host: A, drop_tunnels: all}]
 an offload cannot lose pings: {simulator: [*tools, *card, *offload, *lossy]}
@@ -64,8 +62,7 @@ a setting that the log names:
   simulator:
     - &stopped {host: A, set: cassandra.running, to: false}
     - &snitch {host: A, item: cassandra.config, regex: [[SimpleSnitch, Ec2Snitch]]}
-    - {host: A, set: cassandra.log, to: [[30, ERROR, "CassandraDaemon.java (line 747)", "Ec2Snitch was unable to execute the API call"]]}
-  title: cassandra.yaml has endpoint_snitch Ec2Snitch (SimpleSnitch on cas
+    - &logged {host: A, set: cassandra.log, to: [[30, ERROR, "CassandraDaemon.java (line 747)", "Ec2Snitch was unable to execute the API call"]]}
 a setting beside a server that was merely stopped: {hosts: {A: cassandra}, simulator: [*stopped, *snitch]}
 
 a passive BGP neighbour:
@@ -74,4 +71,14 @@ a passive BGP neighbour:
     - {host: A, set: speakers.0.peers.0.answers, to: false}
     - {host: A, item: bgp.neighbours, regex: [[' +(FAILED|INCOMPLETE)', ' lladdr 52:54:00:00:00:01 REACHABLE']]}
     - {host: A, item: bgp.config, regex: [['^( neighbor \S+) remote-as 64512\n', '\g<0>\1 passive\n']]}
-  title: has passive (not set on gw1)
+
+an unreadable configuration file:
+  hosts: {A: cassandra}
+  simulator:
+    - *stopped
+    - &unreadable {host: A, item: agent.files, regex: [['\d+ \S+ (\S+/cassandra.yaml)', '600 root \1']]}
+  title: mode and owner 600 root
+the same beside an error in the log:
+  hosts: {A: cassandra}
+  simulator: [*stopped, *unreadable, *logged]
+  candidates: 1

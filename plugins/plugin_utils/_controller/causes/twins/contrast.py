@@ -4,17 +4,11 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
-from ..titles import mentions
 from .factors import Factor, all_factors
 from .failures import Failure, Twin
-
-_ADDRESS = re.compile(r"\d+\.\d+\.\d+\.\d+|address|interface|^server\.|seeds|hosts|servers")
-# A message may have shorter or more common words by chance.
-_TELLING = re.compile(r"(?![a-z]+$).{4,}")
 
 
 class _Setting(NamedTuple):
@@ -42,23 +36,16 @@ class Contrast(NamedTuple):
 
 
 def contrasts(failure: Failure) -> list[list[Contrast]]:
-    """The differences that can produce the failure. Settings of one factor go together, as a driver and its version do."""
-    by_factor: dict[str, list[Contrast]] = {}
-    named: set[str] = set()
-    for factor in all_factors():
-        if set(factor.causes).isdisjoint(failure.mode.modes) or factor.acts_through in by_factor:
-            continue
-        found = [contrast for contrast in _contrasts_of(factor, failure) if contrast.name not in named]
-        named.update(contrast.name for contrast in found)
-        if found:
-            by_factor[factor.id] = found
-    return list(by_factor.values())
+    """The differences that can produce the failure. Settings of one factor go together."""
+    modes = set(failure.mode.modes)
+    by_factor = (_contrasts_of(factor, failure) for factor in all_factors() if modes.intersection(factor.causes))
+    return list(filter(None, by_factor))
 
 
 def _contrasts_of(factor: Factor, failure: Failure) -> list[Contrast]:
     sites = failure.failing(factor)
     suspects = next(sites)
-    candidates = [setting for setting in _settings_of(suspects) if _is_candidate(factor, setting, failure.text)]
+    candidates = [setting for setting in _settings_of(suspects) if factor.is_harmful(setting.value)]
     if not candidates:
         return []
 
@@ -71,7 +58,7 @@ def _contrasts_of(factor: Factor, failure: Failure) -> list[Contrast]:
         suspects += [twin for twin in site if twin not in suspects]
         candidates = [setting for setting in _settings_of(site) if setting in candidates]
     found = (_contrast(factor, setting, suspects, working) for setting in candidates)
-    return list(filter(_ought_to_be_equal, found))
+    return [contrast for contrast in found if contrast.working]
 
 
 def _unrefuted(candidates: list[_Setting], factor: Factor, working: Iterable[Twin]) -> tuple[list[_Setting], list[Twin]]:
@@ -90,14 +77,6 @@ def _settings_of(twins: Iterable[Twin]) -> list[_Setting]:
     return list(dict.fromkeys(settings))
 
 
-def _is_candidate(factor: Factor, setting: _Setting, failure_text: str) -> bool:
-    if not factor.logged:
-        return factor.may_harm(setting.value)
-    if any(map(_ADDRESS.search, setting)):
-        return False
-    return any(_TELLING.fullmatch(word) and mentions(failure_text, word) for word in setting)
-
-
 def _refutes(twin: Twin, factor: Factor, setting: _Setting) -> bool:
     return setting.name in twin.settings and factor.is_refuted_by(setting.value, twin.settings[setting.name])
 
@@ -107,13 +86,3 @@ def _contrast(factor: Factor, setting: _Setting, suspects: Sequence[Twin], worki
     failing = [twin for twin in suspects if setting in twin.settings.items()]
     cleared = [twin for twin in suspects if setting.name in twin.settings and not _refutes(twin, factor, setting)]
     return Contrast(factor, setting.name, setting.value, failing, [*cleared, *working])
-
-
-def _ought_to_be_equal(contrast: Contrast) -> bool:
-    """Where the twins work with various values, one more value means nothing."""
-    needs_their_value = contrast.factor.lower_by or contrast.factor.within
-    if needs_their_value and not contrast.working_values:
-        return False
-    if contrast.factor.needs_agreement and len(set(contrast.working_values)) > 1:
-        return False
-    return bool(contrast.working)

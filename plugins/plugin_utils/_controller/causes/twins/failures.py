@@ -21,7 +21,7 @@ _MASKED = "***"
 
 
 class Twin(NamedTuple):
-    """One of several things that ought to be alike: an interface, a route, a BGP session, a server's process or configuration file.
+    """One of several things that ought to be alike: an interface, a route, or a server's configuration file.
 
     section   its name in the output that describes it; empty if the output describes only one thing
     settings  its values, of one factor only
@@ -62,13 +62,11 @@ class Failure:
     """All unexplained findings of one check.
 
     troubled  the hosts that any cause blames; they are not known to work
-    text      what the findings say and the failing hosts log
     """
 
     findings: Sequence[Finding]
     mode: FailureMode
     troubled: Collection[str]
-    text: str
     surroundings: Surroundings
 
     def failing(self, factor: Factor) -> Iterator[list[Twin]]:
@@ -119,7 +117,7 @@ class Failure:
             for source in factor.sources:
                 for section, settings in read(host, source, interfaces).items():
                     is_involved = section in interfaces if factor.of == "interface" else factor.covers_section(section)
-                    if is_involved and factor.unless not in settings:
+                    if is_involved:
                         yield Twin(host, section, _settings_of(factor, settings), is_past)
 
     def _interfaces_of(self, host: str) -> tuple[str, ...]:
@@ -127,7 +125,5 @@ class Failure:
 
 
 def _settings_of(factor: Factor, settings: Mapping[str, str]) -> dict[str, str]:
-    """The factor's settings, without those that the redaction hid. With `within`, "version" becomes "ixgbe version"."""
-    effective = {**factor.defaults, **settings}
-    prefix = f"{settings[factor.within]} " if factor.within in settings else ""
-    return {prefix + name: value for name, value in effective.items() if factor.covers_name(name) and _MASKED not in name + value}
+    """The factor's settings, without those that the redaction hid."""
+    return {name: value for name, value in settings.items() if factor.covers_name(name) and _MASKED not in name + value}

@@ -6,10 +6,10 @@ from __future__ import annotations
 
 import shlex
 from collections import Counter, defaultdict
-from collections.abc import Hashable, Iterator, Mapping, Sequence
+from collections.abc import Hashable, Mapping, Sequence
 from dataclasses import replace
 
-from ...model import LAYERS, Cause, Difference, Finding, Symptom
+from ...model import LAST_ERROR, LAYERS, OBSTACLE, Cause, Difference, Finding, Symptom
 from ...texts import t
 from ..fleet import Fleet
 from ..settings import PRESENT
@@ -27,7 +27,7 @@ def with_contrasts(causes: Sequence[Cause], modes: Mapping[str, FailureMode], su
     result: dict[Hashable, Cause] = {}
     for cause in causes:
         differences = differences_by_cause.get(id(cause), [])
-        if len(differences) != 1:
+        if len(differences) != 1 or _states_reason(cause, modes):
             result[id(cause)] = _with_candidates(cause, differences)
             continue
         [difference] = differences
@@ -52,8 +52,7 @@ def _differences_by_cause(
     differences: dict[int, list[list[Contrast]]] = {}
     for (check, _fails), same_effect in by_effect.items():
         findings = [finding for cause in same_effect for finding in cause.findings if finding.check == check]
-        text = "\n".join(message for cause in same_effect for message in _messages(cause))
-        failure = Failure(findings, modes[check], troubled, text, surroundings)
+        failure = Failure(findings, modes[check], troubled, surroundings)
         differences |= dict.fromkeys(map(id, same_effect), contrasts(failure))
     return differences
 
@@ -68,9 +67,14 @@ def _blamed_hosts(causes: Sequence[Cause]) -> set[str]:
     return {host for root in roots for host in fleet.centres(root)}
 
 
-def _messages(cause: Cause) -> Iterator[str]:
-    yield from (finding.message for finding in cause.findings)
-    yield from (quote[0].message for quote in cause.quotes)
+def _states_reason(cause: Cause, modes: Mapping[str, FailureMode]) -> bool:
+    """Whether the record says why it fails, which outweighs any difference."""
+    for finding in cause.findings:
+        if LAST_ERROR in finding.values or OBSTACLE in finding.values:
+            return True
+        if finding.check in modes and modes[finding.check].has_reason(finding.values):
+            return True
+    return False
 
 
 def _with_candidates(cause: Cause, differences: Sequence[Sequence[Contrast]]) -> Cause:
@@ -122,8 +126,6 @@ def _describe(difference: Sequence[Contrast]) -> str:
 
 def _describe_setting(contrast: Contrast) -> str:
     name = _short_name(contrast)
-    if contrast.value == t("twin.unset"):
-        return t("twin.lacks", name=name)
     return name if contrast.value == PRESENT else f"{name} {contrast.value}"
 
 
