@@ -44,7 +44,8 @@ messages:
     regex: Unable to gossip with any
     remedy: Make sure that this node reaches a running seed on port 7000, and has the seed's cluster_name and encryption settings
   - regex: CommitLogRe(?:play|ad)Exception
-    remedy: Move the broken segment out of the commit log directory, which loses its writes, and repair the node once it is up
+    remedy: >-
+      Move the broken segment out of the commit log directory and keep it as a backup. The node loses its writes, so repair it once it is up
   - id: cassandra_corrupt_table
     pattern: CorruptSSTableException
     lost: a table cannot be read

@@ -1980,6 +1980,19 @@ checks:
         text: "{mount} has used {inodes_used_ratio:.0%} of its inodes; it holds {used_for:words}"
       - "{mount} is {used_ratio:.0%} full; it holds {used_for:words}"
     remedy:
+      # A database's transaction logs look like old logs.
+      - when: inodes_used_ratio > used_ratio and ('zookeeper' in used_for or 'cassandra' in used_for)
+        text: >-
+          Free inodes on {mount} of {host}; `du -x --inodes --max-depth 3 {mount} | sort -n | tail` shows what uses them. It holds a database:
+          never delete its files by hand.
+      - when: "'zookeeper' in used_for"
+        text: >-
+          Free up or extend {mount} on {host}; `du -xh --max-depth 2 {mount}` shows what uses the space. If that is ZooKeeper's data,
+          zkCleanup.sh -n 3 deletes all but the newest three snapshots. The log.* files are data too: never delete a database's files by hand.
+      - when: "'cassandra' in used_for"
+        text: >-
+          Free up or extend {mount} on {host}; `du -xh --max-depth 2 {mount}` shows what uses the space. If that is Cassandra's snapshots, and
+          they are not your backups, nodetool clearsnapshot deletes them. The commit log is data too: never delete a database's files by hand.
       - when: inodes_used_ratio > used_ratio
         text: Remove small files from {mount} on {host}. `du -x --inodes --max-depth 3 {mount} | sort -n | tail` shows where they are.
       - Free up or extend {mount} on {host}, starting with old logs. `du -xh --max-depth 2 {mount}` shows what uses the space.

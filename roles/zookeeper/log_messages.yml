@@ -50,12 +50,14 @@ messages:
     remedy: Make sure ZooKeeper has a quorum and is reachable from this host
   - regex: No snapshot found
     remedy: >-
-      Copy the newest snapshot from another server into dataDir/version-2, or move that directory away if the others have a quorum: the
-      server will resync. After an upgrade from 3.4, set snapshot.trust.empty=true for the first start
+      After an upgrade from 3.4, set snapshot.trust.empty=true for the first start. Otherwise, if the others have a quorum, stop this server,
+      move dataDir/version-2 away and keep it as a backup. The server will resync when it starts
   - id: zookeeper_corrupt_data
     pattern: Unable to load database on disk
     regex: Unable to load database|CRC check failed|is older than the last zxid|is less than (?:the current|accepted|our) epoch
-    remedy: Check that the other servers have a quorum. Move dataDir/version-2 away, and the server will resync from them
+    remedy: >-
+      Check that the other servers have a quorum, and stop this one. Move dataDir/version-2 away and keep it as a backup. The server will
+      resync when it starts
   - id: zookeeper_my_id_missing
     pattern: myid file is missing
     regex: myid file is missing

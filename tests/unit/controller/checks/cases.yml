@@ -211,6 +211,8 @@
    regex: ["2571988 .*", "2621440 2600000   21440  100% /"]}
 - {check: underlay.resource.disk, host: c1, item: underlay.filesystems, name: /, expect: fail, note: the percentage contradicts its numbers,
    says: "100% full", regex: ['\d\d% /$', "100% /"]}
+- {check: underlay.resource.disk, host: z1, item: underlay.filesystems, name: /, expect: fail, note: shared with a database, fix: never delete,
+   regex: ['\d+% /$', "99% /"], and: [{host: z1, item: underlay.filesystems, regex: ['% /var\S*$', "% /srv"]}]}
 - {check: underlay.resource.disk, host: c1, item: underlay.filesystems, expect: unknown}
 
 - {check: overlay.zone.exists, host: a1, item: topology.nsdb, at: "", expect: fail, nodes: [{kind: TunnelZone, set: {type: VTEP}}]}
