@@ -41,7 +41,12 @@ checks:
       fail: "{host} is not in a tunnel zone, so no tunnels reach it"
       warn: "{host} is in zones of different types: {zones}"
     remedy:
-      fail: Add {host} ({host_id}) with its tunnel address to the same tunnel zone as its peers.
+      fail:
+        - >-
+          Add {host} to the tunnel zone of its peers: `midonet-cli -e tunnel-zone {likely_zone} add member host {host_id} address {likely_address}`
+          on an API host.
+        - Add {host} ({host_id}) with its tunnel address to tunnel zone {likely_zone}.
+        - Add {host} ({host_id}) with its tunnel address to the same tunnel zone as its peers.
       warn: Keep {host} only in the zone that its peers use.
     unknown_reason: the host's ID in NSDB is unknown
     proof:
@@ -108,7 +113,12 @@ checks:
           text: zone {zone_name} lists {address} for {host}, which does not have that address; most members are in {common_subnet}
         - zone {zone_name} lists {address} for {same_address} members, including {host}
       warn: "{address} on {host} is in a subnet of its own; most members of zone {zone_name} are in {common_subnet}"
-    remedy: Correct the address of {host} in tunnel zone {zone_name}.
+    remedy:
+      - >-
+        Change the address of {host} in tunnel zone {zone_name} to {likely_address}, which interrupts its tunnels. On an API host, run
+        `midonet-cli -e tunnel-zone {zone} delete member host {host_id}`, then
+        `midonet-cli -e tunnel-zone {zone} add member host {host_id} address {likely_address}`.
+      - Correct the address of {host} in tunnel zone {zone_name}.
     proof:
       run: midonet-cli -e tunnel-zone {key} list member
       look_for: the member with the address {name}

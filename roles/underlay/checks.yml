@@ -559,6 +559,9 @@ checks:
     remedy:
       - when: address_on_host
         text: Run `ip link set {link} up` on {host}.
+      - >-
+        If {host} was renumbered, change its address in tunnel zone {zone_name} to {likely_address}. Otherwise add {address} to its tunnel
+        interface.
       - Add {address} to the tunnel interface of {host}, or correct the host's address in tunnel zone {zone_name}.
     proof: {run: ip addr show, output: topology.nsdb, section: TunnelZone$, line: '{name}'}
     explains:
@@ -687,9 +690,19 @@ checks:
         - when: len(default_down) > 0
           text: Bring up {default_down} on {host}, or remove that default route.
         - Remove the unwanted default route on {host}. Check first that your own SSH session does not depend on it.
-      warn: Restore the default route on {host}. If your site has none, set underlay_default_route_wanted to false.
+      warn:
+        - >-
+          Run `ip route add default via {usual_gateway}` on {host}, as other hosts in its network have it, and make it permanent. If it
+          should have none, set underlay_default_route_wanted to false.
+        - Restore the default route on {host}. If your site has none, set underlay_default_route_wanted to false.
     proof: {run: ip route show default, output: underlay.ip_route, line: ^default}
+    settings: [default_routes]
     explains:
+      - checks: [underlay.route.peers]
+        join: same
+        from_warning: true
+        because: Other subnets are only reachable through the default route.
+        when: [{effect: usual_destination, in: [default]}]
       - checks: [underlay.route.peers, underlay.time.sources, underlay.name.resolves]
         join: same
         because: Other subnets are only reachable through the default route.
@@ -722,9 +735,12 @@ checks:
       - when: is_host_route and type in ['blackhole', 'unreachable', 'prohibit']
         text: Unless it was added on purpose, run `ip route del {type} {address}/32` on {host}. This deletes the route to that one address.
       - when: not found
+        text: Run `ip route add {usual_destination} via {usual_gateway}` on {host}, as other hosts in its network have it, and make it permanent.
+      - when: not found
         text: Restore the route to {address} on {host}. `ip route` on a host in the same network shows the gateway.
       - Correct the route to {address} on {host}.
     proof: {run: 'ip route show to match {name}; ip route get {name}', output: underlay.ip_route, line: '^(\w+ )?{name}'}
+    keeps: [usual_destination]
     configured_in: the tunnel zone or the agents' list of servers
     explains:
       # Seen on a real agent of 2015.06.

@@ -243,6 +243,13 @@ class Host:
                 return links[name]
         return self.facts["taps"].get(name)
 
+    def address_beside(self, other: str) -> str | None:
+        """The host's own address in the network of another address; None if it has none there."""
+        for own in self.addresses:
+            if ip.is_in_network(f"{own['address']}/{own['prefix_length']}", other):
+                return own["address"]
+        return None
+
     def lacks_link(self, name: str) -> bool:
         """Whether an interface is known not to exist."""
         return self.links is not None and self.is_complete("links") and self.link(name) is None

@@ -101,7 +101,8 @@
    replace: ["52:54:00:00:03:0c STALE", "00:1b:21:3c:4d:5e REACHABLE\n172.16.0.1 dev eth1 lladdr 00:1b:21:3c:4d:5e STALE"]}
 - {check: underlay.addr.unique, host: c1, item: underlay.ip_addr, expect: unknown}
 
-- {check: underlay.route.default, host: c1, item: underlay.ip_route, expect: warn, replace: ["default via 10.0.0.1 dev eth0 \n", ""]}
+- {check: underlay.route.default, host: c1, item: underlay.ip_route, expect: warn, fix: "`ip route add default via 10.0.0.1`",
+   replace: ["default via 10.0.0.1 dev eth0 \n", ""]}
 - {check: underlay.route.default, host: c1, item: underlay.ip_route, expect: fail,
    replace: ["default via 10.0.0.1 dev eth0 \n", "default via 10.0.0.1 dev eth0 \ndefault via 172.16.0.1 dev eth1\n"]}
 - {check: underlay.route.default, host: c1, item: underlay.ip_route, expect: unknown}
@@ -218,7 +219,9 @@
 - {check: overlay.zone.exists, host: a1, item: topology.nsdb, at: "", expect: fail, nodes: [{kind: TunnelZone, set: {type: VTEP}}]}
 - {check: overlay.zone.exists, host: a1, item: topology.rest, at: "", expect: unknown, says: API}
 
-- {check: overlay.zone.member, host: a1, item: topology.nsdb, at: c1, expect: fail, replace: ['{"host_id":"2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11","ip":"172.16.0.11"},', '']}
+- {check: overlay.zone.member, host: a1, item: topology.nsdb, at: c1, expect: fail, fix: "0e5e0c0b1a11 address 172.16.0.11`", replace: ['{"host_id":"2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11","ip":"172.16.0.11"},', '']}
+- {check: overlay.zone.member, host: a1, item: topology.nsdb, at: c1, expect: fail, note: two addresses fit, fix: with its tunnel address to tunnel zone,
+   replace: ['0e5e0c0b1a11","ip":"172.16.0.11"', '0e5e0c0b1a99","ip":"10.0.0.99"']}
 - {check: overlay.zone.member, host: a1, item: topology.rest, at: c1, expect: unknown, says: API}
 
 - {check: overlay.zone.address, host: a1, item: topology.nsdb, at: c1, expect: fail, says: c2, replace: ['"ip":"172.16.0.11"', '"ip":"172.16.0.12"']}
@@ -1277,7 +1280,7 @@
 - {check: bgp.session.stable, host: [g1, g2], item: bgp.summary, at: g1, expect: warn, note: the upstream router restarted, replace: ["01:55:33        2", "00:00:12        2"]}
 
 # ---- one datum with which all hosts disagree
-- {check: overlay.zone.address, host: a1, item: topology.nsdb, at: c1, expect: fail, says: does not have that address, replace: ['"ip":"172.16.0.11"', '"ip":"172.61.0.11"']}
+- {check: overlay.zone.address, host: a1, item: topology.nsdb, at: c1, expect: fail, says: does not have that address, fix: "address 172.16.0.11`", replace: ['"ip":"172.16.0.11"', '"ip":"172.61.0.11"']}
 - {check: api.same_cloud, host: a1, item: topology.rest, expect: fail, says: belongs to another cloud, replace: [2ff0dcf7, ffffdcf7]}
 - {check: api.same_cloud, host: a1, item: topology.rest, expect: unknown}
 - {check: bgp.peer.address, host: g1, item: bgp.summary, expect: fail, says: outside the networks, regex: ['^203.0.113.1 (.*)01:55:33        2', '203.0.131.1 \1never    Active']}

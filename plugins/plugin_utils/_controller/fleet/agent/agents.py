@@ -38,6 +38,8 @@ class ZoneMembership(TypedDict):
     zones: Annotated[list[str] | None, "Names of the overlay zones that it is a member of."]
     zone_types: Annotated[list[str] | None, "Types of these zones."]
     zone_count: Annotated[int | None, "Number of these zones."]
+    likely_zone: Annotated[str | None, "If it is in no zone, UUID of the only one that fits."]
+    likely_address: Annotated[str | None, "Its only address in a network of that zone's members, unless a member has it."]
 
 
 class FleetAgent(HostEntry, Registration, ZoneMembership, ZookeeperSettings):
@@ -175,11 +177,27 @@ def _zone_membership(fleet: Fleet, host: Host, zones_by_host: dict[str, list[Ove
     zones = zones_by_host.get(host.name, [])
     if not zones and not fleet.knows_zones("topology.rest", "topology.rest_details"):
         return blank(ZoneMembership)
+    likely_zone, likely_address = (None, None) if zones else _likely_membership(fleet, host)
     return {
         "zones": sorted(map(zone_label, zones)),
         "zone_types": sorted({zone["type"] for zone in zones}),
         "zone_count": len(zones),
+        "likely_zone": likely_zone,
+        "likely_address": likely_address,
     }
+
+
+def _likely_membership(fleet: Fleet, host: Host) -> tuple[str | None, str | None]:
+    """The zone that a host should join, and its address there. Each is None if the record leaves a choice."""
+    overlay = overlay_zones(fleet)
+    members = [member for member in fleet.topology.zone_members.known if member.zone_id in overlay]
+    taken = {member.address for member in members}
+    beside_members = {(member.zone_id, host.address_beside(member.address or "")) for member in members}
+    choices = [(zone, address) for zone, address in beside_members if address and address not in taken]
+    if len(choices) == 1:
+        return choices[0]
+    only_zone = next(iter(overlay)) if len(overlay) == 1 else None
+    return only_zone, None
 
 
 # --- tunnel and flow settings

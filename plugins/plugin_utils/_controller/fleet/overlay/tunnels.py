@@ -42,6 +42,8 @@ class Endpoint(HostEntry):
     zone_name: Annotated[str | None, "Name of the tunnel zone."]
     zone_type: Annotated[Literal["gre", "vxlan"] | None, "Type of the tunnel zone."]
     address: Annotated[str | None, "The host's zone address in NSDB."]
+    host_id: Annotated[str | None, "The host's UUID in the zone."]
+    likely_address: Annotated[str | None, "The host's only other address in a subnet of several members."]
     address_on_host: Annotated[bool | None, "Whether an interface of the host holds the address."]
     link: Annotated[str | None, "Interface that holds the address; without zones, the one towards the NSDB."]
     link_up: Annotated[bool | None, "Whether that interface is administratively up."]
@@ -250,6 +252,7 @@ def _member(fleet: Fleet, host: Host, zone: OverlayZone, nsdb_member: ZoneMember
         "zone_name": zone["name"],
         "zone_type": zone["type"],
         "address": tunnel_address or None,
+        "host_id": nsdb_member.host_id,
         "address_on_host": _has_tunnel_address(host, assigned),
         "overhead": OVERHEAD[zone["type"]],
         "owner": owner if owner != host.name else "",
@@ -326,6 +329,8 @@ def _compare_members(members: list[_Member]) -> None:
         endpoint["common_mtu"] = common_mtu
         endpoint["members"] = len(members)
         endpoint["common_subnet"] = common_subnet
+        alternatives = [other for other in member.other_addresses if other in shared_subnets]
+        endpoint["likely_address"] = alternatives[0] if len(alternatives) == 1 else None
         address = endpoint["address"]
         if address:
             endpoint["same_address"] = address_uses[address]

@@ -9,11 +9,13 @@ from typing import Annotated
 
 from .....module_utils._host.facts.routes import Route
 from .....module_utils._host.facts.routing_rules import RoutingRule
+from .....module_utils._host.parsers._parsed import blank
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
 from .routing import UNKNOWN_TABLES, is_default, metric_of
+from .usual_routes import UsualRoutes
 
 
 class DefaultRoute(HostEntry):
@@ -21,6 +23,7 @@ class DefaultRoute(HostEntry):
     default_links: Annotated[list[str] | None, "Interfaces of the default routes."]
     default_conflict: Annotated[bool | None, "Whether two default routes of the same metric leave by different interfaces."]
     default_down: Annotated[list[str] | None, "Interfaces of default routes that are down."]
+    usual_gateway: Annotated[str | None, "If it has no default route, the gateway of most hosts in its networks."]
     default_expected: Annotated[
         bool, "Whether most hosts have a default route, and this one does not speak BGP itself, which may give it all routes instead."
     ]
@@ -33,25 +36,18 @@ def build_routing(fleet: Fleet) -> Built[Iterable[DefaultRoute]]:
 
 
 def _default_routes(fleet: Fleet) -> Iterator[DefaultRoute]:
-    entries: Iterable[DefaultRoute] = fleet.new_list(map(_default_route, fleet.hosts))
+    usual_routes = UsualRoutes(fleet.hosts)
+    entries: Iterable[DefaultRoute] = fleet.new_list(_default_route(host, usual_routes) for host in fleet.hosts)
     hosts_without = sum(entry["default_routes"] == 0 for entry in entries)
     most_have_none = 2 * hosts_without > len(fleet.hosts)
     for entry in entries:
         yield {**entry, "default_expected": False} if most_have_none else entry
 
 
-def _default_route(host: Host) -> DefaultRoute:
+def _default_route(host: Host, usual_routes: UsualRoutes) -> DefaultRoute:
     routes = host.facts["routes"]
     if routes is None:
-        return DefaultRoute(
-            host=host.name,
-            default_routes=None,
-            default_links=None,
-            default_conflict=None,
-            default_down=None,
-            default_expected=not host.is_plain_router,
-            reason=host.why("routes"),
-        )
+        return {**blank(DefaultRoute), "host": host.name, "default_expected": not host.is_plain_router, "reason": host.why("routes")}
     defaults = list(filter(is_default, routes))
     early_rules = list(filter(_precedes_main_table, host.routing_rules))
     count = len(defaults) + sum(map(_count_defaults, early_rules))
@@ -65,6 +61,7 @@ def _default_route(host: Host) -> DefaultRoute:
         default_links=links,
         default_conflict=has_conflict if has_conflict or not reason else None,
         default_down=_down_links(host, defaults),
+        usual_gateway=None if count else usual_routes.towards(host)[1],
         default_expected=not host.is_plain_router,
         reason=reason,
     )

@@ -22,6 +22,7 @@ from .next_hops import NextHop, actual_macs, next_hops
 from .observed_traffic import Traffic
 from .peer_routes import RouteFinder, RouteTo, Target, is_unremarkable
 from .routing import is_default
+from .usual_routes import UsualRoutes
 
 LinkUses = Mapping[str, list[str]]  # by interface, what it is used for
 
@@ -95,6 +96,7 @@ def look_up_routes(
     tunnel_targets = {name: Target(str(endpoint["address"]), "tunnel", name) for name, endpoint in endpoint_by_host.items()}
     probers = _probers(probed_peers)
     get_actual_macs = cache(lambda: actual_macs(fleet))
+    usual_routes = UsualRoutes(fleet.hosts)
     for host in fleet.hosts:
         endpoint = endpoint_by_host.get(host.name)
         targets = [tunnel_targets[peer] for peer in probed_peers.get(host.name, ())]
@@ -106,6 +108,9 @@ def look_up_routes(
         finder = RouteFinder(host, endpoint, traffic)
         routes = list(finder.all_routes(targets))
         other_routes = list(finder.distinct_routes(_without(other_peers, targets)))
+        for route in routes + other_routes:
+            if route["found"] is False:
+                route["usual_destination"], route["usual_gateway"] = usual_routes.towards(host, str(route["address"]))
         routes_to.extend(routes + [route for route in other_routes if not is_unremarkable(route)])
         neighbours.extend(next_hops(host, routes, get_actual_macs))
         used_links.extend(_used_links(host, routes + other_routes, endpoint, uplink_names.get(host.name, ())))

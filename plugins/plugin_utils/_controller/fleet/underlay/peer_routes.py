@@ -24,6 +24,8 @@ class RouteTo(PairEntry):
     is_host_route: Annotated[bool, "The route is in the main table and covers only this address, so deleting it affects no other."]
     link: Annotated[str | None, "Interface by which it leaves."]
     gateway: Annotated[str | None, "Next hop; null when the address is on link."]
+    usual_destination: Annotated[str | None, "If there is no route, the destination of the one that hosts in its networks use."]
+    usual_gateway: Annotated[str | None, "The gateway of that route."]
     linkdown: Annotated[bool | None, "Whether the kernel marks the route's interface as down."]
     tunnel_link: Annotated[str | None, "Interface with the host's own tunnel address; null unless the purpose is tunnel."]
     measured: Annotated[Measured, "Whether anything answers at an address to which no usable route leads."]
