@@ -69,6 +69,7 @@ offload:
   source: https://github.com/projectcalico/calico/issues/7040
   says: 'udp.tnl|offload'
   first_try: host
+  now: listed
   hosts: {A: compute}
   simulator:
     - {host: A, set: missing_tools, to: []}
