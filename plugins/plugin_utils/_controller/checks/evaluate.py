@@ -13,7 +13,7 @@ from itertools import chain
 from operator import itemgetter
 from typing import Any, NamedTuple
 
-from ..model import CONSEQUENCE, LAST_ERROR, OBSTACLE, HURT_PORTS, Evidence, Finding, Status, Subject, duration
+from ..model import CONSEQUENCE, HURT_PORTS, LAST_ERROR, OBSTACLE, Evidence, Finding, Status, Subject, duration
 from ..texts import t
 from .check import Check
 from .escalation import with_escalation

@@ -104,6 +104,8 @@ class RouteFinder:
             "is_host_route": False,
             "link": None,
             "gateway": None,
+            "usual_destination": None,
+            "usual_gateway": None,
             "linkdown": None,
             "tunnel_link": self._required_link if target.purpose == "tunnel" else None,
             "reason": None,
