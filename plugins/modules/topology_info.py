@@ -437,6 +437,7 @@ topology:
               elements: dict
               contains: *id004
             dns_servers: {description: The name servers that DHCP gives., type: list, elements: str}
+            pools: {description: Its allocation pools as FIRST-LAST; null if unknown., type: list, elements: str}
         routers:
           description: Routers.
           type: list
@@ -700,6 +701,7 @@ topology:
           dhcp: false
           routes: []
           dns_servers: []
+          pools: null
       routers:
         - id: 42504551-11f4-570b-9003-f8f154599ead
           project: null

@@ -21,7 +21,7 @@ except ImportError:
 FIELDS = """id name status admin_state_up mac_address fixed_ips security_groups network_id device_owner binding:host_id
 provider:network_type agent_type host alive floating_ip_address fixed_ip_address port_id tenant_id device_id router_id mtu
 port_security_enabled allowed_address_pairs routes external_gateway_info cidr gateway_ip enable_dhcp host_routes dns_nameservers
-revision_number""".split()
+allocation_pools revision_number""".split()
 SELECTION = "fields=" + "&fields=".join(FIELDS)
 
 

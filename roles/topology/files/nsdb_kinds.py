@@ -25,7 +25,7 @@ REPEATED = frozenset(
     """addresses allowed_address_pairs dns_nameservers dns_server_address extra_dhcp_opts fixed_ips host_routes hosts in_port_ids
     insertion_ids interfaces ip_addr_ports nat_targets opt121_routes out_port_ids port_ids port_subnet route_ids routes rule_ids
     security_group_rules security_groups bgp_network_ids bgp_peer_ids dhcp_ids floating_ip_ids pool_ids pool_member_ids subnets
-    vip_ids""".split()
+    vip_ids allocation_pools""".split()
 )
 # Of these only the existence is printed. The same goes for unknown fields of a rule, because they may decide what it matches.
 SECRETS = ("password",)
@@ -188,7 +188,11 @@ GROUP_RULE = "security_group_id direction ethertype protocol port_range_min port
 NEUTRON = (
     # The name in 5.x, the folder up to 2015.06, and the fields.
     ("NeutronNetwork", "networks", "name status admin_state_up network_type provider:network_type subnets"),
-    ("NeutronSubnet", "subnets", "name network_id cidr gateway_ip enable_dhcp dns_nameservers host_routes destination nexthop"),
+    (
+        "NeutronSubnet",
+        "subnets",
+        "name network_id cidr gateway_ip enable_dhcp dns_nameservers host_routes destination nexthop allocation_pools start end",
+    ),
     ("NeutronRouter", "routers", "name status admin_state_up gw_port_id external_gateway_info enable_snat routes destination nexthop"),
     (
         "NeutronPort",

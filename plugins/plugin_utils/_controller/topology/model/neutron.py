@@ -25,6 +25,14 @@ def _addresses(entries: list[dict[str, Any]]) -> list[str]:
     return [entry["ip_address"] for entry in entries if dict.get(entry, "ip_address")]
 
 
+def _ranges(pools: list[dict[str, str]]) -> list[str] | None:
+    """No packet depends on the pools, so malformed ones are unknown and leave their subnet whole."""
+    try:
+        return [f"{shortest_address(pool['start'])}-{shortest_address(pool['end'])}" for pool in pools] or None
+    except (ValueError, TypeError, LookupError):
+        return None
+
+
 def _unless_any(word: str) -> str | None:
     return None if word == "any" else lower(word)
 
@@ -67,6 +75,7 @@ class NeutronSubnet(NeutronObject):
     dhcp: Annotated[bool | None, "DHCP is enabled.", named("enable_dhcp")] = None
     routes: Annotated[list[NeutronRoute], "Its host routes.", named("host_routes")] = field(default_factory=list)
     dns_servers: Annotated[list[str], "The name servers that DHCP gives.", named("dns_nameservers")] = field(default_factory=list)
+    pools: Annotated[list[str] | None, "Its allocation pools as FIRST-LAST; null if unknown.", named("allocation_pools", _ranges)] = None
 
 
 @dataclass(slots=True)
