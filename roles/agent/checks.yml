@@ -337,6 +337,9 @@ checks:
       - checks: [agent.process.uptime, overlay.host.alive]
         join: same
         because: Two agents compete for one host ID, and the loser exits.
+      - checks: [agent.host_id.kept]
+        join: same
+        because: The host's own ID was overwritten with the other host's.
       - checks: [agent.bindings.unique]
         join: same
         because: Two agents with the same host ID claim each other's ports.

@@ -695,7 +695,7 @@ checks:
           Run `ip route add default via {usual_gateway}` on {host}, as other hosts in its network have it, and make it permanent. If it
           should have none, set underlay_default_route_wanted to false.
         - Restore the default route on {host}. If your site has none, set underlay_default_route_wanted to false.
-    proof: {run: ip route show default, output: underlay.ip_route, line: ^default}
+    proof: {run: ip route show default | grep . || echo no default route, output: underlay.ip_route, line: ^default}
     settings: [default_routes]
     explains:
       - checks: [underlay.route.peers]

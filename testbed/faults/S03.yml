@@ -2,7 +2,7 @@
 id: S03
 title: A compute host loses its route to the other racks
 hosts: {A: compute}
-expect: {causes: [underlay.route.peers@A], never: [underlay.ping.peer, overlay.tunnel.oneway, nsdb.zookeeper.connect]}
+expect: {causes: [underlay.route.default@A], never: [underlay.route.peers, underlay.ping.peer, overlay.tunnel.oneway, nsdb.zookeeper.connect]}
 simulator:
   - {host: A, set: routes, to: []}
 lab:
@@ -21,4 +21,4 @@ lab:
       broken: '^connect 172\.16\.2\.12 2181 unreachable'
   # A session with a server of the other rack goes to one of the own rack.
   settle_seconds: 30
-  proof_shows: 'Network is unreachable'
+  proof_shows: '^no default route'

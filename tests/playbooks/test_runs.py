@@ -159,7 +159,7 @@ def test_slices_of_a_run(shop, judged):
     assert ended.code == 2, ended.output
     merged = next(path for path in shop.records() if path != record)
     whole, mine = (json.loads((path / "diagnosis.json").read_text().replace(path.name, "NAME")) for path in (record, merged))
-    assert mine == whole
+    assert mine == {**whole, "causes": [{**cause, "since": whole["times"]["started"]} for cause in whole["causes"]]}
 
 
 def test_the_screen_comes_again_after_the_recap(shop, judged):

@@ -36,7 +36,7 @@ class RegisteredHost(TypedDict):
 class FormerIdentity(HostEntry):
     host_id: Annotated[str, "The ID that the host has now."]
     former_id: Annotated[str, "The ID of the dead host in NSDB that has its name or address."]
-    vm_ports: Annotated[list[str], "UUIDs of the ports that are bound to the former ID, and whose interfaces are in use on the host."]
+    vm_ports: Annotated[list[str] | None, "UUIDs of the ports that are bound to the former ID, and whose interfaces are in use here."]
     new_bindings: Annotated[int, "Virtual ports that are bound to the new ID (count)."]
 
 
@@ -79,13 +79,14 @@ def _former_identities(fleet: Fleet) -> Iterator[FormerIdentity]:
 def _former_identity(host: Host, former_id: str, bindings: Mapping[str, list[NsdbBinding]]) -> FormerIdentity:
     bound_anew = {binding.interface for binding in bindings.get(str(host.host_id), ())}
     unbound = {name for name, link in host.all_links.items() if link["carrier"]} - bound_anew
+    stranded = [binding.port for binding in bindings.get(former_id, ()) if binding.interface in unbound]
     return FormerIdentity(
         host=host.name,
         host_id=str(host.host_id),
         former_id=former_id,
-        vm_ports=[binding.port for binding in bindings.get(former_id, ()) if binding.interface in unbound],
+        vm_ports=None if host.links is None else stranded,
         new_bindings=len(bound_anew),
-        reason=None,
+        reason=host.why("links") if host.links is None else None,
     )
 
 

@@ -59,7 +59,7 @@ BUS_ERROR = to("machine.kernel_log", [(90, "ixgbe 0000:04:00.1: PCIe Bus Error: 
 NO_GOSSIP = [
     {"host": "A", "packet_filter": {"text": "-A INPUT -p tcp --dport 7000 -j DROP", "stops": "drop", "protocol": "tcp", "port": 7000}}
 ]
-SHAPED = ("underlay.ip_link", r"(eth1: .*qdisc )\S+", r"\1tbf")
+SHAPED = ("underlay.ip_link", r"(eth1: .*qdisc )\S+", r"\1netem")
 
 
 def only_cause(host: str, changes: Changes, path: Path) -> dict[str, Any]:
@@ -81,7 +81,7 @@ def only_cause(host: str, changes: Changes, path: Path) -> dict[str, Any]:
         ("compute02", restarts(139), "signal 11"),
         ("compute02", [{"host": "A", "loss_to": 0.4}, *LOSSY], "were lost"),
         ("compute02", to("routes.0.via", "172.16.1.254"), "via 172.16.1.254"),
-        ("compute02", edit(*SHAPED) + LOSSY, "eth1 has qdisc tbf"),
+        ("compute02", edit(*SHAPED) + LOSSY, "eth1 has qdisc netem"),
         ("compute02", edit(*SHAPED) + edit(*SHAPED, "compute03") + LOSSY, "were lost"),
         ("gw1", to("machine.available_ratio", 0.004) + HOLD_TIMER, "memory"),
         ("gw1", to("links.uplink.rx.more_errors", 600) + HOLD_TIMER, "600 receive"),
@@ -118,7 +118,7 @@ def test_the_cause_stands_alone(host: str, changes: Changes, title: str, tmp_pat
     ("host", "changes", "line"),
     [
         ("compute02", edit("underlay.link_settings", "0x800003df", "0x61c10001") + LOSSY, "firmware-version 0x61c10001"),
-        ("compute02", edit("underlay.ip_link", r"(eth1: .*mtu \d+)", r"\1 xdp") + LOSSY, "eth1 has xdp"),
+        ("compute02", edit("underlay.ip_link", r"(eth1: .*mtu \d+)", r"\1 xdp") + LOSSY, "eth1: xdp yes"),
         ("compute02", edit("underlay.ip_link", "(eth1: .*) state", r"\1 master br-ex state") + LOSSY, "eth1: master br-ex"),
         ("compute02", edit("agent.processes", "Xmx2048M", "Xmx256M") + restarts(1), "-Xmx 256M"),
         ("zk1", edit("zookeeper.config", "syncLimit=5", "syncLimit=1") + STOPPED, "syncLimit 1 (2 others: 5)"),

@@ -249,9 +249,14 @@ def test_a_host_that_only_we_cannot_reach_is_no_cause() -> None:
     assert [one.check for one in naming.unconfirmed] == ["meta.host.answered"]
 
 
-def test_one_observer_is_not_enough() -> None:
+def test_one_observer_and_nsdb_make_it_down() -> None:
     [cause] = name([silent(), ping("a", "b"), alive(host="b")], EDGES)
-    assert placed(cause.findings) == ["underlay.ping.peer@a", "overlay.host.alive@b"]
+    assert placed(cause.findings) == ["meta.host.answered@b"]
+
+
+def test_one_observer_is_not_enough() -> None:
+    [cause] = name([silent(), ping("a", "b")], EDGES)
+    assert placed(cause.findings) == ["underlay.ping.peer@a"]
     assert (cause.certainty, placed([one.finding for one in cause.suspects])) == ("possible", ["meta.host.answered@b"])
 
 

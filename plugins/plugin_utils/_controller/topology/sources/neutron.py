@@ -115,7 +115,7 @@ def _output_of(evidence: Evidence, command_id: str) -> _Output:
         return _Output({}, "")
     texts = {section.name: section.text for section in sections(evidence.stdout(command_id, round_number)) if section.name}
     output: Output = evidence.output(command_id, round_number)
-    return _Output(texts, error_of(output), output.truncated or output.state != "ok")
+    return _Output(texts, error_of(output), output.truncated or output.state in ("timeout", "killed"))
 
 
 def error_of(output: Output) -> str:
