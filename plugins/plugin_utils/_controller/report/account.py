@@ -175,7 +175,7 @@ class Account:
 
     # Each VM
 
-    def states(self, hurt: Collection[str], waived: Collection[str], findings: Collection[Finding]) -> dict[VmState, list[Vm]]:
+    def states(self, hurt: Collection[str], waived: Collection[str], findings: Collection[Finding]) -> dict[str, list[Vm]]:
         """The VMs of the run by state. hurt, waived: ports. findings: all that did not pass."""
         undecided = [finding for finding in findings if finding.status == "unknown" and self._is_needed(finding)]
         unchecked = {vm.port for vm in self.behind(undecided)}
@@ -205,9 +205,13 @@ def _does_without(group: RedundancyGroup, *hosts: str) -> bool:
 
 def blamed_hosts(findings: Collection[Finding]) -> set[str]:
     """Every host fails towards one that is cut off. So of a pair, only the end with more failures is blamed, or both in a tie."""
-    subjects = [finding.subject for finding in findings]
-    pairs = {frozenset((subject.host, subject.peer)) for subject in subjects if subject.kind in _BETWEEN_HOSTS and subject.peer}
-    blamed = {subject.host for subject in subjects if subject.kind not in _BETWEEN_HOSTS or not subject.peer}
+    pairs = set()
+    blamed = set()
+    for subject in (finding.subject for finding in findings):
+        if subject.kind in _BETWEEN_HOSTS and subject.peer:
+            pairs.add(frozenset((subject.host, subject.peer)))
+        else:
+            blamed.add(subject.host)
     unexplained = [pair for pair in pairs if blamed.isdisjoint(pair)]
     counts = Counter(host for pair in unexplained for host in pair)
     for pair in unexplained:

@@ -42,7 +42,6 @@ from .types import (
     Threshold,
     UnknownGroup,
     Verdict,
-    VmState,
     WarningGroup,
 )
 from .waiver import waiver_for
@@ -91,10 +90,10 @@ def diagnosis(material: Material, reordered: Sequence[NumberedCause] = ()) -> Di
         },
         "asserts": dict(sorted(material.asserts.items())),
         "causes": failed_causes,
-        "unconfirmed": [finding_dict(finding) for finding in _in_order(material.unconfirmed)],
+        "unconfirmed": list(map(finding_dict, _in_order(material.unconfirmed))),
         "warnings": _warnings(index, warned_causes, material.causes),
         "unexplained": [{**_message(message), "waiver": waiver_for(message[0], material.today)} for message in material.unexplained],
-        "waived": [finding_dict(finding) for finding in index.waived],
+        "waived": list(map(finding_dict, index.waived)),
         "waived_causes": [_cause(cause) for cause in material.waived],
         "unknown": _unknown(index.of("unknown"), silent),
         "notes": _notes(_in_order(index.of("info")), material.details),
@@ -102,8 +101,8 @@ def diagnosis(material: Material, reordered: Sequence[NumberedCause] = ()) -> Di
         "out_of_service": list(material.out_of_service),
         "history": [],
         "zones": list(material.zones),
-        "in_flux": [finding_dict(finding) for status in STATUSES for finding in index.of(status) if finding.is_in_flux],
-        "broken": [finding_dict(finding) for finding in index.of("error")],
+        "in_flux": _in_flux(index),
+        "broken": list(map(finding_dict, index.of("error"))),
         "tool_errors": tool_errors,
         "functions": functions,
         "verdict": _verdict(index, material, functions, silent, bool(tool_errors)),
@@ -157,6 +156,10 @@ def _notes(infos: Sequence[Finding], details: CheckDetails) -> list[Note]:
         on_hosts = [info for info in infos if info.check == check and info.subject.kind != "fleet"]
         notes += map(_note, on_hosts[:_NOTES_PER_CHECK])
     return notes
+
+
+def _in_flux(index: _FindingIndex) -> list[FindingEntry]:
+    return [finding_dict(finding) for status in STATUSES for finding in index.of(status) if finding.is_in_flux]
 
 
 def _notes_on_flux(infos: Sequence[Finding]) -> list[Note]:
@@ -385,7 +388,7 @@ def _numbered(causes: Iterable[Cause], material: Material) -> list[NumberedCause
     ]
 
 
-def _vms_by_state(material: Material, index: _FindingIndex, causes: Sequence[NumberedCause]) -> dict[VmState, list[Vm]]:
+def _vms_by_state(material: Material, index: _FindingIndex, causes: Sequence[NumberedCause]) -> dict[str, list[Vm]]:
     account = material.account
     hurt = {port for cause in causes for port in hurt_ports(cause)}
     accepted = [finding for finding in chain(index.waived, _symptoms_of(material.waived)) if not finding.subject.peer]

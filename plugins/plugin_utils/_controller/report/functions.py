@@ -151,9 +151,7 @@ class Functions:
     def _unknown(self, function: Function) -> _Assessment | None:
         material = self._material
         needed = self._needed(function)
-        undecided = (*self._findings.get("unknown", ()), *self._findings.get("error", ()))
-        unchecked = [finding for finding in undecided if self._leaves_open(function, finding) and self._concerns(function, finding)]
-        unchecked = [finding for finding in unchecked if self._lost_spares.isdisjoint((finding.subject.host, finding.subject.peer))]
+        unchecked = self._unchecked(function)
         if unchecked:
             silent = {host.name for host in material.hosts if not host.answered} & {finding.subject.host for finding in unchecked}
             return _unknown_from(verdict.gaps(unchecked, needed, silent, material.uids)[0])
@@ -166,6 +164,11 @@ class Functions:
         if function == "tunnels" and material.has_test and not material.tested_pairs:
             return _Assessment("unknown", t("gap.no_pair"), fix=t("gap.no_pair_fix"))
         return self._unaccounted() if function == "connections" else None
+
+    def _unchecked(self, function: Function) -> list[Finding]:
+        undecided = (*self._findings.get("unknown", ()), *self._findings.get("error", ()))
+        relevant = (finding for finding in undecided if self._leaves_open(function, finding) and self._concerns(function, finding))
+        return [finding for finding in relevant if self._lost_spares.isdisjoint((finding.subject.host, finding.subject.peer))]
 
     def _unaccounted(self) -> _Assessment | None:
         """A running VM that falls between all checks must not pass."""
