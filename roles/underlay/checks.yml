@@ -560,8 +560,8 @@ checks:
       - when: address_on_host
         text: Run `ip link set {link} up` on {host}.
       - >-
-        If {host} was renumbered, change its address in tunnel zone {zone_name} to {likely_address}. Otherwise add {address} to its tunnel
-        interface.
+        If {host} was renumbered, change the address of member {host_id} in tunnel zone {zone_name} ({zone}) to {likely_address}. Otherwise
+        add {address} to its tunnel interface.
       - Add {address} to the tunnel interface of {host}, or correct the host's address in tunnel zone {zone_name}.
     proof: {run: ip addr show, output: topology.nsdb, section: TunnelZone$, line: '{name}'}
     explains:

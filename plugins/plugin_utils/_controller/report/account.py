@@ -131,7 +131,19 @@ class Account:
         """Whether it is certain that these failures hurt no VM, and that the cloud can do without their hosts."""
         if not all(failure.subject.host for failure in failures) or self.behind(failures):
             return False
-        return all(self._knows_vms_of(host) and self.has_handed_over(host) for host in blamed_hosts(failures))
+        of_hosts = []
+        for failure in failures:
+            group = self._service_group(failure)
+            if group is None:
+                of_hosts.append(failure)
+            elif not _does_without(group, failure.subject.host):
+                return False
+        return all(self._knows_vms_of(host) and self.has_handed_over(host) for host in blamed_hosts(of_hosts))
+
+    def _service_group(self, finding: Finding) -> RedundancyGroup | None:
+        """The group of the one server that the finding is about, if any. The other services of its host go on."""
+        role, _dot, _name = finding.check.partition(".")
+        return next((group for group in self.groups if group.kind == role and finding.subject.host in group.members), None)
 
     def _scope(self, finding: Finding) -> str:
         return str(self.details.get(finding.check, "impact", "host"))

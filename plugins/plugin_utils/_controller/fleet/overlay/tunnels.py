@@ -43,7 +43,7 @@ class Endpoint(HostEntry):
     zone_type: Annotated[Literal["gre", "vxlan"] | None, "Type of the tunnel zone."]
     address: Annotated[str | None, "The host's zone address in NSDB."]
     host_id: Annotated[str | None, "The host's UUID in the zone."]
-    likely_address: Annotated[str | None, "The host's only other address in a subnet of several members."]
+    likely_address: Annotated[str | None, "The host's only other address in a subnet of a member."]
     address_on_host: Annotated[bool | None, "Whether an interface of the host holds the address."]
     link: Annotated[str | None, "Interface that holds the address; without zones, the one towards the NSDB."]
     link_up: Annotated[bool | None, "Whether that interface is administratively up."]
@@ -323,13 +323,14 @@ def _compare_members(members: list[_Member]) -> None:
     subnets = Counter(member.subnet for member in members if member.subnet)
     common_subnet = most_common(subnets.elements())
     shared_subnets = Networks(subnet for subnet, count in subnets.items() if count > 1)
+    all_subnets = Networks(subnets)
     address_uses = Counter(member.endpoint["address"] for member in members)
     for member in members:
         endpoint = member.endpoint
         endpoint["common_mtu"] = common_mtu
         endpoint["members"] = len(members)
         endpoint["common_subnet"] = common_subnet
-        alternatives = [other for other in member.other_addresses if other in shared_subnets]
+        alternatives = [other for other in member.other_addresses if other in all_subnets]
         endpoint["likely_address"] = alternatives[0] if len(alternatives) == 1 else None
         address = endpoint["address"]
         if address:

@@ -19,19 +19,20 @@ from ..overlay.tunnels import is_in_datapath
 
 def all_vms(fleet: Fleet, idle_hosts: Collection[str] = ()) -> list[Vm]:
     """An entry for each port of a VM. idle_hosts: those on which Nova has no server that should run."""
-    bound = _bound_vms(fleet)
     guests = Guests(fleet)
     attachments = {binding.port: _attachment(fleet, guests, binding, idle_hosts) for binding in fleet.bindings if binding.host}
-    running_on = {name: host.name for host in fleet.hosts for name, tap in host.facts["taps"].items() if tap["carrier"]}
+    attached = {name: host.name for host in fleet.hosts for name, tap in host.facts["taps"].items() if tap["carrier"]}
+    unlinked = (port for port in fleet.topology.ports.values() if not port.peer_id)
+    running_on = {port.id: host for port in unlinked if (host := attached.get(tap_name(port.vif or port.id)))}
+    in_use = _vms_in_use(fleet, running_on)
 
     def located(vm: Vm) -> Vm:
         attachment = attachments.get(vm.port, "left_out")
-        actual_host = running_on.get(tap_name(vm.port))
-        if actual_host and attachment != "plugged" and vm.port in fleet.topology.ports:
-            return vm._replace(host=actual_host, attachment="unproven")
+        if vm.port in running_on and attachment != "plugged":
+            return vm._replace(host=running_on[vm.port], attachment="unproven")
         return vm._replace(attachment=attachment)
 
-    return list(map(located, [*bound, *_unbound_vms(fleet.topology, {vm.port for vm in bound})]))
+    return list(map(located, [*in_use, *_unbound_vms(fleet.topology, {vm.port for vm in in_use})]))
 
 
 def hosts_with_unknown_vms(fleet: Fleet) -> list[str]:
@@ -69,21 +70,22 @@ def _unbound_vms(topology: Topology, bound: Collection[str]) -> Iterator[Vm]:
             yield Vm(port.id, names.port(topology, port.id).name, "", "", network.id, network.name, addresses, **owner._asdict())
 
 
-def _bound_vms(fleet: Fleet) -> list[Vm]:
-    """Inactive ports count too: a fault of their host makes them so. Empty if the API listed no ports."""
+def _vms_in_use(fleet: Fleet, running: Collection[str]) -> list[Vm]:
+    """The ports that are bound, or have a running guest. Inactive ones count too: a fault of their host makes them so."""
     topology = fleet.topology
     linked = _linked_to_outside(topology)
     vms = []
     for port in topology.ports.values():
-        if port.kind != "bridge" or not port.host_id or is_neutrons_own(topology.neutron.ports.get(port.id)):
+        is_in_use = port.host_id or port.id in running
+        if port.kind != "bridge" or not is_in_use or is_neutrons_own(topology.neutron.ports.get(port.id)):
             continue
         addresses = [floating_ip.address for floating_ip in floating_ips(topology, port.id)]
         is_public = bool(addresses) or port.device_id in topology.neutron.external_networks
         vm = Vm(
             port=port.id,
             name=names.port(topology, port.id).name,
-            host=fleet.member(port.host_id),
-            interface=str(port.interface),
+            host=fleet.member(port.host_id or ""),
+            interface=port.interface or "",
             network_id=port.device_id,
             network=port.device.name or port.device_id,
             floating_ips=addresses,
