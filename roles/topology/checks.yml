@@ -306,7 +306,12 @@ checks:
           Widen the allocation pools, add a subnet, or have unused floating IPs released. `openstack floating ip list --network {first_id}`
           lists them all; the unused ones have no port.
       - If the owner needs more VMs, they can add a subnet or release unused ports. `openstack port list --network {first_id}` shows the ports.
-    proof: {run: 'openstack subnet list --long --network {first_id}', look_for: the allocation pools, group: api, output: topology.nsdb, section: NeutronSubnet$}
+    proof:
+      run: openstack subnet list --long --network {first_id}
+      look_for: the allocation pools
+      group: api
+      output: topology.nsdb
+      section: NeutronSubnet$
 
   - id: topology.coverage
     label: unread parts of the topology

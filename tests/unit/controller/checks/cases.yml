@@ -370,7 +370,7 @@
 - {check: agent.host_id.unique, host: c1, item: agent.host_id, expect: fail, says: c2, replace: ["0e5e0c0b1a11", "0e5e0c0b1a12"]}
 - {check: agent.host_id.unique, host: c1, item: agent.host_id, expect: unknown}
 - &new_host_id {check: agent.host_id.kept, host: c1, item: agent.host_id, expect: fail, fix: former ID back, replace: ["0e5e0c0b1a11", "0e5e0c0b1aff"],
-   and: [&former_id_dead {host: a1, item: topology.nsdb, nodes: [{kind: HostAlive, id: 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11, remove: true}]}]}
+                and: [&former_id_dead {host: a1, item: topology.nsdb, nodes: [{kind: HostAlive, id: 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11, remove: true}]}]}
 - {check: agent.host_id.kept, host: c1, item: underlay.ip_link, expect: unknown, and: [*former_id_dead, *new_host_id]}
 - {check: meta.inventory.matches, host: a1, item: topology.nsdb, at: "*", expect: warn, says: c9, and: [*former_id_dead, *new_host_id],
    nodes: [{kind: Host, id: 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11, set: {name: c9}}, {kind: HostState, id: 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11, remove: true}]}
