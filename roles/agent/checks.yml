@@ -350,7 +350,7 @@ checks:
   - id: agent.host_id.kept
     label: changed host IDs
     asserts: No port in use is bound to a former ID of its host.
-    breaks: [connections]
+    breaks: [tunnels, connections, outside, dhcp, metadata]
     subjects: fleet.former_identities
     subject: {kind: host, key: former_id}
     none_reason: no dead host in NSDB has the name or address of a host of the run

@@ -105,7 +105,7 @@ def test_the_controller_lists_neutron_or_says_why_not(cloud, port, failing, word
 )
 def test_only_an_operator_plans_maintenance_in_nova(cloud, tmp_path, reason, groups, status, disabled, idle):
     recorded = json.loads(Path(recorded_cloud.__file__).with_name("nova").joinpath("nova-api.json").read_text())
-    cloud.services = [{**service, "disabled_reason": reason} for service in recorded["os-services"]["services"]]
+    cloud.services = [{**service, "disabled_reason": reason, "state": "up"} for service in recorded["os-services"]["services"]]
     cloud.servers = [{"status": status, "OS-EXT-SRV-ATTR:host": "compute1"}]
     host = "compute1.example.org"
     record = Record.create(tmp_path / "record", {"hosts": {host: {"groups": groups}, "gw1": {"groups": ["compute"]}}})

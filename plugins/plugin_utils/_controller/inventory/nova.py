@@ -39,7 +39,7 @@ class ComputeHosts(NamedTuple):
     """By Nova's names."""
 
     disabled: list[str]  # by an operator
-    idle: list[str]  # down, and none of their servers should run
+    idle: list[str]  # none of their servers should run
 
 
 # How the reason begins when Nova's libvirt driver, its count of failed builds, or Masakari has disabled a service.
@@ -53,8 +53,9 @@ def compute_hosts(cloud: str, is_declared: Callable[[str], bool], deadline_s: fl
     def ask(connection: Any) -> ComputeHosts:
         services = _get(connection, "/os-services", binary="nova-compute")["services"]
         disabled = [str(service["host"]) for service in services if _was_disabled_by_operator(service)]
-        down = [str(service["host"]) for service in services if service["state"] == "down"]
-        planned = [host for host in down if host in disabled or is_declared(host)]
+        # Whatever their state: Nova has a host as up for service_down_time after it was switched off.
+        hosts = [str(service["host"]) for service in services]
+        planned = [host for host in hosts if host in disabled or is_declared(host)]
         return ComputeHosts(disabled, [host for host in planned if _is_idle(connection, host)])
 
     return ask_openstack(cloud, deadline_s, "listing Nova's compute services", ask)

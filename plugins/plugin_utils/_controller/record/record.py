@@ -231,7 +231,7 @@ class Record:
         return "not_reached", "the record has no answer from it: the run was interrupted, or the disk was full"
 
     def hosts_in_nova(self, state: str) -> set[str]:
-        """state: "disabled" by an operator, or "idle": down, with all its servers stopped."""
+        """state: "disabled" by an operator, or "idle": with all its servers stopped."""
         return set(map(as_text, as_list(as_dict(self.manifest.get("nova")).get(state)))) & self._index().keys()
 
     def labels(self, name: str) -> dict[str, str]:
