@@ -189,9 +189,8 @@ class Account:
 
     def states(self, hurt: Collection[str], waived: Collection[str], findings: Collection[Finding]) -> dict[str, list[Vm]]:
         """The VMs of the run by state. hurt, waived: ports. findings: all that did not pass."""
-        undecided = [finding for finding in findings if finding.status == "unknown" and self._is_needed(finding)]
-        unchecked = {vm.port for vm in self.behind(undecided)}
-        in_flux = {finding.subject.key for finding in findings if finding.status == "info" and finding.is_in_flux}
+        unchecked = self._unchecked_ports(findings)
+        in_flux = _keys_in_flux(findings)
         graded = {finding.subject.key for finding in findings if finding.status in ("info", "warn")}
 
         def state(vm: Vm) -> VmState:
@@ -207,8 +206,16 @@ class Account:
 
         return group_by((vm for vm in self.vms if vm.attachment != "left_out" or vm.port in hurt), state)
 
+    def _unchecked_ports(self, findings: Iterable[Finding]) -> set[str]:
+        undecided = [finding for finding in findings if finding.status == "unknown" and self._is_needed(finding)]
+        return {vm.port for vm in self.behind(undecided)}
+
     def _is_needed(self, undecided: Finding) -> bool:
         return undecided.is_unsettled or "connections" in self.details.get(undecided.check, "needed_for", ())
+
+
+def _keys_in_flux(findings: Iterable[Finding]) -> set[str]:
+    return {finding.subject.key for finding in findings if finding.status == "info" and finding.is_in_flux}
 
 
 def _does_without(group: RedundancyGroup, *hosts: str) -> bool:
