@@ -24,7 +24,7 @@ from typing import Any, NamedTuple
 
 ROOT = Path(__file__).resolve().parents[2]
 CACHE = Path(os.environ.get("MIDONET_SAME_CACHE") or ROOT / ".cache/same")
-KINDS = ("records", "faults", "cases", "traces")
+KINDS = ("records", "faults", "cases", "twins", "checks", "traces")
 _SHOWN = 5  # differences of one case
 _PROSE = re.compile(r"[a-z] [a-z]")
 _PLAIN_WORD = re.compile(r"[A-Za-z,;:.'()-]*")
@@ -94,14 +94,15 @@ def load(directory: Path, subjects: Sequence[str]) -> Iterator[dict[str, Any]]:
         yield json.loads(gzip.decompress((directory / f"{Path(subject).name}.json.gz").read_bytes()))
 
 
-def report(before: Path, after: Path, subjects: Sequence[str]) -> int:
+def report(before: Path, after: Path, subjects: Sequence[str], ignored: str) -> int:
     """Print the differences between two directories of snapshots, and return the number of cases that differ in more than wording."""
     reworded: Counter[tuple[str, str]] = Counter()
     compared = changed = unmatched = 0
     for old, new in zip(load(before, subjects), load(after, subjects), strict=True):
         unmatched += len(old.keys() ^ new.keys())
         for name in sorted(old.keys() & new.keys()):
-            edits = [(difference, rewordings(difference)) for difference in differences(old[name], new[name])]
+            found = [difference for difference in differences(old[name], new[name]) if not re.search(ignored, difference.where)]
+            edits = [(difference, rewordings(difference)) for difference in found]
             for _difference, phrases in edits:
                 reworded.update(phrases or ())
             real = [difference for difference, phrases in edits if phrases is None]
@@ -119,6 +120,8 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("base", help="the commit to compare with")
     parser.add_argument("--only", nargs="+", choices=KINDS, default=KINDS, help="the kinds of cases to compare")
+    parser.add_argument("--match", default="", metavar="REGEX", help="only the records with such a name")
+    parser.add_argument("--ignore", default="(?!)", metavar="REGEX", help=r"places that may differ; '^\.(hosts|fleet)' for all facts")
     arguments = parser.parse_args()
 
     base = checkout(arguments.base)
@@ -126,13 +129,14 @@ def main() -> int:
     if record_kinds := [kind for kind in arguments.only if kind != "traces"]:
         command = [sys.executable, str(Path(__file__).with_name("inputs.py")), str(CACHE / "inputs"), *record_kinds]
         subjects += subprocess.check_output(command, text=True).splitlines()
+    subjects = [subject for subject in subjects if re.search(arguments.match, Path(subject).name)]
     ours = Path(tempfile.mkdtemp(dir=CACHE))
     try:
         processes = [start_snapshots(base, base / "snapshots", subjects), start_snapshots(ROOT, ours, subjects)]
         exit_codes = [process.wait() for process in processes]
         if any(exit_codes):
             raise SystemExit("make same: a snapshot failed")
-        return int(report(base / "snapshots", ours, subjects) > 0)
+        return int(report(base / "snapshots", ours, subjects, arguments.ignore) > 0)
     finally:
         shutil.rmtree(ours)
 

@@ -4,6 +4,8 @@
 records  every record that is kept in the repository, and one for each real tree of NSDB
 faults   the smallest generated fleet with each fault, and healthy ones, of both generations
 cases    the edited records of tests/cases
+twins    fleets whose cause is named by a difference from working hosts
+checks   the small fleets in which each check fails, warns or cannot decide
 
 The name of a record ends with a digest of what it was made from, so that it and its snapshots can be used again.
 """
@@ -19,19 +21,23 @@ import tempfile
 from collections.abc import Callable, Iterator
 from functools import partial
 from pathlib import Path
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 ROOT = Path(__file__).resolve().parents[2]
 sys.path[:0] = [str(ROOT / name) for name in (".build", "testbed", "tests/accuracy", "tests/cases", "tests/recorded")]
+sys.path += [str(ROOT / "tests/unit/controller" / name) for name in ("causes", "checks")]
 
+import check_cases  # noqa: E402
 import cloud_cases  # noqa: E402
 import real_neutron  # noqa: E402
 import recorded_cloud  # noqa: E402
 import recorded_nsdb  # noqa: E402
 import test_cases  # noqa: E402
+import test_twins  # noqa: E402
 from accuracy_cases import GENERATIONS  # noqa: E402
 from accuracy_harness import faults_of, smallest  # noqa: E402
-from simulator import generate, peculiar, write  # noqa: E402
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record  # noqa: E402
+from simulator import generate, healthy, peculiar, write  # noqa: E402
 from simulator.model import Generation  # noqa: E402
 
 _HEALTHY_HOSTS = 14
@@ -81,7 +87,7 @@ def _unpack(archive: Path, target: Path) -> None:
     with tempfile.TemporaryDirectory() as directory, tarfile.open(archive) as tar:
         tar.extraction_filter = getattr(tarfile, "data_filter", None)  # since Python 3.11.4
         tar.extractall(directory)
-        [manifest] = Path(directory).rglob("manifest.json")
+        manifest = min(Path(directory).rglob("manifest.json"), key=lambda path: len(path.parts))  # each look has one too
         shutil.copytree(manifest.parent, target)
 
 
@@ -121,8 +127,35 @@ def edited_records() -> Iterator[Input]:
             yield Input(name.replace("/", "-"), bases + digest_of(directory), writer)
 
 
+def twin_fleets() -> Iterator[Input]:
+    digest = generator_digest()
+    for name, case in test_twins.CASES.items():
+        yield Input(f"twins-{name.replace(' ', '-')}", digest + _digest_of_case(case), partial(test_twins.write_record, case))
+
+
+def fleets_of_checks() -> Iterator[Input]:
+    digest = generator_digest()
+    for case in check_cases.CASES:
+        if case.get("host_state", "complete"):  # a record cannot hold a host without a state
+            yield Input(f"{case['check']}-{case['expect']}-{_digest_of_case(case)}", digest, partial(_write_case_of_check, case))
+
+
+def _digest_of_case(case: dict[str, Any]) -> str:
+    return hashlib.sha256(repr(case).encode()).hexdigest()[:6]
+
+
+def _write_case_of_check(case: dict[str, Any], target: Path) -> None:
+    answers = {name: (healthy.evidence(name), healthy.host(name)) for name in healthy.NAMES} | check_cases.changed_answers(case)
+    hosts = {name: {"groups": host["groups"], "address": host["address"]} for name, (_evidence, host) in answers.items()}
+    record = Record.create(target, {"kind": "troubleshoot", "started": "2026-11-22T03:14:07+00:00", "hosts": hosts})
+    for name, (evidence, host) in answers.items():
+        for number in sorted({output.round for output in evidence.values()} | {1}):
+            outputs = [output for output in evidence.values() if output.round == number]
+            record.write_answer(name, host["groups"], number, host["state"], host["reason"], outputs, host["clock"])
+
+
 def main(directory: str, *kinds: str) -> None:
-    sources = {"records": kept_records, "faults": generated_fleets, "cases": edited_records}
+    sources = {"records": kept_records, "faults": generated_fleets, "cases": edited_records, "twins": twin_fleets, "checks": fleets_of_checks}
     Path(directory).mkdir(parents=True, exist_ok=True)
     for kind in kinds:
         for record in sources[kind]():

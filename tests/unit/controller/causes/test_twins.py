@@ -23,17 +23,16 @@ from simulator import generate, inject, write
 CASES = yaml.safe_load(Path(__file__).with_name("twins.yml").read_text("utf-8"))
 
 
-def diagnose(case: dict[str, Any], directory: Path) -> dict[str, Any]:
+def write_record(case: dict[str, Any], target: Path) -> Record:
     fault = inject.Fault("twins", "", case.get("hosts", {"A": "compute"}), tuple(case["simulator"]), {}, "")
     world, _expected = generate.fleet(14, "v5", 1, (fault,), oddity=case.get("oddity", ""))
-    write.write(world, directory / "record")
-    return pipeline.diagnose(Record.open(directory / "record"))
+    return write.write(world, target)
 
 
 @pytest.mark.parametrize("name", CASES)
 def test_generated_fleet(name: str, tmp_path: Path) -> None:
     case = CASES[name]
-    diagnosis = diagnose(case, tmp_path)
+    diagnosis = pipeline.diagnose(write_record(case, tmp_path / "record"))
     weights = [difference["weight"] for cause in diagnosis["causes"] for difference in cause["differences"]]
     assert not diagnosis["tool_errors"]
     assert bool(diagnosis["causes"]) != case.get("healthy", False)

@@ -2,29 +2,25 @@
 
 from __future__ import annotations
 
-import re
 from collections import defaultdict
-from dataclasses import replace
 from datetime import date
 from pathlib import Path
 from typing import Any
 
 import pytest
-import yaml
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks, fleet, pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.results import _fleet_facts_read_by
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks import counting
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import QUIET, Finding
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.speed import packed
 from answers import Answered, topology_of
-from simulator import healthy, nsdb_edits
+from check_cases import CASES, changed_answers
+from simulator import healthy
 
 HERE = Path(__file__).resolve().parent
 
 ROLES = HERE.parents[3] / "roles"
-CASES: list[dict[str, Any]] = yaml.safe_load((HERE / "cases.yml").read_text())
 CHECKS = {check.id: check for check in checks.load_checks(sorted(ROLES.glob("*/checks.yml")))}
-API_ITEMS = ("topology.rest", "topology.host_bindings", "topology.subnets", "topology.neutron_copy", "topology.rules")
 LIMITS = checks.load_limits(sorted(ROLES.glob("*/defaults/main.yml")))
 
 
@@ -65,60 +61,8 @@ def healthy_facts() -> dict[str, dict[str, Any]]:
 
 def changed(case: dict[str, Any], healthy_facts: dict[str, dict[str, Any]]) -> list[dict[str, Any]]:
     """The fleet's facts after the case's one change; only the facts of the hosts that it touches are made anew."""
-    built = dict(healthy_facts)
-    changes = [*case.get("and", []), case]
-    if any(item in API_ITEMS for change in changes for item in _items(change)):
-        _SO_FAR["a1"] = healthy.evidence("a1", tries_nsdb=False)
-    for change in changes:
-        names = change["host"] if isinstance(change["host"], list) else [change["host"]]
-        for name in names:
-            built[name] = _changed_host(name, change)
-    return list(built.values())
-
-
-def _items(change: dict[str, Any]) -> list[str]:
-    return [change["item"]] if isinstance(change.get("item"), str) else change.get("item", [])
-
-
-_SO_FAR: dict[str, healthy.Evidence] = {}
-
-
-def _changed_host(name: str, change: dict[str, Any]) -> dict[str, Any]:
-    evidence, host = _SO_FAR.setdefault(name, healthy.evidence(name)), healthy.host(name)
-    if "host_state" in change:
-        host.update(state=change["host_state"], reason="the connection timed out")
-        evidence.clear()
-    if "clock" in change:
-        host["clock"] = change["clock"]
-    for item in _items(change):
-        if "text" in change and "round" in change:
-            evidence.setdefault((item, change["round"]), replace(evidence["underlay.ip_link", change["round"]], item=item))
-        for key in [key for key in evidence if key[0] == item and key[1] == change.get("round", key[1])]:
-            evidence[key] = _changed_output(evidence[key], change, name)
-    return Answered(evidence, host)
-
-
-def _changed_output(output: Any, change: dict[str, Any], name: str) -> Any:
-    if "replace" in change:
-        old, new = change["replace"]
-        assert old in output.stdout, f"{old!r} is not in the text of {name}:\n{output.stdout}"
-        return replace(output, stdout=output.stdout.replace(old, new))
-    if "regex" in change:
-        text, count = re.subn(*change["regex"], output.stdout, flags=re.MULTILINE)
-        assert count, f"{change['regex'][0]!r} does not match the text of {name}:\n{output.stdout}"
-        return replace(output, stdout=text)
-    if "nodes" in change:
-        return replace(output, stdout=nsdb_edits.edited(output.stdout, change["nodes"]))
-    if "append" in change:
-        return replace(output, stdout=output.stdout + change["append"])
-    if "text" in change:
-        return replace(output, stdout=change["text"], **change.get("output", {}))
-    return replace(output, stdout="", state="timeout", exit_code=None, **change.get("output", {}))
-
-
-@pytest.fixture(autouse=True)
-def _fresh() -> None:
-    _SO_FAR.clear()
+    touched = {name: Answered(*answer) for name, answer in changed_answers(case).items()}
+    return list({**healthy_facts, **touched}.values())
 
 
 @pytest.mark.parametrize("case", CASES, ids=lambda case: f"{case['check']}-{case['expect']}-{case.get('note', '')}".rstrip("-"))

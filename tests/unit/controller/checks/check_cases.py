@@ -1,0 +1,67 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The cases of cases.yml, as answers of hosts."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+
+import yaml
+from simulator import healthy, nsdb_edits
+
+CASES: list[dict[str, Any]] = yaml.load(Path(__file__).with_name("cases.yml").read_text("utf-8"), yaml.CSafeLoader)
+_API_ITEMS = ("topology.rest", "topology.host_bindings", "topology.subnets", "topology.neutron_copy", "topology.rules")
+
+Answer = tuple[healthy.Evidence, dict[str, Any]]  # the arguments of facts.build()
+
+
+def changed_answers(case: dict[str, Any]) -> dict[str, Answer]:
+    """By name, the answers of the hosts that the case touches."""
+    changes = [*case.get("and", []), case]
+    asks_api = any(item in _API_ITEMS for change in changes for item in _items(change))
+    answers: dict[str, Answer] = {}
+    for change in changes:
+        for name in change["host"] if isinstance(change["host"], list) else [change["host"]]:
+            evidence = answers[name][0] if name in answers else healthy.evidence(name, tries_nsdb=not (asks_api and name == "a1"))
+            answers[name] = _changed_host(name, evidence, change)
+    return answers
+
+
+def _items(change: dict[str, Any]) -> list[str]:
+    return [change["item"]] if isinstance(change.get("item"), str) else change.get("item", [])
+
+
+def _changed_host(name: str, evidence: healthy.Evidence, change: dict[str, Any]) -> Answer:
+    host = healthy.host(name)
+    if "host_state" in change:
+        host.update(state=change["host_state"], reason="the connection timed out")
+        evidence.clear()
+    if "clock" in change:
+        host["clock"] = change["clock"]
+    for item in _items(change):
+        if "text" in change and "round" in change:
+            evidence.setdefault((item, change["round"]), replace(evidence["underlay.ip_link", change["round"]], item=item))
+        for key in [key for key in evidence if key[0] == item and key[1] == change.get("round", key[1])]:
+            evidence[key] = _changed_output(evidence[key], change, name)
+    return evidence, host
+
+
+def _changed_output(output: Any, change: dict[str, Any], name: str) -> Any:
+    if "replace" in change:
+        old, new = change["replace"]
+        assert old in output.stdout, f"{old!r} is not in the text of {name}:\n{output.stdout}"
+        return replace(output, stdout=output.stdout.replace(old, new))
+    if "regex" in change:
+        text, count = re.subn(*change["regex"], output.stdout, flags=re.MULTILINE)
+        assert count, f"{change['regex'][0]!r} does not match the text of {name}:\n{output.stdout}"
+        return replace(output, stdout=text)
+    if "nodes" in change:
+        return replace(output, stdout=nsdb_edits.edited(output.stdout, change["nodes"]))
+    if "append" in change:
+        return replace(output, stdout=output.stdout + change["append"])
+    if "text" in change:
+        return replace(output, stdout=change["text"], **change.get("output", {}))
+    return replace(output, stdout="", state="timeout", exit_code=None, **change.get("output", {}))
