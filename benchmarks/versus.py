@@ -93,8 +93,8 @@ def measure(collections: Path, record: Path, directory: Path, live: bool) -> dic
 def _analyse(path: str, live: bool) -> None:
     """In a process with one build on its path."""
     try:
-        from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline  # noqa: PLC0415
         from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record  # noqa: PLC0415
+        from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline  # noqa: PLC0415
     except ImportError:  # names of before the first release
         from ansible_collections.midonet.diagnostics.plugins.plugin_utils import analysis as pipeline  # noqa: PLC0415
         from ansible_collections.midonet.diagnostics.plugins.plugin_utils.evidence.record import Record  # noqa: PLC0415

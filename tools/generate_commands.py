@@ -40,7 +40,7 @@ from typing import Any
 def generated() -> str:
     """The text of the module."""
     from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector import command, script  # noqa: PLC0415
-    from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.commands import load_commands, select  # noqa: PLC0415
+    from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.commands import load_commands, select  # noqa: PLC0415
 
     commands = select(load_commands(sorted((ROOT / "roles").glob("*/commands.yml"))), command.GROUPS)
     text = script.compile_script(commands, NONCE, DEADLINE_S, {})

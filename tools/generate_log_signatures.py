@@ -11,7 +11,7 @@ from generated import ROOT, update
 sys.path.insert(0, str(ROOT / ".build"))
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import problem
 
-TARGET = ROOT / "plugins/module_utils/_host/parsers/_signatures.py"
+TARGET = ROOT / "plugins/module_utils/_host/services/signatures.py"
 TEXT = {"type": "string", "minLength": 1}
 TEXTS = {"type": "array", "minItems": 1, "items": TEXT}
 SIGNS = ("pattern", "exception")

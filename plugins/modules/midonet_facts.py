@@ -549,7 +549,7 @@ ansible_facts:
               elements: dict
               contains:
                 signature: {description: 'Its meaning: oom_kill, netdev_watchdog, hung_task, link_down, conntrack_full,
-                    …; see SIGNATURES in parsers/kernel_log.py.', type: str}
+                    …; see SIGNATURES in underlay/kernel_log.py.', type: str}
                 subject: {description: 'The affected process, interface or device.', type: str}
                 count: {description: Number of occurrences., type: int}
                 last_hour: {description: Number of occurrences in the last hour., type: int}
@@ -1145,13 +1145,13 @@ ansible_facts:
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils._host import subsets
 from ..module_utils._host.collector import on_host
-from ..module_utils._host.facts import _subsets
 
 
 def main() -> None:
     """Used by gather_facts, on a host with Python; a task runs the action plugin of the same name instead."""
-    module = AnsibleModule(argument_spec=_subsets.ARGUMENTS, supports_check_mode=True)
+    module = AnsibleModule(argument_spec=subsets.ARGUMENTS, supports_check_mode=True)
     try:
         facts = on_host.facts(module.params["gather_subset"], module.params["gather_timeout"])
     except ValueError as error:

@@ -1,5 +1,5 @@
 ---
-# Known messages of the kernel's datapath. Their patterns are in parsers/kernel_log.py, which also extracts the interface.
+# Known messages of the kernel's datapath. Their patterns are in underlay/kernel_log.py, which also extracts the interface.
 # docs/add-a-check.md describes the keys. Run `make generate` after a change.
 messages:
   - id: datapath_over_mtu

@@ -5,7 +5,7 @@ from __future__ import annotations
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Command, Params
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.script import compile_script
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.stream import decode
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.commands import load_commands
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.commands import load_commands
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import did_you_mean, problem
 
 from lab.names import HERE

@@ -18,8 +18,8 @@ import yaml
 ROOT = Path(__file__).resolve().parents[2]
 sys.path[:0] = [path for path in (str(ROOT / ".build"), str(ROOT / "testbed")) if path not in sys.path]
 
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline  # noqa: E402
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record  # noqa: E402
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline  # noqa: E402
 from simulator import inject, layout  # noqa: E402
 from simulator.generate import fleet  # noqa: E402
 from simulator.model import Generation  # noqa: E402

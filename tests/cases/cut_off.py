@@ -8,7 +8,7 @@ import csv
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from simulator import layout, simulate, tenants, write
 from simulator.model import Fleet, Host, StaleHost, Vm
 

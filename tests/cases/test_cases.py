@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import dataclasses
 import fnmatch
-import importlib
 import json
 import os
 import random
@@ -28,14 +27,14 @@ import yaml
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.sources import sections
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import commands, pipeline
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import text
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import commands, text
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from parser_cases import FUNCTIONS
 from simulator import generate, inject, layout, nsdb_edits, simulate, write
 
 HERE = Path(__file__).parent
 ROOT = HERE.parents[1]
-PARSERS = "ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers"
 KNOWN_WRONG = yaml.safe_load((HERE / "known_wrong.yml").read_text("utf-8")) or {}
 COMMANDS = commands.load_commands(sorted(ROOT.glob("roles/*/commands.yml")))
 NAMES = [str(file.parent.relative_to(HERE)) for file in sorted(HERE.glob("*/*/case.json"))]
@@ -258,7 +257,7 @@ def _same(found: set[str], wanted: list[Any]) -> bool:
 
 def _parsed(directory: Path, case: dict[str, Any]) -> list[str]:
     module, _dot, function = case["parser"].rpartition(".")
-    parse = getattr(importlib.import_module(f"{PARSERS}.{module}"), function)
+    parse = FUNCTIONS[module, function]
     data = json.loads(json.dumps(parse((directory / case["file"]).read_text("utf-8")).data, default=vars))
     found = {path: _at(data, path) for path in case["expect"]}
     return [f"{path}: {found[path]!r}, not {wanted!r}" for path, wanted in case["expect"].items() if found[path] != wanted]

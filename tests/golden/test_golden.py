@@ -23,8 +23,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.agent import mm_ctl
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows import full_reader, summary
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import mm_ctl, mm_dpctl
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.overlay import mm_dpctl
 
 GOLDEN = Path(os.environ.get("GOLDEN_DIR") or Path(__file__).parent / "data")
 PRINTED_FLAGS = 0x1FF  # FIN … NS; the classes print nothing for other bits

@@ -8,7 +8,7 @@ import re
 from pathlib import Path
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import vtysh_neighbors
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.bgp import vtysh_neighbors
 
 CLI = Path(os.environ.get("GOLDEN_DIR") or Path(__file__).parent / "data") / "cli"
 

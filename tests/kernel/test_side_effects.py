@@ -19,7 +19,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host import f
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Command, Output
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.script import compile_script, invocation
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.stream import decode
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.commands import load_commands
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.commands import load_commands
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from guest import HOST, KERNEL, ROOT, TOOLS, Guest, boot
 

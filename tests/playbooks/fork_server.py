@@ -44,7 +44,7 @@ def load_collection() -> None:
     """Import all actions, and diagnose one record, which compiles the checks and the templates of the reports."""
     for path in sorted(ROOT.glob("plugins/action/*.py")):
         loader.action_loader.get(f"midonet.diagnostics.{path.stem}", class_only=True)
-    pipeline = importlib.import_module(f"{CONTROLLER}.pipeline")
+    pipeline = importlib.import_module(f"{CONTROLLER}.run.pipeline")
     with tempfile.TemporaryDirectory() as directory:
         record = pipeline.Record.open(shutil.copytree(ROOT / "inventories/demo-record", Path(directory) / "record"))
         pipeline.render(record, pipeline.diagnose(record))

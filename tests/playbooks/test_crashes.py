@@ -78,7 +78,7 @@ ENDS = [
     ("plugin_utils/_controller/actions/diagnose.py", None),
     ("plugin_utils/_controller/actions/verdict.py", "def act("),
     ("plugin_utils/_controller/actions/verdict.py", None),
-    ("module_utils/_host/facts/__init__.py", None),
+    ("module_utils/_host/facts.py", None),
 ]
 
 

@@ -7,16 +7,17 @@ from __future__ import annotations
 import pytest
 import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import ticket, trace
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.host_facts import topology_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import trace
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import ANY, parse_service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ticket import Stage, Status
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ticket.faults import Faults
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ticket.network import Network
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ticket.replies import reply_stage
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ticket.verdict import decide
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.host_facts import topology_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import Decider
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace import ticket
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.ticket import Stage, Status
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.ticket.faults import Faults
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.ticket.network import Network
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.ticket.replies import reply_stage
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.ticket.verdict import decide
 from real_records import real_records
 from simulator import generate, simulate
 

@@ -15,14 +15,14 @@ from typing import Any
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.facts._rhythm import is_overdue
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import logs
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction import free_text
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.services import logs
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.services.rhythm import is_overdue
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import waiting
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.log_meanings import MEASUREMENTS, known_messages
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report import recheck
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from simulator import generate, write
 
 from .in_process import InProcess

@@ -12,7 +12,7 @@ from typing import Any
 
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory.nova import ServerState
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import LOOKS, Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.server_names import Lookup
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.server_names import Lookup
 from real_records import real_records
 from simulator import nsdb_edits
 

@@ -14,8 +14,9 @@ from typing import Any
 
 import real_neutron
 import recorded_cloud
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline, trace
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import trace
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import reachability
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import Traffic, build_question
 from real_neutron import Cloud

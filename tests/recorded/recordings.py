@@ -11,12 +11,39 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import (
-    arping,
-    bonding,
-    brctl,
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.agent import (
+    host_id,
+    midolman_conf,
+    mm_ctl,
+    mm_meter,
+    mm_trace,
+    mn_conf,
+    watchdog_log,
+)
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.bgp import (
+    ip_netns,
+    vtysh,
+    vtysh_config,
+    vtysh_neighbors,
+    vtysh_rib,
+    vtysh_routes,
+    vtysh_version,
+)
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.cassandra import (
     cassandra,
     cassandra_yaml,
+    nodetool_compactionstats,
+    nodetool_describecluster,
+    nodetool_info,
+    nodetool_tpstats,
+)
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.nsdb import sockets
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.overlay import brctl, mm_dpctl, ovs_vsctl
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsing.parsed import Parsed
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.services import logback_xml, logs, ps
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay import (
+    arping,
+    bonding,
     chronyc,
     chronyc_sources,
     conntrack,
@@ -25,53 +52,27 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers 
     ethtool,
     firewall_cmd,
     getent_hosts,
-    host_id,
     ip_addr,
     ip_link,
     ip_neigh,
-    ip_netns,
     ip_route,
     ip_rule,
     iptables_list,
     iptables_save,
     kernel_log,
     listening,
-    logback_xml,
-    logs,
     meminfo,
-    midolman_conf,
-    mm_ctl,
-    mm_dpctl,
-    mm_meter,
-    mm_trace,
-    mn_conf,
     modinfo,
     netstat_routes,
     nft,
-    nodetool_compactionstats,
-    nodetool_describecluster,
-    nodetool_info,
-    nodetool_tpstats,
     ntpq,
-    ovs_vsctl,
     ping,
     proc_modules,
-    ps,
     selinux,
-    sockets,
     timedatectl,
     tracepath,
-    vtysh,
-    vtysh_config,
-    vtysh_neighbors,
-    vtysh_rib,
-    vtysh_routes,
-    vtysh_version,
-    watchdog_log,
-    zookeeper,
-    zookeeper_cons,
 )
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers._parsed import Parsed
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.zookeeper import zookeeper, zookeeper_cons
 
 Parse = Callable[[str], Parsed[Any]]
 

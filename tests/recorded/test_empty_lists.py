@@ -13,9 +13,10 @@ from typing import Any
 from unittest import mock
 
 import yaml
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks, fleet, pipeline
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.host_facts import facts_of, topology_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks, fleet
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.host_facts import facts_of, topology_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.sources.nsdb import nsdb_nodes
 from real_records import real_records

@@ -14,13 +14,15 @@ from xml.sax.saxutils import escape
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector import on_host, script, stream
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import libvirt
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import COLLECTION, commands, pipeline, trace
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.facts import LoadedFacts
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.guest_state import GuestPort, guest_state
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.host_facts import facts_of, topology_of
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.vm import libvirt
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import COLLECTION, trace
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import commands
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.anonymous import Aliases
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.facts import LoadedFacts
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.host_facts import facts_of, topology_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.guest_state import GuestPort, guest_state
 from simulator import generate, simulate, write
 from simulator.model import Counters
 from simulator.printers import flows
@@ -89,7 +91,7 @@ def collect(root, files, awk="awk"):
 
 def facts_from(output):
     clean = Pseudonymiser(bytes(32)).scrub(output, COMMAND)
-    return facts.build_subsystem(facts.SUBSYSTEMS["libvirt"], {(COMMAND.id, 1): clean}, {"groups": ["compute"]})
+    return facts.build_subsystem("libvirt", {(COMMAND.id, 1): clean}, {"groups": ["compute"]})
 
 
 def guest_in(root, files, tap=TAP, **known):

@@ -8,10 +8,10 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.diagnose import RunResult, after_recheck
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report import recheck
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 
 RECORDS = Path(__file__).parent / "watch"
 

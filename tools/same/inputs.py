@@ -25,7 +25,7 @@ from typing import Any, NamedTuple
 
 ROOT = Path(__file__).resolve().parents[2]
 sys.path[:0] = [str(ROOT / name) for name in (".build", "testbed", "tests/accuracy", "tests/cases", "tests/recorded")]
-sys.path += [str(ROOT / "tests/unit/controller" / name) for name in ("causes", "checks")]
+sys.path += [str(ROOT / "tests/unit" / name) for name in ("controller/causes", "controller/checks", "host/parsers")]
 
 import check_cases  # noqa: E402
 import cloud_cases  # noqa: E402
@@ -155,7 +155,13 @@ def _write_case_of_check(case: dict[str, Any], target: Path) -> None:
 
 
 def main(directory: str, *kinds: str) -> None:
-    sources = {"records": kept_records, "faults": generated_fleets, "cases": edited_records, "twins": twin_fleets, "checks": fleets_of_checks}
+    sources = {
+        "records": kept_records,
+        "faults": generated_fleets,
+        "cases": edited_records,
+        "twins": twin_fleets,
+        "checks": fleets_of_checks,
+    }
     Path(directory).mkdir(parents=True, exist_ok=True)
     for kind in kinds:
         for record in sources[kind]():

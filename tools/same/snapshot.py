@@ -22,12 +22,13 @@ from typing import Any
 from unittest import mock
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import fleet, pipeline, trace
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import fleet, trace
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import path as path_action
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.errors import UserError
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.host_facts import facts_of, topology_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.host_facts import facts_of, topology_of
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 import real_records

@@ -4,7 +4,7 @@
 
     peers SECONDS PEER...      PEER is ADDRESS_A@ADDRESS_B; the first is the host itself. Prints "probe ADDRESS_A KEY=VALUE..." for each
     outside SECONDS TARGET     TARGET is an address to ping, or ADDRESS:PORT to connect to. Prints "outside TARGET [answer_ms=N]"
-    watch SECONDS ADDRESS...   a small and a full-size datagram a second to each. Prints what parsers/watch.py reads
+    watch SECONDS ADDRESS...   a small and a full-size datagram a second to each. Prints what underlay/watch.py reads
 
 KEY_ms is the round trip of a probe; it is left out if no attempt was answered. Each attempt comes from a new port, because the agent keeps
 dropping a flow for a minute once it has dropped its first packet.

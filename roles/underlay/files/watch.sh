@@ -2,7 +2,7 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 #
-# underlay.watch: Sample paths, links, processes and sessions once a second, for $watch_seconds. parsers/watch.py describes the output.
+# underlay.watch: Sample paths, links, processes and sessions once a second, for $watch_seconds. underlay/watch.py describes the output.
 # A list without entries is given as "none". Each sample_* function sets $value.
 #
 # shellcheck disable=SC2154  # the collector supplies the parameters, and c_now sets t

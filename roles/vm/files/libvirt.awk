@@ -1,7 +1,7 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 #
-# Print a line of JSON for each domain, and a last one about libvirt (see parsers/libvirt.py). The input comes from libvirt.sh.
+# Print a line of JSON for each domain, and a last one about libvirt (see vm/libvirt.py). The input comes from libvirt.sh.
 # The XML can hold passwords and names users, so only the fields named here are printed.
 
 function quoted(text) {

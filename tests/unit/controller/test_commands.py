@@ -11,7 +11,7 @@ import pytest
 import yaml
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import GROUPS, Output, Redaction
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.commands import (
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.commands import (
     CommandError,
     load_commands,
     select,

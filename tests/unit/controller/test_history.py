@@ -8,9 +8,9 @@ import json
 from pathlib import Path
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.screen import screen
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from nova_edits import OUT_OF_DATAPATH, Edit, record_with, replaced, silent
 
 

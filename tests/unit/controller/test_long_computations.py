@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from itertools import count
 
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.progress import shown_by, tracked
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.progress import shown_by, tracked
 
 
 def test_progress_is_shown_every_five_seconds_and_only_while_somebody_listens():

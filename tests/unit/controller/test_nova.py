@@ -16,7 +16,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ac
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory import login, nova
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory.client import ApiError
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.server_names import Lookup
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.server_names import Lookup
 from nova_stand_in import TOKEN, openstack
 
 SERVERS = [("s1", "a", "Shop-1"), ("s2", "b", "shop-1"), ("s3", "a", "shop-10"), ("s4", "a", "büro (c++/x")]

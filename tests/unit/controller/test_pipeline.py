@@ -16,11 +16,19 @@ import jsonschema
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.facts import SUBSYSTEMS
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import causes, fleet, host_facts, pipeline
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import batches, prepared, reports, results, rules
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import causes, fleet
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks import CheckError, counting
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.types import Diagnosis, RoleFindings
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import (
+    batches,
+    host_facts,
+    pipeline,
+    prepared,
+    reports,
+    results,
+    rules,
+)
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.speed import forking, json_stream, packed
 

@@ -8,18 +8,15 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import (
-    _usual,
-    ip_link,
-    ip_neigh,
-    logs,
-    mm_dpctl,
-    ping,
-)
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers._grep import files
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import fleet, host_facts, pipeline
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.overlay import mm_dpctl
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsing import usual as _usual
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsing.grep import files
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.services import logs
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay import ip_link, ip_neigh, ping
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import fleet
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import text
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import host_facts, pipeline
 
 ROOT = Path(__file__).parents[3]
 EVIDENCE = [path.read_text("utf-8", "surrogateescape") for path in sorted(ROOT.glob("inventories/*/hosts/*/*.evidence"))]

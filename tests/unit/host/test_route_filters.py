@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers._route_filters import RouteFilters
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.bgp.route_filters import RouteFilters
 
 LIST = "neighbor UP prefix-list L out\n"
 MAP = "neighbor 203.0.113.2 route-map M out\n"

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import mn_conf
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.agent import mn_conf
 from formats import midonet_cli, mm_dpctl, mm_tools, rest
 
 ROOT = Path(__file__).resolve().parents[3]

@@ -10,7 +10,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import ip_link, mm_dpctl
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.overlay import mm_dpctl
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay import ip_link
 from formats import old_logs
 from simulator import layout, simulate, topology, write
 from simulator.model import Fleet, Generation, Host

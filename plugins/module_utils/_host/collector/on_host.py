@@ -10,8 +10,8 @@ import subprocess
 from typing import Any, Iterable
 
 from .. import facts as host_facts
-from ..facts._subsets import result, wanted_subsystems
 from ..redaction.outputs import Pseudonymiser
+from ..subsets import result, wanted_subsystems
 from . import compiled
 from .command import Command
 from .stream import Answer, decode

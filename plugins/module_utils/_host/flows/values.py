@@ -3,7 +3,7 @@
 """Convert values in dumps to plain types. Each function raises ValueError for invalid input.
 
 8 and 16-bit numbers, which Java prints signed, come out unsigned; 32 and 64-bit ones as printed. The parsers have the same rules
-in parsers/_numbers.py, which Python 2.7 cannot read.
+in parsing/numbers.py, which Python 2.7 cannot read.
 """
 
 from __future__ import absolute_import, division, print_function

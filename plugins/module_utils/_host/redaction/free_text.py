@@ -14,7 +14,9 @@ import re
 from functools import lru_cache
 from typing import Callable, NamedTuple
 
-from ..parsers import _errors, _signatures, kernel_log
+from ..parsing import errors
+from ..services import signatures
+from ..underlay import kernel_log
 from .allowlists import HIDDEN
 from .vocabulary import BASIC, KERNEL, WORDS
 
@@ -42,7 +44,7 @@ _BASIC = frozenset(map(stem, BASIC.split()))
 _STEMS = _BASIC.union(WORDS.split())
 _KERNEL_STEMS = _STEMS.union(KERNEL.split())
 # Facts and fixes depend on these, so they stay in any line.
-_KEPT = {*_signatures.PHRASES, "Keystone", "Neutron", "clouds.yaml", "HaProxy", "HAProxy", "NetworkTopologyStrategy"}
+_KEPT = {*signatures.PHRASES, "Keystone", "Neutron", "clouds.yaml", "HaProxy", "HAProxy", "NetworkTopologyStrategy"}
 # Each has a word that could be a password on its own.
 _IDIOMS = {"* GOODBYE /", "keystone login creds", "Eden Space", "Survivor Space"}
 _PHRASES = "|".join(map(re.escape, sorted(_KEPT | _IDIOMS, key=len, reverse=True)))
@@ -67,7 +69,7 @@ _HEAD = re.compile(
     r"|(?:\[wdog\] )?[\d/.-]{10} [\d:.]+|\[ *\d+\.\d+\]"
 )
 _TOKEN = re.compile(
-    rf"\*\*\*REDACTED(?:\([\w=,]+\))?\*\*\*|\\u[0-9a-fA-F]{{4}}|\\.|&\w{{2,4}};|(?:{_KEEPER_ERROR}|{_PHRASES}|{_errors.REASONS})(?:(?<!\w)|(?!\w))"
+    rf"\*\*\*REDACTED(?:\([\w=,]+\))?\*\*\*|\\u[0-9a-fA-F]{{4}}|\\.|&\w{{2,4}};|(?:{_KEEPER_ERROR}|{_PHRASES}|{errors.REASONS})(?:(?<!\w)|(?!\w))"
     r"|(?<![\w/])(?P<path>/(?:var|etc|usr|opt|srv|mnt|data\d?|run|tmp|proc|sys|dev|lib|bin|root|home|midonet|midonet-api)(?!\w)[\w./-]*)"
     r"|\x1b\[[\d;]*m|openstack(?=: )"
     r"|(?:UnknownHostException: |No module named '?)[\w.-]+|(?i:session(?:id)?|zxid|sid|id|epoch)(?: is)?[ :=]{1,3}0x[0-9a-f]{1,16}\b"
@@ -276,7 +278,7 @@ def tool(text: str, context: Context) -> str:
     """The output of a tool that mixes messages into its tables. The messages are treated like a log."""
 
     def mask_line(line: str) -> str:
-        is_message = _CHATTER.search(line) or _LOGIN.search(line) or _errors.error_message(line)
+        is_message = _CHATTER.search(line) or _LOGIN.search(line) or errors.error_message(line)
         return log(line, context) if is_message else line
 
     return "\n".join(map(mask_line, text.split("\n")))

@@ -18,11 +18,11 @@ from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
-from .. import progress
-from ..speed.bytecode import cached_bytecode
 from ..texts import t
+from ..topology import progress
 from . import display as terminal
 from . import errors
+from .bytecode import cached_bytecode
 from .current_run import current_run
 
 _HERE = __name__.rpartition(".")[0]

@@ -17,22 +17,23 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
 
+from ....module_utils._host.api.rest import RETIRED, RULES
 from ....module_utils._host.collector import script, sources
 from ....module_utils._host.collector.command import Command, Output
 from ....module_utils._host.collector.stream import Answer
-from ....module_utils._host.facts._rest import RETIRED, RULES
-from ....module_utils._host.facts.watch import COMMAND as WATCH_COMMAND
-from ....module_utils._host.facts.watch import TUNNEL_COMMAND
 from ....module_utils._host.redaction.outputs import TOO_MUCH, Pseudonymiser
-from .. import pipeline, trace
-from ..analysis.prepared import prepare
-from ..commands import CommandError, select
-from ..host_facts import topology_of
+from ....module_utils._host.underlay.watch_facts import COMMAND as WATCH_COMMAND
+from ....module_utils._host.underlay.watch_facts import TUNNEL_COMMAND
+from .. import trace
+from ..record.commands import CommandError, select
 from ..record.names import safe_name
 from ..record.record import ANSWERED, LOOKS, AnswerState, Record, RecordError
 from ..report.plain import plain
-from ..server_names import LIBVIRT_COMMAND, Lookup
-from ..speed.garbage import freeze_before_forking
+from ..run import pipeline
+from ..run.garbage import freeze_before_forking
+from ..run.host_facts import topology_of
+from ..run.prepared import prepare
+from ..run.server_names import LIBVIRT_COMMAND, Lookup
 from ..speed.packed import LARGE_FLEET
 from ..texts import t
 from . import common, display, layers, lookup, neutron, nsdb_call, nsdb_part, readers, watch

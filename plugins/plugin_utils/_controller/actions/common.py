@@ -14,7 +14,7 @@ from typing import Any, TypeVar
 from ansible import constants
 
 from ....module_utils._host.collector.command import Command
-from ..commands import load_commands
+from ..record.commands import load_commands
 from ..record.record import Record
 from ..schema import FileError
 from . import layers

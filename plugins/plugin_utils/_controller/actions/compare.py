@@ -7,10 +7,10 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from .. import pipeline
 from ..record.record import Record
 from ..report.comparison_screen import comparison_screen
 from ..report.plain import moment
+from ..run import pipeline
 from ..texts import t
 from . import common, display, errors
 from .base import BaseAction

@@ -21,14 +21,14 @@ from ansible.plugins.loader import inventory_loader
 
 from ....module_utils._host.collector.command import Output
 from ....module_utils._host.collector.script import TooLong
-from ....module_utils._host.facts.connectivity import PROBE, START, STOP
-from .. import pipeline
+from ....module_utils._host.connectivity.facts import PROBE, START, STOP
 from ..connectivity.pairs import Member, choose_peers
 from ..connectivity.plan import NONE, CannotTest, Plan
 from ..inventory.client import ApiError
 from ..inventory.login import read_as_administrator
 from ..record.record import Record
 from ..report import plain
+from ..run import pipeline
 from ..texts import t
 from . import collect, common, layers, watch
 from . import options as public

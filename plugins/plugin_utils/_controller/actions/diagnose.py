@@ -7,12 +7,12 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping
 from typing import Any, NamedTuple
 
-from .. import pipeline
 from ..record.record import Record, RecordError
 from ..report.pictures import hosts_at_fault
 from ..report.recheck import Changes, changes
 from ..report.screen import screen
 from ..report.verdict import HEALTHY, INCOMPLETE, UNEXPLAINED, exceeded, extent, unmet_requirements
+from ..run import pipeline
 from ..texts import t
 from . import common, display
 from . import options as public

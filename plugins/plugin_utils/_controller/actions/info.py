@@ -20,11 +20,12 @@ from ansible.errors import AnsibleError
 
 from ....module_utils._host import facts as host_facts
 from ....module_utils._host.collector.command import Command, Output
+from ....module_utils._host.evidence import DECLARED_SUBSYSTEMS
 from ....module_utils._host.facts import About, HostFacts
-from ....module_utils._host.facts.probes import PING_HEADERS
 from ....module_utils._host.redaction.outputs import Pseudonymiser
+from ....module_utils._host.underlay.probes import PING_HEADERS
 from ..record.record import ANSWERED
-from ..speed.garbage import without_garbage_collection
+from ..run.garbage import without_garbage_collection
 from ..topology import sources
 from ..topology.model import Host, Topology, ZoneMember
 from ..topology.model.export import as_data
@@ -419,7 +420,7 @@ class QueryRun:
         if facts["host"]:
             # Report only the host's real groups, not those that were added for the query.
             facts["host"]["groups"] = [group for group in facts["host"]["groups"] if group in self._host_groups]
-        topology, facts["about"]["topology"] = host_facts.build_subsystem(sources, self._outputs, host)
+        topology, facts["about"]["topology"] = host_facts.build_subsystem(sources.SUBSYSTEM, self._outputs, host)
         started = min((output.started for output in self._outputs.values() if output.started), default="")
         return {**facts, "topology": topology, "started": started}
 
@@ -461,8 +462,7 @@ def commands_of(query: InfoQuery) -> set[str]:
     """Ids of the commands that a query runs."""
     command_ids = set(query.learns_from)
     for name in query.subsystems:
-        builder = sources if name == "topology" else host_facts.SUBSYSTEMS[name]
-        command_ids.update(builder.COMMANDS, ALSO.get(name, ()))
+        command_ids.update(DECLARED_SUBSYSTEMS[name].commands, ALSO.get(name, ()))
     return command_ids - set(query.leaves_out)
 
 

@@ -9,14 +9,14 @@ from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from .. import pipeline
-from ..analysis.rules import Rules
 from ..checks import Check
 from ..model import STATUSES, Finding
 from ..record.numbers import number_secrets
 from ..record.record import Record
 from ..report import plain
 from ..report.screen import screen
+from ..run import pipeline
+from ..run.rules import Rules
 from ..schema import FileError
 from ..texts import count, t
 from . import common, display, layers

@@ -13,7 +13,6 @@ from typing import Any
 
 from ....module_utils._host.collector.command import Output
 from ....module_utils._host.redaction.outputs import Pseudonymiser
-from ..analysis.rules import Rules
 from ..inventory import nova
 from ..inventory.client import ApiError
 from ..inventory.login import has_openstack_settings
@@ -21,7 +20,8 @@ from ..network.endpoint import free_name
 from ..record.record import Record
 from ..record.untrusted import as_dict
 from ..report import plain
-from ..server_names import Lookup, directory_of, owner_of, servers_on
+from ..run.rules import Rules
+from ..run.server_names import Lookup, directory_of, owner_of, servers_on
 from ..texts import t
 from ..topology.model import Directory, Topology, group_by
 from ..trace.endpoints.resolve import ResolvedEndpoint, inventory_names, short_name

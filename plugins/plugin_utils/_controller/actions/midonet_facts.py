@@ -8,7 +8,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ....module_utils._host.facts import SUBSYSTEMS, HostFacts
-from ....module_utils._host.facts._subsets import ARGUMENTS, names_subsystems, result, wanted_subsystems
+from ....module_utils._host.subsets import ARGUMENTS, names_subsystems, result, wanted_subsystems
 from ..schema import schema_of
 from .base import BaseAction, InfoAction
 from .errors import UserError, internal_error_result

@@ -11,20 +11,21 @@ from itertools import chain
 from typing import Any
 
 from ....module_utils._host.collector.command import is_word
-from .. import pipeline, trace
-from ..analysis.tickets import port_evidence
+from .. import trace
 from ..fleet.underlay.packet_filter import host_rule, link_rule
-from ..host_facts import facts_of, topology_of
 from ..model import UUID
 from ..record.record import Record, RecordError, evidence_file_of
 from ..report.html import path_html
 from ..report.path_screen import path_screen, server_screen
 from ..report.plain import plain
 from ..report.server_page import server_page
-from ..speed.garbage import without_garbage_collection
+from ..run import pipeline
+from ..run.garbage import without_garbage_collection
+from ..run.host_facts import facts_of, topology_of
+from ..run.tickets import port_evidence
 from ..texts import t
-from ..ticket import NEUTRON_SYNC_CHECK, answer_ticket
 from ..topology.model import Topology
+from ..trace.ticket import NEUTRON_SYNC_CHECK, answer_ticket
 from . import common, display, lookup, readers
 from . import options as public
 from .base import FleetAction

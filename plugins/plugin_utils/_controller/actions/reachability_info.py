@@ -15,7 +15,7 @@ from .. import trace
 from ..report.matrix import matrix_csv
 from ..report.matrix_page import matrix_html
 from ..report.plain import plain
-from ..speed.garbage import without_garbage_collection
+from ..run.garbage import without_garbage_collection
 from ..topology import access, reachability
 from ..topology.audit.cloud import Cloud
 from ..topology.explain import names

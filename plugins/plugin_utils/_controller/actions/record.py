@@ -25,15 +25,16 @@ import yaml
 from ....module_utils._host.collector.command import Command
 from ....module_utils._host.collector.script import compile_script
 from ....module_utils._host.collector.stream import NOT_RUN, decode
-from .. import COLLECTION, pipeline
-from ..commands import select
-from ..host_facts import facts_of
+from .. import COLLECTION
 from ..record import merge
+from ..record.commands import select
 from ..record.files import Directory
 from ..record.names import records_in, safe_name
 from ..record.record import Record, RecordError
 from ..record.untrusted import as_dict, as_list
 from ..report import plain, recheck
+from ..run import pipeline
+from ..run.host_facts import facts_of
 from ..schema import FileError
 from ..texts import count, t
 from . import common, current_run, display, layers, lookup, readers, second_look, slices, waiting, watch

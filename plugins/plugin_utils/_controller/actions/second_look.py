@@ -9,12 +9,12 @@ from collections.abc import Callable, Collection
 from dataclasses import replace
 from typing import Any
 
-from .. import pipeline
 from ..record.names import safe_name
 from ..record.numbers import number_secrets
 from ..record.record import LOOKS, Record
 from ..report import plain
-from ..server_names import Lookup
+from ..run import pipeline
+from ..run.server_names import Lookup
 from ..texts import t
 from . import common, lookup, readers, slices
 from .current_run import private_file

@@ -15,11 +15,11 @@ from ansible import constants as C
 from ansible import context
 from ansible.utils.vars import load_extra_vars
 
-from .. import pipeline
-from ..analysis.connections import WAIVABLE
 from ..checks import Check, load_limits, load_waivers, with_given
 from ..record.record import Record
 from ..report.confirm import ANSIBLE_OPTIONS
+from ..run import pipeline
+from ..run.connections import WAIVABLE
 from ..texts import count
 from . import common, display, layers
 from . import options as public

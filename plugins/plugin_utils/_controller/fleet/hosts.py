@@ -11,32 +11,32 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any, Literal, NamedTuple, cast
 
+from ....module_utils._host.agent.facts import Agent
+from ....module_utils._host.agent.facts import Config as AgentConfig
+from ....module_utils._host.agent.facts import Settings as AgentSettings
+from ....module_utils._host.agent.processes import Process
+from ....module_utils._host.api.facts import Api
+from ....module_utils._host.cassandra.facts import Cassandra
+from ....module_utils._host.cassandra.facts import Config as CassandraConfig
 from ....module_utils._host.facts import About, HostFacts
-from ....module_utils._host.facts.addresses import Address
-from ....module_utils._host.facts.agent import Agent
-from ....module_utils._host.facts.agent import Config as AgentConfig
-from ....module_utils._host.facts.agent import Settings as AgentSettings
-from ....module_utils._host.facts.api import Api
-from ....module_utils._host.facts.cassandra import Cassandra
-from ....module_utils._host.facts.cassandra import Config as CassandraConfig
-from ....module_utils._host.facts.clock import Clock
-from ....module_utils._host.facts.datapath import Datapath, Port, Sample
-from ....module_utils._host.facts.datapath import Growth as DatapathGrowth
-from ....module_utils._host.facts.host import Host as HostInfo
-from ....module_utils._host.facts.links import Growth as LinkGrowth
-from ....module_utils._host.facts.links import Link
-from ....module_utils._host.facts.neighbours import Neighbour
-from ....module_utils._host.facts.nsdb import Nsdb
-from ....module_utils._host.facts.probes import Probes
-from ....module_utils._host.facts.processes import Process
-from ....module_utils._host.facts.routes import Route
-from ....module_utils._host.facts.routing_rules import RoutingRule
-from ....module_utils._host.facts.sockets import Socket
-from ....module_utils._host.facts.stack import CarrierChanges, Discard, ProxyArp, Stack
-from ....module_utils._host.facts.tunnels import KeyDrops, Peer, Tunnels
-from ....module_utils._host.facts.zookeeper import Config as ZookeeperConfig
-from ....module_utils._host.facts.zookeeper import Zookeeper
-from ....module_utils._host.parsers._parsed import blank
+from ....module_utils._host.nsdb.facts import Nsdb
+from ....module_utils._host.overlay.datapath import Datapath, Port, Sample
+from ....module_utils._host.overlay.datapath import Growth as DatapathGrowth
+from ....module_utils._host.overlay.tunnels import KeyDrops, Peer, Tunnels
+from ....module_utils._host.parsing.parsed import blank
+from ....module_utils._host.underlay.addresses import Address
+from ....module_utils._host.underlay.clock import Clock
+from ....module_utils._host.underlay.host import Host as HostInfo
+from ....module_utils._host.underlay.links import Growth as LinkGrowth
+from ....module_utils._host.underlay.links import Link
+from ....module_utils._host.underlay.neighbours import Neighbour
+from ....module_utils._host.underlay.probes import Probes
+from ....module_utils._host.underlay.routes import Route
+from ....module_utils._host.underlay.routing_rules import RoutingRule
+from ....module_utils._host.underlay.sockets import Socket
+from ....module_utils._host.underlay.stack import CarrierChanges, Discard, ProxyArp, Stack
+from ....module_utils._host.zookeeper.facts import Config as ZookeeperConfig
+from ....module_utils._host.zookeeper.facts import Zookeeper
 from ..network import ip
 from ..network.addresses import host_of, is_everywhere
 from ..speed.packed import Packer

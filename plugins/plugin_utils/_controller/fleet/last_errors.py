@@ -8,8 +8,8 @@ import re
 from collections.abc import Iterable, Iterator
 from typing import Annotated, NamedTuple, TypedDict
 
-from ....module_utils._host.facts._log import BURST_S, Log, Message
-from ....module_utils._host.facts.agent import Agent
+from ....module_utils._host.agent.facts import Agent
+from ....module_utils._host.services.log_summary import BURST_S, Log, Message
 from ..texts import t
 from .builders import fleet_fact
 from .entry import Built, about

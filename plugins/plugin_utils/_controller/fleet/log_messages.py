@@ -11,9 +11,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from typing import Annotated, Literal, NamedTuple, cast
 
-from ....module_utils._host.facts._log import Log
-from ....module_utils._host.facts._messages import MessageGroup
-from ....module_utils._host.facts._rhythm import SHORTEST_SILENCE_S
+from ....module_utils._host.services.log_summary import Log
+from ....module_utils._host.services.messages import MessageGroup
+from ....module_utils._host.services.rhythm import SHORTEST_SILENCE_S
 from ..model import duration
 from ..texts import t
 from .agent import metadata

@@ -12,8 +12,8 @@ import re
 from collections.abc import Iterable, Iterator
 from typing import Annotated, Literal, TypedDict
 
-from ....module_utils._host.facts._messages import MessageGroup
-from ....module_utils._host.facts.sockets import Socket
+from ....module_utils._host.services.messages import MessageGroup
+from ....module_utils._host.underlay.sockets import Socket
 from ..model import duration
 from ..network import ip
 from ..texts import t

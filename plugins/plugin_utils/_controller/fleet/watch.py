@@ -11,9 +11,9 @@ from datetime import datetime, timezone
 from itertools import pairwise
 from typing import Annotated, cast
 
-from ....module_utils._host.facts.connectivity import FIRST_BATCH, Probe
-from ....module_utils._host.facts.watch import COMMAND, TUNNEL_COMMAND, Episode, Series
-from ....module_utils._host.parsers._parsed import blank
+from ....module_utils._host.connectivity.facts import FIRST_BATCH, Probe
+from ....module_utils._host.parsing.parsed import blank
+from ....module_utils._host.underlay.watch_facts import COMMAND, TUNNEL_COMMAND, Episode, Series
 from ..texts import t
 from .builders import fleet_fact
 from .entry import Built, PairEntry, about

@@ -10,7 +10,7 @@ import shlex
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ....module_utils._host.facts.probes import PING_HEADERS
+from ....module_utils._host.underlay.probes import PING_HEADERS
 from .check_details import CheckDetails, Proof
 
 _MOST = 3  # commands per cause, and hosts per command

@@ -13,7 +13,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from functools import lru_cache
 from typing import Any
 
-from ..commands import with_labels
+from ..record.commands import with_labels
 from ..texts import count, t, term
 from .check_details import CheckDetails, assertion_of
 

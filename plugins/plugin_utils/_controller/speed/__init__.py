@@ -8,5 +8,5 @@ Nothing here changes a result. docs/decisions/large-fleets.md says what each dev
     forking                        use all processors
     garbage, bytecode              spare the interpreter needless work
 
-Nothing here knows a step. The shortcuts of a step are in its own folder: analysis/batches.py, checks/counting.py.
+Nothing here knows a step. The shortcuts of a step are in its own folder: run/batches.py, checks/counting.py.
 """

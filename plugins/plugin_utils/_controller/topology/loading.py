@@ -8,9 +8,9 @@ import textwrap
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, NamedTuple
 
+from ....module_utils._host.api.rest import RULES
+from ....module_utils._host.evidence import Output, Outputs, first_line
 from ....module_utils._host.facts import About, build_subsystem
-from ....module_utils._host.facts._context import Output, Outputs, first_line
-from ....module_utils._host.facts._rest import RULES
 from . import sources
 from .model import Topology
 from .sources.nsdb import COMMAND as NSDB_COMMAND
@@ -55,7 +55,7 @@ def _has_tried(outputs: Outputs, host: Mapping[str, Any]) -> bool:
 
 
 def _attempt(outputs: Outputs, host: Mapping[str, Any]) -> _Attempt:
-    topology, about = build_subsystem(sources, outputs, host)
+    topology, about = build_subsystem(sources.SUBSYSTEM, outputs, host)
     return _Attempt(host["name"], "api" in host["groups"], topology, about, nsdb_failure(outputs.get((NSDB_COMMAND, 1))))
 
 

@@ -10,8 +10,7 @@ from types import SimpleNamespace
 import jsonschema
 import pytest
 import yaml
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.facts import _subsets
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts, subsets
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import collect, common, info, midonet_facts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.errors import UserError
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
@@ -274,7 +273,7 @@ def test_facts_name_the_module_that_can_tell_what_they_cannot():
     found = midonet_facts.answer(ACTION, {"gather_subset": ["probes"]}, variables(RECORDS[0], "zk1"))["ansible_facts"]["midonet"]
     assert found["about"]["probes"]["state"] in ("unknown", "not_applicable")
     without = {"about": {"probes": {"state": "unknown", "reason": "underlay.ping was not collected in round 2"}}, "probes": None}
-    assert "ping_info" in _subsets.result(without, ["probes"])["about"]["probes"]["reason"]
+    assert "ping_info" in subsets.result(without, ["probes"])["about"]["probes"]["reason"]
 
 
 @pytest.mark.parametrize("arguments", [{"peers": ["gw1; reboot"]}, {"peers": []}, {"peers": ["172.16.2.44"], "source": "-I"}])

@@ -7,8 +7,8 @@ from pathlib import Path
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector import on_host
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.script import compile_script
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.facts._subsets import wanted_subsystems
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.commands import load_commands, select
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.subsets import wanted_subsystems
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.commands import load_commands, select
 
 ROOT = Path(__file__).resolve().parents[4]
 

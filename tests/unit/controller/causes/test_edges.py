@@ -10,11 +10,12 @@ from dataclasses import fields
 from pathlib import Path
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import COLLECTION, pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import COLLECTION
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes import Edges
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.declarations import mechanisms
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.joins import JOINS
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.traits import Traits
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import FileError, problem
 
 SCHEMA = json.loads((COLLECTION / "plugins/plugin_utils/_controller/checks/check-file.schema.json").read_text())

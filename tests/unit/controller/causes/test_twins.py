@@ -9,7 +9,6 @@ from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes import Surroundings, with_contrasts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.settings import READERS
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.traits import FailureMode
@@ -17,6 +16,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ca
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.twins.factors import all_factors
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from broken_fleet import finding
 from simulator import generate, inject, write
 

@@ -8,10 +8,11 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks, fleet, pipeline
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.results import _fleet_facts_read_by
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks, fleet
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks import counting
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import QUIET, Finding
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.results import _fleet_facts_read_by
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.speed import packed
 from answers import Answered, topology_of
 from check_cases import CASES, changed_answers

@@ -12,12 +12,12 @@ from fnmatch import fnmatchcase
 from pathlib import Path
 
 import yaml
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.load import known_schemas
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.schema import Shape
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 
-CONTROLLER = Path(pipeline.__file__).parent
-READING_PACKAGES = ("analysis", "causes", "fleet", "report", "topology", "trace")
+CONTROLLER = Path(pipeline.__file__).parents[1]
+READING_PACKAGES = ("run", "causes", "fleet", "report", "topology", "trace")
 REASONS: dict[str, list[str]] = yaml.safe_load(Path(__file__).with_name("unread_facts.yml").read_text("utf-8"))
 EXCUSED = [pattern for patterns in REASONS.values() for pattern in patterns]
 
@@ -46,7 +46,6 @@ def unread_facts(shape: Shape, path: str, keys: set[str], parts: set[str]) -> It
 
 def test_every_fact_has_a_reader_or_a_reason() -> None:
     code = "".join(file.read_text("utf-8") for package in READING_PACKAGES for file in (CONTROLLER / package).rglob("*.py"))
-    code += (CONTROLLER / "guest_state.py").read_text("utf-8")
     keys = set(re.findall(r'"(\w+)"', code))
     parts = {part for check in pipeline.collection_checks() for part in check.parts}
     unread = unread_facts(Shape(known_schemas()["facts"]), "", keys, parts)

@@ -8,14 +8,15 @@ import json
 import re
 from pathlib import Path
 
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import _signatures, kernel_log
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.services import signatures
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay import kernel_log
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.log_meanings import known_messages
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 
 ROOT = Path(__file__).parents[4]
 CONTROLLER = ROOT / "plugins" / "plugin_utils" / "_controller"
 # trace and locate are no checks. They read the findings of particular checks, and know which can explain a loss at each place.
-OF_TRACES = ("trace/", "actions/path.py", "ticket/faults.py")
+OF_TRACES = ("trace/", "actions/path.py", "trace/ticket/faults.py")
 
 
 def test_python_names_only_the_checks_of_the_run_itself() -> None:
@@ -41,7 +42,7 @@ def test_the_guides_explain_every_key_of_a_check() -> None:
 
 
 def test_every_known_message_can_be_recognised() -> None:
-    assert _signatures.SIGNATURES.keys() == {"agent", "api", "bgp", "cassandra", "zookeeper", "underlay"}  # those that logs.py reads
+    assert signatures.SIGNATURES.keys() == {"agent", "api", "bgp", "cassandra", "zookeeper", "underlay"}  # those that logs.py reads
     kernel_parser = Path(kernel_log.__file__).read_text()
     without_pattern = [row["id"] for row in known_messages() if "id" in row and not row.keys() & {"pattern", "exception"}]
     assert [signature for signature in without_pattern if f'("{signature}", r"' not in kernel_parser] == []

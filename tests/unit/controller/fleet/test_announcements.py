@@ -9,8 +9,8 @@ import shutil
 from pathlib import Path
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 
 
 @pytest.mark.parametrize(("sent", "originated", "hosts"), [(0, True, ["gw1"]), (1, True, []), (0, False, ["gw1"])])

@@ -12,7 +12,7 @@ from typing import Any
 import jsonschema
 import pytest
 import topology_sketch
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import iptables_save
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay import iptables_save
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import fleet
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.load import known_schemas
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet import values

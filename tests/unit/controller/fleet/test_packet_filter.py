@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import iptables_list, iptables_save, nft
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay import iptables_list, iptables_save, nft
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.packet_filter import verdict_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.packet_matches import FirstPacket
 

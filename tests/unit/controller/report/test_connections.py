@@ -14,10 +14,10 @@ from typing import Any
 import cloud_cases
 import pytest
 import recorded_cloud
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.comparison_screen import comparison_screen
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.matrix import matrix_csv
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import access
 from recorded_cloud import uuid
 

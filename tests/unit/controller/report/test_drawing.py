@@ -11,10 +11,10 @@ from pathlib import Path
 
 import cloud_cases
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.drawing import Drawing, Drawings, Node
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import Row, locate_html
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.hurt_projects import hurt_projects
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.guests import Guests
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Bridge, Port, Router, Topology
 from recorded_cloud import uuid

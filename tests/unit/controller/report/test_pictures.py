@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.evaluate import evaluate
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.check_details import CheckDetails
@@ -18,6 +17,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
     tree,
     tunnels,
 )
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from report_cases import broken_fleet, finding
 
 RACKS = {f"compute{number}": {"rack": f"rack{number % 10}", "role": "compute"} for number in range(300)}

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import COLLECTION, pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import COLLECTION
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.check_details import CheckDetails
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.diagnosis import finding_dict
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.quotes import quotes_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from report_cases import finding
 
 LOST = "2 packets transmitted, 0 received, 100% packet loss"

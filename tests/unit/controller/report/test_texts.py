@@ -5,11 +5,12 @@ from __future__ import annotations
 import re
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import COLLECTION, pipeline, texts
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import COLLECTION, texts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.expression import Frame, Scope
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.schema import Shape
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.template import compile_template
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.check_details import CheckDetails
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 
 SCOPE = Scope({"name": Shape({"type": ["string", "null"]})}, {})
 

@@ -10,12 +10,13 @@ import time
 import pytest
 import recorded_nsdb
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline, trace
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import trace
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import PING
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import html
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.markdown import markdown
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.screen import screen
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import reachability
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import changes
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import Traffic, build_question

@@ -14,8 +14,8 @@ import pytest
 import real_fixes
 import recorded_cloud
 import recorded_nsdb
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import access, intent
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.audit import Kind, Problem
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import api_repairs

@@ -10,8 +10,8 @@ from copy import deepcopy
 import pytest
 import real_fixes
 import recorded_cloud
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import intent
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import admin_state
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Change

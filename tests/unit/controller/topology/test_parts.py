@@ -8,10 +8,11 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline, trace
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.connections import connection_changes
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import trace
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.connections import connection_changes
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import NeutronAnswer
 from part_and_whole import answer, read
 from recorded_nsdb import MODELS, recording

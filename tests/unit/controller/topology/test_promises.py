@@ -13,7 +13,7 @@ import edge_cloud
 import pytest
 import real_neutron
 import recorded_cloud
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import intent
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.audit import Kind
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import names

@@ -11,8 +11,9 @@ from pathlib import Path
 import pytest
 import real_neutron
 import recorded_cloud
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import fleet, pipeline
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.host_facts import facts_of, topology_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import fleet
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.host_facts import facts_of, topology_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit, reachability
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import Reachability

@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import nft
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay import nft
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import texts, trace
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.packet_filter import host_rule, link_rule
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Finding, Subject

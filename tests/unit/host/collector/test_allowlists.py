@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction import allowlists
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.commands import load_commands
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.commands import load_commands
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 
 ROOT = Path(__file__).resolve().parents[4]

@@ -9,8 +9,8 @@ from pathlib import Path
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector import script
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import _signatures, logs
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.services import logs, signatures
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.log_meanings import remedy_for
 from hypothesis import given
 from hypothesis import strategies as st
@@ -87,7 +87,7 @@ def test_an_api_response_keeps_its_structure(value: object) -> None:
 
 
 def test_every_known_message_survives_in_a_sensitive_line() -> None:
-    assert [phrase for phrase in _signatures.PHRASES if phrase not in scrubbed(f"login, {phrase}")] == []
+    assert [phrase for phrase in signatures.PHRASES if phrase not in scrubbed(f"login, {phrase}")] == []
 
 
 @pytest.mark.parametrize(

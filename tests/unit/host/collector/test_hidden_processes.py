@@ -10,7 +10,7 @@ import subprocess
 from pathlib import Path
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.commands import load_commands
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.commands import load_commands
 from support import Run, available_shells, item
 
 ROOT = Path(__file__).resolve().parents[4]

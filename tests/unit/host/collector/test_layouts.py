@@ -8,7 +8,7 @@ from typing import NamedTuple
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.commands import load_commands
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.commands import load_commands
 from support import Run, item
 
 COMMANDS = {command.id: command for command in load_commands(sorted(Path(__file__).parents[4].glob("roles/*/commands.yml")))}

@@ -13,9 +13,9 @@ from typing import Any
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.facts import path_flows
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows import flow_fields, full_reader
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.commands import load_commands
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.overlay import path_flows
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.commands import load_commands
 
 from .support import Run, with_modules_loaded
 

@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 import read_settings
 import recorded_nsdb
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import mn_conf
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.agent import mn_conf
 
 RECORDED = Path(__file__).parents[3] / "recorded/midonet-5.6.0/settings"
 DUMP = (RECORDED / "mn-conf-dump.txt").read_text()

@@ -17,7 +17,7 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector import script
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Command
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.stream import decode
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.commands import load_commands
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.commands import load_commands
 from support import SHELLS, Run, available_shells, item, processes_with
 
 ROOT = Path(__file__).resolve().parents[4]

@@ -14,10 +14,9 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.sources import sections
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.facts import path_flows
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows import full_reader, summary
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import tunnel_flows
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.commands import load_commands
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.overlay import path_flows, tunnel_flows
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.commands import load_commands
 
 from .support import Run, available_shells, item, with_modules_loaded
 

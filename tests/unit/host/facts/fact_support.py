@@ -45,5 +45,5 @@ def built(group: str, **evidence: str | command.Output) -> dict[str, Any]:
 
 def with_topology(found: Any, outputs: Any, host: Mapping[str, Any]) -> dict[str, Any]:
     """A host's facts, with the topology as that host alone has read it."""
-    topology, about = facts.build_subsystem(sources, outputs, host)
+    topology, about = facts.build_subsystem(sources.SUBSYSTEM, outputs, host)
     return {**found, "topology": topology, "about": {**found["about"], "topology": about}}

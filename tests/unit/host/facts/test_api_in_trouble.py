@@ -10,8 +10,9 @@ from typing import Any
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.agent import watchdog_log
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import logs, watchdog_log
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.services import logs
 
 RECORDED = Path(__file__).resolve().parents[3] / "recorded"
 JAVA = "  54 1 02:20 java -cp /usr/share/midonet-cluster/midonet-cluster.jar org.midonet.cluster.ClusterNode\n"

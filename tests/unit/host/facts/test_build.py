@@ -6,12 +6,11 @@ from __future__ import annotations
 
 import json
 from dataclasses import replace
-from types import SimpleNamespace
 from typing import Any
 
 import pytest
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host import evidence as _context
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.facts import _context
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of
 from fact_support import VALIDATOR, fixture, printed
 from hypothesis import given
@@ -213,7 +212,7 @@ def test_our_own_crash_stays_in_its_subsystem(monkeypatch: pytest.MonkeyPatch) -
     def fail(evidence: Any) -> Any:
         raise ZeroDivisionError("oops")
 
-    monkeypatch.setitem(facts.SUBSYSTEMS, "links", SimpleNamespace(COMMANDS=(), GROUPS=(), build=fail))
+    monkeypatch.setattr(facts.SUBSYSTEMS["links"], "build", fail)
     built = build(complete())
     assert built["links"] is None
     assert built["about"]["links"]["state"] == "unknown"
@@ -389,7 +388,7 @@ def test_generation(shown: str, packages: str, seen: str | None, generation: str
 @given(data=st.data())
 def test_garbage_never_raises_and_always_validates(data: st.DataObject) -> None:
     outputs = complete()
-    items = sorted(set(outputs) | {(command_id, 1) for module in facts.SUBSYSTEMS.values() for command_id in module.COMMANDS})
+    items = sorted(set(outputs) | {(command_id, 1) for part in facts.SUBSYSTEMS.values() for command_id in part.commands})
     for _ in range(data.draw(st.integers(1, 4))):
         key = data.draw(st.sampled_from(items))
         seed = data.draw(st.sampled_from(sorted(output.stdout for output in outputs.values())))

@@ -12,25 +12,21 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host import parsers
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers._parsed import Parsed
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsing.parsed import Parsed
 
 TESTS = Path(__file__).resolve().parents[3]
 FIXTURES = TESTS / "fixtures"
-PACKAGE = "ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers."
+PACKAGE = "ansible_collections.midonet.diagnostics.plugins.module_utils._host."
+HOST = TESTS.parent / "plugins/module_utils/_host"
+DOMAINS = ["services", *sorted(role.name for role in (TESTS.parent / "roles").iterdir())]
 
 Parse = Callable[[str], Parsed[Any]]
 Name = tuple[str, str]
 
 
-def tools() -> list[str]:
-    """The parsers' modules: all that do not begin with an underscore."""
-    return sorted(path.stem for path in Path(next(iter(parsers.__path__))).glob("*.py") if not path.stem.startswith("_"))
-
-
-def functions(tool: str) -> dict[str, Parse]:
-    """Its functions that begin with `parse` and need nothing but a text."""
-    module = importlib.import_module(PACKAGE + tool)
+def _parsers_in(path: Path) -> dict[str, Parse]:
+    """The functions of a file that begin with `parse` and need nothing but a text."""
+    module = importlib.import_module(f"{PACKAGE}{path.parent.name}.{path.stem}")
     found = {}
     for name, function in inspect.getmembers(module, inspect.isfunction):
         required = [p.name for p in inspect.signature(function).parameters.values() if p.default is p.empty]
@@ -39,8 +35,20 @@ def functions(tool: str) -> dict[str, Parse]:
     return found
 
 
-FUNCTIONS: dict[Name, Parse] = {(tool, name): function for tool in tools() for name, function in functions(tool).items()}
+_FILES = [path for domain in DOMAINS for path in sorted(HOST.glob(f"{domain}/[a-z]*.py")) if _parsers_in(path)]
+# The files that have parsers, by the name under which their fixtures are kept.
+FILES = {path.stem: path for path in _FILES}
+assert len(FILES) == len(_FILES), "two files with parsers have the same name"
+FUNCTIONS: dict[Name, Parse] = {(tool, name): function for tool, path in FILES.items() for name, function in _parsers_in(path).items()}
 NAMES = sorted(FUNCTIONS)
+
+
+def tools() -> list[str]:
+    return sorted(FILES)
+
+
+def functions(tool: str) -> dict[str, Parse]:
+    return {name: function for (owner, name), function in FUNCTIONS.items() if owner == tool}
 
 
 def work(function: Callable[..., Any], *arguments: Any) -> int:

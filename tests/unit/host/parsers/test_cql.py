@@ -5,7 +5,7 @@ from __future__ import annotations
 import struct
 from pathlib import Path
 
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import cql
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.cassandra import cql
 from hypothesis import given
 from hypothesis import strategies as st
 

@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers._parsed import (
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsing.parsed import (
     EMPTY,
     NOT_UNDERSTOOD,
     OK,

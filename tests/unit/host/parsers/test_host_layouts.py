@@ -8,7 +8,8 @@ from collections.abc import Callable
 from typing import Any
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import (
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsing.parsed import Parsed
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay import (
     chronyc,
     chronyc_sources,
     ip_addr,
@@ -19,7 +20,6 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers 
     iptables_save,
     ntpq,
 )
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers._parsed import Parsed
 from hypothesis import given
 from hypothesis import strategies as st
 

@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from typing import Any
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import ip_addr, ip_link, ip_neigh, ip_route, ip_rule, nft
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay import ip_addr, ip_link, ip_neigh, ip_route, ip_rule, nft
 from parser_cases import FIXTURES, TESTS, agrees
 
 FORMS = TESTS / "recorded" / "data" / "host" / "many_forms"

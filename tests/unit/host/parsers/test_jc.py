@@ -8,7 +8,7 @@ from pathlib import Path
 
 import jc
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import (
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay import (
     df,
     iptables_list,
     listening,

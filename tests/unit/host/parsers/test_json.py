@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import importlib
 import json
 import re
 from collections.abc import Iterator
@@ -12,14 +11,10 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import (
-    _json,
-    _rest,
-    http_response,
-    neutron_list,
-    rest_hosts,
-)
-from parser_cases import FIXTURES, FUNCTIONS, PACKAGE, Parse, work
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.api import http_response, rest_fields, rest_hosts
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsing import json_text
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.topology import neutron_list
+from parser_cases import FILES, FIXTURES, FUNCTIONS, Parse, work
 
 # The path of a record in a document, its steps with a blank between them. A function that is not called parse stands behind a colon.
 TOP = r"\d+"
@@ -33,10 +28,10 @@ LINKS3 = '[{"name":"a","status":[],"mtu":1},{"name":"b","status":[],"mtu":2},{"n
 
 def parse_links(text: str) -> Any:
     def link(record: dict[str, Any]) -> dict[str, Any] | None:
-        name = _json.get_str(record, "name")
-        return {"name": name, "mtu": _json.get_int(record, "mtu"), "type": _json.get_str(record, "type")} if name else None
+        name = json_text.get_str(record, "name")
+        return {"name": name, "mtu": json_text.get_int(record, "mtu"), "type": json_text.get_str(record, "type")} if name else None
 
-    return _rest.read(text, link)
+    return rest_fields.read(text, link)
 
 
 def _values(text: str) -> Iterator[tuple[str, int, str]]:
@@ -121,12 +116,8 @@ CASES = list(_cases())
 
 
 def test_every_parser_of_json_has_a_document_that_is_cut() -> None:
-    users = {
-        path.stem
-        for path in Path(next(iter(importlib.import_module(PACKAGE[:-1]).__path__))).glob("*.py")
-        if "_json.re" in path.read_text()
-    }
-    assert {name.partition(":")[0] for name, _path in CASES} >= users - {"_json", "_rest", "http_response"}
+    users = {tool for tool, path in FILES.items() if "json_text.re" in path.read_text()}
+    assert {name.partition(":")[0] for name, _path in CASES} >= users - {"http_response"}
 
 
 @pytest.mark.parametrize(
@@ -276,12 +267,12 @@ def test_deep_documents(depth: int) -> None:
 )
 def test_documents_take_linear_work(piece: str) -> None:
     small, large = ("[" + piece * (length // len(piece)) for length in (5_000, 40_000))
-    for read in (_json.records, lambda text: _json.records(text[1:])):
+    for read in (json_text.records, lambda text: json_text.records(text[1:])):
         assert work(read, large) < 8.5 * work(read, small) + 100
 
 
 def test_a_record_that_is_nested_absurdly_is_unread() -> None:
-    records, unread = _json.records('[{"a":' + "[" * 50 + "]" * 50 + '},{"a":[[]]}]')
+    records, unread = json_text.records('[{"a":' + "[" * 50 + "]" * 50 + '},{"a":[[]]}]')
     assert (records, len(unread)) == ([{"a": [[]]}], 1)
 
 

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import netstat_routes, nft
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay import netstat_routes, nft
 
 
 def test_a_rule_that_ends_inside_a_route_lookup_keeps_the_next_rule():

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import midolman_conf
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.agent import midolman_conf
 
 
 def test_blocks_that_never_close_do_not_make_names_without_end() -> None:

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows import full_reader
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows import values as _values
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import mm_dpctl
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.overlay import mm_dpctl
 from formats import mm_dpctl as printer
 from hypothesis import given
 from hypothesis import strategies as st

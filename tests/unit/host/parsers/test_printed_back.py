@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import mm_ctl, mm_trace, mn_conf
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.agent import mm_ctl, mm_trace, mn_conf
 from formats import mm_tools
 from formats.mm_dpctl import signed
 from hypothesis import given

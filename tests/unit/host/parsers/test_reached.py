@@ -5,14 +5,13 @@
 from __future__ import annotations
 
 import ast
-import importlib
+import inspect
 from functools import cache
 from pathlib import Path
 
 import yaml
-from parser_cases import NAMES, PACKAGE, TESTS, tools
-
-HOST = TESTS.parent / "plugins" / "module_utils" / "_host"
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.facts import SUBSYSTEMS
+from parser_cases import FILES, NAMES, TESTS
 
 
 def file_of(module: Path) -> Path:
@@ -21,7 +20,7 @@ def file_of(module: Path) -> Path:
 
 @cache
 def names_used_by(path: Path) -> set[tuple[Path, str]]:
-    """The names that a file takes from other files of facts/ and parsers/, each with its file. A file's own names are included."""
+    """The names that a file takes from other files, each with its file. A file's own names are included."""
     nodes = list(ast.walk(ast.parse(path.read_text())))
     used = {(path, node.id) for node in nodes if isinstance(node, ast.Name)}
     modules = {}
@@ -36,25 +35,20 @@ def names_used_by(path: Path) -> set[tuple[Path, str]]:
     return {(file, name) for file, name in used if file.is_file()}
 
 
-def commands_read_by(subsystem: Path) -> set[str]:
-    module = importlib.import_module(PACKAGE.replace("parsers", "facts") + subsystem.stem)
-    return set(module.COMMANDS)
-
-
 def test_every_parser_is_reached_from_a_command() -> None:
     files = TESTS.parent.glob("roles/*/commands.yml")
     collected = {command["id"] for file in files for command in yaml.load(file.read_text(), yaml.CSafeLoader)["commands"]}
-    pending = [subsystem for subsystem in HOST.glob("facts/[!_]*.py") if commands_read_by(subsystem) & collected]
+    pending = [Path(inspect.getfile(part.build)).resolve() for part in SUBSYSTEMS.values() if collected.intersection(part.commands)]
     pending += (TESTS.parent / "plugins/plugin_utils/_controller/topology/sources").glob("*.py")
     reached: set[tuple[Path, str]] = set()
     while pending:
         new = names_used_by(pending.pop()) - reached
         reached |= new
         pending += {file for file, _name in new}
-    assert [f"{tool}.{name}" for tool, name in NAMES if (HOST / "parsers" / f"{tool}.py", name) not in reached] == []
+    assert [f"{tool}.{name}" for tool, name in NAMES if (FILES[tool], name) not in reached] == []
 
 
 def test_only_the_apis_are_read_as_json() -> None:
     """Commands ask for text, because the tools of old distributions print no JSON."""
-    readers = {tool for tool in tools() for file, _name in names_used_by(HOST / "parsers" / f"{tool}.py") if file.stem == "_json"}
+    readers = {tool for tool in FILES for file, _name in names_used_by(FILES[tool]) if file.stem == "json_text"}
     assert {tool for tool in readers if not tool.startswith("rest_")} == {"http_response", "neutron_list", "nsdb_nodes"}

@@ -7,7 +7,7 @@ from __future__ import annotations
 import json
 from pathlib import Path
 
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import rest_hosts
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.api import rest_hosts
 from parser_cases import work
 
 FIXTURES = Path(__file__).resolve().parents[3] / "fixtures"

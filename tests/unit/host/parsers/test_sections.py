@@ -2,8 +2,8 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Items that print several things."""
 
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import df
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers._sections import Section, placed, sections
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsing.sections import Section, placed, sections
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay import df
 
 
 def test_parts_with_their_first_lines() -> None:

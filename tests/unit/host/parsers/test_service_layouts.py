@@ -8,7 +8,8 @@ from collections.abc import Callable
 from typing import Any
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import cassandra, zookeeper, zookeeper_cons
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.cassandra import cassandra
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.zookeeper import zookeeper, zookeeper_cons
 from hypothesis import given
 from hypothesis import strategies as st
 

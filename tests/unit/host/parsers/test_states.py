@@ -10,8 +10,8 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers._errors import error_message
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers._parsed import EMPTY, NOT_UNDERSTOOD, TOOL_ERROR
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsing.errors import error_message
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsing.parsed import EMPTY, NOT_UNDERSTOOD, TOOL_ERROR
 from parser_cases import FIXTURES, FUNCTIONS, NAMES
 
 # What shells, libc, interpreters and virtual machines print in place of a tool's output, and the line of it that tells what is wrong.

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import vtysh, vtysh_config, vtysh_neighbors
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.bgp import vtysh, vtysh_config, vtysh_neighbors
 from hypothesis import given
 from hypothesis import strategies as st
 

@@ -8,7 +8,7 @@ from ipaddress import IPv4Network
 from typing import Any
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import vtysh_neighbors, vtysh_rib, vtysh_rib_summary
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.bgp import vtysh_neighbors, vtysh_rib, vtysh_rib_summary
 from hypothesis import given
 from hypothesis import strategies as st
 from test_vtysh import clock

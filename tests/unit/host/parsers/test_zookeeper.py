@@ -6,7 +6,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import zookeeper
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.zookeeper import zookeeper
 from hypothesis import given
 from hypothesis import strategies as st
 

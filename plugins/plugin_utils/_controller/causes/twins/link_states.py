@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from .....module_utils._host.facts import HostFacts
-from .....module_utils._host.facts.links import Growth, Link
+from .....module_utils._host.underlay.links import Growth, Link
 from ..settings import Sections
 
 SOURCE = "links"

@@ -8,8 +8,8 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Annotated, Literal, TypedDict
 
-from .....module_utils._host.parsers._parsed import blank
-from ...commands import with_labels
+from .....module_utils._host.parsing.parsed import blank
+from ...record.commands import with_labels
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host

@@ -9,8 +9,8 @@ import re
 from collections.abc import Iterable, Iterator
 from typing import Annotated
 
-from .....module_utils._host.facts.links import Link
-from ...guest_state import GuestState
+from .....module_utils._host.underlay.links import Link
+from ...topology.guest_state import GuestState
 from ..builders import fleet_fact, intermediate
 from ..entry import Built, HostEntry, about
 from ..hosts import Host

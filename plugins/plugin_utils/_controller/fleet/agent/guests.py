@@ -8,9 +8,9 @@ from collections.abc import Iterable, Iterator
 from functools import cached_property
 from typing import Annotated
 
-from .....module_utils._host.parsers._parsed import blank
-from ...guest_state import GuestPort, GuestState, Outcome, Party, guest_state, has_ended, is_live, unasked_hosts
+from .....module_utils._host.parsing.parsed import blank
 from ...topology.explain import names
+from ...topology.guest_state import GuestPort, GuestState, Outcome, Party, guest_state, has_ended, is_live, unasked_hosts
 from ...topology.model import Owner
 from ..builders import fleet_fact, intermediate
 from ..entry import Built, HostEntry, about

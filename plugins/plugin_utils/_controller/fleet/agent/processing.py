@@ -10,8 +10,8 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Annotated, Literal, NamedTuple
 
-from .....module_utils._host.facts.agent import Throughput
-from .....module_utils._host.facts.datapath import Growth
+from .....module_utils._host.agent.facts import Throughput
+from .....module_utils._host.overlay.datapath import Growth
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host

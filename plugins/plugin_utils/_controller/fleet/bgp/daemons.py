@@ -8,9 +8,9 @@ the VRFs of its FRR or Quagga take the place of the namespaces.
 
 from __future__ import annotations
 
-from .....module_utils._host.facts.bgp import Peer, Session
-from .....module_utils._host.facts.bgp import Router as Daemon
-from .....module_utils._host.parsers._parsed import blank
+from .....module_utils._host.bgp.facts import Peer, Session
+from .....module_utils._host.bgp.facts import Router as Daemon
+from .....module_utils._host.parsing.parsed import blank
 from ..hosts import Host
 from ..index import Fleet
 

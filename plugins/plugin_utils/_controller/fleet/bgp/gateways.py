@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections import Counter
 from typing import Annotated, TypedDict
 
-from .....module_utils._host.facts.bgp import Router as Daemon
+from .....module_utils._host.bgp.facts import Router as Daemon
 from ..agent.bindings import Binding
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about

@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from typing import Annotated, NamedTuple
 
-from .....module_utils._host.facts.routes import Route
+from .....module_utils._host.underlay.routes import Route
 from ...network import ip
 from ...topology.model import Port
 from ..agent.bindings import Binding

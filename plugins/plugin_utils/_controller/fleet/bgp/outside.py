@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import Annotated, TypedDict
 
-from .....module_utils._host.facts.links import Growth
+from .....module_utils._host.underlay.links import Growth
 from ..agent.bindings import Binding
 from ..builders import fleet_fact
 from ..entry import Built, about

@@ -9,8 +9,8 @@ from __future__ import annotations
 
 from typing import Annotated, Literal, TypedDict
 
-from .....module_utils._host.facts.bgp import Peer, Routes
-from .....module_utils._host.facts.bgp import Router as Daemon
+from .....module_utils._host.bgp.facts import Peer, Routes
+from .....module_utils._host.bgp.facts import Router as Daemon
 from ...network import ip
 from .daemons import peers_of
 

@@ -7,9 +7,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Annotated, Literal
 
-from .....module_utils._host.facts.bgp import ConfiguredNeighbour, Peer, RouterLink
-from .....module_utils._host.facts.bgp import Router as Daemon
-from .....module_utils._host.parsers._parsed import blank
+from .....module_utils._host.bgp.facts import ConfiguredNeighbour, Peer, RouterLink
+from .....module_utils._host.bgp.facts import Router as Daemon
+from .....module_utils._host.parsing.parsed import blank
 from ...network import ip
 from ...network.addresses import TERMINAL_LINKS, TERMINALS
 from ..builders import fleet_fact

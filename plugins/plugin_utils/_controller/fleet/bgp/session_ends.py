@@ -8,10 +8,10 @@ import re
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from .....module_utils._host.facts._log import Log, Message, Signature
-from .....module_utils._host.facts.bgp import Peer, Session
-from .....module_utils._host.facts.bgp import Router as Daemon
-from .....module_utils._host.facts.kernel_log import KernelLog
+from .....module_utils._host.bgp.facts import Peer, Session
+from .....module_utils._host.bgp.facts import Router as Daemon
+from .....module_utils._host.services.log_summary import Log, Message, Signature
+from .....module_utils._host.underlay.kernel_log_facts import KernelLog
 from ..hosts import Host
 from .daemons import WORKING_STATES, session_details
 

@@ -7,9 +7,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from typing import Annotated
 
-from .....module_utils._host.facts.bgp import Peer, SessionState
-from .....module_utils._host.facts.bgp import Router as Daemon
-from .....module_utils._host.parsers._parsed import blank
+from .....module_utils._host.bgp.facts import Peer, SessionState
+from .....module_utils._host.bgp.facts import Router as Daemon
+from .....module_utils._host.parsing.parsed import blank
 from ...model import duration
 from ..builders import fleet_fact
 from ..entry import Built, PairEntry, about

@@ -8,8 +8,8 @@ from collections import Counter
 from collections.abc import Iterable
 from typing import Annotated, NamedTuple
 
-from .....module_utils._host.facts.cassandra import Cassandra, RingMember
-from .....module_utils._host.parsers._parsed import blank
+from .....module_utils._host.cassandra.facts import Cassandra, RingMember
+from .....module_utils._host.parsing.parsed import blank
 from ...network import ip
 from ...network.addresses import is_address
 from ..builders import fleet_fact

@@ -6,8 +6,8 @@ from __future__ import annotations
 
 from typing import Annotated, cast
 
-from .....module_utils._host.facts.connectivity import PROBE, START, Connectivity, Outside, is_answered
-from .....module_utils._host.parsers._parsed import blank
+from .....module_utils._host.connectivity.facts import PROBE, START, Connectivity, Outside, is_answered
+from .....module_utils._host.parsing.parsed import blank
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host

@@ -10,8 +10,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Annotated, Literal, NamedTuple, cast
 
-from .....module_utils._host.facts.connectivity import DATAGRAMS_PER_FLOW, PROBE, STOP, Batch, Probe, RoundTrips
-from .....module_utils._host.parsers._parsed import blank
+from .....module_utils._host.connectivity.facts import DATAGRAMS_PER_FLOW, PROBE, STOP, Batch, Probe, RoundTrips
+from .....module_utils._host.parsing.parsed import blank
 from ..builders import fleet_fact
 from ..entry import Built, PairEntry, about
 from ..hosts import Host

@@ -10,7 +10,7 @@ from itertools import chain
 from statistics import median
 from typing import Annotated, Any, TypedDict
 
-from .....module_utils._host.facts.connectivity import PROBE, START
+from .....module_utils._host.connectivity.facts import PROBE, START
 from ..builders import fleet_fact
 from ..entry import Built, about
 from .endpoints import NOT_RUN, ProbedAgent, WayOut

@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Annotated
 
-from .....module_utils._host.parsers._parsed import blank
+from .....module_utils._host.parsing.parsed import blank
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host

@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Annotated
 
-from .....module_utils._host.facts.links import Growth
+from .....module_utils._host.underlay.links import Growth
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host

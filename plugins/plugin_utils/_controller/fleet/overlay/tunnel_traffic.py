@@ -16,7 +16,7 @@ from itertools import combinations
 from operator import itemgetter
 from typing import Annotated, NamedTuple, TypedDict
 
-from .....module_utils._host.facts.tunnels import Growth, Peer
+from .....module_utils._host.overlay.tunnels import Growth, Peer
 from ..agent.guests import shows_all_guests, stopped_taps
 from ..builders import fleet_fact, intermediate
 from ..connectivity.paths import ProbedPath

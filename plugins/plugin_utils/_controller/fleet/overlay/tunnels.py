@@ -13,11 +13,11 @@ from functools import lru_cache
 from operator import itemgetter
 from typing import Annotated, Literal, NamedTuple, TypedDict
 
-from .....module_utils._host.facts.addresses import Address
-from .....module_utils._host.facts.datapath import Port
-from .....module_utils._host.facts.links import Growth as LinkGrowth
-from .....module_utils._host.facts.probes import PING_HEADERS, FullSizePing, Path, Ping
-from .....module_utils._host.parsers._parsed import blank
+from .....module_utils._host.overlay.datapath import Port
+from .....module_utils._host.parsing.parsed import blank
+from .....module_utils._host.underlay.addresses import Address
+from .....module_utils._host.underlay.links import Growth as LinkGrowth
+from .....module_utils._host.underlay.probes import PING_HEADERS, FullSizePing, Path, Ping
 from ...network import ip
 from ...network.addresses import host_of, is_ipv4
 from ...topology.model import ZoneMember

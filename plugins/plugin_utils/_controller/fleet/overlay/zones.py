@@ -12,7 +12,7 @@ from collections import Counter
 from collections.abc import Iterable
 from typing import Annotated
 
-from .....module_utils._host.parsers._parsed import blank
+from .....module_utils._host.parsing.parsed import blank
 from ...topology.model import ZoneMember
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about

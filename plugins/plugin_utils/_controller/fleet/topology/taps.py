@@ -7,8 +7,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from typing import Annotated
 
-from .....module_utils._host.facts.links import Link
-from .....module_utils._host.parsers._parsed import blank
+from .....module_utils._host.parsing.parsed import blank
+from .....module_utils._host.underlay.links import Link
 from ...topology.explain import admin_state, names
 from ...topology.explain.changes import last_write
 from ...topology.model import NeutronPort, Port

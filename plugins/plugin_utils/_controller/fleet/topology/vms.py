@@ -6,9 +6,9 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 
-from ...guest_state import has_ended
 from ...model import Attachment, Vm
 from ...topology.explain import names
+from ...topology.guest_state import has_ended
 from ...topology.links import distances_from, floating_ips
 from ...topology.model import NotSimulated, Port, Topology, is_neutrons_own
 from ..agent.bindings import tap_name

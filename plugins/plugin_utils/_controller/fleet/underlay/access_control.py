@@ -8,7 +8,7 @@ import re
 from collections.abc import Iterable
 from typing import Annotated, Literal
 
-from .....module_utils._host.facts.security import Denial, Security
+from .....module_utils._host.underlay.security import Denial, Security
 from ..agent.guests import condition_behind
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about

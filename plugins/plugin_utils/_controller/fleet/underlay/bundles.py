@@ -7,9 +7,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Annotated
 
-from .....module_utils._host.facts.bonds import Bond
-from .....module_utils._host.facts.links import Link
-from .....module_utils._host.parsers._parsed import blank
+from .....module_utils._host.parsing.parsed import blank
+from .....module_utils._host.underlay.bonds import Bond
+from .....module_utils._host.underlay.links import Link
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host

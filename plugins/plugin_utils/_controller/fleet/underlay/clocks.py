@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator
 from statistics import median_low
 from typing import Annotated, NamedTuple
 
-from .....module_utils._host.facts.clock import Clock, is_own_clock
+from .....module_utils._host.underlay.clock import Clock, is_own_clock
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host

@@ -7,9 +7,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from typing import Annotated
 
-from .....module_utils._host.facts.routes import Route
-from .....module_utils._host.facts.routing_rules import RoutingRule
-from .....module_utils._host.parsers._parsed import blank
+from .....module_utils._host.parsing.parsed import blank
+from .....module_utils._host.underlay.routes import Route
+from .....module_utils._host.underlay.routing_rules import RoutingRule
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host

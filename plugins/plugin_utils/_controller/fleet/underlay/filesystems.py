@@ -7,8 +7,8 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator
 from typing import Annotated
 
-from .....module_utils._host.facts.filesystems import Filesystem
-from .....module_utils._host.parsers._parsed import blank
+from .....module_utils._host.parsing.parsed import blank
+from .....module_utils._host.underlay.filesystems import Filesystem
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host

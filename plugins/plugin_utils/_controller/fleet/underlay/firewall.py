@@ -8,7 +8,7 @@ import re
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Annotated, Literal, NamedTuple
 
-from .....module_utils._host.facts.firewall import Firewall
+from .....module_utils._host.underlay.firewall import Firewall
 from ..builders import fleet_fact
 from ..entry import UNMEASURED, Built, HostEntry, Measured, about
 from ..hosts import Host

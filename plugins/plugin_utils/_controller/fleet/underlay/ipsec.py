@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Annotated
 
-from .....module_utils._host.facts.ipsec import Policy
+from .....module_utils._host.underlay.ipsec import Policy
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host

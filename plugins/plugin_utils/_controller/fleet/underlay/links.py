@@ -8,9 +8,9 @@ from collections.abc import Iterable, Iterator, Mapping
 from functools import cache
 from typing import Annotated, NamedTuple
 
-from .....module_utils._host.facts.links import Growth as LinkGrowth
-from .....module_utils._host.facts.links import Link
-from .....module_utils._host.parsers._parsed import blank
+from .....module_utils._host.parsing.parsed import blank
+from .....module_utils._host.underlay.links import Growth as LinkGrowth
+from .....module_utils._host.underlay.links import Link
 from ...network.addresses import host_of
 from ..builders import fleet_fact, intermediate
 from ..entry import Built, Entry, HostEntry, about

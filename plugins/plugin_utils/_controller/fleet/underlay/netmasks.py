@@ -9,8 +9,8 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Annotated, NamedTuple
 
-from .....module_utils._host.facts.routes import Route
-from .....module_utils._host.parsers._parsed import blank
+from .....module_utils._host.parsing.parsed import blank
+from .....module_utils._host.underlay.routes import Route
 from ...network import ip
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about

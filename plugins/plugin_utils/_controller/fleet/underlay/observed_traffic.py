@@ -17,7 +17,7 @@ from collections.abc import Collection, Iterable, Mapping
 from itertools import chain
 from sys import intern
 
-from .....module_utils._host.facts.links import Growth as LinkGrowth
+from .....module_utils._host.underlay.links import Growth as LinkGrowth
 from ...network.addresses import host_of
 from ..agent import agents
 from ..builders import intermediate

@@ -13,8 +13,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import Literal, NamedTuple, cast
 
-from .....module_utils._host.facts.firewall import Firewall, Nftables
-from .....module_utils._host.parsers._packet_filter import Chain, Match, Rule
+from .....module_utils._host.underlay.firewall import Firewall, Nftables
+from .....module_utils._host.underlay.packet_filter import Chain, Match, Rule
 from ..entry import Facts
 from ..hosts import Host
 from .packet_matches import CONCATENATION, FirstPacket, fields_of, is_within, rule_matches, set_mark

@@ -9,7 +9,7 @@ from collections.abc import Callable
 from functools import lru_cache
 from typing import NamedTuple
 
-from .....module_utils._host.parsers._packet_filter import Match, Rule
+from .....module_utils._host.underlay.packet_filter import Match, Rule
 from ...network import ip
 from .three_valued import all_of, any_of, negate
 

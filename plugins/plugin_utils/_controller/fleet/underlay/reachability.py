@@ -8,9 +8,9 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import chain
 from typing import Annotated
 
-from .....module_utils._host.facts.probes import PING_HEADERS
-from .....module_utils._host.facts.server_pings import ServerPing
-from .....module_utils._host.parsers._parsed import blank
+from .....module_utils._host.parsing.parsed import blank
+from .....module_utils._host.underlay.probes import PING_HEADERS
+from .....module_utils._host.underlay.server_pings import ServerPing
 from ...network import ip
 from ...network.addresses import host_of
 from ..builders import fleet_fact

@@ -8,8 +8,8 @@ from collections.abc import Iterable
 from functools import lru_cache
 from typing import NamedTuple
 
-from .....module_utils._host.facts.routes import Route
-from .....module_utils._host.facts.routing_rules import RoutingRule
+from .....module_utils._host.underlay.routes import Route
+from .....module_utils._host.underlay.routing_rules import RoutingRule
 from ...network import ip
 from ..hosts import Host
 from .three_valued import all_of, negate

@@ -8,7 +8,7 @@ from collections import Counter
 from collections.abc import Iterable
 from typing import Annotated, NamedTuple
 
-from .....module_utils._host.facts.zookeeper import Server
+from .....module_utils._host.zookeeper.facts import Server
 from ...network import ip
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about

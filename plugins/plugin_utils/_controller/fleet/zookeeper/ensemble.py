@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Annotated, Literal, TypedDict
 
-from .....module_utils._host.facts.zookeeper import Server
+from .....module_utils._host.zookeeper.facts import Server
 from ...network import ip
 from ...network.addresses import host_of
 from ..builders import fleet_fact

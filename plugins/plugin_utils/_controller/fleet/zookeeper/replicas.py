@@ -7,8 +7,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Annotated, Literal, NamedTuple
 
-from .....module_utils._host.facts.zookeeper import Sample
-from .....module_utils._host.parsers._parsed import blank
+from .....module_utils._host.parsing.parsed import blank
+from .....module_utils._host.zookeeper.facts import Sample
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host

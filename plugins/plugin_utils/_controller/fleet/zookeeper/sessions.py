@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from typing import Annotated, NamedTuple, TypedDict
 
-from .....module_utils._host.facts._log import Signature
+from .....module_utils._host.services.log_summary import Signature
 from ...network import ip
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about

@@ -15,8 +15,8 @@ from functools import cache
 from typing import NamedTuple
 
 from ...network.prefixes import MalformedAddress
-from ...progress import tracked
 from ..model import Rule
+from ..progress import tracked
 from ..simulation.conditions import port_range
 from ..simulation.values import Prefix
 from ..symbolic import OUTSIDE, Connections, Space

@@ -8,10 +8,10 @@ from collections import defaultdict
 from collections.abc import Iterator
 from typing import NamedTuple, get_args
 
-from ...progress import tracked
 from ..explain import names
 from ..guests import Guest
 from ..model import Topology
+from ..progress import tracked
 from ..symbolic import OUTSIDE, Connections, Fate, Row, header_space
 from ..symbolic.neighbours import UNKNOWN_ARP_ANSWER
 from ..symbolic.sets import AddressVariable

@@ -12,9 +12,9 @@ from typing import NamedTuple
 from ...network import ip
 from ...network.packet import IPV6, REMOTE_MAC, Packet, first_packet
 from ...network.service import Service
-from ...progress import tracked
 from ..explain import names
 from ..model import group_by
+from ..progress import tracked
 from ..simulation import Disposition, filter_outcome
 from ..simulation.values import Prefix
 from ..symbolic import Connections

@@ -12,10 +12,10 @@ from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
-from ...progress import tracked
 from ..explain import names
 from ..guests import Guest
 from ..model import Topology
+from ..progress import tracked
 from ..symbolic import OUTSIDE, Connections, Fate, Row, Shared, Term, header_space
 from ..symbolic.wording import EVERY_ADDRESS, Addresses, Wording
 from .description import Destination, FromVms, Home, Matrix, Result, ToTransit, Traffic, Transit, Unknown, Vm

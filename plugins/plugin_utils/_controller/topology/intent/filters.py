@@ -13,7 +13,6 @@ from typing import NamedTuple
 from ...network.endpoint import Endpoint, address, outside
 from ...network.packet import ARP, ARP_REQUEST, REMOTE_MAC, Packet, first_packet
 from ...network.prefixes import MalformedAddress, is_ipv4, network
-from ...progress import tracked
 from ..audit import Kind, Problem
 from ..audit.groups import correct_rule
 from ..explain import drops, names, security_groups
@@ -21,6 +20,7 @@ from ..explain.drops import Decision
 from ..explain.remedies import delete_rules, midonet_cli, remedy, resend, rules_query
 from ..guests import Guest, Guests
 from ..model import GroupRule, NotSimulated, Port, Rule
+from ..progress import tracked
 from ..reachability import Question, trace_command
 from ..simulation import Disposition, Ending, deciding_rule, dhcp
 from ..symbolic import Connections, Engine

@@ -13,13 +13,13 @@ from itertools import chain
 from ...model import Function
 from ...network.endpoint import Endpoint, outside
 from ...network.prefixes import MalformedAddress
-from ...progress import tracked
 from ..audit import Kind, Problem
 from ..audit.cloud import Cloud
 from ..guests import Guest, Guests
 from ..links import distances_from, nearest_uplinks
 from ..model import NotSimulated, Topology
 from ..model.gaps import gaps
+from ..progress import tracked
 from ..reachability import Decider, Question, Reachability, round_trips, trace_command, worst
 from ..simulation import World
 from ..simulation.values import Prefix

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from functools import cached_property
 from typing import Annotated
 
-from .....module_utils._host.parsers import vtysh_neighbors
+from .....module_utils._host.bgp import vtysh_neighbors
 from ...network.prefixes import network
 from .fields import ADMIN_STATE, PROJECT, Keys, ip_address, ip_prefix, lower, mac_address, named, positive
 from .listing import Listing, group_by, unread

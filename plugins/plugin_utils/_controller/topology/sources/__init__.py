@@ -10,15 +10,16 @@ decoding  one object of any source, validated; rules: what is special about a ru
 
 from __future__ import annotations
 
-from .....module_utils._host.facts import Evidence, Missing, _rest
-from .....module_utils._host.facts._daemons import why_unanswered
+from .....module_utils._host.api import rest
+from .....module_utils._host.evidence import Evidence, Missing, subsystem
+from .....module_utils._host.services.daemons import why_unanswered
 from ..model import Topology
 from . import api, neutron, nsdb
 
-COMMANDS = (nsdb.COMMAND, *_rest.COMMANDS, neutron.COMMAND, neutron.COPY_COMMAND)
-GROUPS = ("api",)
+SUBSYSTEM = "topology"
 
 
+@subsystem(SUBSYSTEM, [nsdb.COMMAND, *rest.COMMANDS, neutron.COMMAND, neutron.COPY_COMMAND], groups=["api"])
 def build(evidence: Evidence) -> Topology:
     """The topology from ZooKeeper, or else from the API. Raises Missing if the host has read neither."""
     topology = _from_nsdb(evidence) if _prefers_nsdb(evidence) else _from_api(evidence)
@@ -31,9 +32,9 @@ def _prefers_nsdb(evidence: Evidence) -> bool:
     if not evidence.was_collected(nsdb.COMMAND):
         return False
     if not _has_output(evidence, nsdb.COMMAND):
-        return not any(_has_output(evidence, command_id) for command_id in (neutron.COMMAND, *_rest.COMMANDS))
+        return not any(_has_output(evidence, command_id) for command_id in (neutron.COMMAND, *rest.COMMANDS))
     is_whole = not evidence.failed(nsdb.COMMAND) and not evidence.ended_early(nsdb.COMMAND)
-    return is_whole or not _has_output(evidence, _rest.RULES)
+    return is_whole or not _has_output(evidence, rest.RULES)
 
 
 def _has_output(evidence: Evidence, command_id: str) -> bool:
@@ -51,7 +52,7 @@ def _from_nsdb(evidence: Evidence) -> Topology:
     topology = nsdb.read(evidence)
     if topology is None:
         # Either source would do, so the reason names what is wrong with both.
-        _note_failure(evidence, _rest.LISTS)
+        _note_failure(evidence, rest.LISTS)
         raise Missing(evidence.describe_gaps())
     if any(zone.type == "vtep" for zone in topology.zones.values()):
         api.ApiSource(evidence.without_gaps(), topology).read_vteps()
@@ -76,6 +77,6 @@ def _why_nothing_was_read(evidence: Evidence) -> str:
     of_nsdb = evidence.without_gaps()
     _note_failure(of_nsdb, nsdb.COMMAND)
     # The anonymous request comes first. If it hangs, no others are sent.
-    api_hangs = evidence.output(_rest.LISTS) is None and why_unanswered(evidence, "api.http") is not None
+    api_hangs = evidence.output(rest.LISTS) is None and why_unanswered(evidence, "api.http") is not None
     of_api = "the API does not answer" if api_hangs else evidence.describe_gaps() or "the API returned nothing"
     return "; ".join(filter(None, (of_nsdb.describe_gaps(), of_api)))

@@ -8,10 +8,10 @@ from collections.abc import Callable, Iterator
 from functools import partial
 from typing import Any, NamedTuple, TypeVar
 
+from .....module_utils._host.api import rest_fields
+from .....module_utils._host.api.rest import NOT_FOUND, Responses
 from .....module_utils._host.facts import Evidence
-from .....module_utils._host.facts._rest import NOT_FOUND, Responses
-from .....module_utils._host.parsers import _rest
-from .....module_utils._host.parsers._json import get_str
+from .....module_utils._host.parsing.json_text import get_str
 from ..model import (
     ArpEntry,
     BgpNetwork,
@@ -203,7 +203,7 @@ class ApiSource:
 
     def _read(self, path: str, kind: str, convert: Callable[[Raw], Any]) -> _Body | None:
         """None if the path was not requested, or the request failed."""
-        results = self._responses.read_object(path, lambda text: _rest.read(text, partial(_admit, kind, convert)))
+        results = self._responses.read_object(path, lambda text: rest_fields.read(text, partial(_admit, kind, convert)))
         if results is None:
             return None
         self.has_read_any = True

@@ -10,7 +10,7 @@ from functools import cache, partial
 from types import UnionType
 from typing import Any, NamedTuple, TypeVar, Union, get_origin
 
-from .....module_utils._host.facts._test_objects import has_test_id
+from .....module_utils._host.connectivity.own_objects import has_test_id
 from ..model.export import declared_fields, inner_type
 from ..model.fields import Dialect, Keys
 

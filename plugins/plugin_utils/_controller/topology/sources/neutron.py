@@ -14,11 +14,12 @@ from dataclasses import replace
 from functools import partial
 from typing import Any, NamedTuple, TypeVar
 
-from .....module_utils._host.facts import Evidence, _rest
-from .....module_utils._host.facts._context import Output
-from .....module_utils._host.parsers import http_response, neutron_list
-from .....module_utils._host.parsers._parsed import OK
-from .....module_utils._host.parsers._sections import sections
+from .....module_utils._host.api import http_response, rest
+from .....module_utils._host.evidence import Output
+from .....module_utils._host.facts import Evidence
+from .....module_utils._host.parsing.parsed import OK
+from .....module_utils._host.parsing.sections import sections
+from .....module_utils._host.topology import neutron_list
 from ..model import (
     Catalog,
     FloatingAddress,
@@ -105,7 +106,7 @@ def has_copy_failed(evidence: Evidence, copy: NeutronObjects) -> bool:
         return True
     responses = _output_of(evidence, COPY_COMMAND).sections
     statuses = {http_response.split(responses[path])[0] for path in missing_paths if path in responses}
-    return not statuses.issubset(_rest.NO_SUCH_LIST)
+    return not statuses.issubset(rest.NO_SUCH_LIST)
 
 
 def _output_of(evidence: Evidence, command_id: str) -> _Output:
@@ -174,7 +175,7 @@ def _copy_from_api(responses: Mapping[str, str]) -> NeutronObjects:
 
 def _body_if_successful(response: str) -> str:
     status, body, _line = http_response.split(response)
-    return body if status == _rest.OK else ""
+    return body if status == rest.OK else ""
 
 
 def _whole_list(text: str) -> list[Raw] | None:

@@ -8,7 +8,7 @@ from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from functools import partial
 from typing import Any, TypeVar
 
-from .....module_utils._host.parsers.nsdb_nodes import Node, Tree
+from .....module_utils._host.topology.nsdb_nodes import Node, Tree
 from ..model import ArpEntry, BrokenObject, Catalog, Chain, Listing, MacEntry, Rule, Topology, group_by
 from ..model.fields import Dialect
 from .decoding import Malformed, checked, decode, is_test_object, list_in

@@ -6,10 +6,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from .....module_utils._host.connectivity.own_objects import has_test_id
 from .....module_utils._host.facts import Evidence
-from .....module_utils._host.facts._test_objects import has_test_id
-from .....module_utils._host.parsers import nsdb_nodes
-from .....module_utils._host.parsers._json import get_int, get_str
+from .....module_utils._host.parsing.json_text import get_int, get_str
+from .....module_utils._host.topology import nsdb_nodes
 from ..model import BrokenObject, Change, Origin, Reading, Topology
 from .nodes import uuid_of
 from .nsdb_legacy import LegacySource

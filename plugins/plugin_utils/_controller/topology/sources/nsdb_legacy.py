@@ -6,8 +6,8 @@ from __future__ import annotations
 
 from functools import partial
 
-from .....module_utils._host.parsers._json import get_str
-from .....module_utils._host.parsers.nsdb_nodes import Node, Tree
+from .....module_utils._host.parsing.json_text import get_str
+from .....module_utils._host.topology.nsdb_nodes import Node, Tree
 from ..model import (
     BgpNetwork,
     BgpPeer,

@@ -12,8 +12,8 @@ from collections.abc import Callable
 from functools import partial
 from typing import TypeVar
 
-from .....module_utils._host.parsers._json import get_str, get_strings
-from .....module_utils._host.parsers.nsdb_nodes import Node, Tree
+from .....module_utils._host.parsing.json_text import get_str, get_strings
+from .....module_utils._host.topology.nsdb_nodes import Node, Tree
 from ...network.prefixes import is_ipv4, network
 from ..model import (
     BgpNetwork,

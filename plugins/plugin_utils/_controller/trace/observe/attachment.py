@@ -10,17 +10,17 @@ from functools import cached_property
 from itertools import chain
 from typing import Final, Literal
 
+from .....module_utils._host.bgp.facts import Router
 from .....module_utils._host.facts import HostFacts
-from .....module_utils._host.facts.bgp import Router
-from .....module_utils._host.facts.datapath import Port as DatapathPort
-from .....module_utils._host.facts.links import Link
-from .....module_utils._host.facts.path_flows import Counters, PathFlow, PathFlows
-from .....module_utils._host.facts.routes import Route
-from ...commands import with_labels
-from ...guest_state import GuestPort, GuestState, guest_state, is_live, unasked_hosts
+from .....module_utils._host.overlay.datapath import Port as DatapathPort
+from .....module_utils._host.overlay.path_flows import Counters, PathFlow, PathFlows
+from .....module_utils._host.underlay.links import Link
+from .....module_utils._host.underlay.routes import Route
 from ...network.endpoint import EXTERNAL
 from ...network.ip import is_in_network
+from ...record.commands import with_labels
 from ...texts import t
+from ...topology.guest_state import GuestPort, GuestState, guest_state, is_live, unasked_hosts
 from ...topology.model import Host, Port, Topology
 from ..endpoints.resolve import ResolvedEndpoint
 from ..phrases import Text, phrase

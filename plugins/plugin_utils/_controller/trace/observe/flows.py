@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from itertools import chain
 
-from .....module_utils._host.facts.path_flows import PathFlow
+from .....module_utils._host.overlay.path_flows import PathFlow
 from ...network.service import Service
 from ..direction import Direction
 

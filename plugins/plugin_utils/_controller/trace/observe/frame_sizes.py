@@ -8,7 +8,7 @@ traffic can defeat. Where there are captures, they show the headers and overrule
 
 from __future__ import annotations
 
-from .....module_utils._host.facts.path_flows import PathFlow
+from .....module_utils._host.overlay.path_flows import PathFlow
 from ...network.packet import ICMP, TCP
 from .flows import Flows, flows_of_protocol, mean_frame_sizes, protocols_in
 from .measurements import Measurements

@@ -10,7 +10,7 @@ from functools import cached_property
 from operator import itemgetter
 from typing import Any, Literal
 
-from .....module_utils._host.facts.path_flows import PathFlow
+from .....module_utils._host.overlay.path_flows import PathFlow
 from ...network.ip import is_in_network, membership_test
 from ...network.packet import ICMP
 from ...network.service import ANY, Service

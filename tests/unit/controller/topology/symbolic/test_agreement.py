@@ -19,9 +19,9 @@ import pytest
 import real_neutron
 import recorded_cloud
 import recorded_nsdb
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import host_facts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import parse_service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import host_facts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import access, intent
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.guests import Guests
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Condition

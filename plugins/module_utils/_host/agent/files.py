@@ -1,0 +1,149 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Which configuration files and logs of MidoNet and its dependencies exist, and when they were last modified."""
+
+from __future__ import annotations
+
+import re
+from functools import lru_cache
+from typing import (
+    Literal,
+    NamedTuple,
+    TypedDict,
+)
+
+from ..annotated import Annotated
+from ..evidence import Evidence, first_line, subsystem
+from . import file_status
+
+Kind = Literal["config", "identity", "log", "heap_dump"]
+UndoneBy = Literal["timer", "script", "nothing"]
+
+
+class File(TypedDict):
+    path: Annotated[str, "Its path."]
+    service: Annotated[str | None, "The service: agent, api, bgp, zookeeper or cassandra."]
+    kind: Annotated[Kind, "The file type."]
+    size_bytes: Annotated[int, "Its size, in bytes."]
+    age_s: Annotated[int | None, "Time since the last modification, in seconds."]
+    mode: Annotated[str, "Permissions, in octal."]
+    owner: Annotated[str, "Its owner's name."]
+
+
+class NeededFile(TypedDict):
+    service: Annotated[str, "The service that needs it."]
+    name: Annotated[str, "The file name, or alternatives such as 'a or b'."]
+    exists: Annotated[bool | None, "It exists; null if a directory is not readable."]
+
+
+class OptInTool(TypedDict):
+    directory: Annotated[str, "The tool's directory."]
+    tool: Annotated[str, "The tool: debug, mm_trace, capture or probe."]
+    undone_by: Annotated[UndoneBy, "What can undo it: its running timer, else the script in its directory, else nothing."]
+    age_s: Annotated[int | None, "Time since the tool was started, in seconds."]
+
+
+class Files(TypedDict):
+    """Configuration and log files of MidoNet and its dependencies."""
+
+    found: Annotated[list[File], "The files that exist."]
+    needed: Annotated[list[NeededFile], "Configuration files required by this host's services."]
+    tools: Annotated[list[OptInTool], "Opt-in tools of earlier runs that are not undone yet."]
+
+
+class _Requirement(NamedTuple):
+    """A file that a service needs to start correctly. Any one of its names is enough."""
+
+    service: str
+    names: tuple[str, ...]
+    groups: tuple[str, ...]
+
+
+_COMMAND = "agent.files"
+
+
+# The locations of each service's files. The first match wins.
+_LOCATIONS = {
+    "bgp": r"/etc/(?:quagga|frr)/|/var/log/quagga/|/var/log/midolman/quagga\.",
+    "agent": r"/etc/midolman/|/etc/midonet_host_id\.|/var/log/midolman/",
+    "api": r"/etc/midonet-cluster/|/etc/midonet/|/usr/share/midonet-api/|/var/log/(?:tomcat|midonet-cluster)|/root/\.midonetrc",
+    "zookeeper": r"/etc/zookeeper/|/opt/zookeeper/|/var/(?:log|lib)/zookeeper/",
+    "cassandra": r"/etc/cassandra/|/var/(?:log|lib)/cassandra/",
+}
+# /var/run/midonet-undo.RUN.TOOL, or a file in it; debug has no RUN.
+_TOOL_PATH = re.compile(r"(?P<directory>/var/run/midonet-undo(?:\.\w+)?\.(?P<tool>\w+))(?P<file>/timer|/undo)?")
+_UNDONE_BY: dict[str, UndoneBy] = {"/timer": "timer", "/undo": "script", "": "nothing"}
+_REQUIREMENTS = (
+    _Requirement("agent", ("midolman.conf",), groups=("compute", "gateway")),
+    _Requirement("agent", ("midolman-env.sh",), groups=("compute", "gateway")),
+    _Requirement("agent", ("logback.xml",), groups=("compute", "gateway")),
+    _Requirement("zookeeper", ("zoo.cfg",), groups=("zookeeper",)),
+    _Requirement("cassandra", ("cassandra.yaml",), groups=("cassandra",)),
+    _Requirement("api", ("web.xml", "midonet.conf"), groups=("api",)),  # the first is the legacy one
+)
+
+
+@subsystem("files", [_COMMAND])
+def build(evidence: Evidence) -> Files:
+    """The files that were found, and whether those that the host's groups need are among them."""
+    listing = evidence.read(_COMMAND, file_status.parse, accept=(0, 1), empty_is_known=False)
+    errors = evidence.stderr(_COMMAND)
+    for line in errors.splitlines():
+        if line.strip():
+            evidence.note_gap(f"{_COMMAND}: {first_line(line.strip())}")
+    listed = [_file(status, listing["now_s"]) for status in listing["files"]]
+    files = [file for file in listed if not _TOOL_PATH.fullmatch(file["path"])]
+    # A file may still exist in an unreadable directory, or in the truncated part of the list.
+    list_is_complete = "Permission denied" not in errors and _COMMAND not in evidence.truncated
+    return Files(found=files, needed=_needed_files(files, set(evidence.groups), list_is_complete), tools=_tools(listed))
+
+
+def _tools(files: list[File]) -> list[OptInTool]:
+    tools = []
+    for file in files:
+        match = _TOOL_PATH.fullmatch(file["path"])
+        if match:
+            undone_by = _UNDONE_BY[match["file"] or ""]
+            tools.append(OptInTool(directory=match["directory"], tool=match["tool"], undone_by=undone_by, age_s=file["age_s"]))
+    return tools
+
+
+def _file(status: file_status.File, now: int | None) -> File:
+    return File(
+        path=status["path"],
+        service=service_of(status["path"]),
+        kind=_kind(status["path"]),
+        size_bytes=status["bytes"],
+        age_s=None if now is None else now - status["modified_s"],
+        mode=status["mode"],
+        owner=status["owner"],
+    )
+
+
+@lru_cache(maxsize=256)
+def service_of(path: str) -> str | None:
+    """The service that a file belongs to, if any."""
+    return next((service for service, locations in _LOCATIONS.items() if re.search(locations, path)), None)
+
+
+def _kind(path: str) -> Kind:
+    if path.endswith(".hprof"):
+        return "heap_dump"
+    if path.startswith("/var/log/"):
+        return "log"
+    if "/midonet_host_id." in path or "/host_uuid." in path:
+        return "identity"
+    return "config"
+
+
+def _needed_files(files: list[File], groups: set[str], list_is_complete: bool) -> list[NeededFile]:
+    """The files that these groups require, and whether each exists."""
+    config_files = {(file["service"], file["path"].rsplit("/", 1)[-1]) for file in files if file["kind"] == "config"}
+    needed = []
+    for requirement in _REQUIREMENTS:
+        if groups.isdisjoint(requirement.groups):
+            continue
+        is_listed = any((requirement.service, name) in config_files for name in requirement.names)
+        exists = is_listed if is_listed or list_is_complete else None
+        needed.append(NeededFile(service=requirement.service, name=" or ".join(requirement.names), exists=exists))
+    return needed

@@ -1,0 +1,119 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""midolman.conf and midonet.conf: sections with assignments, or the nested blocks and dotted keys that mn-conf takes.
+
+[zookeeper]                                  zookeeper {
+zookeeper_hosts = 10.0.0.1:2181                zookeeper_hosts = "10.0.0.1:2181"
+root_key = /midonet/v1                       }
+                                             cassandra.servers : "10.0.0.7"
+"""
+
+from __future__ import annotations
+
+import re
+
+from ..parsing.errors import error_message
+from ..parsing.lines import Scan, lines, outcome, strip_ansi
+from ..parsing.parsed import Parsed
+from ..parsing.strings import split_commas, unquote
+
+_NAME = r'"?([A-Za-z0-9_][A-Za-z0-9_.-]{0,150})"?'
+_SECTION = re.compile(r"\[\s*([A-Za-z0-9_.-]{1,150})\s*\]")
+_OPEN = re.compile(_NAME + r"\s*[:=]?\s*\{")
+_CLOSE = re.compile(r"\}\s*,?")
+_ASSIGN = re.compile(_NAME + r"\s*(?:[:=]|\+=)\s*(.*)")
+_COMMENT = ("#", ";", "//")
+_MAX_LENGTH = 4096
+# Real files nest three levels deep. Without a limit, dotted names would grow with the input.
+_MAX_DEPTH = 32
+
+
+def parse(text: str) -> Parsed[dict[str, str]]:
+    """Values by dotted name ("zookeeper.root_key"); the last one wins. The last line does not need a newline."""
+    scan = Scan(text)
+    reader = _Reader()
+    understood = False
+    for line in lines(text):
+        stripped = line.text[:_MAX_LENGTH].strip()
+        if not stripped:
+            continue
+        if stripped.startswith(_COMMENT) or reader.read_structure(stripped):
+            understood = True
+        elif reader.is_at_top_level() and (error := error_message(stripped)):
+            # An error message ("program: …") looks like a setting outside any section.
+            scan.note_error(error)
+        elif reader.read_setting(stripped):
+            understood = True
+        else:
+            scan.reject(line)
+    has_dotted_name = any("." in name for name in reader.values)
+    if not has_dotted_name and error_message(strip_ansi(text)):
+        return outcome(text, {}, False, [], scan.error)
+    return scan.result(reader.values, understood)
+
+
+class _Reader:
+    """Keeps track of the current section and blocks, and collects the values in them."""
+
+    def __init__(self) -> None:
+        self.values: dict[str, str] = {}
+        self._section = ""
+        self._blocks: list[str] = []
+
+    def is_at_top_level(self) -> bool:
+        """Whether the next line is outside any section and block."""
+        return not self._section and not self._blocks
+
+    def read_structure(self, line: str) -> bool:
+        """Read a section heading, or the start or end of a block. Returns False for any other line."""
+        if section := _SECTION.fullmatch(line):
+            self._section = section.group(1)
+            self._blocks = []
+        elif block := _OPEN.fullmatch(line):
+            self._blocks.append(block.group(1))
+        elif self._blocks and _CLOSE.fullmatch(line):
+            self._blocks.pop()
+        else:
+            return False
+        return True
+
+    def read_setting(self, line: str) -> bool:
+        """Read an assignment, or skip an include. Returns False for any other line."""
+        assignment = _ASSIGN.fullmatch(line)
+        if assignment is None:
+            return line.startswith("include ")
+        if len(self._blocks) > _MAX_DEPTH:
+            return False
+        name, value = assignment.groups()
+        path = filter(None, [self._section, *self._blocks, name])
+        self.values[".".join(path)] = _value(value)
+        return True
+
+
+def _value(text: str) -> str:
+    """A value without its quotes; a list becomes words with commas between."""
+    value = text.strip().rstrip(",").rstrip()
+    if value.startswith("[") and value.endswith("]"):
+        elements = split_commas(value.replace("[", "").replace("]", ""))
+        return ",".join(map(_value, elements))
+    return unquote(value)
+
+
+def servers(value: str, port: int) -> list[str]:
+    """ "10.0.0.1, zk2:2182/midonet" as ["10.0.0.1:2181", "zk2:2182"]; the port is added where there is none."""
+    endpoints = []
+    for entry in value.split(","):
+        server = entry.partition("/")[0].strip()
+        if len(server.split()) == 1 and len(server) <= 260:
+            endpoints.append(_with_port(server, port))
+    return endpoints
+
+
+def _with_port(server: str, default_port: int) -> str:
+    ends_in_number = server.rpartition(":")[2].isdecimal()
+    if ends_in_number and (server.count(":") == 1 or "]:" in server):
+        return server
+    is_bare_ipv6 = ":" in server and "[" not in server
+    if is_bare_ipv6:
+        return f"[{server}]:{default_port}"
+    return f"{server}:{default_port}"

@@ -1,0 +1,62 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Processes of MidoNet, its dependencies and conflicting services."""
+
+from __future__ import annotations
+
+import re
+from typing import (
+    Literal,
+    TypedDict,
+)
+
+from ..annotated import Annotated
+from ..evidence import Evidence, Missing, sections_by_name, subsystem
+from ..services import daemons
+from ..services.programs import identify_program
+from ..underlay.kernel_files import RESOURCES
+
+State = Literal["normal", "stopped", "blocked"]
+
+
+class Process(TypedDict):
+    program: Annotated[
+        str,
+        "Its type: agent, agent_minions, watchdog, cluster, tomcat, zookeeper, cassandra, bgpd, ovs_vswitchd, neutron_ovs_agent or qemu.",
+    ]
+    pid: Annotated[int, "PID."]
+    parent_pid: Annotated[int | None, "The parent's PID; null if not shown."]
+    age_s: Annotated[int | None, "How long it has been running, in seconds."]
+    state: Annotated[
+        State | None,
+        "stopped by a signal (T), blocked in the kernel, usually by a disk (D), or normal; null if the record does not show it.",
+    ]
+
+
+_STATE_LINE = re.compile(r"^/proc/([0-9]{1,10})/status:State:\s([TD]) ", re.MULTILINE)
+_STATES: dict[str, State] = {"T": "stopped", "D": "blocked"}
+
+
+@subsystem("processes", [daemons.PROCESSES, RESOURCES])
+def build(evidence: Evidence) -> list[Process]:
+    """The processes of the programs that we know."""
+    listing = daemons.read_processes(evidence)
+    if listing is None:
+        raise Missing(evidence.describe_gaps())
+    halted = _halted(evidence)
+    processes = []
+    for process in listing:
+        program = identify_program(process["command"])
+        if program:
+            pid = process["pid"]
+            state = None if halted is None else halted.get(pid, "normal")
+            processes.append(Process(program=program, pid=pid, parent_pid=process["parent_pid"], age_s=process["age_s"], state=state))
+    return processes
+
+
+def _halted(evidence: Evidence) -> dict[int, State] | None:
+    """The state of each process that cannot run, by PID; None if they were not listed."""
+    section = sections_by_name(evidence.stdout(RESOURCES)).get("halted")
+    if section is None:
+        return None
+    return {int(pid): _STATES[letter] for pid, letter in _STATE_LINE.findall(section.text)}

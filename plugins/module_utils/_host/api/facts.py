@@ -1,0 +1,395 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The REST API: the program that serves it, and its answer to an anonymous request."""
+
+from __future__ import annotations
+
+import re
+from typing import (
+    Literal,
+    NamedTuple,
+    TypedDict,
+)
+
+from ..annotated import Annotated
+from ..evidence import Evidence, file_sections, first_line, subsystem, with_detail
+from ..services import daemons, log_summary, logs, shared
+from ..services.programs import identify_program
+from . import http_response, rest_application, rest_hosts, rest_system_state, web_xml
+from .rest import DETAILS, LISTS, OK, UNAUTHORIZED, Response, Responses
+
+ServerKind = Literal["tomcat", "cluster"]
+Culprit = Literal["identity_service", "silence", "credentials", "own_credentials", "role", "token", "other"]
+
+
+class Config(TypedDict):
+    """Settings from the server and client configuration files; null if there are none."""
+
+    files: Annotated[list[str], "The files that were read."]
+    auth_provider: Annotated[
+        str | None,
+        "The authentication provider in web.xml (up to 2015.06); MockAuthService accepts everyone.",
+    ]
+    zookeeper_servers: Annotated[list[str] | None, "ZooKeeper servers in web.xml as address:port."]
+    root_key: Annotated[str | None, "MidoNet's root path in ZooKeeper, from web.xml."]
+    log_level: Annotated[str | None, "Level of the root logger in logback.xml, in upper case."]
+    client_api_url: Annotated[str | None, "The API URL that midonet-cli uses."]
+
+
+class Login(TypedDict):
+    """The result of logging in with midonet-cli's credentials. Without them it is null, unless the API cannot reach Keystone."""
+
+    http_status: Annotated[int | None, "HTTP status of the login request."]
+    accepted: Annotated[bool | None, "The login succeeded."]
+    blamed: Annotated[
+        Culprit | None,
+        "Why the login failed: identity_service (Keystone is unreachable), silence (no response), credentials, own_credentials (Keystone "
+        "rejects the API's own), role (not an admin), token or other; null on success.",
+    ]
+
+
+class Api(TypedDict):
+    """The REST API on this host."""
+
+    running: Annotated[bool | None, "Tomcat or the MidoNet cluster is running."]
+    kind: Annotated[ServerKind | None, "tomcat (up to 2015.06) or cluster (5.x)."]
+    service: Annotated[str | None, "The name to start it by: midonet-cluster, tomcat7, tomcat, …; null if unknown."]
+    answers: Annotated[bool | None, "It responds to HTTP requests."]
+    probe_lost: Annotated[bool | None, "The anonymous request got no answer in time, but those with a login read NSDB."]
+    http_status: Annotated[int | None, "HTTP status of an anonymous request to the API root."]
+    http_json: Annotated[bool | None, "The response is JSON."]
+    config: Config | None
+    log: Annotated[log_summary.Log | None, "Summary of the server's recent logs; null if they were not read."]
+    open: Annotated[bool | None, "It can be read without a token; null unless the status is 200 or 401."]
+    reads_database: Annotated[bool | None, "It can read NSDB; null if unknown."]
+    host_ids: Annotated[list[str] | None, "UUIDs of the hosts that it lists; null unless the whole list was read."]
+    trouble: Annotated[
+        str | None,
+        "The problem as a phrase, such as 'does not answer'; null if none was found.",
+    ]
+    login: Login | None
+    system_state: Annotated[
+        rest_system_state.SystemState | None,
+        "The reported system state; null if unavailable. It never changes in 5.x.",
+    ]
+    application: Annotated[rest_application.Application | None, "The root of the API; null if not requested."]
+
+
+class _Server(NamedTuple):
+    """The program that serves the API."""
+
+    kind: ServerKind | None
+    running: bool | None
+
+
+class _Probe(NamedTuple):
+    """The outcome of the anonymous request to the API's root."""
+
+    answers: bool | None
+    no_answer: daemons.NoAnswer | None = None
+    response: http_response.Response | None = None
+
+
+_HTTP = "api.http"
+_KEYSTONE = "api.keystone"
+_CONFIG = "api.config"
+_LOG = "api.log"
+
+
+_ZOOKEEPER_PORT = 2181
+_DEFAULT_PORTS = (8181, 8080)
+_NOT_FOUND = 404
+_SERVER_ERROR = 500
+_PROXY_ERRORS = (502, 503, 504)
+_DATABASE_ERRORS = ("Can not access topology information", "Resource read timeout")
+_SERVICE_LOG = re.compile(r"/var/log/(tomcat[0-9]{0,2}|midonet-cluster)/")
+_ERROR_MESSAGE = re.compile(r'"message" ?: ?"([^"]{1,200})"')
+# An API that is waiting for ZooKeeper logs this at least every thirty seconds.
+_RECENT_S = 150
+_SERVER_KINDS: tuple[ServerKind, ...] = ("cluster", "tomcat")
+KEYSTONE_UNREACHABLE = ("Connection to Keystone failed", "Could not connect to Keystone")
+# The API's login errors, by culprit. The first match wins.
+_LOGIN_ERRORS: dict[Culprit, tuple[str, ...]] = {
+    "identity_service": KEYSTONE_UNREACHABLE,
+    # Keystone returns 404 for an unknown token; the wording varies by release.
+    "token": ("code=404", "Authentication error", "Token not found", "token has expired"),
+    "credentials": ("Invalid Keystone credentials", "login creds not found", "Authorization header is not valid"),
+}
+
+
+@subsystem("api", [_HTTP, _KEYSTONE, _CONFIG, _LOG, LISTS, DETAILS], groups=["api"])
+def build(evidence: Evidence) -> Api:
+    """The server's process, configuration and log, and how it answers requests with and without a login."""
+    server = _server_process(evidence)
+    config = _config(evidence)
+    probe = _probe(evidence, server, config)
+    if probe.response is not None:
+        server = _server_that_responded(server, probe.response)
+    status = probe.response["status"] if probe.response else None
+    responses = Responses(evidence)
+    log = log_summary.read(evidence, _LOG) if evidence.was_collected(_LOG) else None
+
+    api = Api(
+        running=server.running,
+        kind=server.kind,
+        service=_service_name(evidence, log),
+        answers=probe.answers,
+        probe_lost=None,
+        http_status=status,
+        http_json=_is_json(probe.response, evidence.ended_early(_HTTP)),
+        open=status == OK if status in (OK, UNAUTHORIZED) else None,
+        reads_database=_reads_database(evidence, responses),
+        host_ids=_host_ids(evidence),
+        login=_login(evidence, responses) or _keystone_failure(evidence.without_gaps(), status),
+        system_state=responses.read_object("/system_state", rest_system_state.parse),
+        application=responses.read_object("/", rest_application.parse),
+        config=config,
+        log=None if log is None else log_summary.summarise(log, log_summary.lacks_end(evidence, _LOG), skip_event_logs=True),
+        trouble=None,
+    )
+    if probe.no_answer is None:
+        api["trouble"] = _trouble_with_response(api, evidence.stdout(_HTTP), log)
+    elif server.running and _waits_for_zookeeper(log):
+        # A server that starts without ZooKeeper opens its port late (5.x) or at once (before), and waits.
+        api["answers"] = False
+        api["trouble"] = "is waiting for ZooKeeper"
+    else:
+        api["trouble"] = _trouble_without_response(probe)
+    evidence.require_any(api, "nothing was collected about the API")
+    api["probe_lost"] = probe.no_answer in ("timeout", "silent") and api["reads_database"] is True
+    return api
+
+
+# The server
+
+
+def _server_process(evidence: Evidence) -> _Server:
+    processes = daemons.read_processes(evidence)
+    if processes is None:
+        return _Server(kind=None, running=None)
+    for kind in _SERVER_KINDS:
+        if any(identify_program(process["command"]) == kind for process in processes):
+            return _Server(kind, running=True)
+    if daemons.PROCESSES in evidence.truncated:
+        return _Server(kind=None, running=None)  # the rest of the list may have it
+    return _Server(kind=None, running=False)
+
+
+def _service_name(evidence: Evidence, log: logs.Log | None) -> str | None:
+    """Distributions name Tomcat's service like its log directory."""
+    if evidence.generation == "v5":
+        return "midonet-cluster"
+    matches = map(_SERVICE_LOG.search, log["files"] if log else ())
+    names = {match.group(1) for match in matches if match}
+    return names.pop() if len(names) == 1 else None
+
+
+def _server_that_responded(process: _Server, response: http_response.Response) -> _Server:
+    """Complete what the processes show. A response proves that a server runs under some name, unless it is a proxy's error page."""
+    kind = process.kind or _kind_from_header(response["server"])
+    is_from_proxy = response["status"] in _PROXY_ERRORS and response["body"] != "json"
+    if process.running is False and not is_from_proxy:
+        return _Server(kind, running=True)
+    return _Server(kind, process.running)
+
+
+def _kind_from_header(server_header: str | None) -> ServerKind | None:
+    name = (server_header or "").lower()
+    if "jetty" in name:
+        return "cluster"
+    if "coyote" in name or "tomcat" in name:
+        return "tomcat"
+    return None
+
+
+def _config(evidence: Evidence) -> Config | None:
+    """Settings from the server's and client's configuration files; None if none was collected."""
+    if not evidence.was_collected(_CONFIG):
+        return None
+    # The exit code only reflects the last file.
+    files = file_sections(evidence.text_optional(_CONFIG, accept=(0, 1)) or "")
+    if not files:
+        return None
+    server_settings: dict[str, str] = {}
+    client_settings: dict[str, str] = {}
+    log_level = None
+    for file in files:
+        if file.name.endswith("web.xml"):
+            server_settings = evidence.parse_section(_CONFIG, file, web_xml.parse) or {}
+        elif file.name.endswith(".xml"):
+            logback = evidence.parse_section(_CONFIG, file, shared.parse_logback_xml)
+            if logback:
+                log_level = logback["root_level"]
+        else:
+            client_settings = evidence.parse_section(_CONFIG, file, shared.parse_midolman_conf) or {}
+    provider_class = server_settings.get("auth-auth_provider")
+    return Config(
+        files=[file.name for file in files],
+        auth_provider=provider_class.rsplit(".", 1)[-1] if provider_class else None,
+        zookeeper_servers=daemons.server_list(server_settings.get("zookeeper-zookeeper_hosts"), _ZOOKEEPER_PORT),
+        root_key=server_settings.get("zookeeper-midolman_root_key"),
+        log_level=log_level,
+        client_api_url=client_settings.get("cli.api_url"),
+    )
+
+
+# The anonymous request
+
+
+def _probe(evidence: Evidence, server: _Server, config: Config | None) -> _Probe:
+    no_answer = daemons.why_unanswered(evidence, _HTTP)
+    if no_answer is None:
+        response = evidence.read_optional(_HTTP, http_response.parse, accept=(0, 1), empty_is_known=False)
+        return _Probe(answers=None) if response is None else _Probe(answers=True, response=response)
+    if no_answer == "refused" and not daemons.refusal_is_conclusive(evidence, _HTTP, server.running, _client_port(config), _DEFAULT_PORTS):
+        return _Probe(answers=None, no_answer=no_answer)
+    return _Probe(answers=False, no_answer=no_answer)
+
+
+def _client_port(config: Config | None) -> int | None:
+    """The API port that midonet-cli uses."""
+    if config is None or not config["client_api_url"]:
+        return None
+    port = re.search(r":([0-9]{1,5})(?:/|$)", config["client_api_url"])
+    return int(port[1]) if port else None
+
+
+def _is_json(response: http_response.Response | None, truncated: bool) -> bool | None:
+    """Whether the body is JSON; None if it is missing or too short to tell."""
+    if response is None or response["body"] is None:
+        return None
+    if response["body"] == "json":
+        return True
+    return None if truncated else False
+
+
+# Requests with a login
+
+
+def _login(evidence: Evidence, responses: Responses) -> Login | None:
+    """Whether the login succeeded, and if not, which side failed. None if it was not attempted."""
+    login = responses.get("login")
+    if login is None:
+        return None
+    if login.status is None and _timed_out(evidence, login.command_id):
+        return Login(http_status=None, accepted=False, blamed="silence")
+    if login.status != OK:
+        accepted = None if login.status is None else False
+        return Login(http_status=login.status, accepted=accepted, blamed=_culprit(login))
+    # The login only counts if its token works.
+    hosts = responses.get("/hosts")
+    if hosts is not None and hosts.status == UNAUTHORIZED:
+        return Login(http_status=UNAUTHORIZED, accepted=False, blamed=_culprit_after_login(hosts))
+    return Login(http_status=OK, accepted=True, blamed=None)
+
+
+def _keystone_failure(evidence: Evidence, anonymous_status: int | None) -> Login | None:
+    """What any login would meet, if the API cannot check a made-up token."""
+    if not evidence.was_collected(_KEYSTONE):
+        return None
+    response = evidence.stdout(_KEYSTONE)
+    if any(error in response for error in KEYSTONE_UNREACHABLE):
+        return Login(http_status=UNAUTHORIZED, accepted=False, blamed="identity_service")
+    # The anonymous request differs only in that Keystone is not asked.
+    is_silent = response.strip() == "### token" and not evidence.ended_early(_KEYSTONE)
+    if is_silent and anonymous_status == UNAUTHORIZED:
+        return Login(http_status=None, accepted=False, blamed="silence")
+    return None
+
+
+def _culprit(refusal: Response) -> Culprit:
+    body = refusal.body.text
+    for culprit, errors in _LOGIN_ERRORS.items():
+        if any(error in body for error in errors):
+            return culprit
+    return "other"
+
+
+def _culprit_after_login(refusal: Response) -> Culprit:
+    """Why the API refuses a token that it has just issued."""
+    culprit = _culprit(refusal)
+    if culprit == "credentials":
+        # The client's credentials worked. The API then uses its own account to validate the token.
+        return "own_credentials"
+    if '"message":"' not in refusal.body.text:
+        # 5.x returns no message to users without the admin role.
+        return "role"
+    return culprit
+
+
+def _timed_out(evidence: Evidence, command_id: str) -> bool:
+    """Whether the API accepted the request but never answered. curl reports that; the bash fallback prints nothing."""
+    errors = evidence.stderr(command_id)
+    if errors.strip():
+        return "(28) Operation timed out" in errors
+    # The response may be in the truncated part.
+    return not evidence.ended_early(command_id)
+
+
+def _host_ids(evidence: Evidence) -> list[str] | None:
+    """A list that is missing is a gap in the topology, not here."""
+    responses = Responses(evidence.without_gaps())
+    hosts = responses.read_object("/hosts", rest_hosts.parse)
+    return hosts if "/hosts" in responses.complete_paths else None
+
+
+def _reads_database(evidence: Evidence, responses: Responses) -> bool | None:
+    """Whether the API can read NSDB; None if unknown."""
+    anonymous_response = evidence.stdout(_HTTP)
+    if any(error in anonymous_response for error in _DATABASE_ERRORS):
+        return False
+    login = responses.get("login")
+    hosts = responses.get("/hosts")
+    if login is None or hosts is None or login.status != OK:
+        return None
+    if hosts.status is None or hosts.status >= _SERVER_ERROR:
+        return False
+    return True if hosts.status == OK else None
+
+
+# The API's problem, worded to end a sentence about it
+
+
+def _trouble_without_response(probe: _Probe) -> str | None:
+    if probe.answers is None:
+        return None
+    if probe.no_answer == "refused":
+        return "does not answer"
+    return "accepts requests but does not answer them"
+
+
+def _trouble_with_response(api: Api, response_text: str, log: logs.Log | None) -> str | None:
+    """None if the API is healthy or its state is unknown."""
+    status = api["http_status"]
+    if status == _NOT_FOUND:
+        return with_detail("has not started, although its server is running", _why_not_started(log))
+    if api["reads_database"] is False:
+        return "answers, but cannot read the network state database"
+    if status == OK and api["http_json"] is False:
+        return "answers without JSON"
+    if status in (None, OK, UNAUTHORIZED):
+        return None
+    message = _ERROR_MESSAGE.search(response_text)
+    return with_detail(f"answers with HTTP status {status}", message[1] if message else None)
+
+
+def _waits_for_zookeeper(log: logs.Log | None) -> bool:
+    if log is None or log["now_s"] is None:
+        return False
+    times = [record["time_s"] for record in log["records"] if record["signature"] == "zookeeper_unreachable"]
+    return any(time is not None and log["now_s"] - time < _RECENT_S for time in times)
+
+
+def _why_not_started(log: logs.Log | None) -> str | None:
+    """Tomcat's reason for failing to start the web application."""
+    if log is None:
+        return None
+    stacks = [record["stack"] for record in log["records"] if record["signature"] == "application_not_started" and record["stack"]]
+    if not stacks:
+        return None
+    last_stack = stacks[-1]
+    for line in last_stack:
+        # Guice numbers its errors.
+        if line.startswith("1) "):
+            return first_line(line[len("1) ") :])
+    return first_line(last_stack[0])

@@ -1,0 +1,244 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Read the running configuration of Quagga's or FRR's BGP daemon.
+
+router bgp 64513
+ bgp router-id 203.0.113.10
+ neighbor 203.0.113.1 remote-as 64512
+ neighbor 203.0.113.1 shutdown
+ address-family ipv4 unicast
+  network 192.0.2.0/24
+"""
+
+from __future__ import annotations
+
+import re
+from typing import Any, Dict
+
+from ..parsing.lines import Scan, nonblank
+from ..parsing.parsed import Parsed
+from .vtysh import ERROR, as_number
+
+Config = Dict[str, Any]
+Router = Dict[str, Any]
+Neighbour = Dict[str, Any]
+
+_START = re.compile(r"(?:Building configuration\.\.\.|Current configuration:)")
+_FRR = re.compile(r"frr (?:version|defaults) (\S.*)")
+_ROUTER = re.compile(r"router bgp ([0-9.]{1,12})(?: (?:vrf|view) (\S+))?(?: as-notation \S+)?")
+# A command of the configuration language: words, indented by its section. Anything else did not come from the daemon.
+_COMMAND = re.compile(r"[!-~][ -~]*")
+# Keywords that start a command outside and inside BGP sections, in Quagga 0.99 to 1.2 and FRR 3 to 10.
+_ANYWHERE = frozenset(
+    """
+    accept-lifetime access-class access-list address address-family admin-grp affinity affinity-map affinity-mode agentx
+    allow-external-route-update allow-reserved-ranges area authentication auto-cost ava-bw babel bandwidth banner behavior bfd bgp
+    call candidate-path capability color compatible control-word controller count cryptographic-algorithm dampening debug default
+    default-information default-metric delay delay-variation description destination detect-multiplier discovery distance
+    distribute-list domainname dump echo-interval echo-mode enable evpn exec-timeout exit exit-address-family exit-link-params
+    exit-vnc exit-vrf fabricd facility flood format fpm frr graceful-restart group hello-interval hostname import index interface
+    ip ipv6 is-type isis key key-chain key-string l2vpn label label-pool label_pool lcp line link-detect link-params local locator
+    log log-adjacency-changes logical-router login lsp-gen-interval mac mac-address macvlan match max-bw max-lsp-lifetime
+    max-metric max-rsv-bw maximum-paths member metric min-bw mpls mpls-te msdp multicast neighbor net netns network nexthop
+    nexthop-group nht no offset-list on-match opaque ospf ospf6 output packet-loss passive passive-interface password pbr pbr-map
+    pce peer pim policy prefix prefix-list priority privacy profile pseudowire ptm-enable range receive-interval redistribute
+    refresh res-bw rip ripng rmap route route-map router router-id rpki sbfd segment-list segment-routing send-lifetime service
+    set shutdown sid sid-space smux snmp-server spf-delay-ietf spf-interval srlg srv6 stream structured-data sub-tlv summary-address table
+    timers timestamp traffic-eng transmit-interval tunnel unrsv-bw use-bw username vni vrf vrrp write-multiplier zebra
+    """.split()
+)
+_IN_BGP = frozenset(
+    """
+    address-family advertise advertise-all-vni advertise-default-gw advertise-pip advertise-subnet advertise-svi-ip
+    advertisement-delay aggregate-address auto-route-target auto-summary autort bgp bmp coalesce-time dampening default
+    default-originate disable-ead-evi-rx disable-ead-evi-tx distance distribute dup-addr-detection ead-es-frag ead-es-route-target
+    enable-resolve-overlay-index encap-behavior exclude-lower-ad-families exit exit-address-family exit-vnc exit-vni
+    exit-vrf-policy export flooding graceful-restart group import l2vpn label labels local-install locator logical-network-id
+    mac-vrf maximum-paths mpls multicast neighbor netns network nexthop no prefix rd read-quanta redistribute response-lifetime
+    rfp route-map route-target rt segment-routing set sid srv6 srv6-only srv6-only-route synchronization table-map timers unicast
+    update-delay use-es-l3nhg use-underlays-nexthop-weight vnc vni vrf vrf-policy write-quanta
+    """.split()
+)
+
+
+def parse_running_config(text: str) -> Parsed[Config]:
+    """``show running-config``.
+
+    Data: software (frr, quagga), version (FRR prints it), routers. A router has as, vrf (None: the default one), router_id,
+    neighbours [{address, remote_as (None: "external" or "internal"), shutdown, peer_group, password (whether one is set),
+    ipv4 (whether it exchanges IPv4 routes)}],
+    networks (prefixes), ebgp_requires_policy (None: not mentioned, so the version's own default holds).
+    A configuration without its last line "end" is partial.
+    """
+    scan = Scan(text)
+    reader = _ConfigReader()
+    has_end = False
+    for line, stripped in nonblank(text):
+        if stripped == "end":
+            has_end = True
+        elif stripped.startswith("!") or not line.terminated:
+            continue
+        elif not reader.software and ERROR.match(stripped):
+            scan.note_error(stripped)
+        else:
+            try:
+                reader.read(stripped, indented=line.text.startswith(" "))
+            except ValueError:
+                scan.reject(line)
+    if not reader.software and not scan.error:
+        # The text is not recognisable as a configuration, so none of its lines count as parsed.
+        scan.reject_all()
+    config = {"software": reader.software, "version": reader.version, "routers": [section.router() for section in reader.sections]}
+    return scan.result(config, understood=reader.software is not None, incomplete=not has_end)
+
+
+class _ConfigReader:
+    """Reads commands, and passes those inside a "router bgp" section on to it."""
+
+    def __init__(self) -> None:
+        self.software: str | None = None  # None until the text is recognisable as a configuration
+        self.version: str | None = None
+        self.sections: list[_RouterSection] = []
+        self._section: _RouterSection | None = None  # the one that indented commands belong to
+
+    def read(self, command: str, indented: bool) -> None:
+        """Read one command. Raises ValueError if it is not understood."""
+        if not _COMMAND.fullmatch(command):
+            raise ValueError("not a command")
+        words = command.split()
+        if _START.fullmatch(command):
+            self.software = self.software or "quagga"
+        elif frr := _FRR.fullmatch(command):
+            self.software = "frr"
+            self._section = None
+            if words[1] == "version":
+                self.version = frr.group(1)
+        elif command.startswith("router bgp"):
+            self._start_section(command)
+        elif self._section is not None and indented:
+            _require_keyword(words, _IN_BGP)
+            self._section.read(words)
+        else:
+            _require_keyword(words, _ANYWHERE)
+            self._section = None
+
+    def _start_section(self, command: str) -> None:
+        head = _ROUTER.fullmatch(command)
+        if head is None:
+            raise ValueError("not a BGP router")
+        local_as, vrf = head.groups()
+        self._section = _RouterSection(as_number(local_as), vrf)
+        self.sections.append(self._section)
+        self.software = self.software or "quagga"
+
+
+def _require_keyword(words: list[str], keywords: frozenset[str]) -> None:
+    is_negation = words[0] == "no" and len(words) > 1
+    keyword = words[1] if is_negation else words[0]
+    if keyword not in keywords:
+        raise ValueError("not a command of a known release")
+
+
+class _RouterSection:
+    """The commands below one "router bgp"."""
+
+    def __init__(self, local_as: int, vrf: str | None) -> None:
+        self._local_as = local_as
+        self._vrf = vrf
+        self._router_id: str | None = None
+        self._networks: list[str] = []
+        self._ebgp_requires_policy: bool | None = None
+        self._ipv4_by_default = True
+        self._in_ipv4_unicast = True
+        self._peers: dict[str, Neighbour] = {}  # neighbours and peer groups, by name
+        self._group_names: set[str] = set()
+
+    def read(self, words: list[str]) -> None:
+        """Read one command. Raises ValueError for an invalid AS number."""
+        enabled = words[0] != "no"
+        if not enabled:
+            words = words[1:]
+        if not words:
+            return
+        keyword, *arguments = words
+        if keyword == "bgp":
+            self._read_bgp_option(arguments, enabled)
+        elif keyword == "address-family":
+            self._in_ipv4_unicast = arguments[:2] in (["ipv4"], ["ipv4", "unicast"])
+        elif keyword == "exit-address-family":
+            self._in_ipv4_unicast = True
+        elif keyword == "network" and enabled and arguments:
+            if arguments[0] not in self._networks:
+                self._networks.append(arguments[0])
+        elif keyword == "neighbor" and len(arguments) >= 2:
+            self._read_neighbour(arguments[0], arguments[1:], enabled)
+
+    def _read_bgp_option(self, words: list[str], enabled: bool) -> None:
+        if enabled and len(words) == 2 and words[0] == "router-id":
+            self._router_id = words[1]
+        elif words[:2] == ["default", "ipv4-unicast"]:
+            self._ipv4_by_default = enabled
+        elif words[:1] == ["ebgp-requires-policy"]:
+            self._ebgp_requires_policy = enabled
+
+    def _read_neighbour(self, name: str, words: list[str], enabled: bool) -> None:
+        if words == ["activate"]:
+            if self._in_ipv4_unicast:
+                self._peer(name)["ipv4"] = enabled
+        elif enabled:
+            peer = self._peer(name)
+            words = [word for word in words if word != "interface"]
+            if words:
+                self._read_peer_option(peer, words[0], words[1:])
+
+    def _read_peer_option(self, peer: Neighbour, option: str, values: list[str]) -> None:
+        if option == "remote-as" and len(values) == 1:
+            peer["remote_as"] = None if values[0] in ("external", "internal", "auto") else as_number(values[0])
+        elif option == "shutdown":
+            # "shutdown rtt 150 count 5" shuts the session down only when it gets slow.
+            if values[:1] != ["rtt"]:
+                peer["shutdown"] = True
+        elif option == "password":
+            peer["password"] = True
+        elif option == "peer-group" and values:
+            peer["peer_group"] = values[0]
+            self._group_names.discard(peer["address"])
+        elif option == "peer-group":
+            peer["peer_group"] = None
+            self._group_names.add(peer["address"])
+
+    def _peer(self, name: str) -> Neighbour:
+        unconfigured = {"address": name, "remote_as": None, "shutdown": False, "peer_group": None, "password": False, "ipv4": None}
+        return self._peers.setdefault(name, unconfigured)
+
+    def router(self) -> Router:
+        """The router with its neighbours."""
+        return {
+            "as": self._local_as,
+            "vrf": self._vrf,
+            "router_id": self._router_id,
+            "neighbours": self._neighbours(),
+            "networks": self._networks,
+            "ebgp_requires_policy": self._ebgp_requires_policy,
+        }
+
+    def _neighbours(self) -> list[Neighbour]:
+        """The neighbours, with the settings of their peer groups applied. The groups themselves are not neighbours."""
+        group_names = set(self._group_names)
+        for peer in self._peers.values():
+            if peer["peer_group"] in self._peers:
+                group_names.add(peer["peer_group"])
+                _inherit(peer, self._peers[peer["peer_group"]])
+        neighbours = [peer for name, peer in self._peers.items() if name not in group_names]
+        for neighbour in neighbours:
+            if neighbour["ipv4"] is None:
+                neighbour["ipv4"] = self._ipv4_by_default
+        return neighbours
+
+
+def _inherit(member: Neighbour, group: Neighbour) -> None:
+    for setting in ("remote_as", "ipv4"):
+        if member[setting] is None:
+            member[setting] = group[setting]
+    for flag in ("shutdown", "password"):
+        member[flag] = member[flag] or group[flag]

@@ -1,0 +1,189 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Read ``show ip route`` and ``show ipv6 route`` of Quagga and FRR.
+
+Codes: K - kernel route, C - connected, S - static, R - RIP,
+       > - selected route, * - FIB route, q - queued, r - rejected, b - backup
+B>* 0.0.0.0/0 [20/0] via 203.0.113.1, eth0, weight 1, 00:00:34
+C>* 203.0.113.0/24 is directly connected, eth0, 00:00:36
+S>* 10.82.0.0/16 [1/0] via 10.0.1.2, eth0, weight 1, 00:00:33
+  *                    via 10.0.1.3, eth0, weight 1, 00:00:33
+S>* 198.51.100.0/24 [1/0] unreachable (blackhole), weight 1, 00:00:33
+"""
+
+from __future__ import annotations
+
+import re
+from typing import TypedDict
+
+from ..parsing.lines import Scan, lines, strip_ansi
+from ..parsing.numbers import optional_int
+from ..parsing.parsed import Parsed
+from ..parsing.strings import split_commas
+from .vtysh import ERROR, uptime
+
+
+class NextHop(TypedDict):
+    """A next hop of a route."""
+
+    address: str | None  # None: directly connected, or thrown away
+    link: str | None
+    installed: bool  # in the kernel's table
+    active: bool
+    recursive: bool  # looked up in other routes; the next hops that were found follow
+    discards: str | None  # blackhole, icmp unreachable, icmp admin-prohibited: what becomes of the packets
+
+
+class Route(TypedDict):
+    """One protocol's route to a network. If there are several, the selected one is used."""
+
+    network: str
+    vrf: str | None  # None: not printed
+    protocol: str | None  # kernel, connected, static, bgp, ospf, …; None: a letter of a later release
+    selected: bool
+    distance: int | None
+    metric: int | None
+    up_s: int | None
+    next_hops: list[NextHop]
+
+
+_PROTOCOLS = {
+    "K": "kernel",
+    "C": "connected",
+    "L": "local",
+    "S": "static",
+    "R": "rip",
+    "O": "ospf",
+    "I": "isis",
+    "B": "bgp",
+    "E": "eigrp",
+    "N": "nhrp",
+    "T": "table",
+    "v": "vnc",
+    "V": "vnc-direct",
+    "A": "babel",
+    "D": "sharp",
+    "F": "pbr",
+    "f": "openfabric",
+    "t": "table-direct",
+}
+_CODES = re.compile(r"Codes: .*|(?:[!-~] - [^,]{1,40}(?:,\s*|$)){1,12}")
+_VRF = re.compile(r"(?:IPv[46] unicast )?VRF (\S{1,64}?)(?: table [0-9]+)?:")
+_TABLE = re.compile(r"Table [0-9]+:|Routing entry for .*")
+# The letter, the number of an instance, > when selected, then how the kernel took it, and what else releases mark there.
+_ROUTE = re.compile(
+    r"([A-Za-z])(?:\[[0-9]{1,5}\])?([> ])([*qrbtod ]{1,3})((?:[0-9]{1,3}(?:\.[0-9]{1,3}){3}|[0-9a-fA-F:.]{2,45})/[0-9]{1,3})"
+    r"(?: from \S{1,50})? (?:\[([0-9]{1,10})/([0-9]{1,10})\] )?(?:\([0-9]{1,10}\) )?(\S.*)"
+)
+_FURTHER_NEXT_HOP = re.compile(r" {1,6}([*qrbtod ]{1,3}) +((?:via|is directly connected|unreachable|blackhole)\b.*)")
+_NEXT_HOP = re.compile(
+    r"(?:via (?P<address>[0-9a-fA-F:.]{2,45})|(?P<connected>is directly connected)"
+    r"|(?:unreachable|is directly connected, Null0)(?: \((?P<discards>[\w -]{1,40})\))?)"
+    r"(?P<recursive>,? \(recursive(?: is directly connected| via [0-9a-fA-F:.]{2,45})?\)| \(duplicate nexthop removed\))?"
+)
+_AGE = re.compile(r"[0-9]{1,4}:[0-9]{2}:[0-9]{2}|(?:[0-9]{1,6}[ywdhm]){1,5}|never")
+# Attributes between the next hop and the age.
+_ATTRIBUTE = re.compile(
+    r"weight [0-9]+|\(vrf \S{1,64}\)(?: inactive)?|(?:inactive|onlink|linkdown|dup|bh|rej|rejected|unreachable|blackhole)|src \S{1,45}"
+    r"|label \S{1,200}|tag [0-9]+|SR-TE color [0-9]+|[0-9]+"
+    r"|seg6\S* .*|encap (?:source|behavior) \S{1,64}|nh_?id [0-9]+|b(?:ackup)?[ :]\S+|rmap \S{1,64}|mtu [0-9]+"
+)
+
+
+def parse(text: str) -> Parsed[list[Route]]:
+    """The routes in order. Each VRF's routes are contiguous."""
+    text = strip_ansi(text)
+    scan = Scan(text)
+    routes: list[Route] = []
+    vrf: str | None = None
+    has_heading = False
+    for line in lines(text):
+        stripped = line.text.strip()
+        if not line.terminated:
+            # A time, or the rest of a network, may be missing.
+            scan.truncated = True
+        elif route := _route(line.text, vrf):
+            routes.append(route)
+        elif routes and (next_hop := _further_next_hop(line.text)):
+            routes[-1]["next_hops"].append(next_hop)
+        elif vrf_heading := _VRF.fullmatch(stripped):
+            vrf = vrf_heading.group(1)
+            has_heading = True
+        elif _CODES.fullmatch(stripped) or _TABLE.fullmatch(stripped):
+            has_heading = True
+        elif ERROR.match(stripped):
+            scan.note_error(stripped)
+        elif stripped:
+            scan.reject(line)
+    return scan.result(routes, understood=bool(routes) or has_heading)
+
+
+def _route(line: str, vrf: str | None) -> Route | None:
+    match = _ROUTE.fullmatch(line)
+    if match is None:
+        return None
+    code, selection, status, network, distance, metric, rest = match.groups()
+    next_hop = _next_hop(status, rest)
+    if next_hop is None:
+        return None
+    return Route(
+        network=network,
+        vrf=vrf,
+        protocol=_PROTOCOLS.get(code),
+        selected=selection == ">",
+        distance=optional_int(distance),
+        metric=optional_int(metric),
+        up_s=_age_s(rest.rpartition(", ")[2]),
+        next_hops=[next_hop],
+    )
+
+
+def _age_s(text: str) -> int | None:
+    return uptime(text) if _AGE.fullmatch(text) else None
+
+
+def _further_next_hop(line: str) -> NextHop | None:
+    match = _FURTHER_NEXT_HOP.fullmatch(line)
+    return _next_hop(*match.groups()) if match else None
+
+
+def _next_hop(status: str, text: str) -> NextHop | None:
+    """One next hop; None if a word of it is not known."""
+    head = _NEXT_HOP.match(text)
+    if head is None:
+        return None
+    rest = text[head.end() :]
+    if rest and rest[0] not in ", ":
+        return None
+    link, attributes = _link_and_attributes(rest)
+    if not all(map(_ATTRIBUTE.fullmatch, attributes)) or len(link or "") > 64:
+        return None
+    return NextHop(
+        address=head["address"],
+        link=None if link == "Null0" else link,
+        installed="*" in status,
+        active=not any(attribute.endswith("inactive") for attribute in attributes),
+        recursive="(recursive" in (head["recursive"] or ""),
+        discards=_discards(head, link, attributes),
+    )
+
+
+def _link_and_attributes(text: str) -> tuple[str | None, list[str]]:
+    """Split ", eth0, weight 1, 00:00:34" into the interface and the attributes, without the age."""
+    parts = [part for part in split_commas(text) if not _AGE.fullmatch(part)]
+    if not parts or _ATTRIBUTE.fullmatch(parts[0].partition(" (vrf")[0]):
+        return None, parts
+    # "eth0 inactive": the words of Quagga follow without a comma.
+    link, *attached = parts[0].split(" ", 1)
+    return link, attached + parts[1:]
+
+
+def _discards(head: re.Match[str], link: str | None, attributes: list[str]) -> str | None:
+    """What becomes of the packets, if the next hop discards them."""
+    if head["discards"]:
+        return head["discards"].lower()
+    if "Null0" in head.group() or link == "Null0":
+        return "blackhole"
+    if not head.group().startswith("unreachable"):
+        return None
+    return "blackhole" if "bh" in attributes or "Null0" in head.string else "unreachable"

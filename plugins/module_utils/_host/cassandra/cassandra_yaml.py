@@ -1,0 +1,130 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Read the relevant settings from cassandra.yaml.
+
+A managed host has no YAML library, and nothing here needs one: all settings but the seeds are ``name: value`` at the start of
+a line. The seeds are somewhere under seed_provider, as ``- seeds: "10.0.0.1,10.0.0.2"``.
+"""
+
+from __future__ import annotations
+
+import re
+from typing import Any, Dict
+
+from ..parsing.lines import Scan, nonblank
+from ..parsing.numbers import maybe_integer
+from ..parsing.parsed import Parsed
+from ..parsing.strings import split_commas
+
+Config = Dict[str, Any]
+
+_TOP = re.compile(r"([A-Za-z_][\w.\-]*)\s*:(?:\s+(.*))?")
+_SEEDS = re.compile(r"(?:-\s+)*[\"']?seeds[\"']?\s*:\s*(.*)")
+_INDENTED = re.compile(r"\s*(?:- )*(?:[\w.\"'/$-]+\s*:(?:\s.*)?|- .*|-|[\[\]{}\"'].*|.*[,\]}])|\s*(?:- )+[^:]*")
+_DOCUMENT = re.compile(r"(?:---|\.\.\.)(?:\s.*)?|%YAML.*")
+_WANTED = (
+    "cluster_name",
+    "listen_address",
+    "listen_interface",
+    "broadcast_address",
+    "rpc_address",
+    "rpc_interface",
+    "broadcast_rpc_address",
+    "native_transport_port",
+    "storage_port",
+    "start_native_transport",
+    "endpoint_snitch",
+)
+_KNOWN = frozenset((*_WANTED, "seed_provider", "num_tokens", "partitioner", "data_file_directories", "commitlog_directory"))
+_NULLS = ("", "~", "null", "Null", "NULL")
+_BOOLEANS = {"true": True, "yes": True, "on": True, "false": False, "no": False, "off": False}
+
+
+def parse_config(text: str) -> Parsed[Config]:
+    """Data: cluster_name, seeds (without ports), listen_address, listen_interface, broadcast_address, rpc_address, rpc_interface,
+    broadcast_rpc_address, native_transport_port, storage_port, start_native_transport, endpoint_snitch. Absent settings are None:
+    the defaults differ between versions.
+    """
+    scan = Scan(text)
+    settings: dict[str, str] = {}
+    seeds: str | None = None
+    current_key: str | None = None
+    for line, stripped in nonblank(text):
+        if stripped.startswith("#") or _DOCUMENT.fullmatch(line.text):
+            continue
+        setting = _TOP.fullmatch(line.text)
+        if not line.terminated and _may_hold_wanted_value(setting, current_key):
+            # A missing final newline is legal, but the last value may then be truncated.
+            scan.truncated = True
+        elif setting:
+            current_key, value = setting.groups("")
+            settings[current_key] = _scalar(value)
+        elif current_key is None or not _is_nested(line.text):
+            scan.reject(line)
+        elif current_key == "seed_provider" and (seed_list := _SEEDS.fullmatch(stripped)):
+            seeds = _scalar(seed_list.group(1))
+    if _KNOWN.isdisjoint(settings):
+        # Any line with a colon looks like a setting, so this may not be Cassandra's file.
+        scan.reject_all()
+        return scan.result(_config({}, seeds), understood=False)
+    return scan.result(_config(settings, seeds), understood=True)
+
+
+def _may_hold_wanted_value(setting: re.Match[str] | None, current_key: str | None) -> bool:
+    return current_key == "seed_provider" or setting is None or setting.group(1) in _WANTED
+
+
+def _is_nested(line: str) -> bool:
+    """Whether a line continues the value of the setting above it."""
+    is_indented = line[0].isspace() or line[0] in "-]}"
+    return is_indented and _INDENTED.fullmatch(line) is not None
+
+
+def _config(settings: dict[str, str], seeds: str | None) -> Config:
+    def string(name: str) -> str | None:
+        value = settings.get(name, "")
+        return None if value in _NULLS else value
+
+    return {
+        "cluster_name": string("cluster_name"),
+        "seeds": None if seeds is None else list(map(_without_port, split_commas(seeds))),
+        "listen_address": string("listen_address"),
+        "listen_interface": string("listen_interface"),
+        "broadcast_address": string("broadcast_address"),
+        "rpc_address": string("rpc_address"),
+        "rpc_interface": string("rpc_interface"),
+        "broadcast_rpc_address": string("broadcast_rpc_address"),
+        "native_transport_port": maybe_integer(settings.get("native_transport_port", "")),
+        "storage_port": maybe_integer(settings.get("storage_port", "")),
+        "start_native_transport": _BOOLEANS.get(settings.get("start_native_transport", "").lower()),
+        "endpoint_snitch": string("endpoint_snitch"),
+    }
+
+
+def _scalar(text: str) -> str:
+    """A plain or quoted value without its comment: ``'Test Cluster'  # the default`` is ``Test Cluster``."""
+    text = text.strip()
+    if text.startswith('"'):
+        return text[1:].partition('"')[0]
+    if text.startswith("'"):
+        return _single_quoted(text)
+    return text.partition(" #")[0].strip()
+
+
+def _single_quoted(text: str) -> str:
+    """The value between single quotes, in which two quotes stand for one."""
+    end = text.find("'", 1)
+    while end >= 0 and text.startswith("''", end):
+        end = text.find("'", end + 2)
+    if end < 0:
+        end = len(text)
+    return text[1:end].replace("''", "'")
+
+
+def _without_port(seed: str) -> str:
+    """4.0 and newer accept ``10.0.0.1:7000``."""
+    host, colon, port = seed.rpartition(":")
+    is_bare_ipv6 = ":" in host and not host.startswith("[")
+    if not colon or not port.isdigit() or is_bare_ipv6:
+        return seed
+    return host.strip("[]")

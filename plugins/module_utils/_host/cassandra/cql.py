@@ -1,0 +1,141 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Read Cassandra's answer to a CQL OPTIONS request.
+
+The answer is a binary frame (native_protocol_v4.spec, sections 2 and 4.2): version, flags, stream, opcode, length, body. It comes
+as text decoded with surrogateescape. The request speaks protocol 4; a server that does not know it (2.0, 2.1) answers with an
+ERROR frame of its own version, which shows as well that it serves.
+"""
+
+from __future__ import annotations
+
+import re
+import struct
+from typing import Any, Dict, NamedTuple
+
+from ..parsing.lines import MAX_ERROR_LENGTH, outcome
+from ..parsing.parsed import EMPTY, OK, PARTIAL, Parsed, Unread
+
+Answer = Dict[str, Any]
+
+_OPCODES = {0x00: "error", 0x02: "ready", 0x03: "authenticate", 0x06: "supported"}
+_RESPONSE = 0x80
+_NEWEST_VERSION = 6
+_MAX_BODY_BYTES = 256 * 1024**2  # by the protocol
+_VERSION = re.compile(r"([0-9]{1,2})/v[0-9]{1,2}")
+_VERSION_RANGE = re.compile(r"lowest supported version is ([0-9]{1,2}) and the greatest is ([0-9]{1,2})")
+_VERSION_LIST = re.compile(r"supported versions are \(([^)]{0,200})\)")
+
+
+class _Header(NamedTuple):
+    version: int
+    opcode: str
+    length: int
+    body_length: int
+
+
+def parse_frame(text: str) -> Parsed[Answer]:
+    """Data: answers (True for any well-formed frame, None otherwise), protocol (version of the frame), opcode (supported, error,
+    ready, authenticate or None), cql_versions, native_versions (protocol numbers the server names; None when it does not),
+    compression, error_code, error_message.
+    """
+    data: Answer = {
+        "answers": None,
+        "protocol": None,
+        "opcode": None,
+        "cql_versions": None,
+        "native_versions": None,
+        "compression": None,
+        "error_code": None,
+        "error_message": None,
+    }
+    if not text.strip():
+        return Parsed(EMPTY, data)
+    raw = _to_bytes(text)
+    header = _header(raw)
+    if header is None:
+        return outcome(text, data, False, [Unread(1, 1, text[:80].split("\n", 1)[0])])
+    body = raw[header.length : header.length + header.body_length]
+    data.update(answers=True, protocol=header.version, opcode=header.opcode)
+    complete = len(body) == header.body_length
+    try:
+        if header.opcode == "supported":
+            _read_supported(body, data)
+        elif header.opcode == "error":
+            _read_error(body, data)
+    except (IndexError, struct.error):
+        complete = False
+    return Parsed(OK if complete else PARTIAL, data)
+
+
+def _to_bytes(text: str) -> bytes:
+    try:
+        return text.encode("utf-8", "surrogateescape")
+    except UnicodeEncodeError:  # surrogates that no byte was decoded to
+        return text.encode("utf-8", "replace")
+
+
+def _header(raw: bytes) -> _Header | None:
+    """The frame's header; None if this is not a CQL response."""
+    version = raw[0] & ~_RESPONSE
+    if not raw[0] & _RESPONSE or not 1 <= version <= _NEWEST_VERSION:
+        return None
+    # Versions 1 and 2 have a stream number of one byte instead of two.
+    length = 8 if version <= 2 else 9
+    if len(raw) < length:
+        return None
+    opcode, body_length = struct.unpack(">BI", raw[length - 5 : length])
+    if opcode not in _OPCODES or body_length > _MAX_BODY_BYTES:
+        return None
+    return _Header(version, _OPCODES[opcode], length, body_length)
+
+
+def _read_short(body: bytes, offset: int) -> tuple[int, int]:
+    """A 16-bit number, and the offset after it."""
+    return struct.unpack_from(">H", body, offset)[0], offset + 2
+
+
+def _read_string(body: bytes, offset: int) -> tuple[str, int]:
+    """A string that is preceded by its length, and the offset after it."""
+    length, start = _read_short(body, offset)
+    end = start + length
+    if end > len(body):
+        raise IndexError("the frame ends inside a string")
+    return body[start:end].decode("utf-8", "replace"), end
+
+
+def _read_string_list(body: bytes, offset: int) -> tuple[list[str], int]:
+    """Strings that are preceded by their count, and the offset after them."""
+    count, offset = _read_short(body, offset)
+    values = []
+    for _index in range(count):
+        value, offset = _read_string(body, offset)
+        values.append(value)
+    return values, offset
+
+
+def _read_supported(body: bytes, data: Answer) -> None:
+    """A string multimap: CQL_VERSION, COMPRESSION and, since 2.2, PROTOCOL_VERSIONS ("4/v4", "5/v5-beta")."""
+    count, offset = _read_short(body, 0)
+    for _index in range(count):
+        name, offset = _read_string(body, offset)
+        values, offset = _read_string_list(body, offset)
+        if name == "CQL_VERSION":
+            data["cql_versions"] = values
+        elif name == "COMPRESSION":
+            data["compression"] = values
+        elif name == "PROTOCOL_VERSIONS":
+            data["native_versions"] = [int(version.group(1)) for version in map(_VERSION.match, values) if version]
+
+
+def _read_error(body: bytes, data: Answer) -> None:
+    """An error code and a message, which may name the protocol versions that the server speaks."""
+    data["error_code"] = struct.unpack_from(">I", body, 0)[0]
+    message, _end = _read_string(body, 4)
+    message = message[:MAX_ERROR_LENGTH]
+    data["error_message"] = message
+    if version_range := _VERSION_RANGE.search(message):
+        lowest, highest = map(int, version_range.groups())
+        data["native_versions"] = list(range(lowest, highest + 1))
+    elif version_list := _VERSION_LIST.search(message):
+        data["native_versions"] = list(map(int, _VERSION.findall(version_list.group(1))))

@@ -1,0 +1,239 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Typed facts about one host, with the same structure for every version of every tool.
+
+`build` runs one builder per subsystem. `facts[subsystem]` is its data, or None if unavailable. `facts["about"][subsystem]` has the state
+(known, partial, unknown, not_applicable), the reason, the source commands and the number of unparsed lines. Nothing here raises: if a
+builder crashes, its subsystem is unknown and the crash is noted in `about`, so that it is reported as an internal error.
+
+How to add a parser and facts: docs/add-a-parser.md. A builder is declared with @subsystem, in the package of its role.
+evidence.read(command_id, parse) gives the parsed data or raises Missing; evidence.read_optional(...) gives None and notes a gap;
+evidence.read_second_sample(command_id, parse) is the second sample, evidence.seconds_between(command_id) the time between the two, and
+counter_deltas() subtracts counters. The builder, its record type and a field of HostFacts below make a subsystem.
+"""
+
+from __future__ import annotations
+
+import traceback
+from functools import lru_cache
+from typing import Any, Literal, Mapping, Sequence, TypedDict, cast
+
+from .agent.facts import Agent
+from .agent.files import Files
+from .agent.metadata import Metadata
+from .agent.presence import groups_without_agent
+from .agent.processes import Process
+from .annotated import Annotated
+from .api.facts import Api
+from .bgp.facts import Bgp
+from .cassandra.facts import Cassandra
+from .connectivity.facts import Connectivity
+from .evidence import DECLARED_SUBSYSTEMS, Evidence, Missing, NotApplicable, Outputs, Subsystem, not_collected, with_detail
+from .nsdb.facts import Nsdb
+from .overlay.datapath import Datapath
+from .overlay.path_flows import PathFlows
+from .overlay.tunnels import Tunnels
+from .overlay.upcalls import Upcalls
+from .parsing.memo import forget
+from .underlay.addresses import Address
+from .underlay.bonds import Bond
+from .underlay.clock import Clock
+from .underlay.conntrack_facts import Conntrack
+from .underlay.filesystems import Filesystem
+from .underlay.firewall import Firewall
+from .underlay.host import Host
+from .underlay.ipsec import Policy
+from .underlay.kernel import Kernel
+from .underlay.kernel_log_facts import KernelLog
+from .underlay.link_settings import LinkSettings
+from .underlay.links import Link
+from .underlay.memory import Memory
+from .underlay.names import Name
+from .underlay.neighbours import Neighbour
+from .underlay.probes import Probes
+from .underlay.processors import Processors
+from .underlay.queues import DroppingQueue
+from .underlay.routes import Route
+from .underlay.routing_rules import RoutingRule
+from .underlay.security import Security
+from .underlay.server_pings import ServerPing
+from .underlay.sockets import Socket
+from .underlay.stack import Stack
+from .underlay.watch_facts import Series
+from .vm.facts import Libvirt
+from .zookeeper.facts import Zookeeper
+
+State = Literal["known", "partial", "unknown", "not_applicable"]
+
+
+class About(TypedDict):
+    """How complete this subsystem's facts are, and where they came from."""
+
+    state: Annotated[
+        State,
+        "known: everything was collected; partial: something is missing or was not understood; unknown: the facts are null; "
+        "not_applicable: this host has no such subsystem.",
+    ]
+    reason: Annotated[str, "Why it is not fully known; empty when it is."]
+    evidence: Annotated[list[str], "IDs of the commands that were read."]
+    cut: Annotated[
+        list[str],
+        "IDs of commands whose output was truncated or only partly understood. Lists built from them may be incomplete.",
+    ]
+    unread: Annotated[int, "Lines of evidence that no parser understood (count)."]
+    crash: Annotated[str | None, "The internal error and its location; null if there was none."]
+
+
+class HostFacts(TypedDict):
+    """Facts of one host. A subsystem is null if it is unknown; `about` says why."""
+
+    about: Annotated[dict[str, About], "By subsystem: how well it is known."]
+    host: Host | None
+    links: Annotated[list[Link] | None, "Interfaces of the host's own network namespace."]
+    addresses: Annotated[list[Address] | None, "Addresses of all interfaces."]
+    routes: Annotated[list[Route] | None, "Routes of the main IPv4 table, one entry for each next hop."]
+    routing_rules: Annotated[list[RoutingRule] | None, "IPv4 policy routing rules, in the kernel's order."]
+    neighbours: Annotated[list[Neighbour] | None, "Entries of the IPv4 neighbour table."]
+    filesystems: Annotated[list[Filesystem] | None, "Local file systems; network file systems are skipped."]
+    kernel: Kernel | None
+    clock: Clock | None
+    firewall: Firewall | None
+    ipsec: Annotated[list[Policy] | None, "IPsec policies, if any. Keys are never read."]
+    sockets: Annotated[list[Socket] | None, "Listening sockets."]
+    link_settings: Annotated[list[LinkSettings] | None, "Physical interfaces, if any."]
+    bonds: Annotated[list[Bond] | None, "Bonds, if any."]
+    memory: Memory | None
+    processors: Processors | None
+    conntrack: Conntrack | None
+    stack: Stack | None
+    queues: Annotated[list[DroppingQueue] | None, "Queueing disciplines that dropped packets between the two samples."]
+    security: Security | None
+    kernel_log: KernelLog | None
+    names: Annotated[
+        list[Name] | None,
+        "Lookups of the host's own name, then of the server names in its configuration.",
+    ]
+    files: Files | None
+    processes: Annotated[list[Process] | None, "Processes of MidoNet, its dependencies and conflicting services."]
+    agent: Agent | None
+    metadata: Metadata | None
+    libvirt: Libvirt | None
+    datapath: Datapath | None
+    upcalls: Upcalls | None
+    tunnels: Tunnels | None
+    path_flows: PathFlows | None
+    nsdb: Nsdb | None
+    zookeeper: Zookeeper | None
+    cassandra: Cassandra | None
+    api: Api | None
+    bgp: Bgp | None
+    probes: Probes | None
+    server_pings: Annotated[list[ServerPing] | None, "Pings to a sample of the servers, in the second round."]
+    connectivity: Connectivity | None
+    watch: Annotated[list[Series] | None, "What the playbook watch sampled once a second."]
+
+
+# Importing the types above has declared their builders.
+SUBSYSTEMS = {name: DECLARED_SUBSYSTEMS[name] for name in HostFacts.__annotations__ if name != "about"}
+
+__all__ = [
+    "SUBSYSTEMS",
+    "About",
+    "Evidence",
+    "HostFacts",
+    "Missing",
+    "NotApplicable",
+    "build",
+    "build_each",
+    "build_subsystem",
+    "forget",
+    "not_collected",
+]
+
+
+def build(outputs: Outputs, host: Mapping[str, Any]) -> HostFacts:
+    """The facts of one host.
+
+    outputs  its command outputs, by (command ID, round)
+    host     its record entry: name, groups, state (complete, partial, not_reached, failed), reason, clock;
+             optionally "skip" (subsystems to leave unknown, and "tap counters")
+    """
+    return build_each([(outputs, host)])[0]
+
+
+def build_each(answers: Sequence[tuple[Outputs, Mapping[str, Any]]]) -> list[HostFacts]:
+    """Like build() for several hosts. Going subsystem by subsystem keeps the CPU's caches warm, which saves a fifth of the time."""
+    answers = [(outputs, _with_actual_groups(outputs, host)) for outputs, host in answers]
+    all_facts: list[dict[str, Any]] = [{"about": {}} for _answer in answers]
+    for name in SUBSYSTEMS:
+        for (outputs, host), facts in zip(answers, all_facts):
+            visible_outputs = {} if name in host.get("skip", ()) else outputs
+            facts[name], facts["about"][name] = build_subsystem(name, visible_outputs, host)
+    return cast("list[HostFacts]", all_facts)
+
+
+def _with_actual_groups(outputs: Outputs, host: Mapping[str, Any]) -> Mapping[str, Any]:
+    """The host's entry. If it turns out to have no agent, its agent groups are moved to "without_agent"."""
+    without_agent = groups_without_agent(outputs, host)
+    if not without_agent:
+        return host
+    groups = [group for group in host["groups"] if group not in without_agent]
+    return {**host, "groups": groups, "without_agent": without_agent}
+
+
+def build_subsystem(name: str, outputs: Outputs, host: Mapping[str, Any]) -> tuple[Any, About]:
+    """The facts of one subsystem, or None, and how complete they are."""
+    builder = DECLARED_SUBSYSTEMS[name]
+    evidence = Evidence(outputs, host)
+    if not _applies(builder, outputs, host):
+        return None, _about(evidence, "not_applicable", f"only collected from hosts in {', '.join(builder.groups)}")
+    try:
+        facts = builder.build(evidence)
+    except NotApplicable as reason:
+        return None, _about(evidence, "not_applicable", str(reason))
+    except Missing as reason:
+        return None, _about(evidence, "unknown", _why_no_answer(host) or str(reason))
+    except Exception as crash:  # our bug: don't blame the host or lose the other subsystems
+        return None, _about(evidence, "unknown", "internal error", _describe_crash(crash))
+    if evidence.gaps or evidence.unread:
+        return facts, _about(evidence, "partial", evidence.describe_gaps())
+    return facts, _about(evidence, "known", "")
+
+
+def _applies(builder: Subsystem, outputs: Outputs, host: Mapping[str, Any]) -> bool:
+    """Whether the host may have the subsystem: it is in one of its groups, its groups are unknown, or it ran one of its commands."""
+    if not builder.groups:
+        return True
+    groups = set(host.get("groups") or ())
+    groups_are_known = groups or host.get("without_agent")
+    if not groups_are_known or groups.intersection(builder.groups):
+        return True
+    return any((command_id, 1) in outputs or (command_id, 2) in outputs for command_id in builder.commands)
+
+
+def _about(evidence: Evidence, state: State, reason: str, crash: str | None = None) -> About:
+    return _shared_about(state, reason, frozenset(evidence.command_ids), frozenset(evidence.truncated), evidence.unread, crash)
+
+
+@lru_cache(maxsize=512)
+def _shared_about(
+    state: State, reason: str, command_ids: frozenset[str], truncated: frozenset[str], unread: int, crash: str | None
+) -> About:
+    """The same on most hosts, so they share one object: do not change it."""
+    return About(state=state, reason=reason, evidence=sorted(command_ids), cut=sorted(truncated), unread=unread, crash=crash)
+
+
+def _why_no_answer(host: Mapping[str, Any]) -> str:
+    """Why the host returned no data; empty if it answered."""
+    if host.get("state") == "not_reached":
+        return with_detail("the host was not reached", host.get("reason"))
+    if host.get("state") == "failed":
+        return with_detail("the host could not be queried", host.get("reason"))
+    return ""
+
+
+def _describe_crash(crash: Exception) -> str:
+    """What failed and where: "ValueError: … (links.py line 12)"."""
+    frame = traceback.extract_tb(crash.__traceback__)[-1]
+    file_name = frame.filename.rsplit("/", 1)[-1]
+    return f"{type(crash).__name__}: {str(crash)[:200]} ({file_name} line {frame.lineno})"

@@ -1,0 +1,176 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""How a client of the network state database reaches its servers."""
+
+from __future__ import annotations
+
+from typing import (
+    Literal,
+    Mapping,
+    TypedDict,
+)
+
+from ..agent import midolman_conf
+from ..annotated import Annotated
+from ..evidence import Evidence, age_s, is_path, subsystem
+from ..parsing.sections import sections
+from ..services import daemons, log_summary, logs, shared
+from ..services.shared import parse_logs
+from . import sockets
+
+SessionEvent = Literal["connected", "disconnected", "expired"]
+
+
+class Session(TypedDict):
+    server: Annotated[str, "The server's end as address:port."]
+    process: Annotated[str | None, "Name of the program that holds the connection; null if not reported."]
+    pid: Annotated[int | None, "Its PID."]
+
+
+class Events(TypedDict):
+    """NSDB session events from the event logs; null if there is no event log."""
+
+    disconnects_last_hour: Annotated[int | None, "Sessions interrupted in the last hour (count)."]
+    expirations_last_hour: Annotated[int | None, "Sessions that expired in the last hour (count). Expiry makes the agent exit."]
+    last: Annotated[SessionEvent | None, "The latest event."]
+    last_age_s: Annotated[float | None, "Age of the last occurrence, in seconds."]
+
+
+class Nsdb(TypedDict):
+    """Connectivity to NSDB."""
+
+    zookeeper_sessions: Annotated[int | None, "Established connections from this host to ZooKeeper servers (count)."]
+    sessions: Annotated[list[Session] | None, "Established ZooKeeper connections."]
+    event_log: Annotated[bool | None, "The agent, or the API server, keeps an event log."]
+    zookeeper: Annotated[
+        list[daemons.Connection] | None,
+        "The result of connecting to each configured ZooKeeper server; null without a second round.",
+    ]
+    cassandra: Annotated[
+        list[daemons.Connection] | None,
+        "The result of connecting to each configured Cassandra server; null without a second round.",
+    ]
+    events: Events | None
+
+
+_SESSIONS = "nsdb.sessions"
+_ZOOKEEPER_CONNECT = "nsdb.zookeeper_connect"
+_CASSANDRA_CONNECT = "nsdb.cassandra_connect"
+_LOGS = ("agent.log", "api.log")
+
+
+_ZOOKEEPER_PORT = 2181
+# By the first word of the message.
+_EVENTS: dict[str, SessionEvent] = {"CONNECT": "connected", "DISCONNECT": "disconnected", "CONN_EXPIRE": "expired"}
+
+
+@subsystem("nsdb", [_SESSIONS, _ZOOKEEPER_CONNECT, _CASSANDRA_CONNECT, *_LOGS], groups=["compute", "gateway", "api"])
+def build(evidence: Evidence) -> Nsdb:
+    """The host's open sessions, its attempts to connect, and the session events that it has logged."""
+    sessions = _sessions(evidence)
+    zookeeper = daemons.read_connections(evidence, _ZOOKEEPER_CONNECT)
+    cassandra = daemons.read_connections(evidence, _CASSANDRA_CONNECT)
+    logs_by_command = _read_logs(evidence)
+    nsdb = Nsdb(
+        zookeeper_sessions=None if sessions is None else len(sessions),
+        sessions=sessions,
+        zookeeper=zookeeper,
+        cassandra=cassandra,
+        event_log=_keeps_event_log(evidence, logs_by_command),
+        events=_events(evidence, logs_by_command),
+    )
+    evidence.require_any(nsdb, "no data on NSDB connections was collected", besides="event_log")
+    return nsdb
+
+
+def _sessions(evidence: Evidence) -> list[Session] | None:
+    connections = evidence.read_optional(_SESSIONS, sockets.parse)
+    if not connections and evidence.error_line(_SESSIONS):
+        # The command always exits with 0, because having no connections is valid. Any error is about the tool.
+        evidence.note_error_line(_SESSIONS)
+        return None
+    if connections is None:
+        return None
+    ports = _zookeeper_ports(evidence.stdout("agent.config"))
+    established = [connection for connection in connections if connection["state"] == "established"]
+    return [_session(connection) for connection in established if connection["peer_port"] in ports]
+
+
+def _session(connection: sockets.Connection) -> Session:
+    address = connection["peer_address"]
+    if ":" in address:
+        address = f"[{address}]"
+    server = f"{address}:{connection['peer_port']}"
+    if not connection["owners"]:
+        return Session(server=server, process=None, pid=None)
+    owner = connection["owners"][0]
+    return Session(server=server, process=owner["name"], pid=owner["pid"])
+
+
+def _zookeeper_ports(config_files: str) -> set[int]:
+    """The ports of the configured servers, or the default port if the configuration is unknown."""
+    ports: set[int] = set()
+    for file in sections(config_files, is_name=is_path):
+        servers = shared.parse_midolman_conf(file.text).data.get("zookeeper.zookeeper_hosts")
+        if not servers:
+            continue
+        for server in midolman_conf.servers(servers, _ZOOKEEPER_PORT):
+            port = server.rsplit(":", 1)[-1]
+            if port.isdigit() and len(port) < 6:
+                ports.add(int(port))
+    return ports or {_ZOOKEEPER_PORT}
+
+
+def _read_logs(evidence: Evidence) -> dict[str, logs.Log]:
+    """The logs of the agent and the API that could be read, by command ID."""
+    logs_by_command = {}
+    for command_id in _LOGS:
+        log = evidence.read_if_answered(command_id, parse_logs)
+        if log is not None:
+            logs_by_command[command_id] = log
+    return logs_by_command
+
+
+def _keeps_event_log(evidence: Evidence, logs_by_command: Mapping[str, logs.Log]) -> bool | None:
+    if not logs_by_command:
+        return None
+    if any(map(log_summary.has_event_log, logs_by_command.values())):
+        return True
+    saw_every_file = all(log_summary.saw_every_file(evidence, command_id) for command_id in logs_by_command)
+    return False if saw_every_file else None
+
+
+def _events(evidence: Evidence, logs_by_command: Mapping[str, logs.Log]) -> Events | None:
+    """Session events from the agent's and the API's event logs; None without an event log."""
+    event_logs = {command_id: log for command_id, log in logs_by_command.items() if log_summary.has_event_log(log)}
+    if not event_logs:
+        return None
+    if any(log_summary.lacks_end(evidence, command_id) for command_id in event_logs):
+        return Events(disconnects_last_hour=None, expirations_last_hour=None, last=None, last_age_s=None)
+    now = None
+    records: list[logs.Record] = []
+    for log in event_logs.values():
+        if now is None:
+            now = log["now_s"]
+        records += filter(_is_about_nsdb, log["records"])
+    last = records[-1] if records else None
+    return Events(
+        disconnects_last_hour=_count_last_hour(records, "disconnected", now),
+        expirations_last_hour=_count_last_hour(records, "expired", now),
+        last=_event(last) if last else None,
+        last_age_s=age_s(last["time_s"], now) if last else None,
+    )
+
+
+def _is_about_nsdb(record: logs.Record) -> bool:
+    return (record["logger"] or "").endswith(".Nsdb")
+
+
+def _event(record: logs.Record) -> SessionEvent | None:
+    return _EVENTS.get(record["message"].split(" ", 1)[0])
+
+
+def _count_last_hour(records: list[logs.Record], event: SessionEvent, now: int | None) -> int | None:
+    if now is None:
+        return None
+    return sum(log_summary.is_in_last_hour(record["time_s"], now) for record in records if _event(record) == event)

@@ -1,0 +1,192 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Read one datapath and its ports from mm-dpctl; flows/ reads flow dumps. Detects the layouts of 2014.11, 2015.01 to 2015.06 and 5.x,
+and the mixed ones in the printed guide::
+
+    Datapath name   : midonet                     Name: midonet
+    Datapath index : 5                            Index: 5
+    Datapath Stats:                               Supports megaflows: yes
+      Flows :10                                   Stats:
+      Hits  :10077                                  Flows  10
+    Port #0 "midonet"  Internal  Stats{...}       Port #0 'midonet' Internal Stats{...}
+
+An unterminated line may be truncated, so its last value is ignored. An incomplete port is dropped, and the state is partial.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import deque
+from typing import Any, Dict, NamedTuple
+
+from ..parsing import numbers, usual
+from ..parsing.lines import Line, Scan, lines
+from ..parsing.parsed import Parsed
+from .braces import BraceError, Node, read
+
+# Errors from mm-dpctl, its wrapper script or its logger. Up to 2015.06, most go to stdout.
+_ERROR = re.compile(
+    r"ERROR:|Error with the options|Didn't get result in time|\[[^\]]{0,20}mm-dpctl[^\]]{0,20}\]|Unexpected error|Request timeout"
+    r"|[0-9:.]{8,14} (?:ERROR|WARN) |Exception in thread|(?:[a-z][\w$]*\.){2,}\w*(?:Exception|Error)\b|Could not find datapath"
+)
+_STACK = re.compile(r"\s*(?:at [\w.$<>]+\(|\.\.\. [0-9]+ (?:more|common frames omitted)|Caused by: |Wrapped by: )")
+# Other loggers in the JVM may print lines before the output.
+_LOG = re.compile(r"[0-9:.]{8,14} (?:INFO|DEBUG|TRACE) ")
+
+_NAME = re.compile(r"\s*(?:Datapath name|Name)\s*:\s?(.*)", re.IGNORECASE)
+_INDEX = re.compile(r"\s*(?:Datapath index|Index)\s*:\s*([0-9]{1,10})\s*", re.IGNORECASE)
+_MEGAFLOWS = re.compile(r"\s*Supports megaflows\s*:\s*(yes|no)\s*", re.IGNORECASE)
+_STATS = re.compile(r"\s*(?:Datapath Stats|Stats)\s*:\s*", re.IGNORECASE)
+_STAT = re.compile(r"\s*(Flows|Hits|Lost|Misses)(?:\s*:)?\s*(-?[0-9]{1,20})\s*", re.IGNORECASE)
+_NO_PORT = re.compile(r"\s*Datapath does not contain any port\.?\s*", re.IGNORECASE)
+_PORT = re.compile(
+    r"""\s*Port\s*#\s*([0-9]{1,10})\s+["'\u201c\u2018](.*)["'\u201d\u2019]\s+([A-Za-z]\w*)\s+(?=Stats\b|null)""",
+    re.IGNORECASE,
+)
+_PORT_START = re.compile(r"\s*Port\s*#", re.IGNORECASE)
+# A printed page breaks a port's line in two or three.
+_MAX_PIECES = 4
+
+_TYPES = {"netdev": "NetDev", "internal": "Internal", "gre": "Gre", "vxlan": "VXLan"}
+COUNTERS = usual.PORT_COUNTERS
+
+
+Port = Dict[str, Any]
+Datapath = Dict[str, Any]
+
+
+class _PortReading(NamedTuple):
+    """A port, or None and the column of what is not understood, if that is known."""
+
+    port: Port | None
+    problem_column: int | None = None
+
+
+def sent_packets(text: str) -> list[int]:
+    """How many packets each port of a datapath has sent. Much faster than parse_show() with the counters of taps."""
+    return list(map(int, re.findall(r"txPackets=([0-9]{1,19}),", text)))
+
+
+def parse_show(text: str, tap_counters: bool = True) -> Parsed[Datapath]:
+    """One datapath: name, index, whether the kernel has megaflows, counters, ports.
+
+    Data: name, index, supports_megaflows (None where it is not printed), stats {flows, hits, lost, misses},
+    ports [{no, name, type (NetDev, Internal, Gre, VXLan, else as printed), stats {rxPackets, …} or None}]; None for what
+    the text does not tell. Counters are numbers since the port was made.
+    With tap_counters=False, those of taps may be left None, which is faster.
+    """
+    return usual.datapath(text, tap_counters) or _parse_any(text)
+
+
+def _parse_any(text: str) -> Parsed[Datapath]:
+    scan = Scan(text)
+    datapath: Datapath = {
+        "name": None,
+        "index": None,
+        "supports_megaflows": None,
+        "stats": {"flows": None, "hits": None, "lost": None, "misses": None},
+        "ports": [],
+    }
+    understood = False
+    pending = deque(lines(text))
+    while pending:
+        line = pending.popleft()
+        if _read_header(datapath, line):
+            understood = True
+            scan.truncated = not line.terminated
+        elif _is_noise(line):
+            continue
+        elif _PORT_START.match(line.text):
+            understood = True
+            _add_port(datapath, line, pending, scan)
+        elif _is_error(line):
+            scan.note_error(line.text.strip())
+        elif understood and not line.terminated:
+            scan.truncated = True
+        else:
+            scan.reject(line)
+    return scan.result(datapath, understood)
+
+
+def _is_noise(line: Line) -> bool:
+    return not line.text.strip() or bool(_STACK.match(line.text) or _LOG.match(line.text))
+
+
+def _is_error(line: Line) -> bool:
+    return _ERROR.match(line.text.lstrip()) is not None
+
+
+def _read_header(datapath: Datapath, line: Line) -> bool:
+    """Read a line about the datapath itself. A truncated one is recognised, but its name or number is ignored."""
+    if counter := _STAT.fullmatch(line.text):
+        if line.terminated:
+            datapath["stats"][counter.group(1).lower()] = int(counter.group(2))
+    elif name := _NAME.fullmatch(line.text):
+        if line.terminated:
+            datapath["name"] = name.group(1).strip()
+    elif index := _INDEX.fullmatch(line.text):
+        if line.terminated:
+            datapath["index"] = int(index.group(1))
+    elif megaflows := _MEGAFLOWS.fullmatch(line.text):
+        datapath["supports_megaflows"] = megaflows.group(1).lower() == "yes"
+    else:
+        return bool(_STATS.fullmatch(line.text) or _NO_PORT.fullmatch(line.text))
+    return True
+
+
+def _add_port(datapath: Datapath, first: Line, pending: deque[Line], scan: Scan) -> None:
+    """Add the port that starts on this line, and consume the pieces of it that a printed page put on the next lines."""
+    text = first.text
+    pieces = [first]
+    while _is_unclosed(text) and pending and len(pieces) < _MAX_PIECES and not _ends_port(pending[0]):
+        pieces.append(pending.popleft())
+        text += " " + pieces[-1].text.strip()
+    port, problem_column = _read_port(text)
+    if port is not None:
+        datapath["ports"].append(port)
+    elif not pieces[-1].terminated:
+        scan.truncated = True
+    else:
+        if problem_column is not None:
+            problem_column = min(problem_column, len(first.text) + 1)
+        scan.reject(first, problem_column)
+        # The other lines were not pieces of this port after all.
+        pending.extendleft(reversed(pieces[1:]))
+
+
+def _is_unclosed(text: str) -> bool:
+    return "null" not in text[-5:] and "}" not in text
+
+
+def _ends_port(line: Line) -> bool:
+    return not line.text.strip() or _PORT_START.match(line.text) is not None or _is_error(line)
+
+
+def _read_port(text: str) -> _PortReading:
+    head = _PORT.match(text)
+    if head is None:
+        return _PortReading(None)
+    stats = None
+    if text[head.end() :].strip() != "null":
+        try:
+            stats = _counters(read(text, head.end()))
+        except BraceError as problem:
+            return _PortReading(None, problem.position + 1)
+    number, name, port_type = head.groups()
+    return _PortReading({"no": int(number), "name": name, "type": _TYPES.get(port_type.lower(), port_type), "stats": stats})
+
+
+def _counters(node: Node) -> dict[str, int]:
+    if node.name.lower() != "stats":
+        raise BraceError("not counters", node.position)
+    stats: dict[str, int] = {}
+    for field in node.fields:
+        if field.key not in COUNTERS or not isinstance(field.value, str):
+            raise BraceError("not a counter", field.position)
+        try:
+            stats[field.key] = numbers.signed64(field.value)
+        except ValueError as problem:
+            raise BraceError(str(problem), field.position) from problem
+    if len(stats) != len(COUNTERS):
+        raise BraceError("a counter is missing", node.position)
+    return stats

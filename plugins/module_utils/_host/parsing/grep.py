@@ -1,0 +1,27 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The lines of several files as `grep -H` prints them.
+
+/proc/stat:cpu  426223 76 85118 464734
+/sys/class/net/eth0/carrier_changes:2
+"""
+
+from __future__ import annotations
+
+import re
+
+from .memo import memoised
+from .sections import without_codes
+
+_FILE = re.compile(r"\n(/[^:\n]{1,300}):(.*(?:\n\1:.*)*)(?=\n)")  # consecutive lines with one path
+
+
+@memoised
+def files(text: str) -> dict[str, str]:
+    """Map each path to its lines. An unterminated last line may be truncated, so it is dropped."""
+    if "\r" in text:
+        text = "\n".join(line.rstrip("\r") for line in text.split("\n"))
+    runs_by_path: dict[str, list[str]] = {}
+    for path, lines in _FILE.findall("\n" + without_codes(text)):
+        runs_by_path.setdefault(path, []).append(lines.replace(f"\n{path}:", "\n"))
+    return {path: "\n".join(runs) + "\n" for path, runs in runs_by_path.items()}

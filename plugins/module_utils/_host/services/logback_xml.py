@@ -1,0 +1,71 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""logback.xml of the agent, the cluster and the API: levels, and where they log to.
+
+<configuration scan="true">
+    <appender name="LOG-FILE" class="ch.qos.logback.core.rolling.RollingFileAppender">
+        <file>${midolman.log.dir}midolman.log</file>
+    </appender>
+    <logger name="org.midonet.event" level="INFO" additivity="false"> <appender-ref ref="EVENT-FILE"/> </logger>
+    <root level="INFO"> <appender-ref ref="LOG-FILE"/> </root>
+</configuration>
+
+Since 2015.03, the agent's levels come from mn-conf, and this file only sets the destination.
+"""
+
+from __future__ import annotations
+
+from typing import TypedDict
+
+from ..parsing.lines import outcome
+from ..parsing.parsed import Parsed
+from ..parsing.xml_text import Tag, tags
+
+
+class Logback(TypedDict):
+    """Levels in capitals."""
+
+    root_level: str | None  # None: the file has no root (its level is then DEBUG, as logback's default)
+    loggers: dict[str, str]  # those with a level of their own
+    files: list[str]  # of the appenders, with variables unexpanded
+
+
+_MAX_DEPTH = 200
+
+
+def parse(text: str) -> Parsed[Logback]:
+    """Parse the file, skipping comments. It counts as truncated without </configuration>."""
+    config = Logback(root_level=None, loggers={}, files=[])
+    understood = False
+    complete = False
+    open_elements: list[str] = []
+    for tag in tags(text):
+        if tag.name == "configuration":
+            understood = True
+            complete = complete or tag.closes
+        if tag.closes:
+            _close_element(open_elements, tag.name)
+            continue
+        _read_element(config, tag, in_root=open_elements[-1:] == ["root"])
+        if not tag.self_closing and len(open_elements) < _MAX_DEPTH:
+            open_elements.append(tag.name)
+    return outcome(text, config, understood, [], truncated=not complete)
+
+
+def _close_element(open_elements: list[str], name: str) -> None:
+    """Close the innermost element of this name, and any that were left open inside it."""
+    if name in open_elements:
+        while open_elements.pop() != name:
+            pass
+
+
+def _read_element(config: Logback, tag: Tag, in_root: bool) -> None:
+    level = tag.attributes.get("level", "").upper()
+    if tag.name == "root" and level:
+        config["root_level"] = level
+    elif tag.name == "logger" and level and "name" in tag.attributes:
+        config["loggers"][tag.attributes["name"]] = level
+    elif tag.name == "level" and in_root and tag.attributes.get("value"):
+        config["root_level"] = tag.attributes["value"].upper()
+    elif tag.name.lower() == "file" and tag.text:
+        config["files"].append(tag.text)

@@ -1,0 +1,307 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Records of every log that a MidoNet cloud writes: level, time, logger, message, stack.
+
+    1795353042 2026-11-22 22:10:42 +0900
+    ### /var/log/zookeeper/zookeeper.log
+    2026-11-22 22:01:07,123 [myid:1] - WARN  [QuorumPeer[myid=1]:QuorumCnxManager@382] - Cannot open channel to 3 at …
+    ### /var/log/cassandra/system.log from 2026-11-22 21:40:12
+    ERROR [MutationStage-2] 2026-11-22 22:01:07,123 CassandraDaemon.java:199 - Exception in thread …
+
+The first line is the host's clock, which converts local times to epoch seconds. A line that does not start a record, such as a stack
+frame, belongs to the previous one. A partly read file states the time it covers. The file name identifies the program and its table of
+known messages. Custom layouts work if each record starts with a time or a level.
+"""
+
+from __future__ import annotations
+
+import re
+from functools import lru_cache
+from typing import TypedDict
+
+from ..parsing import logtime
+from ..parsing.lines import Line, Scan
+from ..parsing.memo import memoised
+from ..parsing.parsed import Parsed
+from . import signatures
+from .exceptions import innermost_exception
+
+
+class Record(TypedDict):
+    """One record; level is trace, debug, info, warn, error or fatal (None: the log has none, as bgpd's)."""
+
+    file: str | None
+    time_s: float | None  # seconds since the epoch; None when the host's clock is not known
+    level: str | None
+    thread: str | None
+    logger: str | None
+    message: str
+    signature: str | None
+    benign: bool
+    stack: list[str]  # the first lines of it, and its last "Caused by" if that comes later
+    stack_lines: int
+
+
+class Log(TypedDict):
+    """`now_s` is the host's clock when the log was read, and `files` lists the file headers.
+
+    since_s: for partly read files, the time from which the records are complete (None if not reported).
+    """
+
+    now_s: int | None
+    files: list[str]
+    since_s: dict[str, float | None]
+    records: list[Record]
+
+
+_DATE = r"[0-9]{4}[-./][0-9]{2}[-./][0-9]{2}[ T][0-9]{2}:[0-9]{2}:[0-9]{2}(?:[.,][0-9]{1,6})?"
+_LEVEL = r"(?P<level>TRACE|DEBUG|INFO|WARN|WARNING|ERROR|FATAL|SEVERE|FINE|CONFIG)"
+_THREAD = r"\[(?P<thread>[^\n]{0,200}?)\]"
+# The first matching layout wins.
+_LAYOUTS = tuple(
+    re.compile(pattern)
+    for pattern in (
+        # midolman.log, minions.log: 2015.07.23 10:12:13.123 WARN  [main] connection -  message; mm-trace.log without thread and logger
+        rf"(?P<time>{_DATE}) {_LEVEL} {{1,2}}{_THREAD} (?P<logger>\S{{1,200}}) - +(?P<message>.*)",
+        # Cassandra 5.x with the date first: … [main] StartupChecks.java:262 - message, and midonet-cluster.log without the dash
+        rf"(?P<time>{_DATE}) {_LEVEL} {{1,2}}{_THREAD} (?P<logger>\S{{1,200}}) +(?P<message>.*)",
+        # ZooKeeper: 2015-07-23 10:12:13,123 [myid:1] - WARN  [thread:Class@12] - message; 3.3 and 3.4 without [myid]
+        rf"(?P<time>{_DATE}) (?:\[myid:[^\]\n]{{0,20}}\] )?- {_LEVEL} {{1,2}}"
+        r"\[(?P<thread>[^\n]{0,300}?):(?P<logger>[\w.$]{1,200}@[0-9]{1,6})\] - (?P<message>.*)",
+        # ZooKeeper with logback (3.8 and newer): … [myid:1] - INFO  [main:o.a.z.s.Class@12] - message is the one above; without the class:
+        rf"(?P<time>{_DATE}) (?:\[myid:[^\]\n]{{0,20}}\] )?- {_LEVEL} {{1,2}}{_THREAD} - (?P<message>.*)",
+        # Cassandra: INFO  [main] 2015-07-23 10:12:13,123 CassandraDaemon.java:199 - message (2.x: Class.java (line 199) message)
+        rf"{_LEVEL} {{1,2}}{_THREAD} (?P<time>{_DATE})"
+        r" (?P<logger>[\w$]{1,100}\.java(?::[0-9]{1,6}| \(line [0-9]{1,6}\))) (?:- )?(?P<message>.*)",
+        # catalina.out of Tomcat 8.5 and newer: 23-Jul-2015 10:12:13.123 WARNING [main] org.Class.method message
+        rf"(?P<day>[0-9]{{2}})-(?P<month>[A-Z][a-z]{{2}})-(?P<year>[0-9]{{4}}) (?P<clock>[0-9:]{{8}}(?:\.[0-9]{{3}})?)"
+        rf" {_LEVEL} {_THREAD} (?P<logger>\S{{1,300}}) (?P<message>.*)",
+        # midonet-api.log of 2015.06: 2015.07.23 10:12:13.123 ERROR Class -  message; event logs: … HOST WARN  full.logger - message
+        rf"(?P<time>{_DATE}) {_LEVEL} {{1,2}}(?P<logger>[\w.$-]{{1,200}}) - +(?P<message>.*)",
+        rf"(?P<time>{_DATE}) (?P<host>[\w.-]{{1,255}}) {_LEVEL} {{1,2}}(?P<logger>[\w.$-]{{1,200}}) - +(?P<message>.*)",
+        rf"(?P<time>{_DATE}) {_LEVEL} {{1,2}}(?P<message>.*)",
+        # bgpd: 2015/07/23 10:12:13 BGP: message, and FRR's [M59KS-A3ZXZ] before the message
+        rf"(?P<time>{_DATE}) (?P<logger>[A-Z][A-Z0-9]{{1,15}}): "
+        r"(?:\[[A-Z0-9]{5}-[A-Z0-9]{5}\](?:\[EC [0-9]{1,12}\])? )?(?P<message>.*)",
+        # metrics logs have no level
+        rf"(?P<time>{_DATE}) (?P<host>[\w.-]{{1,255}}) - (?P<message>.*)",
+    )
+)
+# catalina.out of Tomcat 6 and 7: the time and the class on one line, the level and the message on the next.
+_OLD_TOMCAT = re.compile(
+    r"(?P<time>[A-Z][a-z]{2} [0-9]{1,2}, [0-9]{4} [0-9]{1,2}:[0-9]{2}:[0-9]{2} [AP]M) (?P<logger>\S{1,300}(?: \S{1,200})?)"
+)
+_OLD_TOMCAT_MESSAGE = re.compile(rf"{_LEVEL}: (?P<message>.*)")
+_LOG4J_OWN = re.compile(r"log4j:(?P<level>WARN|ERROR) (?P<message>.*)")
+# Any other layout, as the collector tells records: a line that begins with a time or a level and has a level in its head.
+_BEGINS = re.compile(r" ?\[?(?:[0-9]{2}|INFO |WARN |ERROR|FATAL|DEBUG|TRACE|[A-Z][a-z]{2} [ 0-9][0-9] [0-9]{2}:)")
+_HAS_LEVEL = re.compile(r"(?:^|(?<=[ :\[|]))(?P<level>TRACE|DEBUG|INFO|WARN|WARNING|ERROR|FATAL|SEVERE)(?=[\] :|])")
+_HAS_TIME = re.compile(
+    rf"(?P<time>{_DATE})|(?P<short>(?:[A-Z][a-z]{{2}} [ 0-9][0-9] )?[0-9]{{2}}:[0-9]{{2}}:[0-9]{{2}})(?:[.,][0-9]{{1,6}})?"
+)
+_HEAD = 90
+_USUAL = re.compile(r"[0-9]{4}[-.][0-9]{2}[-.][0-9]{2} [0-9]{2}:[0-9]{2}:[0-9]{2}[.,][0-9]{3} ")
+_FILE = re.compile(rf"### (/\S{{1,400}})(?: from (?:(?P<since>{_DATE})|\?))?")
+_LEVELS = {"WARNING": "warn", "SEVERE": "error", "FINE": "debug", "CONFIG": "info"}
+_OLD_TOMCAT_TIME = re.compile(r"([A-Z][a-z]{2}) ([0-9]{1,2}), ([0-9]{4}) ([0-9]{1,2}):([0-9:]{5}) ([AP]M)")
+_MAX_MESSAGE_LENGTH = 500
+_MAX_STACK_LINE_LENGTH = 300
+_STACK_KEPT = 5
+
+
+def _of_roles(*roles: str) -> tuple[signatures.Signature, ...]:
+    """Errors of the operating system and the JVM come first: they say more than the sentence that a service puts before them."""
+    return sum((signatures.SIGNATURES[role] for role in ("underlay", *roles)), ())
+
+
+# By a word in the log's path. The first match wins.
+_CATALOGUES = {
+    "zookeeper": _of_roles("zookeeper"),
+    "cassandra": _of_roles("cassandra"),
+    "bgpd": _of_roles("bgp"),
+    "quagga": _of_roles("bgp"),
+    "frr": _of_roles("bgp"),
+    "midolman": _of_roles("agent"),
+}
+_DEFAULT_CATALOGUE = _of_roles("api", "agent", "zookeeper", "cassandra")
+
+
+def parse(text: str) -> Parsed[Log]:
+    """Parse one or more logs in order. A truncated last line is reported as unread, but kept if it reaches the message."""
+    scan = Scan(text)
+    clock, body = logtime.split_clock(text)
+    reader = _Reader(clock)
+    for line in body:
+        recognised = reader.read(line)
+        if (not recognised or not line.terminated) and line.text.strip():
+            scan.reject(line)
+    if clock is not None and "\n" not in text:
+        scan.reject_all()  # even the clock's line is truncated
+    log = reader.log
+    for record in log["records"]:
+        record["signature"], record["benign"] = _meaning(record["file"] or "", record["message"], *record["stack"])
+    return scan.result(log, understood=bool(clock or log["files"] or log["records"]))
+
+
+class _Reader:
+    """Reads file headers, records and their continuation lines."""
+
+    def __init__(self, clock: logtime.Now | None) -> None:
+        self.log = Log(now_s=clock.epoch_s if clock else None, files=[], since_s={}, records=[])
+        self._clock = clock
+        self._file: str | None = None
+        self._record: Record | None = None  # the one that the next line may belong to
+
+    def read(self, line: Line) -> bool:
+        """Read a line. Returns False if it neither starts nor continues anything."""
+        text = line.text
+        if text.startswith("#") and self._start_file(text):
+            return True
+        record = _record(text, self._file, self._clock)
+        if record is not None:
+            self.log["records"].append(record)
+            self._record = record
+            return True
+        # An unterminated line may be the start of the next record.
+        if self._record is None or not line.terminated:
+            return False
+        _continue_record(self._record, text)
+        return True
+
+    def _start_file(self, line: str) -> bool:
+        header = _FILE.fullmatch(line.rstrip())
+        if header is None:
+            return False
+        path, since = header.groups("")
+        self._file = path
+        self._record = None
+        self.log["files"].append(path)
+        if " from " in line:
+            self.log["since_s"][path] = logtime.local(since, self._clock)
+        return True
+
+
+def _record(line: str, file: str | None, clock: logtime.Now | None) -> Record | None:
+    """The record that a line starts, if any."""
+    timestamp = _USUAL.match(line)
+    if timestamp:
+        undated = _undated(line[timestamp.end() :])
+        if undated:
+            return {**undated, "file": file, "time_s": logtime.local(timestamp[0], clock), "stack": []}
+    return _any_record(line, file, clock)
+
+
+@memoised
+def _undated(rest: str) -> Record | None:
+    """The record of a line without its timestamp. A service in trouble repeats itself."""
+    return _any_record("2000-01-01 00:00:00.000 " + rest, None, None)
+
+
+def _any_record(line: str, file: str | None, clock: logtime.Now | None) -> Record | None:
+    if line.startswith((" INFO [", " WARN [")):  # Cassandra 2.0 right-aligns levels
+        line = line[1:]
+    if not line[:1].isalnum() and not line.startswith("["):
+        return None
+    fields = _known_layout_fields(line) or _unknown_layout_fields(line)
+    if fields is None:
+        return None
+    return Record(
+        file=file,
+        time_s=_epoch_s(fields, clock),
+        level=_level(fields.get("level")),
+        thread=fields.get("thread"),
+        logger=fields.get("logger"),
+        message=fields.get("message", "").strip()[:_MAX_MESSAGE_LENGTH],
+        signature=None,
+        benign=False,
+        stack=[],
+        stack_lines=0,
+    )
+
+
+def _known_layout_fields(line: str) -> dict[str, str] | None:
+    for layout in (*_LAYOUTS, _LOG4J_OWN, _OLD_TOMCAT):
+        match = layout.fullmatch(line)
+        if match:
+            return match.groupdict()
+    return None
+
+
+def _unknown_layout_fields(line: str) -> dict[str, str] | None:
+    """Level, time and message of a record in any layout; None if the line does not start one."""
+    level = _HAS_LEVEL.search(line, 0, _HEAD) if _BEGINS.match(line) else None
+    if level is None:
+        return None
+    fields = {"level": level.group()}
+    message_start = level.end()
+    time = _HAS_TIME.search(line, 0, _HEAD)
+    if time is not None:
+        fields.update(time.groupdict(""))
+        message_start = max(message_start, time.end())
+    elif line.startswith(":", level.end()):
+        return None  # a program's error message
+    fields["message"] = line[message_start:].lstrip("] :|-")
+    return fields
+
+
+def _epoch_s(fields: dict[str, str], clock: logtime.Now | None) -> float | None:
+    if fields.get("short"):
+        return logtime.latest(fields["short"], clock)
+    if fields.get("month") in logtime.MONTHS:
+        month = logtime.month_number(fields["month"])
+        return logtime.local(f"{fields['year']}-{month:02d}-{fields['day']} {fields['clock']}", clock)
+    time = fields.get("time", "")
+    return logtime.local(_from_old_tomcat_time(time) or time, clock)
+
+
+def _from_old_tomcat_time(time: str) -> str | None:
+    """Convert "Jul 23, 2015 1:12:13 PM" to "2015-07-23 13:12:13"; None for any other text."""
+    match = _OLD_TOMCAT_TIME.fullmatch(time)
+    if match is None:
+        return None
+    month, day, year, printed_hour, minute_and_second, am_or_pm = match.groups()
+    if month not in logtime.MONTHS:
+        return None
+    hour = int(printed_hour) % 12
+    if am_or_pm == "PM":
+        hour += 12
+    return f"{year}-{logtime.month_number(month):02d}-{int(day):02d} {hour:02d}:{minute_and_second}"
+
+
+def _level(word: str | None) -> str | None:
+    return None if word is None else _LEVELS.get(word, word.lower())
+
+
+def _continue_record(record: Record, line: str) -> None:
+    """Add a line to a record's stack, or take it as the message if the record is an old Tomcat's."""
+    stripped = line.strip()
+    if not stripped:
+        return
+    awaits_message = not record["message"] and record["level"] is None
+    if awaits_message and (second_line := _OLD_TOMCAT_MESSAGE.fullmatch(line)):
+        record["level"] = _level(second_line["level"])
+        record["message"] = second_line["message"].strip()[:_MAX_MESSAGE_LENGTH]
+        return
+    record["stack_lines"] += 1
+    if len(record["stack"]) < _STACK_KEPT:
+        record["stack"].append(stripped[:_MAX_STACK_LINE_LENGTH])
+    elif stripped.startswith("Caused by: "):
+        record["stack"][_STACK_KEPT:] = [stripped[:_MAX_STACK_LINE_LENGTH]]
+
+
+@lru_cache(maxsize=512)  # a service in trouble repeats itself
+def _meaning(file: str, message: str, *stack: str) -> tuple[str | None, bool]:
+    """A record's signature, and whether it is benign. The first row whose phrases and innermost exception both fit decides."""
+    text = "\n".join([message, *stack])
+    exception = innermost_exception(stack, message)
+    for name, phrases, exception_pattern in _catalogue(file):
+        if all(phrase in text for phrase in phrases) and re.match(exception_pattern, exception):
+            return name, name is None
+    return None, False
+
+
+def _catalogue(file: str) -> tuple[signatures.Signature, ...]:
+    for program, catalogue in _CATALOGUES.items():
+        if program in file.lower():
+            return catalogue
+    return _DEFAULT_CATALOGUE

@@ -1,0 +1,107 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The nodes that roles/topology/files/read_nsdb.py prints from ZooKeeper.
+
+### reading
+{"host": "192.0.2.10:2181", "state": "follower", "type": "v5", "time": 1798398114, "listed": {"Port": 45, …}, "changing": []}
+### Port
+[{"network_id": "b1f0…", "admin_state_up": true, "at": ["0df2…"]}, {"malformed": true, "at": ["77e1…"]}, …]
+### changes
+[{"type": "Rule", "at": ["d7e2…"], "mtime": 1798397394, "created": true, "owner": 257, "change": 1}, …]
+
+"at" has the parts of a node's path that tell it from others of its kind: for an object, its ID.
+"""
+
+from __future__ import annotations
+
+import json
+from typing import Any, Dict, NamedTuple
+
+from ..parsing.json_text import get_int, get_object, get_objects, get_str, get_strings
+from ..parsing.lines import outcome
+from ..parsing.parsed import Parsed, Unread
+from ..parsing.sections import Section, sections
+
+Node = Dict[str, Any]
+
+
+class Part(NamedTuple):
+    """What a reading covers that starts from the ports of one question."""
+
+    whole: frozenset[str]  # the kinds of which it has every node
+    absent: frozenset[str]  # IDs that it asked for, and that do not exist
+    opened: frozenset[str]  # IDs of the bridges and routers of which it has every port
+    names: frozenset[str]  # those that it searched for, in lower case
+
+
+class Tree(NamedTuple):
+    """What was read of ZooKeeper's tree."""
+
+    server: str | None
+    mode: str | None  # of the server, such as follower
+    generation: str | None  # legacy or v5
+    time_s: int | None  # when the reading ended, by the reader's clock
+    listed: dict[str, int]  # how many nodes of each kind there are
+    changing: list[str]  # IDs of the objects that changed each time that they were read
+    nodes: dict[str, list[Node]]  # by kind; "changes" has the newest objects
+    part: Part | None = None  # None: it set out to read everything
+    overlaps_writes: bool = False  # objects were written during the reading, so it may be no snapshot
+
+
+_NOTHING = Tree(None, None, None, None, {}, [], {})
+
+
+def parse(text: str) -> Parsed[Tree]:
+    """A truncated text gives the nodes of its complete lines."""
+    parts = {section.name: section for section in sections(text)}
+    about = _decode(parts.pop("reading").text) if "reading" in parts else None
+    if not isinstance(about, dict):
+        return outcome(text, _NOTHING, False, [])
+    unread: list[Unread] = []
+    counts = get_object(about, "listed")
+    tree = Tree(
+        server=get_str(about, "host"),
+        mode=get_str(about, "state"),
+        generation=get_str(about, "type"),
+        time_s=get_int(about, "time"),
+        listed={kind: count for kind, count in counts.items() if isinstance(count, int)},
+        changing=get_strings(about, "changing"),
+        nodes={kind: _nodes(section, unread) for kind, section in parts.items()},
+        part=_part(get_object(about, "part")) if "part" in about else None,
+        overlaps_writes=about.get("overlaps_writes") is True,
+    )
+    return outcome(text, tree, True, unread)
+
+
+def _part(about: Node) -> Part:
+    """Words stand in objects, such as {"type": "Host"}, because redaction keeps a word only under a key that it knows."""
+
+    def words(list_key: str, word_key: str) -> frozenset[str]:
+        return frozenset(filter(None, (get_str(entry, word_key) for entry in get_objects(about, list_key))))
+
+    absent, opened = (frozenset(get_strings(about, key)) for key in ("absent", "opened"))
+    return Part(words("whole", "type"), absent, opened, words("question", "name"))
+
+
+def _nodes(section: Section, unread: list[Unread]) -> list[Node]:
+    nodes: list[Node] = []
+    for number, line in enumerate(section.text.split("\n"), section.first_line):
+        listed = _decode(line)
+        if isinstance(listed, list) and all(map(_is_node, listed)):
+            nodes += listed
+        elif line.strip():
+            unread.append(Unread(number, 1, line[:200]))
+    return nodes
+
+
+def _is_node(value: object) -> bool:
+    if not isinstance(value, dict) or not isinstance(value.get("at"), list):
+        return False
+    return bool(value["at"]) and isinstance(value["at"][0], str)
+
+
+def _decode(text: str) -> object:
+    try:
+        return json.loads(text)
+    except (ValueError, RecursionError):
+        return None

@@ -1,0 +1,132 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""/proc/net/bonding/IF: a bond and the interfaces in it; several files one after another are several bonds.
+
+Ethernet Channel Bonding Driver: v3.7.1 (April 27, 2011)
+
+Bonding Mode: IEEE 802.3ad Dynamic link aggregation
+MII Status: up
+Slave Interface: eth2
+MII Status: down
+Aggregator ID: 2
+"""
+
+from __future__ import annotations
+
+import re
+from typing import TypedDict
+
+from ..annotated import Annotated
+from ..parsing.lines import Scan, nonblank
+from ..parsing.numbers import maybe_integer
+from ..parsing.parsed import Parsed, blank
+
+
+class Member(TypedDict):
+    """One interface of a bond. Missing fields are None."""
+
+    name: Annotated[str, "The interface."]
+    up: Annotated[bool | None, "Link monitoring reports it as up."]
+    speed_mbps: Annotated[int | None, "Its speed, in megabits per second."]
+    duplex: Annotated[str | None, "Full or Half."]
+    failures: Annotated[int | None, "Link failures since it joined the bond (count)."]
+    mac: Annotated[str | None, "Its permanent MAC address."]
+    aggregator: Annotated[int | None, "802.3ad: its aggregator; it carries no traffic if this differs from the bond's (id)."]
+    partner_mac: Annotated[str | None, "802.3ad: the partner's address; zeros if there is no partner."]
+    distributing: Annotated[bool | None, "802.3ad: LACP lets it send traffic."]
+
+
+class Bond(TypedDict):
+    """One bond."""
+
+    mode: Annotated[str | None, "The bonding mode, as the kernel prints it."]
+    up: Annotated[bool | None, "Link monitoring reports at least one member as up."]
+    active: Annotated[str | None, "The active member, in modes that have one."]
+    aggregator: Annotated[int | None, "802.3ad: the aggregator in use (id)."]
+    partner_mac: Annotated[str | None, "802.3ad: the switch's MAC address; zeros if there is no partner."]
+    min_links: Annotated[int | None, "802.3ad: the bond is down while fewer members than this have a link (count)."]
+    members: Annotated[list[Member], "Its members."]
+
+
+_TITLE = re.compile(r"Ethernet Channel Bonding Driver: .*")
+_FIELD = re.compile(r"([A-Za-z0-9][A-Za-z0-9_ ./()-]{1,60}):(?: +(.*))?")
+_HEADINGS = re.compile(
+    r"802\.3ad info|Active Aggregator Info:|details (?:actor|partner) lacp pdu:|(?:ARP|NS IPv6) .*|bond \S{1,64} has no active aggregator"
+)
+_ACTOR_DETAILS = "details actor lacp pdu:"
+_PARTNER_DETAILS = "details partner lacp pdu:"
+_DUPLEX = {"full": "Full", "half": "Half"}
+_SPEED = re.compile(r"([0-9]{1,7}) ?Mbps")
+_NONE = ("None", "")
+_DISTRIBUTING = 0x20  # a bit of the port state (IEEE 802.1AX)
+
+
+def parse(text: str) -> Parsed[list[Bond]]:
+    """The bonds in order. Their names are not in the files."""
+    scan = Scan(text)
+    bonds: list[Bond] = []
+    heading = ""
+    for line, stripped in nonblank(text):
+        field = _FIELD.fullmatch(stripped)
+        if _TITLE.fullmatch(stripped):
+            bonds.append({**blank(Bond), "members": []})
+            heading = ""
+        elif bonds and _HEADINGS.fullmatch(stripped):
+            heading = stripped
+        elif bonds and field and line.terminated:
+            name, value = field.groups("")
+            if name == "Slave Interface":
+                bonds[-1]["members"].append({**blank(Member), "name": value})
+                heading = ""
+            elif bonds[-1]["members"]:
+                _update_member(bonds[-1]["members"][-1], name, value, heading)
+            else:
+                _update_bond(bonds[-1], name, value)
+        else:
+            scan.reject(line)
+    return scan.result(bonds, understood=bool(bonds))
+
+
+def _update_bond(bond: Bond, name: str, value: str) -> None:
+    if name == "Bonding Mode":
+        bond["mode"] = value
+    elif name == "MII Status":
+        bond["up"] = value == "up"
+    elif name == "Currently Active Slave":
+        bond["active"] = None if value in _NONE else value
+    elif name == "Aggregator ID":
+        bond["aggregator"] = maybe_integer(value)
+    elif name == "Partner Mac Address":
+        bond["partner_mac"] = value.lower()
+    elif name == "Min links":
+        bond["min_links"] = maybe_integer(value)
+
+
+def _update_member(member: Member, name: str, value: str, heading: str) -> None:
+    if name == "MII Status":
+        # "going down" and "going back" are transitional states.
+        member["up"] = value == "up"
+    elif name == "Speed":
+        member["speed_mbps"] = _speed_mbps(value)
+    elif name == "Duplex":
+        member["duplex"] = _DUPLEX.get(value)
+    elif name == "Link Failure Count":
+        member["failures"] = maybe_integer(value)
+    elif name == "Permanent HW addr":
+        member["mac"] = value.lower() or None
+    elif name == "Aggregator ID":
+        member["aggregator"] = maybe_integer(value)
+    elif name == "system mac address" and heading == _PARTNER_DETAILS:
+        member["partner_mac"] = value.lower() or None
+    elif name == "port state" and heading == _ACTOR_DETAILS:
+        member["distributing"] = _is_distributing(value)
+
+
+def _speed_mbps(text: str) -> int | None:
+    speed = _SPEED.fullmatch(text)
+    return int(speed.group(1)) if speed else None
+
+
+def _is_distributing(port_state: str) -> bool | None:
+    bits = maybe_integer(port_state)
+    return None if bits is None else bool(bits & _DISTRIBUTING)

@@ -1,0 +1,190 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""`ethtool IF`, `ethtool -i IF`, `ethtool -S IF` and `ethtool -k IF`, alone or one after another for the same interface.
+
+Settings for eth1:
+        Speed: 10000Mb/s
+        Link detected: yes
+driver: ixgbe
+NIC statistics:
+     rx_crc_errors: 0
+Features for eth1:
+large-receive-offload: off [fixed]
+
+Releases before 3.3 call the last heading "Offload parameters for eth1:". What follows another "Settings for" is another interface.
+"""
+
+from __future__ import annotations
+
+import re
+from typing import Callable, TypedDict
+
+from ..parsing.lines import Line, Scan, nonblank
+from ..parsing.memo import memoised
+from ..parsing.parsed import TOOL_ERROR, Parsed, blank
+
+
+class Feature(TypedDict):
+    """One feature of -k."""
+
+    on: bool
+    fixed: bool  # the driver does not let it be changed
+    requested: bool | None  # the requested state, if it differs
+
+
+class Device(TypedDict):
+    """One interface. Missing and unknown values are None."""
+
+    name: str | None  # None with only -i or -S, which don't print it
+    speed_mbps: int | None  # megabits per second; a constant of the driver on virtual interfaces
+    duplex: str | None  # Full, Half
+    auto_negotiation: bool | None
+    port: str | None  # Twisted Pair, FIBRE, …
+    link_detected: bool | None
+    driver: str | None
+    driver_version: str | None
+    firmware: str | None
+    bus: str | None  # PCI address
+    statistics: dict[str, int]  # the driver's own counters, by the driver's own names
+    features: dict[str, Feature]
+
+
+_HEADING = re.compile(r"(Settings|Features|Offload parameters) for ([^\s:][^:]{0,63}):")
+_STATISTICS = ("NIC statistics:", "Per-queue statistics:")
+_SETTING = re.compile(r"([A-Za-z][A-Za-z0-9 ()/_-]{0,60}): *(.*)")
+# Link modes, FEC modes and message levels continue on indented lines.
+_CONTINUED = re.compile(
+    r"\s+(?:[0-9]{1,7}[Bb]ase\S{0,40}|drv|probe|link|timer|ifdown|ifup|rx_err|tx_err|tx_queued|intr|tx_done|rx_status|pktdata|hw|wol|unknown_\S{1,20}"
+    r"|0x[0-9a-f]{1,16}|None|RS|BASER|LLRS|Off|Auto|Symmetric|Receive-only|Transmit-only|Not reported)(?:\s.*)?"
+)
+_COUNTER = re.compile(r"(\S(?:.{0,120}\S)?): +(-?[0-9]{1,20})")
+_FEATURE = re.compile(r"([a-zA-Z0-9_-][a-zA-Z0-9_ -]{0,60}): (on|off)( \[.*\])?")
+_REQUESTED = re.compile(r"\[requested (on|off)\]")
+_SPEED = re.compile(r"([0-9]{1,7})Mb/s.*")
+_DRIVER = {"driver": "driver", "version": "driver_version", "firmware-version": "firmware", "bus-info": "bus"}
+_OTHER_DRIVER_LINES = ("expansion-rom-version", "supports-")
+# ethtool prints this on stderr and continues.
+_NOTES = re.compile(
+    r"(?i)(?:netlink error: .*|no (?:stats|data) available|cannot get .*|cannot restore .*|actual changes:.*|standard stats for .*"
+    r"|ethtool: bad command line argument.*|offset [0-9]+.*)"
+)
+
+_match_heading = memoised(_HEADING.fullmatch)
+_match_note = memoised(_NOTES.fullmatch)
+
+
+def parse(text: str) -> Parsed[list[Device]]:
+    """The interfaces in the order of the text."""
+    scan = Scan(text)
+    reader = _Reader()
+    for line, stripped in nonblank(text):
+        if not reader.read(line, stripped):
+            scan.reject(line)
+    if reader.notes and not reader.devices and not scan.unread:
+        return Parsed(TOOL_ERROR, [], [], reader.notes[0][:200])
+    return scan.result(reader.devices, understood=bool(reader.devices))
+
+
+class _Reader:
+    """Reads the sections of each interface line by line."""
+
+    def __init__(self) -> None:
+        self.devices: list[Device] = []
+        self.notes: list[str] = []
+        self._read_in_section: Callable[[Device, str], bool] | None = None
+
+    def read(self, line: Line, stripped: str) -> bool:
+        """Read a non-blank line. Returns False if it is not recognised."""
+        if heading := _match_heading(stripped):
+            self._start_named_section(*heading.groups())
+        elif stripped in _STATISTICS:
+            self._start_section(_read_counter)
+        elif _match_note(stripped):
+            self.notes.append(stripped)
+        elif not line.terminated:
+            return False
+        else:
+            # The driver's section has no heading.
+            if line.text.rstrip().startswith("driver: "):
+                self._start_section(_read_driver_field)
+            return self._read_in_section is not None and self._read_in_section(self.devices[-1], line.text)
+        return True
+
+    def _start_named_section(self, title: str, name: str) -> None:
+        is_same_device = self.devices and title != "Settings" and self.devices[-1]["name"] in (None, name)
+        if not is_same_device:
+            self.devices.append(_new_device())
+        self.devices[-1]["name"] = name
+        self._read_in_section = _read_setting if title == "Settings" else _read_feature
+
+    def _start_section(self, read_line: Callable[[Device, str], bool]) -> None:
+        if not self.devices:
+            self.devices.append(_new_device())
+        self._read_in_section = read_line
+
+
+def _new_device() -> Device:
+    return {**blank(Device), "statistics": {}, "features": {}}
+
+
+def _read_counter(device: Device, line: str) -> bool:
+    counter = _COUNTER.fullmatch(line.strip())
+    if counter is None:
+        return False
+    name, value = counter.groups()
+    device["statistics"][name] = int(value)
+    return True
+
+
+def _read_driver_field(device: Device, line: str) -> bool:
+    name, colon, value = line.strip().partition(":")
+    if name in _DRIVER:
+        device[_DRIVER[name]] = value.strip() or None  # type: ignore[literal-required]
+    return bool(colon) and (name in _DRIVER or name.startswith(_OTHER_DRIVER_LINES))
+
+
+def _read_feature(device: Device, line: str) -> bool:
+    named_feature = _feature(line.strip())
+    if named_feature is None:
+        return False
+    name, feature = named_feature
+    device["features"][name] = feature
+    return True
+
+
+@memoised
+def _feature(stripped: str) -> tuple[str, Feature] | None:
+    match = _FEATURE.fullmatch(stripped)
+    if match is None:
+        return None
+    name, state, remark = match.groups("")
+    request = _REQUESTED.search(remark)
+    requested = request.group(1) == "on" if request else None
+    return name, Feature(on=state == "on", fixed="[fixed]" in remark, requested=requested)
+
+
+def _read_setting(device: Device, line: str) -> bool:
+    setting = _SETTING.fullmatch(line.strip())
+    if setting is None:
+        return _CONTINUED.fullmatch(line) is not None
+    name = setting.group(1)
+    value = setting.group(2).strip()
+    if name == "Speed":
+        device["speed_mbps"] = _speed_mbps(value)
+    elif name == "Duplex":
+        device["duplex"] = value if value in ("Full", "Half") else None
+    elif name == "Auto-negotiation":
+        device["auto_negotiation"] = {"on": True, "off": False}.get(value)
+    elif name == "Port":
+        device["port"] = value or None
+    elif name == "Link detected":
+        device["link_detected"] = {"yes": True, "no": False}.get(value.partition(" ")[0])
+    return True
+
+
+def _speed_mbps(text: str) -> int | None:
+    speed = _SPEED.fullmatch(text)
+    # Old drivers report 65535 for "unknown".
+    if speed is None or speed.group(1) == "65535":
+        return None
+    return int(speed.group(1))

@@ -1,0 +1,157 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The firewall: iptables and nftables rules."""
+
+from __future__ import annotations
+
+import re
+from typing import (
+    TypedDict,
+)
+
+from ..annotated import Annotated
+from ..evidence import Evidence, Missing, first_line, sections_by_name, subsystem
+from ..parsing.sections import Section, placed
+from . import firewall_cmd, iptables_list, iptables_save, nft
+from .packet_filter import Chain, Rule
+
+
+class Nftables(TypedDict):
+    """IPv4 nftables rules, except those already listed by iptables; null if unknown."""
+
+    chains: Annotated[list[Chain], "Chains. A packet must pass every chain of its hook."]
+    rules: Annotated[list[Rule], "Rules. Verdict maps are expanded to one rule per entry."]
+
+
+class NewDrops(TypedDict):
+    rule: Annotated[str, "The rule as it was printed in the first sample."]
+    packets: Annotated[int, "Packets that it dropped or rejected between the samples (count)."]
+
+
+class Firewall(TypedDict):
+    """The firewall: iptables and nftables rules."""
+
+    loaded: Annotated[bool, "Legacy iptables tables are loaded. There may be nftables rules either way."]
+    chains: Annotated[list[Chain], "iptables chains."]
+    rules: Annotated[list[Rule], "iptables rules."]
+    firewalld: Annotated[
+        firewall_cmd.Firewalld | None,
+        "The firewalld configuration; null if it is not installed or was not queried.",
+    ]
+    nftables: Nftables | None
+    new_drops: Annotated[list[NewDrops] | None, "Rules that stopped packets between the two samples; null without a second sample."]
+
+
+_RULES = "underlay.firewall"
+_FIREWALLD = "underlay.firewalld"
+
+
+_IPTABLES_TABLES = ("raw", "mangle", "nat", "filter", "security")
+# The nftables families that see IPv4 packets.
+_IPV4_FAMILIES = ("ip", "inet", "netdev")
+_IPTABLES_USES_NFT = "(nf_tables)"
+# Output of `iptables -L`, the fallback for iptables-save.
+_IPTABLES_LIST = re.compile(r"^Chain \S{1,64} \(", re.MULTILINE)
+_NFT_NOT_LOADED = "# nf_tables is not loaded"
+_STOPPING_TARGETS = ("DROP", "REJECT")
+
+
+@subsystem("firewall", [_RULES, _FIREWALLD])
+def build(evidence: Evidence) -> Firewall:
+    """The rules of iptables, which are required, and those of nftables and firewalld where they exist."""
+    firewall = _read_rules(evidence, round_number=1)
+    firewall["firewalld"] = _firewalld(evidence)
+    firewall["new_drops"] = _new_drops(evidence, firewall)
+    return firewall
+
+
+def _read_rules(evidence: Evidence, round_number: int) -> Firewall:
+    exit_code_is_from_nft = "### nft" in evidence.stdout(_RULES, round_number)
+    accept = None if exit_code_is_from_nft else (0,)
+    listings = sections_by_name(evidence.text(_RULES, round_number, accept))
+    iptables_listing = listings.get("", Section("", 1, ""))
+    iptables = _iptables(evidence, iptables_listing)
+    return Firewall(
+        loaded=iptables["loaded"],
+        chains=iptables["chains"],
+        rules=iptables["rules"],
+        nftables=_nftables(evidence, listings.get("nft"), iptables_uses_nft=_IPTABLES_USES_NFT in iptables_listing.text),
+        firewalld=None,
+        new_drops=None,
+    )
+
+
+def _new_drops(evidence: Evidence, first_sample: Firewall) -> list[NewDrops] | None:
+    """Compare the counters of the rules that stop packets. None if there is no second sample, or if it has other rules."""
+    if evidence.output(_RULES, round_number=2) is None:
+        return None
+    before = _stopping_rules(first_sample)
+    if not before:
+        return []
+    try:
+        # Whatever is wrong with the second sample, the rules are known from the first.
+        after = _stopping_rules(_read_rules(evidence.without_gaps(), round_number=2))
+    except Missing:
+        return None
+    if [rule["matches"] for rule in before] != [rule["matches"] for rule in after]:
+        return None
+    growths = [(old["text"], (new["packets"] or 0) - (old["packets"] or 0)) for old, new in zip(before, after)]
+    return [NewDrops(rule=text, packets=packets) for text, packets in growths if packets > 0]
+
+
+def _stopping_rules(firewall: Firewall) -> list[Rule]:
+    nftables_rules = firewall["nftables"]["rules"] if firewall["nftables"] else []
+    return [rule for rule in (*firewall["rules"], *nftables_rules) if rule["target"] in _STOPPING_TARGETS]
+
+
+def _iptables(evidence: Evidence, listing: Section) -> iptables_save.PacketFilter:
+    """Parse either format. Raises Missing if there are rules that iptables cannot show, and no others."""
+    parse = iptables_list.parse if _IPTABLES_LIST.search(listing.text) else iptables_save.parse
+    iptables = evidence.take(_RULES, placed(parse(listing.text), listing), empty_is_known=False)
+    if iptables["hidden"]:
+        reason = f"{_RULES}: {iptables['hidden']}"
+        if not iptables["chains"] and not iptables["rules"]:
+            raise Missing(reason)
+        evidence.note_gap(reason)
+    return iptables
+
+
+def _nftables(evidence: Evidence, listing: Section | None, iptables_uses_nft: bool) -> Nftables | None:
+    """The IPv4 nftables rules, without those that iptables has listed in a more readable form. None if they could not be listed."""
+    if listing is not None and _NFT_NOT_LOADED in listing.text:
+        return Nftables(chains=[], rules=[])
+    ruleset = evidence.parse_section_if_any(_RULES, listing, nft.parse)
+    if ruleset is None:
+        return None
+
+    def is_wanted(chain_name: str) -> bool:
+        family, table, _name = chain_name.split(" ", 2)
+        listed_by_iptables = iptables_uses_nft and family == "ip" and table in _IPTABLES_TABLES
+        return family in _IPV4_FAMILIES and not listed_by_iptables
+
+    return Nftables(
+        chains=[chain for chain in ruleset["chains"] if is_wanted(chain["name"])],
+        rules=[rule for rule in ruleset["rules"] if is_wanted(rule["chain"])],
+    )
+
+
+def _firewalld(evidence: Evidence) -> firewall_cmd.Firewalld | None:
+    """firewalld's configuration. None, without a gap, if it was not collected or is not installed."""
+    if not evidence.was_collected(_FIREWALLD):
+        return None
+    # It exits with 252 if the daemon is stopped, and may print that on either stream.
+    status_line = first_line(evidence.stdout(_FIREWALLD) + evidence.stderr(_FIREWALLD))
+    if not status_line:
+        return None
+    if "not running" in status_line:
+        return firewall_cmd.Firewalld(running=False, zones=[])
+    firewalld = evidence.read_optional(_FIREWALLD, firewall_cmd.parse)
+    if firewalld is None:
+        return None
+    used_zones = [zone for zone in firewalld["zones"] if _is_used(zone)]
+    return firewall_cmd.Firewalld(running=firewalld["running"], zones=used_zones)
+
+
+def _is_used(zone: firewall_cmd.Zone) -> bool:
+    """Whether the zone receives traffic. Most predefined zones don't."""
+    return bool(zone["active"] or zone["interfaces"] or zone["sources"])

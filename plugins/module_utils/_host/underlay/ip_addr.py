@@ -1,0 +1,93 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""`ip addr show`: addresses by interface, as iproute2 3.x to 6.x and busybox print them.
+
+2: eth0: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1500 qdisc pfifo_fast state UP qlen 1000
+    link/ether 52:54:00:12:34:56 brd ff:ff:ff:ff:ff:ff
+    inet 10.0.0.4/24 brd 10.0.0.255 scope global eth0
+       valid_lft forever preferred_lft forever
+    inet6 fe80::5054:ff:fe12:3456/64 scope link
+"""
+
+from __future__ import annotations
+
+import re
+from typing import TypedDict
+
+from ..annotated import Annotated
+from ..parsing.lines import Scan
+from ..parsing.parsed import Parsed
+from . import interface
+
+
+class Address(TypedDict):
+    """One address of one interface."""
+
+    link: Annotated[str, "The interface's name."]
+    family: Annotated[str, "inet is IPv4, inet6 is IPv6."]
+    address: Annotated[str, "The address without its prefix length."]
+    prefix_length: Annotated[int | None, "The prefix length."]
+    scope: Annotated[str | None, "The address scope: global, link, host or a number."]
+
+
+# Lines that describe the interface rather than its addresses, including the counters of -s.
+_OTHER = re.compile(r"\s+(?:link/\S+|valid_lft|altname|alias|[RT]X(?: errors)?:|[0-9][0-9 ]*$|vf [0-9]+|promiscuity)")
+_ADDRESS = re.compile(r"[0-9a-fA-F:.]{2,45}")
+_ADDRESS_BITS = {"inet": 32, "inet6": 128}
+_PREFIX_LENGTH = re.compile(r"[0-9]{1,3}")
+
+
+def parse(text: str) -> Parsed[list[Address]]:
+    """The addresses in the tool's order."""
+    scan = Scan(text)
+    reader = _Reader()
+    for line, _stripped in scan.complete_lines():
+        if not reader.read(line.text):
+            scan.reject(line)
+    return scan.result(reader.addresses, understood=bool(reader.addresses) or reader.link is not None)
+
+
+class _Reader:
+    """Reads addresses line by line."""
+
+    def __init__(self) -> None:
+        self.addresses: list[Address] = []
+        self.link: str | None = None  # the interface that indented lines belong to
+
+    def read(self, line: str) -> bool:
+        """Read a non-blank line. Returns False if it is not recognised."""
+        if not line[0].isspace():
+            return self._read_unindented(line)
+        if self.link is None:
+            return False
+        words = line.split()
+        if words[0] in _ADDRESS_BITS:
+            return bool(self.link) and self._add_address(self.link, words)
+        return _OTHER.match(line) is not None or interface.is_detail(line)
+
+    def _read_unindented(self, line: str) -> bool:
+        if self.link is not None and interface.is_broken_off(line):
+            return True
+        header = interface.from_header(line)
+        self.link = header["name"] if header else None
+        return header is not None
+
+    def _add_address(self, link: str, words: list[str]) -> bool:
+        address = _address(link, words)
+        if address is not None:
+            self.addresses.append(address)
+        return address is not None
+
+
+def _address(link: str, words: list[str]) -> Address | None:
+    """Read "inet 10.0.0.4/24 …" or "inet 10.0.0.4 peer 10.0.0.5/32 …", where the prefix is the peer's."""
+    if len(words) < 2:
+        return None
+    family, local, *options = words
+    address, _slash, length = local.partition("/")
+    if len(options) > 1 and options[0] == "peer":
+        length = options[1].partition("/")[2]
+    if not _ADDRESS.fullmatch(address) or not _PREFIX_LENGTH.fullmatch(length) or int(length) > _ADDRESS_BITS[family]:
+        return None
+    scope = options[options.index("scope") + 1] if "scope" in options[:-1] else None
+    return Address(link=link, family=family, address=address.lower(), prefix_length=int(length), scope=scope)

@@ -1,0 +1,54 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""`ip -4 neigh show`: the neighbour table, as iproute2 3.x to 6.x and busybox print it.
+
+10.0.0.1 dev eth0 lladdr 52:54:00:aa:bb:cc REACHABLE
+10.0.0.9 dev eth0  FAILED
+10.0.0.200 proxy
+"""
+
+from __future__ import annotations
+
+import re
+from typing import TypedDict
+
+from ..annotated import Annotated
+from ..parsing.lines import each_line
+from ..parsing.parsed import Parsed
+
+
+class Neighbour(TypedDict):
+    """One entry of the neighbour table."""
+
+    address: Annotated[str, "The neighbour's IPv4 address."]
+    link: Annotated[str | None, "The interface it is reached through."]
+    mac: Annotated[str | None, "Its MAC address in lower case; null while it is not resolved."]
+    state: Annotated[str | None, "REACHABLE, STALE, DELAY, PROBE (all three normal ageing), PERMANENT, NOARP, INCOMPLETE, FAILED."]
+
+
+_STATES = frozenset("INCOMPLETE REACHABLE STALE DELAY PROBE FAILED NOARP PERMANENT NONE".split())
+_ADDRESS = re.compile(r"[0-9]{1,3}(?:\.[0-9]{1,3}){3}|[0-9a-fA-F]{0,4}:[0-9a-fA-F:.]{1,41}")
+
+
+def parse(text: str) -> Parsed[list[Neighbour]]:
+    """The entries in the tool's order."""
+    return each_line(text, _neighbour)
+
+
+def _neighbour(line: str) -> Neighbour | None:
+    address, *words = line.split()
+    if not _ADDRESS.fullmatch(address):
+        return None
+    if len(words) == 5:  # most entries; this is faster than the general case
+        dev, link, lladdr, mac, state = words
+        if dev == "dev" and lladdr == "lladdr" and state in _STATES:
+            return {"address": address, "link": link, "mac": mac.lower(), "state": state}
+    word_after = dict(zip(words, words[1:]))
+    states = [word for word in words if word in _STATES]
+    if "dev" not in word_after and not states and words != ["proxy"]:
+        return None
+    return Neighbour(address=address, link=word_after.get("dev"), mac=word_after.get("lladdr", "").lower() or None, state=_last(states))
+
+
+def _last(states: list[str]) -> str | None:
+    return states[-1] if states else None

@@ -1,0 +1,277 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The kernel log from `dmesg` (also -T, -x, -r), `journalctl -k` or kern.log, optionally preceded by the host's clock and uptime.
+
+1795353042 2026-11-22 22:10:42 +0900
+350735.47 234388.90
+[350001.861336] Out of memory: Killed process 1440 (java) total-vm:8123456kB
+[Sun Nov 22 15:12:14 2026] ixgbe 0000:04:00.0 p1p1: NIC Link is Down
+kern  :info  : [ 1779.861336] br-overlay: port 1(tnvxlan) entered blocking state
+Nov 22 15:12:14 compute1 kernel: [ 1779.861336] nf_conntrack: table full, dropping packet
+"""
+
+from __future__ import annotations
+
+import re
+from datetime import datetime, timedelta
+from typing import NamedTuple, TypedDict
+
+from ..parsing import logtime
+from ..parsing.lines import Line, Scan, nonblank
+from ..parsing.memo import memoised
+from ..parsing.numbers import utc_offset_s
+from ..parsing.parsed import Parsed
+
+
+class Event(TypedDict):
+    """One message."""
+
+    signature: str  # see SIGNATURES, or UNLISTED
+    subject: str | None  # the process, interface, device, … that it is about
+    uptime_s: float | None  # when, in seconds since the host was started
+    epoch_s: float | None  # when, in seconds since the epoch; None without the host's clock or uptime
+    message: str
+
+
+class Log(TypedDict):
+    """The parsed log. `now_s` is the host's clock, if it was printed."""
+
+    now_s: float | None
+    lines: int  # messages in the text, of whatever meaning
+    events: list[Event]
+    unlisted: list[Event]  # of the last hour: messages without a signature that are not known to be harmless
+
+
+UNLISTED = "other"
+# The first match gives the message's signature, and its group is the subject.
+SIGNATURES: tuple[tuple[str, str], ...] = (
+    # VMs and systemd units that reached their own limit. Other cgroups are containers.
+    ("oom_kill", r"Memory cgroup out of memory: Kill(?:ed)? process [0-9]+ \((qemu[^()]{1,64}|kvm)\)"),
+    ("oom_kill", r"CONSTRAINT_MEMCG.{0,400}?task_memcg=/system\.slice/[^,/]{1,128}\.service.{0,128}?,task=([^,]{1,64})"),
+    ("group_out_of_memory", r"Memory cgroup out of memory: Kill(?:ed)? process [0-9]+ \(([^()]{1,64})\)"),
+    ("oom_kill", r"[Oo]ut of memory: Kill(?:ed)? process [0-9]+ \(([^()]{1,64})\)"),
+    ("tcp_memory_full", r"TCP: out of memory"),
+    ("tcp_password", r"MD5 Hash .{0,40}?for [\[(]([0-9a-fA-F:.]{2,45})\b"),
+    ("netdev_watchdog", r"NETDEV WATCHDOG: (\S{1,64}) \("),
+    ("netdev_watchdog", r"(?:([a-z][\w.-]{1,15}): )?(?:Detected (?:Hardware|Tx) Unit Hang|TX timeout detected|tx_timeout recovery)"),
+    ("card_failed", r"(\S{1,16}): (?:Network adapter has been stopped because it has over heated|PCIe link lost)"),
+    ("card_failed", r"\b(?:ixgbe|i40e|ice|igb|e1000e|tg3|bnx2x|bnxt_en|mlx[45]_core) (\S{12}): .{0,5}PCIe Bus Error: .{0,30}\(Fatal\)"),
+    ("transceiver_rejected", r"[Uu]nsupported Q?SFP.{0,20}? module"),
+    ("allocation_failed", r"page allocation failure"),
+    ("file_table_full", r"VFS: file-max limit [0-9]+ reached"),
+    ("hung_task", r"INFO: task (\S{1,64}?):[0-9]+ blocked for more than [0-9]+ seconds"),
+    ("soft_lockup", r"BUG: soft lockup - CPU#([0-9]+)|rcu_\w{1,20} (?:self-)?detected (?:expedited )?stalls?"),
+    ("segfault", r"traps: (\S{1,64}?)\[[0-9]+\] "),
+    ("kernel_oops", r"kernel BUG at|BUG: unable to handle|\bOops: [0-9]|general protection fault|Kernel panic"),
+    ("segfault", r"(\S{1,64}?)\[[0-9]+\]: segfault at"),
+    ("hardware_error", r"\[Hardware Error\]|Machine check events logged|EDAC \w{1,10}: [0-9]+ (?:CE|UE)"),
+    ("conntrack_full", r"\b(?:nf|ip)_conntrack: table full, dropping packet"),
+    ("neighbour_table_full", r"(?i)neighbou?r(?: table|: \S+ neighbou?r table)? overflow"),
+    ("syn_flood", r"[Pp]ossible SYN flooding on port (?:\[?[0-9a-fA-F:.]*\]?:)?([0-9]{1,5})"),
+    ("bond_link_down", r"\((?:slave|port) (\S{1,16}?)\): link status (?:definitely )?down"),
+    ("bond_link_up", r"\((?:slave|port) (\S{1,16}?)\): link status (?:definitely )?up"),
+    ("bond_link_down", r"link status (?:definitely )?down for (?:idle |active )?interface (\S{1,16}?)[,.]"),
+    ("bond_link_up", r"link status (?:definitely )?up for interface (\S{1,16}?)[,.]"),
+    ("link_down", r"([A-Za-z0-9_.@-]{1,16}):? (?:NIC (?:\w{1,10} )?)?[Ll]ink (?:is )?(?:now )?[Dd]own\b"),
+    ("link_up", r"([A-Za-z0-9_.@-]{1,16}):? (?:NIC (?:\w{1,10} )?)?[Ll]ink (?:is )?(?:now )?(?:[Uu]p\b|becomes ready)"),
+    ("read_only_file_system", r"[Rr]emounting filesystem read-only"),
+    (
+        "disk_error",
+        # Exclude floppy and CD drives, which may be empty.
+        r"I/O error, dev(?:ice)? (?!fd[0-9]|sr[0-9])(\w{1,32})|EXT[234]-fs error \(device (\S{1,32}?)\)"
+        r"|XFS \((\S{1,32}?)\): .{0,80}?(?:[Ee]rror|shutdown|[Cc]orruption)",
+    ),
+    ("clock_unstable", r"Marking clocksource '?(\S{1,16}?)'? as unstable|Clocksource (\S{1,16}) unstable"),
+    ("openvswitch_loaded", r"openvswitch: Open vSwitch (?:kernel|switching) datapath"),
+    ("other_datapath", r"\bopenvswitch: (ovs-system): "),
+    ("datapath_over_mtu", r"\bopenvswitch: (?:(\S{1,32}): )?dropped over-mtu"),
+    ("datapath_loop", r"\bopenvswitch: .{0,40}?recursion limit reached on datapath ([^\s,]{1,32})"),
+    ("datapath_loop", r"\bopenvswitch: (?:(?!ovs:)(\S{1,32}): )?.{0,40}?(?:deferred actions?|recursion) limit reached"),
+    ("checksum_failure", r"(?:(\S{1,32}): )?hw csum failure"),
+    ("openvswitch", r"\bopenvswitch: (?:(\S{1,32}): )?"),
+    ("apparmor_denied", r'apparmor="DENIED".{0,400}? profile="([^"]{1,256})"'),
+    ("selinux_denied", r'avc: {1,2}denied .{0,400}? comm="([^"]{1,32})"'),
+)
+_SIGNATURES = [(name, re.compile(pattern)) for name, pattern in SIGNATURES]
+# A quick filter: every signature contains one of these, and most messages don't.
+_HINTS = (
+    "out of memory|memcg|traps:|watchdog|blocked for|lockup|stall|bug|oops|fault|panic|machine check|edac|table full|overflow|flooding|link"
+    '|read-only|error|xfs|unstable|openvswitch|apparmor="denied|avc:|md5|unit hang|timeout|unsupported|allocation failure|file-max|heated'
+    "|csum"
+).split("|")
+# What healthy hosts keep logging, partly as errors.
+_HARMLESS = re.compile(
+    # Stray packets, and rules that log.
+    r"martian (?:source|destination)|ll header|IN=\S* OUT=|UDP(?:v6|Lite)?: (?:bad checksum|short packet)|IPVS: .{0,80}no destination"
+    # VMs and containers come and go.
+    r"|promiscuous mode|entered \w+ (?:state|mode)|renamed from|ADDRCONF|(?:[Uu]nhandled|ignored) (?:rd|wr)msr|perfctr wrmsr"
+    # Firmware, sensors and empty drives.
+    r"|ACPI|temperature|power limit|dev (?:fd|sr)[0-9]|floppy"
+    # Bookkeeping.
+    r"|audit\(|callbacks suppressed"
+)
+
+_PREFIX = re.compile(r"(?:<[0-9]{1,3}>|[a-z0-9]{2,8} {0,6}:[a-z]{4,6} {0,6}: )?")
+_UPTIME = re.compile(r"\[ {0,12}([0-9]{1,10}\.[0-9]{1,9})\](?:\[ {0,6}[TC][0-9]{1,9}\])? ?")
+_DATE = re.compile(r"\[([A-Z][a-z]{2} [A-Z][a-z]{2} {1,2}[0-9]{1,2} [0-9:]{8} [0-9]{4})\] ?")
+_ISO = re.compile(r"([0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9:]{8}(?:[.,][0-9]{1,6})?)(Z|[+-][0-9]{2}:?[0-9]{2})? ")
+_SYSLOG = re.compile(r"([A-Z][a-z]{2}) {1,2}([0-9]{1,2}) ([0-9]{2}:[0-9]{2}:[0-9]{2}) ")
+_SENDER = re.compile(r"(?:\S{1,255} )?kernel: ?")
+_NOW_UPTIME = re.compile(r"([0-9]{1,12}\.[0-9]{1,4}) [0-9]{1,15}\.[0-9]{1,4}")
+_FRAME = re.compile(r"-- (?:Logs begin|Journal begins|No entries|Boot|Reboot|Subject).*|No journal files were found\..*")
+_HOUR_S = 3600
+_DAY_S = 86400
+_EPOCH = datetime(1970, 1, 1)
+_MAX_LENGTH = 4096
+_MAX_EVENTS = 2000
+
+
+class _Message(NamedTuple):
+    """A kernel message with the timestamps that were printed before it."""
+
+    text: str
+    uptime_s: float | None
+    epoch_s: float | None
+
+
+def parse(text: str) -> Parsed[Log]:
+    """The last 2000 known and unlisted messages, oldest first, and the total number of messages."""
+    scan = Scan(text)
+    reader = _Reader()
+    for line, stripped in nonblank(text):
+        if not reader.read(line, stripped):
+            scan.reject(line)
+    now_s = float(reader.now.epoch_s) if reader.now else None
+    log = Log(now_s=now_s, lines=reader.message_count, events=reader.events[-_MAX_EVENTS:], unlisted=reader.unlisted[-_MAX_EVENTS:])
+    return scan.result(log, understood=bool(reader.message_count or reader.now or reader.has_journal_frame))
+
+
+class _Reader:
+    """Reads the host's clock and uptime, and then the messages."""
+
+    def __init__(self) -> None:
+        self.now: logtime.Now | None = None
+        self.events: list[Event] = []
+        self.unlisted: list[Event] = []
+        self.message_count = 0
+        self.has_journal_frame = False
+        self._uptime_s: float | None = None
+
+    def read(self, line: Line, stripped: str) -> bool:
+        """Read a non-blank line. Returns False if it is truncated or not recognised."""
+        if not self.message_count and line.terminated and self._read_clock(stripped):
+            return True
+        if _FRAME.fullmatch(stripped):
+            self.has_journal_frame = True
+            return True
+        message = _split_timestamps(line.text, self.now)
+        if message is None:
+            is_continuation = self.message_count > 0 and line.text[0] in " \t"
+            return is_continuation and line.terminated
+        self.message_count += 1
+        if line.terminated:
+            self._add_event(message)
+        return line.terminated
+
+    def _read_clock(self, line: str) -> bool:
+        if now := logtime.now(line):
+            self.now = now
+        elif uptime := _NOW_UPTIME.fullmatch(line):
+            self._uptime_s = float(uptime.group(1))
+        else:
+            return False
+        return True
+
+    def _add_event(self, message: _Message) -> None:
+        meaning = signature(message.text)
+        if meaning is not None:
+            self.events.append(self._event(message, *meaning))
+        elif self._is_recent(message) and not _HARMLESS.search(message.text):
+            self.unlisted.append(self._event(message, UNLISTED, None))
+
+    def _event(self, message: _Message, name: str, subject: str | None) -> Event:
+        text = message.text.strip()[:300]
+        return Event(signature=name, subject=subject, uptime_s=message.uptime_s, epoch_s=self._epoch_s(message), message=text)
+
+    def _is_recent(self, message: _Message) -> bool:
+        epoch_s = self._epoch_s(message)
+        return epoch_s is not None and self.now is not None and self.now.epoch_s - epoch_s <= _HOUR_S
+
+    def _epoch_s(self, message: _Message) -> float | None:
+        if message.epoch_s is not None:
+            return message.epoch_s
+        if message.uptime_s is None or self.now is None or self._uptime_s is None:
+            return None
+        boot_s = self.now.epoch_s - self._uptime_s
+        return round(boot_s + message.uptime_s, 3)
+
+
+def _split_timestamps(line: str, now: logtime.Now | None) -> _Message | None:
+    """Split a line into its timestamps and its text. None if it starts with neither a timestamp nor a log level."""
+    epoch_s: float | None = None
+    uptime_s: float | None = None
+    offset = _skip(_PREFIX, line, 0)
+    uptime = _UPTIME.match(line, offset)
+    if uptime is None and (date := _read_date(line, offset, now)):
+        epoch_s, date_end = date
+        offset = _skip(_SENDER, line, date_end)
+        uptime = _UPTIME.match(line, offset)
+    if uptime is not None:
+        uptime_s = float(uptime.group(1))
+        offset = uptime.end()
+        if "kernel:" in line:
+            offset = _skip(_SENDER, line, offset)
+    if offset == 0:
+        return None
+    return _Message(line[offset : offset + _MAX_LENGTH], uptime_s, epoch_s)
+
+
+def _skip(pattern: re.Pattern[str], line: str, offset: int) -> int:
+    match = pattern.match(line, offset)
+    return match.end() if match else offset
+
+
+def _read_date(line: str, offset: int, now: logtime.Now | None) -> tuple[float | None, int] | None:
+    """The date at this offset in seconds since the epoch, if they can be known, and the offset after it."""
+    if spelled := _DATE.match(line, offset):
+        return logtime.local(spelled.group(1), now), spelled.end()
+    if iso := _ISO.match(line, offset):
+        local_time, zone = iso.groups()
+        clock = _clock_in_zone(zone) if zone else now
+        return logtime.local(local_time, clock), iso.end()
+    if syslog := _SYSLOG.match(line, offset):
+        return _within_last_year(" ".join(syslog.groups()), now), syslog.end()
+    return None
+
+
+def _clock_in_zone(zone: str) -> logtime.Now:
+    """A clock that only serves to convert times of the zone "Z", "+0900" or "+09:00"."""
+    offset_s = 0 if zone == "Z" else utc_offset_s(zone[0], zone[1:3], zone[-2:])
+    return logtime.Now(epoch_s=0, utc_offset_s=offset_s)
+
+
+def _within_last_year(date: str, now: logtime.Now | None) -> float | None:
+    """Place a date without a year ("Nov 22 15:12:14") within the last twelve months."""
+    if now is None:
+        return None
+    try:
+        this_year = (_EPOCH + timedelta(seconds=now.epoch_s + now.utc_offset_s)).year
+    except OverflowError:
+        return None
+    for year in (this_year, this_year - 1):
+        epoch_s = logtime.local(f"Mon {date} {year}", now)  # the weekday is ignored
+        if epoch_s is not None and epoch_s <= now.epoch_s + _DAY_S:
+            return epoch_s
+    return None
+
+
+@memoised
+def signature(message: str) -> tuple[str, str | None] | None:
+    """Return a message's signature and subject."""
+    if not any(map(message.lower().__contains__, _HINTS)):
+        return None
+    for name, pattern in _SIGNATURES:
+        match = pattern.search(message)
+        if match:
+            return name, next(filter(None, match.groups()), None)
+    return None

@@ -1,0 +1,115 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Interfaces with their flags, counters, and counter deltas between the two samples."""
+
+from __future__ import annotations
+
+import re
+from functools import partial
+from typing import (
+    Any,
+    Mapping,
+    TypedDict,
+)
+
+from ..annotated import Annotated
+from ..connectivity.own_objects import is_test_interface
+from ..evidence import Evidence, counter_deltas, subsystem
+from . import ip_link
+
+
+class Growth(TypedDict):
+    """Counter deltas between the two samples; null without a second sample or after a reset."""
+
+    seconds: Annotated[float, "Time between the two samples, in seconds."]
+    rx_packets: Annotated[int | None, "Packets received between the samples (count)."]
+    rx_bytes: Annotated[int | None, "Bytes received between the samples."]
+    rx_errors: Annotated[int | None, "Receive errors between the samples (count)."]
+    rx_dropped: Annotated[int | None, "Receive drops and misses between the samples (count)."]
+    tx_packets: Annotated[int | None, "Packets sent between the samples (count)."]
+    tx_errors: Annotated[int | None, "Transmit errors between the samples (count)."]
+    tx_dropped: Annotated[int | None, "Transmit drops between the samples (count)."]
+    error_ratio: Annotated[float | None, "The share of packets with errors, in both directions (0 to 1)."]
+    drop_ratio: Annotated[float | None, "The share of dropped packets, in both directions (0 to 1)."]
+
+
+class Link(ip_link.Link):
+    delta: Growth | None
+
+
+_COMMAND = "underlay.ip_link"
+
+
+_COUNTERS = ("rx_packets", "rx_errors", "rx_dropped", "tx_packets", "tx_errors", "tx_dropped")
+# The fourth number below a heading of counters, unless it is 0.
+_DROPPED = re.compile(r"X: .{0,200}\n +[0-9]{1,20} +[0-9]{1,20} +[0-9]{1,20} +([1-9][0-9]{0,19})")
+
+
+@subsystem("links", [_COMMAND])
+def build(evidence: Evidence) -> list[Link]:
+    """The interfaces of the first sample, each with its growth until the second."""
+    with_taps = evidence.wants_tap_counters or _has_new_drops(evidence)
+    parse = partial(ip_link.parse, tap_counters=with_taps)
+    first_sample = evidence.read(_COMMAND, parse, empty_is_known=False)
+    second_sample = evidence.read_second_sample(_COMMAND, parse) or []
+    seconds = evidence.seconds_between(_COMMAND)
+    # A recreated interface has a new index.
+    later_links = {(link["name"], link["index"]): link for link in second_sample}
+    links = []
+    for link in first_sample:
+        if is_test_interface(link["name"]):
+            continue
+        delta = None
+        if with_taps or not link["name"].startswith("tap"):
+            delta = growth(link, later_links.get((link["name"], link["index"])), seconds)
+        links.append(Link(**link, delta=delta))
+    return links
+
+
+def _has_new_drops(evidence: Evidence) -> bool:
+    """Whether any interface dropped packets between the samples. Only then are the counters of hundreds of taps worth reading."""
+    later_drops = _DROPPED.findall(evidence.stdout(_COMMAND, round_number=2))
+    return bool(later_drops) and later_drops != _DROPPED.findall(evidence.stdout(_COMMAND))
+
+
+def growth(before: Mapping[str, Any], after: Mapping[str, Any] | None, seconds: float | None) -> Growth | None:
+    """The growth of an interface's or a datapath port's counters; None without a second sample or after a reset."""
+    if after is None or seconds is None:
+        return None
+    deltas = counter_deltas(before, after, _COUNTERS)
+    if deltas is None:
+        return None
+    rx_dropped = deltas["rx_dropped"]
+    if after.get("rx_missed") and before.get("rx_missed") is not None:
+        # /proc/net/dev adds the two up as well.
+        rx_missed = max(0, after["rx_missed"] - before["rx_missed"])
+        rx_dropped = _add(rx_dropped, rx_missed)
+    packets = _add(deltas["rx_packets"], deltas["tx_packets"])
+    errors = _add(deltas["rx_errors"], deltas["tx_errors"])
+    drops = _add(rx_dropped, deltas["tx_dropped"])
+    return Growth(
+        seconds=seconds,
+        rx_packets=deltas["rx_packets"],
+        # Where counters have 32 bits, this one wraps long before the others.
+        rx_bytes=(counter_deltas(before, after, ("rx_bytes",)) or {}).get("rx_bytes"),
+        rx_errors=deltas["rx_errors"],
+        rx_dropped=rx_dropped,
+        tx_packets=deltas["tx_packets"],
+        tx_errors=deltas["tx_errors"],
+        tx_dropped=deltas["tx_dropped"],
+        error_ratio=_bad_share(errors, packets),
+        drop_ratio=_bad_share(drops, packets),
+    )
+
+
+def _add(first: int | None, second: int | None) -> int | None:
+    if first is None or second is None:
+        return None
+    return first + second
+
+
+def _bad_share(bad: int | None, good: int | None) -> float | None:
+    """The fraction of all packets that is bad (0 to 1); 0 without any packets, and None if a number is unknown."""
+    if bad is None or good is None:
+        return None
+    return round(bad / (bad + good), 6) if bad else 0.0

@@ -1,0 +1,160 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""`ping -n -q`, of iputils old and new and of busybox, as one answer or as the sections that `probe` prints.
+
+### 10.21.0.16
+PING 10.21.0.16 (10.21.0.16) 1472(1500) bytes of data.
+From 10.20.0.18 icmp_seq=1 Frag needed and DF set (mtu = 1400)
+
+--- 10.21.0.16 ping statistics ---
+3 packets transmitted, 0 received, +3 errors, 100% packet loss, time 615ms
+rc=1
+"""
+
+from __future__ import annotations
+
+import re
+from typing import TypedDict
+
+from ..parsing import usual as _usual
+from ..parsing.lines import Scan
+from ..parsing.parsed import EMPTY, OK, PARTIAL, Parsed, Unread, blank
+from ..parsing.sections import Section, placed, sections
+
+
+class Ping(TypedDict):
+    """One run of ping. Missing fields are None."""
+
+    peer: str | None
+    payload_bytes: int | None  # of the ICMP message, without its and IP's header
+    sent: int | None
+    received: int | None
+    duplicates: int | None  # further replies to the same requests
+    loss_ratio: float | None
+    rtt_avg_ms: float | None
+    error: str | None  # frag_needed (a router says so), message_too_long (the host itself), unreachable, failed
+    path_mtu: int | None  # from the error message, in bytes
+    exit_code: int | None
+
+
+_HEAD = re.compile(
+    r"PING (\S*?)(?: ?\([^()]{0,255}(?:\([^()]{0,255}\))?\))?(?: from \S{1,255}(?: \S{1,64}?)?)?:? ([0-9]{1,6})"
+    r"(?:\([0-9]{1,6}\) bytes of data\.?| data bytes| bytes of data\.?)"
+)
+_SUMMARY = re.compile(r"([0-9]{1,9}) packets transmitted, ([0-9]{1,9}) (?:packets )?received\b(?:, \+?([0-9]{1,9}) duplicates)?.*")
+_RTT = re.compile(r"(?:rtt|round-trip) min/avg/max(?:/mdev|/stddev)? = [0-9.]{1,16}/([0-9]{1,9}(?:\.[0-9]{1,6})?)/.*")
+_EXIT = re.compile(r"rc=([0-9]{1,3})")
+_MTU = re.compile(r"mtu ?= ?([0-9]{1,6})")
+# Error messages and their meanings. The first match wins.
+_ERRORS = (
+    (re.compile(r"(?i).*\b(?:local error: )?message too long\b.*"), "message_too_long"),
+    (re.compile(r"(?i).*\bfrag needed\b.*|.*\bfragmentation needed\b.*"), "frag_needed"),
+    (re.compile(r"(?i).*\b(?:unreachable|no route to host|packet filtered|communication prohibited)\b.*"), "unreachable"),
+    (
+        re.compile(
+            r"(?i)(?:\S*ping6?|connect|bind)\S*: .*|.*\bcannot assign requested address\b.*|.*: (?:command )?not found|BusyBox v.*"
+            r"|Usage: .*|Do you want to ping broadcast.*"
+        ),
+        "failed",
+    ),
+)
+_RANK = {"frag_needed": 0, "message_too_long": 1, "unreachable": 2, "failed": 3}
+_OTHER = re.compile(
+    r"[0-9]{1,6} bytes from .*|--- .* ping statistics ---|From .* icmp_seq=.*|.*\bicmp_seq=[0-9]+.*|Warning: .*|WARNING: .*"
+    r"|\S+ is alive!.*|pipe [0-9]{1,9}|PATTERN: 0x[0-9a-f]{1,40}"
+)
+_MAX_LENGTH = 400
+
+
+def parse(text: str) -> Parsed[list[Ping]]:
+    """Every section of a command's output, by peer; a section whose "rc=" line is missing was cut and has no exit code.
+
+    Sections with a two-word name hold another program's output for that peer, and are skipped.
+    """
+    return _usual.pings(text) or _parse_sections(text)
+
+
+def _parse_sections(text: str) -> Parsed[list[Ping]]:
+    if not text.strip():
+        return Parsed(EMPTY, [])
+    pings: list[Ping] = []
+    not_read: list[Unread] = []
+    has_stray_text = False
+    for section in sections(text):
+        if " " in section.name:
+            continue
+        parsed = _parse_section(section)
+        not_read.extend(parsed.unread)
+        if section.name:
+            pings.extend(parsed.data)
+        elif section.text.strip():
+            # Text outside sections does not belong to any peer.
+            has_stray_text = True
+    if not pings:
+        return _parse_without_sections(text)
+    return Parsed(PARTIAL if not_read or has_stray_text else OK, pings, not_read)
+
+
+def _parse_section(section: Section) -> Parsed[list[Ping]]:
+    usual = _usual.pings(f"### {section.name}\n{section.text}")
+    if usual is not None:
+        return usual
+    parsed = placed(parse_one(section.text), section)
+    return Parsed(parsed.state, [{**parsed.data, "peer": section.name}], parsed.unread)
+
+
+def _parse_without_sections(text: str) -> Parsed[list[Ping]]:
+    parsed = parse_one(text)
+    pings = [parsed.data] if parsed.state in (OK, PARTIAL) else []
+    return Parsed(parsed.state, pings, parsed.unread, parsed.error)
+
+
+def parse_one(text: str) -> Parsed[Ping]:
+    """Parse one run of ping. `peer` is the target as ping printed it."""
+    scan = Scan(text)
+    ping = blank(Ping)
+    understood = False
+    for line, stripped in scan.complete_lines():
+        if _read_line(ping, stripped[:_MAX_LENGTH]):
+            understood = True
+        else:
+            scan.reject(line)
+    if ping["sent"]:
+        answered = min(ping["received"] or 0, ping["sent"])
+        ping["loss_ratio"] = round(1 - answered / ping["sent"], 6)
+    # An error message alone is not a ping result.
+    is_only_an_error = ping["error"] == "failed" and ping["payload_bytes"] is None and ping["exit_code"] is None
+    return scan.result(ping, understood and not is_only_an_error)
+
+
+def _read_line(ping: Ping, line: str) -> bool:
+    """Returns False if the line is not recognised."""
+    if head := _HEAD.fullmatch(line):
+        peer, payload_bytes = head.groups()
+        ping["peer"] = peer or None
+        ping["payload_bytes"] = int(payload_bytes)
+    elif summary := _SUMMARY.fullmatch(line):
+        ping["sent"], ping["received"], ping["duplicates"] = map(int, summary.groups("0"))
+    elif rtt := _RTT.fullmatch(line):
+        ping["rtt_avg_ms"] = float(rtt.group(1))
+    elif exit_code := _EXIT.fullmatch(line):
+        ping["exit_code"] = int(exit_code.group(1))
+    else:
+        return _read_error(ping, line) or _OTHER.fullmatch(line) is not None
+    return True
+
+
+def _read_error(ping: Ping, line: str) -> bool:
+    """Returns False if the line is not an error message."""
+    error = next((name for pattern, name in _ERRORS if pattern.fullmatch(line)), None)
+    if error is None:
+        return False
+    # The kernel caches a router's error, so later packets fail locally. Prefer the router's error.
+    if ping["error"] is None or _RANK[error] < _RANK[ping["error"]]:
+        ping["error"] = error
+    reported = _MTU.search(line)
+    # 0 means that the router reported no next-hop MTU.
+    mtu = int(reported.group(1)) if reported else 0
+    if mtu > 0:
+        ping["path_mtu"] = min(mtu, ping["path_mtu"] or mtu)
+    return True

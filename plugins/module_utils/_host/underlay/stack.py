@@ -1,0 +1,291 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The network stack: reverse path filtering, error counters and carrier changes."""
+
+from __future__ import annotations
+
+import re
+from typing import (
+    Callable,
+    TypedDict,
+    cast,
+)
+
+from ..annotated import Annotated
+from ..evidence import Evidence, Missing, counter_deltas, subsystem
+from ..parsing.memo import memoised
+from ..parsing.numbers import maybe_integer
+from ..parsing.parsed import OK
+from . import ip_neigh, nstat
+from .kernel_files import ACTIVITY, RESOURCES, read_activity, read_resources, read_second_activity
+
+
+class ReversePathFilter(TypedDict):
+    link: Annotated[str, "The interface."]
+    own: Annotated[int | None, "Its own setting: 0 off, 1 strict, 2 loose."]
+    effective: Annotated[int | None, "The effective setting, the higher of its own and the global one: 0 off, 1 strict, 2 loose."]
+
+
+class ProxyEntry(TypedDict):
+    address: Annotated[str, "The address that the host answers for."]
+    link: Annotated[str | None, "The interface on which it answers; null for all."]
+
+
+class ProxyArp(TypedDict):
+    """Where the host answers ARP requests for addresses that it routes elsewhere; null if unknown."""
+
+    links: Annotated[list[str], "The interfaces with proxy_arp on; all stands for every interface."]
+    entries: Annotated[list[ProxyEntry] | None, "Proxy entries for single addresses; null if they could not be listed."]
+
+
+class Counters(TypedDict):
+    """Counters since boot."""
+
+    received_packets: Annotated[int | None, "IPv4 packets received (count)."]
+    reverse_path_drops: Annotated[int | None, "Packets dropped by the reverse path filter (count)."]
+    address_errors: Annotated[int | None, "Packets dropped because they were not addressed to this host (count)."]
+    no_routes: Annotated[int | None, "Packets not sent because there was no route (count)."]
+    reassembly_failures: Annotated[int | None, "Fragments that could not be reassembled (count)."]
+    fragmentation_failures: Annotated[int | None, "Packets too large for the next hop that could not be fragmented (count)."]
+    header_errors: Annotated[int | None, "Packets dropped for a bad header or an expired TTL (count)."]
+    udp_checksum_errors: Annotated[int | None, "UDP packets dropped for a bad checksum (count)."]
+    udp_buffer_errors: Annotated[int | None, "UDP packets dropped because a receive buffer was full (count)."]
+    listen_overflows: Annotated[int | None, "TCP connections dropped because a listen queue was full (count)."]
+
+
+class Growth(Counters):
+    """Counter deltas between the two samples; null without a second sample."""
+
+    seconds: Annotated[float, "Time between the samples, in seconds."]
+
+
+class Discard(TypedDict):
+    counter: Annotated[str, "The kernel's name of the counter, as nstat prints it."]
+    dropped: Annotated[int, "Its growth between the samples (count)."]
+    passed: Annotated[int, "Packets of the same protocol and direction that were not discarded in that time (count)."]
+
+
+class CarrierChanges(TypedDict):
+    link: Annotated[str, "The interface."]
+    changes: Annotated[int | None, "Carrier changes since the interface was created (count)."]
+    delta: Annotated[int | None, "Carrier changes between the two samples (count)."]
+
+
+class Sysctl(TypedDict):
+    name: Annotated[str, "Its name, such as net.core.somaxconn."]
+    value: Annotated[str, "Its value."]
+
+
+class Stack(TypedDict):
+    """The network stack: reverse path filtering, errors and carrier changes."""
+
+    ip_forward: Annotated[bool | None, "The host forwards IPv4 packets."]
+    reverse_path_filter: Annotated[list[ReversePathFilter] | None, "The rp_filter setting of each interface; null if unknown."]
+    proxy_arp: ProxyArp | None
+    sysctls: Annotated[list[Sysctl], "Other network sysctls, used to compare a host with its peers."]
+    counters: Counters | None
+    delta: Growth | None
+    discards: Annotated[list[Discard] | None, "Every counter of discarded packets that grew; null without a second sample."]
+    carrier_changes: Annotated[list[CarrierChanges] | None, "Carrier changes per interface; null before Linux 3.15."]
+    member_failures: Annotated[list[CarrierChanges] | None, "Link failures that bonds counted, per member; null without bonds."]
+
+
+_SYSCTL_DIRECTORIES = ("/proc/sys/net/ipv4/", "/proc/sys/net/core/")
+_RP_FILTER_FILE = re.compile(r"/proc/sys/net/ipv4/conf/(.*)/rp_filter")
+_PROXY_ARP_FILE = re.compile(r"/proc/sys/net/ipv4/conf/(.*)/proxy_arp")
+_CARRIER_CHANGES_FILE = re.compile(r"/sys/class/net/(.+)/carrier_changes")
+_MEMBER_FAILURES_FILE = re.compile(r"/sys/class/net/(.+)/bonding_slave/link_failure_count")
+# The kernel's name for each field of Counters.
+_KERNEL_COUNTERS = {
+    "received_packets": "IpInReceives",
+    "reverse_path_drops": "TcpExtIPReversePathFilter",
+    "address_errors": "IpInAddrErrors",
+    "no_routes": "IpOutNoRoutes",
+    "reassembly_failures": "IpReasmFails",
+    "fragmentation_failures": "IpFragFails",
+    "header_errors": "IpInHdrErrors",
+    "udp_checksum_errors": "UdpInCsumErrors",
+    "udp_buffer_errors": "UdpRcvbufErrors",
+    "listen_overflows": "TcpExtListenOverflows",
+}
+# Counters of discarded packets are recognised by their names, so that those of newer kernels are included.
+_DISCARD_COUNTER = re.compile(
+    r"Xfrm.*|(?:Ip|Udp).*(?:Errors|Discards|Fails|NoRoutes|NoPorts|UnknownProtos)|TcpExt(?:TCP.*Drop|PFMemallocDrop|ListenOverflows)"
+)
+# UdpInErrors includes these.
+_UDP_ERROR_KINDS = ("UdpInCsumErrors", "UdpRcvbufErrors", "UdpMemErrors")
+_OUTGOING = re.compile(r"Out|Snd|Frag")
+
+
+@subsystem("stack", [RESOURCES, ACTIVITY])
+def build(evidence: Evidence) -> Stack:
+    """The sysctls and the counters. Either is enough."""
+    resources = _files_or_gap(evidence, read_resources)
+    first_sample = _files_or_gap(evidence, read_activity)
+    if not resources and not first_sample:
+        raise Missing(evidence.describe_gaps())
+    second_sample = read_second_activity(evidence) or {}
+    before = _kernel_counters(evidence, first_sample)
+    after = _kernel_counters(evidence, second_sample)
+    counters = _counters(before)
+    return Stack(
+        ip_forward=_forwards_packets(resources),
+        reverse_path_filter=_reverse_path_filters(resources),
+        proxy_arp=_proxy_arp(evidence, resources),
+        sysctls=[_sysctl(path, text) for path, text in resources.items() if _is_other_sysctl(path)],
+        counters=counters,
+        delta=_growth(counters, _counters(after), evidence.seconds_between(ACTIVITY)),
+        discards=None if before is None or after is None else _discards(before, after),
+        carrier_changes=_changes_by_link(first_sample, second_sample, _carrier_changes_link),
+        member_failures=_changes_by_link(first_sample, second_sample, _member_failures_link),
+    )
+
+
+def _files_or_gap(evidence: Evidence, read_files: Callable[[Evidence], dict[str, str]]) -> dict[str, str]:
+    try:
+        return read_files(evidence)
+    except Missing as missing:
+        evidence.note_gap(str(missing))
+        return {}
+
+
+def _forwards_packets(files: dict[str, str]) -> bool | None:
+    ip_forward = maybe_integer(files.get("/proc/sys/net/ipv4/ip_forward", "").strip())
+    return None if ip_forward is None else ip_forward > 0
+
+
+def _is_other_sysctl(path: str) -> bool:
+    """Whether the file is a network sysctl that has no field of its own in Stack."""
+    return path.startswith(_SYSCTL_DIRECTORIES) and not path.endswith(("/rp_filter", "/proxy_arp", "/ip_forward"))
+
+
+def _sysctl(path: str, text: str) -> Sysctl:
+    name = path[len("/proc/sys/") :].replace("/", ".")
+    return Sysctl(name=name, value=" ".join(text.split()))
+
+
+def _rp_filter_link(path: str) -> str | None:
+    match = _RP_FILTER_FILE.fullmatch(path)
+    return match[1] if match else None
+
+
+def _proxy_arp_link(path: str) -> str | None:
+    match = _PROXY_ARP_FILE.fullmatch(path)
+    return match[1] if match else None
+
+
+@memoised
+def _carrier_changes_link(path: str) -> str | None:
+    match = _CARRIER_CHANGES_FILE.fullmatch(path)
+    return match[1] if match else None
+
+
+@memoised
+def _member_failures_link(path: str) -> str | None:
+    match = _MEMBER_FAILURES_FILE.fullmatch(path)
+    return match[1] if match else None
+
+
+def _numbers_by_link(files: dict[str, str], link_of: Callable[[str], str | None]) -> dict[str, int | None]:
+    """The number in each file whose path names an interface, by that interface."""
+    numbers = {}
+    for path, text in files.items():
+        link = link_of(path)
+        if link is not None:
+            numbers[link] = maybe_integer(text.strip())
+    return numbers
+
+
+def _reverse_path_filters(files: dict[str, str]) -> list[ReversePathFilter] | None:
+    """The effective rp_filter of each interface: the higher of its own setting and the global one."""
+    settings = _numbers_by_link(files, _rp_filter_link)
+    if not settings:
+        return None
+    global_setting = settings.pop("all", None)
+    settings.pop("default", None)
+    filters = []
+    for link, own in sorted(settings.items()):
+        effective = None if own is None or global_setting is None else max(own, global_setting)
+        filters.append(ReversePathFilter(link=link, own=own, effective=effective))
+    return filters
+
+
+def _proxy_arp(evidence: Evidence, files: dict[str, str]) -> ProxyArp | None:
+    settings = _numbers_by_link(files, _proxy_arp_link)
+    if settings.get("all") is None or evidence.ended_early(RESOURCES):
+        return None
+    # "default" only applies to interfaces that are created later.
+    settings.pop("default", None)
+    return ProxyArp(links=sorted(link for link, setting in settings.items() if setting), entries=_proxy_entries(evidence))
+
+
+def _proxy_entries(evidence: Evidence) -> list[ProxyEntry] | None:
+    """The collector leaves the section out if there are none."""
+    section = evidence.sections(RESOURCES).get("proxied")
+    if section is None:
+        return []
+    parsed = ip_neigh.parse(section.text)
+    if parsed.state != OK:
+        return None
+    return [ProxyEntry(address=entry["address"], link=entry["link"]) for entry in parsed.data]
+
+
+def _kernel_counters(evidence: Evidence, files: dict[str, str]) -> dict[str, int] | None:
+    text = files.get("/proc/net/snmp", "") + files.get("/proc/net/netstat", "") + files.get("/proc/net/xfrm_stat", "")
+    if not text:
+        return None
+    return evidence.take_optional(ACTIVITY, nstat.parse(text))
+
+
+def _counters(values: dict[str, int] | None) -> Counters | None:
+    if values is None:
+        return None
+    return cast(Counters, {field: values.get(kernel_name) for field, kernel_name in _KERNEL_COUNTERS.items()})
+
+
+def _growth(before: Counters | None, after: Counters | None, seconds: float | None) -> Growth | None:
+    if before is None or after is None or seconds is None:
+        return None
+    deltas = counter_deltas(before, after, _KERNEL_COUNTERS)
+    if deltas is None:
+        return None
+    return Growth(seconds=seconds, **cast(Counters, deltas))
+
+
+def _discards(before: dict[str, int], after: dict[str, int]) -> list[Discard]:
+    growth = {name: count - before[name] for name, count in after.items() if count > before.get(name, count)}
+    if "UdpInErrors" in growth:
+        growth["UdpInErrors"] -= sum(growth.get(name, 0) for name in _UDP_ERROR_KINDS)
+    return [
+        Discard(counter=name, dropped=dropped, passed=_passed(name, growth))
+        for name, dropped in sorted(growth.items())
+        if dropped > 0 and _DISCARD_COUNTER.fullmatch(name)
+    ]
+
+
+def _passed(counter: str, growth: dict[str, int]) -> int:
+    """The traffic to compare a counter with."""
+    is_outgoing = _OUTGOING.search(counter) is not None
+    if counter.startswith("Udp"):
+        return growth.get("UdpOutDatagrams" if is_outgoing else "UdpInDatagrams", 0)
+    if is_outgoing:
+        return growth.get("IpOutRequests", 0)
+    # Unlike the others, this total includes what was discarded later.
+    return max(0, growth.get("IpInReceives", 0) - growth[counter])
+
+
+def _changes_by_link(
+    first_sample: dict[str, str], second_sample: dict[str, str], link_of: Callable[[str], str | None]
+) -> list[CarrierChanges] | None:
+    """One counter per interface, in total and between the samples."""
+    before = _numbers_by_link(first_sample, link_of)
+    if not before:
+        return None
+    after = _numbers_by_link(second_sample, link_of)
+    return [CarrierChanges(link=link, changes=count, delta=_increase(count, after.get(link))) for link, count in sorted(before.items())]
+
+
+def _increase(before: int | None, after: int | None) -> int | None:
+    if before is None or after is None or after < before:
+        return None
+    return after - before

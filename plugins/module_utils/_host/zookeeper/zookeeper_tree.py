@@ -1,0 +1,106 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Children of nodes, as a ZooKeeper server answers by its own protocol, in hexadecimal. PRIVATE: may change without notice.
+
+    asked / /midonet
+     00 00 00 24 00 00 00 00 00 00 0f a0 …      the session: protocol version, time-out, session id, password
+     00 00 00 28 00 00 00 01 …                  a reply: number of the request, transaction number, error, children
+
+Each message has its length before it (zookeeper.jute of ZooKeeper: ConnectResponse, ReplyHeader, GetChildrenResponse).
+"""
+
+from __future__ import annotations
+
+import re
+from typing import TypedDict
+
+from ..parsing.lines import Scan, nonblank
+from ..parsing.parsed import Parsed
+
+
+class Node(TypedDict):
+    """If the server returned an error, `exists` and `children` are None and `error` holds the code."""
+
+    path: str
+    exists: bool | None
+    children: list[str] | None
+    error: int | None
+
+
+_ASKED = re.compile(r"asked((?: /[A-Za-z0-9_/.-]{0,200}){1,20})")
+_BYTE = re.compile(r"[0-9a-f]{2}")
+_BYTES = re.compile(r"(?: ?[0-9a-f]{2}){1,64}")
+_OK = 0
+_NO_NODE = -101
+_INT_BYTES = 4
+# A reply starts with the request's number (4 bytes), the transaction's number (8) and an error code (4).
+_ERROR_OFFSET = 12
+_HEADER_BYTES = 16
+
+
+def parse(text: str) -> Parsed[list[Node]]:
+    """The requested nodes that got a reply. There are none if the session was refused."""
+    scan = Scan(text)
+    paths, stream = _read_dump(scan)
+    messages, rest = _split_messages(stream)
+    # The first message grants the session.
+    replies = {_int_at(reply, 0): reply for reply in messages[1:]}
+    nodes = [_node(path, replies[request]) for request, path in enumerate(paths, 1) if request in replies]
+    if paths and not messages and not scan.unread:
+        scan.note_error("the server granted no session")
+    return scan.result(nodes, understood=bool(nodes), incomplete=bool(rest) or len(nodes) < len(paths))
+
+
+def _read_dump(scan: Scan) -> tuple[list[str], bytes]:
+    """The paths that were asked for, and the bytes that the server sent."""
+    paths: list[str] = []
+    hex_bytes: list[str] = []
+    for line, stripped in nonblank(scan.text):
+        if not paths and (request := _ASKED.fullmatch(stripped)):
+            paths = request.group(1).split()
+        elif paths and _BYTES.fullmatch(stripped):
+            hex_bytes += _BYTE.findall(stripped)
+            if not line.terminated:
+                hex_bytes.pop()  # ignore the last byte of a truncated line
+        else:
+            scan.reject(line)
+    return paths, bytes.fromhex("".join(hex_bytes))
+
+
+def _split_messages(stream: bytes) -> tuple[list[bytes], bytes]:
+    """Split bytes into complete messages, each preceded by its length, and the rest."""
+    messages: list[bytes] = []
+    offset = 0
+    while offset + _INT_BYTES <= len(stream):
+        start = offset + _INT_BYTES
+        end = start + _int_at(stream, offset)
+        if not start <= end <= len(stream):
+            break
+        messages.append(stream[start:end])
+        offset = end
+    return messages, stream[offset:]
+
+
+def _node(path: str, reply: bytes) -> Node:
+    error = _int_at(reply, _ERROR_OFFSET) if len(reply) >= _HEADER_BYTES else None
+    if error == _OK:
+        return Node(path=path, exists=True, children=_children(reply[_HEADER_BYTES:]), error=None)
+    if error == _NO_NODE:
+        return Node(path=path, exists=False, children=None, error=None)
+    return Node(path=path, exists=None, children=None, error=error)
+
+
+def _children(vector: bytes) -> list[str] | None:
+    """The sorted names in a vector of strings; None if it is truncated."""
+    if len(vector) < _INT_BYTES:
+        return None
+    count = max(_int_at(vector, 0), 0)
+    # Strings are framed like messages.
+    names, _rest = _split_messages(vector[_INT_BYTES:])
+    if len(names) < count:
+        return None
+    return sorted(name.decode("utf-8", "replace") for name in names[:count])
+
+
+def _int_at(data: bytes, offset: int) -> int:
+    return int.from_bytes(data[offset : offset + _INT_BYTES], "big", signed=True)

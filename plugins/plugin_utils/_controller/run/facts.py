@@ -1,0 +1,204 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The facts of a record's hosts, and the overview of them that the diagnosis needs."""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from functools import cache, cached_property
+from itertools import starmap
+from pathlib import Path
+from sys import intern
+from typing import Any, TypeVar
+
+from .. import fleet
+from ..checks import Check
+from ..fleet.agent.bindings import lists_all_links
+from ..fleet.index import Fleet, index_hosts
+from ..fleet.providers import providers, redundancy_groups
+from ..fleet.topology.problems import recent_changes
+from ..fleet.topology.vms import all_vms, hosts_with_unknown_vms
+from ..model import Function, RedundancyGroup, Vm, crash_text
+from ..record.record import Record, RecordError
+from ..record.untrusted import as_dict
+from ..report import timeline
+from ..report.account import Account
+from ..report.types import RecentChange, TimelineRow
+from ..topology.model import Topology
+from .batches import batches
+from .host_facts import topology_of
+from .rules import Rules, parts_of
+
+T = TypeVar("T")
+
+_OVERVIEW_FILE = "hosts.json"
+
+# The facts that become labels of a host, besides those from the inventory.
+_LABELS = ("kernel", "os_version", "generation")
+
+
+@dataclass
+class HostOverview:
+    """What the diagnosis needs to know about the hosts besides findings. It is kept in the record, so that it needs no facts.
+
+    known    by host: "groups", "state", "reason", "labels", "uid", and the commands without an answer ("missing")
+    crashes  one line for each subsystem whose facts crashed our own code
+    unread   what could not be read of the record
+    vms      the fields of each model.Vm
+    timeline the outages during a watch
+    providers  by function of the cloud, its hosts; None if it is not offered
+    changes  the last hour's changes to the topology
+    groups, unknown_hosts  as in an Account, with the fields of each group
+    zones    the UUIDs of the tunnel zones
+    """
+
+    known: dict[str, dict[str, Any]]
+    crashes: list[str]
+    unread: list[str]
+    vms: Sequence[Sequence[Any]]
+    timeline: list[TimelineRow]
+    providers: dict[Function, list[str] | None]
+    changes: list[RecentChange]
+    groups: Sequence[Sequence[Any]]
+    unknown_hosts: list[str] | None
+    zones: list[str]
+
+    @classmethod
+    def of(cls, record: Record, rules: Rules) -> HostOverview:
+        """The overview that is kept in the record, or a new one if that is outdated."""
+        stored = as_dict(record.read_json(_OVERVIEW_FILE, derived=True))
+        if stored.pop("stamp", None) == rules.stamp_of_facts:
+            with contextlib.suppress(TypeError):
+                return cls(**stored)
+        return LoadedFacts(record).overview(record)
+
+    def save(self, record: Record, rules: Rules) -> None:
+        with contextlib.suppress(RecordError):  # a read-only record can still be analysed
+            record.write_json(_OVERVIEW_FILE, {"stamp": rules.stamp_of_facts, **vars(self)}, derived=True)
+
+    def account(self, rules: Rules) -> Account:
+        unknown_hosts = None if self.unknown_hosts is None else set(self.unknown_hosts)
+        return Account(list(starmap(Vm, self.vms)), list(starmap(RedundancyGroup, self.groups)), unknown_hosts, rules.details)
+
+    @property
+    def labels(self) -> dict[str, dict[str, str]]:
+        return {name: host["labels"] for name, host in self.known.items()}
+
+    @property
+    def roles(self) -> dict[str, str]:
+        return {name: intern(host["labels"]["role"]) for name, host in self.known.items()}
+
+
+class LoadedFacts:
+    """The facts that the fleet and some checks read. What cannot be built is left out and noted in `errors`."""
+
+    def __init__(self, record: Record, checks: Iterable[Check] = (), prepared: Path | None = None) -> None:
+        self.hosts: list[fleet.Host] = []
+        self.errors: list[str] = []
+        self.renewed: set[str] = set()  # after a look, the hosts that answered it
+        for batch in batches(record, parts_of(checks), prepared):
+            self.hosts += batch.hosts
+            self.errors += batch.errors
+            record.note(batch.problems)
+        for host in self.hosts:
+            host.name = intern(host.name)
+        self.hosts.sort(key=lambda host: host.name)
+        self._topology_record = record
+
+    @cached_property
+    def topology(self) -> Topology:
+        return topology_of(self._topology_record)
+
+    def after(self, look: Record, checks: Iterable[Check]) -> LoadedFacts:
+        """The facts of a look, with these for the hosts that did not answer it."""
+        later = LoadedFacts(look, checks)
+        renewed = {host.name: host for host in later.hosts if lists_all_links(host)}
+        later.renewed = set(renewed)
+        later.hosts = [renewed.get(host.name, host) for host in self.hosts]
+        return later
+
+    def indexed(self) -> Fleet:
+        return index_hosts(self.hosts, self.topology)
+
+    @property
+    def of_hosts(self) -> list[Any]:
+        return [host.facts for host in self.hosts]
+
+    @cached_property
+    def of_fleet(self) -> dict[str, Any]:
+        try:
+            return fleet.of_hosts(self.hosts, self.topology)
+        except Exception as error:  # the checks of single hosts can still be evaluated
+            self.errors.append(f"facts of the fleet: {crash_text(error)}")
+            return fleet.of_hosts([], Topology())
+
+    def overview(self, record: Record) -> HostOverview:
+        infos = {host.name: host.info for host in self.hosts}
+        known = {name: _describe_host(record, name, infos.get(name, {})) for name in record.hosts()}
+        indexed = cache(self.indexed)
+        idle = record.hosts_in_nova("idle")
+        unknown_hosts = self._guarded("placing the VMs", lambda: sorted(set(hosts_with_unknown_vms(indexed())) - idle))
+        vms = self._guarded("listing the VMs", lambda: all_vms(indexed(), idle))
+        groups = self._guarded("counting the servers", lambda: list(redundancy_groups(indexed())))
+        return HostOverview(
+            known=known,
+            crashes=list(self._crashes()),
+            unread=record.problems,
+            vms=vms or [],
+            timeline=self._guarded("the timeline", self._timeline) or [],
+            providers=self._guarded("finding the hosts of each function", lambda: providers(indexed())) or {},
+            changes=self._guarded("listing the changes", self._changes) or [],
+            groups=groups or [],
+            unknown_hosts=None if self.errors else unknown_hosts,
+            zones=sorted(self.topology.zones),
+        )
+
+    def _guarded(self, doing: str, build: Callable[[], T]) -> T | None:
+        try:
+            return build()
+        except Exception as error:  # the causes hold without it
+            self.errors.append(f"{doing}: {crash_text(error)}")
+            return None
+
+    def _changes(self) -> list[RecentChange]:
+        return [
+            RecentChange(kind=owner.kind, id=owner.id, name=owner.name, age_s=change.age_s, writer=change.writer, text=text)
+            for owner, change, text in recent_changes(self.topology)
+        ]
+
+    def _timeline(self) -> list[TimelineRow]:
+        was_watched = any(host.state("watch") in ("known", "partial") for host in self.hosts)
+        return timeline.rows(fleet.watched(self.hosts, self.topology)) if was_watched else []
+
+    def _crashes(self) -> Iterator[str]:
+        for host in self.hosts:
+            for subsystem, about in host.about.items():
+                if about["crash"]:
+                    yield f"facts of {host.name}, {subsystem}: {about['crash']}"
+        for name, about in self.topology.origin.readers.items():
+            if about["crash"]:
+                yield f"facts of {name}, topology: {about['crash']}"
+
+
+def _describe_host(record: Record, name: str, info: Mapping[str, Any]) -> dict[str, Any]:
+    """A host's entry in the overview. info: its own facts about itself, or empty if they could not be built."""
+    if info.get("answer"):
+        groups = sorted([*info["groups"], *info["without_agent"]])
+        state = info["answer"]
+        reason = info["answer_reason"]
+    else:
+        entry = record.host(name)
+        groups = list(entry.groups)
+        state = entry.state
+        reason = entry.reason
+
+    labels = {label: str(info[label]) for label in _LABELS if info.get(label)}
+    labels["role"] = "+".join(groups)
+    labels.update(record.labels(name))
+
+    description = {"groups": groups, "state": state, "reason": reason, "labels": labels, "uid": info.get("uid")}
+    if state == "partial":
+        description["missing"] = info.get("missing") or []
+    return description

@@ -1,0 +1,282 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""From a record to its reports: facts, findings, diagnosis. Used by live runs and for existing records.
+
+    plan        the answers of round 1 → the parameters of round 2
+    plan_look   the findings so far → what to ask again
+    evaluate    one role's checks → findings/<role>.json
+    diagnose    all findings → diagnosis.json
+    render      the diagnosis → report.html, report.md, affected.csv, junit.xml, screen.txt
+    compare     two records → comparison.json, comparison.html
+
+Findings are kept in the record and made again only when one of their inputs has changed, so steps can run in different processes, or be
+left to `diagnose`. Facts live in the memory of the process that evaluates. A crash in our own code is caught where it happens and
+reported in the diagnosis; the rest goes on. The details of each step are in analysis/. No Ansible here.
+PRIVATE to the collection: may change without notice.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import pickle
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from itertools import chain
+from pathlib import Path
+from typing import Any, NamedTuple
+
+from ....module_utils._host.connectivity.facts import is_answered
+from ....module_utils._host.facts import SUBSYSTEMS
+from .. import fleet
+from ..checks import Check
+from ..connectivity import plan as connectivity
+from ..fleet import coverage, unasked, watch
+from ..model import Finding
+from ..record.findings import CheckResults
+from ..record.record import Record, RecordError
+from ..report.comparison import Side, comparison
+from ..report.diagnosis import diagnosis
+from ..report.html import comparison_html
+from ..report.types import Threshold
+from ..speed.json_stream import json_pieces
+from .connections import connection_changes
+from .facts import LoadedFacts
+from .garbage import without_garbage_collection
+from .history import diagnose_with_history
+from .host_facts import facts_of
+from .material import gather_material
+from .reports import write_reports
+from .results import begin_review, certain_causes, consider_looks, keep_results, results_by_role, results_for_trace
+from .rules import Rules, collection_checks, collection_edges, limits_of, parts_of, roles, roles_of, with_own_checks
+from .second_look.review import Questions
+
+__all__ = [
+    "Plan",
+    "absent_agents",
+    "checks_for",
+    "collection_checks",
+    "collection_edges",
+    "compare",
+    "diagnose",
+    "diagnose_for_trace",
+    "evaluate",
+    "every_finding",
+    "has_working_endpoints",
+    "outages_so_far",
+    "parts_of",
+    "plan",
+    "plan_connectivity",
+    "plan_look",
+    "render",
+    "roles",
+    "seconds_watched",
+    "unvouched_members",
+    "with_own_checks",
+]
+
+_SCREEN_WIDTH = 100
+_INDENTED_HOSTS = 200  # above this, diagnosis.json is not indented, which would double its size
+
+
+class Plan(NamedTuple):
+    """params: by host, what its commands of round 2 need; certain: titles of the causes that round 2 cannot change."""
+
+    params: Mapping[str, Mapping[str, Any]]
+    certain: Sequence[str] = ()
+    watch: Mapping[str, Mapping[str, Any]] | None = None  # like params, if the run watches
+
+
+@without_garbage_collection()
+def plan(record: Record, servers: Record | None = None, prepared: Path | None = None) -> Plan:
+    """Plan round 2 from the answers of round 1.
+
+    servers   for a slice: the record of the servers, with the topology
+    prepared  as for evaluate()
+    """
+    kind = record.manifest.get("kind")
+    if kind == "gather":
+        return _plan_slice(record, servers, prepared)
+
+    rules = Rules.of(record)
+    checks = rules.checks_of(*roles_of(record)) if kind == "troubleshoot" else []
+    facts = LoadedFacts(record, checks, prepared)
+    params = {}
+    certain = []
+    to_watch = None
+    with contextlib.suppress(Exception):  # the diagnosis will meet the same error and report it; round 2 must not be lost
+        params = fleet.plan_whole(facts.hosts, facts.topology, bool(record.manifest.get("fleet_probes")))
+        if record.manifest.get("watch_s"):
+            to_watch = fleet.plan_watch(facts.hosts, facts.topology)
+        if checks:
+            certain = certain_causes(checks, facts, rules)
+    return Plan(params, certain, to_watch)
+
+
+def _plan_slice(record: Record, servers: Record | None, prepared: Path | None) -> Plan:
+    own = LoadedFacts(record, prepared=prepared)
+    of_servers = LoadedFacts(servers) if servers else own
+    by_name = {host.name: host for host in of_servers.hosts + own.hosts}
+    params = fleet.plan_slice(by_name.values(), of_servers.topology)
+
+    probes_fleet = any("tunnel_peers" in host_params for host_params in params.values())
+    with contextlib.suppress(RecordError):
+        record.update_manifest({"fleet_probes": probes_fleet})
+    return Plan(params)
+
+
+@without_garbage_collection()
+def plan_connectivity(record: Record, external_address: str) -> tuple[connectivity.Plan, dict[str, str]]:
+    """Plan a connectivity test from the answers of round 1, and say why hosts are left out. Raises CannotTest."""
+    left_out = set(filter(Rules.of(record).is_out_of_service, record.hosts()))
+    return connectivity.plan_test(LoadedFacts(record).indexed(), external_address, left_out)
+
+
+def plan_look(record: Record, available: Collection[str], state: Path, prepared: Path | None = None) -> Questions | None:
+    """What the next look must ask. None if there is to be none; the final findings are then kept in the record.
+
+    available  the hosts that may be asked
+    state      a file for what is known between two looks. It must be private to this run, because it is pickled
+    Raises FileError as evaluate() does.
+    """
+    rules = Rules.of(record, same_run=True)
+    review = pickle.loads(state.read_bytes()) if record.looks() else begin_review(record, roles_of(record), rules, prepared=prepared)
+    consider_looks(review, record, rules)
+    questions = review.questions(record, available)
+    if questions is None:
+        keep_results(review, record, rules)
+    else:
+        state.write_bytes(pickle.dumps(review))
+    return questions
+
+
+def absent_agents(record: Record) -> list[str]:
+    """The names of the live agents in NSDB that are on none of the record's hosts."""
+    registered, _source = coverage.build_registered_hosts(LoadedFacts(record).indexed())
+    return [agent["name"] for agent in registered or () if agent["alive"] and not agent["in_inventory"]]
+
+
+def has_working_endpoints(record: Record, host: str) -> bool:
+    """Whether the host's agent has answered its endpoints in a connectivity test that is still running."""
+    test = facts_of(record, host, skip=SUBSYSTEMS.keys() - {"connectivity"})["connectivity"]
+    return test is not None and is_answered(test)
+
+
+def evaluate(record: Record, role: str, prepared: Path | None = None) -> CheckResults:
+    """Evaluate the checks of `role` for the whole fleet, and keep the findings in the record.
+
+    prepared  where the run's workers left facts (run/prepared.py)
+    Raises FileError when a file of checks, thresholds or waivers is wrong.
+    """
+    rules = Rules.of(record, same_run=True)
+    return results_by_role(record, [role], rules, prepared=prepared)[role]
+
+
+def unvouched_members(record: Record, left_out: Mapping[str, Sequence[str]]) -> dict[str, Sequence[str]]:
+    """By group, the members that were not asked and that nobody vouches for. left_out: the inventory's unasked hosts, by group."""
+    if not left_out:
+        return {}
+    asked = LoadedFacts(record).indexed()
+    by_group = {group: unasked.unvouched(asked, group, hosts) for group, hosts in left_out.items()}
+    return {group: hosts for group, hosts in by_group.items() if hosts}
+
+
+def checks_for(record: Record) -> Sequence[Check]:
+    """The collection's checks and the operator's own, each with the role that evaluates it for this record."""
+    return Rules.of(record, same_run=True).checks
+
+
+def every_finding(record: Record) -> dict[str, CheckResults]:
+    """The results of all roles, with a finding for each subject that passed, too."""
+    return results_by_role(record, roles_of(record), Rules.of(record), every=True)
+
+
+@without_garbage_collection()
+def diagnose(record: Record) -> dict[str, Any]:
+    """Name the causes of everything that was found, and keep the diagnosis in the record.
+
+    Roles without findings, or with outdated ones, are evaluated now.
+    """
+    result = _build_diagnosis(record)
+    with contextlib.suppress(RecordError):
+        if len(record.hosts()) <= _INDENTED_HOSTS:
+            record.write_json("diagnosis.json", result)
+        else:
+            record.write_stream("diagnosis.json", chain(json_pieces(result), "\n"))
+    return result
+
+
+@without_garbage_collection()
+def _build_diagnosis(record: Record) -> dict[str, Any]:
+    rules = Rules.of(record)
+    return diagnose_with_history(gather_material(record, rules, results_by_role(record, roles_of(record), rules)), record)
+
+
+@without_garbage_collection()
+def diagnose_for_trace(record: Record) -> tuple[dict[str, Any], CheckResults]:
+    """The diagnosis and the underlay's results, without simulating the whole cloud. A record of an earlier run keeps its own diagnosis."""
+    rules = Rules.of(record)
+    own_roles = roles_of(record)
+    needed_roles = list(dict.fromkeys([*own_roles, "underlay"]))
+    if record.manifest.get("kind") == "trace" and not (record.path / "diagnosis.json").exists():
+        results = results_by_role(record, needed_roles, rules)
+        return diagnose(record), results["underlay"]
+    results = results_for_trace(record, needed_roles, rules)
+    material = gather_material(record, rules, {role: results[role] for role in own_roles})
+    return dict(diagnosis(material)), results["underlay"]
+
+
+@without_garbage_collection()
+def render(record: Record, result: Mapping[str, Any], width: int = _SCREEN_WIDTH) -> list[str]:
+    """Write the reports of a diagnosis into its record. Raises RecordError when it cannot be written.
+
+    A report that crashes is left out, so that the others are not lost. Its error is added to diagnosis.json, and returned.
+    """
+    errors = write_reports(record, result, width)
+    if errors:
+        amended = {
+            **result,
+            "tool_errors": [*result["tool_errors"], *errors],
+            "verdict": {**result["verdict"], "tool_failed": True},
+        }
+        record.write_json("diagnosis.json", amended)
+    return errors
+
+
+@without_garbage_collection()
+def compare(before: Record, after: Record, threshold: Threshold = "fail", accepts_neutron_changes: bool = False) -> dict[str, Any]:
+    """What changed between two records, each evaluated by its own rules. It is kept in the later one, if that can be written.
+
+    Raises RecordError and FileError as diagnose() does.
+    """
+    sides = _comparison_side(before), _comparison_side(after)
+    connections = connection_changes(before, after, accepts_neutron_changes)
+    changes = comparison(*sides, threshold, connections, bool(after.rules.get("accept_incomplete")))
+    result: dict[str, Any] = json.loads(json.dumps(changes))
+    with contextlib.suppress(RecordError):
+        after.write_json("comparison.json", result)
+        after.write_text("comparison.html", comparison_html(result))
+    return result
+
+
+def outages_so_far(record: Record, host: str) -> list[str]:
+    """A line for each outage that a host has seen in a watch that is still running."""
+    return watch.outages(host, facts_of(record, host, skip=SUBSYSTEMS.keys() - {"watch"})["watch"] or ())
+
+
+def seconds_watched(record: Record, hosts: Iterable[str]) -> int:
+    """For how long all of these hosts were sampled, without the breaks between calls; 0 if one of them was not."""
+
+    def seconds_of(host: str) -> int:
+        all_series = facts_of(record, host)["watch"] or ()
+        return max((series["samples"] for series in all_series), default=0)
+
+    return min(map(seconds_of, hosts), default=0)
+
+
+def _comparison_side(record: Record) -> Side:
+    results = every_finding(record).values()
+
+    def findings() -> Iterator[Finding]:
+        return chain.from_iterable(results)
+
+    return Side(str(record.path), _build_diagnosis(record), findings, record.hosts(), limits_of(record))

@@ -1,0 +1,214 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The checks, thresholds and waivers that apply to a record."""
+
+from __future__ import annotations
+
+import datetime
+import json
+import re
+import tempfile
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, replace
+from fnmatch import fnmatchcase, translate
+from functools import cached_property, lru_cache
+from pathlib import Path
+from typing import Any
+
+from .. import causes, texts
+from ..check_files import role_files
+from ..checks import Check, WaiverRule, load_checks, load_waivers
+from ..fleet.log_meanings import known_messages
+from ..record.names import safe_name
+from ..record.record import Record
+from ..record.untrusted import as_dict, as_list
+from ..report.check_details import CheckDetails
+from . import stamps
+from .garbage import without_garbage_collection
+
+# This role checks the run itself, and takes the checks that no other role claims.
+_REPORT_ROLE = "report"
+_HOST_ANSWERED = "meta.host.answered"
+
+
+@dataclass(frozen=True)
+class Rules:
+    """Everything that decides a record's findings.
+
+    maintenance     patterns of the hosts that the operator has taken out of service, here or in Nova
+    stamp           changes when a rule or the facts do
+    stamp_of_facts  changes when the facts do
+    """
+
+    checks: Sequence[Check]
+    edges: causes.Edges
+    details: CheckDetails
+    limits: Mapping[str, Any]
+    waivers: Sequence[WaiverRule]
+    maintenance: Sequence[str]
+    today: datetime.date
+    stamp: str
+    stamp_of_facts: str
+
+    @classmethod
+    def of(cls, record: Record, same_run: bool = False) -> Rules:
+        """same_run: trust the stamp of the evidence that this run has already taken."""
+        manifest = record.rules
+        limits = limits_of(record)
+        today = day_of(record)
+        stamp_of_facts = stamps.stamp_of_facts(record, same_run)
+        maintenance = [*map(str, as_list(manifest.get("maintenance"))), *sorted(record.hosts_in_nova("disabled"))]
+        inputs = (
+            stamp_of_facts,
+            manifest.get("lookup"),
+            [(stamps.stamp_of_facts(look, same_run), look.manifest.get("lookup")) for look in record.looks()],
+            [path.read_text("utf-8") for path in _check_files()],
+            known_messages(),
+            str(texts.catalogue()),
+            manifest.get("checks"),
+            manifest.get("waivers"),
+            maintenance,
+            limits,
+            str(today),
+        )
+        checks, edges = _checks_for(record)
+        return cls(
+            checks=_assigned_to_roles(_for_its_kind(checks, record), record),
+            edges=edges,
+            details=CheckDetails.with_own(check.definition for check in checks[len(collection_checks()) :]),
+            limits=limits,
+            waivers=load_waivers(as_list(manifest.get("waivers"))),
+            maintenance=maintenance,
+            today=today,
+            stamp=stamps.stamp_of_findings(inputs),
+            stamp_of_facts=stamp_of_facts,
+        )
+
+    def is_in_maintenance(self, host: str) -> bool:
+        return self._maintenance_pattern.fullmatch(host) is not None
+
+    @cached_property
+    def _maintenance_pattern(self) -> re.Pattern[str]:
+        """One for all, because a group or Nova may name a thousand hosts."""
+        return re.compile("|".join(map(translate, self.maintenance)) or "(?!)")
+
+    def is_waived(self, host: str) -> bool:
+        """Whether a waiver covers everything on the host."""
+        return any(rule.is_for_whole_hosts and fnmatchcase(host, rule.host) and not rule.expired(self.today) for rule in self.waivers)
+
+    def is_out_of_service(self, host: str) -> bool:
+        return self.is_in_maintenance(host) or self.is_waived(host)
+
+    def checks_of(self, *wanted_roles: str) -> list[Check]:
+        """The checks that these roles evaluate, role by role."""
+        checks: list[Check] = []
+        for role in wanted_roles:
+            checks += [check for check in self.checks if role_of(check) == role]
+        return checks
+
+
+def roles() -> list[str]:
+    """The roles that have checks, the report last."""
+    return list(_roles())
+
+
+def roles_of(record: Record) -> list[str]:
+    """The roles that the record's manifest names, in its order; all roles if it names none."""
+    named = dict.fromkeys(as_list(record.rules.get("roles")))
+    return [role for role in named if role in _roles()] or roles()
+
+
+def role_of(check: Check) -> str:
+    """The role that evaluates a check."""
+    return check.role if check.role in _roles() else _REPORT_ROLE
+
+
+@lru_cache(maxsize=1)
+@without_garbage_collection()
+def collection_checks() -> tuple[Check, ...]:
+    """The checks of the collection's own roles, compiled once per process (100 ms): a parent may do it before it forks."""
+    stamps.code_versions()  # cached too
+    return tuple(load_checks(_check_files()))
+
+
+@lru_cache(maxsize=1)
+@without_garbage_collection()
+def collection_edges() -> causes.Edges:
+    """The edges and traits of the collection's own checks."""
+    return causes.read_edges(collection_checks())
+
+
+def with_own_checks(files: Sequence[Path]) -> tuple[Sequence[Check], causes.Edges]:
+    """The collection's checks followed by those of an operator's files, and the edges of all. Raises FileError, one line."""
+    if not files:
+        return collection_checks(), collection_edges()
+    checks = load_checks(files, loaded=collection_checks())
+    return checks, causes.read_edges(checks)
+
+
+def parts_of(checks: Iterable[Check]) -> frozenset[str]:
+    """The parts of a host's facts that these checks read."""
+    return frozenset().union(*(check.parts for check in checks))
+
+
+def limits_of(record: Record) -> dict[str, Any]:
+    """The thresholds: the defaults of the roles, overridden by the manifest."""
+    defaults = collection_checks()[-1].limits  # a check knows those of all files before it
+    return {**defaults, **as_dict(record.rules.get("limits"))}
+
+
+def day_of(record: Record) -> datetime.date:
+    """The day of the run. It decides which waivers still hold, so that an old record keeps its diagnosis."""
+    try:
+        return datetime.date.fromisoformat(str(record.manifest.get("started"))[:10])
+    except ValueError:
+        return datetime.datetime.now(datetime.timezone.utc).date()
+
+
+def _checks_for(record: Record) -> tuple[Sequence[Check], causes.Edges]:
+    """The collection's checks, and the operator's own that the manifest keeps."""
+    own_files = [entry for entry in as_list(record.rules.get("checks")) if isinstance(entry, dict)]
+    if not own_files:
+        return with_own_checks([])
+
+    with tempfile.TemporaryDirectory() as directory:
+        paths = []
+        for number, entry in enumerate(own_files, start=1):
+            content = dict(entry)
+            name = str(content.pop("file", None) or "checks.yml")
+            path = Path(directory) / f"{number}-{safe_name(name)}"
+            path.write_text(json.dumps(content), "utf-8")
+            paths.append(path)
+        return with_own_checks(paths)
+
+
+def _for_its_kind(checks: Sequence[Check], record: Record) -> Sequence[Check]:
+    slices = as_dict(record.manifest.get("slices"))
+    if slices:  # they may start at any time
+        checks = [check for check in checks if check.id != "meta.evidence.age"]
+    if record.manifest.get("left_out") or slices.get("missing"):  # those hosts cannot be told from agents outside the inventory
+        checks = [check for check in checks if check.id != "meta.inventory.matches"]
+    return checks_of_trace(checks) if record.manifest.get("kind") == "trace" else checks
+
+
+def checks_of_trace(checks: Sequence[Check]) -> Sequence[Check]:
+    """The checks without those that simulate the whole cloud."""
+    return [check for check in checks if not check.definition.get("not_in_trace")]
+
+
+def _assigned_to_roles(checks: Sequence[Check], record: Record) -> Sequence[Check]:
+    """A role that is used alone has no report after it, so it takes the checks that no role claims, and whether its hosts answered."""
+    if record.manifest.get("kind") != "role":
+        return checks
+    role = roles_of(record)[0]
+    return [replace(check, role=role) if check.role not in _roles() or check.id == _HOST_ANSWERED else check for check in checks]
+
+
+@lru_cache(maxsize=1)
+def _roles() -> tuple[str, ...]:
+    return tuple(path.parent.name for path in _check_files())
+
+
+@lru_cache(maxsize=1)
+def _check_files() -> list[Path]:
+    return sorted(role_files(), key=lambda path: (path.parent.name == _REPORT_ROLE, path))

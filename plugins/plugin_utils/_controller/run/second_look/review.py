@@ -1,0 +1,246 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The suspicions of a run, from the first findings to the final ones.
+
+A look asks some hosts again, and then reads the topology again. So their answers lie between two readings, and a disagreement with both
+cannot come from a change in between. No clocks are compared.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass, field, replace
+from functools import cached_property
+from itertools import chain, product
+from typing import NamedTuple
+
+from ...checks import Check
+from ...fleet.agent.transits import PLUG_LIMIT_S
+from ...fleet.topology.problems import coverage_of
+from ...model import SECOND_LOOK, UUID, Finding, Vm
+from ...record.findings import CheckResults
+from ...record.record import LOOK_NUMBERS, Record
+from ...texts import t
+from ...topology.model import Topology, group_by
+from ..facts import HostOverview
+from ..host_facts import topology_of
+from ..rules import Rules
+from .hindsight import Hindsight
+from .suspicions import Suspicion, compares_readings, find_suspected, is_problem, is_sliced, server_hosts, topic_of, worst
+
+MOST_HOSTS = 100  # in one look
+
+
+class Questions(NamedTuple):
+    """What the next look asks, besides the topology."""
+
+    suspicions: int
+    hosts: list[str]
+    servers: list[str | None]  # UUIDs, for Nova
+    rounds: list[int]
+
+
+class Look:
+    """What a look has shown. The absence of a finding counts only where it was able to see."""
+
+    def __init__(self, topology: Topology, findings: Sequence[Finding], asked: set[str], answered: set[str]) -> None:
+        self.topology = topology
+        self.findings = findings
+        self.asked = asked
+        self._answered = answered
+        undecided = (finding for finding in findings if finding.status in ("unknown", "error") and not finding.subject.peer)
+        # An undecided check of the topology says nothing about any object.
+        self._blind_spots = {(finding.check, finding.subject.host, finding.subject.host and finding.subject.key) for finding in undecided}
+
+    @property
+    def follows_a_change(self) -> bool:
+        return any(change.age_s <= PLUG_LIMIT_S for change in self.topology.changes)
+
+    def has_failed(self, suspicion: Suspicion) -> bool:
+        return not self.topology.origin.host or not suspicion.hosts <= self._answered
+
+    def could_miss(self, suspicion: Suspicion) -> bool:
+        for finding in filter(is_problem, suspicion.findings):
+            places = product([finding.check], (finding.subject.host, ""), (finding.subject.key, ""))
+            if not self._blind_spots.isdisjoint(places):
+                return True
+        if self.topology.is_part:
+            return not self.topology.is_finished_part
+        return not (self._has_every_object if suspicion.kind == "object" else self.topology.ports.is_intact)
+
+    @cached_property
+    def _has_every_object(self) -> bool:
+        return coverage_of(self.topology)["complete"]
+
+
+@dataclass
+class Review:
+    """The results of a record while its suspicions are settled. A live run pickles it between two looks."""
+
+    results: dict[str, CheckResults]  # by role
+    rests_on: dict[str, Sequence[str]]  # for each check that compares readings, the fields in question
+    of_slices: bool
+    open: dict[str, Suspicion] = field(default_factory=dict)  # by topic
+    settled: dict[str, list[Finding]] = field(default_factory=dict)
+    vms: dict[str, Vm] = field(default_factory=dict)  # by port
+    silent: set[str] = field(default_factory=set)  # hosts that have not answered from the start
+    looks_taken: int = 0
+
+    @classmethod
+    def begin(cls, record: Record, rules: Rules, results: dict[str, CheckResults]) -> Review:
+        """Find the suspicions among the first results."""
+        comparing = [check for check in rules.checks_of(*results) if compares_readings(check, record)]
+        review = cls(results, {check.id: check.definition.get("rests_on", ()) for check in comparing}, is_sliced(record))
+        suspected = find_suspected(record, rules, results, review._first_findings())
+        if not suspected:
+            return review
+        overview = HostOverview.of(record, rules)
+        review.vms = {fields[0]: Vm(*fields) for fields in overview.vms}
+        review.silent = set(filter(record.failed_to_answer, record.hosts()))
+        by_topic = group_by(review._first_findings(), topic_of)
+        topology = topology_of(record)
+        for topic in dict.fromkeys(map(topic_of, suspected)):
+            review.open[topic] = review._suspicion(by_topic[topic], topology)
+        return review
+
+    def questions(self, record: Record, available: Collection[str]) -> Questions | None:
+        """None if no further look can settle anything."""
+        chosen, hosts = self._within_bound(set(available))
+        # Even a first look that can ask nobody is taken: a record without one is treated as an older one.
+        is_needed = chosen or (self.open and not self.looks_taken)
+        if not is_needed or self.looks_taken == len(LOOK_NUMBERS):
+            return None
+        subjects = [finding.subject for suspicion in chosen for finding in suspicion.findings]
+        servers = [self.vms[subject.key].server for subject in subjects if subject.key in self.vms]
+        if self.of_slices:
+            hosts |= server_hosts(record).intersection(available) - self.silent
+        needs_counters = self.of_slices or any(subject.kind == "pair" for subject in subjects)
+        return Questions(len(chosen), sorted(hosts), servers, [1, 2] if needs_counters else [1])
+
+    def _within_bound(self, available: set[str]) -> tuple[list[Suspicion], set[str]]:
+        """The suspicions that one look can cover, the worst first, and their hosts."""
+        chosen = []
+        hosts: set[str] = set()
+        for suspicion in sorted(self.open.values(), key=lambda suspicion: worst(suspicion.findings)):
+            can_be_read = suspicion.obstacle != "unread" and suspicion.hosts <= available
+            if can_be_read and len(hosts | suspicion.hosts) <= MOST_HOSTS:
+                chosen.append(suspicion)
+                hosts |= suspicion.hosts
+        return chosen, hosts
+
+    def checks_to_repeat(self, rules: Rules) -> list[Check]:
+        """All checks of the suspected kinds of subject, because a port may go from one fault to another."""
+        kinds = {suspicion.kind for suspicion in self.open.values()}
+        return [check for check in rules.checks if check.id in self.rests_on and (check.naming.kind in kinds or "fleet" in kinds)]
+
+    def consider(self, look: Look) -> None:
+        """Settle what this look confirms or rules out."""
+        self.looks_taken += 1
+        topology = look.topology
+        had_gap = any(suspicion.is_gap for suspicion in self.open.values())
+        by_topic = group_by((finding for finding in look.findings if finding.check in self.rests_on), topic_of)
+        # A finding about several objects is filed under the first, which may be gone by now.
+        by_claim = {claim: topic for topic, findings in by_topic.items() for finding in findings for claim in self._claims(finding)}
+        for topic, before in list(self.open.items()):
+            topics = dict.fromkeys([topic, *(by_claim[claim] for claim in before.claims if claim in by_claim)])
+            now = self._suspicion([finding for related in topics for finding in by_topic.pop(related, ())], topology)
+            self._advance(topic, before, now, look)
+        if had_gap:
+            self._admit(by_topic, topology)
+
+    def _admit(self, by_topic: dict[str, list[Finding]], topology: Topology) -> None:
+        """Suspect the objects that are wrong only in this reading, because the earlier ones may have lacked them."""
+        known = set(map(topic_of, filter(is_problem, self._first_findings()))).union(self.settled)
+        for topic, findings in by_topic.items():
+            if findings[0].subject.kind == "object" and any(map(is_problem, findings)) and topic not in known:
+                self.open[topic] = replace(self._suspicion(findings, topology), obstacle="changing")
+
+    def _advance(self, topic: str, before: Suspicion, now: Suspicion, look: Look) -> None:
+        if not before.hosts.issubset(look.asked):
+            return
+        if look.has_failed(before):
+            before.obstacle = "unread"
+            return
+        has_eased = not now.claims or worst(filter(is_problem, now.findings)) > worst(before.findings)
+        if has_eased and look.could_miss(before):
+            before.obstacle = "changing" if look.topology.overlaps_writes else "unread"
+            return
+        confirmed = self._confirmed(before, now) if now.hosts.issubset(look.asked) else []
+        if confirmed:
+            self._settle(topic, confirmed)
+        elif now.claims:
+            self.open[topic] = replace(now, constant=before.constant & now.constant, obstacle="changing")
+        elif before.kind == "pair" and not self.of_slices and not look.follows_a_change:
+            self._settle(topic, before.findings)  # no server has moved, so the misled traffic has only paused
+        else:
+            self._settle(topic, now.findings or [_gone(finding, "gone") for finding in before.findings])
+
+    def _confirmed(self, before: Suspicion, now: Suspicion) -> list[Finding]:
+        """The findings that are unchanged; none while a worse one is still changing."""
+        if now.findings and now.is_gap:  # two readings may each have lacked another object
+            return []
+        lasting = {claim for claim, versions in now.claims.items() if before.claims.get(claim) == versions}
+        # An object that was written meanwhile may have changed and changed back. That does not happen before every look.
+        if self.looks_taken == len(LOOK_NUMBERS):
+            lasting |= before.constant & now.constant
+        confirmed = [finding for finding in now.findings if not lasting.isdisjoint(self._claims(finding))]
+        return confirmed if confirmed and worst(confirmed) == worst(filter(self._claims, now.findings)) else []
+
+    def _settle(self, topic: str, findings: list[Finding]) -> None:
+        self.settled[topic] = findings
+        del self.open[topic]
+
+    def conclude(self, record: Record, rules: Rules) -> dict[str, CheckResults]:
+        """The final results. What is still open is unknown; without any look, it stands unless the record itself explains it."""
+        earlier = Hindsight(record)
+        for topic, suspicion in self.open.items():
+            if self.looks_taken:
+                self.settled[topic] = [_unconfirmed(finding, suspicion.obstacle, rules) for finding in suspicion.findings]
+            elif earlier.is_overtaken(list(filter(is_problem, suspicion.findings))):
+                self.settled[topic] = [_gone(finding, "overtaken") for finding in suspicion.findings]
+            elif earlier.was_being_written(suspicion.findings[0]) or suspicion.kind == "pair":
+                self.settled[topic] = [_unconfirmed(finding, "changing", rules) for finding in suspicion.findings]
+        if not self.settled:
+            return self.results
+        untouched = [finding for finding in self._first_findings() if topic_of(finding) not in self.settled]
+        by_check = group_by(chain(untouched, *self.settled.values()), lambda finding: finding.check)
+        for results in self.results.values():
+            for check in filter(self.rests_on.__contains__, results.asserts):
+                results.revise(check, by_check.get(check, []))
+        return self.results
+
+    def _first_findings(self) -> list[Finding]:
+        return [finding for results in self.results.values() for check in self.rests_on for finding in results.not_quiet(check)]
+
+    def _suspicion(self, findings: list[Finding], topology: Topology) -> Suspicion:
+        claims = {claim: list(map(topology.versions.get, UUID.findall(claim))) for finding in findings for claim in self._claims(finding)}
+        subjects = [finding.subject for finding in findings]
+        hosts = {host for subject in subjects for host in (subject.host, subject.peer)}
+        hosts.update(self.vms[subject.key].host for subject in subjects if subject.host and subject.key in self.vms)
+        return Suspicion(findings, claims, set(claims), hosts - self.silent - {""})
+
+    def _claims(self, finding: Finding) -> list[str]:
+        """What a problem says, by the fields in question. A field that is a list gives a claim for each element."""
+        if not is_problem(finding):
+            return []
+        values = [finding.values.get(name) for name in self.rests_on[finding.check]] or [finding.subject]
+        choices = (value if value and isinstance(value, list) else [value] for value in values)
+        return [repr((finding.check, finding.status, finding.subject.host, *choice)) for choice in product(*choices)]
+
+
+def _gone(finding: Finding, how: str) -> Finding:
+    message = t(f"look.{how}", message=finding.reason or finding.message)
+    return replace(finding, status="info", message=message, reason="", remedy=t("look.again"), values={SECOND_LOOK: "gone"})
+
+
+def _unconfirmed(finding: Finding, obstacle: str, rules: Rules) -> Finding:
+    """Lost packets between two hosts were measured, so that finding stands. It is only older than we would like."""
+    is_pair = finding.subject.kind == "pair"
+    is_uncompared = is_pair and finding.status == "unknown" and bool(rules.details.get(finding.check, "shows"))
+    if is_uncompared:
+        return replace(finding, remedy=t("look.tunnel_fix"), values={SECOND_LOOK: "unsettled"})
+    if is_pair or not is_problem(finding):
+        return finding
+    reason = t(f"look.{obstacle}", message=finding.message)
+    values = {SECOND_LOOK: "unsettled"} if finding.status == "fail" else {}
+    return replace(finding, status="unknown", message=reason, reason=reason, remedy=t("look.fix"), values=values)

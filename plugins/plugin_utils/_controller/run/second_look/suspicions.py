@@ -1,0 +1,133 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Which findings may only come from a change between two readings."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass
+from itertools import chain
+from typing import Literal
+
+from ... import causes
+from ...checks import Check
+from ...model import SERVERS, STATUSES, Finding
+from ...record.findings import CheckResults
+from ...record.record import Record
+from ...report.diagnosis import identity
+from ...topology.model import Topology
+from ..host_facts import topology_of
+from ..rules import Rules
+
+# Neutron makes some changes in several transactions, so a reading soon after one may show half of the change.
+_QUIET_S = 30
+_OF_TOPOLOGY = ("object", "fleet")  # the kinds of subject that rest on one reading alone
+
+
+@dataclass
+class Suspicion:
+    """All findings about one topic: a port, an object of the topology or a pair of hosts."""
+
+    findings: list[Finding]  # as last seen
+    claims: dict[str, list[int | None]]  # what they say, each with the versions of the objects that it names
+    constant: set[str]  # the claims that every look has shown
+    hosts: set[str]  # whose answers they rest on
+    obstacle: Literal["changing", "unread", "unasked"] = "unasked"  # why it is still open
+
+    @property
+    def kind(self) -> str:
+        """Of its subjects."""
+        return self.findings[0].subject.kind
+
+    @property
+    def is_gap(self) -> bool:
+        """Whether it says that a part of the topology could not be read or verified."""
+        return self.kind in _OF_TOPOLOGY and any(finding.is_doubt for finding in self.findings)
+
+
+def is_sliced(record: Record) -> bool:
+    return bool(record.manifest.get("slices"))
+
+
+def server_hosts(record: Record) -> set[str]:
+    return {host for host in record.hosts() if not SERVERS.isdisjoint(record.planned_groups(host))}
+
+
+def compares_readings(check: Check, record: Record) -> bool:
+    """Slices may be hours apart, so there it is true of every check that reads more than one host's own answer."""
+    return "rests_on" in check.definition or (is_sliced(record) and bool(check.of_fleet or check.lists))
+
+
+def find_suspected(record: Record, rules: Rules, results: Mapping[str, CheckResults], comparisons: Iterable[Finding]) -> list[Finding]:
+    """Those findings of comparing checks that need a second look. results: of all checks, by role."""
+    topology = topology_of(record)
+    is_snapshot = _is_snapshot(topology)
+    declared = {check.id for check in rules.checks if "rests_on" in check.definition}
+    servers = server_hosts(record)
+
+    def spans_readings(finding: Finding) -> bool:
+        subject = finding.subject
+        if subject.kind == "pair":
+            return is_sliced(record) or finding.status != "unknown"
+        if finding.check not in declared:
+            return subject.host not in servers and any(source.host in servers for source in finding.evidence)
+        if subject.kind not in _OF_TOPOLOGY:
+            return True
+        return _may_have_torn_gaps(topology) if finding.is_doubt else not is_snapshot
+
+    suspected = [finding for finding in filter(_needs_confirmation, comparisons) if spans_readings(finding)]
+    return _without_symptoms(suspected, results, rules) if suspected else []
+
+
+def _needs_confirmation(finding: Finding) -> bool:
+    """A migration that only taps show is no problem, but Nova may know that it has failed."""
+    return is_problem(finding) or bool(finding.values.get("is_presumed"))
+
+
+def _may_have_torn_gaps(topology: Topology) -> bool:
+    """A reading that was cut short, or came from the API, would have its gaps again."""
+    reading = topology.origin.reading
+    if reading is None or reading.unread:
+        return False
+    return topology.overlaps_writes or bool(topology.changing)
+
+
+def _is_snapshot(topology: Topology) -> bool:
+    ages_s = chain((change.age_s for change in topology.changes), topology.copy_ages_s.values())
+    return not topology.overlaps_writes and not topology.changing and all(age_s >= _QUIET_S for age_s in ages_s)
+
+
+def _without_symptoms(suspected: list[Finding], results: Mapping[str, CheckResults], rules: Rules) -> list[Finding]:
+    """What a certain failure explains will be no cause. So a dead agent is named without asking about each of its ports."""
+    findings = chain.from_iterable(of_role.not_quiet(with_evidence=()) for of_role in results.values())
+    try:
+        found = causes.find(findings, rules.edges)
+    except Exception:  # the diagnosis will meet the same error and report it
+        return suspected
+    doubtful = set(map(identity, suspected))
+    explained = set()
+    for cause in (*found.causes, *found.waived):
+        if all(root.status == "fail" and identity(root) not in doubtful for root in cause.findings):
+            explained |= {identity(symptom.finding) for symptom in cause.symptoms}
+    return [finding for finding in suspected if identity(finding) not in explained]
+
+
+def is_problem(finding: Finding) -> bool:
+    """Only counters of one moment tell a silent tunnel from a dead one, so an undecided pair is worth asking too."""
+    is_undecided_pair = finding.status == "unknown" and finding.subject.kind == "pair" and bool(finding.subject.peer)
+    return not finding.waiver and (finding.status in ("fail", "warn") or finding.is_doubt or is_undecided_pair)
+
+
+def topic_of(finding: Finding) -> str:
+    """What it is about. A port is the same on any host."""
+    subject = finding.subject
+    if subject.kind == "pair":
+        return repr(sorted((subject.host, subject.peer)))
+    if subject.kind in ("port", "object") and subject.key:
+        return f"{subject.kind} {subject.key}"
+    return repr((finding.check, subject))
+
+
+def worst(findings: Iterable[Finding]) -> int:
+    """Lower for a worse status."""
+    return min(STATUSES.index(finding.status) for finding in findings)

@@ -1,0 +1,75 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Fingerprints of what facts and findings are made from. What is kept in a record is used again only while its stamp matches."""
+
+from __future__ import annotations
+
+import contextlib
+import hashlib
+import json
+from collections.abc import Iterable
+from functools import lru_cache
+from typing import NamedTuple
+
+from .. import COLLECTION
+from ..record.record import Record, RecordError
+from ..record.untrusted import as_dict
+
+_STAMP_FILE = "findings/stamp"
+
+_PACKAGES_OF_FACTS = (
+    "module_utils/_host",
+    "plugin_utils/_controller/fleet",
+)
+_PACKAGES_OF_FINDINGS = (
+    "plugin_utils/_controller/run",
+    "plugin_utils/_controller/checks",
+    "plugin_utils/_controller/record",
+    "plugin_utils/_controller/speed",
+)
+
+
+class CodeVersions(NamedTuple):
+    """Each changes whenever that code does: what is kept in a record must not outlive the code that made it."""
+
+    facts: str
+    findings: str
+
+
+@lru_cache(maxsize=1)
+def code_versions() -> CodeVersions:
+    return CodeVersions(_version_of(_PACKAGES_OF_FACTS), _version_of(_PACKAGES_OF_FINDINGS))
+
+
+def stamp_of_facts(record: Record, same_run: bool) -> str:
+    """Changes when the evidence does, or the code that reads it. same_run: do not look at every file again if this run already has."""
+    run = f"{code_versions().facts} {record.stamp_of_run()}"
+    if same_run:
+        stored = as_dict(record.read_json(_STAMP_FILE, derived=True)).get(run)
+        if stored:
+            return str(stored)
+
+    digest = hashlib.sha256(code_versions().facts.encode())
+    digest.update(json.dumps([record.manifest.get("hosts"), record.manifest.get("nova")]).encode())
+    with record.files.holding("hosts"):
+        for host in record.hosts():
+            digest.update(f"\n{host!r} {record.stamp(host)}".encode("utf-8", "surrogatepass"))
+    stamp = digest.hexdigest()
+    with contextlib.suppress(RecordError):
+        record.write_json(_STAMP_FILE, {run: stamp})
+    return stamp
+
+
+def stamp_of_findings(inputs: object) -> str:
+    """Changes when these inputs do, or the code that makes findings of them."""
+    text = json.dumps([code_versions().findings, inputs], sort_keys=True, default=str)
+    return hashlib.sha256(text.encode()).hexdigest()
+
+
+def _version_of(packages: Iterable[str]) -> str:
+    digest = hashlib.sha256()
+    for package in packages:
+        for path in sorted((COLLECTION / "plugins" / package).rglob("*.py")):
+            status = path.stat()
+            digest.update(f"{path.name} {status.st_size} {status.st_mtime_ns}\n".encode())
+    return digest.hexdigest()[:16]

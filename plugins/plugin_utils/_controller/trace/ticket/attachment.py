@@ -1,0 +1,152 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The stages on a server's host: guest, agent, tap, binding and tunnels."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from .....module_utils._host.facts import HostFacts
+from .....module_utils._host.underlay.links import Link
+from ...fleet.agent.transits import PLUG_LIMIT_S
+from ...texts import t
+from ...topology.explain import drops
+from ...topology.explain.remedies import remedy
+from ...topology.guest_state import GuestState, unasked_hosts
+from ...topology.model import Topology
+from .. import ResolvedEndpoint
+from .faults import Faults
+from .parties import party_of
+from .server import server_stage
+from .stage import Stage, Status
+
+_LIKE_LIBVIRT = ("SHUTOFF", "SUSPENDED", "PAUSED")  # Nova's statuses that say no more than the domain's state
+
+
+@dataclass(frozen=True)
+class Attachment:
+    """A port with what its host has told.
+
+    facts        None if the host was not asked, or did not answer
+    guest_state  None if libvirt shows no guest on this port
+    """
+
+    topology: Topology
+    vm: ResolvedEndpoint
+    faults: Faults
+    facts: HostFacts | None
+    guest_state: GuestState | None
+
+    @property
+    def link(self) -> Link | None:
+        links = self.facts["links"] if self.facts else None
+        return next((link for link in links or () if link["name"] == self.vm["interface"]), None)
+
+    def stages(self) -> list[Stage]:
+        """What a host shows of the guest wins over Nova, which calls a crashed server SHUTOFF, and may call a running one ERROR."""
+        if in_flux := self.faults.in_flux():
+            return [in_flux]
+        in_nova = server_stage(self.topology, self.vm)
+        if in_nova is None:
+            return self._on_host()
+        if in_nova.status is Status.WORKS:
+            return [in_nova, *self._on_host()]
+        outcome = self.guest_state.outcome if self.guest_state else "unknown"
+        if outcome == "pass" or self.faults.of_port("binding"):
+            return [in_nova._replace(status=Status.WARNING), *self._on_host()]
+        # Only libvirt's fix knows whether a start through Nova would work.
+        is_plainly_stopped = outcome == "info" and self.topology.directory.states[str(self.vm["server"])].status in _LIKE_LIBVIRT
+        return self._on_host() if outcome in ("fail", "warn") or is_plainly_stopped else [in_nova]
+
+    def _on_host(self) -> list[Stage]:
+        """What a failed stage entails is left out: a stopped server has no tap, and a dead agent activates no port."""
+        if not self.vm["host_id"]:
+            return self._unbound()
+        guest, agent = self._guest(), self._agent()
+        is_guest_detached = self.guest_state is not None and self.guest_state.explains_tap
+        if is_guest_detached or agent[0].status is Status.BROKEN:
+            return [guest, *agent, *self._disabled()]
+        tap = self._tap()
+        if tap and tap[0].status is Status.BROKEN:
+            return [guest, *agent, *tap, *self._disabled()]
+        return [guest, *agent, *tap, *self._binding()]
+
+    def tunnels(self) -> list[Stage]:
+        problems = self.faults.breaking("tunnels", "tunnels")
+        if problems or self.facts is None:
+            return problems
+        if not self.faults.has_remote_gateway:
+            return [Stage("tunnels", Status.SKIPPED, t("stage_text.no_tunnels"))]
+        return self.faults.unless_doubted(Stage("tunnels", Status.WORKS, t("stage_text.tunnels")), "tunnels")
+
+    def _guest(self) -> Stage:
+        state = self.guest_state
+        if state is None:
+            return self._unseen_guest()
+        text = t("stage_text.guest", state=state.text)
+        if state.outcome == "pass":
+            return Stage("guest", Status.WORKS, text)
+        if state.outcome == "unknown" and state.party is None:
+            return Stage("guest", Status.UNKNOWN, text, fix=state.remedy)
+        status = Status.SUSPECT if state.outcome == "unknown" else Status.BROKEN
+        return Stage("guest", status, text, state.party, state.remedy)
+
+    def _unseen_guest(self) -> Stage:
+        if self.facts is None:
+            return Stage("guest", Status.UNKNOWN, t("stage_text.no_host", host=self.vm["host"]), fix=t("stage_fix.no_host"))
+        about = self.facts["about"]["libvirt"]
+        if about["state"] in ("known", "not_applicable"):
+            return Stage("guest", Status.SKIPPED, t("stage_text.no_guest"))
+        return Stage("guest", Status.UNKNOWN, t("stage_text.libvirt_unread", reason=about["reason"]), fix=t("stage_fix.become"))
+
+    def _agent(self) -> list[Stage]:
+        host = self.vm["host"] or self.vm["host_id"]
+        causes = self.faults.breaking("agent", "connections")
+        if causes:
+            return causes
+        if self.vm["alive"] is False:
+            text = t("stage_text.no_session", host=host)
+            return [Stage("agent", Status.BROKEN, text, "operator", t("stage_fix.no_session", host=host))]
+        if self.facts is None:
+            return [Stage("agent", Status.UNKNOWN, t("stage_text.no_host", host=host), fix=t("stage_fix.no_host"))]
+        return self.faults.unless_doubted(Stage("agent", Status.WORKS, t("stage_text.agent", host=host)), "connections")
+
+    def _tap(self) -> list[Stage]:
+        problems = self.faults.of_port("tap")
+        if problems or self.link is None:
+            return problems
+        return [Stage("tap", Status.WORKS, t("stage_text.tap", tap=self.vm["interface"]))]
+
+    def _binding(self) -> list[Stage]:
+        fix = t("stage_fix.troubleshoot")
+        troubles = [Stage("binding", Status.BROKEN, trouble, "operator", fix) for trouble in self.vm["troubles"]]
+        found = self._disabled() or self.faults.of_port("binding")
+        is_explained = any(stage.status is Status.BROKEN for stage in found)
+        problems = found if is_explained else [*troubles, *found]
+        return problems or [Stage("binding", Status.WORKS, t("stage_text.binding", host=self.vm["host"]))]
+
+    def _disabled(self) -> list[Stage]:
+        if self.vm["admin_up"] is not False:
+            return []
+        decision = drops.disabled_port(self.topology, self.vm["port"])
+        return [Stage("binding", Status.BROKEN, decision.text, party_of(self.topology, self.vm, decision), decision.fix, self.vm["port"])]
+
+    def _unbound(self) -> list[Stage]:
+        """A shelved server's port is rightly unbound, so only a host that has its tap shows a fault."""
+        faults = [stage for stage in self.faults.of_port("binding") if stage.status is Status.BROKEN]
+        if faults:
+            return faults
+        kind = "server" if self.vm["server"] else "port"
+        fix = t(f"stage_fix.unbound_{kind}", command=remedy("`openstack {} show {}`", kind, self.vm["server"] or self.vm["port"]))
+        if self.vm["server"] in self.topology.directory.states:  # Nova has it running
+            return [Stage("binding", Status.BROKEN, t("stage_text.unbound"), "operator", t("stage_fix.troubleshoot"))]
+        if self._looks_shelved():
+            return [Stage("binding", Status.SUSPECT, t("stage_text.shelved"), "tenant", fix)]
+        return [Stage("binding", Status.BROKEN, t("stage_text.unbound"), fix=fix)]
+
+    def _looks_shelved(self) -> bool:
+        """Whether no host has the server, and its port is not one that Neutron has only just made."""
+        without_it = self.topology.directory.absent.get(self.vm["server"] or "")
+        change = self.topology.last_changes.get(self.vm["port"])
+        may_be_new = change is None or (change.writer != "binding" and change.age_s <= PLUG_LIMIT_S)
+        return without_it is not None and not unasked_hosts(self.topology, without_it) and not may_be_new

@@ -1,0 +1,171 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The causes, warnings and gaps of a diagnosis, as far as they concern one port."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Mapping
+from typing import Any
+
+from ...model import HURT_PORTS, Function
+from ...report.account import hurt_ports
+from ...report.check_details import CheckDetails
+from ...report.entries import symptoms_of
+from ...texts import t
+from ...topology.guest_state import Party
+from ...topology.model import Topology
+from .. import ResolvedEndpoint
+from .parties import is_extra_route, owner_of
+from .stage import Stage, Status
+
+Entry = Mapping[str, Any]
+
+NEUTRON_SYNC_CHECK = "topology.sync"
+# The stages "guest" and "binding" say the same as these checks, and also whose matter it is.
+_TOLD_BY_STAGES = ("vm.guest.state", "topology.port.vm_admin")
+
+
+class Faults:
+    """Sorts a diagnosis into stages. host, gateways: inventory names of the port's host, and of those with its uplinks."""
+
+    def __init__(self, topology: Topology, diagnosis: Entry, vm: ResolvedEndpoint, host: str | None, gateways: Collection[str]) -> None:
+        self._topology = topology
+        self._diagnosis = diagnosis
+        self._details = CheckDetails.of(diagnosis)
+        self._functions = {function["name"]: function for function in diagnosis["functions"]}
+        self._vm = vm
+        self._host = host
+        self._gateways = gateways
+
+    @property
+    def has_remote_gateway(self) -> bool:
+        return any(gateway != self._host for gateway in self._gateways)
+
+    def is_offered(self, function: Function) -> bool:
+        return function not in self._functions or self._functions[function]["state"] != "not_offered"
+
+    def breaking(self, name: str, function: Function) -> list[Stage]:
+        """The causes that hurt this port, and break a function on the hosts that provide it."""
+        status = self._functions.get(function)
+        causes = [cause for cause in self._causes_on_providers(function) if status and cause["number"] in status["causes"]]
+        return [Stage(name, Status.BROKEN, cause["title"], "operator", cause["remedy"]) for cause in filter(self._hurts_port, causes)]
+
+    def _hurts_port(self, cause: Entry) -> bool:
+        """Or may: the victims of a server's fault are not always known."""
+        ports = hurt_ports(cause)
+        return self._vm["port"] in ports if ports else not cause["impact"]["only_capacity"]
+
+    def unless_doubted(self, working: Stage, function: Function) -> list[Stage]:
+        """A stage in which no fault was found, or in its place what was not checked and what looks wrong."""
+        return [*self._unchecked(working.name, function), *self._warnings(working.name, function)] or [working]
+
+    def _unchecked(self, name: str, function: Function) -> list[Stage]:
+        """The first reason why a check that the function needs could not be made on those hosts, if there is any."""
+        for gap in self._diagnosis["unknown"]:
+            hosts = sorted(self._providers(function).intersection(gap["hosts"]))
+            needed = [check for check in gap["checks"] if function in self._details.get(check, "needed_for", ())]
+            if hosts and needed:
+                text = t("stage_text.unchecked", check=needed[0], hosts=", ".join(hosts), reason=gap["reason"])
+                return [Stage(name, Status.UNKNOWN, text, fix=t("stage_fix.troubleshoot"))]
+        return []
+
+    def _warnings(self, name: str, function: Function) -> list[Stage]:
+        """The warnings on those hosts from checks that the function needs, or that can break it."""
+        hosts = self._providers(function)
+        stages = []
+        for group in self._diagnosis["warnings"]:
+            functions = {*self._details.get(group["check"], "breaks", ()), *self._details.get(group["check"], "needed_for", ())}
+            finding = next((finding for finding in group["findings"] if self._is_on(hosts, function, finding)), None)
+            if finding and function in functions:
+                stages.append(Stage(name, Status.WARNING, finding["message"], "operator", finding["remedy"]))
+        return stages
+
+    def in_flux(self) -> Stage | None:
+        """Why the port's own stages cannot be judged now, if that is so."""
+        for finding in self._diagnosis["in_flux"]:
+            if finding["subject"]["key"] != self._vm["port"] or finding["check"] == NEUTRON_SYNC_CHECK:
+                continue
+            if finding["status"] == "fail":
+                return Stage("server", Status.BROKEN, finding["message"], "operator", finding["remedy"])
+            status = Status.IN_FLUX if finding["status"] == "info" else Status.UNKNOWN
+            return Stage("server", status, finding["message"], fix=finding["remedy"])
+        return None
+
+    def of_host(self) -> list[Stage]:
+        """All causes on the port's host, also those that are not known to break anything that it needs."""
+        causes = self._causes_on_providers("connections")
+        return [Stage("host", Status.WARNING, cause["title"], "operator", cause["remedy"]) for cause in causes]
+
+    def of_port(self, name: str) -> list[Stage]:
+        """The causes and warnings about the port and its objects that belong to the stage "tap", "binding" or "topology"."""
+        stages = []
+        for status, groups in ((Status.BROKEN, self._diagnosis["causes"]), (Status.WARNING, self._diagnosis["warnings"])):
+            for group in groups:
+                finding = self._root_for_port(group)
+                if finding and finding["check"] not in _TOLD_BY_STAGES and _stage_of(finding) == name:
+                    stages.append(self._as_stage(name, status, finding))
+        return stages
+
+    def _as_stage(self, name: str, status: Status, finding: Entry) -> Stage:
+        """A tenant's setting is only a warning for the fleet, but it limits this server."""
+        uuid = finding["subject"]["key"]
+        party = self._party(finding["check"], uuid)
+        if party == "tenant" and status is Status.WARNING:
+            status = Status.LIMITED
+        return Stage(name, status, finding["message"], party, finding["remedy"], uuid)
+
+    def _party(self, check: str, uuid: str) -> Party | None:
+        """None for a dead end, such as a pool member, that either side may have caused."""
+        if is_extra_route(self._topology, self._vm, uuid):
+            return "tenant"
+        if check == "topology.disabled":
+            return owner_of(self._topology, self._vm, uuid)
+        return None if check == "topology.dead_ends" else "operator"
+
+    def _root_for_port(self, group: Entry) -> Entry | None:
+        """The group's finding about this port, or the one that explains a symptom of this port."""
+        own = next(filter(self._is_about_port, group["findings"]), None)
+        if own or "symptoms" not in group:
+            return own
+        of_ports = (symptom for symptom in symptoms_of(group) if symptom["subject"]["kind"] == "port")
+        return group["findings"][0] if any(map(self._is_about_port, of_ports)) else None
+
+    def _causes_on_providers(self, function: Function) -> list[Entry]:
+        hosts = self._providers(function)
+        return [cause for cause in self._diagnosis["causes"] if any(self._is_on(hosts, function, found) for found in _failures(cause))]
+
+    def _providers(self, function: Function) -> set[str]:
+        own = {self._host} if self._host else set()
+        return own.union(self._gateways) if function in ("outside", "tunnels") else own
+
+    def _is_on(self, hosts: set[str], function: Function, finding: Entry) -> bool:
+        """Whether a finding is about one of these hosts as a whole, or about the fleet."""
+        subject = finding["subject"]
+        if self._details.get(finding["check"], "impact") == "gateway":
+            return function == "outside"
+        if subject["kind"] == "object" or (subject["kind"] == "port" and subject["key"]):
+            return False
+        if subject["kind"] == "pair":
+            return self._host in (subject["host"], subject["peer"])
+        return subject["kind"] == "fleet" or subject["host"] in hosts
+
+    def _is_about_port(self, finding: Entry) -> bool:
+        vm, subject = self._vm, finding["subject"]
+        is_its_tap = (subject["host"], subject["name"]) == (self._host, vm["interface"])
+        if is_its_tap or vm["port"] in (subject["key"], subject["name"], *(finding["values"].get(HURT_PORTS) or ())):
+            return True
+        neutron_objects = {*vm["floating"], *(vm["security_groups"] or ()), *vm["security_group_names"]}
+        return finding["check"] == NEUTRON_SYNC_CHECK and subject["name"].split()[-1] in neutron_objects
+
+
+def _failures(cause: Entry) -> Iterable[Entry]:
+    """Every host fails towards one that is cut off, which is no fault of theirs."""
+    symptoms = (symptom for symptom in symptoms_of(cause) if symptom["status"] == "fail" and symptom["subject"]["kind"] != "pair")
+    return (*cause["findings"], *symptoms)
+
+
+def _stage_of(finding: Entry) -> str:
+    if finding["check"].startswith(("vm.", "underlay.", "overlay.")):
+        return "tap"
+    is_about_object = finding["subject"]["kind"] == "object" or finding["check"] == NEUTRON_SYNC_CHECK
+    return "topology" if is_about_object else "binding"

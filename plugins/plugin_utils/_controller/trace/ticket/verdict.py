@@ -1,0 +1,184 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""All stages of a server's ports, and the one that decides whose move it is."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from itertools import chain
+from typing import Any, Literal, NamedTuple
+
+from .....module_utils._host.facts import HostFacts
+from ...network.service import Service
+from ...texts import t
+from ...topology.guest_state import GuestState, Party
+from ...topology.model import Topology
+from ...topology.reachability import Decider
+from .. import GuestProbe, ResolvedEndpoint, simulate_needs
+from .attachment import Attachment
+from .faults import Faults
+from .liveness import address_stages, with_late_binding
+from .network import Network
+from .replies import reply_stage
+from .server import server_stage
+from .stage import Stage, Status
+
+Outcome = Literal["healthy", "faults", "incomplete"]
+
+_FAILED = (Status.BROKEN, Status.SUSPECT, Status.IN_FLUX)
+_QUIET = (Status.WORKS, Status.SKIPPED)
+# A limit does not matter if this stage works: on another port of the server, or with a static address.
+_MADE_UP_BY = {
+    "dhcp": "address",
+    "gateway": "way_out",
+    "way_out": "way_out",
+    "way_in": "way_in",
+    "metadata": "metadata",
+    "replies": "replies",
+}
+
+
+class PortEvidence(NamedTuple):
+    """What the hosts have told about one port. Hosts have their inventory names; facts is None if its own did not answer."""
+
+    vm: ResolvedEndpoint
+    host: str | None
+    gateways: Sequence[str]
+    facts: HostFacts | None
+    guest_state: GuestState | None
+    probes: Sequence[GuestProbe]
+
+
+class Verdict(NamedTuple):
+    """move: the party in words. deciding: the stages that give the reason, the main one first."""
+
+    outcome: Outcome
+    party: Party | None
+    move: str
+    deciding: list[Stage]
+
+    @property
+    def summary(self) -> str:
+        """The last line of a run. It only names the stage, whose text stands just above."""
+        name = self.deciding[0].name if self.deciding else ""
+        return t("move.summary", move=self.move, stage=name and t(f"stage_name.{name}"))
+
+    def as_dict(self) -> dict[str, Any]:
+        return {**self._asdict(), "deciding": [stage.as_dict() for stage in self.deciding]}
+
+
+class Ticket(NamedTuple):
+    """stages: a list for each port."""
+
+    stages: list[list[Stage]]
+    verdict: Verdict
+
+    @property
+    def has_warning(self) -> bool:
+        return any(stage.status is Status.WARNING for stage in chain.from_iterable(self.stages))
+
+
+def answer_ticket(topology: Topology, diagnosis: Mapping[str, Any], ports: Sequence[PortEvidence], service: Service) -> Ticket:
+    """Whether the server with these ports works. service: what should get in, or ANY. Never raises."""
+    if ports[0].vm["kind"] != "vm":
+        return _no_server(ports[0].vm)
+    if not ports[0].vm["port"]:
+        return _portless(topology, ports[0].vm)
+    decider = Decider(topology)
+    by_port = []
+    for port in ports:
+        faults = Faults(topology, diagnosis, port.vm, port.host, port.gateways)
+        attachment = Attachment(topology, port.vm, faults, port.facts, port.guest_state)
+        network = Network(topology, port.vm, faults, simulate_needs(topology, port.vm, service, decider), service)
+        by_port.append(_without_repeats(_stages(attachment, network, port.probes)))
+    return Ticket(by_port, decide(list(chain.from_iterable(by_port))))
+
+
+def _no_server(end: ResolvedEndpoint) -> Ticket:
+    troubles = [Stage("address", Status.BROKEN, trouble) for trouble in end["troubles"]]
+    return Ticket([[]], Verdict("faults" if troubles else "healthy", None, t("move.no_server", role=end["role"]), troubles))
+
+
+def _portless(topology: Topology, vm: ResolvedEndpoint) -> Ticket:
+    stage = server_stage(topology, vm)
+    if stage is None or stage.status is Status.WORKS:
+        stage = Stage("server", Status.BROKEN, vm["troubles"][0])
+    return Ticket([[stage]], decide([stage]))
+
+
+def _stages(attachment: Attachment, network: Network, probes: Sequence[GuestProbe]) -> list[Stage]:
+    """Each stage comes before those that depend on it, and those that cut a server off before those that only impair it."""
+    on_host = attachment.stages()
+    if any(stage.status in _FAILED for stage in on_host):
+        return [*on_host, *network.groups()]
+    dhcp = network.dhcp()
+    address = [_after_dhcp(with_late_binding(attachment, stage), dhcp) for stage in address_stages(attachment, probes)]
+    gateway = network.gateway()
+    paths = [*gateway, *attachment.tunnels(), *network.way_out(), *network.way_in(), *network.groups(), *network.metadata()]
+    named = {stage.subject for stage in (*dhcp, *paths) if stage.status is Status.BROKEN}
+    objects = [stage for stage in network.faults.of_port("topology") if stage.subject not in named - {""}]
+    # Without its address or a router, a guest cannot reply whatever it runs.
+    can_reply = all(stage.status in (Status.WORKS, Status.WARNING) for stage in (*address, *gateway))
+    replies = reply_stage(network, probes) if can_reply else None
+    return [*on_host, *dhcp, *address, *paths, *filter(None, [replies]), *objects, *network.faults.of_host()]
+
+
+def _after_dhcp(address: Stage, dhcp: Sequence[Stage]) -> Stage:
+    """A guest is not to blame for lacking an address that nobody offers it."""
+    if address.status not in _FAILED or not dhcp or dhcp[0].status in _QUIET:
+        return address
+    return address._replace(text=t("stage_text.after_dhcp", address=address.text, dhcp=dhcp[0].text), party=dhcp[0].party, fix=dhcp[0].fix)
+
+
+def _without_repeats(stages: Iterable[Stage]) -> list[Stage]:
+    """One fault often stops several stages. It is told at the first."""
+    first: dict[str, Stage] = {}
+    for stage in stages:
+        first.setdefault(stage.text, stage)
+    return list(first.values())
+
+
+def decide(stages: Sequence[Stage]) -> Verdict:
+    """The first of the worst stages decides. A limit is never healthy, because it may be what the ticket is about."""
+    by_status = {status: [stage for stage in stages if stage.status is status] for status in Status}
+    broken, suspect, unknown = by_status[Status.BROKEN], by_status[Status.SUSPECT], by_status[Status.UNKNOWN]
+    limited = _limits(stages)
+    unconfirmed = by_status[Status.UNCONFIRMED]
+    warnings = by_status[Status.WARNING]
+    if broken:
+        return _verdict("faults", "certain", _first_of_each_party(broken))
+    if suspect:
+        return _verdict("incomplete", "probable", [suspect[0], *limited])
+    if in_flux := by_status[Status.IN_FLUX]:
+        return Verdict("incomplete", None, t("move.in_flux"), in_flux[:1])
+    if unknown:
+        return _verdict("incomplete", "certain", [unknown[0], *limited])
+    outcome: Outcome = "incomplete" if unconfirmed else "healthy"
+    if limited:
+        return _verdict("incomplete", "limited", [*limited, *warnings, *unconfirmed])
+    if warnings:
+        return _verdict(outcome, "possible", [*warnings, *unconfirmed])
+    if unconfirmed:
+        return Verdict(outcome, None, t("move.unconfirmed"), unconfirmed)
+    return Verdict(outcome, None, t("move.nobody"), [Stage("", Status.WORKS, t("stage_text.works"), fix=t("stage_fix.works"))])
+
+
+def _limits(stages: Sequence[Stage]) -> list[Stage]:
+    """The way in comes last, because most servers are not meant to be public."""
+    working = {stage.name for stage in stages if stage.status is Status.WORKS}
+    limits = (stage for stage in stages if stage.status is Status.LIMITED and _MADE_UP_BY.get(stage.name) not in working)
+    return sorted(_without_repeats(limits), key=lambda stage: stage.name == "way_in")
+
+
+def _first_of_each_party(stages: Sequence[Stage]) -> list[Stage]:
+    """So that a tenant's mistake does not hide an outage."""
+    first: dict[Party | None, Stage] = {}
+    for stage in stages:
+        first.setdefault(stage.party, stage)
+    return list(first.values())
+
+
+def _verdict(outcome: Outcome, wording: str, deciding: list[Stage]) -> Verdict:
+    party = deciding[0].party
+    move = t(f"move.{wording}", party=t(f"party.{party}")) if party else t("move.unknown")
+    return Verdict(outcome, party, move, deciding)
