@@ -143,12 +143,12 @@ def _diagnosed(made: World, lose: float, twice: bool = False) -> tuple[dict[str,
         told, seconds = pipeline.diagnose(Record.open(path)), sum(os.times()[:4]) - before
         if twice:
             pipeline.every_finding(Record.open(path))
-            assert pipeline.diagnose(Record.open(path)) == told, "the compiled checks and the evaluator disagree"
+            assert pipeline.diagnose(Record.open(path)) == told, "a cause needs a quiet subject that was only counted"
         return told, seconds
 
 
 def examine(case: Case, twice: bool = False) -> Verdict:
-    """Generate the fleet, write its record, judge it as a run would, take the causes. twice: compare with the reference evaluator."""
+    """Generate the fleet, write its record, judge it as a run would, take the causes. twice: also with every quiet subject kept."""
     made, expected = fleet(case.hosts, case.generation, case.seed, case.faults, oddity=case.peculiar)
     told, seconds = _diagnosed(made, case.lose, twice)
     named: dict[bool, set[str]] = {True: set(), False: set()}

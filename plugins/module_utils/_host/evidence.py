@@ -91,10 +91,6 @@ class Evidence:
         """The detected generation: "legacy" (up to 2015.06), "v5" or None."""
         return generation(self._outputs, self.host)
 
-    @property
-    def wants_tap_counters(self) -> bool:
-        return "tap counters" not in self.host.get("skip", ())
-
     def not_obtained(self) -> list[str]:
         """Sorted IDs of the commands that were skipped, could not start or did not finish."""
         return sorted({command_id for (command_id, _round), output in self._outputs.items() if _was_not_obtained(output)})

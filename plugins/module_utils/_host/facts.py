@@ -34,7 +34,6 @@ from .overlay.datapath import Datapath
 from .overlay.path_flows import PathFlows
 from .overlay.tunnels import Tunnels
 from .overlay.upcalls import Upcalls
-from .parsing.memo import forget
 from .underlay.addresses import Address
 from .underlay.bonds import Bond
 from .underlay.clock import Clock
@@ -146,7 +145,6 @@ __all__ = [
     "build",
     "build_each",
     "build_subsystem",
-    "forget",
     "not_collected",
 ]
 
@@ -156,7 +154,7 @@ def build(outputs: Outputs, host: Mapping[str, Any]) -> HostFacts:
 
     outputs  its command outputs, by (command ID, round)
     host     its record entry: name, groups, state (complete, partial, not_reached, failed), reason, clock;
-             optionally "skip" (subsystems to leave unknown, and "tap counters")
+             optionally "skip" (subsystems to leave unknown)
     """
     return build_each([(outputs, host)])[0]
 

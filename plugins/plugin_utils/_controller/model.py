@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import re
 import traceback
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, Literal, NamedTuple, get_args
@@ -37,7 +37,7 @@ OBSTACLE = "obstacle"
 # Among the values of a finding: what its server is doing, such as "migrating" (fleet/agent/transits.py).
 TRANSIT = "transit"
 
-# Among the values of a suspicion that was not confirmed (analysis/second_look): "gone", or "unsettled" if it may be a fault.
+# Among the values of a suspicion that was not confirmed (run/second_look): "gone", or "unsettled" if it may be a fault.
 SECOND_LOOK = "second_look"
 
 UUID = re.compile(r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}")
@@ -147,24 +147,15 @@ class Finding:
         return self.values.get(SECOND_LOOK) == "unsettled"
 
 
-# A quiet finding in short: status, reason, the subject's host, name, peer and key, and the values that causes and pictures need.
-QuietRow = tuple[Status, str, str, str, str, str, dict[str, Any] | None]
-
-
-class Quiet(NamedTuple):
-    """All subjects of one check that passed or were skipped.
-
-    counts  how many there are, by host role, status and reason
-    hosts   of these, and of those of the earlier checks of the same role
-    tables  their QuietRows, a few hundred at a time (speed.packed.to_columns)
-    """
+class QuietCount(NamedTuple):
+    """How many subjects of a check passed, or were skipped for one reason, on the hosts of one role."""
 
     check: str
-    kind: str
     layer: Layer
-    counts: Mapping[tuple[str, Status, str], int]
-    hosts: Iterable[str]
-    tables: Iterable[list[Any]]
+    role: str
+    status: Status
+    reason: str
+    number: int
 
 
 class Symptom(NamedTuple):

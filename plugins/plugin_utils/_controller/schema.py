@@ -15,6 +15,8 @@ from functools import cache
 from types import NoneType, UnionType
 from typing import Annotated, Any, Literal, Union, cast, get_args, get_origin, get_type_hints, is_typeddict
 
+import msgspec
+
 Schema = Mapping[str, Any]
 
 
@@ -46,11 +48,11 @@ _FEW_WORDS = 12
 
 @cache
 def schema_of(kind: Any) -> dict[str, Any]:
-    """The JSON Schema of a type: a TypedDict, a list, Iterable or dict of a type, a Literal, a plain type, Any, or one of these or None.
+    """The JSON Schema of a TypedDict or Struct, a list, Iterable or dict of a type, a Literal, a plain type, Any, or one of these or None.
 
     The description of a value is the text of its Annotated, else the docstring of its TypedDict.
     """
-    if is_typeddict(kind):
+    if is_typeddict(kind) or (isinstance(kind, type) and issubclass(kind, msgspec.Struct)):
         return _schema_of_record(kind)
     origin = get_origin(kind)
     arguments = get_args(kind)
@@ -76,7 +78,7 @@ def schema_of(kind: Any) -> dict[str, Any]:
 def _schema_of_record(kind: Any) -> dict[str, Any]:
     hints = get_type_hints(kind, include_extras=True)
     description = {"description": kind.__doc__.strip()} if kind.__doc__ else {}
-    return {**description, **schema_of_fields(hints, kind.__required_keys__)}
+    return {**description, **schema_of_fields(hints, getattr(kind, "__required_keys__", hints))}
 
 
 def schema_of_fields(types: Mapping[str, Any], required: Collection[str]) -> dict[str, Any]:

@@ -17,20 +17,17 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.facts import SUBSYSTEMS
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import causes, fleet
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks import CheckError, counting
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks import CheckError, Evaluator
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import findings
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.types import Diagnosis, RoleFindings
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.types import Diagnosis
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import (
-    batches,
     host_facts,
     pipeline,
-    prepared,
     reports,
-    results,
     rules,
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.speed import forking, json_stream, packed
 
 sys.path.insert(0, str(Path(__file__).parents[3] / "testbed"))
 from simulator import generate, write
@@ -81,31 +78,12 @@ def roots(diagnosis: dict) -> list[tuple[str, str]]:
     return [(one["check"], one["subject"]["host"]) for cause in diagnosis["causes"] for one in cause["findings"]]
 
 
-def test_any_number_of_processors_gives_the_same(record: Record, monkeypatch: pytest.MonkeyPatch) -> None:
-    def seen() -> tuple[list, set[str]]:
-        built = list(batches.batches(Record.open(record.path)))
-        return [host for batch in built for host in batch.hosts], {line for batch in built for line in batch.problems}
-
-    evidence = record.path / "hosts/compute2/underlay.evidence"
-    evidence.write_text(evidence.read_text().removesuffix("==== end\n"))
-    hosts, problems = seen()
-    monkeypatch.setattr(host_facts, "BATCH_SIZE", 1)
-    monkeypatch.setattr(forking, "_processors", lambda: 3)
-    assert seen() == (hosts, problems)
-    assert [host.name for host in hosts] == list(HOSTS)
-    assert "cut off" in str(problems)
-
-
-def test_prepared_facts_are_used_unless_the_evidence_changed(record: Record, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(host_facts, "BATCH_SIZE", 2)
-    for host in HOSTS:
-        prepared.prepare(record.path, host, pipeline.parts_of(pipeline.collection_checks()), tmp_path / "prepared")
-    record.write_answer("compute1", ["compute"], 1, "complete", "", [Output("underlay.filesystems", exit_code=0, stdout=FULL)])
-    read, outputs = [], record.outputs
-    monkeypatch.setattr(record, "outputs", lambda host: read.append(host) or outputs(host))
-    found = pipeline.evaluate(record, "underlay", tmp_path / "prepared").not_quiet("underlay.resource.disk")
-    assert {one.subject.host for one in found if one.status == "fail"} == {"compute1", "zk1"}
-    assert read == ["compute1"]
+def test_stored_findings_keep_bytes_that_are_not_utf_8(record: Record) -> None:
+    evaluated = pipeline.evaluate(record, "underlay")
+    evaluated.findings["underlay.resource.disk"][0].values["device"] = "/dev/caf\udce9"
+    findings.write(record, evaluated, "stamp")
+    assert findings.read(record, "underlay", "stamp") == evaluated
+    assert findings.read(record, "underlay", "another stamp") is None
 
 
 @pytest.fixture(scope="module")
@@ -119,11 +97,6 @@ def test_the_topology_is_built_once_until_its_evidence_changes(with_several_api_
     assert len(topology.origin.readers) > 1 and host_facts.topology_of(record) is topology
     record.forget_outputs(topology.origin.host, ["topology.nsdb"])
     assert (topology.origin.source, host_facts.topology_of(record).origin.source) == ("nsdb", "api")
-
-
-def test_json_in_pieces_is_the_same_json() -> None:
-    value = {"long": [{"n": number} for number in range(1001)], "short": [[], {}, {"b": None, "a": "é"}], "empty": {}}
-    assert "".join(json_stream.json_pieces(value)) == json.dumps(value, sort_keys=True, separators=(",", ":"))
 
 
 def test_live_and_offline_are_the_same_bytes(record: Record, tmp_path: Path) -> None:
@@ -144,26 +117,22 @@ def test_live_and_offline_are_the_same_bytes(record: Record, tmp_path: Path) -> 
     ("hosts", "generation", "faults"), [(14, "v5", ("S01", "S40")), (30, "legacy", ("S35",)), (60, "v5", ("S38b", "C01"))]
 )
 def test_counting_gives_the_diagnosis_of_every_finding(tmp_path: Path, hosts: int, generation: str, faults: tuple[str, ...]) -> None:
-    """Compiled checks on compressed facts against the reference: the evaluator on plain facts."""
+    """Causes and reports need no quiet subject, and no value of one, but those that are kept for them."""
     made, _expected = generate.fleet(hosts, generation, 7, faults)
     write.write(made, tmp_path / "record", lose=0.02)
     record = Record.open(tmp_path / "record")
-    with pytest.MonkeyPatch.context() as as_if_large:
-        as_if_large.setattr(batches, "LARGE_FLEET", 0)
-        as_if_large.setattr(counting, "_IN_FULL", 2)
-        as_if_large.setattr(packed, "_CHUNK", 7)
-        counted = pipeline.diagnose(record)
+    counted = pipeline.diagnose(record)
     pipeline.render(record, counted)
     cases = (record.path / "junit.xml").read_text()
-    short = [json.loads((record.path / f"findings/{role}.json").read_text()) for role in pipeline.roles()]
+    short = [pipeline.evaluate(record, role) for role in pipeline.roles()]
     every = pipeline.every_finding(record).values()
     assert pipeline.diagnose(record) == counted
     pipeline.render(record, counted)
     assert (record.path / "junit.xml").read_text() == cases
-    statuses = Counter((one.check, one.status) for findings in every for one in findings)
-    counts = {check: told for one in short for check, told in one["counts"].items()}
+    statuses = Counter((one.check, one.status) for of_role in every for one in of_role)
+    counts = {check: told for one in short for check, told in one.counts.items()}
     assert statuses == {(check, status): number for check, told in counts.items() for status, number in told.items()}
-    assert not any(one["every"] for one in short), "the fast way broke, and the reference took over"
+    assert not any(one.every for one in short)
 
 
 def test_no_command_uses_an_inventory_from_inside_the_record(record: Record) -> None:
@@ -192,8 +161,7 @@ def test_an_interrupted_run_is_not_healthy(tmp_path: Path) -> None:
 def test_everything_follows_its_schema(record: Record) -> None:
     diagnosis = pipeline.diagnose(record)
     assert pipeline.render(record, diagnosis) == []
-    for kind, file in ((Diagnosis, "diagnosis.json"), *((RoleFindings, f"findings/{role}.json") for role in pipeline.roles())):
-        jsonschema.validate(json.loads((record.path / file).read_text()), schema_of(kind))
+    jsonschema.validate(json.loads((record.path / "diagnosis.json").read_text()), schema_of(Diagnosis))
     assert "100% full" in (record.path / "screen.txt").read_text()
     assert "41152736 41152736 0 100% /" in (record.path / "report.html").read_text()
     assert ET.parse(record.path / "junit.xml").getroot().get("failures") != "0"
@@ -294,20 +262,12 @@ def test_a_crash_in_one_subsystem_is_the_tools(record: Record, monkeypatch: pyte
 @pytest.mark.parametrize("where", ["fleet.build", "causes.find", "evaluation"])
 def test_a_crash_further_on_is_told(record: Record, monkeypatch: pytest.MonkeyPatch, where: str) -> None:
     if where == "fleet.build":
-        real_build = fleet.lists
-        monkeypatch.setattr(fleet, "lists", lambda hosts, *_wanted: real_build(hosts) if hosts == [] else 1 / 0)
+        monkeypatch.setattr(fleet.builders, "index_hosts", lambda *_: 1 / 0)
     elif where == "causes.find":
         monkeypatch.setattr(causes, "find", lambda *_: 1 / 0)
     else:
-        real = results.evaluate_lazily
-
-        def broken(checks, *args, **kwargs):
-            if any(check.id == "underlay.link.carrier" for check in checks):
-                raise ZeroDivisionError("division by zero")
-            return real(checks, *args, **kwargs)
-
-        monkeypatch.setattr(results, "evaluate_lazily", broken)
-        monkeypatch.setattr(results, "evaluate_counting", broken)
+        real = Evaluator.evaluate
+        monkeypatch.setattr(Evaluator, "evaluate", lambda self, check: 1 / 0 if check.id == "underlay.link.carrier" else real(self, check))
     diagnosis = pipeline.diagnose(record)
     assert diagnosis["verdict"]["tool_failed"]
     assert any("ZeroDivisionError" in error for error in diagnosis["tool_errors"])

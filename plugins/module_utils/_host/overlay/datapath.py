@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import re
-from functools import partial
 from typing import (
     Mapping,
     NamedTuple,
@@ -15,7 +14,7 @@ from typing import (
 
 from ..annotated import Annotated
 from ..connectivity.own_objects import is_test_interface
-from ..evidence import FINISHED, Evidence, Missing, Parser, convert_each, counter_deltas, epoch_seconds, sections_by_name, share, subsystem
+from ..evidence import FINISHED, Evidence, Missing, convert_each, counter_deltas, epoch_seconds, sections_by_name, share, subsystem
 from ..parsing.parsed import Parsed
 from ..parsing.sections import Section
 from ..underlay import links
@@ -130,34 +129,33 @@ _NO_COUNTERS: Mapping[str, int | None] = dict.fromkeys(_PORT_COUNTERS)
 @subsystem("datapath", [_DATAPATH, _OPEN_VSWITCH], groups=["compute", "gateway"])
 def build(evidence: Evidence) -> Datapath:
     """The datapath of the first sample that has one, with its growth until the second."""
-    parse = partial(_parse, tap_counters=evidence.wants_tap_counters)
     if _is_absent(evidence, round_number=1):
         # A starting agent recreates the datapath, so it may only exist in the second sample.
-        recreated = _second_sample(evidence, parse)
+        recreated = _second_sample(evidence)
         if _reports(evidence, _NO_MODULE, round_number=1):
             evidence.note_gap(f"{_DATAPATH}: the openvswitch kernel module is not loaded")
         if recreated is None or _is_empty(recreated):
             return _absent_datapath(evidence)
         return _datapath(evidence, recreated, second=None)
 
-    first = evidence.read(_DATAPATH, parse, empty_is_known=False)
+    first = evidence.read(_DATAPATH, _parse, empty_is_known=False)
     if _is_empty(first):
         raise Missing(f"{_DATAPATH} was truncated before any usable output")
-    second = _second_sample(evidence, parse)
+    second = _second_sample(evidence)
     if second is not None and (second["name"], second["index"]) != (first["name"], first["index"]):
         second = None  # the datapath was recreated between samples
     return _datapath(evidence, first, second)
 
 
-def _parse(text: str, tap_counters: bool) -> Parsed[mm_dpctl.Datapath]:
+def _parse(text: str) -> Parsed[mm_dpctl.Datapath]:
     """Parse the text before the flow totals, which tunnels.py reads."""
-    return mm_dpctl.parse_show(text.partition("### tunnels\n")[0], tap_counters)
+    return mm_dpctl.parse_show(text.partition("### tunnels\n")[0])
 
 
-def _second_sample(evidence: Evidence, parse: Parser[mm_dpctl.Datapath]) -> mm_dpctl.Datapath | None:
+def _second_sample(evidence: Evidence) -> mm_dpctl.Datapath | None:
     if _is_absent(evidence, round_number=2):
         return None
-    return evidence.read_second_sample(_DATAPATH, parse)
+    return evidence.read_second_sample(_DATAPATH, _parse)
 
 
 def _is_absent(evidence: Evidence, round_number: int) -> bool:
@@ -248,14 +246,14 @@ def _growth(evidence: Evidence, first: mm_dpctl.Datapath, second: mm_dpctl.Datap
         misses=misses,
         lost_ratio=lost_ratio,
         flows=None if flows_before is None or flows_after is None else flows_after - flows_before,
-        sent_packets=_sent_packets(evidence) if has_same_ports else None,
+        sent_packets=_sent_packets(first, second) if has_same_ports else None,
     )
 
 
-def _sent_packets(evidence: Evidence) -> int | None:
-    outputs = (evidence.output(_DATAPATH, round_number) for round_number in (1, 2))
-    before, after = (mm_dpctl.sent_packets(output.stdout or "") if output else [] for output in outputs)
-    growths = [later - earlier for earlier, later in zip(before, after)]
+def _sent_packets(first: mm_dpctl.Datapath, second: mm_dpctl.Datapath) -> int | None:
+    """How many packets all ports sent between two samples; None after a reset."""
+    before, after = ([port["stats"]["txPackets"] for port in sample["ports"] if port["stats"]] for sample in (first, second))
+    growths: list[int] = [later - earlier for earlier, later in zip(before, after)]
     if not growths or len(before) != len(after) or min(growths) < 0:
         return None
     return sum(growths)

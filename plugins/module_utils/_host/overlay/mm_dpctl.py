@@ -17,12 +17,10 @@ from __future__ import annotations
 
 import re
 from collections import deque
-from typing import Any, Dict, NamedTuple
+from typing import Any, Dict
 
-from ..parsing import numbers, usual
 from ..parsing.lines import Line, Scan, lines
 from ..parsing.parsed import Parsed
-from .braces import BraceError, Node, read
 
 # Errors from mm-dpctl, its wrapper script or its logger. Up to 2015.06, most go to stdout.
 _ERROR = re.compile(
@@ -48,37 +46,22 @@ _PORT_START = re.compile(r"\s*Port\s*#", re.IGNORECASE)
 _MAX_PIECES = 4
 
 _TYPES = {"netdev": "NetDev", "internal": "Internal", "gre": "Gre", "vxlan": "VXLan"}
-COUNTERS = usual.PORT_COUNTERS
+COUNTERS = ("rxPackets", "txPackets", "rxBytes", "txBytes", "rxErrors", "txErrors", "rxDropped", "txDropped")
+_PORT_STATS = re.compile(r"Stats\s*\{([^{}]*)\}\s*", re.IGNORECASE)
+_COUNTER = re.compile(r"(?:^|,)\s*(\w{1,20})\s*=\s*(-?[0-9]{1,20})\s*(?=,|$)")
 
 
 Port = Dict[str, Any]
 Datapath = Dict[str, Any]
 
 
-class _PortReading(NamedTuple):
-    """A port, or None and the column of what is not understood, if that is known."""
-
-    port: Port | None
-    problem_column: int | None = None
-
-
-def sent_packets(text: str) -> list[int]:
-    """How many packets each port of a datapath has sent. Much faster than parse_show() with the counters of taps."""
-    return list(map(int, re.findall(r"txPackets=([0-9]{1,19}),", text)))
-
-
-def parse_show(text: str, tap_counters: bool = True) -> Parsed[Datapath]:
+def parse_show(text: str) -> Parsed[Datapath]:
     """One datapath: name, index, whether the kernel has megaflows, counters, ports.
 
     Data: name, index, supports_megaflows (None where it is not printed), stats {flows, hits, lost, misses},
     ports [{no, name, type (NetDev, Internal, Gre, VXLan, else as printed), stats {rxPackets, …} or None}]; None for what
     the text does not tell. Counters are numbers since the port was made.
-    With tap_counters=False, those of taps may be left None, which is faster.
     """
-    return usual.datapath(text, tap_counters) or _parse_any(text)
-
-
-def _parse_any(text: str) -> Parsed[Datapath]:
     scan = Scan(text)
     datapath: Datapath = {
         "name": None,
@@ -141,15 +124,13 @@ def _add_port(datapath: Datapath, first: Line, pending: deque[Line], scan: Scan)
     while _is_unclosed(text) and pending and len(pieces) < _MAX_PIECES and not _ends_port(pending[0]):
         pieces.append(pending.popleft())
         text += " " + pieces[-1].text.strip()
-    port, problem_column = _read_port(text)
+    port = _read_port(text)
     if port is not None:
         datapath["ports"].append(port)
     elif not pieces[-1].terminated:
         scan.truncated = True
     else:
-        if problem_column is not None:
-            problem_column = min(problem_column, len(first.text) + 1)
-        scan.reject(first, problem_column)
+        scan.reject(first)
         # The other lines were not pieces of this port after all.
         pending.extendleft(reversed(pieces[1:]))
 
@@ -162,31 +143,23 @@ def _ends_port(line: Line) -> bool:
     return not line.text.strip() or _PORT_START.match(line.text) is not None or _is_error(line)
 
 
-def _read_port(text: str) -> _PortReading:
+def _read_port(text: str) -> Port | None:
     head = _PORT.match(text)
     if head is None:
-        return _PortReading(None)
-    stats = None
-    if text[head.end() :].strip() != "null":
-        try:
-            stats = _counters(read(text, head.end()))
-        except BraceError as problem:
-            return _PortReading(None, problem.position + 1)
+        return None
+    rest = text[head.end() :]
+    stats = _counters(rest)
+    if stats is None and rest.strip() != "null":
+        return None
     number, name, port_type = head.groups()
-    return _PortReading({"no": int(number), "name": name, "type": _TYPES.get(port_type.lower(), port_type), "stats": stats})
+    return {"no": int(number), "name": name, "type": _TYPES.get(port_type.lower(), port_type), "stats": stats}
 
 
-def _counters(node: Node) -> dict[str, int]:
-    if node.name.lower() != "stats":
-        raise BraceError("not counters", node.position)
-    stats: dict[str, int] = {}
-    for field in node.fields:
-        if field.key not in COUNTERS or not isinstance(field.value, str):
-            raise BraceError("not a counter", field.position)
-        try:
-            stats[field.key] = numbers.signed64(field.value)
-        except ValueError as problem:
-            raise BraceError(str(problem), field.position) from problem
-    if len(stats) != len(COUNTERS):
-        raise BraceError("a counter is missing", node.position)
-    return stats
+def _counters(text: str) -> dict[str, int] | None:
+    """Read "Stats{rxPackets=1, …}"; None unless it holds all counters and nothing else."""
+    match = _PORT_STATS.fullmatch(text)
+    if match is None:
+        return None
+    stats = {name: int(count) for name, count in _COUNTER.findall(match[1])}
+    is_whole = stats.keys() == set(COUNTERS) and match[1].count(",") == len(COUNTERS) - 1
+    return stats if is_whole else None

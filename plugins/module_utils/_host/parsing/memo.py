@@ -4,22 +4,17 @@
 
 from __future__ import annotations
 
-from typing import Any, Callable, Dict, TypeVar
+from typing import Callable, Dict, TypeVar
 
 T = TypeVar("T")
 
 _MAX_CHARACTERS = 200_000  # of the texts that one function remembers
-_MEMOS: list[_Memo[Any]] = []
 
 
 class _Memo(Dict[str, T]):
     def __init__(self, read: Callable[[str], T]) -> None:
         super().__init__()
         self._read, self._characters = read, 0
-
-    def clear(self) -> None:
-        super().clear()
-        self._characters = 0
 
     def __missing__(self, text: str) -> T:
         if self._characters > _MAX_CHARACTERS:
@@ -36,11 +31,4 @@ def memoised(read: Callable[[str], T]) -> Callable[[str], T]:
 
     Unlike functools.lru_cache it is bounded by the length of the texts, which hosts decide.
     """
-    _MEMOS.append(_Memo(read))
-    return _MEMOS[-1].__getitem__
-
-
-def forget() -> None:
-    """Free the memory of all memoised functions."""
-    for memo in _MEMOS:
-        memo.clear()
+    return _Memo(read).__getitem__

@@ -11,7 +11,7 @@ from __future__ import annotations
 import re
 
 _INTEGER = re.compile(r"-?[0-9]{1,20}")
-_INTEGERS = re.compile(r"(?:\s*-?[0-9]{1,20}(?!\S))*\s*")
+_INTEGERS = re.compile(r"(?:-?[0-9]{1,20} )*")
 _MAC = re.compile(r"[0-9a-fA-F]{2}(?::[0-9a-fA-F]{2}){5}")
 
 
@@ -42,7 +42,8 @@ def utc_offset_s(sign: str, hours: str, minutes: str) -> int:
 
 def maybe_integers(text: str) -> list[int] | None:
     """Decimal numbers with white space between them, or None when there is anything else."""
-    return list(map(int, text.split())) if _INTEGERS.fullmatch(text) else None
+    words = text.split()
+    return list(map(int, words)) if _INTEGERS.fullmatch(" ".join([*words, ""])) else None
 
 
 def _ranged(text: str, low: int, high: int) -> int:

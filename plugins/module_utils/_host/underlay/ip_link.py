@@ -15,7 +15,6 @@
 
 from __future__ import annotations
 
-from ..parsing import usual as _usual
 from ..parsing.lines import Scan
 from ..parsing.numbers import maybe_integers
 from ..parsing.parsed import Parsed
@@ -25,11 +24,8 @@ from .interface import Link
 __all__ = ["Link", "parse"]
 
 
-def parse(text: str, tap_counters: bool = True) -> Parsed[list[Link]]:
-    """The interfaces in the tool's order. With tap_counters=False, those of taps may be left null, which is faster."""
-    usual = _usual.links(text, tap_counters)
-    if usual is not None:
-        return usual
+def parse(text: str) -> Parsed[list[Link]]:
+    """The interfaces in the tool's order."""
     scan = Scan(text)
     reader = _Reader()
     # A truncated line is rejected: "mtu 150" may have been 1500.

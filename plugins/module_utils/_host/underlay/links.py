@@ -4,8 +4,6 @@
 
 from __future__ import annotations
 
-import re
-from functools import partial
 from typing import (
     Any,
     Mapping,
@@ -41,17 +39,13 @@ _COMMAND = "underlay.ip_link"
 
 
 _COUNTERS = ("rx_packets", "rx_errors", "rx_dropped", "tx_packets", "tx_errors", "tx_dropped")
-# The fourth number below a heading of counters, unless it is 0.
-_DROPPED = re.compile(r"X: .{0,200}\n +[0-9]{1,20} +[0-9]{1,20} +[0-9]{1,20} +([1-9][0-9]{0,19})")
 
 
 @subsystem("links", [_COMMAND])
 def build(evidence: Evidence) -> list[Link]:
     """The interfaces of the first sample, each with its growth until the second."""
-    with_taps = evidence.wants_tap_counters or _has_new_drops(evidence)
-    parse = partial(ip_link.parse, tap_counters=with_taps)
-    first_sample = evidence.read(_COMMAND, parse, empty_is_known=False)
-    second_sample = evidence.read_second_sample(_COMMAND, parse) or []
+    first_sample = evidence.read(_COMMAND, ip_link.parse, empty_is_known=False)
+    second_sample = evidence.read_second_sample(_COMMAND, ip_link.parse) or []
     seconds = evidence.seconds_between(_COMMAND)
     # A recreated interface has a new index.
     later_links = {(link["name"], link["index"]): link for link in second_sample}
@@ -59,17 +53,9 @@ def build(evidence: Evidence) -> list[Link]:
     for link in first_sample:
         if is_test_interface(link["name"]):
             continue
-        delta = None
-        if with_taps or not link["name"].startswith("tap"):
-            delta = growth(link, later_links.get((link["name"], link["index"])), seconds)
+        delta = growth(link, later_links.get((link["name"], link["index"])), seconds)
         links.append(Link(**link, delta=delta))
     return links
-
-
-def _has_new_drops(evidence: Evidence) -> bool:
-    """Whether any interface dropped packets between the samples. Only then are the counters of hundreds of taps worth reading."""
-    later_drops = _DROPPED.findall(evidence.stdout(_COMMAND, round_number=2))
-    return bool(later_drops) and later_drops != _DROPPED.findall(evidence.stdout(_COMMAND))
 
 
 def growth(before: Mapping[str, Any], after: Mapping[str, Any] | None, seconds: float | None) -> Growth | None:

@@ -16,7 +16,6 @@ from __future__ import annotations
 import re
 from typing import TypedDict
 
-from ..parsing import usual as _usual
 from ..parsing.lines import Scan
 from ..parsing.parsed import EMPTY, OK, PARTIAL, Parsed, Unread, blank
 from ..parsing.sections import Section, placed, sections
@@ -59,8 +58,9 @@ _ERRORS = (
     ),
 )
 _RANK = {"frag_needed": 0, "message_too_long": 1, "unreachable": 2, "failed": 3}
+_ROUTINE = re.compile(r"[0-9]{1,6} bytes from \S+ (?:icmp_)?seq=[0-9]+ ttl=.*|--- .* ping statistics ---")
 _OTHER = re.compile(
-    r"[0-9]{1,6} bytes from .*|--- .* ping statistics ---|From .* icmp_seq=.*|.*\bicmp_seq=[0-9]+.*|Warning: .*|WARNING: .*"
+    r"[0-9]{1,6} bytes from .*|From .* icmp_seq=.*|.*\bicmp_seq=[0-9]+.*|Warning: .*|WARNING: .*"
     r"|\S+ is alive!.*|pipe [0-9]{1,9}|PATTERN: 0x[0-9a-f]{1,40}"
 )
 _MAX_LENGTH = 400
@@ -71,10 +71,6 @@ def parse(text: str) -> Parsed[list[Ping]]:
 
     Sections with a two-word name hold another program's output for that peer, and are skipped.
     """
-    return _usual.pings(text) or _parse_sections(text)
-
-
-def _parse_sections(text: str) -> Parsed[list[Ping]]:
     if not text.strip():
         return Parsed(EMPTY, [])
     pings: list[Ping] = []
@@ -96,9 +92,6 @@ def _parse_sections(text: str) -> Parsed[list[Ping]]:
 
 
 def _parse_section(section: Section) -> Parsed[list[Ping]]:
-    usual = _usual.pings(f"### {section.name}\n{section.text}")
-    if usual is not None:
-        return usual
     parsed = placed(parse_one(section.text), section)
     return Parsed(parsed.state, [{**parsed.data, "peer": section.name}], parsed.unread)
 
@@ -129,6 +122,8 @@ def parse_one(text: str) -> Parsed[Ping]:
 
 def _read_line(ping: Ping, line: str) -> bool:
     """Returns False if the line is not recognised."""
+    if _ROUTINE.fullmatch(line):
+        return True
     if head := _HEAD.fullmatch(line):
         peer, payload_bytes = head.groups()
         ping["peer"] = peer or None

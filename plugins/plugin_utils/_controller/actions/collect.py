@@ -32,9 +32,7 @@ from ..report.plain import plain
 from ..run import pipeline
 from ..run.garbage import freeze_before_forking
 from ..run.host_facts import topology_of
-from ..run.prepared import prepare
 from ..run.server_names import LIBVIRT_COMMAND, Lookup
-from ..speed.packed import LARGE_FLEET
 from ..texts import t
 from . import common, display, layers, lookup, neutron, nsdb_call, nsdb_part, readers, watch
 from . import options as public
@@ -159,8 +157,6 @@ class ActionModule(HostAction):
                 record.write_answer(host, groups, round_number, redacted.state, redacted.reason, outputs, answer.clock, answer.generation)
             except RecordError as error:
                 return _task_result("failed", one_line(f"its output could not be saved: {error}"), asked=len(commands))
-        if len(common.play_hosts(task_vars)) > LARGE_FLEET and not arguments.get("look"):
-            _prepare_facts(record, host, round_number)
         return _task_result(redacted.state, redacted.reason, asked=len(commands), answered=answer.count_finished())
 
     def _list_guests(self, record: Record, host: str, options: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
@@ -381,13 +377,6 @@ def redact(answer: HostAnswer, commands: list[Command], options: Mapping[str, An
     if any(output.reason == TOO_MUCH for output in outputs):
         return replace(answer, state="partial", reason=unanswered(outputs), outputs=outputs)
     return replace(answer, reason=reason, outputs=outputs)
-
-
-def _prepare_facts(record: Record, host: str, round_number: int) -> None:
-    """Build the host's facts in this worker, ahead of the analysis."""
-    with contextlib.suppress(Exception):  # the analysis makes whatever is missing, and reports errors
-        parts = pipeline.parts_of(pipeline.collection_checks())
-        prepare(record.path, host, parts, common.prepared_facts(round_number))
 
 
 def adapt_to_playbook(commands: list[Command], kind: str) -> list[Command]:

@@ -11,8 +11,6 @@ from functools import lru_cache
 from pathlib import Path
 from typing import Any, TypeVar
 
-from ansible import constants
-
 from ....module_utils._host.collector.command import Command
 from ..record.commands import load_commands
 from ..record.record import Record
@@ -104,13 +102,3 @@ def file_option(name: str, value: str) -> Path:
     if not path.exists():
         raise UserError(f"{name}={value}: there is no such file")
     return path
-
-
-def prepared_facts(round_number: int) -> Path:
-    """Where workers leave the facts of a round: in Ansible's private directory for this run, which it removes on exit."""
-    return Path(constants.DEFAULT_LOCAL_TMP) / f"midonet-facts-{round_number}"
-
-
-def newest_facts() -> Path:
-    """As prepared_facts(), for the last round that has any."""
-    return prepared_facts(2 if prepared_facts(2).exists() else 1)

@@ -41,7 +41,7 @@ class ActionModule(FleetAction):
             raise UserError(f"judge: {role!r} is not a role of this collection{public.did_you_mean(role, layers.ROLES)}")
         record = common.open_record(arguments.get("record"))
         number_secrets(record)
-        evaluation = common.as_user_error(lambda: pipeline.evaluate(record, role, common.newest_facts()))
+        evaluation = common.as_user_error(lambda: pipeline.evaluate(record, role))
         counts: Counter[str] = Counter()
         for counts_of_check in evaluation.counts.values():
             counts.update(counts_of_check)

@@ -354,7 +354,7 @@ class ActionModule(FleetAction):
         record_ansible_errors(record, task_vars)
         self._refuse_test_of_a_slice(record, task_vars)
         servers = slices.fetched_plan() if slices.is_slice(record) else None
-        plan = pipeline.plan(record, servers, common.prepared_facts(1))
+        plan = pipeline.plan(record, servers)
         for title in plan.certain[:_MAX_NOTES]:
             self.say(f"{t('progress.found'):<10} {plain.plain(one_line(title))}")
         if plan.watch:

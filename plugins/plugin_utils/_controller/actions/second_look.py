@@ -16,7 +16,7 @@ from ..report import plain
 from ..run import pipeline
 from ..run.server_names import Lookup
 from ..texts import t
-from . import common, lookup, readers, slices
+from . import lookup, readers, slices
 from .current_run import private_file
 
 # A real agent took up to 2.2 s to activate a port. Two looks within that time would confirm that it is inactive.
@@ -30,7 +30,7 @@ def prepare(record: Record, available: Collection[str], note: Callable[[str], No
     earliest = time.monotonic() + _LEAST_APART_S
     looks = record.looks()
     number_secrets(looks[-1] if looks else record)  # it rewrites evidence, which would outdate the findings
-    questions = pipeline.plan_look(record, available, private_file("review"), common.newest_facts())
+    questions = pipeline.plan_look(record, available, private_file("review"))
     if questions is None:
         return {}
     note(t("progress.looking", n=questions.suspicions, hosts=plain.hosts(questions.hosts)))

@@ -47,7 +47,7 @@ class DeclaredCheck(Protocol):
         """The check as it stands in its file."""
 
     @property
-    def fields_used(self) -> Collection[str]:
+    def paths(self) -> Collection[str]:
         """The names that its expressions and texts use. Only these become values of its findings."""
 
 
@@ -208,7 +208,7 @@ def _require_check(check: str, checks: Checks) -> None:
 
 def _require_values(check: DeclaredCheck, names: Iterable[str]) -> None:
     for name in names:
-        if name not in DERIVED_VALUES and not all(part in check.fields_used for part in name.split(".")):
+        if name not in DERIVED_VALUES and name not in check.paths:
             raise EdgeError(f'findings of {check.id} have no value "{name}", because its conditions and texts do not use that field')
 
 

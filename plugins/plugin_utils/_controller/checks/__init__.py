@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Checks as data: load them, and evaluate them on facts. PRIVATE to the collection: may change without notice.
 
-``load_checks`` compiles check files, and ``evaluate`` and ``evaluate_lazily`` make findings. The language is described in expression.py,
+``load_checks`` compiles check files, and an ``Evaluator`` makes findings. The language is described in expression.py,
 and the form of a file in check-file.schema.json.
 """
 
@@ -10,16 +10,16 @@ from __future__ import annotations
 
 from .check import Check
 from .errors import CheckError
-from .evaluate import evaluate, evaluate_lazily
+from .evaluate import Evaluator, evaluate
 from .load import load_checks, load_limits, with_given
 from .waivers import WaiverRule, load_waivers
 
 __all__ = [
     "Check",
     "CheckError",
+    "Evaluator",
     "WaiverRule",
     "evaluate",
-    "evaluate_lazily",
     "load_checks",
     "load_limits",
     "load_waivers",

@@ -4,11 +4,8 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
-from functools import cached_property
-from itertools import product
 from typing import Any
 
 from ..check_files import Definition
@@ -50,6 +47,7 @@ class Check:
     log         the service whose log says why the check fails
     proof_fields  the fields of an entry that its proof needs
     keeps       the fields of an entry that a finding keeps among its values, although no condition or text reads them
+    paths       every path that its conditions, texts and proof read: "delta.error_ratio", "fleet.agents"
     limits      thresholds with the values that hold when nobody sets another
     place       file and line, for messages to its author
     definition  the check as it stands in its file, with the keys that other steps read: edges, traits, label and proof
@@ -76,8 +74,9 @@ class Check:
     needed_for: tuple[Function, ...] = ()
     log: str = ""
     escalation: Escalation | None = None
-    proof_fields: tuple[str, ...] = ()
+    proof_fields: tuple[Expression, ...] = ()
     keeps: tuple[Expression, ...] = ()
+    paths: frozenset[str] = frozenset()
     limits: Mapping[str, Any] = field(default_factory=dict)
     place: str = ""
     definition: Definition = field(default_factory=dict)
@@ -87,43 +86,11 @@ class Check:
         """Whether its subjects come from the facts of the fleet, and not from those of one host."""
         return self.subjects[0] == "fleet"
 
+    @property
+    def reads_fleet(self) -> bool:
+        """Whether it reads anything that combines several hosts."""
+        return self.of_fleet or bool(self.log) or any(path.startswith("fleet.") for path in self.paths)
+
     def applies_to(self, groups: Iterable[str]) -> bool:
         """Whether it is evaluated on a host in these groups."""
         return not self.groups or not set(self.groups).isdisjoint(groups)
-
-    @property
-    def expressions(self) -> list[Expression]:
-        """Its conditions, the fields that it keeps, and the expressions that name its subjects."""
-        conditions = [condition for _status, condition in self.verdicts]
-        if self.escalation and self.escalation.condition:
-            conditions.append(self.escalation.condition)
-        optional = (self.where, self.skip_when, self.naming.name, self.naming.peer, self.naming.key)
-        return [*conditions, *self.keeps, *filter(None, optional)]
-
-    @cached_property
-    def parts(self) -> frozenset[str]:
-        """The subsystems of a host's facts that it looks at ("stack"), and at least the fields that it reads ("stack.delta")."""
-        text = f"{'.'.join(self.subjects)} {self._text} reason"
-        subsystems = set(re.findall(r"\bfacts\.(\w+)", text))
-        words = set(re.findall(r"\w+", text))
-        fields = map(".".join, product(subsystems, words))
-        return frozenset(subsystems.union(fields))
-
-    @cached_property
-    def lists(self) -> frozenset[str]:
-        """The facts of the fleet that it looks at besides its subjects."""
-        names = set(re.findall(r"\bfleet\.(\w+)", self._text))
-        if self.log:
-            names.update(("last_words", "obstacles"))
-        return frozenset(names)
-
-    @cached_property
-    def fields_used(self) -> frozenset[str]:
-        """At least the names that its expressions, texts and proof use."""
-        return frozenset(re.findall(r"\w+", self._text)).union(self.proof_fields)
-
-    @property
-    def _text(self) -> str:
-        """The source of all its expressions and messages."""
-        sources: list[Expression | Template] = [*self.expressions, *self.messages.values(), *self.remedies.values()]
-        return " ".join(source.text for source in sources)

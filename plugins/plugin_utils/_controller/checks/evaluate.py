@@ -1,31 +1,31 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Evaluate checks on facts: one finding per check and subject, whatever the facts are like. PRIVATE to the collection."""
+"""Evaluate checks on facts: one verdict per check and subject, whatever the facts are like. PRIVATE to the collection."""
 
 from __future__ import annotations
 
 import datetime
 from bisect import bisect_left, bisect_right
-from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
-from functools import lru_cache
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from functools import lru_cache, reduce
 from itertools import chain
 from operator import itemgetter
 from typing import Any, NamedTuple
 
-from ..model import CONSEQUENCE, HURT_PORTS, LAST_ERROR, OBSTACLE, Evidence, Finding, Status, Subject, duration
+from msgspec import Struct
+
+from ..model import CONSEQUENCE, HURT_PORTS, LAST_ERROR, OBSTACLE, QUIET, Evidence, Finding, Status, Subject, duration
 from ..texts import t
 from .check import Check
-from .escalation import with_escalation
-from .expression import Frame
+from .expression import Frame, field_of
 from .waivers import WaiverRule, with_waivers
 
 NOTHING_TO_CHECK = "there is nothing to check"
 _LONGEST_LIST = 20  # entries of a list that are kept among a finding's values
+_SCALARS = (str, int, float, type(None))
 
 Facts = Mapping[str, Any]
-# Where values were read, by host and section of the facts. It is the same for all checks.
-EvidenceCache = dict[tuple[str, str], tuple[Evidence, ...]]
 
 # Observed traffic overrules what an entry deduces from configuration (fleet/underlay/observed_traffic.py).
 # By deduced status and observed outcome: the final status, and what is added to the message.
@@ -39,49 +39,129 @@ _OVERRULED: dict[tuple[Status, Any], tuple[Status, str]] = {
 }
 
 
-class NoEntries(NamedTuple):
-    """Why a check has no entries to look at."""
-
-    status: Status
-    reason: str
-
-
 @dataclass(slots=True)
 class Context:
-    """A check and what it looks at: one host's facts, or None for a check of the fleet."""
+    """What checks look at: the facts of one host, or those of the fleet.
 
-    check: Check
-    facts: Facts | None
-    fleet: Facts
-    limits: Mapping[str, Any]
-    evidence: EvidenceCache
+    root      where the path of a check's subjects begins
+    names     what expressions can name besides the fields of an entry
+    host      what the host says about itself; empty for the fleet
+    evidence  where values were read, by host and section of the facts, as far as it has been looked up
+    """
 
-    @property
-    def root(self) -> Facts:
-        """Where the path of the check's subjects begins."""
-        return self.fleet if self.facts is None else self.facts
-
-    @property
-    def host(self) -> Facts:
-        if self.facts is None:
-            return {}
-        return self.facts.get("host") or {}
-
-    @property
-    def host_name(self) -> str:
-        return str(self.host.get("name", ""))
-
-    @property
-    def around(self) -> dict[str, Any]:
-        """The names that every entry knows besides its own fields."""
-        if self.facts is None:
-            return {"fleet": self.fleet}
-        return {"fleet": self.fleet, "facts": self.facts, "host": self.host_name}
+    root: Facts
+    names: Mapping[str, Any]
+    host: Facts
+    evidence: dict[tuple[str, str], tuple[Evidence, ...]] = field(default_factory=dict)
 
     def about(self, section: str) -> Facts:
         """Where a section of the facts came from. A section is a subsystem of a host, or a list of the fleet."""
         by_section = self.root.get("about") or {}
         return by_section.get(section) or {}
+
+
+class Verdict(Struct):
+    """The status of one subject, before it is put into words. Of 100 subjects 99 pass, and most of those are only counted.
+
+    frame   the subject's entry, and the values that were read. It has no entry if the check found no subjects
+    reason  why it is skipped, unknown or an error
+    """
+
+    check: Check
+    context: Context
+    frame: Frame
+    status: Status
+    reason: str = ""
+
+    @property
+    def host(self) -> str:
+        """The inventory name of the subject's host; empty for the whole fleet."""
+        return self.frame.names.get("host") or field_of(self.frame.entry, "host") or ""
+
+    def subject(self) -> Subject:
+        naming = self.check.naming
+        fields = [naming.kind, self.host]
+        if self.frame.entry is None:
+            return Subject(*fields)
+        # What only names the subject does not belong among its values.
+        frame = Frame(self.frame.names, self.frame.limits, self.frame.entry)
+        for expression in (naming.name, naming.peer, naming.key):
+            value = expression.run(frame) if expression else None
+            fields.append("" if value is None else str(value))
+        return Subject._make(fields)
+
+    def values(self, paths: Collection[str] | None = None) -> dict[str, Any]:
+        """The values that were read, without records and nested lists. paths: only these."""
+        values: dict[str, Any] = {}
+        for path, value in self.frame.reads.items():
+            if paths is not None and path not in paths:
+                continue
+            if isinstance(value, _SCALARS):
+                values[path] = value
+            elif isinstance(value, (list, tuple)) and all(isinstance(element, _SCALARS) for element in value):
+                values[path] = list(value if path == HURT_PORTS else value[:_LONGEST_LIST])
+        return values
+
+    def finding(self) -> Finding:
+        """The verdict with its message, remedy, values and evidence."""
+        try:
+            return _finding(self)
+        except Exception as error:  # the other subjects are still reported
+            return crash_finding(self.check, self.host, error)
+
+
+class Evaluation(NamedTuple):
+    """The outcome of one check. quiet: the subjects that passed or were skipped; findings: all others."""
+
+    findings: list[Finding]
+    quiet: list[Verdict]
+
+
+class Evaluator:
+    """Evaluates checks on the facts of one run. limits: the operator's thresholds; all others keep their defaults."""
+
+    def __init__(self, hosts: Iterable[Facts], fleet: Facts, limits: Mapping[str, Any]) -> None:
+        self._limits = limits
+        self._fleet = Context(fleet, {"fleet": fleet}, {})
+        self._hosts = []
+        for facts in hosts:
+            host = facts.get("host") or {}
+            self._hosts.append(Context(facts, {"fleet": fleet, "facts": facts, "host": host.get("name", "")}, host))
+
+    def evaluate(self, check: Check) -> Evaluation:
+        """In the order of the hosts. Facts never make this raise: a subject on which the check crashes has the status error."""
+        findings = []
+        quiet = []
+        for context in self._contexts(check):
+            for verdict in self._verdicts(check, context):
+                if verdict.status in QUIET:
+                    quiet.append(verdict)
+                else:
+                    findings.append(verdict.finding())
+        if check.escalation:
+            _escalate(findings, quiet)
+        return Evaluation(findings, quiet)
+
+    def _contexts(self, check: Check) -> list[Context]:
+        if check.of_fleet:
+            return [self._fleet]
+        return [context for context in self._hosts if check.applies_to(context.host.get("groups") or ())]
+
+    def _verdicts(self, check: Check, context: Context) -> list[Verdict]:
+        """One for each subject; without any, one for the whole host or fleet."""
+        entries = _entries(check, context)
+        if isinstance(entries, _NoEntries):
+            return [Verdict(check, context, Frame(context.names, self._limits), *entries)]
+        verdicts = []
+        for entry in entries:
+            frame = Frame(_names_beside(entry, context), self._limits, entry)
+            try:
+                outcome = _decide(check, context, frame)
+            except Exception as error:  # the other subjects are still evaluated
+                outcome = "error", _crashed(error)
+            if outcome:
+                verdicts.append(Verdict(check, context, frame, *outcome))
+        return verdicts or [Verdict(check, context, Frame(context.names, self._limits), "skipped", check.none_reason or NOTHING_TO_CHECK)]
 
 
 def evaluate(
@@ -92,184 +172,71 @@ def evaluate(
     waivers: Sequence[WaiverRule] = (),
     *,
     today: datetime.date | None = None,
+    with_quiet: bool = True,
 ) -> list[Finding]:
-    """Like evaluate_lazily(), in the order of the checks, then of the hosts."""
-    position = {check.id: number for number, check in enumerate(checks)}
-    findings = evaluate_lazily(checks, hosts, fleet, limits, waivers, today=today)
-    return sorted(findings, key=lambda finding: position.get(finding.check, len(position)))
+    """The findings of these checks, in their order, with their waivers.
 
-
-def evaluate_lazily(
-    checks: Sequence[Check],
-    hosts: Iterable[Facts],
-    fleet: Facts,
-    limits: Mapping[str, Any] | None = None,
-    waivers: Sequence[WaiverRule] = (),
-    *,
-    today: datetime.date | None = None,
-) -> Iterator[Finding]:
-    """Evaluate every check on every subject.
-
-    hosts   may be a stream: each host's facts are read once and not kept
-    limits  the operator's thresholds; all others keep their defaults
-    today   decides which waivers still hold (default: the real day)
-
-    Findings come in the order of the hosts, then of the checks; those of the fleet come last. Facts never make this raise: a check that
-    crashes on a subject gives a finding with the status error.
+    today       decides which waivers still hold (default: the real day)
+    with_quiet  the other findings of each check are followed by those that passed or were skipped
     """
-    contexts = _contexts(checks, hosts, fleet, limits or {})
-    findings = chain.from_iterable(map(_evaluate_safely, contexts))
-    return with_waivers(with_escalation(findings, checks), waivers, today or datetime.date.today())
+    findings = []
+    for evaluation in map(Evaluator(hosts, fleet, limits or {}).evaluate, checks):
+        findings += evaluation.findings
+        if with_quiet:
+            findings += [verdict.finding() for verdict in evaluation.quiet]
+    return list(with_waivers(findings, waivers, today or datetime.date.today()))
 
 
-def _contexts(checks: Sequence[Check], hosts: Iterable[Facts], fleet: Facts, limits: Mapping[str, Any]) -> Iterator[Context]:
-    """Each check of hosts with each host, then each check of the fleet."""
-    host_checks = [(check, {**check.limits, **limits}) for check in checks if not check.of_fleet]
-    if host_checks:
-        for facts in hosts:
-            host_evidence: EvidenceCache = {}
-            for check, check_limits in host_checks:
-                yield Context(check, facts, fleet, check_limits, host_evidence)
-
-    fleet_evidence: EvidenceCache = {}
-    for check in checks:
-        if check.of_fleet:
-            yield Context(check, None, fleet, {**check.limits, **limits}, fleet_evidence)
+# --- deciding
 
 
-def _evaluate_safely(context: Context) -> Iterator[Finding]:
-    """A crash on the way to the subjects is a finding too."""
-    try:
-        yield from _evaluate_check(context)
-    except Exception as error:  # one broken check must not take the others along
-        yield _crash_finding(context.check, Subject(context.check.naming.kind, context.host_name), error)
+class _NoEntries(NamedTuple):
+    """Why a check has no entries to look at."""
+
+    status: Status
+    reason: str
 
 
-def _crash_finding(check: Check, subject: Subject, error: Exception) -> Finding:
-    reason = f"the check crashed: {type(error).__name__}: {error}"
-    return Finding(check.id, subject, "error", check.layer, check.asserts, reason=reason)
-
-
-def _evaluate_check(context: Context) -> Iterator[Finding]:
-    """The findings of one check on one host, or on the fleet."""
-    entries = entries_of(context)
-    if entries is None:
-        return
-    if isinstance(entries, NoEntries):
-        yield overall_finding(context, entries.status, entries.reason)
-        return
-
-    had_subjects = False
-    for entry in entries:
-        finding = evaluate_entry(context, entry)
-        if finding is not None:
-            had_subjects = True
-            yield finding
-    if not had_subjects:
-        yield overall_finding(context, "skipped", context.check.none_reason or NOTHING_TO_CHECK)
-
-
-def entries_of(context: Context) -> list[Facts] | NoEntries | None:
-    """The entries that a check looks at, or why there can be none. None on a host outside the check's groups."""
-    check = context.check
-    if context.facts is not None:
-        if check.groups and not check.applies_to(context.host.get("groups") or ()):
-            return None
-        if check.generations:
-            generation = context.host.get("generation")
-            if generation is None:
-                return NoEntries("unknown", "the host's MidoNet version is unknown")
-            if generation not in check.generations:
-                return NoEntries("skipped", f"does not apply to generation {generation}")
-
-    value: Any = context.root
-    for name in check.subjects[1:]:
-        value = value.get(name)
-        if value is None:
-            return _why_no_entries(context)
-    return value if isinstance(value, list) else [value]
-
-
-def _why_no_entries(context: Context) -> NoEntries:
-    path = context.check.subjects
-    about = context.about(path[1])
+def _entries(check: Check, context: Context) -> list[Any] | _NoEntries:
+    """The entries that a check looks at, or why there can be none."""
+    if check.generations and not check.of_fleet:
+        generation = context.host.get("generation")
+        if generation is None:
+            return _NoEntries("unknown", "the host's MidoNet version is unknown")
+        if generation not in check.generations:
+            return _NoEntries("skipped", f"does not apply to generation {generation}")
+    path = check.subjects[1:]
+    if not path:  # the subject is the whole host, which has no fields but "facts"
+        return [{}]
+    value: Any = reduce(field_of, path, context.root)
+    if value is not None:
+        return value if isinstance(value, list) else [value]
+    about = context.about(path[0])
     if about.get("state") == "not_applicable":
-        return NoEntries("skipped", str(about.get("reason") or "does not apply to this host"))
-    return NoEntries("unknown", str(about.get("reason") or f"nothing is known about {path[-1]}"))
+        return _NoEntries("skipped", str(about.get("reason") or "does not apply to this host"))
+    return _NoEntries("unknown", str(about.get("reason") or f"nothing is known about {path[-1]}"))
 
 
-def overall_finding(context: Context, status: Status, reason: str) -> Finding:
-    """The finding for the whole host or fleet when a check has no subjects."""
-    check = context.check
-    subject = Subject(check.naming.kind, context.host_name)
-    evidence = _evidence(context, reads={}, entry={})
-    return Finding(check.id, subject, status, check.layer, check.asserts, reason=reason, evidence=evidence)
+def _names_beside(entry: Any, context: Context) -> Mapping[str, Any]:
+    """An entry's own field "host" goes before the name of the host whose facts hold it."""
+    if context.host and isinstance(entry, dict) and "host" in entry:
+        return {**context.names, "host": entry["host"]}
+    return context.names
 
 
-def evaluate_entry(context: Context, entry: Facts, brief: bool = False) -> Finding | None:
-    """The finding on one entry; None when the entry is no subject of the check. brief: list no evidence if the result is unknown."""
-    check = context.check
-    subject = None
-    try:
-        frame = Frame(_names(context, entry), context.limits)
-        subject = _name_subject(check, frame)
-        frame.reads.clear()
-        is_subject = check.where.run(frame) if check.where else True
-        if is_subject is False:
-            return None
-        status: Status
-        if is_subject is None:
-            status = "unknown"
-            reason = _why_unknown(context, entry, frame)
-        else:
-            status, reason = _verdict(context, entry, frame)
-        finding = Finding(check.id, subject, status, check.layer, check.asserts, "", reason)
-        _add_message(finding, check, frame)
-        _read_kept_fields(finding, check, frame)
-        _overrule_by_observed_traffic(finding, entry, frame)
-        _note_consequence(finding, check, frame)
-        if finding.status == "fail" or CONSEQUENCE in frame.reads:  # such a warning may become a cause
-            frame.reads.update({name: entry[name] for name in check.proof_fields if name in entry})
-    except Exception as error:  # the other subjects are still evaluated
-        if subject is None:
-            subject = Subject(check.naming.kind, str(entry.get("host") or context.host_name))
-        return _crash_finding(check, subject, error)
+def _decide(check: Check, context: Context, frame: Frame) -> tuple[Status, str] | None:
+    """The status, with a reason if it is skipped or unknown; None if the entry is no subject of the check.
 
-    finding.values = _values(frame)
-    if not (brief and finding.status == "unknown"):
-        finding.evidence = _evidence(context, frame.reads, entry)
-    if check.log and finding.status == "fail":
-        return _with_obstacle(context, _with_last_error(context, finding))
-    return finding
-
-
-def _names(context: Context, entry: Facts) -> dict[str, Any]:
-    """What the names in a check mean on one entry: its fields, and around them the host's and the fleet's facts."""
-    entry_is_whole_host = len(context.check.subjects) == 1
-    if entry_is_whole_host:
-        return context.around
-    return {**context.around, **entry}
-
-
-def _name_subject(check: Check, frame: Frame) -> Subject:
-    naming = check.naming
-    fields = [naming.kind, str(frame.names.get("host") or "")]
-    for expression in (naming.name, naming.peer, naming.key):
-        value = expression.run(frame) if expression else None
-        fields.append("" if value is None else str(value))
-    return Subject._make(fields)
-
-
-def _verdict(context: Context, entry: Facts, frame: Frame) -> tuple[Status, str]:
-    """The status, with a reason if it is skipped or unknown. A worse condition that cannot be decided hides no decided one."""
-    check = context.check
-    if check.skip_when:
-        skip = check.skip_when.run(frame)
-        if skip:
-            return "skipped", check.skip_reason
-        if skip is None:
-            return "unknown", _why_unknown(context, entry, frame)
-
+    A worse condition that cannot be decided hides no decided one.
+    """
+    is_subject = check.where.run(frame) if check.where else True
+    if is_subject is False:
+        return None
+    is_skipped = check.skip_when.run(frame) if check.skip_when and is_subject else False
+    if is_skipped:
+        return "skipped", check.skip_reason
+    if is_subject is None or is_skipped is None:
+        return "unknown", _why_unknown(check, context, frame)
     undecided = False
     for status, condition in check.verdicts:
         holds = condition.run(frame)
@@ -278,15 +245,14 @@ def _verdict(context: Context, entry: Facts, frame: Frame) -> tuple[Status, str]
         if holds is None:
             undecided = True
     if undecided:
-        return "unknown", _why_unknown(context, entry, frame)
+        return "unknown", _why_unknown(check, context, frame)
     return "pass", ""
 
 
-def _why_unknown(context: Context, entry: Facts, frame: Frame) -> str:
+def _why_unknown(check: Check, context: Context, frame: Frame) -> str:
     """The best available reason: from the entry, from its source, or the names of the missing fields."""
-    check = context.check
-    own_reason = entry.get("reason")
-    if len(check.subjects) > 1 and isinstance(own_reason, str) and own_reason:
+    own_reason = field_of(frame.entry, "reason")
+    if isinstance(own_reason, str) and own_reason:
         return own_reason
 
     missing = frame.missing()
@@ -299,6 +265,49 @@ def _why_unknown(context: Context, entry: Facts, frame: Frame) -> str:
         return check.unknown_reason
     missing_fields = ", ".join(missing[:3]) or "enough data"
     return f"the evidence does not show {missing_fields}"
+
+
+def _crashed(error: Exception) -> str:
+    return f"the check crashed: {type(error).__name__}: {error}"
+
+
+def _escalate(findings: Sequence[Finding], quiet: Iterable[Verdict]) -> None:
+    """Turn warnings with a CONSEQUENCE into failures if they are true of all subjects (fails_when_all).
+
+    A subject that could not be checked is an exception: it may be the one that still works.
+    """
+    adding_up = [finding for finding in findings if CONSEQUENCE in finding.values]
+    others = [finding for finding in findings if CONSEQUENCE not in finding.values]
+    has_exception = any(finding.status != "fail" for finding in others) or any(verdict.status == "pass" for verdict in quiet)
+    for finding in adding_up:
+        if has_exception:
+            del finding.values[CONSEQUENCE]
+        else:
+            finding.status = "fail"
+
+
+# --- wording
+
+
+def crash_finding(check: Check, host: str, error: Exception) -> Finding:
+    return Finding(check.id, Subject(check.naming.kind, host), "error", check.layer, check.asserts, reason=_crashed(error))
+
+
+def _finding(verdict: Verdict) -> Finding:
+    check, frame = verdict.check, verdict.frame
+    finding = Finding(check.id, verdict.subject(), verdict.status, check.layer, check.asserts, reason=verdict.reason)
+    _add_message(finding, check, frame)
+    _read_kept_fields(finding, check, frame)
+    _overrule_by_observed_traffic(finding, frame)
+    _note_consequence(finding, check, frame)
+    if finding.status == "fail" or CONSEQUENCE in frame.reads:  # such a warning may become a cause
+        for proof_field in check.proof_fields:
+            proof_field.run(frame)
+    finding.values = verdict.values()
+    finding.evidence = _evidence(verdict)
+    if check.log and finding.status == "fail":
+        return _with_obstacle(verdict, _with_last_error(verdict, finding))
+    return finding
 
 
 def _add_message(finding: Finding, check: Check, frame: Frame) -> None:
@@ -319,19 +328,17 @@ def _read_kept_fields(finding: Finding, check: Check, frame: Frame) -> None:
             kept.run(frame)
 
 
-def _overrule_by_observed_traffic(finding: Finding, entry: Facts, frame: Frame) -> None:
-    observed = entry.get("measured")
-    if not isinstance(observed, dict):
-        return
-    overruled = _OVERRULED.get((finding.status, observed.get("outcome")))
+def _overrule_by_observed_traffic(finding: Finding, frame: Frame) -> None:
+    observed = field_of(frame.entry, "measured")
+    overruled = _OVERRULED.get((finding.status, field_of(observed, "outcome")))
     if overruled:
         finding.status, addition = overruled
-        finding.message += addition.format(observed["seen"])
-        frame.reads["measured.seen"] = observed["seen"]
+        frame.reads["measured.seen"] = field_of(observed, "seen")
+        finding.message += addition.format(frame.reads["measured.seen"])
 
 
 def _note_consequence(finding: Finding, check: Check, frame: Frame) -> None:
-    """Mark a finding that is part of one failure if it is true of all subjects (escalation.py)."""
+    """Mark a finding that is part of one failure if it is true of all subjects."""
     escalation = check.escalation
     if escalation is None or finding.status not in ("warn", "fail"):
         return
@@ -339,10 +346,10 @@ def _note_consequence(finding: Finding, check: Check, frame: Frame) -> None:
         frame.reads[CONSEQUENCE] = escalation.consequence
 
 
-def _with_last_error(context: Context, finding: Finding) -> Finding:
+def _with_last_error(verdict: Verdict, finding: Finding) -> Finding:
     """A failure with the last error in the service's own log, and with the remedy for that."""
     host = finding.subject.host
-    error = _entry_of_service(context, "last_words", host)
+    error = _entry_of_service(verdict, "last_words")
     if error is None:
         return finding
 
@@ -362,9 +369,9 @@ def _with_last_error(context: Context, finding: Finding) -> Finding:
     )
 
 
-def _with_obstacle(context: Context, finding: Finding) -> Finding:
+def _with_obstacle(verdict: Verdict, finding: Finding) -> Finding:
     """A failure with the first stage at which its service fails. That is the present state, so its remedy overrules the log's."""
-    blocked = _entry_of_service(context, "obstacles", finding.subject.host)
+    blocked = _entry_of_service(verdict, "obstacles")
     if blocked is None:
         return finding
     obstacle = blocked["obstacle"]
@@ -378,27 +385,12 @@ def _with_obstacle(context: Context, finding: Finding) -> Finding:
     )
 
 
-def _entry_of_service(context: Context, fact: str, host: str) -> Facts | None:
-    """The entry for the check's service on a host, from a list of the fleet that is sorted by host."""
-    entries: Sequence[Facts] = context.fleet.get(fact) or ()
-    start = bisect_left(entries, host, key=itemgetter("host"))
-    end = bisect_right(entries, host, key=itemgetter("host"))
-    return next((entry for entry in entries[start:end] if entry["service"] == context.check.log), None)
-
-
-def _values(frame: Frame) -> dict[str, Any]:
-    """The values that were read, without mappings and nested lists."""
-    values: dict[str, Any] = {}
-    for path, value in frame.reads.items():
-        if value is None or isinstance(value, (str, int, float)):
-            values[path] = value
-        elif isinstance(value, (list, tuple)):
-            is_nested = any(isinstance(element, (dict, list)) for element in value)
-            if not is_nested:
-                values[path] = list(value if path == HURT_PORTS else value[:_LONGEST_LIST])
-        elif not isinstance(value, Mapping):
-            values[path] = value
-    return values
+def _entry_of_service(verdict: Verdict, fact: str) -> Any:
+    """The entry for the check's service on the subject's host, from a list of the fleet that is sorted by host; None if it has none."""
+    entries = verdict.context.names["fleet"].get(fact) or ()
+    start = bisect_left(entries, verdict.host, key=itemgetter("host"))
+    end = bisect_right(entries, verdict.host, key=itemgetter("host"))
+    return next((entry for entry in entries[start:end] if entry["service"] == verdict.check.log), None)
 
 
 @lru_cache(maxsize=1024)
@@ -412,10 +404,11 @@ def _sections(subjects: tuple[str, ...], *paths: str) -> list[str]:
     return list(dict.fromkeys(sections))
 
 
-def _evidence(context: Context, reads: Mapping[str, Any], entry: Facts) -> tuple[Evidence, ...]:
+def _evidence(verdict: Verdict) -> tuple[Evidence, ...]:
     """Where the values of a finding can be looked up."""
-    host = context.host_name or str(entry.get("host") or "")
-    by_section = [_evidence_of_section(context, host, section) for section in _sections(context.check.subjects, *reads)]
+    host = verdict.context.host.get("name") or verdict.host
+    sections = _sections(verdict.check.subjects, *verdict.frame.reads)
+    by_section = [_evidence_of_section(verdict.context, host, section) for section in sections]
     if len(by_section) == 1:
         return by_section[0]
     return tuple(dict.fromkeys(chain.from_iterable(by_section)))

@@ -4,8 +4,7 @@
 
 An expression such as ``delta.error_ratio >= limit('underlay_link_error_ratio')`` is read with Python's own grammar, of which
 only the forms below are accepted, and compiled to closures. Every path is looked up in the facts' schema when the check is
-loaded, so that a misspelt one is refused and does not pass for ever. checks/compiled.py translates accepted expressions a second
-time, into Python source that it executes: a form that is added here must be added there too.
+loaded, so that a misspelt one is refused and does not pass for ever.
 
 Values are three-valued. A field without evidence is null, and null stays null through comparison and arithmetic;
 ``and`` and ``or`` decide when one side suffices; ``known(path)`` is the only way to ask about null itself.
@@ -27,18 +26,25 @@ from .errors import ExpressionError
 from .schema import Shape
 
 
-@dataclass
+def field_of(record: Any, name: str) -> Any:
+    """A field of a host's facts, which are dictionaries, or of a view of the fleet. None if it has no such field."""
+    return record.get(name) if isinstance(record, dict) else getattr(record, name, None)
+
+
+@dataclass(slots=True)
 class Frame:
     """The context of one evaluation: variable bindings, and the values that were read.
 
+    entry    the record whose fields are meant by all names that `names` lacks
     reads    every path that was looked at, with its value (null if there is no evidence for it)
     guarded  the paths that were looked at only to ask whether they are known
     """
 
     names: Mapping[str, Any]
     limits: Mapping[str, Any]
+    entry: Any = None
     reads: dict[str, Any] = field(default_factory=dict)
-    guarded: set[str] = field(default_factory=set)
+    guarded: tuple[str, ...] = ()
 
     def missing(self) -> list[str]:
         """Paths whose null may have made a result null, in the order in which they were read."""
@@ -55,6 +61,7 @@ class Scope:
     names: Mapping[str, Shape]
     limits: Mapping[str, Any]
     loop_variable: str = ""  # of the enclosing loop
+    paths: set[str] = field(default_factory=set)  # collects every path that is compiled in this scope
 
 
 @dataclass(frozen=True)
@@ -206,6 +213,7 @@ def _path(node: ast.Name | ast.Attribute, scope: Scope) -> Typed:
             raise ExpressionError(f'no field "{name}" in {".".join(names)}{did_you_mean(name, shape.fields())}', column)
         shape = inner
         names.append(name)
+    scope.paths.add(".".join(names))
     return Typed(_reader(names), shape.types(), shape)
 
 
@@ -225,11 +233,9 @@ def _reader(names: Sequence[str]) -> Closure:
     first, *rest = names
 
     def read(frame: Frame) -> Any:
-        value = frame.names.get(first)
+        value = frame.names[first] if first in frame.names else field_of(frame.entry, first)
         for name in rest:
-            if value is None:
-                break
-            value = value.get(name)
+            value = field_of(value, name)
         frame.reads[dotted] = value
         return value
 
@@ -406,7 +412,7 @@ def _known(node: ast.Call, scope: Scope) -> Typed:
 
     def known(frame: Frame) -> bool:
         if dotted not in frame.reads:
-            frame.guarded.add(dotted)
+            frame.guarded += (dotted,)
         return read(frame) is not None
 
     return Typed(known, _BOOLEAN)
@@ -420,12 +426,15 @@ def _limit(node: ast.Call, scope: Scope) -> Typed:
     if name not in scope.limits:
         raise _error(argument, f'no threshold "{name}"{did_you_mean(name, scope.limits)}')
 
+    path = f"limit.{name}"
+    default = scope.limits[name]
+
     def run(frame: Frame) -> Any:
-        value = frame.limits.get(name, scope.limits[name])
-        frame.reads[f"limit.{name}"] = value
+        value = frame.limits.get(name, default)
+        frame.reads[path] = value
         return value
 
-    return Typed(run, _types_of_value(scope.limits[name]))
+    return Typed(run, _types_of_value(default))
 
 
 def _len(node: ast.Call, scope: Scope) -> Typed:
@@ -467,7 +476,7 @@ def _over_list(summarise: Callable[[list[Any]], Any], types: frozenset[str], nod
     if scope.loop_variable and root.id != scope.loop_variable:  # each level would multiply the time
         raise _error(loop.iter, f"a nested loop must use a list that belongs to {scope.loop_variable}")
 
-    inner = Scope({**scope.names, variable: element_shape}, scope.limits, variable)
+    inner = Scope({**scope.names, variable: element_shape}, scope.limits, variable, scope.paths)
     *filters, test = _operands([*loop.ifs, generator.elt], _BOOLEAN, inner)
     return Typed(_unless_null(summarise, _loop(source.run, variable, filters, test)), types)
 
@@ -482,7 +491,7 @@ def _loop(source: Closure, variable: str, filters: list[Closure], test: Closure)
         results: list[Any] = []
         for element in elements:
             # Reads inside the loop are many and alike: the list itself is what the verdict used.
-            inner = Frame({**frame.names, variable: element}, frame.limits)
+            inner = Frame({**frame.names, variable: element}, frame.limits, frame.entry)
             accepted = [condition(inner) for condition in filters]
             if False in accepted:
                 continue

@@ -212,6 +212,7 @@ class _Compiler:
             escalation=self._escalation(),
             proof_fields=self._proof_fields(),
             keeps=self._kept_fields(),
+            paths=frozenset(self.scope.paths),
             limits=self.scope.limits,
             place=self.place,
             definition=raw,
@@ -261,15 +262,16 @@ class _Compiler:
             raise self._error("subjects", f"{path} is neither a list of objects nor an object")
         return entry
 
-    def _proof_fields(self) -> tuple[str, ...]:
-        """The names in the proof's command. Raises CheckError if one of its patterns is invalid."""
+    def _proof_fields(self) -> tuple[Expression, ...]:
+        """The entry's fields in the proof's command. Raises CheckError if one of its patterns is invalid."""
         proof = self.raw.get("proof", {})
         for key in proof.keys() & {"line", "section"}:
             try:
                 re.compile(re.sub(r"{[a-z_]+}", "(?:value)", proof[key]))
             except (re.error, OverflowError, RecursionError) as error:
                 raise self._error(f"proof.{key}", f"invalid regular expression: {getattr(error, 'msg', error)}") from None
-        return tuple(re.findall(r"{(\w+)}", proof.get("run", "")))
+        names = re.findall(r"{(\w+)}", proof.get("run", ""))
+        return tuple(self._value("proof.run", name) for name in names if name in self.scope.names)
 
     def _optional_condition(self, key: str) -> Expression | None:
         return self._condition(key) if key in self.raw else None

@@ -12,14 +12,12 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from fnmatch import fnmatchcase
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 
 from ..check_files import read_yaml
 from ..model import Finding, Status, Subject, Waiver
 from ..schema import Schema, problem
 from .errors import CheckError
-
-T = TypeVar("T")
 
 _WAIVABLE: tuple[Status, ...] = ("fail", "warn", "info")
 
@@ -95,15 +93,12 @@ def _parse_rule(entry: Any, place: str) -> WaiverRule:
     return WaiverRule(entry["check"], entry.get("host", "*"), entry.get("subject", "*"), waiver, entry.get("status", "*"))
 
 
-def with_waivers(findings: Iterable[Finding | T], waivers: Sequence[WaiverRule], today: datetime.date) -> Iterator[Finding | T]:
-    """The findings with their waivers attached, and then one for each expired waiver that would cover one. Anything else passes through."""
-    if not waivers:
-        yield from findings
-        return
+def with_waivers(findings: Iterable[Finding], waivers: Sequence[WaiverRule], today: datetime.date) -> Iterator[Finding]:
+    """The findings with their waivers attached, and then one for each expired waiver that would cover one."""
 
     expired: dict[WaiverRule, Finding] = {}
     for finding in findings:
-        if not isinstance(finding, Finding) or finding.status not in _WAIVABLE:
+        if finding.status not in _WAIVABLE:
             yield finding
             continue
         covering = [rule for rule in waivers if rule.covers(finding)]

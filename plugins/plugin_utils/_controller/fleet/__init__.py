@@ -2,30 +2,31 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Facts that combine several hosts: tunnels, the ensemble, clocks and bindings. PRIVATE to the collection: may change without notice.
 
-``build`` turns host facts into lists of subjects, and ``plan_whole`` plans the second round. Entries without data stay in the lists,
+``FleetFacts`` turns host facts into lists of subjects, and ``plan_whole`` plans the second round. Entries without data stay in the lists,
 with null values and a reason, so that a silent host does not look healthy. Each fact is declared by its builder (builders.py), in the
 folder of the role that it is about.
 """
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Iterable, Sequence
 from importlib import import_module
 from pathlib import Path
 from typing import Annotated, Any
 
+import msgspec
+
 from ....module_utils._host.facts import HostFacts
 from ..schema import Schema, schema_of_fields
-from ..speed.packed import PackedList
 from ..topology.model import Topology
-from . import builders, plan, watch, watch_plan
-from .builders import BUILDERS
-from .entry import About, Entry
-from .hosts import Host, read_host
+from . import plan, watch, watch_plan
+from .builders import BUILDERS, FleetFacts
+from .entry import About
+from .hosts import Host
 from .index import Fleet, index_hosts
 from .overlay import tunnels
 
-__all__ = ["Host", "build", "lists", "of_hosts", "plan_slice", "plan_watch", "plan_whole", "read_host", "schema", "watched"]
+__all__ = ["FleetFacts", "Host", "build", "plan_slice", "plan_watch", "plan_whole", "schema", "watched"]
 
 
 def _import_builders() -> None:
@@ -47,40 +48,9 @@ def schema() -> Schema:
 
 
 def build(hosts: Iterable[HostFacts], topology: Topology) -> dict[str, Any]:
-    """Build the fleet facts. The host facts are read once, so they can be streamed."""
-    return of_hosts(map(read_host, hosts), topology)
-
-
-def of_hosts(hosts: Iterable[Host], topology: Topology) -> dict[str, Any]:
-    """All facts of the fleet at once, from what read_host() kept of each host."""
-    facts: dict[str, Any] = {"about": {}}
-    for name, value, source in lists(hosts, topology):
-        facts[name] = _in_full(value)
-        facts["about"][name] = source
-    return facts
-
-
-def _in_full(value: Any) -> Any:
-    return list(value) if isinstance(value, (Iterator, PackedList)) else value
-
-
-def lists(hosts: Iterable[Host], topology: Topology, wanted: Collection[str] | None = None) -> Iterator[tuple[str, Any, Entry]]:
-    """The facts of the fleet one after another, as (name, value, about). A long list may come as an iterator or a PackedList.
-
-    wanted  build only the facts with these names, and those that they need
-
-    The result does not depend on the order of the hosts. Its size and the time it takes grow linearly with their number, because pairs
-    are sampled (tunnels.offsets).
-    """
-    fleet = index_hosts(hosts, topology)
-    has_midonet = bool(fleet.agents or fleet.in_group("api"))
-    names = [name for name in _FACT_NAMES if wanted is None or name in wanted]
-    for name, value, source in builders.run(BUILDERS, fleet, names):
-        lacks_topology = source["state"] == "unknown" and source["reason"] == fleet.topology.origin.reason
-        if lacks_topology and not has_midonet:
-            yield name, None, {**source, "state": "not_applicable", "reason": "no host in this fleet runs MidoNet"}
-        else:
-            yield name, value, source
+    """All facts of the fleet, as plain data."""
+    facts = FleetFacts(map(Host, hosts), topology)
+    return {name: msgspec.to_builtins(facts[name]) for name in (*_FACT_NAMES, "about")}
 
 
 def plan_whole(hosts: Iterable[Host], topology: Topology, was_sliced: bool = False) -> dict[str, dict[str, Any]]:
@@ -93,9 +63,7 @@ def plan_whole(hosts: Iterable[Host], topology: Topology, was_sliced: bool = Fal
 
 def plan_watch(hosts: Sequence[Host], topology: Topology) -> dict[str, dict[str, list[str]]]:
     """The parameters of a watch by host, apart from its duration."""
-    wanted = ("used_links", "cards", "round_two")
-    facts = {name: _in_full(value) for name, value, _source in lists(hosts, topology, wanted) if name in wanted}
-    return watch_plan.parameters(hosts, facts)
+    return watch_plan.parameters(hosts, FleetFacts(hosts, topology))
 
 
 def watched(hosts: Iterable[Host], topology: Topology) -> list[watch.Watched]:

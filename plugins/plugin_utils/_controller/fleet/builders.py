@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Builders of fleet facts: how they are declared, and the order in which they run.
+"""Builders of fleet facts: how they are declared, and when they run.
 
 A builder's parameters name what it needs: ``fleet``, a fleet fact, or an intermediate result. docs/add-a-parser.md has an example.
 """
@@ -8,15 +8,16 @@ A builder's parameters name what it needs: ``fleet``, a fleet fact, or an interm
 from __future__ import annotations
 
 import inspect
-from collections import Counter
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 from functools import cached_property
-from graphlib import TopologicalSorter
 from typing import Annotated, Any, TypeVar, get_args, get_type_hints
 
-from .entry import Built, Entry
-from .index import Fleet
+from ..model import crash_text
+from ..topology.model import Topology
+from .entry import Built, about
+from .hosts import Host
+from .index import Fleet, index_hosts
 
 _FactFunction = TypeVar("_FactFunction", bound=Callable[..., Built[Any]])
 _Function = TypeVar("_Function", bound=Callable[..., Any])
@@ -33,11 +34,6 @@ class Builder:
     @cached_property
     def parameters(self) -> list[str]:
         return list(inspect.signature(self.function).parameters)
-
-    @property
-    def needs(self) -> list[str]:
-        """The names of the builders that must run first."""
-        return [name for name in self.parameters if name != "fleet"]
 
     @property
     def declared_type(self) -> Any:
@@ -67,55 +63,56 @@ def _register(name: str, function: _Function, is_fact: bool) -> _Function:
     return function
 
 
-def run(builders: Mapping[str, Builder], fleet: Fleet, wanted: Iterable[str]) -> Iterator[tuple[str, Any, Entry]]:
-    """Build the wanted facts and those that they need, and yield each as (name, value, about). A value is dropped after its last reader.
+class FleetFacts(dict[str, Any]):
+    """The facts of the fleet by name. Each is built when it is first read, and "about" then says where it came from.
 
-    Raises KeyError if no builder has a name that is wanted or needed, and graphlib.CycleError if builders need each other.
+    They do not depend on the order of the hosts. Their size and the time that they take grow linearly with the number of hosts, because
+    pairs are sampled (tunnels.offsets).
+
+    errors  if given, a fact whose builder crashes is unknown, and the crash is noted here
     """
-    needs = _needs_of(builders, wanted)
-    readers_left = Counter(need for needed in needs.values() for need in needed)
-    kept: dict[str, Any] = {"fleet": fleet}
-    for name in _order(needs):
-        builder = builders[name]
-        result = builder.function(*(kept[parameter] for parameter in builder.parameters))
-        value, source = result if builder.is_fact else (result, None)
-        if readers_left[name]:
-            # An iterator would be empty after its first reader.
-            value = kept[name] = fleet.new_list(value) if isinstance(value, Iterator) else value
-        for need in needs[name]:
-            readers_left[need] -= 1
-            if not readers_left[need]:
-                del kept[need]
-        if source is not None:
-            yield name, value, source
-        del result, value  # before the next one is built
 
+    def __init__(self, hosts: Iterable[Host], topology: Topology, errors: list[str] | None = None) -> None:
+        super().__init__(about={})
+        self._hosts = list(hosts)
+        self._topology = topology
+        self._errors = errors
+        self._built: dict[str, Any] = {}
 
-def _needs_of(builders: Mapping[str, Builder], wanted: Iterable[str]) -> dict[str, list[str]]:
-    """By name, what each of the wanted builders needs, and what those need in turn."""
-    needs: dict[str, list[str]] = {}
-    pending = list(wanted)
-    while pending:
-        name = pending.pop()
-        if name not in needs:
-            needs[name] = builders[name].needs
-            pending += needs[name]
-    return needs
+    def get(self, name: str, _default: Any = None) -> Any:
+        return self[name]
 
+    def __missing__(self, name: str) -> Any:
+        try:
+            self[name], self["about"][name] = self._fact(name)
+        except Exception as error:  # the checks that do not read it can still be evaluated
+            if self._errors is None:
+                raise
+            self._errors.append(f"facts of the fleet: {crash_text(error)}")
+            self[name], self["about"][name] = None, about("unknown", "internal error")
+        return self[name]
 
-def _order(needs: Mapping[str, list[str]]) -> Iterator[str]:
-    """Each name after those that it needs, in an order that keeps few values in memory at a time.
+    @cached_property
+    def _fleet(self) -> Fleet:
+        return index_hosts(self._hosts, self._topology)
 
-    Of the builders that are ready, those without readers go first, because they only free memory. Of the others, the one that became
-    ready last goes first, so that one chain of readers is finished before the next is started.
-    """
-    has_readers = {need for needed in needs.values() for need in needed}
-    sorter = TopologicalSorter(needs)
-    sorter.prepare()
-    ready: list[str] = []
-    while sorter.is_active():
-        ready = sorted(sorter.get_ready()) + ready
-        name = next((name for name in ready if name not in has_readers), ready[0])
-        ready.remove(name)
-        yield name
-        sorter.done(name)
+    def _fact(self, name: str) -> Built[Any]:
+        value = self._value(name)
+        source = self["about"][name]
+        has_midonet = self._fleet.agents or self._fleet.in_group("api")
+        lacks_topology = source["state"] == "unknown" and source["reason"] == self._topology.origin.reason
+        if lacks_topology and not has_midonet:
+            return None, {**source, "state": "not_applicable", "reason": "no host in this fleet runs MidoNet"}
+        return value, source
+
+    def _value(self, name: str) -> Any:
+        """What a builder's parameter of this name is given."""
+        if name == "fleet":
+            return self._fleet
+        if name not in self._built:
+            builder = BUILDERS[name]
+            value = builder.function(*map(self._value, builder.parameters))
+            if builder.is_fact:
+                value, self["about"][name] = value
+            self._built[name] = list(value) if isinstance(value, Iterator) else value
+        return self._built[name]

@@ -104,7 +104,7 @@ def _expected_agents(fleet: Fleet) -> Iterator[ExpectedAgent]:
                     host=host.name,
                     group=group,
                     found=has_agent if answered else None,
-                    stranded_taps=0 if has_agent else len(bound_interfaces().intersection(host.facts["taps"])),
+                    stranded_taps=0 if has_agent else len(bound_interfaces().intersection(host.taps)),
                     others=agents_in_group[group] - int(has_agent),
                     reason=host.info["answer_reason"] or None,
                 )

@@ -8,15 +8,14 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 from functools import cached_property
 from sys import intern
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from ..network import ip
 from ..network.addresses import is_address, is_everywhere, is_local, short_name
-from ..speed.packed import PackedList
 from ..topology.model import Host as NsdbHost
 from ..topology.model import Topology
 from .entry import Entry
-from .hosts import Host
+from .hosts import Host, routed_addresses
 
 _NSDB_COMMAND = "topology.nsdb"
 _REST_COMMAND = "topology.rest"
@@ -76,18 +75,13 @@ class Fleet:
             port = (binding.port_id).strip()
             if host_id and interface:
                 bindings.add(NsdbBinding(self.member(host_id), interface, port, intern(host_id)))
-        return self.new_list(sorted(bindings))
+        return sorted(bindings)
 
     @cached_property
     def test_hosts(self) -> dict[str, str]:
         """The hosts of a connectivity test, by the address of their first endpoint."""
         tests = ((host.name, host.facts["connectivity"]) for host in self.agents if host.state("connectivity") in ("known", "partial"))
         return {test["endpoints"][0]["address"]: name for name, test in tests if test}
-
-    def new_list(self, entries: Iterable[Any] = ()) -> PackedList[Any]:
-        """A list for many entries per host, which is compressed if the hosts are."""
-        hosts_are_packed = bool(self.hosts) and not isinstance(self.hosts[-1].facts, dict)
-        return PackedList(entries, compress=hosts_are_packed)
 
     @property
     def has_read_nsdb(self) -> bool:
@@ -205,8 +199,8 @@ def index_hosts(hosts: Iterable[Host], topology: Topology) -> Fleet:
 
 def _add_host(fleet: Fleet, host: Host) -> None:
     """Index the names, addresses and ID that a host reports for itself."""
-    addresses = [own.address for own in host.facts["own_addresses"]]
-    for name in dict.fromkeys([host.name, host.hostname, host.own_info["address"], *addresses]):
+    addresses = [own.address for own in host.own_addresses]
+    for name in dict.fromkeys([host.name, host.hostname, host.info["address"], *addresses]):
         # An inventory name means that host, whoever else uses it.
         if name and fleet.by_name.get(name, host) is host:
             fleet.by_address.setdefault(name, []).append(host.name)
@@ -218,7 +212,7 @@ def _add_routed_addresses(fleet: Fleet) -> None:
     """Assign addresses on lo and dummy interfaces to a host if they are unique. Routing protocols announce such addresses."""
     owners_by_address: dict[str, list[str]] = {}
     for host in fleet.hosts:
-        for address in host.facts["routed_addresses"]:
+        for address in routed_addresses(host):
             owners_by_address.setdefault(address, []).append(host.name)
     for address, owners in owners_by_address.items():
         if len(owners) == 1:

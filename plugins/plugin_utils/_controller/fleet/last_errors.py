@@ -119,10 +119,17 @@ def _logged_errors(host: Host, service: Service) -> list[_LoggedError]:
     if shutdown and not _has_later_error(errors, shutdown):
         errors = [shutdown]
     if uptime_s is None:
-        errors = [error for error in errors if not _logged_long_after(error, log, host.facts["log_ages"].get(service))]
+        errors = [error for error in errors if not _logged_long_after(error, log, _last_written_s(host, service))]
     if service == "agent":
         return [error for error in errors if not _was_survived(error, host.agent)]
     return errors
+
+
+def _last_written_s(host: Host, service: str) -> int | None:
+    """The seconds since the service last wrote to any of its logs."""
+    files = host.facts["files"]["found"] if host.facts["files"] else ()
+    logs = [file for file in files if file["kind"] == "log" and file["service"] == service]
+    return min((log["age_s"] for log in logs if log["age_s"] is not None), default=None)
 
 
 def _logged_long_after(error: _LoggedError, log: Log, written_age_s: int | None) -> bool:

@@ -98,7 +98,7 @@ def _package(host: Host, service: Service) -> str | None:
 
 
 def _not_listening(host: Host, service: Service) -> Obstacle | None:
-    if service not in _CLIENT_PORTS or not host.facts["listeners"] or not host.is_complete("sockets"):
+    if service not in _CLIENT_PORTS or not host.facts[service] or not host.sockets("tcp") or not host.is_complete("sockets"):
         return None
     port = _CLIENT_PORTS[service](host)
     sockets = _sockets(host, port)
@@ -118,7 +118,7 @@ def _answers(host: Host, service: Service) -> bool:
 
 
 def _sockets(host: Host, port: int) -> list[Socket]:
-    return [socket for socket in host.facts["listeners"] or () if socket["port"] == port]
+    return [socket for socket in host.sockets("tcp") if socket["port"] == port]
 
 
 def _intruder(host: Host, service: Service, sockets: list[Socket]) -> str | None:

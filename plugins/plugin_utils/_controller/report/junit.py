@@ -16,7 +16,7 @@ from html import escape
 from itertools import chain
 from typing import Any
 
-from ..model import LAYERS, Finding, Quiet, Subject
+from ..model import LAYERS, Finding, QuietCount, Subject
 from ..texts import t
 from .check_details import CheckDetails
 from .entries import FindingKey, entry_key, finding_key, symptoms_of
@@ -66,7 +66,7 @@ class _Case:
 
 
 def junit(
-    diagnosis: Mapping[str, Any], findings: Iterable[Finding], roles: Mapping[str, str], quiet: Iterable[Quiet] = ()
+    diagnosis: Mapping[str, Any], findings: Iterable[Finding], roles: Mapping[str, str], quiet: Iterable[QuietCount] = ()
 ) -> Iterator[str]:
     """Render `findings` and `quiet` as JUnit XML, with causes from the diagnosis. `roles` maps hosts to their roles."""
     suites = _suites(diagnosis, findings, roles, quiet)
@@ -85,17 +85,16 @@ def junit(
 
 
 def _suites(
-    diagnosis: Mapping[str, Any], findings: Iterable[Finding], roles: Mapping[str, str], quiet: Iterable[Quiet]
+    diagnosis: Mapping[str, Any], findings: Iterable[Finding], roles: Mapping[str, str], quiet: Iterable[QuietCount]
 ) -> dict[str, dict[tuple[str, str], _Case]]:
     """The cases by layer, and by check and role."""
     causes = _cause_titles(diagnosis)
     doubts = _doubts(diagnosis)
     unexplained = {entry_key(entry) for message in diagnosis["unexplained"] for entry in message["findings"]}
     suites: dict[str, dict[tuple[str, str], _Case]] = {layer: defaultdict(_Case) for layer in (*LAYERS, "functions", "tool")}
-    for summary in quiet:
-        for (role, status, reason), number in summary.counts.items():
-            example = Finding(summary.check, Subject(summary.kind), status, summary.layer, "", reason=reason)
-            suites[summary.layer][summary.check, role].add(*_outcome(example, causes, doubts), number)
+    for counted in quiet:
+        example = Finding(counted.check, Subject("fleet"), counted.status, counted.layer, "", reason=counted.reason)
+        suites[counted.layer][counted.check, counted.role].add(*_outcome(example, causes, doubts), counted.number)
     for finding in findings:
         role = roles.get(finding.subject.host, "fleet")
         case = suites[finding.layer][finding.check, role]

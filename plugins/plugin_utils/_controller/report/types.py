@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Record types of diagnosis.json (Diagnosis), comparison.json (Comparison) and findings/*.json (RoleFindings). PRIVATE."""
+"""Record types of diagnosis.json (Diagnosis) and comparison.json (Comparison). PRIVATE."""
 
 from __future__ import annotations
 
@@ -26,46 +26,6 @@ class Waiver(TypedDict):
 
     reason: Annotated[str, "The reason."]
     until: Annotated[str, "The last day it applies, YYYY-MM-DD."]
-
-
-class StoredSubject(TypedDict, total=False):
-    """The subject of the finding. Empty fields are omitted."""
-
-    kind: Annotated[str, "The type of subject: host, link, pair, port, peer, ensemble, …"]
-    host: Annotated[str, "Inventory name of the host on which it was observed; empty for the whole fleet."]
-    name: Annotated[str, "Its name on that host; empty for the host itself."]
-    peer: Annotated[str, "Inventory name of the other host, where there is one."]
-    key: Annotated[str, "Identifies the same object across hosts, such as a UUID or an address."]
-
-
-class StoredFinding(TypedDict, total=False):
-    """The outcome of one check on one subject. Empty fields are omitted."""
-
-    check: Annotated[str, "ID of the check."]
-    status: Annotated[Status, "fail: broken; warn: will break or is suspicious; unknown: evidence is missing; error: the check crashed."]
-    layer: Annotated[Layer, "The layer that the check belongs to."]
-    message: Annotated[str, "What was found, one sentence; left out when it is what the check asserts."]
-    remedy: Annotated[str, "What to do about it; may be empty."]
-    reason: Annotated[str, "Why it is unknown, skipped or an error; empty otherwise."]
-    values: Annotated[dict[str, Any], "Every value that the verdict used, by its name in the check; units are in the names."]
-    evidence: Annotated[list[Source], "Where the values were read."]
-    waiver: Annotated[Waiver | None, "The waiver that covers it."]
-    subject: Annotated[StoredSubject, "The subject of the finding. What is empty is left out."]
-
-
-class RoleFindings(TypedDict):
-    """What the checks of one role found."""
-
-    role: Annotated[str, "Name of the role."]
-    stamp: Annotated[str, "By what it can be told whether the findings still hold: everything that they were created of."]
-    asserts: Annotated[dict[str, str], "By check id the sentence that is true when the check passes; all checks that were checked."]
-    tool_errors: Annotated[list[str], "What failed in this program, one line each."]
-    findings: Annotated[list[StoredFinding], "The first 10 findings of each check that neither passed nor were skipped."]
-    packed: Annotated[dict[str, list[str]], "By check ID, all such findings, compressed. Read diagnosis.json instead."]
-    quiet: Annotated[dict[str, Any], "By check ID, counts of the subjects that passed or were skipped, and some subjects, compressed."]
-    counts: Annotated[dict[str, dict[str, int]], "By check id how many findings of each status there are; all checks that were checked."]
-    hosts: Annotated[int, "About how many hosts something was found."]
-    every: Annotated[bool, "Whether the findings are all there are."]
 
 
 class Tool(TypedDict):

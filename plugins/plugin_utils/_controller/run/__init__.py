@@ -1,11 +1,10 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The details of the steps in pipeline.py. PRIVATE to the collection: may change without notice.
+"""The steps from a record to its reports. PRIVATE to the collection: may change without notice.
 
+pipeline     the steps in their order
 rules        the checks, thresholds and waivers that apply to a record
 facts        the facts of its hosts, and the overview of them that the diagnosis needs
-batches      builds those facts on all processors
-prepared     builds them while hosts are still answering
 stamps       whether the findings in a record are still valid
 results      the findings of each role, from the record or evaluated now
 second_look  confirms that two readings really disagree

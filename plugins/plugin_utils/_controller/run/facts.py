@@ -5,16 +5,14 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cache, cached_property
 from itertools import starmap
-from pathlib import Path
 from sys import intern
 from typing import Any, TypeVar
 
 from .. import fleet
-from ..checks import Check
 from ..fleet.agent.bindings import lists_all_links
 from ..fleet.index import Fleet, index_hosts
 from ..fleet.providers import providers, redundancy_groups
@@ -27,9 +25,8 @@ from ..report import timeline
 from ..report.account import Account
 from ..report.types import RecentChange, TimelineRow
 from ..topology.model import Topology
-from .batches import batches
-from .host_facts import topology_of
-from .rules import Rules, parts_of
+from .host_facts import facts_of_hosts, topology_of
+from .rules import Rules
 
 T = TypeVar("T")
 
@@ -92,28 +89,21 @@ class HostOverview:
 
 
 class LoadedFacts:
-    """The facts that the fleet and some checks read. What cannot be built is left out and noted in `errors`."""
+    """The facts of a record's hosts. What cannot be built is left out and noted in `errors`."""
 
-    def __init__(self, record: Record, checks: Iterable[Check] = (), prepared: Path | None = None) -> None:
-        self.hosts: list[fleet.Host] = []
+    def __init__(self, record: Record) -> None:
         self.errors: list[str] = []
         self.renewed: set[str] = set()  # after a look, the hosts that answered it
-        for batch in batches(record, parts_of(checks), prepared):
-            self.hosts += batch.hosts
-            self.errors += batch.errors
-            record.note(batch.problems)
-        for host in self.hosts:
-            host.name = intern(host.name)
-        self.hosts.sort(key=lambda host: host.name)
+        self.hosts = [fleet.Host(facts) for facts in facts_of_hosts(record, self.errors)]
         self._topology_record = record
 
     @cached_property
     def topology(self) -> Topology:
         return topology_of(self._topology_record)
 
-    def after(self, look: Record, checks: Iterable[Check]) -> LoadedFacts:
+    def after(self, look: Record) -> LoadedFacts:
         """The facts of a look, with these for the hosts that did not answer it."""
-        later = LoadedFacts(look, checks)
+        later = LoadedFacts(look)
         renewed = {host.name: host for host in later.hosts if lists_all_links(host)}
         later.renewed = set(renewed)
         later.hosts = [renewed.get(host.name, host) for host in self.hosts]
@@ -126,13 +116,8 @@ class LoadedFacts:
     def of_hosts(self) -> list[Any]:
         return [host.facts for host in self.hosts]
 
-    @cached_property
-    def of_fleet(self) -> dict[str, Any]:
-        try:
-            return fleet.of_hosts(self.hosts, self.topology)
-        except Exception as error:  # the checks of single hosts can still be evaluated
-            self.errors.append(f"facts of the fleet: {crash_text(error)}")
-            return fleet.of_hosts([], Topology())
+    def of_fleet(self) -> fleet.FleetFacts:
+        return fleet.FleetFacts(self.hosts, self.topology, self.errors)
 
     def overview(self, record: Record) -> HostOverview:
         infos = {host.name: host.info for host in self.hosts}

@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any
 
 from .. import causes
-from ..model import FUNCTIONS, STATUSES, Finding, crash_text
+from ..model import FUNCTIONS, Finding, crash_text
 from ..record.findings import CheckResults
 from ..record.record import ANSWERED, ERROR_LOG, Record
 from ..record.untrusted import as_dict, as_list, as_text
@@ -43,7 +43,7 @@ class _AllResults:
         self.asserts: dict[str, str] = {}
         self.tool_errors: list[str] = []
         for role_results in results:
-            self.findings += role_results.not_quiet(with_evidence={*STATUSES} - {"unknown"})
+            self.findings += role_results.not_quiet()
             self.counts.update(role_results.counts)
             self.asserts.update(role_results.asserts)
             self.tool_errors += role_results.tool_errors

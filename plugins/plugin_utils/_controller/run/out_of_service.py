@@ -109,6 +109,5 @@ def with_excuses(by_role: dict[str, CheckResults], record: Record, rules: Rules)
     out_of_service = OutOfService(HostOverview.of(record, rules), rules, is_guard=record.manifest.get("kind") == "role")
     by_check = group_by(out_of_service.revised(findings), lambda finding: finding.check)
     for results in by_role.values():
-        for check in list(results.packed):
-            results.revise(check, by_check.get(check, []))
+        results.findings = {check: by_check.get(check, []) for check in results.findings}
     return by_role

@@ -11,7 +11,7 @@
 
 Findings are kept in the record and made again only when one of their inputs has changed, so steps can run in different processes, or be
 left to `diagnose`. Facts live in the memory of the process that evaluates. A crash in our own code is caught where it happens and
-reported in the diagnosis; the rest goes on. The details of each step are in analysis/. No Ansible here.
+reported in the diagnosis; the rest goes on. No Ansible here.
 PRIVATE to the collection: may change without notice.
 """
 
@@ -38,7 +38,6 @@ from ..report.comparison import Side, comparison
 from ..report.diagnosis import diagnosis
 from ..report.html import comparison_html
 from ..report.types import Threshold
-from ..speed.json_stream import json_pieces
 from .connections import connection_changes
 from .facts import LoadedFacts
 from .garbage import without_garbage_collection
@@ -47,7 +46,7 @@ from .host_facts import facts_of
 from .material import gather_material
 from .reports import write_reports
 from .results import begin_review, certain_causes, consider_looks, keep_results, results_by_role, results_for_trace
-from .rules import Rules, collection_checks, collection_edges, limits_of, parts_of, roles, roles_of, with_own_checks
+from .rules import Rules, collection_checks, collection_edges, limits_of, roles, roles_of, with_own_checks
 from .second_look.review import Questions
 
 __all__ = [
@@ -63,7 +62,6 @@ __all__ = [
     "every_finding",
     "has_working_endpoints",
     "outages_so_far",
-    "parts_of",
     "plan",
     "plan_connectivity",
     "plan_look",
@@ -87,19 +85,18 @@ class Plan(NamedTuple):
 
 
 @without_garbage_collection()
-def plan(record: Record, servers: Record | None = None, prepared: Path | None = None) -> Plan:
+def plan(record: Record, servers: Record | None = None) -> Plan:
     """Plan round 2 from the answers of round 1.
 
     servers   for a slice: the record of the servers, with the topology
-    prepared  as for evaluate()
     """
     kind = record.manifest.get("kind")
     if kind == "gather":
-        return _plan_slice(record, servers, prepared)
+        return _plan_slice(record, servers)
 
     rules = Rules.of(record)
     checks = rules.checks_of(*roles_of(record)) if kind == "troubleshoot" else []
-    facts = LoadedFacts(record, checks, prepared)
+    facts = LoadedFacts(record)
     params = {}
     certain = []
     to_watch = None
@@ -112,8 +109,8 @@ def plan(record: Record, servers: Record | None = None, prepared: Path | None = 
     return Plan(params, certain, to_watch)
 
 
-def _plan_slice(record: Record, servers: Record | None, prepared: Path | None) -> Plan:
-    own = LoadedFacts(record, prepared=prepared)
+def _plan_slice(record: Record, servers: Record | None) -> Plan:
+    own = LoadedFacts(record)
     of_servers = LoadedFacts(servers) if servers else own
     by_name = {host.name: host for host in of_servers.hosts + own.hosts}
     params = fleet.plan_slice(by_name.values(), of_servers.topology)
@@ -131,7 +128,7 @@ def plan_connectivity(record: Record, external_address: str) -> tuple[connectivi
     return connectivity.plan_test(LoadedFacts(record).indexed(), external_address, left_out)
 
 
-def plan_look(record: Record, available: Collection[str], state: Path, prepared: Path | None = None) -> Questions | None:
+def plan_look(record: Record, available: Collection[str], state: Path) -> Questions | None:
     """What the next look must ask. None if there is to be none; the final findings are then kept in the record.
 
     available  the hosts that may be asked
@@ -139,7 +136,7 @@ def plan_look(record: Record, available: Collection[str], state: Path, prepared:
     Raises FileError as evaluate() does.
     """
     rules = Rules.of(record, same_run=True)
-    review = pickle.loads(state.read_bytes()) if record.looks() else begin_review(record, roles_of(record), rules, prepared=prepared)
+    review = pickle.loads(state.read_bytes()) if record.looks() else begin_review(record, roles_of(record), rules)
     consider_looks(review, record, rules)
     questions = review.questions(record, available)
     if questions is None:
@@ -161,14 +158,13 @@ def has_working_endpoints(record: Record, host: str) -> bool:
     return test is not None and is_answered(test)
 
 
-def evaluate(record: Record, role: str, prepared: Path | None = None) -> CheckResults:
+def evaluate(record: Record, role: str) -> CheckResults:
     """Evaluate the checks of `role` for the whole fleet, and keep the findings in the record.
 
-    prepared  where the run's workers left facts (run/prepared.py)
     Raises FileError when a file of checks, thresholds or waivers is wrong.
     """
     rules = Rules.of(record, same_run=True)
-    return results_by_role(record, [role], rules, prepared=prepared)[role]
+    return results_by_role(record, [role], rules)[role]
 
 
 def unvouched_members(record: Record, left_out: Mapping[str, Sequence[str]]) -> dict[str, Sequence[str]]:
@@ -201,7 +197,7 @@ def diagnose(record: Record) -> dict[str, Any]:
         if len(record.hosts()) <= _INDENTED_HOSTS:
             record.write_json("diagnosis.json", result)
         else:
-            record.write_stream("diagnosis.json", chain(json_pieces(result), "\n"))
+            record.write_stream("diagnosis.json", [json.dumps(result, sort_keys=True, separators=(",", ":")), "\n"])
     return result
 
 

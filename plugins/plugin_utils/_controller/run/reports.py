@@ -62,8 +62,8 @@ def write_reports(record: Record, diagnosis: Mapping[str, Any], width: int) -> l
 
 
 def _junit_report(diagnosis: Mapping[str, Any], results: Collection[CheckResults], hosts: HostOverview) -> Iterable[str]:
-    findings = chain.from_iterable(role_results.not_quiet(with_evidence=()) for role_results in results)
-    quiet_counts = chain.from_iterable(role_results.quiet_counts() for role_results in results)
+    findings = chain.from_iterable(role_results.not_quiet() for role_results in results)
+    quiet_counts = chain.from_iterable(role_results.quiet_counts for role_results in results)
     return junit(diagnosis, findings, hosts.roles, quiet_counts)
 
 
@@ -71,7 +71,7 @@ def _findings_to_draw(results: Iterable[CheckResults], details: CheckDetails) ->
     """The findings for the pictures, apart from the tunnels that work."""
     for role_results in results:
         for check in checks_drawn(details):
-            yield from role_results.not_quiet(check, with_evidence=())
+            yield from role_results.not_quiet(check)
             if not details.get(check, "tunnel_map"):
                 yield from role_results.quiet_of(check)
 

@@ -8,7 +8,7 @@ import datetime
 import json
 import re
 import tempfile
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from fnmatch import fnmatchcase, translate
 from functools import cached_property, lru_cache
@@ -23,6 +23,7 @@ from ..record.names import safe_name
 from ..record.record import Record
 from ..record.untrusted import as_dict, as_list
 from ..report.check_details import CheckDetails
+from ..report.pictures import checks_drawn
 from . import stamps
 from .garbage import without_garbage_collection
 
@@ -99,6 +100,13 @@ class Rules:
     def is_out_of_service(self, host: str) -> bool:
         return self.is_in_maintenance(host) or self.is_waived(host)
 
+    @cached_property
+    def checks_with_quiet_subjects(self) -> set[str]:
+        """The checks whose quiet subjects causes, functions or pictures need, even if all of them passed."""
+        traits = self.edges.traits
+        for_causes = causes.checks_to_know(self.edges, ()).union(*traits.ruled_out_by.values(), traits.shows_partition)
+        return for_causes.union(checks_drawn(self.details), self.details.having("probes_peer"), self.details.having("shows"))
+
     def checks_of(self, *wanted_roles: str) -> list[Check]:
         """The checks that these roles evaluate, role by role."""
         checks: list[Check] = []
@@ -144,11 +152,6 @@ def with_own_checks(files: Sequence[Path]) -> tuple[Sequence[Check], causes.Edge
         return collection_checks(), collection_edges()
     checks = load_checks(files, loaded=collection_checks())
     return checks, causes.read_edges(checks)
-
-
-def parts_of(checks: Iterable[Check]) -> frozenset[str]:
-    """The parts of a host's facts that these checks read."""
-    return frozenset().union(*(check.parts for check in checks))
 
 
 def limits_of(record: Record) -> dict[str, Any]:

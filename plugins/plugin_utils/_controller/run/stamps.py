@@ -25,7 +25,6 @@ _PACKAGES_OF_FINDINGS = (
     "plugin_utils/_controller/run",
     "plugin_utils/_controller/checks",
     "plugin_utils/_controller/record",
-    "plugin_utils/_controller/speed",
 )
 
 

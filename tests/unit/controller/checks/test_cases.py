@@ -3,17 +3,11 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from datetime import date
 from pathlib import Path
 from typing import Any
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks, fleet
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks import counting
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import QUIET, Finding
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.results import _fleet_facts_read_by
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.speed import packed
 from answers import Answered, topology_of
 from check_cases import CASES, changed_answers
 from simulator import healthy
@@ -26,33 +20,7 @@ LIMITS = checks.load_limits(sorted(ROLES.glob("*/defaults/main.yml")))
 
 
 def judge(ids: list[str], built: list[dict[str, Any]]) -> list[Any]:
-    """The evaluator's findings, after making sure that the compiled checks on compressed facts agree with them."""
-    chosen, packer = [CHECKS[one] for one in ids], packed.Packer()
-    topology = topology_of(built)
-    found = checks.evaluate(chosen, built, fleet.build(built, topology), LIMITS)
-    hosts = [fleet.read_host(facts, pipeline.parts_of(chosen), packer) for facts in built]
-    wanted = counting.Wanted({}, lambda _check: frozenset())
-    short = list(
-        counting.evaluate_counting(
-            chosen,
-            [one.facts for one in hosts],
-            fleet.lists(hosts, topology, _fleet_facts_read_by(chosen)),
-            LIMITS,
-            (),
-            date.today(),
-            wanted,
-        )
-    )
-    assert sorted(repr(one) for one in short if isinstance(one, Finding)) == sorted(repr(one) for one in found if one.status not in QUIET)
-    rows = [
-        row[:6]
-        for one in short
-        if not isinstance(one, Finding)
-        for table in one.tables
-        for row in zip(*packed.from_columns(table), strict=True)
-    ]
-    assert sorted(rows) == sorted((one.status, one.reason, *one.subject[1:]) for one in found if one.status in QUIET)
-    return found
+    return checks.evaluate([CHECKS[one] for one in ids], built, fleet.FleetFacts(map(fleet.Host, built), topology_of(built)), LIMITS)
 
 
 @pytest.fixture(scope="module")

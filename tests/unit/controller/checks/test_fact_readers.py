@@ -34,12 +34,11 @@ def all_facts(shape: Shape, path: str = "") -> Iterator[str]:
         yield from all_facts(inner, inner_path)
 
 
-def unread_facts(shape: Shape, path: str, keys: set[str], parts: set[str]) -> Iterator[str]:
-    """The outermost fields that nothing reads. parts: what checks read, as "subsystem.field"."""
+def unread_facts(shape: Shape, path: str, keys: set[str]) -> Iterator[str]:
+    """The outermost fields that nothing reads."""
     for inner_path, inner in fields_below(shape, path):
-        subsystem, name = inner_path.split(".")[0], inner_path.split(".")[-1]
-        if name in keys or f"{subsystem}.{name}" in parts or inner_path in parts:
-            yield from unread_facts(inner, inner_path, keys, parts)
+        if inner_path.split(".")[-1] in keys:
+            yield from unread_facts(inner, inner_path, keys)
         else:
             yield inner_path
 
@@ -47,8 +46,9 @@ def unread_facts(shape: Shape, path: str, keys: set[str], parts: set[str]) -> It
 def test_every_fact_has_a_reader_or_a_reason() -> None:
     code = "".join(file.read_text("utf-8") for package in READING_PACKAGES for file in (CONTROLLER / package).rglob("*.py"))
     keys = set(re.findall(r'"(\w+)"', code))
-    parts = {part for check in pipeline.collection_checks() for part in check.parts}
-    unread = unread_facts(Shape(known_schemas()["facts"]), "", keys, parts)
+    for check in pipeline.collection_checks():
+        keys.update(check.subjects, *(path.split(".") for path in check.paths))
+    unread = unread_facts(Shape(known_schemas()["facts"]), "", keys)
     assert [fact for fact in unread if not any(fnmatchcase(fact, pattern) for pattern in EXCUSED)] == []
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import ipaddress
 
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.hosts import read_host
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.hosts import Host
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.index import Fleet
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.routing import Networks
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
@@ -37,7 +37,7 @@ def test_what_is_no_address_is_in_no_network() -> None:
 @given(st.lists(st.lists(st.one_of(V4, st.just("?")), max_size=3), max_size=5), NETWORKS)
 def test_inside(addresses: list[list[str]], network: str) -> None:
     hosts = [
-        read_host(
+        Host(
             complete(
                 {
                     "host": {"name": f"h{number}"},

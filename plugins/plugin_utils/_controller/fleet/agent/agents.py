@@ -113,7 +113,7 @@ def _why_unknown(fleet: Fleet, host: Host) -> str | None:
     reasons = []
     if not host.host_id and host.facts["agent"] is None:
         reasons = [host.why("agent")]
-    elif host.facts["agent_config"] is None:
+    elif host.agent["config"] is None:
         reasons = [reason for reason in host.why("agent").split("; ") if reason.startswith("agent.config")]
     topology = fleet.topology
     if not (topology.hosts.was_read and topology.zone_members.was_read and topology.zones.was_read):
@@ -212,7 +212,7 @@ def _settings(fleet: Fleet) -> Iterator[AgentSettings]:
             "common_overlay_udp_port": common_port,
             "vtep_udp_port": _setting(host, "vxlan_vtep_udp_port"),
             "max_flow_count": _setting(host, "max_flow_count"),
-            "flows": host.facts["flows"],
+            "flows": host.datapath["flows"],
             "taken_udp_ports": _taken_udp_ports(host),
             "reason": host.reason("agent") or "the agent's settings could not be read from mn-conf or a file",
         }
@@ -220,7 +220,7 @@ def _settings(fleet: Fleet) -> Iterator[AgentSettings]:
 
 def _setting(host: Host, name: Literal["vxlan_overlay_udp_port", "vxlan_vtep_udp_port", "max_flow_count"]) -> int | None:
     """An agent setting: the effective value from mn-conf, or else the one in its configuration file."""
-    settings = host.facts["agent_settings"]
+    settings = host.agent["settings"]
     if settings and settings["of_host"] and settings[name] is not None:
         return settings[name]
     return host.agent_config[name]
@@ -235,8 +235,8 @@ def _common_overlay_udp_port(fleet: Fleet) -> int | None:
 
 def _taken_udp_ports(host: Host) -> list[str] | None:
     """Tunnel UDP ports that a program holds instead of the kernel."""
-    owners = host.facts["udp_owners"]
-    if owners is None or not host.is_complete("sockets"):
+    owners = {socket["port"]: [str(owner["name"]) for owner in socket["owners"]] for socket in host.sockets("udp") if socket["owners"]}
+    if host.facts["sockets"] is None or not host.is_complete("sockets"):
         return None
     overlay_port = _setting(host, "vxlan_overlay_udp_port") or _DEFAULT_OVERLAY_UDP_PORT
     vtep_port = _setting(host, "vxlan_vtep_udp_port") or _DEFAULT_VTEP_UDP_PORT
@@ -252,7 +252,10 @@ def tunnel_udp_port(host: Host) -> int:
     configured = _setting(host, "vxlan_overlay_udp_port")
     if configured:
         return configured
-    open_ports = host.facts["kernel_udp_ports"] - {_DEFAULT_VTEP_UDP_PORT}
-    if len(open_ports) == 1:
+    sockets = host.sockets("udp")
+    # The kernel's own ports have no owner. Only root can see owners, so that means nothing if all are missing.
+    shows_owners = any(socket["owners"] for socket in sockets)
+    open_ports = {socket["port"] for socket in sockets if not socket["owners"]} - {_DEFAULT_VTEP_UDP_PORT}
+    if shows_owners and len(open_ports) == 1:
         return next(iter(open_ports))
     return _DEFAULT_OVERLAY_UDP_PORT

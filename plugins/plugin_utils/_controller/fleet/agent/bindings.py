@@ -170,7 +170,7 @@ def _binding(fleet: Fleet, bound: NsdbBinding, purpose: Purpose) -> Binding:
 
 def _meant_tap(fleet: Fleet, host: Host, misspelt: NsdbBinding) -> str | None:
     """The tap that a binding to a missing interface was meant for, if exactly one fits and no port is bound to it."""
-    taps = host.facts["taps"]
+    taps = host.taps
     conventional = tap_name(misspelt.port)
     alike = [conventional] if conventional in taps else difflib.get_close_matches(misspelt.interface, taps, cutoff=_ONE_SLIP)
     if len(alike) != 1 or not fleet.is_complete(*_BINDING_COMMAND_IDS):

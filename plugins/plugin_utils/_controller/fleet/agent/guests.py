@@ -72,7 +72,7 @@ class Guests:
             libvirt = host.facts["libvirt"]
             servers = [domain["uuid"] for domain in libvirt["domains"] if is_live(domain)] if libvirt else []
             # Only a name from a port's ID is unique in the cloud: any host may have a tap0.
-            taps = [name for name, tap in host.facts["taps"].items() if tap["carrier"] and "-" in name]
+            taps = [name for name, tap in host.taps.items() if tap["carrier"] and "-" in name]
             for key in (*servers, *taps):
                 hosts.setdefault(key, []).append(host.name)
         return hosts

@@ -61,7 +61,7 @@ def is_enabled(host: Host) -> bool | None:
     """Whether the host's agent is set to serve metadata. Without its settings, the interface shows that it does."""
     if host.info["generation"] == "legacy":
         return False
-    settings = host.facts["agent_settings"]
+    settings = host.agent["settings"]
     if settings and settings["of_host"] and host.is_complete("agent", "agent.settings"):
         return settings["metadata_enabled"]
     return True if host.link(INTERFACE) else None
@@ -77,7 +77,7 @@ def enabled_states(hosts: Sequence[Host]) -> list[bool | None]:
 
 def nova_server(host: Host) -> str | None:
     """Where the host's agent forwards requests, as address:port; None if it forwards none or its URL is unknown."""
-    settings = host.facts["agent_settings"]
+    settings = host.agent["settings"]
     if not settings or not settings["metadata_enabled"] or not settings["nova_metadata_url"]:
         return None
     try:
@@ -90,7 +90,7 @@ def nova_server(host: Host) -> str | None:
 
 def new_packets(host: Host) -> int | None:
     """How many packets VMs sent to the host's proxy between the two samples."""
-    counters = host.facts["link_counters"].get(INTERFACE) or host.link(INTERFACE)
+    counters = host.link(INTERFACE)
     return counters["delta"]["rx_packets"] if counters and counters["delta"] else None
 
 
@@ -127,12 +127,11 @@ def _add_interface(proxy: MetadataProxy, host: Host) -> None:
     proxy["link_up"] = link["admin_up"]
     if host.state("addresses") == "known":
         proxy["has_address"] = any(assigned["address"] == ADDRESS and assigned["link"] == INTERFACE for assigned in host.addresses)
-    counters = host.facts["link_counters"].get(INTERFACE, link)
     proxy["new_packets"] = new_packets(host)
     if host.state("neighbours") == "known":
         # To answer a VM, the host has to resolve its address on this interface.
         has_answered = any(neighbour["link"] == INTERFACE for neighbour in host.neighbours)
-        proxy["unanswered"] = 0 if has_answered else counters["rx_packets"]
+        proxy["unanswered"] = 0 if has_answered else link["rx_packets"]
         proxy["keeps_neighbours"] = len(host.neighbours) < _SMALL_TABLE
 
 
@@ -140,7 +139,7 @@ def _add_services(proxy: MetadataProxy, host: Host) -> None:
     metadata = host.facts["metadata"] or _NO_METADATA
     proxy["agent_running"] = host.agent["running"]
     proxy["address_was_set"] = metadata["address_was_set"]
-    proxy["listens"] = _is_listening(host, PORT)
+    proxy["listens"] = host.is_listening(PORT)
     proxy["nova_result"] = metadata["nova_result"]
     server = nova_server(host)
     if server is None:
@@ -149,12 +148,5 @@ def _add_services(proxy: MetadataProxy, host: Host) -> None:
     proxy["nova_server"] = server
     proxy["nova_is_local"] = ip.is_loopback(address)
     # The list of sockets settles this without a second round.
-    if proxy["nova_result"] is None and proxy["nova_is_local"] and _is_listening(host, int(port)) is False:
+    if proxy["nova_result"] is None and proxy["nova_is_local"] and host.is_listening(int(port)) is False:
         proxy["nova_result"] = "refused"
-
-
-def _is_listening(host: Host, port: int) -> bool | None:
-    if port in host.facts["namespace_ports"].get("", ()):
-        return True
-    lists_all_sockets = "" in host.facts["namespace_ports"] and host.is_complete("sockets")
-    return False if lists_all_sockets else None

@@ -63,7 +63,7 @@ def _processing(host: Host) -> PacketProcessing:
 
 
 def _observe(host: Host) -> _Observation:
-    growth = host.facts["datapath_growth"]
+    growth = host.datapath["delta"]
     # The counters are newer than the metrics.
     if growth and _is_forwarding(growth):
         return _counted("forwarding", _upcalls(growth), growth["seconds"]) or _NOT_SHOWN
@@ -130,7 +130,7 @@ def _without_result(host: Host, growth: Growth, metrics: Throughput | None) -> A
     """Pings that a rule drops leave no result either. But the same thread expires flows, so a working agent would have removed some."""
     if metrics and not metrics["processed"]:
         return "just_frozen"
-    peers = host.facts["sent_to"] or ()
+    peers = host.tunnel_flows("to")
     kept_all_flows = all(peer["delta"] and peer["delta"]["intact"] for peer in peers)
     due_to_expire = sum(peer["flows"] for peer in peers) * min(1, growth["seconds"] / _FLOW_LIFETIME_S)
     if not kept_all_flows or due_to_expire < _LEAST_EXPIRIES:

@@ -233,16 +233,16 @@ def _log_levels(fleet: Fleet) -> list[LogLevel]:
 
 
 def _agent_levels(host: Host) -> _ConfiguredLevels:
-    settings = host.facts["agent_settings"]
+    settings = host.agent["settings"]
     return _ConfiguredLevels(
         in_mn_conf=settings["log_level"] if settings else None,
         in_file=host.agent_config["log_level"],
-        was_read=bool(settings or host.facts["agent_config"]),
+        was_read=bool(settings or host.agent["config"]),
     )
 
 
 def _api_levels(host: Host) -> _ConfiguredLevels:
-    settings = host.facts["agent_settings"]
+    settings = host.agent["settings"]
     in_mn_conf = settings["cluster_log_level"] if settings else None
     api = host.facts["api"]
     if api is None or api["config"] is None:

@@ -58,5 +58,5 @@ def _has_ports_to_add(host: Host) -> bool:
     """Whether the datapath lacks all tunnel ports or all taps. One missing port among others is no sign of a start."""
     if host.port_names is None:
         return False
-    taps = host.facts["taps"]
+    taps = host.taps
     return not host.tunnel_ports or (bool(taps) and host.port_names.isdisjoint(taps))

@@ -88,10 +88,10 @@ def _told_by_nova(fleet: Fleet) -> Iterator[Transit]:
 def _shown_by_hosts(fleet: Fleet) -> Iterator[Transit]:
     topology = fleet.topology
     ports = {(fleet.member(port.host_id), port.interface): port for port in topology.ports.values() if port.host_id}
-    attached = Counter(name for host in fleet.agents for name, tap in host.facts["taps"].items() if tap["carrier"])
+    attached = Counter(name for host in fleet.agents for name, tap in host.taps.items() if tap["carrier"])
     for host in fleet.agents:
         guests = _states_by_tap(host)
-        for name, tap in host.facts["taps"].items():
+        for name, tap in host.taps.items():
             port = ports.get((host.name, name))
             if port is None or not tap["admin_up"]:
                 continue

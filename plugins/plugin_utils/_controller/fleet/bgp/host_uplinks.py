@@ -99,7 +99,7 @@ def _host_uplink(host: Host, binding: Binding, address: str, routes: list[Route]
         address=address,
         networks=[route["destination"] for route in routes],
         has_floating_ips=any(is_within(floating_ip, route["destination"]) for route in routes for floating_ip in floating_ips),
-        forwards=host.facts["ip_forward"],
+        forwards=host.stack["ip_forward"],
         outbound_rule=None,
         inbound_rule=None,
         unanswered=unanswered.target,
@@ -128,7 +128,7 @@ def _unanswered(host: Host, route: Route, floating_ips: list[str]) -> _Unanswere
     links = _links_around(host, route)
     if not links:
         return _Unanswered("")
-    proxy_arp = host.facts["proxy_arp"]
+    proxy_arp = host.stack["proxy_arp"]
     if proxy_arp is None:
         return _Unanswered(None)
     if {"all", *links}.intersection(proxy_arp["links"]):

@@ -69,7 +69,7 @@ def _add_traffic(outside: Outside, fleet: Fleet, uplinks: list[Binding]) -> None
         if uplink["link_exists"] is None:
             outside["reason"] = f"{host.name}: {host.why('links')}"
             return
-        counters = host.facts["link_counters"].get(uplink["interface"])
+        counters = (host.links or {}).get(uplink["interface"])
         if counters:
             growths.append(counters["delta"])
     measured = [growth for growth in growths if growth and growth["rx_packets"] is not None]

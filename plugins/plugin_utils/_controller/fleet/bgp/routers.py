@@ -132,7 +132,7 @@ def _router(fleet: Fleet, host: Host, daemon: Daemon, port_numbers: dict[str, in
         "nsdb_as": _local_as_in_nsdb(daemon, port_numbers),
         "numbers_told": by_agent and nsdb_lists_as_numbers(fleet),
         "refused_as_peers": _peers_refused_for_as(host, daemon),
-        "listens": _is_listening(host, str(daemon["namespace"]) if by_agent else ""),
+        "listens": host.is_listening(_BGP_PORT, str(daemon["namespace"]) if by_agent else ""),
         "has_default": _has_default_route(host, daemon),
         "reason": _why_values_may_be_null(fleet, host),
     }
@@ -153,19 +153,6 @@ def _why_values_may_be_null(fleet: Fleet, host: Host) -> str | None:
     if not (fleet.topology.ports.was_read and fleet.topology.routers.was_read):
         return fleet.topology.origin.reason
     return None
-
-
-def _is_listening(host: Host, namespace: str) -> bool | None:
-    """Whether the BGP port is open in a namespace; None if its ports are unknown, for example without root."""
-    ports = host.facts["namespace_ports"].get(namespace)
-    if not ports:
-        return None
-    if _BGP_PORT in ports:
-        return True
-    return False if host.is_complete("sockets") else None
-
-
-# --- interfaces
 
 
 def _add_interfaces(router: BgpRouter, host: Host, daemon: Daemon) -> None:

@@ -62,7 +62,7 @@ def _clients_of(fleet: Fleet, service: _Service) -> Built[Iterable[ServerConnect
 
 def _connections(fleet: Fleet, service: _Service) -> Iterable[ServerConnection]:
     """One entry for each client and each server that it should reach."""
-    connections = fleet.new_list()
+    connections = []
     all_open = True
     for host in fleet.hosts:
         if host.is_in(*_CLIENT_GROUPS[service]):
@@ -71,7 +71,7 @@ def _connections(fleet: Fleet, service: _Service) -> Iterable[ServerConnection]:
             all_open = all_open and all(connection["result"] == "open" for connection in own_connections)
     if all_open:
         return connections
-    return fleet.new_list(_compare_clients(connections))
+    return list(_compare_clients(connections))
 
 
 def _connections_of(fleet: Fleet, host: Host, service: _Service) -> list[ServerConnection]:

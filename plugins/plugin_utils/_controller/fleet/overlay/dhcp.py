@@ -110,7 +110,7 @@ def _default_mtu(host: Host, endpoint: Endpoint) -> int | None:
 
 def _configured_mtu(host: Host) -> int | None:
     """The agent's DHCP MTU from mn-conf, or else from its configuration file."""
-    settings = host.facts["agent_settings"]
+    settings = host.agent["settings"]
     if settings and settings["of_host"] and settings["dhcp_mtu_bytes"]:
         return settings["dhcp_mtu_bytes"]
     return host.agent_config["dhcp_mtu_bytes"]

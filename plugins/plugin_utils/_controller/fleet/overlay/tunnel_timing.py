@@ -33,7 +33,7 @@ class Period(NamedTuple):
 
 def period_of(host: Host) -> Period | None:
     """None without two samples."""
-    samples = host.facts["datapath_samples"]
+    samples = host.datapath["samples"] or []
     if len(samples) != 2:
         return None
     first, second = samples

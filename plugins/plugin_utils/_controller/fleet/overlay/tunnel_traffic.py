@@ -192,7 +192,7 @@ def count_tunnel_packets(
     if reason:
         return TunnelCounts(None, None, about("not_applicable", reason, _EVIDENCE))
     index = _index_traffic(fleet, endpoints, hosts_with_flows)
-    entries = fleet.new_list()
+    entries = []
     tested: dict[str, list[str]] = {}
     _add_tested_pairs(tested, probed_paths or ())
     ratios = _Ratios()
@@ -209,13 +209,13 @@ def _with_best_ratios(fleet: Fleet, entries: Iterable[TunnelTraffic], ratios: _R
     """A second pass over the entries, which only matters if all tunnels of some host lose packets."""
     if not ratios.has_lossy_host():
         return entries
-    return fleet.new_list({**entry, "best_ratio": ratios.best(entry)} for entry in entries)
+    return [{**entry, "best_ratio": ratios.best(entry)} for entry in entries]
 
 
 def _why_not_applicable(fleet: Fleet, hosts_with_flows: list[Host]) -> str:
     """Why no pair can be evaluated, or ""."""
     if hosts_with_flows:
-        has_second_sample = any(host.facts["tunnel_seconds"] is not None for host in hosts_with_flows)
+        has_second_sample = any(host.tunnels["seconds"] is not None for host in hosts_with_flows)
         return "" if has_second_sample else NO_SECOND_ROUND
     if _hosts_with_unknown_flows(fleet):
         return ""
@@ -257,7 +257,7 @@ def _stopped_keys(fleet: Fleet, hosts: list[Host]) -> dict[str, set[int | None]]
 def _unassigned_bytes(host: Host) -> int:
     """What the tunnel ports received beyond the growth of the flows. Flows that have ended may have counted it, for any sender."""
     at_ports = sum(port["delta"]["rx_bytes"] or 0 for port in host.tunnel_ports.values() if port["delta"])
-    in_flows = sum(flows["delta"]["bytes"] for flows in host.facts["received_from"] or () if flows["delta"])
+    in_flows = sum(flows["delta"]["bytes"] for flows in host.tunnel_flows("from") if flows["delta"])
     return max(0, at_ports - in_flows)
 
 
@@ -274,7 +274,7 @@ def _zone_addresses(fleet: Fleet) -> frozenset[str] | None:
 
 def _received_by_sender(fleet: Fleet, host: Host, holders: Mapping[str, list[str]]) -> dict[str, _Received]:
     received: dict[str, _Received] = {}
-    for flows in host.facts["received_from"] or ():
+    for flows in host.tunnel_flows("from"):
         senders = holders.get(flows["address"]) or [fleet.named(flows["address"])]
         for sender in senders:
             received[sender] = received.get(sender, _NOTHING_RECEIVED).plus(flows)
@@ -297,7 +297,7 @@ def _mean_size(total_bytes: int, packets: int) -> int:
 def _traffic_from(fleet: Fleet, host: Host, index: _TrafficIndex) -> list[TunnelTraffic]:
     """One entry for each peer to which the host sent something between the samples."""
     entries = []
-    for flows in host.facts["sent_to"] or ():
+    for flows in host.tunnel_flows("to"):
         growth = flows["delta"] or _NO_GROWTH
         if not growth["active"]:
             continue
@@ -319,7 +319,7 @@ def _traffic(fleet: Fleet, host: Host, peer: str, flows: Peer, growth: Growth, i
         "sent_possibly": growth["packets"] if growth["intact"] else flows["packets"],
         "sent_large": growth["large_packets"],
         "sent_mean_bytes": _mean_size(growth["bytes"], growth["packets"]),
-        "seconds": host.facts["tunnel_seconds"],
+        "seconds": host.tunnels["seconds"],
         "arrived": False,
         "received": None,
         "received_largest_bytes": None,
@@ -359,7 +359,7 @@ def _discount_stopped_guests(entry: TunnelTraffic, receiver: Host, index: _Traff
     stopped_keys = index.stopped_keys[receiver.name]
     if not stopped_keys:
         return
-    key_drops = [drops for drops in receiver.facts["key_drops"] or () if drops["address"] == entry["from_address"]]
+    key_drops = [drops for drops in receiver.tunnels["key_drops"] or () if drops["address"] == entry["from_address"]]
     if not key_drops or None in stopped_keys:
         entry["for_stopped_guest"] = True
         return

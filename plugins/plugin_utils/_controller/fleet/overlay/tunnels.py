@@ -237,7 +237,7 @@ def endpoints_of(fleet: Fleet) -> list[Endpoint]:
 
 
 def _addresses(host: Host) -> list[Address]:
-    return host.facts["addresses"] or []
+    return host.addresses
 
 
 def _member(fleet: Fleet, host: Host, zone: OverlayZone, nsdb_member: ZoneMember) -> _Member:
@@ -684,7 +684,7 @@ class _PooledPairs:
     def __init__(self, fleet: Fleet, pairs: Iterable[TunnelPair]) -> None:
         self._losses: dict[str, dict[str, _Loss]] = {}  # by the two ends, in sorted order
         self._round_trips_ms = array("d")
-        self._pairs: Iterable[TunnelPair] = fleet.new_list(map(self._add_to_totals, pairs))
+        self._pairs: Iterable[TunnelPair] = list(map(self._add_to_totals, pairs))
         self._median_rtt_ms = statistics.median(self._round_trips_ms) if self._round_trips_ms else None
 
     def _add_to_totals(self, pair: TunnelPair) -> TunnelPair:

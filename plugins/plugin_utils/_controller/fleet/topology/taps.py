@@ -78,7 +78,7 @@ def _taps(fleet: Fleet) -> Iterator[Tap]:
     bindings = _bindings_by_tap(fleet)
     unbound_ports = _unbound_ports_by_tap(fleet)
     for host in fleet.agents:
-        taps = host.facts["taps"]
+        taps = host.taps
         if not taps and host.links is None:
             yield {**blank(Tap), "host": host.name, "changed": "", "reason": host.why("links")}
         for name, link in sorted(taps.items()):

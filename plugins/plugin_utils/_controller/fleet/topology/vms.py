@@ -21,7 +21,7 @@ def all_vms(fleet: Fleet, idle_hosts: Collection[str] = ()) -> list[Vm]:
     """An entry for each port of a VM. idle_hosts: those on which Nova has no server that should run."""
     guests = Guests(fleet)
     attachments = {binding.port: _attachment(fleet, guests, binding, idle_hosts) for binding in fleet.bindings if binding.host}
-    attached = {name: host.name for host in fleet.hosts for name, tap in host.facts["taps"].items() if tap["carrier"]}
+    attached = {name: host.name for host in fleet.hosts for name, tap in host.taps.items() if tap["carrier"]}
     unlinked = (port for port in fleet.topology.ports.values() if not port.peer_id)
     running_on = {port.id: host for port in unlinked if (host := attached.get(tap_name(port.vif or port.id)))}
     in_use = _vms_in_use(fleet, running_on)

@@ -104,7 +104,7 @@ def _is_about_network(denial: Denial) -> bool:
 
 def _has_detached_tap(host: Host) -> bool:
     """Whether a tap is up without a VM behind it, and that VM was not simply stopped."""
-    detached = (name for name, tap in host.facts["taps"].items() if tap["admin_up"] and tap["carrier"] is False)
+    detached = (name for name, tap in host.taps.items() if tap["admin_up"] and tap["carrier"] is False)
     return any(condition_behind(host, name) not in ("stopped", "suspended") for name in detached)
 
 

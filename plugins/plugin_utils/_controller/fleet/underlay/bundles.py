@@ -95,7 +95,7 @@ def _bundle(host: Host, name: str, members: list[Link], used_for: list[str]) -> 
         min_links=0,
         failures=0,
         new_failures=0,
-        uptime_s=host.own_info["uptime_s"],
+        uptime_s=host.info["uptime_s"],
         reason=None,
     )
 
@@ -113,4 +113,4 @@ def _add_bond_status(bundle: Bundle, bond: Bond, host: Host) -> None:
     bundle["dead_senders"] = sorted(unnoticed.intersection(senders))
     bundle["min_links"] = bond["min_links"] or 0
     bundle["failures"] = sum(member["failures"] or 0 for member in bond["members"])
-    bundle["new_failures"] = sum(host.facts["member_failures"].get(member, 0) for member in members)
+    bundle["new_failures"] = sum(counter["delta"] or 0 for counter in host.stack["member_failures"] or () if counter["link"] in members)

@@ -37,7 +37,7 @@ def build_routing(fleet: Fleet) -> Built[Iterable[DefaultRoute]]:
 
 def _default_routes(fleet: Fleet) -> Iterator[DefaultRoute]:
     usual_routes = UsualRoutes(fleet.hosts)
-    entries: Iterable[DefaultRoute] = fleet.new_list(_default_route(host, usual_routes) for host in fleet.hosts)
+    entries: Iterable[DefaultRoute] = [_default_route(host, usual_routes) for host in fleet.hosts]
     hosts_without = sum(entry["default_routes"] == 0 for entry in entries)
     most_have_none = 2 * hosts_without > len(fleet.hosts)
     for entry in entries:

@@ -11,6 +11,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import Annotated, Literal, NamedTuple
 
 from .....module_utils._host.parsing.parsed import blank
+from .....module_utils._host.underlay.links import Link
 from ..agent.guests import condition_behind
 from ..agent.processing import has_stopped
 from ..agent.transits import Transits
@@ -64,7 +65,7 @@ _NO_COUNTER = blank(DiscardCounter)
 @fleet_fact("discards")
 def build_discards(fleet: Fleet, link_uses: Mapping[str, LinkUses], transit_by_port: Transits) -> Built[Iterable[DiscardCounter]]:
     """Counters of discarded packets that grew; one entry for each host without any."""
-    counters = fleet.new_list()
+    counters = []
     taps_in_transit = {transit["interface"] for transit in transit_by_port.values()}
     for host in fleet.hosts:
         counters.extend(_counters_of(host, link_uses.get(host.name, {}), taps_in_transit))
@@ -79,7 +80,7 @@ def _counters_of(host: Host, link_uses: LinkUses, taps_in_transit: Collection[st
     if growths:
         return [_counter(host, growth) for growth in growths]
     quiet: DiscardCounter = {**_NO_COUNTER, "host": host.name, "counter": ""}
-    if host.facts["stack_discards"] is not None:
+    if host.stack["discards"] is not None:
         return [{**quiet, "sampled_twice": True, "dropped": 0, "ratio": 0.0}]
     if host.state("stack") == "known":
         return [{**quiet, "sampled_twice": False}]
@@ -97,13 +98,13 @@ def _counter(host: Host, growth: _Growth) -> DiscardCounter:
         dropped=growth.dropped,
         passed=growth.passed,
         ratio=growth.dropped / (growth.dropped + (growth.passed or 0)),
-        seconds=growth.seconds or host.facts["stack_seconds"],
+        seconds=growth.seconds or (host.stack["delta"]["seconds"] if host.stack["delta"] else None),
         reason=None,
     )
 
 
 def _in_stack(host: Host) -> Iterator[_Growth]:
-    for discard in host.facts["stack_discards"] or ():
+    for discard in host.stack["discards"] or ():
         name = discard["counter"]
         if name not in _IGNORED:
             place = "ipsec" if name.startswith("Xfrm") else _PLACES.get(name, "stack")
@@ -127,28 +128,26 @@ def _in_queues(host: Host, link_uses: LinkUses) -> Iterator[_Growth]:
         yield _Growth(f"{queue['kind']} on {queue['link']}", "queue", victims, queue["dropped"], queue["passed"], queue["link"])
 
 
+def _leads_to_guest(host: Host, link: Link, link_uses: LinkUses) -> bool:
+    name = link["name"]
+    is_container = link["kind"] == "veth" and name in (host.port_names or ()) and name not in link_uses
+    return is_container or name in host.taps
+
+
 def _towards_vms(host: Host, link_uses: LinkUses) -> Iterator[_Growth]:
     """The interfaces of VMs and containers. Cards and tunnel ports have checks of their own."""
-    growth_by_link = dict(host.facts["tap_drops"])
-    for name, counters in host.facts["link_counters"].items():
-        growth = counters["delta"]
-        if growth and growth["drop_ratio"] and name not in link_uses and _is_guest_port(host, name):
-            growth_by_link[name] = growth
-    for name, growth in sorted(growth_by_link.items()):
+    for name, link in sorted(host.all_links.items()):
+        growth = link["delta"]
+        if not growth or not growth["drop_ratio"] or not _leads_to_guest(host, link, link_uses):
+            continue
         dropped = (growth["rx_dropped"] or 0) + (growth["tx_dropped"] or 0)
         passed = (growth["rx_packets"] or 0) + (growth["tx_packets"] or 0)
-        link = host.link(name)
-        is_shut_off = link is not None and link["carrier"] is False
+        is_shut_off = link["carrier"] is False
         victims: Victims = "maybe_vms" if is_shut_off else "vms"
         # Its QEMU runs and takes nothing: the operating system has halted, or has its interface down.
         if passed == 0 and condition_behind(host, name) == "running":
             victims = "strays"
         yield _Growth(name, "vm", victims, dropped, passed, name, growth["seconds"])
-
-
-def _is_guest_port(host: Host, name: str) -> bool:
-    link = host.link(name)
-    return link is not None and link["kind"] == "veth" and name in (host.port_names or ())
 
 
 def _in_agent(host: Host) -> Iterator[_Growth]:

@@ -81,7 +81,7 @@ def _machines(fleet: Fleet) -> dict[str, str]:
         if not host.hostname or hostname_counts[host.hostname] == 1:
             continue
         boot_time = _boot_time(host)
-        macs = frozenset(host.facts["macs"])
+        macs = frozenset(host.macs)
         if boot_time is None or not macs:
             continue
         boots = boots_by_hardware.setdefault((host.hostname, macs), [])
@@ -93,7 +93,7 @@ def _machines(fleet: Fleet) -> dict[str, str]:
 
 def _boot_time(host: Host) -> float | None:
     now = host.clock["epoch_s"]
-    uptime_s = host.own_info["uptime_s"]
+    uptime_s = host.info["uptime_s"]
     if now is None or uptime_s is None:
         return None
     return now - uptime_s
@@ -131,7 +131,7 @@ def _held_addresses(fleet: Fleet, machines: Mapping[str, str]) -> Iterator[HeldA
 def _assignments(host: Host) -> Iterable[_Assignment]:
     """Each of the host's own addresses, on the first interface that has it."""
     by_address: dict[str, _Assignment] = {}
-    for own in host.facts["own_addresses"]:
+    for own in host.own_addresses:
         by_address.setdefault(own.address, _Assignment(host.name, intern(own.link), own.address, bool(own.mac)))
     return by_address.values()
 
@@ -167,11 +167,11 @@ def _held_address(name: str, link: str, address: str, others: list[str], foreign
 
 def _users_of_repeated_macs(fleet: Fleet) -> Iterator[tuple[str, list[_Assignment]]]:
     """Each MAC address that several hosts have, with its users, once for each network that it is used in."""
-    host_counts = Counter(mac for host in fleet.hosts for mac in set(host.facts["macs"]))
+    host_counts = Counter(mac for host in fleet.hosts for mac in set(host.macs))
     repeated = {mac for mac, count in host_counts.items() if count > 1 and not mac.startswith(_VIRTUAL_ROUTER)}
     users: dict[tuple[str, str], list[_Assignment]] = {}
     for host in fleet.hosts:
-        for own in host.facts["own_addresses"]:
+        for own in host.own_addresses:
             if own.mac not in repeated:
                 continue
             network = _shared_network(own)

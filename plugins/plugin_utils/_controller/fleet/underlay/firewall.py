@@ -190,7 +190,8 @@ def _new_packets(firewall: Firewall, rule: str) -> int | None:
 def _why_rules_are_unknown(host: Host, firewall: Firewall | None) -> str | None:
     if firewall is None:
         return host.why("firewall")
-    if firewall["loaded"] is False and host.facts["has_nftables"] and firewall["nftables"] is None:
+    has_nftables = host.facts["kernel"] and host.facts["kernel"]["nftables_in_use"]
+    if firewall["loaded"] is False and has_nftables and firewall["nftables"] is None:
         return "the host has nftables rules, but nft is not installed or could not list them"
     # A truncated rule may decide what happens to packets that the others don't match.
     if not host.is_complete("firewall"):

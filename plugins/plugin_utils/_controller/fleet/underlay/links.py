@@ -90,9 +90,9 @@ def look_up_routes(
     uplink_names: Mapping[str, list[str]],
 ) -> RouteLookups:
     """Look up each host's route to everybody it must reach."""
-    used_links = fleet.new_list()
-    routes_to = fleet.new_list()
-    neighbours = fleet.new_list()
+    used_links: list[UsedLink] = []
+    routes_to = []
+    neighbours: list[NextHop] = []
     tunnel_targets = {name: Target(str(endpoint["address"]), "tunnel", name) for name, endpoint in endpoint_by_host.items()}
     probers = _probers(probed_peers)
     get_actual_macs = cache(lambda: actual_macs(fleet))
@@ -148,7 +148,7 @@ def _server_targets(fleet: Fleet, host: Host) -> Iterator[Target]:
 
 def _flow_targets(fleet: Fleet, host: Host) -> Iterator[Target]:
     """The hosts that its flows tunnel to. These are known without the API."""
-    for destination in host.facts["sent_to"] or ():
+    for destination in host.tunnel_flows("to"):
         peer = fleet.named(destination["address"])
         if peer:
             yield Target(destination["address"], "tunnel", peer)
@@ -217,7 +217,6 @@ def _add_lower_links(host: Host, uses: dict[str, set[str]]) -> None:
 
 
 def _used_link(host: Host, link: Link, used_for: list[str]) -> UsedLink:
-    details = host.facts["link_counters"].get(link["name"], link)  # taps have no separate counters
     return UsedLink(
         host=host.name,
         name=link["name"],
@@ -225,17 +224,17 @@ def _used_link(host: Host, link: Link, used_for: list[str]) -> UsedLink:
         flags=link["flags"],
         admin_up=link["admin_up"],
         carrier=link["carrier"],
-        oper_state=lower(details["oper_state"]),
+        oper_state=lower(link["oper_state"]),
         mtu=link["mtu"],
         mac=link["mac"],
-        qdisc=details["qdisc"],
+        qdisc=link["qdisc"],
         master=link["master"],
         parent=link["parent"],
         is_stray_bridge=_is_stray_bridge(host, link, used_for),
-        rx_errors=details["rx_errors"],
-        tx_errors=details["tx_errors"],
+        rx_errors=link["rx_errors"],
+        tx_errors=link["tx_errors"],
         used_for=used_for,
-        delta=details["delta"],
+        delta=link["delta"],
         reason=None,
     )
 

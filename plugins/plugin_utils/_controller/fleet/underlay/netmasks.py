@@ -73,7 +73,7 @@ def _unknown_netmask(host: Host, reason: str) -> Netmask:
 
 
 def _used_addresses(host: Host, link_uses: LinkUses) -> Iterator[_UsedAddress]:
-    for own in host.facts["own_addresses"]:
+    for own in host.own_addresses:
         length = own.prefix_length
         if own.link not in link_uses or length is None or not 0 < length < ip.IPV4_BITS:
             continue

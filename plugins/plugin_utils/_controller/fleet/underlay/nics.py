@@ -131,9 +131,9 @@ def _settings_of(host: Host, name: str) -> LinkSettings | None:
 
 
 def _carrier_changes(host: Host, name: str) -> int | None:
-    changes = host.facts["carrier_changes"]
-    if name in changes:
-        return changes[name]
+    for changes in host.stack["carrier_changes"] or ():
+        if changes["link"] == name and changes["delta"]:
+            return changes["delta"]
     return 0 if host.state("stack") == "known" else None
 
 

@@ -20,7 +20,7 @@ def unknown_nics(fleet: Fleet) -> dict[str, str]:
     Only interfaces that also lead to a fleet host count, because addresses may be reused elsewhere. A device that answers for several
     addresses is assumed to use proxy ARP.
     """
-    known_macs = {_NULL_MAC}.union(mac for host in fleet.hosts for mac in host.facts["macs"])
+    known_macs = {_NULL_MAC}.union(mac for host in fleet.hosts for mac in host.macs)
     addresses_by_mac: dict[str, set[str]] = {}
     mac_by_address: dict[str, str] = {}
     for host in fleet.hosts:

@@ -199,8 +199,8 @@ def _names_and_addresses(host: Host) -> Iterator[str]:
     for ipv4_address, *_details in host.sources:
         yield ipv4_address
     yield host.name
-    yield str(host.own_info["address"])
-    for address in host.facts["addresses"] or ():
+    yield str(host.info["address"])
+    for address in host.addresses:
         yield address["address"]
 
 

@@ -206,7 +206,7 @@ class Review:
         by_check = group_by(chain(untouched, *self.settled.values()), lambda finding: finding.check)
         for results in self.results.values():
             for check in filter(self.rests_on.__contains__, results.asserts):
-                results.revise(check, by_check.get(check, []))
+                results.findings[check] = by_check.get(check, [])
         return self.results
 
     def _first_findings(self) -> list[Finding]:

@@ -55,7 +55,7 @@ def server_hosts(record: Record) -> set[str]:
 
 def compares_readings(check: Check, record: Record) -> bool:
     """Slices may be hours apart, so there it is true of every check that reads more than one host's own answer."""
-    return "rests_on" in check.definition or (is_sliced(record) and bool(check.of_fleet or check.lists))
+    return "rests_on" in check.definition or (is_sliced(record) and check.reads_fleet)
 
 
 def find_suspected(record: Record, rules: Rules, results: Mapping[str, CheckResults], comparisons: Iterable[Finding]) -> list[Finding]:
@@ -99,7 +99,7 @@ def _is_snapshot(topology: Topology) -> bool:
 
 def _without_symptoms(suspected: list[Finding], results: Mapping[str, CheckResults], rules: Rules) -> list[Finding]:
     """What a certain failure explains will be no cause. So a dead agent is named without asking about each of its ports."""
-    findings = chain.from_iterable(of_role.not_quiet(with_evidence=()) for of_role in results.values())
+    findings = chain.from_iterable(of_role.not_quiet() for of_role in results.values())
     try:
         found = causes.find(findings, rules.edges)
     except Exception:  # the diagnosis will meet the same error and report it
