@@ -10,7 +10,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import lru_cache, reduce
 from itertools import chain
-from operator import itemgetter
+from operator import attrgetter
 from typing import Any, NamedTuple
 
 from msgspec import Struct
@@ -353,19 +353,19 @@ def _with_last_error(verdict: Verdict, finding: Finding) -> Finding:
     if error is None:
         return finding
 
-    if error["remedy"]:
-        remedy = error["remedy"]
+    if error.remedy:
+        remedy = error.remedy
     elif finding.values.get("running") is False:
         remedy = f"Fix the error in the log first, if it is why the service stopped. {finding.remedy}"
     else:
         remedy = finding.remedy
-    age = "" if error["age_s"] is None else duration(error["age_s"])
+    age = "" if error.age_s is None else duration(error.age_s)
     return replace(
         finding,
-        message=t("cause.logged", message=finding.message.rstrip("."), age=age, line=error["message"]),
+        message=t("cause.logged", message=finding.message.rstrip("."), age=age, line=error.message),
         remedy=remedy,
-        values={**finding.values, LAST_ERROR: error["message"]},
-        evidence=tuple(dict.fromkeys([*finding.evidence, Evidence(host, error["item"])])),
+        values={**finding.values, LAST_ERROR: error.message},
+        evidence=tuple(dict.fromkeys([*finding.evidence, Evidence(host, error.item)])),
     )
 
 
@@ -374,23 +374,23 @@ def _with_obstacle(verdict: Verdict, finding: Finding) -> Finding:
     blocked = _entry_of_service(verdict, "obstacles")
     if blocked is None:
         return finding
-    obstacle = blocked["obstacle"]
+    obstacle = blocked.obstacle
     return replace(
         finding,
-        message=f"{finding.message}; {obstacle['reason']}",
+        message=f"{finding.message}; {obstacle.reason}",
         # It may name a process, and that name must not pass for a command.
-        remedy=obstacle["remedy"].replace("`", "'") if obstacle["remedy"] else finding.remedy,
-        values={**finding.values, OBSTACLE: obstacle["reason"]},
-        evidence=tuple(dict.fromkeys([*finding.evidence, Evidence(obstacle["host"], obstacle["item"])])),
+        remedy=obstacle.remedy.replace("`", "'") if obstacle.remedy else finding.remedy,
+        values={**finding.values, OBSTACLE: obstacle.reason},
+        evidence=tuple(dict.fromkeys([*finding.evidence, Evidence(obstacle.host, obstacle.item)])),
     )
 
 
 def _entry_of_service(verdict: Verdict, fact: str) -> Any:
     """The entry for the check's service on the subject's host, from a list of the fleet that is sorted by host; None if it has none."""
     entries = verdict.context.names["fleet"].get(fact) or ()
-    start = bisect_left(entries, verdict.host, key=itemgetter("host"))
-    end = bisect_right(entries, verdict.host, key=itemgetter("host"))
-    return next((entry for entry in entries[start:end] if entry["service"] == verdict.check.log), None)
+    start = bisect_left(entries, verdict.host, key=attrgetter("host"))
+    end = bisect_right(entries, verdict.host, key=attrgetter("host"))
+    return next((entry for entry in entries[start:end] if entry.service == verdict.check.log), None)
 
 
 @lru_cache(maxsize=1024)

@@ -66,10 +66,10 @@ def plan_watch(hosts: Sequence[Host], topology: Topology) -> dict[str, dict[str,
     return watch_plan.parameters(hosts, FleetFacts(hosts, topology))
 
 
-def watched(hosts: Iterable[Host], topology: Topology) -> list[watch.Watched]:
-    """The list "watched" alone; empty without a watch."""
+def watched(hosts: Iterable[Host], topology: Topology) -> list[dict[str, Any]]:
+    """The list "watched" alone, as plain data; empty without a watch."""
     entries, _source = watch.build_watched(index_hosts(hosts, topology))
-    return entries or []
+    return [msgspec.to_builtins(entry) for entry in entries or ()]
 
 
 def plan_slice(hosts: Iterable[Host], topology: Topology) -> dict[str, dict[str, Any]]:

@@ -7,7 +7,9 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 from functools import cache
-from typing import Annotated, TypedDict
+from typing import Annotated
+
+from msgspec import Struct
 
 from ..network.addresses import short_name
 from ..topology.model import Host as NsdbHost
@@ -18,25 +20,27 @@ from .hosts import Host
 from .index import Fleet, NsdbBinding
 
 
-class ExpectedAgent(HostEntry):
+class ExpectedAgent(HostEntry, kw_only=True):
     group: Annotated[str, "The inventory group."]
     others: Annotated[int, "How many other hosts of the group have an agent."]
     stranded_taps: Annotated[int, "Without an agent, the taps on the host that NSDB has bound to virtual ports (count)."]
-    found: Annotated[bool | None, "Whether the host shows any trace of a MidoNet agent; null when it did not answer."]
+    found: Annotated[bool | None, "Whether the host shows any trace of a MidoNet agent; null when it did not answer."] = None
 
 
-class RegisteredHost(TypedDict):
+class RegisteredHost(Struct, kw_only=True):
     id: Annotated[str, "Its identity."]
     name: Annotated[str, "Its host name."]
-    alive: Annotated[bool | None, "Whether its agent has a session with ZooKeeper."]
+    alive: Annotated[bool | None, "Whether its agent has a session with ZooKeeper."] = None
     in_inventory: Annotated[bool, "Whether a host of the inventory has its identity, name or address."]
     bindings: Annotated[int, "Virtual ports that are bound to it (count)."]
 
 
-class FormerIdentity(HostEntry):
+class FormerIdentity(HostEntry, kw_only=True):
     host_id: Annotated[str, "The ID that the host has now."]
     former_id: Annotated[str, "The ID of the dead host in NSDB that has its name or address."]
-    vm_ports: Annotated[list[str] | None, "UUIDs of the ports that are bound to the former ID, and whose interfaces are in use here."]
+    vm_ports: Annotated[list[str] | None, "UUIDs of the ports that are bound to the former ID, and whose interfaces are in use here."] = (
+        None
+    )
     new_bindings: Annotated[int, "Virtual ports that are bound to the new ID (count)."]
 
 

@@ -1,11 +1,17 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Common fields of the fleet's lists, and their sources."""
+"""Common fields of the fleet's lists, and their sources.
+
+An entry of a list is a view: it holds the facts of a host that it is about, and declares only what it adds to them. What it cannot
+tell stays None.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 from typing import Annotated, Any, Literal, TypedDict, TypeVar
+
+from msgspec import Struct
 
 Facts = Mapping[str, Any]
 Entry = dict[str, Any]
@@ -14,24 +20,24 @@ T = TypeVar("T")
 Built = tuple[T, Entry]  # what the builder of a fact returns: the value, and where it came from (see about())
 
 
-class HostEntry(TypedDict):
+class HostEntry(Struct, kw_only=True):
     host: Annotated[str, "Inventory name of the host the entry is about."]
-    reason: Annotated[str | None, "Why values are null; null when nothing is missing."]
+    reason: Annotated[str | None, "Why values are null; null when nothing is missing."] = None
 
 
-class PairEntry(HostEntry):
+class PairEntry(HostEntry, kw_only=True):
     peer: Annotated[str, "Inventory name of the other host; empty when no single inventory host is known for the address."]
 
 
-class Measured(TypedDict):
+class Measured(Struct, kw_only=True):
     outcome: Annotated[
         Literal["works", "live", "fails"] | None,
         "works: new traffic passes; live: only existing connections work; fails: it fails as predicted; null: not measured.",
-    ]
-    seen: Annotated[str | None, "A description of the measurement."]
+    ] = None
+    seen: Annotated[str | None, "A description of the measurement."] = None
 
 
-UNMEASURED: Measured = {"outcome": None, "seen": None}
+UNMEASURED = Measured()
 
 
 class SharedEvidence(TypedDict):

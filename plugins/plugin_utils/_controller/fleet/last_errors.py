@@ -6,7 +6,9 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator
-from typing import Annotated, NamedTuple, TypedDict
+from typing import Annotated, NamedTuple
+
+from msgspec import Struct
 
 from ....module_utils._host.agent.facts import Agent
 from ....module_utils._host.services.log_summary import BURST_S, Log, Message
@@ -19,13 +21,13 @@ from .log_meanings import is_refuted, meaning_of, meaning_of_error
 from .stages import PROGRAMS, Service
 
 
-class LastError(TypedDict):
+class LastError(Struct, kw_only=True):
     host: Annotated[str, "Inventory name of the host the entry is about."]
     service: Annotated[Service, "Whose log it is."]
     item: Annotated[str, "Where it was read."]
-    age_s: Annotated[float | None, "How long ago, in seconds."]
+    age_s: Annotated[float | None, "How long ago, in seconds."] = None
     message: Annotated[str, "The first and the last error of the burst, each after its exception."]
-    remedy: Annotated[str | None, "The remedy, if one is known."]
+    remedy: Annotated[str | None, "The remedy, if one is known."] = None
 
 
 class _LoggedError(NamedTuple):

@@ -11,6 +11,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from typing import Annotated, Literal, NamedTuple, cast
 
+from msgspec.structs import replace
+
 from ....module_utils._host.services.log_summary import Log
 from ....module_utils._host.services.messages import MessageGroup
 from ....module_utils._host.services.rhythm import SHORTEST_SILENCE_S
@@ -29,22 +31,22 @@ from .underlay.kernel_messages import concerns_network, without_own_check
 Weight = Literal["lost", "unexplained", "context", "none"]
 
 
-class LogMessage(HostEntry):
+class LogMessage(HostEntry, kw_only=True):
     service: Annotated[str, "Whose log it is: agent, api, bgp, cassandra, zookeeper, datapath or kernel."]
-    kept: Annotated[bool | None, "Whether the service keeps a log where it is looked for."]
+    kept: Annotated[bool | None, "Whether the service keeps a log where it is looked for."] = None
     other_host: Annotated[str, "The other host that the message is about; empty if it names none."]
     name: Annotated[str, "Identifies the message on all hosts."]
-    signature: Annotated[str | None, "The message's signature; other if it has none; empty in the entry for the rest of the log."]
+    signature: Annotated[str | None, "The message's signature; other if it has none; empty in the entry for the rest of the log."] = None
     message: Annotated[str, "The last occurrence."]
-    exception: Annotated[str | None, "Its innermost exception."]
-    age_s: Annotated[float | None, "Age of the last occurrence, in seconds."]
+    exception: Annotated[str | None, "Its innermost exception."] = None
+    age_s: Annotated[float | None, "Age of the last occurrence, in seconds."] = None
     weight: Annotated[
         Weight | None,
         "What the message is taken for. While it keeps coming: lost (a function does not work) or unexplained. "
         "Otherwise context, which only matters beside a failure of the host, or none.",
-    ]
+    ] = None
     account: Annotated[str, "Who logs it and how often, after what it means if that is known."]
-    remedy: Annotated[str | None, "The remedy, if one is known."]
+    remedy: Annotated[str | None, "The remedy, if one is known."] = None
 
 
 class _Source(NamedTuple):
@@ -85,18 +87,18 @@ def _with_failed_metadata(fleet: Fleet, entries: Iterable[LogMessage]) -> Iterat
             yield entry
     if not refusals:
         return
-    refusing = {refusal["host"] for refusal in refusals}
+    refusing = {refusal.host for refusal in refusals}
     works_elsewhere = any(metadata.new_packets(host) for host in fleet.agents if host.name not in refusing)
     for refusal in refusals:
-        remedy = t("message.until_stale", fix=refusal["remedy"], seconds=_FRESH_S)
-        yield refusal if works_elsewhere else {**refusal, "weight": "lost", "remedy": remedy}
+        remedy = t("message.until_stale", fix=refusal.remedy, seconds=_FRESH_S)
+        yield refusal if works_elsewhere else replace(refusal, weight="lost", remedy=remedy)
 
 
 def _is_fresh_refusal(fleet: Fleet, entry: LogMessage) -> bool:
-    if not entry["signature"] or entry["age_s"] is None or entry["age_s"] > _FRESH_S:
+    if not entry.signature or entry.age_s is None or entry.age_s > _FRESH_S:
         return False
-    meaning = meaning_of(entry["signature"])
-    return meaning.metadata_request and not is_refuted(fleet, fleet.by_name[entry["host"]], meaning)
+    meaning = meaning_of(entry.signature)
+    return meaning.metadata_request and not is_refuted(fleet, fleet.by_name[entry.host], meaning)
 
 
 def _all_entries(fleet: Fleet) -> Iterator[LogMessage]:
@@ -119,13 +121,13 @@ def _entries(fleet: Fleet, host: Host, service: str) -> list[LogMessage]:
     unknown = _blank(host, service)
     groups, gap = _read(host, service)
     entries = [_entry(fleet, host, service, group) for group in groups if _is_of_running_process(host, service, group)]
-    weights = {entry["weight"] for entry in entries}
+    weights = {entry.weight for entry in entries}
     is_flooded = not weights.isdisjoint(("lost", "unexplained"))
     if gap and not is_flooded:
-        entries.append({**unknown, "kept": _NO_LOG_FILE not in gap, "reason": gap})
+        entries.append(replace(unknown, kept=_NO_LOG_FILE not in gap, reason=gap))
     # A recheck needs an entry that passes, to see that a message is gone.
     if not gap and weights.isdisjoint(("none", None)):
-        entries.append({**unknown, "signature": "", "age_s": 0.0, "weight": "none"})
+        entries.append(replace(unknown, signature="", age_s=0.0, weight="none"))
     return entries
 
 
@@ -151,33 +153,27 @@ def _blank(host: Host, service: str) -> LogMessage:
         kept=True,
         other_host="",
         name="",
-        signature=None,
         message="",
-        exception=None,
-        age_s=None,
-        weight=None,
         account="",
-        remedy=None,
-        reason=None,
     )
 
 
 def _entry(fleet: Fleet, host: Host, service: str, group: MessageGroup) -> LogMessage:
     if group["age_s"] is None:
-        return {**_blank(host, service), "name": group["name"], "reason": "the log has no usable timestamps"}
+        return replace(_blank(host, service), name=group["name"], reason="the log has no usable timestamps")
     meaning = _meaning_on(fleet, host, service, group)
-    return {
-        **_blank(host, service),
-        "other_host": other_host(fleet, host, group) if group["ongoing"] else "",
-        "name": group["name"],
-        "signature": group["signature"] or "other",
-        "message": group["message"].rstrip(".:"),
-        "exception": group["exception"],
-        "age_s": group["age_s"],
-        "weight": _weight(group, meaning),
-        "account": _account(host, service, group, meaning),
-        "remedy": None if is_refuted(fleet, host, meaning) else _remedy(group, meaning),
-    }
+    return replace(
+        _blank(host, service),
+        other_host=other_host(fleet, host, group) if group["ongoing"] else "",
+        name=group["name"],
+        signature=group["signature"] or "other",
+        message=group["message"].rstrip(".:"),
+        exception=group["exception"],
+        age_s=group["age_s"],
+        weight=_weight(group, meaning),
+        account=_account(host, service, group, meaning),
+        remedy=None if is_refuted(fleet, host, meaning) else _remedy(group, meaning),
+    )
 
 
 def _is_of_running_process(host: Host, service: str, group: MessageGroup) -> bool:

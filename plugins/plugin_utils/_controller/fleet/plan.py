@@ -63,16 +63,16 @@ def _drop_invalid(parameters: RoundTwo) -> RoundTwo:
 
 def _peer_addresses(endpoints: Mapping[str, Endpoint]) -> dict[str, list[str]]:
     """By host, the tunnel addresses that it pings."""
-    addresses = {name: str(endpoint["address"]) for name, endpoint in endpoints.items()}
+    addresses = {name: str(endpoint.address) for name, endpoint in endpoints.items()}
     peers_by_host = tunnels.plan_probes(endpoints)
     return {name: [addresses[peer] for peer in peers] for name, peers in peers_by_host.items()}
 
 
 def _tunnel_probes(endpoint: Endpoint | None, peers: list[str]) -> RoundTwo:
     # ping cannot use a source address that the host does not have.
-    if endpoint is None or endpoint["address_on_host"] is False or not peers:
+    if endpoint is None or endpoint.address_on_host is False or not peers:
         return {}
-    parameters = RoundTwo(tunnel_address=str(endpoint["address"]), tunnel_peers=peers)
+    parameters = RoundTwo(tunnel_address=str(endpoint.address), tunnel_peers=peers)
     payload = tunnels.payload(endpoint)
     if payload:
         parameters["tunnel_payload"] = str(payload)

@@ -36,8 +36,8 @@ def redundancy_groups(fleet: Fleet) -> Iterator[RedundancyGroup]:
     states, _about = build_ensemble_states(fleet)
     ensemble, _about = build_ensemble(fleet, states)
     if ensemble:
-        voters = {state["host"]: state["serving"] for state in states if state["mode"] != "observer"}
-        yield _group("zookeeper", voters, ensemble["quorum_needed"])
+        voters = {state.host: state.serving for state in states if state.mode != "observer"}
+        yield _group("zookeeper", voters, ensemble.quorum_needed)
     nodes = {host.name: host.cassandra["native_answers"] for host in fleet.in_group("cassandra")}
     # With three replicas, any two nodes may be the majority for some keys.
     yield _group("cassandra", nodes, needed=len(nodes) - 1 if len(nodes) > 2 else len(nodes))

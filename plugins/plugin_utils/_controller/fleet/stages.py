@@ -10,7 +10,9 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator
-from typing import Annotated, Literal, TypedDict
+from typing import Annotated, Literal
+
+from msgspec import Struct
 
 from ....module_utils._host.services.messages import MessageGroup
 from ....module_utils._host.underlay.sockets import Socket
@@ -27,16 +29,16 @@ from .server_ports import api_port, cassandra_port, zookeeper_port
 Service = Literal["agent", "api", "bgp", "cassandra", "zookeeper"]
 
 
-class Obstacle(TypedDict):
+class Obstacle(Struct, kw_only=True):
     """What stops a service."""
 
     reason: Annotated[str, "A clause for the message."]
-    remedy: Annotated[str | None, "What to do; null if the facts leave that open."]
+    remedy: Annotated[str | None, "What to do; null if the facts leave that open."] = None
     host: Annotated[str, "The host whose evidence shows it."]
     item: Annotated[str, "The command whose output shows it."]
 
 
-class BlockedService(TypedDict):
+class BlockedService(Struct, kw_only=True):
     host: Annotated[str, "Inventory name of the host the entry is about."]
     service: Annotated[Service, "The service."]
     obstacle: Obstacle
@@ -71,7 +73,7 @@ def build_obstacles(fleet: Fleet) -> Built[Iterable[BlockedService]]:
         for service in _services(host):
             stages = (_not_installed(fleet, host, service), _not_listening(host, service), complaints.get((host.name, service)))
             # A node that is turned away never opens its client port, so a stage with a remedy goes first.
-            obstacles = sorted(filter(None, stages), key=lambda obstacle: obstacle["remedy"] is None)
+            obstacles = sorted(filter(None, stages), key=lambda obstacle: obstacle.remedy is None)
             if obstacles:
                 blocked.append(BlockedService(host=host.name, service=service, obstacle=obstacles[0]))
     return blocked, about()
@@ -108,7 +110,7 @@ def _not_listening(host: Host, service: Service) -> Obstacle | None:
     if sockets or age_s is None or _answers(host, service):
         return None
     reason = t("obstacle.listening", port=str(port), age=duration(age_s))
-    return Obstacle(reason=reason, remedy=None, host=host.name, item="underlay.sockets")
+    return Obstacle(reason=reason, host=host.name, item="underlay.sockets")
 
 
 def _answers(host: Host, service: Service) -> bool:

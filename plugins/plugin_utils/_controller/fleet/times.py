@@ -14,12 +14,12 @@ from .hosts import Host
 from .index import Fleet
 
 
-class EvidenceTime(HostEntry):
+class EvidenceTime(HostEntry, kw_only=True):
     after_others_s: Annotated[
         float | None,
         "Seconds from the middle of the moments when the hosts were asked, by the clock of the controller, to when this one was; "
         "negative when it came before.",
-    ]
+    ] = None
 
 
 @fleet_fact("evidence_times")
@@ -34,5 +34,8 @@ def build_evidence_times(fleet: Fleet) -> Built[Iterable[EvidenceTime]]:
 def _evidence_time(host: Host, median: float | None) -> EvidenceTime:
     if host.asked_at is None or median is None:
         reason = host.why("clock") if host.facts["clock"] is None else "the host's clock was not measured"
-        return EvidenceTime(host=host.name, after_others_s=None, reason=reason)
-    return EvidenceTime(host=host.name, after_others_s=round(host.asked_at - median, 3), reason=None)
+        return EvidenceTime(host=host.name, reason=reason)
+    return EvidenceTime(
+        host=host.name,
+        after_others_s=round(host.asked_at - median, 3),
+    )

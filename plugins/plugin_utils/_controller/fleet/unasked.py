@@ -27,10 +27,10 @@ def unvouched(fleet: Fleet, group: str, left_out: Sequence[str]) -> Sequence[str
 def _all_voters_serve(fleet: Fleet) -> bool:
     states, _about = build_ensemble_states(fleet)
     ensemble, _about = build_ensemble(fleet, states)
-    if ensemble is None or ensemble["alone"] or ensemble["voters"] < 2:
+    if ensemble is None or ensemble.alone or ensemble.voters < 2:
         return False
-    with_leader = 1 + (ensemble["followers_synced"] or 0)
-    return max(ensemble["serving_count"], with_leader) >= ensemble["voters"]
+    with_leader = 1 + (ensemble.followers_synced or 0)
+    return max(ensemble.serving_count, with_leader) >= ensemble.voters
 
 
 def _not_up_in_ring(fleet: Fleet, left_out: Sequence[str]) -> Sequence[str]:
@@ -39,8 +39,8 @@ def _not_up_in_ring(fleet: Fleet, left_out: Sequence[str]) -> Sequence[str]:
     ring = list(nodes)
     if len(ring) < len(fleet.in_group("cassandra")) + len(left_out):
         return left_out
-    unasked = [node for node in ring if not node["host"]]
-    not_up = [node["key"] for node in unasked if node["down_views"] or not node["up_views"] or not node["normal"]]
+    unasked = [node for node in ring if not node.host]
+    not_up = [node.key for node in unasked if node.down_views or not node.up_views or not node.normal]
     if not not_up:
         return []
     return left_out or not_up

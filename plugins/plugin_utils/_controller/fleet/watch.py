@@ -9,10 +9,9 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime, timezone
 from itertools import pairwise
-from typing import Annotated, cast
+from typing import Annotated
 
 from ....module_utils._host.connectivity.facts import FIRST_BATCH, Probe
-from ....module_utils._host.parsing.parsed import blank
 from ....module_utils._host.underlay.watch_facts import COMMAND, TUNNEL_COMMAND, Episode, Series
 from ..texts import t
 from .builders import fleet_fact
@@ -21,22 +20,22 @@ from .hosts import Host
 from .index import Fleet
 
 
-class Watched(PairEntry):
+class Watched(PairEntry, kw_only=True):
     kind: Annotated[str, "What was watched: host (all its paths), path, tunnel, full_size, link, process, zookeeper, quorum, session, bgp."]
     name: Annotated[str, "The address, interface or program; empty if the host has only one of the kind."]
-    label: Annotated[str | None, "What it is, in words."]
-    start_s: Annotated[float | None, "When the watch of it began, in seconds since 1970."]
-    watched_s: Annotated[int | None, "How long it was watched, in seconds."]
-    ever_good: Annotated[bool | None, "Whether any sample was good, or the connectivity test just before."]
-    episodes: Annotated[list[Episode] | None, "When it was bad."]
-    times: Annotated[int | None, "How often it was bad (count)."]
-    longest: Annotated[int | None, "The most bad samples in a row (count)."]
-    bad_ratio: Annotated[float | None, "The share of bad samples, 0 to 1."]
-    state: Annotated[str | None, "How it was bad the first time: lost, down, silent, not_serving, stopped or gone."]
-    period_s: Annotated[int | None, "Seconds from one episode to the next; 0 unless they are regular."]
-    pattern: Annotated[str | None, "How often, how long and when it was bad, in words."]
-    alongside: Annotated[list[str] | None, "The kinds of things that were bad at most of the same moments, on any host."]
-    meanwhile: Annotated[str | None, "Those things, in words."]
+    label: Annotated[str | None, "What it is, in words."] = None
+    start_s: Annotated[float | None, "When the watch of it began, in seconds since 1970."] = None
+    watched_s: Annotated[int | None, "How long it was watched, in seconds."] = None
+    ever_good: Annotated[bool | None, "Whether any sample was good, or the connectivity test just before."] = None
+    episodes: Annotated[list[Episode] | None, "When it was bad."] = None
+    times: Annotated[int | None, "How often it was bad (count)."] = None
+    longest: Annotated[int | None, "The most bad samples in a row (count)."] = None
+    bad_ratio: Annotated[float | None, "The share of bad samples, 0 to 1."] = None
+    state: Annotated[str | None, "How it was bad the first time: lost, down, silent, not_serving, stopped or gone."] = None
+    period_s: Annotated[int | None, "Seconds from one episode to the next; 0 unless they are regular."] = None
+    pattern: Annotated[str | None, "How often, how long and when it was bad, in words."] = None
+    alongside: Annotated[list[str] | None, "The kinds of things that were bad at most of the same moments, on any host."] = None
+    meanwhile: Annotated[str | None, "Those things, in words."] = None
 
 
 @dataclass
@@ -147,7 +146,7 @@ def _unknown_entries(host: Host) -> Iterator[Watched]:
 
 
 def _unknown(host: str, peer: str, kind: str, name: str, reason: str) -> Watched:
-    return cast(Watched, {**blank(Watched), "host": host, "peer": peer, "kind": kind, "name": name, "reason": reason})
+    return Watched(host=host, peer=peer, kind=kind, name=name, reason=reason)
 
 
 # --- which host the lost pings have in common
@@ -253,7 +252,6 @@ def _entry(track: _Track, events: Sequence[_Track]) -> Watched:
         pattern=_pattern(telling, series, watched_s),
         alongside=sorted({event.kind for event in coinciding}),
         meanwhile=t("watch.meanwhile", things=", ".join(labels[:_MOST_NAMED]), more=len(labels[_MOST_NAMED:])),
-        reason=None,
     )
 
 

@@ -17,7 +17,7 @@ def parameters(hosts: Iterable[Host], fleet_facts: Mapping[str, Any]) -> dict[st
     """By host, the parameters of underlay.watch apart from its duration: the peers and servers of round 2, and the links in use."""
     links: dict[str, list[str]] = {}
     for link in (*(fleet_facts["used_links"] or ()), *(fleet_facts["cards"] or ())):
-        links.setdefault(link["host"], []).append(link["name"] or "")
+        links.setdefault(link.host, []).append(link.name or "")
     return {host.name: _of_host(host, fleet_facts["round_two"].get(host.name, {}), links.get(host.name, [])) for host in hosts}
 
 

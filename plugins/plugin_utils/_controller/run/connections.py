@@ -72,7 +72,7 @@ def _reading_of(record: Record) -> _Reading:
 def _what_is_left_out(topology: Topology) -> str | None:
     """The connections of a malformed object are on neither side, which must not pass for "no change"."""
     broken = names.listing(f"{entry.kind} {entry.id}" for entry in topology.all_broken())
-    return coverage_of(topology)["reason"] or (f"{broken} could not be decoded" if broken else None)
+    return coverage_of(topology).reason or (f"{broken} could not be decoded" if broken else None)
 
 
 def _gaps(earlier: _Reading, later: _Reading, found: access.Changes) -> Iterator[str]:

@@ -149,7 +149,7 @@ def plan_look(record: Record, available: Collection[str], state: Path) -> Questi
 def absent_agents(record: Record) -> list[str]:
     """The names of the live agents in NSDB that are on none of the record's hosts."""
     registered, _source = coverage.build_registered_hosts(LoadedFacts(record).indexed())
-    return [agent["name"] for agent in registered or () if agent["alive"] and not agent["in_inventory"]]
+    return [agent.name for agent in registered or () if agent.alive and not agent.in_inventory]
 
 
 def has_working_endpoints(record: Record, host: str) -> bool:

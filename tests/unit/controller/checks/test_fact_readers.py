@@ -49,7 +49,8 @@ def test_every_fact_has_a_reader_or_a_reason() -> None:
     for check in pipeline.collection_checks():
         keys.update(check.subjects, *(path.split(".") for path in check.paths))
     unread = unread_facts(Shape(known_schemas()["facts"]), "", keys)
-    assert [fact for fact in unread if not any(fnmatchcase(fact, pattern) for pattern in EXCUSED)] == []
+    unexcused = [fact for fact in unread if not any(fnmatchcase(fact, pattern) for pattern in EXCUSED)]
+    assert not unexcused, " ".join(unexcused)
 
 
 def test_every_reason_is_about_a_fact() -> None:

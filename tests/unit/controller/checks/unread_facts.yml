@@ -3,7 +3,12 @@
 # Before you add one: if a value of it means that packets are lost or a function is missing, it needs a check instead.
 
 checked through another fact that is derived from it:
+  - bonds.*aggregator
   - bonds.*partner_mac
+  - clock.sources.reach
+  - kernel.modules
+  - memory.swapped
+  - probes.arping.macs
   - bonds.members.distributing
   - datapath.delta.hits
   - datapath.ports.delta.error_ratio

@@ -8,6 +8,8 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Annotated, Literal, TypedDict
 
+from msgspec import Struct
+
 from .....module_utils._host.parsing.parsed import blank
 from ...record.commands import with_labels
 from ..builders import fleet_fact
@@ -18,12 +20,12 @@ from ..overlay.tunnels import OverlayZone, overlay_zones, zone_label
 from .zookeeper_settings import FleetSettings, ZookeeperSettings
 
 
-class FleetHost(TypedDict):
+class FleetHost(Struct, kw_only=True):
     host: Annotated[str, "Inventory name of the host the entry is about."]
-    groups: Annotated[list[str] | None, "Inventory groups of the host."]
-    answer: Annotated[Literal["complete", "partial", "not_reached", "failed"] | None, "How the host answered."]
-    answer_reason: Annotated[str | None, "Why it did not answer completely."]
-    missing: Annotated[list[str] | None, "Labels of the commands that did not finish."]
+    groups: Annotated[list[str] | None, "Inventory groups of the host."] = None
+    answer: Annotated[Literal["complete", "partial", "not_reached", "failed"] | None, "How the host answered."] = None
+    answer_reason: Annotated[str | None, "Why it did not answer completely."] = None
+    missing: Annotated[list[str] | None, "Labels of the commands that did not finish."] = None
     missed_by_peers: Annotated[int, "Hosts that could ping others but not this one."]
 
 
@@ -42,17 +44,19 @@ class ZoneMembership(TypedDict):
     likely_address: Annotated[str | None, "Its only address in a network of that zone's members, unless a member has it."]
 
 
-class FleetAgent(HostEntry, Registration, ZoneMembership, ZookeeperSettings):
+class FleetAgent(Registration, ZoneMembership, ZookeeperSettings):
+    host: Annotated[str, "Inventory name of the host the entry is about."]
+    reason: Annotated[str | None, "Why values are null; null when nothing is missing."]
     pass
 
 
-class AgentSettings(HostEntry):
-    overlay_udp_port: Annotated[int | None, "UDP port that the agent uses for tunnels between hosts."]
-    common_overlay_udp_port: Annotated[int | None, "The port that most agents use."]
-    vtep_udp_port: Annotated[int | None, "UDP port that the agent uses for hardware VTEPs."]
-    max_flow_count: Annotated[int | None, "Flows that the agent installs at most (count)."]
-    flows: Annotated[int | None, "Flows that are installed (count)."]
-    taken_udp_ports: Annotated[list[str] | None, "The agent's UDP ports that another program holds, with its name."]
+class AgentSettings(HostEntry, kw_only=True):
+    overlay_udp_port: Annotated[int | None, "UDP port that the agent uses for tunnels between hosts."] = None
+    common_overlay_udp_port: Annotated[int | None, "The port that most agents use."] = None
+    vtep_udp_port: Annotated[int | None, "UDP port that the agent uses for hardware VTEPs."] = None
+    max_flow_count: Annotated[int | None, "Flows that the agent installs at most (count)."] = None
+    flows: Annotated[int | None, "Flows that are installed (count)."] = None
+    taken_udp_ports: Annotated[list[str] | None, "The agent's UDP ports that another program holds, with its name."] = None
 
 
 _DEFAULT_OVERLAY_UDP_PORT = 6677
@@ -81,14 +85,14 @@ def build_agent_settings(fleet: Fleet) -> Built[Iterable[AgentSettings]]:
 def _hosts(fleet: Fleet, missed_by_peers: Counter[str]) -> Iterator[FleetHost]:
     """One entry per host: its collection status, and how many otherwise working peers could not ping it."""
     for host in fleet.hosts:
-        yield {
-            "host": host.name,
-            "groups": list(host.groups),
-            "answer": host.info["answer"],
-            "answer_reason": host.info["answer_reason"],
-            "missing": [with_labels(command_id) for command_id in host.info["missing"] or ()],
-            "missed_by_peers": missed_by_peers[host.name],
-        }
+        yield FleetHost(
+            host=host.name,
+            groups=list(host.groups),
+            answer=host.info["answer"],
+            answer_reason=host.info["answer_reason"],
+            missing=[with_labels(command_id) for command_id in host.info["missing"] or ()],
+            missed_by_peers=missed_by_peers[host.name],
+        )
 
 
 # --- agents in NSDB
@@ -180,7 +184,7 @@ def _zone_membership(fleet: Fleet, host: Host, zones_by_host: dict[str, list[Ove
     likely_zone, likely_address = (None, None) if zones else _likely_membership(fleet, host)
     return {
         "zones": sorted(map(zone_label, zones)),
-        "zone_types": sorted({zone["type"] for zone in zones}),
+        "zone_types": sorted({zone.type for zone in zones}),
         "zone_count": len(zones),
         "likely_zone": likely_zone,
         "likely_address": likely_address,
@@ -206,16 +210,16 @@ def _likely_membership(fleet: Fleet, host: Host) -> tuple[str | None, str | None
 def _settings(fleet: Fleet) -> Iterator[AgentSettings]:
     common_port = _common_overlay_udp_port(fleet)
     for host in fleet.agents:
-        yield {
-            "host": host.name,
-            "overlay_udp_port": _setting(host, "vxlan_overlay_udp_port"),
-            "common_overlay_udp_port": common_port,
-            "vtep_udp_port": _setting(host, "vxlan_vtep_udp_port"),
-            "max_flow_count": _setting(host, "max_flow_count"),
-            "flows": host.datapath["flows"],
-            "taken_udp_ports": _taken_udp_ports(host),
-            "reason": host.reason("agent") or "the agent's settings could not be read from mn-conf or a file",
-        }
+        yield AgentSettings(
+            host=host.name,
+            overlay_udp_port=_setting(host, "vxlan_overlay_udp_port"),
+            common_overlay_udp_port=common_port,
+            vtep_udp_port=_setting(host, "vxlan_vtep_udp_port"),
+            max_flow_count=_setting(host, "max_flow_count"),
+            flows=host.datapath["flows"],
+            taken_udp_ports=_taken_udp_ports(host),
+            reason=host.reason("agent") or "the agent's settings could not be read from mn-conf or a file",
+        )
 
 
 def _setting(host: Host, name: Literal["vxlan_overlay_udp_port", "vxlan_vtep_udp_port", "max_flow_count"]) -> int | None:

@@ -9,6 +9,8 @@ import re
 from collections.abc import Iterable, Iterator
 from typing import Annotated
 
+from msgspec.structs import replace
+
 from .....module_utils._host.underlay.links import Link
 from ...topology.guest_state import GuestState
 from ..builders import fleet_fact, intermediate
@@ -21,40 +23,44 @@ from .guests import Guests, shows_all_guests
 from .transits import Transits
 
 
-class Binding(HostEntry):
+class Binding(HostEntry, kw_only=True):
     interface: Annotated[str, "Name of the interface."]
     key: Annotated[str, "Id of the virtual port."]
     purpose: Annotated[Purpose, "What the interface is for: vm (also a pod), container (of a VPN or health monitor) or uplink."]
     expected_tap: Annotated[str, "The tap's name by convention: tap and the first eleven characters of the port's id."]
-    link_exists: Annotated[bool | None, "Whether the host has the interface."]
-    meant_tap: Annotated[str | None, "Where it has not: the host's unbound tap with the conventional name, or with nearly the bound one."]
-    admin_up: Annotated[bool | None, "Whether the interface is administratively up."]
-    carrier: Annotated[bool | None, "Whether it has a carrier; a tap has one when a VM is attached."]
+    link_exists: Annotated[bool | None, "Whether the host has the interface."] = None
+    meant_tap: Annotated[
+        str | None, "Where it has not: the host's unbound tap with the conventional name, or with nearly the bound one."
+    ] = None
+    admin_up: Annotated[bool | None, "Whether the interface is administratively up."] = None
+    carrier: Annotated[bool | None, "Whether it has a carrier; a tap has one when a VM is attached."] = None
     guest_explains: Annotated[
         bool | None,
         "Whether it is missing or unattached because of its guest's state (see guests); null if libvirt could not show that.",
-    ]
+    ] = None
     is_veth: Annotated[bool, "Whether it is one end of a veth pair, which has a carrier while the other end is up."]
-    in_datapath: Annotated[bool | None, "Whether it is a port of the datapath."]
-    taken_by: Annotated[str | None, "The other bridge that has the interface; empty when none has."]
+    in_datapath: Annotated[bool | None, "Whether it is a port of the datapath."] = None
+    taken_by: Annotated[str | None, "The other bridge that has the interface; empty when none has."] = None
 
 
-class BoundPort(HostEntry):
+class BoundPort(HostEntry, kw_only=True):
     interface: Annotated[str, "Name of the interface."]
     key: Annotated[str, "Id of the virtual port."]
-    also_on: Annotated[list[str] | None, "Other hosts to which NSDB has the same virtual port bound, and that are not known to be dead."]
-    also_on_dead: Annotated[list[str] | None, "Other hosts to which it is bound and that NSDB shows as dead."]
-    more_ports: Annotated[list[str] | None, "Other virtual ports that are bound to the same interface of the same host."]
+    also_on: Annotated[
+        list[str] | None, "Other hosts to which NSDB has the same virtual port bound, and that are not known to be dead."
+    ] = None
+    also_on_dead: Annotated[list[str] | None, "Other hosts to which it is bound and that NSDB shows as dead."] = None
+    more_ports: Annotated[list[str] | None, "Other virtual ports that are bound to the same interface of the same host."] = None
     is_shared_device: Annotated[bool, "Whether the interface is one that the agent's own services share."]
-    interface_up: Annotated[bool | None, "Whether the host has the interface, switched on and with a carrier."]
-    active: Annotated[bool | None, "Whether NSDB shows the port as plugged in by its agent."]
+    interface_up: Annotated[bool | None, "Whether the host has the interface, switched on and with a carrier."] = None
+    active: Annotated[bool | None, "Whether NSDB shows the port as plugged in by its agent."] = None
     told_to_host: Annotated[
         bool | None,
         "Whether the host has the binding in its own list, which its agent goes by up to 2015.06; true from 5.0 on.",
-    ]
-    stale_on: Annotated[list[str] | None, "Other hosts that still have the port in their own lists (up to 2015.06)."]
-    stale_host_id: Annotated[str | None, "UUID of the first of them."]
-    active_told: Annotated[bool | None, "Whether this API release reports it for such ports."]
+    ] = None
+    stale_on: Annotated[list[str] | None, "Other hosts that still have the port in their own lists (up to 2015.06)."] = None
+    stale_host_id: Annotated[str | None, "UUID of the first of them."] = None
+    active_told: Annotated[bool | None, "Whether this API release reports it for such ports."] = None
 
 
 # An ID that lost a digit when it was copied is not a second port.
@@ -106,17 +112,17 @@ def _bindings(fleet: Fleet, guests: Guests, transits: Transits) -> Iterator[Bind
         if not bound.host or bound.port in transits:
             continue
         binding = _binding(fleet, bound, purposes.of(bound))
-        is_unattached = binding["link_exists"] is False or binding["carrier"] is False
-        is_guests = binding["purpose"] == "vm" and not binding["is_veth"] and not binding["meant_tap"]
+        is_unattached = binding.link_exists is False or binding.carrier is False
+        is_guests = binding.purpose == "vm" and not binding.is_veth and not binding.meant_tap
         yield _with_guest(binding, fleet.by_name[bound.host], guests.of(bound)) if is_unattached and is_guests else binding
 
 
 def _with_guest(binding: Binding, host: Host, guest: GuestState | None) -> Binding:
     if guest is None:
-        return binding if shows_all_guests(host) else {**binding, "guest_explains": None, "reason": host.why("libvirt")}
+        return binding if shows_all_guests(host) else replace(binding, guest_explains=None, reason=host.why("libvirt"))
     if guest.condition == "unknown":
-        return {**binding, "guest_explains": None, "reason": f"a server {guest.text}"}
-    return {**binding, "guest_explains": guest.explains_tap}
+        return replace(binding, guest_explains=None, reason=f"a server {guest.text}")
+    return replace(binding, guest_explains=guest.explains_tap)
 
 
 @intermediate("router_bindings")
@@ -138,33 +144,28 @@ def _binding(fleet: Fleet, bound: NsdbBinding, purpose: Purpose) -> Binding:
     host = fleet.by_name[name]
     link = host.link(interface)
     in_datapath = is_in_datapath(host, interface)
-    binding: Binding = {
-        "host": host.name,
-        "interface": interface,
-        "key": port_id,
-        "purpose": purpose,
-        "expected_tap": tap_name(port_id),
-        "link_exists": None,
-        "meant_tap": None,
-        "admin_up": None,
-        "carrier": None,
-        "guest_explains": False,
-        "is_veth": False,
-        "in_datapath": in_datapath,
-        "taken_by": None,
-        "reason": host.why("datapath") if in_datapath is None else None,
-    }
+    binding = Binding(
+        host=host.name,
+        interface=interface,
+        key=port_id,
+        purpose=purpose,
+        expected_tap=tap_name(port_id),
+        guest_explains=False,
+        is_veth=False,
+        in_datapath=in_datapath,
+        reason=host.why("datapath") if in_datapath is None else None,
+    )
     if link is not None:
-        binding["link_exists"] = True
-        binding["admin_up"] = link["admin_up"]
-        binding["carrier"] = link["carrier"]
-        binding["is_veth"] = link["kind"] == "veth"
-        binding["taken_by"] = _foreign_bridge(link, in_datapath)
+        binding.link_exists = True
+        binding.admin_up = link["admin_up"]
+        binding.carrier = link["carrier"]
+        binding.is_veth = link["kind"] == "veth"
+        binding.taken_by = _foreign_bridge(link, in_datapath)
     elif lists_all_links(host):
-        binding["link_exists"] = False
-        binding["meant_tap"] = _meant_tap(fleet, host, bound) if purpose == "vm" else None
+        binding.link_exists = False
+        binding.meant_tap = _meant_tap(fleet, host, bound) if purpose == "vm" else None
     else:
-        binding["reason"] = host.why("links")
+        binding.reason = host.why("links")
     return binding
 
 
@@ -244,23 +245,22 @@ class _CloudBindings:
     def compare(self, host: Host, interface: str, port_id: str, host_id: str) -> BoundPort:
         other_hosts = self._hosts_by_port.get(port_id, set()) - {host_id}
         listing_hosts = self._host_lists.hosts_with(port_id, host_id)
-        entry: BoundPort = {
-            "host": host.name,
-            "interface": interface,
-            "key": port_id,
-            "also_on": self._host_names(other_hosts - self._dead_host_ids, self._is_complete),
-            "also_on_dead": self._host_names(other_hosts & self._dead_host_ids, self._is_complete),
-            "more_ports": self._other_ports(host_id, interface, port_id),
-            "is_shared_device": _SHARED_DEVICE.fullmatch(interface) is not None,
-            "interface_up": _is_up(host, interface),
-            "active": self._active.get(port_id),
-            "active_told": self._reports_active_state(port_id),
-            "told_to_host": host_id in listing_hosts or self._has_unlisted_binding(host, host_id, interface),
-            "stale_on": self._host_names(listing_hosts - {host_id}, self._host_lists.are_complete),
-            "stale_host_id": min(listing_hosts - {host_id}, key=self._host_name, default=None),
-            "reason": None,
-        }
-        entry["reason"] = self._why_unknown(host, host_id, entry)
+        entry = BoundPort(
+            host=host.name,
+            interface=interface,
+            key=port_id,
+            also_on=self._host_names(other_hosts - self._dead_host_ids, self._is_complete),
+            also_on_dead=self._host_names(other_hosts & self._dead_host_ids, self._is_complete),
+            more_ports=self._other_ports(host_id, interface, port_id),
+            is_shared_device=_SHARED_DEVICE.fullmatch(interface) is not None,
+            interface_up=_is_up(host, interface),
+            active=self._active.get(port_id),
+            active_told=self._reports_active_state(port_id),
+            told_to_host=host_id in listing_hosts or self._has_unlisted_binding(host, host_id, interface),
+            stale_on=self._host_names(listing_hosts - {host_id}, self._host_lists.are_complete),
+            stale_host_id=min(listing_hosts - {host_id}, key=self._host_name, default=None),
+        )
+        entry.reason = self._why_unknown(host, host_id, entry)
         return entry
 
     def _host_names(self, host_ids: set[str], is_complete: bool) -> list[str] | None:
@@ -294,9 +294,9 @@ class _CloudBindings:
         return is_in_datapath(host, interface) or None
 
     def _why_unknown(self, host: Host, host_id: str, entry: BoundPort) -> str | None:
-        if entry["interface_up"] is None:
+        if entry.interface_up is None:
             return host.why("links")
-        if entry["active_told"] is None:
+        if entry.active_told is None:
             return self._fleet.topology.origin.reason or f"{self._fleet.topology.origin.source_name} does not list this port"
         if not self._is_complete:
             return "the list of bindings was truncated"

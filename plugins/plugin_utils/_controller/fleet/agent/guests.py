@@ -8,7 +8,6 @@ from collections.abc import Iterable, Iterator
 from functools import cached_property
 from typing import Annotated
 
-from .....module_utils._host.parsing.parsed import blank
 from ...topology.explain import names
 from ...topology.guest_state import GuestPort, GuestState, Outcome, Party, guest_state, has_ended, is_live, unasked_hosts
 from ...topology.model import Owner
@@ -19,17 +18,19 @@ from ..index import Fleet, NsdbBinding
 from .transits import Transits
 
 
-class Guest(HostEntry):
+class Guest(HostEntry, kw_only=True):
     interface: Annotated[str, "Name of the tap."]
     key: Annotated[str, "ID of the virtual port."]
-    server: Annotated[str | None, "The server and its project, in words."]
-    server_id: Annotated[str | None, "The server's UUID."]
-    domain: Annotated[str | None, "Its name in libvirt."]
-    condition: Annotated[str | None, "Its state in a word, such as running, stopped, paused, crashed, cut_off, link_down or refused."]
-    outcome: Annotated[Outcome | None, "What that means for the fleet: pass, info, warn or fail."]
-    party: Annotated[Party | None, "Whose matter it is: operator, tenant or guest; null if nobody has to act."]
-    text: Annotated[str | None, "Its state as a clause that follows the server's name."]
-    fix: Annotated[str | None, "What to do."]
+    server: Annotated[str | None, "The server and its project, in words."] = None
+    server_id: Annotated[str | None, "The server's UUID."] = None
+    domain: Annotated[str | None, "Its name in libvirt."] = None
+    condition: Annotated[str | None, "Its state in a word, such as running, stopped, paused, crashed, cut_off, link_down or refused."] = (
+        None
+    )
+    outcome: Annotated[Outcome | None, "What that means for the fleet: pass, info, warn or fail."] = None
+    party: Annotated[Party | None, "Whose matter it is: operator, tenant or guest; null if nobody has to act."] = None
+    text: Annotated[str | None, "Its state as a clause that follows the server's name."] = None
+    fix: Annotated[str | None, "What to do."] = None
 
 
 class Guests:
@@ -130,7 +131,7 @@ def _guests(fleet: Fleet, guests: Guests, transits: Transits) -> Iterator[Guest]
         if state is not None:
             yield _guest(binding, state)
         elif binding.interface.startswith("tap") and not shows_all_guests(host):
-            yield {**blank(Guest), "host": host.name, "interface": binding.interface, "key": binding.port, "reason": host.why("libvirt")}
+            yield Guest(host=host.name, interface=binding.interface, key=binding.port, reason=host.why("libvirt"))
 
 
 def _guest(binding: NsdbBinding, state: GuestState) -> Guest:

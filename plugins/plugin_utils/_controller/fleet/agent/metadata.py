@@ -21,23 +21,23 @@ from ..hosts import Host
 from ..index import Fleet
 
 
-class MetadataProxy(HostEntry):
-    enabled: Annotated[bool | None, "The agent is set to serve metadata."]
+class MetadataProxy(HostEntry, kw_only=True):
+    enabled: Annotated[bool | None, "The agent is set to serve metadata."] = None
     enabled_hosts: Annotated[int, "Compute hosts on which it is enabled (count)."]
     disabled_hosts: Annotated[int, "Compute hosts on which it is not (count)."]
-    agent_running: Annotated[bool | None, "The agent is running."]
-    link_exists: Annotated[bool | None, "The host has the interface `metadata`."]
-    link_up: Annotated[bool | None, "That interface is administratively up."]
-    has_address: Annotated[bool | None, "It has the address 169.254.169.254."]
-    listens: Annotated[bool | None, "A program listens on the proxy's port."]
-    address_was_set: Annotated[bool | None, "A program replaced the interface's MAC address, which the agent reads only once."]
-    unanswered: Annotated[int | None, "Packets that the interface has received, if the host has answered no VM; else 0 (count)."]
-    keeps_neighbours: Annotated[bool | None, "The neighbour table is so small that the kernel drops no old entry."]
-    new_packets: Annotated[int | None, "Packets that it received between the two samples (count)."]
-    nova_server: Annotated[str | None, "Nova's metadata API as address:port."]
-    nova_is_local: Annotated[bool | None, "That address is the host's own loopback, as it is by default."]
-    nova_probe_lost: Annotated[bool, "This host's connection timed out, but those of all other hosts were accepted."]
-    nova_result: Annotated[str | None, "The result of connecting to it, such as open, refused or timeout; null if not tried."]
+    agent_running: Annotated[bool | None, "The agent is running."] = None
+    link_exists: Annotated[bool | None, "The host has the interface `metadata`."] = None
+    link_up: Annotated[bool | None, "That interface is administratively up."] = None
+    has_address: Annotated[bool | None, "It has the address 169.254.169.254."] = None
+    listens: Annotated[bool | None, "A program listens on the proxy's port."] = None
+    address_was_set: Annotated[bool | None, "A program replaced the interface's MAC address, which the agent reads only once."] = None
+    unanswered: Annotated[int | None, "Packets that the interface has received, if the host has answered no VM; else 0 (count)."] = None
+    keeps_neighbours: Annotated[bool | None, "The neighbour table is so small that the kernel drops no old entry."] = None
+    new_packets: Annotated[int | None, "Packets that it received between the two samples (count)."] = None
+    nova_server: Annotated[str | None, "Nova's metadata API as address:port."] = None
+    nova_is_local: Annotated[bool | None, "That address is the host's own loopback, as it is by default."] = None
+    nova_probe_lost: Annotated[bool, "This host's connection timed out, but those of all other hosts were accepted."] = False
+    nova_result: Annotated[str | None, "The result of connecting to it, such as open, refused or timeout; null if not tried."] = None
 
 
 INTERFACE = "metadata"
@@ -47,7 +47,6 @@ PORT = 9697
 _EVIDENCE = ("agent.settings", "underlay.ip_link", "underlay.ip_addr", "underlay.sockets")
 _SCHEME_PORTS = {"http": 80, "https": 443}
 _SMALL_TABLE = 64  # half of the kernel's gc_thresh1, which also counts hidden entries and those of other namespaces
-_NO_PROXY = blank(MetadataProxy)
 _NO_METADATA = blank(Metadata)
 
 
@@ -102,51 +101,50 @@ def _proxies(fleet: Fleet) -> Iterator[MetadataProxy]:
     results = Counter((host.facts["metadata"] or _NO_METADATA)["nova_result"] for host in hosts)
     has_single_timeout = results["timeout"] == 1 and results.keys() - {None, "timeout"} == {"open"}
     for host, enabled in zip(hosts, states, strict=True):
-        proxy: MetadataProxy = {
-            **_NO_PROXY,
-            "host": host.name,
-            "enabled": enabled,
-            "enabled_hosts": enabled_hosts,
-            "disabled_hosts": disabled_hosts,
-        }
+        proxy = MetadataProxy(
+            host=host.name,
+            enabled=enabled,
+            enabled_hosts=enabled_hosts,
+            disabled_hosts=disabled_hosts,
+        )
         if enabled:
             _add_interface(proxy, host)
             _add_services(proxy, host)
         elif enabled is None:
-            proxy["reason"] = host.reason("agent") or "the agent's own settings could not be read from mn-conf"
-        proxy["nova_probe_lost"] = has_single_timeout and proxy["nova_result"] == "timeout"
+            proxy.reason = host.reason("agent") or "the agent's own settings could not be read from mn-conf"
+        proxy.nova_probe_lost = has_single_timeout and proxy.nova_result == "timeout"
         yield proxy
 
 
 def _add_interface(proxy: MetadataProxy, host: Host) -> None:
     link = host.link(INTERFACE)
     if link is None:
-        proxy["link_exists"] = False if host.lacks_link(INTERFACE) else None
+        proxy.link_exists = False if host.lacks_link(INTERFACE) else None
         return
-    proxy["link_exists"] = True
-    proxy["link_up"] = link["admin_up"]
+    proxy.link_exists = True
+    proxy.link_up = link["admin_up"]
     if host.state("addresses") == "known":
-        proxy["has_address"] = any(assigned["address"] == ADDRESS and assigned["link"] == INTERFACE for assigned in host.addresses)
-    proxy["new_packets"] = new_packets(host)
+        proxy.has_address = any(assigned["address"] == ADDRESS and assigned["link"] == INTERFACE for assigned in host.addresses)
+    proxy.new_packets = new_packets(host)
     if host.state("neighbours") == "known":
         # To answer a VM, the host has to resolve its address on this interface.
         has_answered = any(neighbour["link"] == INTERFACE for neighbour in host.neighbours)
-        proxy["unanswered"] = 0 if has_answered else link["rx_packets"]
-        proxy["keeps_neighbours"] = len(host.neighbours) < _SMALL_TABLE
+        proxy.unanswered = 0 if has_answered else link["rx_packets"]
+        proxy.keeps_neighbours = len(host.neighbours) < _SMALL_TABLE
 
 
 def _add_services(proxy: MetadataProxy, host: Host) -> None:
     metadata = host.facts["metadata"] or _NO_METADATA
-    proxy["agent_running"] = host.agent["running"]
-    proxy["address_was_set"] = metadata["address_was_set"]
-    proxy["listens"] = host.is_listening(PORT)
-    proxy["nova_result"] = metadata["nova_result"]
+    proxy.agent_running = host.agent["running"]
+    proxy.address_was_set = metadata["address_was_set"]
+    proxy.listens = host.is_listening(PORT)
+    proxy.nova_result = metadata["nova_result"]
     server = nova_server(host)
     if server is None:
         return
     address, _colon, port = server.rpartition(":")
-    proxy["nova_server"] = server
-    proxy["nova_is_local"] = ip.is_loopback(address)
+    proxy.nova_server = server
+    proxy.nova_is_local = ip.is_loopback(address)
     # The list of sockets settles this without a second round.
-    if proxy["nova_result"] is None and proxy["nova_is_local"] and host.is_listening(int(port)) is False:
-        proxy["nova_result"] = "refused"
+    if proxy.nova_result is None and proxy.nova_is_local and host.is_listening(int(port)) is False:
+        proxy.nova_result = "refused"

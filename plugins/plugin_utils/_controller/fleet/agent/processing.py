@@ -20,13 +20,13 @@ from ..index import Fleet
 Activity = Literal["forwarding", "stalled", "abandoning", "frozen", "just_frozen", "no_result", "not_shown"]
 
 
-class PacketProcessing(HostEntry):
+class PacketProcessing(HostEntry, kw_only=True):
     activity: Annotated[
         Activity | None,
         "forwarding: it sends packets on. By its metrics, stalled: it finishes none; abandoning: it gives all up. "
         "By the datapath, frozen: it does nothing; just_frozen: its metrics do not confirm that; no_result: it sends nothing on, "
         "perhaps by right. not_shown: too little happened.",
-    ]
+    ] = None
     packets: Annotated[int, "Packets that it was given (count)."]
     seconds: Annotated[float, "The time in which they were counted, in seconds."]
 
@@ -52,14 +52,19 @@ def build_packet_processing(fleet: Fleet) -> Built[Iterable[PacketProcessing]]:
 
 def has_stopped(host: Host) -> bool:
     """Whether the agent takes no packet from its queues."""
-    return _processing(host)["activity"] in ("stalled", "frozen")
+    return _processing(host).activity in ("stalled", "frozen")
 
 
 def _processing(host: Host) -> PacketProcessing:
     if host.state("datapath") == "unknown":
-        return PacketProcessing(host=host.name, activity=None, packets=0, seconds=0, reason=host.why("datapath"))
+        return PacketProcessing(host=host.name, packets=0, seconds=0, reason=host.why("datapath"))
     activity, packets, seconds = _observe(host)
-    return PacketProcessing(host=host.name, activity=activity, packets=packets, seconds=seconds, reason=None)
+    return PacketProcessing(
+        host=host.name,
+        activity=activity,
+        packets=packets,
+        seconds=seconds,
+    )
 
 
 def _observe(host: Host) -> _Observation:

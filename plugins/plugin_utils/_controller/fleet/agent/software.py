@@ -6,7 +6,10 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable
-from typing import Annotated, NamedTuple, TypedDict
+from typing import Annotated, NamedTuple
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from ...topology.model import TraceRequest
 from ..builders import fleet_fact
@@ -16,34 +19,34 @@ from ..index import Fleet
 from ..values import most_common
 
 
-class AgentVersion(HostEntry):
-    installed: Annotated[bool | None, "Whether the agent's package is installed."]
-    version: Annotated[str | None, "Its version, without the distribution's additions."]
-    common_version: Annotated[str | None, "The version that most agents have."]
-    server_version: Annotated[str | None, "The oldest version of the API's servers."]
+class AgentVersion(HostEntry, kw_only=True):
+    installed: Annotated[bool | None, "Whether the agent's package is installed."] = None
+    version: Annotated[str | None, "Its version, without the distribution's additions."] = None
+    common_version: Annotated[str | None, "The version that most agents have."] = None
+    server_version: Annotated[str | None, "The oldest version of the API's servers."] = None
     server: Annotated[str, "The host that has it; empty when none is known."]
-    same_release: Annotated[bool | None, "Whether the first two numbers are those of most agents."]
-    same_version: Annotated[bool | None, "Whether all three are."]
+    same_release: Annotated[bool | None, "Whether the first two numbers are those of most agents."] = None
+    same_version: Annotated[bool | None, "Whether all three are."] = None
     upgrading: Annotated[bool, "It and most agents have the release of the API's servers or the one before, as in a rolling upgrade."]
-    newer_than_server: Annotated[bool | None, "Whether the agent is newer than the oldest of the API's servers."]
+    newer_than_server: Annotated[bool | None, "Whether the agent is newer than the oldest of the API's servers."] = None
 
 
-class LogLevel(HostEntry):
+class LogLevel(HostEntry, kw_only=True):
     program: Annotated[str, "The program: agent or API server."]
-    level: Annotated[str | None, "Level of its root logger, in capitals."]
+    level: Annotated[str | None, "Level of its root logger, in capitals."] = None
     source: Annotated[str, "The source: mn-conf or logback.xml."]
-    told: Annotated[bool | None, "Whether a level is configured."]
+    told: Annotated[bool | None, "Whether a level is configured."] = None
 
 
-class Tracer(TypedDict):
+class Tracer(Struct, kw_only=True):
     host: Annotated[str, "Empty: tracers belong to no single host."]
-    name: Annotated[str | None, "Name of the tracer, or its id."]
+    name: Annotated[str | None, "Name of the tracer, or its id."] = None
     key: Annotated[str, "Its id."]
-    enabled: Annotated[bool | None, "Whether it is switched on."]
-    age_s: Annotated[float | None, "How long ago it was made, in seconds."]
+    enabled: Annotated[bool | None, "Whether it is switched on."] = None
+    age_s: Annotated[float | None, "How long ago it was made, in seconds."] = None
     device_kind: Annotated[str, "What it traces: port, bridge, router or device."]
     device: Annotated[str, "Id of what it traces."]
-    reason: Annotated[str | None, "Why values are null; null when nothing is missing."]
+    reason: Annotated[str | None, "Why values are null; null when nothing is missing."] = None
 
 
 # 2:5.2.2-1, 2015.06.1-1.0.el7, 5.2.2~rc0: the release, and its patch where it has one.
@@ -142,26 +145,22 @@ def _agent_versions(fleet: Fleet) -> list[AgentVersion]:
     entries = []
     for host in fleet.agents:
         version = versions[host.name]
-        entry: AgentVersion = {
-            "host": host.name,
-            "installed": _is_agent_installed(host),
-            "version": _format_version(version),
-            "common_version": _format_version(common),
-            "server_version": _format_version(api_version),
-            "server": api_host,
-            "same_release": None,
-            "same_version": None,
-            "upgrading": _is_rolling_upgrade(api_version, version, common),
-            "newer_than_server": None,
-            "reason": None,
-        }
+        entry = AgentVersion(
+            host=host.name,
+            installed=_is_agent_installed(host),
+            version=_format_version(version),
+            common_version=_format_version(common),
+            server_version=_format_version(api_version),
+            server=api_host,
+            upgrading=_is_rolling_upgrade(api_version, version, common),
+        )
         if version is None:
-            entry["reason"] = _why_missing(host, "agent.packages") or "the version of the agent's package was not understood"
+            entry.reason = _why_missing(host, "agent.packages") or "the version of the agent's package was not understood"
         if version and common:
-            entry["same_release"] = version.release == common.release
-            entry["same_version"] = version == common
+            entry.same_release = version.release == common.release
+            entry.same_version = version == common
         if version and api_version:
-            entry["newer_than_server"] = version.chronological_key() > api_version.chronological_key()
+            entry.newer_than_server = version.chronological_key() > api_version.chronological_key()
         entries.append(entry)
     return entries
 
@@ -253,41 +252,38 @@ def _api_levels(host: Host) -> _ConfiguredLevels:
 
 
 def _log_level(host: Host, program: str, levels: _ConfiguredLevels) -> LogLevel:
-    entry: LogLevel = {
-        "host": host.name,
-        "program": program,
-        "level": levels.in_file,
-        "source": "logback.xml",
-        "told": True,
-        "reason": None,
-    }
+    entry = LogLevel(
+        host=host.name,
+        program=program,
+        level=levels.in_file,
+        source="logback.xml",
+        told=True,
+    )
     if levels.in_mn_conf:
-        return {**entry, "level": levels.in_mn_conf, "source": "mn-conf"}
+        return replace(entry, level=levels.in_mn_conf, source="mn-conf")
     mn_conf_error = _why_missing(host, "agent.settings") if levels.uses_mn_conf else ""
     # If mn-conf is in use but was not read, only a verbose level in the file is conclusive.
     if mn_conf_error and levels.in_file not in _VERBOSE_LEVELS:
-        return {**entry, "level": None, "told": None, "reason": mn_conf_error}
+        return replace(entry, level=None, told=None, reason=mn_conf_error)
     if not levels.was_read:
-        return {**entry, "told": None, "reason": host.why("agent")}
-    return {**entry, "told": bool(levels.in_file)}
+        return replace(entry, told=None, reason=host.why("agent"))
+    return replace(entry, told=bool(levels.in_file))
 
 
 # --- traces that were left on
 
 
 def _tracer(trace: TraceRequest, now: float | None) -> Tracer:
-    tracer: Tracer = {
-        "host": "",
-        "name": trace.name or trace.id,
-        "key": trace.id,
-        "enabled": trace.enabled,
-        "age_s": None,
-        "device_kind": trace.device_kind or "device",
-        "device": trace.device_id or "",
-        "reason": None,
-    }
+    tracer = Tracer(
+        host="",
+        name=trace.name or trace.id,
+        key=trace.id,
+        enabled=trace.enabled,
+        device_kind=trace.device_kind or "device",
+        device=trace.device_id or "",
+    )
     if now is None or trace.created_s is None:
-        tracer["reason"] = "the trace's creation time or the clock of the host that read it is unknown"
+        tracer.reason = "the trace's creation time or the clock of the host that read it is unknown"
     else:
-        tracer["age_s"] = max(0.0, now - trace.created_s)
+        tracer.age_s = max(0.0, now - trace.created_s)
     return tracer

@@ -15,11 +15,11 @@ from ..index import Fleet
 Stage = Literal["connecting", "setting_up", "started"]
 
 
-class AgentStart(HostEntry):
-    running: Annotated[bool | None, "An agent process is running."]
-    uptime_s: Annotated[int | None, "Its age, in seconds."]
-    stage: Annotated[Stage | None, "connecting: it waits for ZooKeeper; setting_up: its datapath and ports are not ready."]
-    zookeeper_servers: Annotated[list[str] | None, "The servers that it waits for."]
+class AgentStart(HostEntry, kw_only=True):
+    running: Annotated[bool | None, "An agent process is running."] = None
+    uptime_s: Annotated[int | None, "Its age, in seconds."] = None
+    stage: Annotated[Stage | None, "connecting: it waits for ZooKeeper; setting_up: its datapath and ports are not ready."] = None
+    zookeeper_servers: Annotated[list[str] | None, "The servers that it waits for."] = None
 
 
 _START_S = 60  # the watchdog allows a start this long

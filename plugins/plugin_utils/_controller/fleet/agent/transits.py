@@ -12,6 +12,8 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Annotated, Literal
 
+from msgspec.structs import replace
+
 from ...network.addresses import short_name
 from ...topology.explain import names
 from ...topology.model import Port, Topology
@@ -23,15 +25,15 @@ from ..index import Fleet
 Activity = Literal["starting", "stopping", "moving", "waiting to migrate", "migrating"]
 
 
-class Transit(HostEntry):
+class Transit(HostEntry, kw_only=True):
     interface: Annotated[str, "Name of the tap; empty, like the host, if the port is not bound."]
     key: Annotated[str, "UUID of the virtual port."]
     server: Annotated[str, "The server, in words."]
-    server_id: Annotated[str | None, "Its UUID."]
+    server_id: Annotated[str | None, "Its UUID."] = None
     transit: Annotated[Activity, "What it is doing: starting, stopping, moving (cold), waiting to migrate or migrating (live)."]
     is_presumed: Annotated[bool, "Only its taps show a migration, and one that failed early can leave the same behind."]
-    seconds: Annotated[int | None, "For how long at least, in seconds."]
-    is_stuck: Annotated[bool | None, "That is longer than Nova waits for a port to be plugged."]
+    seconds: Annotated[int | None, "For how long at least, in seconds."] = None
+    is_stuck: Annotated[bool | None, "That is longer than Nova waits for a port to be plugged."] = None
 
 
 Transits = Mapping[str, Transit]  # by port
@@ -50,7 +52,7 @@ _TASKS: dict[Activity, str] = {
 @intermediate("transit_by_port")
 def transit_by_port(fleet: Fleet) -> Transits:
     """Nova's word wins over what hosts show."""
-    return {transit["key"]: transit for transit in (*_shown_by_hosts(fleet), *_told_by_nova(fleet))}
+    return {transit.key: transit for transit in (*_shown_by_hosts(fleet), *_told_by_nova(fleet))}
 
 
 @fleet_fact("transits")
@@ -98,7 +100,7 @@ def _shown_by_hosts(fleet: Fleet) -> Iterator[Transit]:
             runs_elsewhere = attached[name] > bool(tap["carrier"])
             if activity := _activity_on_host(topology, port, guests.get(name, (None, None)), tap["carrier"], runs_elsewhere):
                 transit = _transit(fleet, port, activity, _binding_age_s(topology, port))
-                yield {**transit, "is_presumed": runs_elsewhere and not tap["carrier"]}
+                yield replace(transit, is_presumed=runs_elsewhere and not tap["carrier"])
 
 
 def _activity_on_host(topology: Topology, port: Port, guest: _Guest, has_carrier: bool | None, runs_elsewhere: bool) -> Activity | None:

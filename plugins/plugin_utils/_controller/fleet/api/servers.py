@@ -13,10 +13,10 @@ from ..hosts import Host
 from ..index import Fleet
 
 
-class ApiServer(HostEntry):
-    agents: Annotated[int | None, "Running agents of the inventory that reported their ID (count); null if none did."]
-    known_agents: Annotated[int | None, "Those of them that this API lists (count)."]
-    listed_hosts: Annotated[int | None, "All hosts that it lists (count)."]
+class ApiServer(HostEntry, kw_only=True):
+    agents: Annotated[int | None, "Running agents of the inventory that reported their ID (count); null if none did."] = None
+    known_agents: Annotated[int | None, "Those of them that this API lists (count)."] = None
+    listed_hosts: Annotated[int | None, "All hosts that it lists (count)."] = None
 
 
 @fleet_fact("api_servers")
@@ -28,13 +28,16 @@ def build_api_servers(fleet: Fleet) -> Built[Iterable[ApiServer]]:
 def _api_servers(fleet: Fleet) -> Iterator[ApiServer]:
     agent_ids = {host.host_id for host in fleet.agents if host.host_id and host.agent["running"]}
     for host in fleet.in_group("api"):
-        server = ApiServer(host=host.name, agents=len(agent_ids) or None, known_agents=None, listed_hosts=None, reason=None)
+        server = ApiServer(
+            host=host.name,
+            agents=len(agent_ids) or None,
+        )
         listed_ids = host.api["host_ids"]  # not NSDB's: this API may use another ensemble
         if listed_ids is not None:
-            server["known_agents"] = len(agent_ids.intersection(listed_ids))
-            server["listed_hosts"] = len(listed_ids)
+            server.known_agents = len(agent_ids.intersection(listed_ids))
+            server.listed_hosts = len(listed_ids)
         else:
-            server["reason"] = _why_no_hosts(fleet, host)
+            server.reason = _why_no_hosts(fleet, host)
         yield server
 
 

@@ -5,7 +5,10 @@
 from __future__ import annotations
 
 from collections import Counter
-from typing import Annotated, TypedDict
+from typing import Annotated
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from .....module_utils._host.bgp.facts import Router as Daemon
 from ..agent.bindings import Binding
@@ -25,23 +28,23 @@ from .daemons import (
 )
 
 
-class Gateway(HostEntry):
-    bgp_uplinks: Annotated[int | None, "Ports of virtual routers with an AS number that are bound to this host."]
-    namespaces: Annotated[int | None, "Namespaces for BGP."]
-    established: Annotated[int | None, "Established sessions."]
-    numbers_told: Annotated[bool | None, "Whether NSDB lists the AS numbers of routers (since 5.0)."]
+class Gateway(HostEntry, kw_only=True):
+    bgp_uplinks: Annotated[int | None, "Ports of virtual routers with an AS number that are bound to this host."] = None
+    namespaces: Annotated[int | None, "Namespaces for BGP."] = None
+    established: Annotated[int | None, "Established sessions."] = None
+    numbers_told: Annotated[bool | None, "Whether NSDB lists the AS numbers of routers (since 5.0)."] = None
 
 
-class BgpSummary(TypedDict):
+class BgpSummary(Struct, kw_only=True):
     gateways: Annotated[int, "Gateways."]
-    working: Annotated[list[str] | None, "Gateways with an established session."]
-    working_count: Annotated[int | None, "Their number; null when only silent gateways are left to have one."]
-    without: Annotated[list[str] | None, "Gateways without an established session."]
-    without_count: Annotated[int | None, "Their number; null when only silent gateways are left to lack one."]
-    silent: Annotated[list[str] | None, "Gateways whose state is unknown."]
+    working: Annotated[list[str] | None, "Gateways with an established session."] = None
+    working_count: Annotated[int | None, "Their number; null when only silent gateways are left to have one."] = None
+    without: Annotated[list[str] | None, "Gateways without an established session."] = None
+    without_count: Annotated[int | None, "Their number; null when only silent gateways are left to lack one."] = None
+    silent: Annotated[list[str] | None, "Gateways whose state is unknown."] = None
     silent_count: Annotated[int, "Their number."]
-    uses_bgp: Annotated[bool | None, "Whether any gateway has a BGP namespace or uplink."]
-    reason: Annotated[str | None, "Why values are null; null when nothing is missing."]
+    uses_bgp: Annotated[bool | None, "Whether any gateway has a BGP namespace or uplink."] = None
+    reason: Annotated[str | None, "Why values are null; null when nothing is missing."] = None
 
 
 @fleet_fact("gateways")
@@ -58,7 +61,7 @@ def build_bgp(fleet: Fleet, gateways: list[Gateway]) -> Built[BgpSummary | None]
     summarised = gateways or [_gateway(fleet, host, uplinks=0) for host in bgp_hosts(fleet)]
     if not summarised:
         return None, about("not_applicable", "the fleet has no gateways")
-    return _summary(summarised), about(shared=[{"host": gateway["host"], "item": "bgp.summary"} for gateway in summarised])
+    return _summary(summarised), about(shared=[{"host": gateway.host, "item": "bgp.summary"} for gateway in summarised])
 
 
 def _gateways(fleet: Fleet, bindings: list[Binding]) -> list[Gateway]:
@@ -80,7 +83,7 @@ def _are_uplinks_known(fleet: Fleet) -> bool:
 
 def _count_bgp_uplinks(fleet: Fleet, bindings: list[Binding]) -> Counter[str]:
     """By host, the bound ports of virtual routers that have an AS number and a peer."""
-    host_by_port = {binding["key"]: binding["host"] for binding in bindings}
+    host_by_port = {binding.key: binding.host for binding in bindings}
     bgp_routers = {router for router in as_numbers_by_router(fleet) if has_peers(fleet, router) is not False}
     uplinks: Counter[str] = Counter()
     for port in fleet.topology.router_ports:
@@ -90,22 +93,19 @@ def _count_bgp_uplinks(fleet: Fleet, bindings: list[Binding]) -> Counter[str]:
 
 
 def _gateway(fleet: Fleet, host: Host, uplinks: int | None) -> Gateway:
-    gateway: Gateway = {
-        "host": host.name,
-        "bgp_uplinks": uplinks,
-        "numbers_told": nsdb_lists_as_numbers(fleet),
-        "namespaces": None,
-        "established": None,
-        "reason": None,
-    }
+    gateway = Gateway(
+        host=host.name,
+        bgp_uplinks=uplinks,
+        numbers_told=nsdb_lists_as_numbers(fleet),
+    )
     daemons = daemons_of(host)
     if daemons is None:
-        return {**gateway, "reason": host.why("bgp")}
+        return replace(gateway, reason=host.why("bgp"))
     all_sessions_known = all(map(_are_sessions_known, daemons)) and host.is_complete("bgp", "bgp.namespaces", "bgp.summary")
-    gateway["namespaces"] = certain_count(len(daemons), host.is_complete("bgp", "bgp.namespaces"))
-    gateway["established"] = certain_count(sum(map(count_working_sessions, daemons)), all_sessions_known)
+    gateway.namespaces = certain_count(len(daemons), host.is_complete("bgp", "bgp.namespaces"))
+    gateway.established = certain_count(sum(map(count_working_sessions, daemons)), all_sessions_known)
     if uplinks is None:
-        gateway["reason"] = fleet.topology.origin.reason
+        gateway.reason = fleet.topology.origin.reason
     return gateway
 
 
@@ -115,23 +115,22 @@ def _are_sessions_known(daemon: Daemon) -> bool:
 
 
 def _summary(gateways: list[Gateway]) -> BgpSummary:
-    working = [gateway["host"] for gateway in gateways if gateway["established"]]
-    without_session = [gateway["host"] for gateway in gateways if gateway["established"] == 0]
-    silent = {gateway["host"]: gateway["reason"] for gateway in gateways if gateway["established"] is None}
-    summary: BgpSummary = {
-        "gateways": len(gateways),
-        "working": working,
-        "working_count": certain_count(len(working), is_complete=not silent),
-        "without": without_session,
-        "without_count": certain_count(len(without_session), is_complete=not silent),
-        "silent": list(silent),
-        "silent_count": len(silent),
-        "uses_bgp": any(gateway["namespaces"] or gateway["bgp_uplinks"] for gateway in gateways),
-        "reason": None,
-    }
+    working = [gateway.host for gateway in gateways if gateway.established]
+    without_session = [gateway.host for gateway in gateways if gateway.established == 0]
+    silent = {gateway.host: gateway.reason for gateway in gateways if gateway.established is None}
+    summary = BgpSummary(
+        gateways=len(gateways),
+        working=working,
+        working_count=certain_count(len(working), is_complete=not silent),
+        without=without_session,
+        without_count=certain_count(len(without_session), is_complete=not silent),
+        silent=list(silent),
+        silent_count=len(silent),
+        uses_bgp=any(gateway.namespaces or gateway.bgp_uplinks for gateway in gateways),
+    )
     if silent:
         # If a gateway did not answer, the result is unknown unless another one settles it.
-        summary["uses_bgp"] = summary["uses_bgp"] or None
+        summary.uses_bgp = summary.uses_bgp or None
         first_reason = next(iter(silent.values())) or "no session was found"
-        summary["reason"] = f"{', '.join(silent)}: {first_reason}"
+        summary.reason = f"{', '.join(silent)}: {first_reason}"
     return summary

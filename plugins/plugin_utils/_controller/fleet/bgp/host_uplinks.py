@@ -7,6 +7,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from typing import Annotated, NamedTuple
 
+from msgspec.structs import replace
+
 from .....module_utils._host.underlay.routes import Route
 from ...network import ip
 from ...topology.model import Port
@@ -20,18 +22,18 @@ from ..underlay.packet_matches import FirstPacket, is_within
 from ..underlay.routing import egress
 
 
-class HostUplink(HostEntry):
+class HostUplink(HostEntry, kw_only=True):
     interface: Annotated[str, "The interface that is bound to the router port."]
     key: Annotated[str, "UUID of the port."]
     address: Annotated[str, "The port's address."]
-    networks: Annotated[list[str] | None, "The networks that the host routes to that address."]
+    networks: Annotated[list[str] | None, "The networks that the host routes to that address."] = None
     has_floating_ips: Annotated[bool, "A VM is known to have a floating IP in these networks."]
-    forwards: Annotated[bool | None, "The kernel forwards IPv4 packets."]
-    outbound_rule: Annotated[str | None, "The firewall rule that stops all new traffic from these networks; empty if there is none."]
-    inbound_rule: Annotated[str | None, "The rule that stops all new traffic to them; empty if there is none."]
+    forwards: Annotated[bool | None, "The kernel forwards IPv4 packets."] = None
+    outbound_rule: Annotated[str | None, "The firewall rule that stops all new traffic from these networks; empty if there is none."] = None
+    inbound_rule: Annotated[str | None, "The rule that stops all new traffic to them; empty if there is none."] = None
     unanswered: Annotated[
         str | None, "A floating IP or routed network in a subnet of the host, for which the host answers no ARP; empty if there is none."
-    ]
+    ] = None
     unanswered_on: Annotated[str, "The interface of that subnet."]
     unanswered_in_use: Annotated[bool, "It is the floating IP of a VM."]
 
@@ -59,13 +61,13 @@ def build_host_uplinks(fleet: Fleet, router_bindings: list[Binding]) -> Built[It
 def _host_uplinks(fleet: Fleet, bindings: list[Binding]) -> Iterator[HostUplink]:
     ports = {port.id: port for port in fleet.topology.router_ports}
     for binding in bindings:
-        port = ports.get(binding["key"])
-        if port is None or not port.address or binding["purpose"] != "uplink":
+        port = ports.get(binding.key)
+        if port is None or not port.address or binding.purpose != "uplink":
             continue
-        host = fleet.by_name[binding["host"]]
+        host = fleet.by_name[binding.host]
         address = port.address.partition("/")[0]
         routes = [route for route in host.routes if route["gateway"] == address]
-        if _ends_on_host(host, binding["interface"], port, bool(routes)):
+        if _ends_on_host(host, binding.interface, port, bool(routes)):
             yield _host_uplink(host, binding, address, routes, _floating_ips(fleet))
 
 
@@ -94,24 +96,21 @@ def _host_uplink(host: Host, binding: Binding, address: str, routes: list[Route]
     unanswered = _first_unanswered(host, routes, floating_ips)
     uplink = HostUplink(
         host=host.name,
-        interface=binding["interface"],
-        key=binding["key"],
+        interface=binding.interface,
+        key=binding.key,
         address=address,
         networks=[route["destination"] for route in routes],
         has_floating_ips=any(is_within(floating_ip, route["destination"]) for route in routes for floating_ip in floating_ips),
         forwards=host.stack["ip_forward"],
-        outbound_rule=None,
-        inbound_rule=None,
         unanswered=unanswered.target,
         unanswered_on=unanswered.link,
         unanswered_in_use=unanswered.is_floating_ip,
-        reason=None,
     )
     if not routes and host.state("routes") != "known":
-        return {**uplink, "networks": None, "reason": host.why("routes")}
+        return replace(uplink, networks=None, reason=host.why("routes"))
     if host.facts["firewall"] is None or not host.is_complete("firewall"):
-        return {**uplink, "reason": host.why("firewall")}
-    uplink["outbound_rule"], uplink["inbound_rule"] = _stopping_rules(host, routes)
+        return replace(uplink, reason=host.why("firewall"))
+    uplink.outbound_rule, uplink.inbound_rule = _stopping_rules(host, routes)
     return uplink
 
 

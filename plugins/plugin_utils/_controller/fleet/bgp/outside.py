@@ -4,7 +4,9 @@
 
 from __future__ import annotations
 
-from typing import Annotated, TypedDict
+from typing import Annotated
+
+from msgspec import Struct
 
 from .....module_utils._host.underlay.links import Growth
 from ..agent.bindings import Binding
@@ -13,42 +15,36 @@ from ..entry import Built, about
 from ..index import Fleet
 
 
-class Outside(TypedDict):
-    uplinks: Annotated[list[str] | None, "The uplinks of virtual routers, as 'INTERFACE on HOST'."]
+class Outside(Struct, kw_only=True):
+    uplinks: Annotated[list[str] | None, "The uplinks of virtual routers, as 'INTERFACE on HOST'."] = None
     sees_all_uplinks: Annotated[bool, "No live host outside the inventory has a port of these routers, as far as NSDB is known."]
     has_static_default: Annotated[bool, "NSDB shows that one of these routers has a default route that was not learned by BGP."]
-    sampled_twice: Annotated[bool | None, "The counters of all uplinks were sampled twice."]
-    sent: Annotated[int | None, "Packets that left by the uplinks between the two samples (count)."]
-    received: Annotated[int | None, "Packets that came in by them (count)."]
-    received_bytes: Annotated[int | None, "Their size, in bytes."]
-    seconds: Annotated[float | None, "Time between the samples, in seconds."]
-    reason: Annotated[str | None, "Why values are null; null when nothing is missing."]
+    sampled_twice: Annotated[bool | None, "The counters of all uplinks were sampled twice."] = None
+    sent: Annotated[int | None, "Packets that left by the uplinks between the two samples (count)."] = None
+    received: Annotated[int | None, "Packets that came in by them (count)."] = None
+    received_bytes: Annotated[int | None, "Their size, in bytes."] = None
+    seconds: Annotated[float | None, "Time between the samples, in seconds."] = None
+    reason: Annotated[str | None, "Why values are null; null when nothing is missing."] = None
 
 
 @fleet_fact("outside")
 def build_outside(fleet: Fleet, router_bindings: list[Binding]) -> Built[Outside]:
     """Traffic between the cloud and the outside."""
     router_of = {port.id: port.device_id for port in fleet.topology.router_ports}
-    uplinks = [binding for binding in router_bindings if binding["purpose"] == "uplink" and binding["key"] in router_of]
-    routers = {router_of[uplink["key"]] for uplink in uplinks}
+    uplinks = [binding for binding in router_bindings if binding.purpose == "uplink" and binding.key in router_of]
+    routers = {router_of[uplink.key] for uplink in uplinks}
     edge_ports = {port_id for port_id, router in router_of.items() if router in routers}
     outside = Outside(
-        uplinks=[f"{uplink['interface']} on {uplink['host']}" for uplink in uplinks],
+        uplinks=[f"{uplink.interface} on {uplink.host}" for uplink in uplinks],
         sees_all_uplinks=not _is_bound_elsewhere(fleet, edge_ports),
         has_static_default=_has_static_default(fleet, routers),
-        sampled_twice=None,
-        sent=None,
-        received=None,
-        received_bytes=None,
-        seconds=None,
-        reason=None,
     )
     if not fleet.topology.ports.was_read or not fleet.topology.bindings.was_read:
-        outside["uplinks"] = None
-        outside["reason"] = fleet.topology.origin.reason
+        outside.uplinks = None
+        outside.reason = fleet.topology.origin.reason
     else:
         _add_traffic(outside, fleet, uplinks)
-    shared = [{"host": host, "item": "underlay.ip_link"} for host in sorted({uplink["host"] for uplink in uplinks})]
+    shared = [{"host": host, "item": "underlay.ip_link"} for host in sorted({uplink.host for uplink in uplinks})]
     return outside, about(shared=shared)
 
 
@@ -65,16 +61,16 @@ def _has_static_default(fleet: Fleet, routers: set[str]) -> bool:
 def _add_traffic(outside: Outside, fleet: Fleet, uplinks: list[Binding]) -> None:
     growths: list[Growth | None] = []
     for uplink in uplinks:
-        host = fleet.by_name[uplink["host"]]
-        if uplink["link_exists"] is None:
-            outside["reason"] = f"{host.name}: {host.why('links')}"
+        host = fleet.by_name[uplink.host]
+        if uplink.link_exists is None:
+            outside.reason = f"{host.name}: {host.why('links')}"
             return
-        counters = (host.links or {}).get(uplink["interface"])
+        counters = (host.links or {}).get(uplink.interface)
         if counters:
             growths.append(counters["delta"])
     measured = [growth for growth in growths if growth and growth["rx_packets"] is not None]
-    outside["sampled_twice"] = len(measured) == len(growths)
-    outside["sent"] = sum(growth["tx_packets"] or 0 for growth in measured)
-    outside["received"] = sum(growth["rx_packets"] or 0 for growth in measured)
-    outside["received_bytes"] = sum(growth["rx_bytes"] or 0 for growth in measured)
-    outside["seconds"] = max((growth["seconds"] for growth in measured), default=0)
+    outside.sampled_twice = len(measured) == len(growths)
+    outside.sent = sum(growth["tx_packets"] or 0 for growth in measured)
+    outside.received = sum(growth["rx_packets"] or 0 for growth in measured)
+    outside.received_bytes = sum(growth["rx_bytes"] or 0 for growth in measured)
+    outside.seconds = max((growth["seconds"] for growth in measured), default=0)

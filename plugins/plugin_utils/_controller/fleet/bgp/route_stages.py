@@ -7,7 +7,9 @@ Outwards: configured, in the table, valid, chosen, permitted, sent. Inwards: neg
 
 from __future__ import annotations
 
-from typing import Annotated, Literal, TypedDict
+from typing import Annotated, Literal
+
+from msgspec import Struct
 
 from .....module_utils._host.bgp.facts import Peer, Routes
 from .....module_utils._host.bgp.facts import Router as Daemon
@@ -17,11 +19,11 @@ from .daemons import peers_of
 Stage = Literal["negotiated", "configured", "in_table", "steady", "valid", "chosen", "has_policy", "permitted", "sent"]
 
 
-class Stop(TypedDict):
+class Stop(Struct, kw_only=True):
     """Where a route stops."""
 
     stage: Annotated[Stage, "The first stage that it fails."]
-    detail: Annotated[str | None, "The filter, next hop or peer that stops it; null if there is none or it is unknown."]
+    detail: Annotated[str | None, "The filter, next hop or peer that stops it; null if there is none or it is unknown."] = None
 
 
 _FIRST_UPDATE_S = 60  # by then, a new session has sent its routes
@@ -32,25 +34,35 @@ def outward_stop(daemon: Daemon, routes: Routes, network: str) -> Stop | None:
     paths = [path for path in routes["own"] if normalise(path["network"]) == network]
     if not paths:
         is_unconfigured = daemon["configured"] is not None and network not in configured_networks(daemon)
-        return Stop(stage="configured" if is_unconfigured else "in_table", detail=None)
+        return Stop(
+            stage="configured" if is_unconfigured else "in_table",
+        )
     if not any(path["best"] for path in paths):
-        return Stop(stage="chosen" if any(path["valid"] for path in paths) else "valid", detail=None)
+        return Stop(
+            stage="chosen" if any(path["valid"] for path in paths) else "valid",
+        )
     stops = [_stop_towards(daemon, routes, peer, network) for peer in _established(daemon)]
     return stops[0] if stops and all(stops) else None
 
 
 def _stop_towards(daemon: Daemon, routes: Routes, peer: Peer, network: str) -> Stop | None:
     if peer["policy_blocked"] and peer["prefixes_sent"] is None:
-        return Stop(stage="has_policy", detail=None)
+        return Stop(
+            stage="has_policy",
+        )
     # The count of sent prefixes includes the peer's own routes, so only 0 proves anything.
     sends_nothing = peer["prefixes_sent"] == 0
     denying_filter = denier(daemon, peer, "out", network)
     if denying_filter and not _sends_aggregate(daemon, routes, peer, network):
         return Stop(stage="permitted", detail=denying_filter)
     if sends_nothing and daemon["filters_out"]:
-        return Stop(stage="permitted", detail=None)
+        return Stop(
+            stage="permitted",
+        )
     if sends_nothing and (peer["uptime_s"] or 0) >= _FIRST_UPDATE_S:
-        return Stop(stage="sent", detail=None)
+        return Stop(
+            stage="sent",
+        )
     return None
 
 
@@ -78,7 +90,9 @@ def default_route_stop(daemon: Daemon, routes: Routes) -> Stop:
             return Stop(stage="negotiated", detail=peer["address"])
         if denying_filter := denier(daemon, peer, "in"):
             return Stop(stage="permitted", detail=denying_filter)
-    return Stop(stage="in_table", detail=None)
+    return Stop(
+        stage="in_table",
+    )
 
 
 def denier(daemon: Daemon, peer: Peer, direction: str, network: str = "0.0.0.0/0") -> str | None:

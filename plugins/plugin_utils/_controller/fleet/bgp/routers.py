@@ -9,7 +9,6 @@ from typing import Annotated, Literal
 
 from .....module_utils._host.bgp.facts import ConfiguredNeighbour, Peer, RouterLink
 from .....module_utils._host.bgp.facts import Router as Daemon
-from .....module_utils._host.parsing.parsed import blank
 from ...network import ip
 from ...network.addresses import TERMINAL_LINKS, TERMINALS
 from ..builders import fleet_fact
@@ -33,50 +32,50 @@ from .daemons import (
 from .route_stages import Stop, default_route_stop
 
 
-class BgpRouter(HostEntry):
-    namespace: Annotated[str | None, 'Name of the namespace, or the VRF ("VRF red").']
-    by_agent: Annotated[bool | None, "A MidoNet agent runs the daemon; else it is the host's own FRR or Quagga."]
-    generation: Annotated[str | None, "MidoNet's generation on the host. Only an agent of 5.x restarts a daemon that has died."]
-    uplink_port: Annotated[str | None, "UUID of the virtual port that the daemon speaks from; null unless exactly one is known."]
-    uplink: Annotated[str | None, "The interface of the host that this port is bound to."]
-    daemons: Annotated[int | None, "BGP daemons in it."]
-    links: Annotated[int | None, "Interfaces that the agent made in it: one for the sessions, one for configuring the daemon."]
-    links_down: Annotated[list[str] | None, "Those of them that are down."]
-    cut_off: Annotated[bool | None, "The interface that carries its sessions is missing, down or without an address."]
-    addresses: Annotated[list[str] | None, "Addresses in it."]
-    router_id: Annotated[str | None, "Router id."]
-    local_as: Annotated[int | None, "AS number that the daemon runs with."]
-    configured_as: Annotated[int | None, "AS number in the daemon's configuration."]
-    nsdb_as: Annotated[int | None, "AS number of the virtual router that has a port with one of the addresses; null when none has."]
-    unknown_peers: Annotated[list[str] | None, "Configured neighbours without a session."]
-    lost_peers: Annotated[list[str] | None, "If the daemon has no neighbour at all, the peers in its subnets that NSDB lists."]
-    other_as_peers: Annotated[list[str] | None, "Neighbours whose AS number differs from the configuration."]
+class BgpRouter(HostEntry, kw_only=True):
+    namespace: Annotated[str | None, 'Name of the namespace, or the VRF ("VRF red").'] = None
+    by_agent: Annotated[bool | None, "A MidoNet agent runs the daemon; else it is the host's own FRR or Quagga."] = None
+    generation: Annotated[str | None, "MidoNet's generation on the host. Only an agent of 5.x restarts a daemon that has died."] = None
+    uplink_port: Annotated[str | None, "UUID of the virtual port that the daemon speaks from; null unless exactly one is known."] = None
+    uplink: Annotated[str | None, "The interface of the host that this port is bound to."] = None
+    daemons: Annotated[int | None, "BGP daemons in it."] = None
+    links: Annotated[int | None, "Interfaces that the agent made in it: one for the sessions, one for configuring the daemon."] = None
+    links_down: Annotated[list[str] | None, "Those of them that are down."] = None
+    cut_off: Annotated[bool | None, "The interface that carries its sessions is missing, down or without an address."] = None
+    addresses: Annotated[list[str] | None, "Addresses in it."] = None
+    router_id: Annotated[str | None, "Router id."] = None
+    local_as: Annotated[int | None, "AS number that the daemon runs with."] = None
+    configured_as: Annotated[int | None, "AS number in the daemon's configuration."] = None
+    nsdb_as: Annotated[int | None, "AS number of the virtual router that has a port with one of the addresses; null when none has."] = None
+    unknown_peers: Annotated[list[str] | None, "Configured neighbours without a session."] = None
+    lost_peers: Annotated[list[str] | None, "If the daemon has no neighbour at all, the peers in its subnets that NSDB lists."] = None
+    other_as_peers: Annotated[list[str] | None, "Neighbours whose AS number differs from the configuration."] = None
     listed_as_peers: Annotated[
         list[str] | None,
         "Neighbours whose AS number differs from NSDB; null if the API did not list BGP peers.",
-    ]
-    as_mismatches: Annotated[list[str] | None, "Both AS numbers for each of listed_as_peers, as a phrase."]
+    ] = None
+    as_mismatches: Annotated[list[str] | None, "Both AS numbers for each of listed_as_peers, as a phrase."] = None
     refused_as_peers: Annotated[
         list[str] | None,
         "Neighbours with whom no session comes about because an AS number is not the expected one; null when sessions were not "
         "listed in detail.",
-    ]
+    ] = None
     wanted_networks: Annotated[
         list[str] | None,
         "Networks to be announced: as NSDB says, else what all other daemons of the same AS announce; of the host's own daemon, "
         "as it is configured; null when neither is known.",
-    ]
-    wanted_from: Annotated[Literal["nsdb", "gateways", "configuration"] | None, "The source of wanted_networks."]
+    ] = None
+    wanted_from: Annotated[Literal["nsdb", "gateways", "configuration"] | None, "The source of wanted_networks."] = None
     missing_networks: Annotated[
         list[str] | None, "The first of them that is not announced, and all that stop at the same stage; null when that is not known."
-    ]
-    outward: Annotated[Stop | None, "Where they stop; null if none does."]
-    inward: Annotated[Stop | None, "Where the default route stops; null if it does not."]
-    numbers_told: Annotated[bool | None, "Whether NSDB lists the AS numbers of routers (since 5.0)."]
-    listens: Annotated[bool | None, "Something listens on TCP port 179 in the namespace."]
-    established: Annotated[int | None, "Its established sessions (count)."]
-    has_default: Annotated[bool | None, "Its table has a default route that is in use."]
-    has_router: Annotated[bool | None, "The daemon has a BGP router; without one it takes no session."]
+    ] = None
+    outward: Annotated[Stop | None, "Where they stop; null if none does."] = None
+    inward: Annotated[Stop | None, "Where the default route stops; null if it does not."] = None
+    numbers_told: Annotated[bool | None, "Whether NSDB lists the AS numbers of routers (since 5.0)."] = None
+    listens: Annotated[bool | None, "Something listens on TCP port 179 in the namespace."] = None
+    established: Annotated[int | None, "Its established sessions (count)."] = None
+    has_default: Annotated[bool | None, "Its table has a default route that is in use."] = None
+    has_router: Annotated[bool | None, "The daemon has a BGP router; without one it takes no session."] = None
 
 
 _AsNumbers = Mapping[str, int | None]  # by address
@@ -84,7 +83,6 @@ _AsNumbers = Mapping[str, int | None]  # by address
 _EVIDENCE = ("bgp.namespaces", "bgp.links", "bgp.addresses", "bgp.config", "bgp.routes", "underlay.sockets")
 _BGP_PORT = 179
 _LASTING_S = 60  # by then, routes of a session are in NSDB
-_NO_ROUTER = blank(BgpRouter)
 
 
 @fleet_fact("bgp_routers")
@@ -103,7 +101,7 @@ def _routers(fleet: Fleet) -> list[BgpRouter]:
     for host in bgp_hosts(fleet):
         daemons = daemons_of(host)
         if daemons is None:
-            routers.append({**_NO_ROUTER, "host": host.name, "by_agent": host.is_in("gateway"), "reason": host.why("bgp")})
+            routers.append(BgpRouter(host=host.name, by_agent=host.is_in("gateway"), reason=host.why("bgp")))
             continue
         for daemon in daemons:
             router = _router(fleet, host, daemon, port_numbers)
@@ -119,31 +117,30 @@ def _routers(fleet: Fleet) -> list[BgpRouter]:
 def _router(fleet: Fleet, host: Host, daemon: Daemon, port_numbers: dict[str, int]) -> BgpRouter:
     """The entry with the daemon's own state. The _add functions fill in the rest."""
     by_agent = host.is_in("gateway")
-    router: BgpRouter = {
-        **_NO_ROUTER,
-        "host": host.name,
-        "namespace": namespace_label(daemon),
-        "by_agent": by_agent,
-        "generation": host.info["generation"],
-        "lost_peers": _lost_peers(fleet, host, daemon),
-        "has_router": daemon["has_router"],
-        "router_id": daemon["router_id"],
-        "local_as": daemon["local_as"],
-        "nsdb_as": _local_as_in_nsdb(daemon, port_numbers),
-        "numbers_told": by_agent and nsdb_lists_as_numbers(fleet),
-        "refused_as_peers": _peers_refused_for_as(host, daemon),
-        "listens": host.is_listening(_BGP_PORT, str(daemon["namespace"]) if by_agent else ""),
-        "has_default": _has_default_route(host, daemon),
-        "reason": _why_values_may_be_null(fleet, host),
-    }
-    if daemon["routes"] and router["has_default"] is False:
-        router["inward"] = default_route_stop(daemon, daemon["routes"])
+    router = BgpRouter(
+        host=host.name,
+        namespace=namespace_label(daemon),
+        by_agent=by_agent,
+        generation=host.info["generation"],
+        lost_peers=_lost_peers(fleet, host, daemon),
+        has_router=daemon["has_router"],
+        router_id=daemon["router_id"],
+        local_as=daemon["local_as"],
+        nsdb_as=_local_as_in_nsdb(daemon, port_numbers),
+        numbers_told=by_agent and nsdb_lists_as_numbers(fleet),
+        refused_as_peers=_peers_refused_for_as(host, daemon),
+        listens=host.is_listening(_BGP_PORT, str(daemon["namespace"]) if by_agent else ""),
+        has_default=_has_default_route(host, daemon),
+        reason=_why_values_may_be_null(fleet, host),
+    )
+    if daemon["routes"] and router.has_default is False:
+        router.inward = default_route_stop(daemon, daemon["routes"])
     if daemon["configured"]:
-        router["configured_as"] = daemon["configured"]["local_as"]
+        router.configured_as = daemon["configured"]["local_as"]
     if daemon["daemon_pids"] is not None:
-        router["daemons"] = certain_count(len(daemon["daemon_pids"]), host.is_complete("bgp", "bgp.namespaces"))
+        router.daemons = certain_count(len(daemon["daemon_pids"]), host.is_complete("bgp", "bgp.namespaces"))
     if daemon["peers"] is not None:
-        router["established"] = certain_count(count_working_sessions(daemon), host.is_complete("bgp", "bgp.summary"))
+        router.established = certain_count(count_working_sessions(daemon), host.is_complete("bgp", "bgp.summary"))
     return router
 
 
@@ -158,14 +155,14 @@ def _why_values_may_be_null(fleet: Fleet, host: Host) -> str | None:
 def _add_interfaces(router: BgpRouter, host: Host, daemon: Daemon) -> None:
     addresses = _addresses(daemon)
     if addresses or host.is_complete("bgp", "bgp.addresses"):
-        router["addresses"] = addresses
+        router.addresses = addresses
     if daemon["links"] is None:
         return
     links = list(filter(_is_in_use, daemon["links"]))
-    router["links"] = certain_count(len(links), host.is_complete("bgp", "bgp.links"))
-    router["links_down"] = sorted(link["name"] for link in links if _is_down(link))
+    router.links = certain_count(len(links), host.is_complete("bgp", "bgp.links"))
+    router.links_down = sorted(link["name"] for link in links if _is_down(link))
     if host.is_complete("bgp", "bgp.links", "bgp.addresses"):
-        router["cut_off"] = _is_cut_off(links)
+        router.cut_off = _is_cut_off(links)
 
 
 def _uplinks_by_address(fleet: Fleet) -> dict[tuple[str, str], NsdbBinding]:
@@ -175,11 +172,11 @@ def _uplinks_by_address(fleet: Fleet) -> dict[tuple[str, str], NsdbBinding]:
 
 
 def _add_uplink(router: BgpRouter, uplinks: Mapping[tuple[str, str], NsdbBinding]) -> None:
-    keys = {(router["host"], address) for address in router["addresses"] or ()} & uplinks.keys()
+    keys = {(router.host, address) for address in router.addresses or ()} & uplinks.keys()
     if len(keys) == 1:
         binding = uplinks[keys.pop()]
-        router["uplink_port"] = binding.port
-        router["uplink"] = binding.interface
+        router.uplink_port = binding.port
+        router.uplink = binding.interface
 
 
 def _addresses(daemon: Daemon) -> list[str] | None:
@@ -247,15 +244,15 @@ def _add_peer_mismatches(router: BgpRouter, fleet: Fleet, host: Host, daemon: Da
         return
     configured = _remote_as_numbers(daemon["configured"]["neighbours"]) if daemon["configured"] else None
     if configured is not None and host.is_complete("bgp", "bgp.summary"):
-        router["unknown_peers"] = sorted(configured.keys() - running.keys())
-        router["other_as_peers"] = _peers_with_other_as(running, configured)
+        router.unknown_peers = sorted(configured.keys() - running.keys())
+        router.other_as_peers = _peers_with_other_as(running, configured)
     expected = nsdb_numbers if host.is_in("gateway") else _as_numbers_of_inventory_peers(fleet, host, daemon)
     if expected is None:
         return
     mismatched = _peers_with_other_as(running, expected)
-    router["listed_as_peers"] = mismatched
+    router.listed_as_peers = mismatched
     if running and expected:
-        router["as_mismatches"] = [f"AS {running[peer]} from BGP peer {peer}, but NSDB has AS {expected[peer]}" for peer in mismatched]
+        router.as_mismatches = [f"AS {running[peer]} from BGP peer {peer}, but NSDB has AS {expected[peer]}" for peer in mismatched]
 
 
 def _lost_peers(fleet: Fleet, host: Host, daemon: Daemon) -> list[str]:
@@ -318,12 +315,12 @@ def _add_announcements(router: BgpRouter, host: Host, daemon: Daemon, wanted: an
     """Fill in the networks that the daemon should announce, and those of them that it does not."""
     if wanted is None:
         return
-    router["wanted_networks"] = wanted.networks
-    router["wanted_from"] = wanted.source
+    router.wanted_networks = wanted.networks
+    router.wanted_from = wanted.source
     stops = announcements.missing_networks(host, daemon, wanted.networks)
     if stops is not None:
-        router["outward"] = next(iter(stops.values()), None)
-        router["missing_networks"] = [network for network, stop in stops.items() if stop == router["outward"]]
+        router.outward = next(iter(stops.values()), None)
+        router.missing_networks = [network for network, stop in stops.items() if stop == router.outward]
 
 
 def _has_default_route(host: Host, daemon: Daemon) -> bool | None:

@@ -9,7 +9,6 @@ from typing import Annotated
 
 from .....module_utils._host.bgp.facts import Peer, SessionState
 from .....module_utils._host.bgp.facts import Router as Daemon
-from .....module_utils._host.parsing.parsed import blank
 from ...model import duration
 from ..builders import fleet_fact
 from ..entry import Built, PairEntry, about
@@ -22,27 +21,29 @@ from .daemons import bgp_hosts, daemons_of, namespace_label, peers_of, received_
 from .route_stages import denier
 
 
-class BgpPeer(PairEntry):
+class BgpPeer(PairEntry, kw_only=True):
     key: Annotated[str, "Address of the peer."]
-    namespace: Annotated[str | None, "Namespace or VRF of the session."]
-    by_agent: Annotated[bool | None, "A MidoNet agent runs the daemon; else it is the host's own FRR or Quagga."]
-    address: Annotated[str | None, "Address of the peer."]
-    remote_as: Annotated[int | None, "AS number of the peer."]
-    state: Annotated[SessionState | None, "State of the session."]
-    policy_blocked: Annotated[bool | None, "Whether prefixes are refused for lack of a policy."]
-    inbound_filter: Annotated[str | None, "The filter that denies a default route from the peer; null if none is known to."]
-    prefixes_received: Annotated[int | None, "Prefixes received."]
-    uptime_s: Annotated[float | None, "Seconds in this state."]
-    neighbour_state: Annotated[str | None, "State of the peer in the neighbour table, in lower case."]
-    own_networks: Annotated[list[str] | None, "The addresses of the daemon's namespace, with their prefix lengths."]
-    is_on_link: Annotated[bool | None, "The peer's address lies in one of these networks."]
-    shutdown_configured: Annotated[bool | None, "Whether the configuration shuts the session down."]
-    agent_uptime_s: Annotated[float | None, "Seconds since the agent of this host started; without an agent, since its BGP daemon did."]
-    drops: Annotated[int | None, "Sessions with the peer that were lost since the daemon started (count)."]
-    last_reset_reason: Annotated[str | None, "Why the last one was lost, in the daemon's words."]
-    down_for: Annotated[str | None, "How long there has been no session, in words; null when there is one, or never was."]
-    down_reason: Annotated[str | None, "Why the session is down, according to the daemon or its log."]
-    down_remedy: Annotated[str | None, "The remedy for that reason."]
+    namespace: Annotated[str | None, "Namespace or VRF of the session."] = None
+    by_agent: Annotated[bool | None, "A MidoNet agent runs the daemon; else it is the host's own FRR or Quagga."] = None
+    address: Annotated[str | None, "Address of the peer."] = None
+    remote_as: Annotated[int | None, "AS number of the peer."] = None
+    state: Annotated[SessionState | None, "State of the session."] = None
+    policy_blocked: Annotated[bool | None, "Whether prefixes are refused for lack of a policy."] = None
+    inbound_filter: Annotated[str | None, "The filter that denies a default route from the peer; null if none is known to."] = None
+    prefixes_received: Annotated[int | None, "Prefixes received."] = None
+    uptime_s: Annotated[float | None, "Seconds in this state."] = None
+    neighbour_state: Annotated[str | None, "State of the peer in the neighbour table, in lower case."] = None
+    own_networks: Annotated[list[str] | None, "The addresses of the daemon's namespace, with their prefix lengths."] = None
+    is_on_link: Annotated[bool | None, "The peer's address lies in one of these networks."] = None
+    shutdown_configured: Annotated[bool | None, "Whether the configuration shuts the session down."] = None
+    agent_uptime_s: Annotated[float | None, "Seconds since the agent of this host started; without an agent, since its BGP daemon did."] = (
+        None
+    )
+    drops: Annotated[int | None, "Sessions with the peer that were lost since the daemon started (count)."] = None
+    last_reset_reason: Annotated[str | None, "Why the last one was lost, in the daemon's words."] = None
+    down_for: Annotated[str | None, "How long there has been no session, in words; null when there is one, or never was."] = None
+    down_reason: Annotated[str | None, "Why the session is down, according to the daemon or its log."] = None
+    down_remedy: Annotated[str | None, "The remedy for that reason."] = None
 
 
 _EVIDENCE = ("bgp.summary", "bgp.neighbours", "bgp.sessions", "bgp.log")
@@ -77,53 +78,49 @@ def _why_no_summary(host: Host) -> str:
 
 
 def _unknown_session(host: Host, namespace: str | None, reason: str) -> BgpPeer:
-    return {
-        **blank(BgpPeer),
-        "host": host.name,
-        "key": "",
-        "peer": "",
-        "namespace": namespace,
-        "by_agent": host.is_in("gateway"),
-        "agent_uptime_s": _service_uptime_s(host),
-        "reason": reason,
-    }
+    return BgpPeer(
+        host=host.name,
+        key="",
+        peer="",
+        namespace=namespace,
+        by_agent=host.is_in("gateway"),
+        agent_uptime_s=_service_uptime_s(host),
+        reason=reason,
+    )
 
 
 def _session(fleet: Fleet, host: Host, daemon: Daemon, peer: Peer) -> BgpPeer:
     details = session_details(daemon, peer)
     own_networks = _uplink_networks(daemon)
-    session: BgpPeer = {
-        "host": host.name,
-        "key": peer["address"],
-        "peer": "",
-        "namespace": namespace_label(daemon),
-        "by_agent": host.is_in("gateway"),
-        "address": peer["address"],
-        "remote_as": peer["remote_as"],
-        "state": peer["state"],
-        "policy_blocked": peer["policy_blocked"],
-        "inbound_filter": denier(daemon, peer, "in"),
-        "prefixes_received": received_prefixes(peer),
-        "uptime_s": peer["uptime_s"],
-        "neighbour_state": lower(_neighbour_state(host, peer)),
-        "own_networks": own_networks,
-        "is_on_link": any(is_within(peer["address"], network) for network in own_networks) if own_networks else None,
-        "shutdown_configured": _is_shutdown_configured(daemon, peer),
-        "agent_uptime_s": _service_uptime_s(host),
-        "drops": details["connections_dropped"],
-        "last_reset_reason": details["last_reset_reason"],
-        "down_for": _downtime(peer),
-        "down_reason": None,
-        "down_remedy": None,
-        "reason": None,
-    }
+    session = BgpPeer(
+        host=host.name,
+        key=peer["address"],
+        peer="",
+        namespace=namespace_label(daemon),
+        by_agent=host.is_in("gateway"),
+        address=peer["address"],
+        remote_as=peer["remote_as"],
+        state=peer["state"],
+        policy_blocked=peer["policy_blocked"],
+        inbound_filter=denier(daemon, peer, "in"),
+        prefixes_received=received_prefixes(peer),
+        uptime_s=peer["uptime_s"],
+        neighbour_state=lower(_neighbour_state(host, peer)),
+        own_networks=own_networks,
+        is_on_link=any(is_within(peer["address"], network) for network in own_networks) if own_networks else None,
+        shutdown_configured=_is_shutdown_configured(daemon, peer),
+        agent_uptime_s=_service_uptime_s(host),
+        drops=details["connections_dropped"],
+        last_reset_reason=details["last_reset_reason"],
+        down_for=_downtime(peer),
+    )
     if not host.is_in("gateway") and peer["address"]:
-        session["peer"] = fleet.named(peer["address"])
-        session["key"] = _plain_router_key(session)
+        session.peer = fleet.named(peer["address"])
+        session.key = _plain_router_key(session)
     end = session_ends.of_session(host, daemon, peer)
     if end:
-        session["down_reason"] = end.reason
-        session["down_remedy"] = end.remedy
+        session.down_reason = end.reason
+        session.down_remedy = end.remedy
     return session
 
 
@@ -136,9 +133,9 @@ def _uplink_networks(daemon: Daemon) -> list[str] | None:
 
 def _plain_router_key(session: BgpPeer) -> str:
     """The key of a session on a gateway without an agent. It is the same at both ends if both are in the inventory."""
-    if session["peer"]:
-        return " and ".join(sorted((session["host"], session["peer"])))
-    return f"{session['address']} in {session['namespace']}"
+    if session.peer:
+        return " and ".join(sorted((session.host, session.peer)))
+    return f"{session.address} in {session.namespace}"
 
 
 def _service_uptime_s(host: Host) -> int | None:

@@ -7,7 +7,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from typing import Annotated
 
-from .....module_utils._host.parsing.parsed import blank
+from msgspec.structs import replace
+
 from ...topology.model import Port
 from ..agent.bindings import Binding
 from ..builders import fleet_fact
@@ -17,25 +18,24 @@ from ..index import Fleet
 from .daemons import as_numbers_by_router, midonet_gateways, without_prefix_length
 
 
-class UplinkPort(HostEntry):
-    key: Annotated[str | None, "UUID of the virtual port; empty when it may be several."]
-    interface: Annotated[str | None, "Interface that is bound to it."]
-    router: Annotated[str | None, "Name of its router."]
-    address: Annotated[str | None, "Its address."]
-    namespace: Annotated[str | None, "Namespace of the BGP daemon that speaks from this address; null when there is none."]
-    bound: Annotated[bool | None, "An interface of the gateway is bound to it."]
-    admin_up: Annotated[bool | None, "That interface is administratively up."]
-    carrier: Annotated[bool | None, "It has a carrier."]
-    plugged: Annotated[bool | None, "NSDB shows it as plugged into the datapath."]
-    alive: Annotated[bool | None, "NSDB shows the gateway's agent as alive."]
+class UplinkPort(HostEntry, kw_only=True):
+    key: Annotated[str | None, "UUID of the virtual port; empty when it may be several."] = None
+    interface: Annotated[str | None, "Interface that is bound to it."] = None
+    router: Annotated[str | None, "Name of its router."] = None
+    address: Annotated[str | None, "Its address."] = None
+    namespace: Annotated[str | None, "Namespace of the BGP daemon that speaks from this address; null when there is none."] = None
+    bound: Annotated[bool | None, "An interface of the gateway is bound to it."] = None
+    admin_up: Annotated[bool | None, "That interface is administratively up."] = None
+    carrier: Annotated[bool | None, "It has a carrier."] = None
+    plugged: Annotated[bool | None, "NSDB shows it as plugged into the datapath."] = None
+    alive: Annotated[bool | None, "NSDB shows the gateway's agent as alive."] = None
     free_ports: Annotated[
         list[str] | None,
         "Where no interface is bound: addresses of the ports of edge routers that are bound and linked to nothing.",
-    ]
+    ] = None
 
 
 _COMMAND_IDS = ("topology.rest", "topology.rest_details")
-_NO_UPLINK = blank(UplinkPort)
 
 
 @fleet_fact("uplink_ports")
@@ -55,13 +55,13 @@ def _uplink_ports(fleet: Fleet, bindings: list[Binding]) -> list[UplinkPort]:
     router_ports = _RouterPorts(fleet, bindings)
     uplinks: list[UplinkPort] = []
     for host in gateways:
-        own_bindings = [binding for binding in bindings if binding["host"] == host.name and binding["purpose"] == "uplink"]
+        own_bindings = [binding for binding in bindings if binding.host == host.name and binding.purpose == "uplink"]
         uplinks += router_ports.uplinks_of(host, own_bindings)
     return uplinks
 
 
 def _unknown_uplink(host: Host, reason: str) -> UplinkPort:
-    return {**_NO_UPLINK, "host": host.name, "reason": reason}
+    return UplinkPort(host=host.name, reason=reason)
 
 
 class _RouterPorts:
@@ -76,8 +76,8 @@ class _RouterPorts:
     def uplinks_of(self, host: Host, bindings: list[Binding]) -> Iterator[UplinkPort]:
         """One entry for each bound uplink, and one more if an uplink is unbound or may be."""
         for binding in bindings:
-            if binding["key"] in self._by_id:
-                yield self._bound_uplink(host, self._by_id[binding["key"]], binding)
+            if binding.key in self._by_id:
+                yield self._bound_uplink(host, self._by_id[binding.key], binding)
         doubt = _why_bindings_may_be_missing(self._fleet, host)
         if doubt is not None:
             if not bindings:
@@ -90,39 +90,38 @@ class _RouterPorts:
             yield self._unbound_uplink(host, self._free)
 
     def _bound_uplink(self, host: Host, port: Port, binding: Binding) -> UplinkPort:
-        return {
-            **self._describe_port(host, port),
-            "interface": binding["interface"],
-            "admin_up": binding["admin_up"],
-            "carrier": binding["carrier"],
-            "bound": True,
-            "plugged": port.active,
-            "alive": self._alive_by_host.get(host.name),
-            "free_ports": [],
-            "reason": "the listing does not show which ports are active" if port.active is None else None,
-        }
+        return replace(
+            self._describe_port(host, port),
+            interface=binding.interface,
+            admin_up=binding.admin_up,
+            carrier=binding.carrier,
+            bound=True,
+            plugged=port.active,
+            alive=self._alive_by_host.get(host.name),
+            free_ports=[],
+            reason="the listing does not show which ports are active" if port.active is None else None,
+        )
 
     def _unbound_uplink(self, host: Host, candidates: list[Port]) -> UplinkPort:
-        uplink: UplinkPort = {**_NO_UPLINK, "host": host.name, "key": ""}
+        uplink = UplinkPort(host=host.name, key="")
         if len(candidates) == 1:
             uplink = self._describe_port(host, candidates[0])
-        return {
-            **uplink,
-            "bound": False,
-            "plugged": False,
-            "alive": self._alive_by_host.get(host.name),
-            "free_ports": [port.address or port.id for port in candidates],
-        }
+        return replace(
+            uplink,
+            bound=False,
+            plugged=False,
+            alive=self._alive_by_host.get(host.name),
+            free_ports=[port.address or port.id for port in candidates],
+        )
 
     def _describe_port(self, host: Host, port: Port) -> UplinkPort:
-        return {
-            **_NO_UPLINK,
-            "host": host.name,
-            "key": port.id,
-            "router": port.device.name,
-            "address": port.address,
-            "namespace": _daemon_namespace(host, port),
-        }
+        return UplinkPort(
+            host=host.name,
+            key=port.id,
+            router=port.device.name,
+            address=port.address,
+            namespace=_daemon_namespace(host, port),
+        )
 
 
 def _why_bindings_may_be_missing(fleet: Fleet, host: Host) -> str | None:
@@ -161,7 +160,7 @@ def _free_ports(fleet: Fleet, bindings: list[Binding]) -> list[Port]:
 def _edge_routers(fleet: Fleet, bindings: list[Binding]) -> set[str | None]:
     """The IDs of the routers that have an AS number, BGP peers, or an uplink on a gateway."""
     gateways = {host.name for host in midonet_gateways(fleet)}
-    gateway_ports = {binding["key"] for binding in bindings if binding["host"] in gateways and binding["purpose"] == "uplink"}
+    gateway_ports = {binding.key for binding in bindings if binding.host in gateways and binding.purpose == "uplink"}
     with_peers = {peer.router_id for peer in fleet.topology.bgp_peers.known}
     on_gateways = {port.device_id for port in fleet.topology.router_ports if port.id in gateway_ports}
     return set(as_numbers_by_router(fleet)) | with_peers | on_gateways

@@ -8,6 +8,8 @@ from collections import Counter
 from collections.abc import Iterable
 from typing import Annotated, NamedTuple
 
+from msgspec.structs import replace
+
 from .....module_utils._host.cassandra.facts import Cassandra, RingMember
 from .....module_utils._host.parsing.parsed import blank
 from ...network import ip
@@ -19,37 +21,37 @@ from ..index import Fleet
 from ..values import most_common
 
 
-class RingNode(HostEntry):
-    address: Annotated[str | None, "Address of the node."]
+class RingNode(HostEntry, kw_only=True):
+    address: Annotated[str | None, "Address of the node."] = None
     key: Annotated[str, "The same, as key."]
-    running: Annotated[bool | None, "Whether Cassandra runs on its host; null if no host that answered has this address."]
-    gossip: Annotated[bool | None, "Whether it says that its gossip is active."]
-    same_seeds: Annotated[bool | None, "Whether all nodes that answered list the same seeds."]
-    viewers: Annotated[int | None, "Nodes that reported their view."]
-    up_views: Annotated[int | None, "Views in which it is up."]
-    down_views: Annotated[int | None, "Views in which it is down."]
-    down_for: Annotated[list[str] | None, "Hosts that see it down."]
-    missing_views: Annotated[int | None, "Views that lack it."]
-    states: Annotated[list[str] | None, "States that the views name."]
-    normal: Annotated[bool | None, "Whether all views say normal."]
-    down_nodes: Annotated[int | None, "Nodes of the ring that some view has down."]
+    running: Annotated[bool | None, "Whether Cassandra runs on its host; null if no host that answered has this address."] = None
+    gossip: Annotated[bool | None, "Whether it says that its gossip is active."] = None
+    same_seeds: Annotated[bool | None, "Whether all nodes that answered list the same seeds."] = None
+    viewers: Annotated[int | None, "Nodes that reported their view."] = None
+    up_views: Annotated[int | None, "Views in which it is up."] = None
+    down_views: Annotated[int | None, "Views in which it is down."] = None
+    down_for: Annotated[list[str] | None, "Hosts that see it down."] = None
+    missing_views: Annotated[int | None, "Views that lack it."] = None
+    states: Annotated[list[str] | None, "States that the views name."] = None
+    normal: Annotated[bool | None, "Whether all views say normal."] = None
+    down_nodes: Annotated[int | None, "Nodes of the ring that some view has down."] = None
     rejects_tables: Annotated[bool, "Whether its schema differs and it recently rejected requests for tables that it does not know."]
-    other_schema: Annotated[bool | None, "Whether its schema differs from most nodes; null if not reported."]
+    other_schema: Annotated[bool | None, "Whether its schema differs from most nodes; null if not reported."] = None
 
 
-class CassandraConfig(HostEntry):
-    cluster_name: Annotated[str | None, "Name of the cluster."]
-    common_cluster_name: Annotated[str | None, "The name that most servers have."]
-    same_cluster: Annotated[bool | None, "Whether it is that of most servers."]
-    listen_address: Annotated[str | None, "Address for other servers."]
-    listens_on_own: Annotated[bool | None, "Whether the host has this address."]
-    rpc_address: Annotated[str | None, "Address for clients."]
+class CassandraConfig(HostEntry, kw_only=True):
+    cluster_name: Annotated[str | None, "Name of the cluster."] = None
+    common_cluster_name: Annotated[str | None, "The name that most servers have."] = None
+    same_cluster: Annotated[bool | None, "Whether it is that of most servers."] = None
+    listen_address: Annotated[str | None, "Address for other servers."] = None
+    listens_on_own: Annotated[bool | None, "Whether the host has this address."] = None
+    rpc_address: Annotated[str | None, "Address for clients."] = None
     only_for_itself: Annotated[
         bool | None,
         "Whether clients on other hosts, which there are, cannot reach it because it is a loopback address.",
-    ]
-    seeds: Annotated[list[str] | None, "Addresses of the seeds."]
-    seeds_known: Annotated[int | None, "Seeds that may be servers of the inventory (count)."]
+    ] = None
+    seeds: Annotated[list[str] | None, "Addresses of the seeds."] = None
+    seeds_known: Annotated[int | None, "Seeds that may be servers of the inventory (count)."] = None
 
 
 _STATUS_COMMAND_ID = "cassandra.nodetool_status"
@@ -113,25 +115,24 @@ def _ring(fleet: Fleet, viewers: list[Host]) -> list[RingNode]:
         states = sorted({str(sighting.member["state"]) for sighting in sightings if sighting.member["state"]})
         other_schema = has_other_schema.get(address)
         ring.append(
-            {
-                "host": name,
-                "address": address,
-                "key": address,
-                "running": server["running"],
-                "gossip": server["gossip"],
-                "same_seeds": len(seed_lists) == 1,
-                "viewers": len(viewers),
-                "up_views": sum(sighting.member["up"] is True for sighting in sightings),
-                "down_views": len(complaints[address].down_for),
-                "down_for": complaints[address].down_for,
-                "missing_views": len(complaints[address].missing_for),
-                "states": states,
-                "normal": states == ["normal"] if states else None,
-                "down_nodes": down_nodes,
-                "other_schema": other_schema,
-                "rejects_tables": bool(other_schema) and _rejects_tables(fleet.by_name.get(name)),
-                "reason": None,
-            }
+            RingNode(
+                host=name,
+                address=address,
+                key=address,
+                running=server["running"],
+                gossip=server["gossip"],
+                same_seeds=len(seed_lists) == 1,
+                viewers=len(viewers),
+                up_views=sum(sighting.member["up"] is True for sighting in sightings),
+                down_views=len(complaints[address].down_for),
+                down_for=complaints[address].down_for,
+                missing_views=len(complaints[address].missing_for),
+                states=states,
+                normal=states == ["normal"] if states else None,
+                down_nodes=down_nodes,
+                other_schema=other_schema,
+                rejects_tables=bool(other_schema) and _rejects_tables(fleet.by_name.get(name)),
+            )
         )
     return ring
 
@@ -189,13 +190,12 @@ def _unseen_node(host: Host) -> RingNode:
     reason = "no node reported the state of the ring"
     if host.facts["cassandra"] is None:
         reason = host.why("cassandra")
-    return {
-        **blank(RingNode),
-        "host": host.name,
-        "key": "",
-        "rejects_tables": False,
-        "reason": reason,
-    }
+    return RingNode(
+        host=host.name,
+        key="",
+        rejects_tables=False,
+        reason=reason,
+    )
 
 
 # --- configurations
@@ -211,29 +211,24 @@ def _configs(fleet: Fleet, nodes: list[Host]) -> list[CassandraConfig]:
 
 def _config(fleet: Fleet, host: Host, common_name: str | None, is_only_node: bool) -> CassandraConfig:
     config = host.cassandra_config
-    entry: CassandraConfig = {
-        "host": host.name,
-        "cluster_name": config["cluster_name"],
-        "common_cluster_name": common_name,
-        "same_cluster": None,
-        "listen_address": config["listen_address"],
-        "listens_on_own": None,
-        "rpc_address": config["rpc_address"],
-        "only_for_itself": None,
-        "seeds": config["seeds"],
-        "seeds_known": None,
-        "reason": None,
-    }
+    entry = CassandraConfig(
+        host=host.name,
+        cluster_name=config["cluster_name"],
+        common_cluster_name=common_name,
+        listen_address=config["listen_address"],
+        rpc_address=config["rpc_address"],
+        seeds=config["seeds"],
+    )
     if host.cassandra["config"] is None:
-        return {**entry, "reason": host.why("cassandra")}
+        return replace(entry, reason=host.why("cassandra"))
     if config["cluster_name"] is not None:
-        entry["same_cluster"] = config["cluster_name"] == common_name
+        entry.same_cluster = config["cluster_name"] == common_name
     if config["seeds"] is not None:
-        entry["seeds_known"] = sum(_may_be_in_inventory(fleet, seed, is_only_node) for seed in config["seeds"])
-    entry["only_for_itself"] = ip.is_loopback(config["rpc_address"] or "") and _has_remote_clients(fleet, host)
-    entry["listens_on_own"] = _has_address(fleet, host, config["listen_address"])
-    if entry["listens_on_own"] is None:
-        entry["reason"] = "the owner of listen_address is unknown"
+        entry.seeds_known = sum(_may_be_in_inventory(fleet, seed, is_only_node) for seed in config["seeds"])
+    entry.only_for_itself = ip.is_loopback(config["rpc_address"] or "") and _has_remote_clients(fleet, host)
+    entry.listens_on_own = _has_address(fleet, host, config["listen_address"])
+    if entry.listens_on_own is None:
+        entry.reason = "the owner of listen_address is unknown"
     return entry
 
 

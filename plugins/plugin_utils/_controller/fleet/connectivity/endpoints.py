@@ -4,10 +4,9 @@
 
 from __future__ import annotations
 
-from typing import Annotated, cast
+from typing import Annotated
 
 from .....module_utils._host.connectivity.facts import PROBE, START, Connectivity, Outside, is_answered
-from .....module_utils._host.parsing.parsed import blank
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
@@ -16,25 +15,25 @@ from ..index import Fleet
 NOT_RUN = "needs the connectivity test, which did not run"
 
 
-class ProbedAgent(HostEntry):
-    plugged: Annotated[bool | None, "The agent added both test ports to the datapath."]
-    plugged_ms: Annotated[float | None, "How long that took for the first, in milliseconds; null if it was not seen."]
-    answers_arp: Annotated[bool | None, "The virtual router answered ARP on both ports."]
-    arp_ms: Annotated[float | None, "How long that took on the first, in milliseconds."]
-    address: Annotated[str | None, "The address that DHCP should offer."]
-    offered: Annotated[str | None, "The address that it offered; empty without an offer."]
-    mtu: Annotated[int | None, "The MTU that it offered, in bytes; 0 for none."]
-    dhcp_ms: Annotated[float | None, "How long the offer took, in milliseconds."]
-    forwards: Annotated[bool | None, "A datagram was routed from one port to the other, and back."]
-    forward_ms: Annotated[float | None, "Its round trip, in milliseconds."]
+class ProbedAgent(HostEntry, kw_only=True):
+    plugged: Annotated[bool | None, "The agent added both test ports to the datapath."] = None
+    plugged_ms: Annotated[float | None, "How long that took for the first, in milliseconds; null if it was not seen."] = None
+    answers_arp: Annotated[bool | None, "The virtual router answered ARP on both ports."] = None
+    arp_ms: Annotated[float | None, "How long that took on the first, in milliseconds."] = None
+    address: Annotated[str | None, "The address that DHCP should offer."] = None
+    offered: Annotated[str | None, "The address that it offered; empty without an offer."] = None
+    mtu: Annotated[int | None, "The MTU that it offered, in bytes; 0 for none."] = None
+    dhcp_ms: Annotated[float | None, "How long the offer took, in milliseconds."] = None
+    forwards: Annotated[bool | None, "A datagram was routed from one port to the other, and back."] = None
+    forward_ms: Annotated[float | None, "Its round trip, in milliseconds."] = None
 
 
-class WayOut(HostEntry):
-    address: Annotated[str | None, "The endpoint's address on the external network."]
-    target: Annotated[str | None, "What it probed."]
-    gateway_answers: Annotated[bool | None, "The edge router answered ARP."]
-    answered: Annotated[bool | None, "The target answered."]
-    answer_ms: Annotated[float | None, "The round trip, in milliseconds."]
+class WayOut(HostEntry, kw_only=True):
+    address: Annotated[str | None, "The endpoint's address on the external network."] = None
+    target: Annotated[str | None, "What it probed."] = None
+    gateway_answers: Annotated[bool | None, "The edge router answered ARP."] = None
+    answered: Annotated[bool | None, "The target answered."] = None
+    answer_ms: Annotated[float | None, "The round trip, in milliseconds."] = None
 
 
 @fleet_fact("probed_agents")
@@ -63,7 +62,7 @@ def _hosts_in_test(fleet: Fleet) -> list[Host]:
 def _probed_agent(host: Host) -> ProbedAgent:
     test = host.facts["connectivity"]
     if test is None:
-        return cast(ProbedAgent, {**blank(ProbedAgent), "host": host.name, "reason": host.why("connectivity")})
+        return ProbedAgent(host=host.name, reason=host.why("connectivity"))
     first, second = test["endpoints"][:2]
     local = next((probe for probe in test["probes"] or () if probe["address"] == first["address"]), None)
     forward_ms = local["times"]["routed_udp_ms"] if local else None
@@ -91,7 +90,7 @@ def why_unfinished(host: Host) -> str:
 
 def _way_out(host: Host, test: Connectivity, outside: Outside) -> WayOut:
     if outside["target"] is None:
-        return cast(WayOut, {**blank(WayOut), "host": host.name, "reason": outside["error"] or why_unfinished(host)})
+        return WayOut(host=host.name, reason=outside["error"] or why_unfinished(host))
     endpoint = test["endpoints"][-1]
     return WayOut(
         host=host.name,
@@ -100,5 +99,4 @@ def _way_out(host: Host, test: Connectivity, outside: Outside) -> WayOut:
         gateway_answers=endpoint["arp_ms"] is not None,
         answered=outside["answer_ms"] is not None,
         answer_ms=outside["answer_ms"],
-        reason=None,
     )

@@ -6,7 +6,9 @@ from __future__ import annotations
 
 import re
 from datetime import datetime, timezone
-from typing import Annotated, TypedDict
+from typing import Annotated
+
+from msgspec import Struct
 
 from ..builders import fleet_fact
 from ..entry import Built, about
@@ -15,9 +17,9 @@ from ..index import Fleet
 _CHAIN_NAME = re.compile(r"(midonet-diagnostics-[0-9a-f]{7})-until-([0-9]{8}T[0-9]{6}Z)-filter")
 
 
-class OwnNetwork(TypedDict):
+class OwnNetwork(Struct, kw_only=True):
     name: Annotated[str, "How the names of its objects begin."]
-    expired_s: Annotated[float | None, "Seconds since it should have been removed; negative while its test may be running."]
+    expired_s: Annotated[float | None, "Seconds since it should have been removed; negative while its test may be running."] = None
 
 
 @fleet_fact("test_networks")
@@ -32,7 +34,7 @@ def build_test_networks(fleet: Fleet) -> Built[list[OwnNetwork] | None]:
     names = (_CHAIN_NAME.fullmatch(chain.name or "") for chain in fleet.topology.test_chains)
     networks = [OwnNetwork(name=name[1], expired_s=_seconds_since(name[2], now_s)) for name in names if name]
     if fleet.test_hosts:  # the list is from before this run's test, which has dealt with the expired ones
-        networks = [network for network in networks if (network["expired_s"] or 0) <= 0]
+        networks = [network for network in networks if (network.expired_s or 0) <= 0]
     return networks, about(shared=shared)
 
 

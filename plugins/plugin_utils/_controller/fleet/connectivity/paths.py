@@ -8,10 +8,9 @@ The receiver's own list decides, so a loss has a direction, and a slow agent is 
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
-from typing import Annotated, Literal, NamedTuple, cast
+from typing import Annotated, Literal, NamedTuple
 
 from .....module_utils._host.connectivity.facts import DATAGRAMS_PER_FLOW, PROBE, STOP, Batch, Probe, RoundTrips
-from .....module_utils._host.parsing.parsed import blank
 from ..builders import fleet_fact
 from ..entry import Built, PairEntry, about
 from ..hosts import Host
@@ -22,28 +21,32 @@ from .endpoints import NOT_RUN, why_unfinished
 Loss = Literal["none", "all", "first_packets", "whole_flows", "scattered"]
 
 
-class ProbedPath(PairEntry):
-    from_address: Annotated[str | None, "Tunnel address of host."]
-    to_address: Annotated[str | None, "Tunnel address of peer."]
-    sent: Annotated[int | None, "Numbered datagrams sent (count)."]
-    lost: Annotated[int | None, "Those that did not arrive (count)."]
-    flows: Annotated[int | None, "The flows that they were sent on (count)."]
-    flows_lost: Annotated[int | None, "Flows of which nothing arrived (count)."]
-    arrived: Annotated[bool | None, "Any of them arrived."]
-    loss: Annotated[Loss | None, "The pattern of the loss. A single lost datagram is none."]
-    other_path_answered: Annotated[bool | None, "Some flows were lost and the others arrived, as when one of several paths is bad."]
-    never_left: Annotated[bool | None, "The tunnel ports of host counted no packet at all during the test."]
-    never_came: Annotated[bool | None, "Those of peer received no packet at all."]
-    works_both_ways: Annotated[bool | None, "Neither direction has a loss, so that an unanswered probe says something about its kind."]
-    unanswered: Annotated[list[str] | None, "The kinds of small probes that got no answer, such as routed TCP."]
-    mtu: Annotated[int | None, "The size of the full-size datagram, in bytes; 0 if DHCP gave either end no MTU."]
-    carries_full_size: Annotated[bool | None, "That datagram was answered."]
-    carries_bulk: Annotated[bool | None, "A TCP transfer of several segments was completed."]
-    passes_replies: Annotated[bool | None, "A reply passed the filter that refuses new connections."]
-    filter_leaks: Annotated[bool | None, "A datagram arrived that the agent of host should have dropped."]
-    fastest_ms: Annotated[float | None, "The shortest round trip of any probe, in milliseconds."]
-    established_ms: Annotated[float | None, "The shortest round trip of a last flow, which goes on while it is slow, in milliseconds."]
-    times: RoundTrips | None
+class ProbedPath(PairEntry, kw_only=True):
+    from_address: Annotated[str | None, "Tunnel address of host."] = None
+    to_address: Annotated[str | None, "Tunnel address of peer."] = None
+    sent: Annotated[int | None, "Numbered datagrams sent (count)."] = None
+    lost: Annotated[int | None, "Those that did not arrive (count)."] = None
+    flows: Annotated[int | None, "The flows that they were sent on (count)."] = None
+    flows_lost: Annotated[int | None, "Flows of which nothing arrived (count)."] = None
+    arrived: Annotated[bool | None, "Any of them arrived."] = None
+    loss: Annotated[Loss | None, "The pattern of the loss. A single lost datagram is none."] = None
+    other_path_answered: Annotated[bool | None, "Some flows were lost and the others arrived, as when one of several paths is bad."] = None
+    never_left: Annotated[bool | None, "The tunnel ports of host counted no packet at all during the test."] = None
+    never_came: Annotated[bool | None, "Those of peer received no packet at all."] = None
+    works_both_ways: Annotated[bool | None, "Neither direction has a loss, so that an unanswered probe says something about its kind."] = (
+        None
+    )
+    unanswered: Annotated[list[str] | None, "The kinds of small probes that got no answer, such as routed TCP."] = None
+    mtu: Annotated[int | None, "The size of the full-size datagram, in bytes; 0 if DHCP gave either end no MTU."] = None
+    carries_full_size: Annotated[bool | None, "That datagram was answered."] = None
+    carries_bulk: Annotated[bool | None, "A TCP transfer of several segments was completed."] = None
+    passes_replies: Annotated[bool | None, "A reply passed the filter that refuses new connections."] = None
+    filter_leaks: Annotated[bool | None, "A datagram arrived that the agent of host should have dropped."] = None
+    fastest_ms: Annotated[float | None, "The shortest round trip of any probe, in milliseconds."] = None
+    established_ms: Annotated[float | None, "The shortest round trip of a last flow, which goes on while it is slow, in milliseconds."] = (
+        None
+    )
+    times: RoundTrips | None = None
 
 
 class _End(NamedTuple):
@@ -89,7 +92,7 @@ def _ends(fleet: Fleet, endpoint_by_host: Mapping[str, Endpoint]) -> Iterator[_E
         yield _End(
             host=host,
             address=test["endpoints"][0]["address"],
-            tunnel_address=endpoint_by_host[host.name]["address"] if host.name in endpoint_by_host else None,
+            tunnel_address=endpoint_by_host[host.name].address if host.name in endpoint_by_host else None,
             mtu=test["endpoints"][0]["mtu"] or 0,
             probes={probe["address"]: probe for probe in test["probes"] or () if probe["flows"]},
             batches=None if test["batches"] is None else batches,
@@ -107,8 +110,7 @@ def _paths(ends: Mapping[str, _End]) -> Iterator[ProbedPath]:
 def _path(sender: _End, receiver: _End) -> ProbedPath:
     batch = _delivered(sender, receiver)
     if batch is None:
-        pair = {"host": sender.host.name, "peer": receiver.host.name, "reason": why_unfinished(receiver.host)}
-        return cast(ProbedPath, {**blank(ProbedPath), **pair})
+        return ProbedPath(host=sender.host.name, peer=receiver.host.name, reason=why_unfinished(receiver.host))
     way_back = _delivered(sender=receiver, receiver=sender)
     probe = sender.probes[receiver.address]
     times = probe["times"]
@@ -138,7 +140,6 @@ def _path(sender: _End, receiver: _End) -> ProbedPath:
         fastest_ms=min((ms for ms in times.values() if isinstance(ms, float)), default=None),
         established_ms=probe["established_ms"],
         times=times,
-        reason=None,
     )
 
 

@@ -8,7 +8,10 @@ from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from itertools import chain
 from statistics import median
-from typing import Annotated, Any, TypedDict
+from typing import Annotated, Any
+
+from msgspec import Struct
+from msgspec.structs import asdict
 
 from .....module_utils._host.connectivity.facts import PROBE, START
 from ..builders import fleet_fact
@@ -34,9 +37,9 @@ _STEPS = {
 }
 
 
-class StepTimes(TypedDict):
-    steps: Annotated[str | None, "Each step that succeeded anywhere, with its median and longest time in milliseconds: ARP 3/12, …"]
-    reason: Annotated[str | None, "Why no host has results; else null."]
+class StepTimes(Struct, kw_only=True):
+    steps: Annotated[str | None, "Each step that succeeded anywhere, with its median and longest time in milliseconds: ARP 3/12, …"] = None
+    reason: Annotated[str | None, "Why no host has results; else null."] = None
 
 
 @fleet_fact("test_times")
@@ -48,11 +51,11 @@ def build_test_times(
         return None, about("not_applicable", NOT_RUN)
     source = about(evidence=[START, PROBE])
     if probed_paths is None:
-        return [StepTimes(steps=None, reason=probed_agents[0]["reason"])], source
-    round_trips = filter(None, (path["times"] for path in probed_paths))
-    by_step = _times_by_step(chain(probed_agents, round_trips, ways_out or ()))
+        return [StepTimes(reason=probed_agents[0].reason)], source
+    round_trips = filter(None, (path.times for path in probed_paths))
+    by_step = _times_by_step(chain(map(asdict, probed_agents), round_trips, map(asdict, ways_out or ())))
     steps = [f"{label} {median(by_step[key]):.0f}/{max(by_step[key]):.0f}" for key, label in _STEPS.items() if key in by_step]
-    return [StepTimes(steps=", ".join(steps), reason=None)], source
+    return [StepTimes(steps=", ".join(steps))], source
 
 
 def _times_by_step(entries: Iterable[Mapping[str, Any]]) -> dict[str, list[float]]:

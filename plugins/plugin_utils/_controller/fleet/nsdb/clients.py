@@ -8,6 +8,8 @@ from collections import Counter
 from collections.abc import Iterable, Iterator
 from typing import Annotated, Literal, cast
 
+from msgspec.structs import replace
+
 from ...network.addresses import host_of
 from ..builders import fleet_fact
 from ..entry import Built, PairEntry, about
@@ -20,18 +22,20 @@ _Service = Literal["zookeeper", "cassandra"]
 _Result = Literal["open", "refused", "timeout", "unreachable", "unresolved"]
 
 
-class ServerConnection(PairEntry):
+class ServerConnection(PairEntry, kw_only=True):
     key: Annotated[str, "The server as configured."]
     service: Annotated[str, "zookeeper or cassandra."]
-    server: Annotated[str | None, "The server as configured; null when the client's servers are not known."]
-    result: Annotated[_Result | None, "The result of connecting."]
-    servers: Annotated[int | None, "Servers that the client tried."]
-    open: Annotated[int | None, "Servers that it reached."]
+    server: Annotated[str | None, "The server as configured; null when the client's servers are not known."] = None
+    result: Annotated[_Result | None, "The result of connecting."] = None
+    servers: Annotated[int | None, "Servers that the client tried."] = None
+    open: Annotated[int | None, "Servers that it reached."] = None
     accepts_others: Annotated[bool, "Another client reached the server."]
     probe_lost: Annotated[bool, "The client's only attempt timed out, but it holds a session with that server."]
     cut_off: Annotated[bool, "The server answers on its own host, but several remote clients try and none connects."]
     serves_itself: Annotated[bool, "The service answers on the server's own host."]
-    listens_at: Annotated[str | None, "After a refusal, where the server listens instead; empty if it listens there, null if unknown."]
+    listens_at: Annotated[str | None, "After a refusal, where the server listens instead; empty if it listens there, null if unknown."] = (
+        None
+    )
     tls_only: Annotated[bool, "The server accepts only TLS."]
 
 
@@ -68,7 +72,7 @@ def _connections(fleet: Fleet, service: _Service) -> Iterable[ServerConnection]:
         if host.is_in(*_CLIENT_GROUPS[service]):
             own_connections = _connections_of(fleet, host, service)
             connections.extend(own_connections)
-            all_open = all_open and all(connection["result"] == "open" for connection in own_connections)
+            all_open = all_open and all(connection.result == "open" for connection in own_connections)
     if all_open:
         return connections
     return list(_compare_clients(connections))
@@ -90,23 +94,23 @@ def _connections_of(fleet: Fleet, host: Host, service: _Service) -> list[ServerC
     for server in servers:
         peer = fleet.named(host_of(server))
         connections.append(
-            {
-                "host": host.name,
-                "peer": peer,
-                "key": server,
-                "accepts_others": False,
-                "probe_lost": results == {server: "timeout"} and service == "zookeeper" and bool(host.nsdb["zookeeper_sessions"]),
-                "cut_off": False,
-                "service": service,
-                "server": server or None,
-                "result": results.get(server),
-                "servers": tried_count,
-                "open": open_count,
-                "serves_itself": _answers_locally(fleet.by_name.get(peer), service),
-                "listens_at": _listens_at(fleet.by_name.get(peer), service, server) if results.get(server) == "refused" else None,
-                "tls_only": service == "zookeeper" and _is_tls_only(fleet.by_name.get(peer)),
-                "reason": reason,
-            }
+            ServerConnection(
+                host=host.name,
+                peer=peer,
+                key=server,
+                accepts_others=False,
+                probe_lost=results == {server: "timeout"} and service == "zookeeper" and bool(host.nsdb["zookeeper_sessions"]),
+                cut_off=False,
+                service=service,
+                server=server or None,
+                result=results.get(server),
+                servers=tried_count,
+                open=open_count,
+                serves_itself=_answers_locally(fleet.by_name.get(peer), service),
+                listens_at=_listens_at(fleet.by_name.get(peer), service, server) if results.get(server) == "refused" else None,
+                tls_only=service == "zookeeper" and _is_tls_only(fleet.by_name.get(peer)),
+                reason=reason,
+            )
         )
     return connections
 
@@ -145,14 +149,14 @@ def _answers_locally(server: Host | None, service: _Service) -> bool:
 
 def _compare_clients(connections: Iterable[ServerConnection]) -> Iterator[ServerConnection]:
     """The connections, each with what other clients saw of the same server."""
-    reached = {connection["key"] for connection in connections if connection["result"] == "open"}
+    reached = {connection.key for connection in connections if connection.result == "open"}
     cut_off = _cut_off_servers(connections)
     for connection in connections:
-        yield {
-            **connection,
-            "accepts_others": connection["result"] != "open" and connection["key"] in reached,
-            "cut_off": connection["peer"] in cut_off,
-        }
+        yield replace(
+            connection,
+            accepts_others=connection.result != "open" and connection.key in reached,
+            cut_off=connection.peer in cut_off,
+        )
 
 
 def _cut_off_servers(connections: Iterable[ServerConnection]) -> set[str]:
@@ -160,11 +164,11 @@ def _cut_off_servers(connections: Iterable[ServerConnection]) -> set[str]:
     reached = set()
     failures: Counter[str] = Counter()
     for connection in connections:
-        server = connection["peer"]
-        if not connection["serves_itself"] or server == connection["host"]:
+        server = connection.peer
+        if not connection.serves_itself or server == connection.host:
             continue
-        if connection["result"] == "open":
+        if connection.result == "open":
             reached.add(server)
-        elif connection["result"] in ("timeout", "unreachable", "refused"):
+        elif connection.result in ("timeout", "unreachable", "refused"):
             failures[server] += 1
     return {server for server, count in failures.items() if count > 1} - reached

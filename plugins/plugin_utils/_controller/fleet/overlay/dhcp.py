@@ -10,7 +10,6 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Annotated
 
-from .....module_utils._host.parsing.parsed import blank
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
@@ -18,16 +17,15 @@ from ..index import Fleet
 from .tunnels import Endpoint
 
 
-class AnnouncedMtu(HostEntry):
-    told: Annotated[int | None, "The largest MTU given to its VMs, in bytes."]
-    room: Annotated[int | None, "The largest VM packet that fits its tunnels, in bytes."]
-    link: Annotated[str | None, "The tunnel interface."]
-    mtu: Annotated[int | None, "Its MTU, in bytes."]
+class AnnouncedMtu(HostEntry, kw_only=True):
+    told: Annotated[int | None, "The largest MTU given to its VMs, in bytes."] = None
+    room: Annotated[int | None, "The largest VM packet that fits its tunnels, in bytes."] = None
+    link: Annotated[str | None, "The tunnel interface."] = None
+    mtu: Annotated[int | None, "Its MTU, in bytes."] = None
 
 
 _RESERVED_BYTES = 50  # the agent subtracts this for the tunnel, whatever its type
 _SUBNETS = "topology.subnets"
-_NO_ENDPOINT = blank(Endpoint)
 
 _Offers = list[int | None]  # the MTU that DHCP offers on each bridge of a host; None where it is unknown
 
@@ -42,7 +40,7 @@ def build_announced_mtus(fleet: Fleet, endpoints: list[Endpoint]) -> Built[Itera
 
 def _announced_mtus(fleet: Fleet, endpoints: list[Endpoint]) -> list[AnnouncedMtu]:
     """One entry per compute host."""
-    endpoint_by_host = {endpoint["host"]: endpoint for endpoint in endpoints}
+    endpoint_by_host = {endpoint.host: endpoint for endpoint in endpoints}
     bridges_by_host = _bridges_by_host(fleet)
     mtu_by_bridge = _subnet_mtus(fleet)
     has_all_subnets = _has_all_subnets(fleet)
@@ -50,7 +48,7 @@ def _announced_mtus(fleet: Fleet, endpoints: list[Endpoint]) -> list[AnnouncedMt
     for host in fleet.agents:
         if not host.is_in("compute"):
             continue
-        endpoint = endpoint_by_host.get(host.name, _NO_ENDPOINT)
+        endpoint = endpoint_by_host.get(host.name) or Endpoint(host=host.name)
         offers = None
         if bridges_by_host is not None and mtu_by_bridge is not None:
             default = _default_mtu(host, endpoint)
@@ -62,29 +60,29 @@ def _announced_mtus(fleet: Fleet, endpoints: list[Endpoint]) -> list[AnnouncedMt
 
 
 def _announced_mtu(fleet: Fleet, host: Host, endpoint: Endpoint, offers: _Offers | None, has_all_subnets: bool) -> AnnouncedMtu:
-    return {
-        "host": host.name,
-        "told": _largest_vm_mtu(host, endpoint, offers, has_all_subnets),
-        "room": _tunnel_room(endpoint),
-        "link": endpoint["link"],
-        "mtu": endpoint["mtu"],
-        "reason": _why_unknown(fleet, host, endpoint, offers, has_all_subnets),
-    }
+    return AnnouncedMtu(
+        host=host.name,
+        told=_largest_vm_mtu(host, endpoint, offers, has_all_subnets),
+        room=_tunnel_room(endpoint),
+        link=endpoint.link,
+        mtu=endpoint.mtu,
+        reason=_why_unknown(fleet, host, endpoint, offers, has_all_subnets),
+    )
 
 
 def _tunnel_room(endpoint: Endpoint) -> int | None:
     """The largest VM packet that fits into the host's tunnels."""
-    if endpoint["mtu"] is None or endpoint["overhead"] is None:
+    if endpoint.mtu is None or endpoint.overhead is None:
         return None
-    return endpoint["mtu"] - endpoint["overhead"]
+    return endpoint.mtu - endpoint.overhead
 
 
 def _largest_vm_mtu(host: Host, endpoint: Endpoint, offers: _Offers | None, has_all_subnets: bool) -> int | None:
     """The largest MTU that the host's VMs get; None if it is unknown."""
     generation = host.info["generation"]
     known_offers = [mtu for mtu in offers or () if mtu is not None]
-    if generation == "v5" and endpoint["mtu"] is not None:
-        cap = endpoint["mtu"] - _RESERVED_BYTES
+    if generation == "v5" and endpoint.mtu is not None:
+        cap = endpoint.mtu - _RESERVED_BYTES
         return min(cap, max(known_offers, default=cap))
     if generation != "legacy" or not known_offers:
         return None
@@ -101,9 +99,9 @@ def _largest_vm_mtu(host: Host, endpoint: Endpoint, offers: _Offers | None, has_
 def _default_mtu(host: Host, endpoint: Endpoint) -> int | None:
     """The MTU that the agent calculates for a subnet that sets none."""
     mtu = _configured_mtu(host)
-    if mtu is None or endpoint["address_on_host"] is None:
+    if mtu is None or endpoint.address_on_host is None:
         return None
-    if endpoint["address_on_host"]:
+    if endpoint.address_on_host:
         return mtu - _RESERVED_BYTES
     return mtu
 
@@ -149,8 +147,8 @@ def _has_all_subnets(fleet: Fleet) -> bool:
 
 def _why_unknown(fleet: Fleet, host: Host, endpoint: Endpoint, offers: _Offers | None, has_all_subnets: bool) -> str | None:
     """Why data about the host, its zone or the virtual network is missing."""
-    if endpoint["mtu"] is None:
-        return endpoint["reason"] or "the host is not in a known tunnel zone"
+    if endpoint.mtu is None:
+        return endpoint.reason or "the host is not in a known tunnel zone"
     if host.info["generation"] is None:
         return "the agent's version is unknown"
     if offers is None:

@@ -18,7 +18,7 @@ from ..index import Fleet
 from .tunnel_timing import period_of
 
 
-class TunnelBalance(HostEntry):
+class TunnelBalance(HostEntry, kw_only=True):
     sent: Annotated[int, "Packets that its tunnel ports sent between the two samples (count)."]
     received: Annotated[int, "Packets that they received (count)."]
     others_sent: Annotated[int, "Packets that the tunnel ports of all other hosts sent (count)."]
@@ -47,7 +47,6 @@ def _balances(sent: Mapping[str, int], received: Mapping[str, int]) -> Iterator[
             received=received[host],
             others_sent=all_sent - sent[host],
             others_received=all_received - received[host],
-            reason=None,
         )
 
 

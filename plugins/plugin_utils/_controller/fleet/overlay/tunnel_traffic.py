@@ -13,8 +13,11 @@ from collections import Counter
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from itertools import combinations
-from operator import itemgetter
-from typing import Annotated, NamedTuple, TypedDict
+from operator import attrgetter
+from typing import Annotated, NamedTuple
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from .....module_utils._host.overlay.tunnels import Growth, Peer
 from ..agent.guests import shows_all_guests, stopped_taps
@@ -28,44 +31,46 @@ from .tunnel_timing import Period, Timing, period_of
 from .tunnels import Endpoint
 
 
-class TunnelTraffic(TypedDict):
+class TunnelTraffic(Struct, kw_only=True):
     host: Annotated[str, "Inventory name of the host that sends."]
     peer: Annotated[str, "Inventory name of the host that should receive; empty when no member of a tunnel zone has the address."]
-    from_address: Annotated[str | None, "Tunnel address of host."]
+    from_address: Annotated[str | None, "Tunnel address of host."] = None
     to_address: Annotated[str, "Tunnel address to which it is sent."]
     sent: Annotated[int, "Packets sent (count), at least."]
     sent_possibly: Annotated[int, "The same, or all packets of the remaining flows if others ended between the samples (count)."]
     sent_large: Annotated[int, "Packets sent in flows with 1200 bytes a packet or more (count)."]
     sent_mean_bytes: Annotated[int, "Mean size of the packets sent, in bytes."]
-    seconds: Annotated[float | None, "Time between the two samples of the host that sends, in seconds."]
-    arrived: Annotated[bool | None, "The far end saw a packet of this host between its samples."]
-    received: Annotated[int | None, "Packets that the far end counted (count), at least."]
-    received_largest_bytes: Annotated[int | None, "Largest mean size of packets in a flow from this host, at the far end, in bytes."]
-    received_mean_bytes: Annotated[int | None, "Mean size of the packets that the far end counted, in bytes."]
-    dropped: Annotated[int | None, "Packets of this host that the far end dropped, because none of its ports is meant (count)."]
-    for_stopped_guest: Annotated[bool | None, "The dropped packets may be for a server that is stopped there; no tunnel key tells."]
+    seconds: Annotated[float | None, "Time between the two samples of the host that sends, in seconds."] = None
+    arrived: Annotated[bool | None, "The far end saw a packet of this host between its samples."] = None
+    received: Annotated[int | None, "Packets that the far end counted (count), at least."] = None
+    received_largest_bytes: Annotated[int | None, "Largest mean size of packets in a flow from this host, at the far end, in bytes."] = None
+    received_mean_bytes: Annotated[int | None, "Mean size of the packets that the far end counted, in bytes."] = None
+    dropped: Annotated[int | None, "Packets of this host that the far end dropped, because none of its ports is meant (count)."] = None
+    for_stopped_guest: Annotated[bool | None, "The dropped packets may be for a server that is stopped there; no tunnel key tells."] = None
     delivered_ratio: Annotated[
         float | None,
         "Bytes per second at the far end, as a share of those sent; null if they cannot be compared. Cards merge packets, not bytes.",
-    ]
-    proven_ratio: Annotated[float | None, "The largest share of the bytes that can have arrived; null if the counters prove no limit."]
+    ] = None
+    proven_ratio: Annotated[float | None, "The largest share of the bytes that can have arrived; null if the counters prove no limit."] = (
+        None
+    )
     best_ratio: Annotated[
         float | None,
         "The best delivered_ratio of the busy tunnels from host or of those to peer, whichever is lower; null if no host is lossy.",
-    ]
-    reason: Annotated[str | None, "Why values are null; null when nothing is missing."]
+    ] = None
+    reason: Annotated[str | None, "Why values are null; null when nothing is missing."] = None
 
 
-class TunnelCoverage(TypedDict):
+class TunnelCoverage(Struct, kw_only=True):
     host: Annotated[str, "Always empty: it is about the fleet."]
-    pairs: Annotated[int | None, "Pairs of hosts that are in one tunnel zone (count)."]
+    pairs: Annotated[int | None, "Pairs of hosts that are in one tunnel zone (count)."] = None
     tested: Annotated[int, "Pairs with traffic in at least one direction (count)."]
-    untested: Annotated[int | None, "Pairs without traffic, or whose flows are not known (count)."]
+    untested: Annotated[int | None, "Pairs without traffic, or whose flows are not known (count)."] = None
     has_test: Annotated[bool, "A connectivity test ran."]
     example: Annotated[list[str], "Two hosts of a pair that was not tested."]
     unread: Annotated[list[str], "The first hosts whose flows are not known."]
     unread_count: Annotated[int, "Hosts whose flows are not known (count)."]
-    reason: Annotated[str | None, "Why something is not known; null when nothing is missing."]
+    reason: Annotated[str | None, "Why something is not known; null when nothing is missing."] = None
 
 
 _EVIDENCE = ("overlay.datapath",)
@@ -146,10 +151,10 @@ class _Ratios:
 
     def add(self, traffic: Iterable[TunnelTraffic]) -> None:
         for entry in traffic:
-            ratio = entry["delivered_ratio"]
+            ratio = entry.delivered_ratio
             if ratio is None:
                 continue
-            for end in (("from", entry["host"]), ("to", entry["peer"])):
+            for end in (("from", entry.host), ("to", entry.peer)):
                 self._best[end] = max(ratio, self._best.get(end, 0.0))
                 self._tunnels[end] += 1
 
@@ -157,7 +162,7 @@ class _Ratios:
         return any(ratio < _LOSSLESS_RATIO and self._tunnels[end] >= _LEAST_TUNNELS for end, ratio in self._best.items())
 
     def best(self, entry: TunnelTraffic) -> float | None:
-        ends = (("from", entry["host"]), ("to", entry["peer"]))
+        ends = (("from", entry.host), ("to", entry.peer))
         return min((self._best[end] for end in ends if self._tunnels[end] >= _LEAST_TUNNELS), default=None)
 
 
@@ -209,7 +214,7 @@ def _with_best_ratios(fleet: Fleet, entries: Iterable[TunnelTraffic], ratios: _R
     """A second pass over the entries, which only matters if all tunnels of some host lose packets."""
     if not ratios.has_lossy_host():
         return entries
-    return [{**entry, "best_ratio": ratios.best(entry)} for entry in entries]
+    return [replace(entry, best_ratio=ratios.best(entry)) for entry in entries]
 
 
 def _why_not_applicable(fleet: Fleet, hosts_with_flows: list[Host]) -> str:
@@ -230,8 +235,8 @@ def _index_traffic(fleet: Fleet, endpoints: list[Endpoint], receivers: list[Host
     # NSDB may have one address for two hosts: then either may have sent.
     holders: dict[str, list[str]] = {}
     for endpoint in endpoints:
-        if endpoint["address"]:
-            holders.setdefault(endpoint["address"], []).append(endpoint["host"])
+        if endpoint.address:
+            holders.setdefault(endpoint.address, []).append(endpoint.host)
     owners = {address: names[-1] for address, names in holders.items()}
     return _TrafficIndex(
         owner_by_address=owners,
@@ -310,42 +315,34 @@ def _traffic_from(fleet: Fleet, host: Host, index: _TrafficIndex) -> list[Tunnel
 
 def _traffic(fleet: Fleet, host: Host, peer: str, flows: Peer, growth: Growth, index: _TrafficIndex) -> TunnelTraffic:
     """What the host sent to one peer, and how much of it arrived."""
-    entry: TunnelTraffic = {
-        "host": host.name,
-        "peer": peer,
-        "from_address": index.address_by_host.get(host.name),
-        "to_address": flows["address"],
-        "sent": growth["packets"],
-        "sent_possibly": growth["packets"] if growth["intact"] else flows["packets"],
-        "sent_large": growth["large_packets"],
-        "sent_mean_bytes": _mean_size(growth["bytes"], growth["packets"]),
-        "seconds": host.tunnels["seconds"],
-        "arrived": False,
-        "received": None,
-        "received_largest_bytes": None,
-        "received_mean_bytes": None,
-        "dropped": None,
-        "for_stopped_guest": False,
-        "delivered_ratio": None,
-        "proven_ratio": None,
-        "best_ratio": None,
-        "reason": None,
-    }
+    entry = TunnelTraffic(
+        host=host.name,
+        peer=peer,
+        from_address=index.address_by_host.get(host.name),
+        to_address=flows["address"],
+        sent=growth["packets"],
+        sent_possibly=growth["packets"] if growth["intact"] else flows["packets"],
+        sent_large=growth["large_packets"],
+        sent_mean_bytes=_mean_size(growth["bytes"], growth["packets"]),
+        seconds=host.tunnels["seconds"],
+        arrived=False,
+        for_stopped_guest=False,
+    )
     received = index.received.get(peer, {}).get(host.name, _NOTHING_RECEIVED)
     receiver = fleet.by_name.get(peer)
     timing = index.timing(host.name, peer, flows, received) if receiver else None
     if receiver is not None:
-        entry["arrived"] = _has_arrived(receiver, growth, received, timing, index)
-        if entry["arrived"] is None:
-            entry["reason"] = _why_arrival_unknown(receiver, received, timing, index)
+        entry.arrived = _has_arrived(receiver, growth, received, timing, index)
+        if entry.arrived is None:
+            entry.reason = _why_arrival_unknown(receiver, received, timing, index)
             return entry
-    entry["received"] = received.packets
-    entry["received_largest_bytes"] = received.largest_bytes
-    entry["received_mean_bytes"] = _mean_size(received.bytes, received.packets)
-    entry["dropped"] = received.dropped
+    entry.received = received.packets
+    entry.received_largest_bytes = received.largest_bytes
+    entry.received_mean_bytes = _mean_size(received.bytes, received.packets)
+    entry.dropped = received.dropped
     if receiver and received.dropped:
         _discount_stopped_guests(entry, receiver, index)
-    if timing and entry["arrived"] and received.intact and growth["bytes"]:
+    if timing and entry.arrived and received.intact and growth["bytes"]:
         _add_ratios(entry, flows, received, timing, index.unassigned_bytes[peer])
     return entry
 
@@ -353,32 +350,32 @@ def _traffic(fleet: Fleet, host: Host, peer: str, flows: Peer, growth: Growth, i
 def _discount_stopped_guests(entry: TunnelTraffic, receiver: Host, index: _TrafficIndex) -> None:
     """Agents tunnel to the host of a bound port even while it is inactive, and then use the key that the port has in NSDB."""
     if not shows_all_guests(receiver):
-        entry["for_stopped_guest"] = None
-        entry["reason"] = receiver.why("libvirt")
+        entry.for_stopped_guest = None
+        entry.reason = receiver.why("libvirt")
         return
     stopped_keys = index.stopped_keys[receiver.name]
     if not stopped_keys:
         return
-    key_drops = [drops for drops in receiver.tunnels["key_drops"] or () if drops["address"] == entry["from_address"]]
+    key_drops = [drops for drops in receiver.tunnels["key_drops"] or () if drops["address"] == entry.from_address]
     if not key_drops or None in stopped_keys:
-        entry["for_stopped_guest"] = True
+        entry.for_stopped_guest = True
         return
-    entry["dropped"] = sum(drops["packets"] for drops in key_drops if drops["key"] not in stopped_keys)
+    entry.dropped = sum(drops["packets"] for drops in key_drops if drops["key"] not in stopped_keys)
 
 
 def _add_ratios(entry: TunnelTraffic, sent: Peer, received: _Received, timing: Timing, unassigned_bytes: int) -> None:
     """Compare the amounts, as far as the two hosts counted at the same time."""
     growth = sent["delta"] or _NO_GROWTH
     if timing.covers_all_packets:
-        entry["proven_ratio"] = (received.bytes + unassigned_bytes) / growth["bytes"]
+        entry.proven_ratio = (received.bytes + unassigned_bytes) / growth["bytes"]
     if not growth["intact"]:
         return
     if timing.coincides and growth["packets"] >= _BUSY_PACKETS:
-        entry["delivered_ratio"] = (received.bytes / timing.receiver.seconds) / (growth["bytes"] / timing.sender.seconds)
+        entry.delivered_ratio = (received.bytes / timing.receiver.seconds) / (growth["bytes"] / timing.sender.seconds)
     earlier_bytes = sent["bytes"] - growth["bytes"]
-    if entry["proven_ratio"] is None and timing.covers_steady_stream and earlier_bytes > 0:
+    if entry.proven_ratio is None and timing.covers_steady_stream and earlier_bytes > 0:
         # The clocks leave room for a burst at the edge, but that would not explain why older bytes are missing too.
-        entry["proven_ratio"] = max(received.bytes / growth["bytes"], received.lifetime_bytes / earlier_bytes)
+        entry.proven_ratio = max(received.bytes / growth["bytes"], received.lifetime_bytes / earlier_bytes)
 
 
 def _has_arrived(receiver: Host, sent: Growth, received: _Received, timing: Timing | None, index: _TrafficIndex) -> bool | None:
@@ -421,24 +418,24 @@ def _limit_entries(entries: list[TunnelTraffic], sampled_peers: list[str]) -> li
     """Keep one host's entries for its sampled peers, plus a few others."""
     if len(entries) > _MAX_EXTRA_PEERS:
         entries = sorted(entries, key=_lost_traffic_first)
-        sampled = [entry for entry in entries if entry["peer"] in sampled_peers]
-        others = [entry for entry in entries if entry["peer"] not in sampled_peers]
+        sampled = [entry for entry in entries if entry.peer in sampled_peers]
+        others = [entry for entry in entries if entry.peer not in sampled_peers]
         entries = sampled + others[:_MAX_EXTRA_PEERS]
-    return sorted(entries, key=itemgetter("peer", "to_address"))
+    return sorted(entries, key=attrgetter("peer", "to_address"))
 
 
 def _lost_traffic_first(entry: TunnelTraffic) -> tuple[bool, str]:
-    is_lossy = entry["delivered_ratio"] is not None and entry["delivered_ratio"] < _LOSSLESS_RATIO
-    is_lost = entry["arrived"] is False or entry["dropped"] or is_lossy
-    return not is_lost, entry["peer"]
+    is_lossy = entry.delivered_ratio is not None and entry.delivered_ratio < _LOSSLESS_RATIO
+    is_lost = entry.arrived is False or entry.dropped or is_lossy
+    return not is_lost, entry.peer
 
 
 def _add_tested_pairs(tested: dict[str, list[str]], traffic: Iterable[TunnelTraffic | ProbedPath]) -> None:
     """Record each pair whose traffic is known to have arrived or not: once, under the name that sorts first."""
     for entry in traffic:
-        if not entry["peer"] or entry["arrived"] is None:
+        if not entry.peer or entry.arrived is None:
             continue
-        first, second = sorted((entry["host"], entry["peer"]))
+        first, second = sorted((entry.host, entry.peer))
         partners = tested.setdefault(first, [])
         if second not in partners:
             partners.append(second)
@@ -448,34 +445,31 @@ def _coverage(fleet: Fleet, endpoints: list[Endpoint], tested: Mapping[str, list
     """The number of host pairs in a zone whose tunnel was tested by real traffic."""
     zones = _hosts_by_zone(endpoints).values()
     unread = _hosts_with_unknown_flows(fleet)
-    coverage: TunnelCoverage = {
-        "host": "",
-        "pairs": None,
-        "tested": sum(map(len, tested.values())),
-        "untested": None,
-        "has_test": bool(fleet.test_hosts),
-        "example": _first_untested_pair(zones, tested),
-        "unread": [host.name for host in unread[:_SHOWN_HOSTS]],
-        "unread_count": len(unread),
-        "reason": None,
-    }
+    coverage = TunnelCoverage(
+        host="",
+        tested=sum(map(len, tested.values())),
+        has_test=bool(fleet.test_hosts),
+        example=_first_untested_pair(zones, tested),
+        unread=[host.name for host in unread[:_SHOWN_HOSTS]],
+        unread_count=len(unread),
+    )
     if zones:
         pairs = sum(math.comb(len(members), 2) for members in zones)
-        coverage["pairs"] = pairs
-        coverage["tested"] = min(coverage["tested"], pairs)
-        coverage["untested"] = pairs - coverage["tested"]
+        coverage.pairs = pairs
+        coverage.tested = min(coverage.tested, pairs)
+        coverage.untested = pairs - coverage.tested
     if unread:
-        coverage["reason"] = unread[0].why("tunnels")
+        coverage.reason = unread[0].why("tunnels")
     elif not zones:
-        coverage["reason"] = fleet.topology.origin.reason
+        coverage.reason = fleet.topology.origin.reason
     return coverage
 
 
 def _hosts_by_zone(endpoints: list[Endpoint]) -> dict[str, set[str]]:
     zones: dict[str, set[str]] = {}
     for endpoint in endpoints:
-        if endpoint["address"] and endpoint["zone"]:
-            zones.setdefault(endpoint["zone"], set()).add(endpoint["host"])
+        if endpoint.address and endpoint.zone:
+            zones.setdefault(endpoint.zone, set()).add(endpoint.host)
     return zones
 
 

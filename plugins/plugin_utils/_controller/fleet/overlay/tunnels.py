@@ -10,8 +10,11 @@ from array import array
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import lru_cache
-from operator import itemgetter
-from typing import Annotated, Literal, NamedTuple, TypedDict
+from operator import attrgetter
+from typing import Annotated, Literal, NamedTuple
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from .....module_utils._host.overlay.datapath import Port
 from .....module_utils._host.parsing.parsed import blank
@@ -30,91 +33,95 @@ from ..underlay.routing import Networks, RouteTable
 from ..values import most_common
 
 
-class Overlay(TypedDict):
-    zones: Annotated[int | None, "Tunnel zones of any type."]
-    overlay_zones: Annotated[int | None, "Tunnel zones of type gre or vxlan, which carry the overlay."]
-    zone_names: Annotated[list[str] | None, "Names of the overlay zones."]
-    reason: Annotated[str | None, "Why values are null; null when nothing is missing."]
+class Overlay(Struct, kw_only=True):
+    zones: Annotated[int | None, "Tunnel zones of any type."] = None
+    overlay_zones: Annotated[int | None, "Tunnel zones of type gre or vxlan, which carry the overlay."] = None
+    zone_names: Annotated[list[str] | None, "Names of the overlay zones."] = None
+    reason: Annotated[str | None, "Why values are null; null when nothing is missing."] = None
 
 
-class Endpoint(HostEntry):
-    zone: Annotated[str | None, "Id of the tunnel zone."]
-    zone_name: Annotated[str | None, "Name of the tunnel zone."]
-    zone_type: Annotated[Literal["gre", "vxlan"] | None, "Type of the tunnel zone."]
-    address: Annotated[str | None, "The host's zone address in NSDB."]
-    host_id: Annotated[str | None, "The host's UUID in the zone."]
-    likely_address: Annotated[str | None, "The host's only other address in a subnet of a member."]
-    address_on_host: Annotated[bool | None, "Whether an interface of the host holds the address."]
-    link: Annotated[str | None, "Interface that holds the address; without zones, the one towards the NSDB."]
-    link_up: Annotated[bool | None, "Whether that interface is administratively up."]
-    mtu: Annotated[int | None, "MTU of that interface, in bytes."]
-    overhead: Annotated[int | None, "Bytes that a tunnel of this type adds to a packet: 50 for vxlan, 46 for gre."]
+class Endpoint(HostEntry, kw_only=True):
+    zone: Annotated[str | None, "Id of the tunnel zone."] = None
+    zone_name: Annotated[str | None, "Name of the tunnel zone."] = None
+    zone_type: Annotated[Literal["gre", "vxlan"] | None, "Type of the tunnel zone."] = None
+    address: Annotated[str | None, "The host's zone address in NSDB."] = None
+    host_id: Annotated[str | None, "The host's UUID in the zone."] = None
+    likely_address: Annotated[str | None, "The host's only other address in a subnet of a member."] = None
+    address_on_host: Annotated[bool | None, "Whether an interface of the host holds the address."] = None
+    link: Annotated[str | None, "Interface that holds the address; without zones, the one towards the NSDB."] = None
+    link_up: Annotated[bool | None, "Whether that interface is administratively up."] = None
+    mtu: Annotated[int | None, "MTU of that interface, in bytes."] = None
+    overhead: Annotated[int | None, "Bytes that a tunnel of this type adds to a packet: 50 for vxlan, 46 for gre."] = None
     common_mtu: Annotated[
         int | None,
         "The most frequent MTU of tunnel interfaces in the zone, in bytes; without zones, of the interfaces in its network.",
-    ]
-    members: Annotated[int | None, "Hosts of the inventory in the zone; without zones, interfaces in the network."]
-    same_address: Annotated[int | None, "Members of the zone with this address, this host included."]
-    owner: Annotated[str | None, "Another inventory host that holds the address; empty when there is none."]
+    ] = None
+    members: Annotated[int | None, "Hosts of the inventory in the zone; without zones, interfaces in the network."] = None
+    same_address: Annotated[int | None, "Members of the zone with this address, this host included."] = None
+    owner: Annotated[str | None, "Another inventory host that holds the address; empty when there is none."] = None
     in_common_subnet: Annotated[
         bool | None,
         "Whether the address lies in a subnet of several members, or the host has no address that does.",
-    ]
-    common_subnet: Annotated[str | None, "The subnet of most members; without zones, that of the interface."]
+    ] = None
+    common_subnet: Annotated[str | None, "The subnet of most members; without zones, that of the interface."] = None
 
 
-class TunnelPort(HostEntry):
+class TunnelPort(HostEntry, kw_only=True):
     name: Annotated[str, "Name of the port."]
     zone_type: Annotated[str, "Type of tunnels that it carries."]
-    present: Annotated[bool | None, "Whether the datapath has it."]
-    rx_packets: Annotated[int | None, "Packets received since the port was made."]
-    rx_errors: Annotated[int | None, "Receive errors since the port was made."]
-    rx_dropped: Annotated[int | None, "Received packets dropped since the port was made."]
-    tx_packets: Annotated[int | None, "Packets sent since the port was made."]
-    tx_errors: Annotated[int | None, "Send errors since the port was made."]
-    tx_dropped: Annotated[int | None, "Packets to be sent that were dropped since the port was made."]
-    delta: Annotated[LinkGrowth | None, "Growth of the counters between the two samples; null without a second sample or after a reset."]
+    present: Annotated[bool | None, "Whether the datapath has it."] = None
+    rx_packets: Annotated[int | None, "Packets received since the port was made."] = None
+    rx_errors: Annotated[int | None, "Receive errors since the port was made."] = None
+    rx_dropped: Annotated[int | None, "Received packets dropped since the port was made."] = None
+    tx_packets: Annotated[int | None, "Packets sent since the port was made."] = None
+    tx_errors: Annotated[int | None, "Send errors since the port was made."] = None
+    tx_dropped: Annotated[int | None, "Packets to be sent that were dropped since the port was made."] = None
+    delta: Annotated[
+        LinkGrowth | None, "Growth of the counters between the two samples; null without a second sample or after a reset."
+    ] = None
     has_machines: Annotated[bool, "It is a compute host."]
 
 
-class TunnelPair(PairEntry):
+class TunnelPair(PairEntry, kw_only=True):
     from_address: Annotated[str, "Tunnel address of host."]
     to_address: Annotated[str, "Tunnel address of peer."]
-    link: Annotated[str | None, "Interface with the tunnel address of host."]
-    sent: Annotated[int | None, "Small packets sent."]
-    received: Annotated[int | None, "Answers to small packets."]
-    duplicates: Annotated[int | None, "Further answers to the same packets (count)."]
+    link: Annotated[str | None, "Interface with the tunnel address of host."] = None
+    sent: Annotated[int | None, "Small packets sent."] = None
+    received: Annotated[int | None, "Answers to small packets."] = None
+    duplicates: Annotated[int | None, "Further answers to the same packets (count)."] = None
     answered_again: Annotated[bool, "No small packet was answered, but those of a further ping process were."]
     answers_arp: Annotated[bool, "No small packet was answered, but an ARP request for to_address was."]
     other_path_answered: Annotated[bool, "No small packet was answered, but those of any other ping were, of either size."]
-    loss_ratio: Annotated[float | None, "Share of small packets without answer, 0 to 1."]
-    rtt_avg_ms: Annotated[float | None, "Average round trip of small packets, in milliseconds."]
-    both_ways_sent: Annotated[int | None, "Small packets that either of the two sent to the other, as far as any were answered (count)."]
-    both_ways_lost: Annotated[int | None, "Those of them that were not answered (count)."]
-    both_ways_loss_ratio: Annotated[float | None, "Their share, 0 to 1; null when nothing was answered."]
-    usual_rtt_ms: Annotated[float | None, "The median of rtt_avg_ms over all pairs, in milliseconds."]
-    full_size_bytes: Annotated[int | None, "Size of the full-size packets on the wire, IP header included, in bytes."]
-    full_size_sent: Annotated[int | None, "Full-size packets sent."]
+    loss_ratio: Annotated[float | None, "Share of small packets without answer, 0 to 1."] = None
+    rtt_avg_ms: Annotated[float | None, "Average round trip of small packets, in milliseconds."] = None
+    both_ways_sent: Annotated[
+        int | None, "Small packets that either of the two sent to the other, as far as any were answered (count)."
+    ] = None
+    both_ways_lost: Annotated[int | None, "Those of them that were not answered (count)."] = None
+    both_ways_loss_ratio: Annotated[float | None, "Their share, 0 to 1; null when nothing was answered."] = None
+    usual_rtt_ms: Annotated[float | None, "The median of rtt_avg_ms over all pairs, in milliseconds."] = None
+    full_size_bytes: Annotated[int | None, "Size of the full-size packets on the wire, IP header included, in bytes."] = None
+    full_size_sent: Annotated[int | None, "Full-size packets sent."] = None
     full_size_traced: Annotated[
         bool,
         "Whether a trace of the path with packets of that size, which is made when no ping was answered, reached the peer.",
     ]
-    full_size_received: Annotated[int | None, "Answers to full-size packets."]
-    full_size_loss_ratio: Annotated[float | None, "Share of full-size packets without answer, 0 to 1."]
+    full_size_received: Annotated[int | None, "Answers to full-size packets."] = None
+    full_size_loss_ratio: Annotated[float | None, "Share of full-size packets without answer, 0 to 1."] = None
     full_size_error: Annotated[
         str | None,
         "The error for a full-size ping: message_too_long (local) or frag_needed (from a router).",
-    ]
-    path_mtu: Annotated[int | None, "MTU that a router or the kernel named, in bytes."]
+    ] = None
+    path_mtu: Annotated[int | None, "MTU that a router or the kernel named, in bytes."] = None
     filtered: Annotated[Stopped, "Which pings between the two a firewall drops, where any were lost."]
     measured: Annotated[Measured, "Whether tunnel packets get through where pings do not."]
 
 
-class OverlayZone(TypedDict):
+class OverlayZone(Struct, kw_only=True):
     """A tunnel zone that carries tunnels between agents."""
 
     id: str
-    name: str | None
+    name: str | None = None
     type: Literal["gre", "vxlan"]
 
 
@@ -124,7 +131,6 @@ PORT_OF_TYPE = {"gre": "tngre-overlay", "vxlan": "tnvxlan-overlay"}
 FULL_MESH = 30  # up to this size, every host probes all others
 # The zone types that carry tunnels between agents. The values have the type that Endpoint declares.
 _OVERLAY_TYPES: dict[str, Literal["gre", "vxlan"]] = {"gre": "gre", "vxlan": "vxlan"}
-_NO_ENDPOINT = blank(Endpoint)
 _NO_PORT = blank(Port)
 _NO_PING = blank(Ping)
 _NO_FULL_SIZE_PING = blank(FullSizePing)
@@ -168,7 +174,7 @@ def pinged_pairs(fleet: Fleet, endpoint_by_host: Mapping[str, Endpoint], probed_
 @intermediate("endpoint_by_host")
 def index_endpoints(endpoints: list[Endpoint]) -> dict[str, Endpoint]:
     """The tunnel endpoint of each host that has a tunnel address."""
-    return {endpoint["host"]: endpoint for endpoint in endpoints if endpoint["address"]}
+    return {endpoint.host: endpoint for endpoint in endpoints if endpoint.address}
 
 
 # --- zones
@@ -176,7 +182,7 @@ def index_endpoints(endpoints: list[Endpoint]) -> dict[str, Endpoint]:
 
 def overlay_zones(fleet: Fleet) -> dict[str, OverlayZone]:
     """Zones that carry tunnels between agents, by ID."""
-    return {zone["id"]: zone for zone in _listed_overlay_zones(fleet) if zone["id"]}
+    return {zone.id: zone for zone in _listed_overlay_zones(fleet) if zone.id}
 
 
 def _listed_overlay_zones(fleet: Fleet) -> Iterator[OverlayZone]:
@@ -184,11 +190,11 @@ def _listed_overlay_zones(fleet: Fleet) -> Iterator[OverlayZone]:
     for zone in fleet.topology.zones.values():
         tunnel_type = _OVERLAY_TYPES.get(str(zone.type).lower())
         if tunnel_type:
-            yield {"id": zone.id, "name": zone.name, "type": tunnel_type}
+            yield OverlayZone(id=zone.id, name=zone.name, type=tunnel_type)
 
 
 def zone_label(zone: OverlayZone) -> str:
-    return zone["name"] or zone["id"]
+    return zone.name or zone.id
 
 
 def _overlay(fleet: Fleet) -> Overlay:
@@ -196,13 +202,12 @@ def _overlay(fleet: Fleet) -> Overlay:
     names = sorted(map(zone_label, _listed_overlay_zones(fleet)))
     may_be_truncated = not names and not fleet.knows_zones("topology.rest")
     if not zones.was_read or may_be_truncated:
-        return {**blank(Overlay), "reason": fleet.topology.origin.reason}
-    return {
-        "zones": len(zones),
-        "overlay_zones": len(names),
-        "zone_names": names,
-        "reason": None,
-    }
+        return Overlay(reason=fleet.topology.origin.reason)
+    return Overlay(
+        zones=len(zones),
+        overlay_zones=len(names),
+        zone_names=names,
+    )
 
 
 # --- endpoints
@@ -228,12 +233,12 @@ def endpoints_of(fleet: Fleet) -> list[Endpoint]:
         host = fleet.by_name.get(fleet.member(nsdb_member.host_id))
         zone = zones.get(nsdb_member.zone_id)
         if host is not None and zone is not None:
-            members_by_zone.setdefault(zone["id"], []).append(_member(fleet, host, zone, nsdb_member))
+            members_by_zone.setdefault(zone.id, []).append(_member(fleet, host, zone, nsdb_member))
     endpoints: list[Endpoint] = []
     for members in members_by_zone.values():
         _compare_members(members)
         endpoints.extend(member.endpoint for member in members)
-    return sorted(endpoints, key=itemgetter("host", "zone"))
+    return sorted(endpoints, key=attrgetter("host", "zone"))
 
 
 def _addresses(host: Host) -> list[Address]:
@@ -245,27 +250,26 @@ def _member(fleet: Fleet, host: Host, zone: OverlayZone, nsdb_member: ZoneMember
     addresses = _addresses(host)
     assigned = next((address for address in addresses if address["address"] == tunnel_address), None)
     owner = fleet.named(tunnel_address)
-    endpoint: Endpoint = {
-        **_NO_ENDPOINT,
-        "host": host.name,
-        "zone": zone["id"],
-        "zone_name": zone["name"],
-        "zone_type": zone["type"],
-        "address": tunnel_address or None,
-        "host_id": nsdb_member.host_id,
-        "address_on_host": _has_tunnel_address(host, assigned),
-        "overhead": OVERHEAD[zone["type"]],
-        "owner": owner if owner != host.name else "",
-        "reason": _why_endpoint_unknown(host, assigned),
-    }
+    endpoint = Endpoint(
+        host=host.name,
+        zone=zone.id,
+        zone_name=zone.name,
+        zone_type=zone.type,
+        address=tunnel_address or None,
+        host_id=nsdb_member.host_id,
+        address_on_host=_has_tunnel_address(host, assigned),
+        overhead=OVERHEAD[zone.type],
+        owner=owner if owner != host.name else "",
+        reason=_why_endpoint_unknown(host, assigned),
+    )
     other_addresses = [address["address"] for address in addresses if address["address"] != tunnel_address]
     if assigned is None:
         return _Member(endpoint, "", other_addresses)
-    endpoint["link"] = _tunnel_interface(host, assigned)
-    link = host.link(endpoint["link"])
+    endpoint.link = _tunnel_interface(host, assigned)
+    link = host.link(endpoint.link)
     if link:
-        endpoint["link_up"] = link["admin_up"]
-        endpoint["mtu"] = link["mtu"]
+        endpoint.link_up = link["admin_up"]
+        endpoint.mtu = link["mtu"]
     return _Member(endpoint, _subnet(assigned), other_addresses)
 
 
@@ -318,24 +322,24 @@ def _subnet(address: Address) -> str:
 
 def _compare_members(members: list[_Member]) -> None:
     """Fill in how each endpoint compares with the others in its zone."""
-    mtus = [member.endpoint["mtu"] for member in members]
+    mtus = [member.endpoint.mtu for member in members]
     common_mtu = most_common(mtu for mtu in mtus if mtu is not None)
     subnets = Counter(member.subnet for member in members if member.subnet)
     common_subnet = most_common(subnets.elements())
     shared_subnets = Networks(subnet for subnet, count in subnets.items() if count > 1)
     all_subnets = Networks(subnets)
-    address_uses = Counter(member.endpoint["address"] for member in members)
+    address_uses = Counter(member.endpoint.address for member in members)
     for member in members:
         endpoint = member.endpoint
-        endpoint["common_mtu"] = common_mtu
-        endpoint["members"] = len(members)
-        endpoint["common_subnet"] = common_subnet
+        endpoint.common_mtu = common_mtu
+        endpoint.members = len(members)
+        endpoint.common_subnet = common_subnet
         alternatives = [other for other in member.other_addresses if other in all_subnets]
-        endpoint["likely_address"] = alternatives[0] if len(alternatives) == 1 else None
-        address = endpoint["address"]
+        endpoint.likely_address = alternatives[0] if len(alternatives) == 1 else None
+        address = endpoint.address
         if address:
-            endpoint["same_address"] = address_uses[address]
-            endpoint["in_common_subnet"] = _is_in_expected_subnet(address, member.other_addresses, shared_subnets)
+            endpoint.same_address = address_uses[address]
+            endpoint.in_common_subnet = _is_in_expected_subnet(address, member.other_addresses, shared_subnets)
 
 
 def _is_in_expected_subnet(address: str, other_addresses: Sequence[str], shared_subnets: Networks) -> bool:
@@ -398,7 +402,7 @@ def _expected_mtus(mtus_by_network: Mapping[str, list[int]]) -> dict[str, _Netwo
 
 def _endpoint_without_zone(fleet: Fleet, host: Host, expected_mtus: Mapping[str, _NetworkMtu]) -> Endpoint:
     """The interface towards NSDB if its MTU is too small for its network, or else an endpoint without data."""
-    unknown: Endpoint = {**_NO_ENDPOINT, "host": host.name, "reason": fleet.topology.origin.reason}
+    unknown = Endpoint(host=host.name, reason=fleet.topology.origin.reason)
     for address in _addresses(host):
         mtu = _mtu(host, address)
         network = _subnet(address)
@@ -406,14 +410,14 @@ def _endpoint_without_zone(fleet: Fleet, host: Host, expected_mtus: Mapping[str,
         if mtu is None or expected is None:
             continue
         if mtu < expected.mtu and address["link"] == _interface_towards_zookeeper(host):
-            return {
-                **unknown,
-                "link": address["link"],
-                "mtu": mtu,
-                "common_mtu": expected.mtu,
-                "members": expected.interfaces,
-                "common_subnet": network,
-            }
+            return replace(
+                unknown,
+                link=address["link"],
+                mtu=mtu,
+                common_mtu=expected.mtu,
+                members=expected.interfaces,
+                common_subnet=network,
+            )
     return unknown
 
 
@@ -428,8 +432,8 @@ def _mtu(host: Host, address: Address) -> int | None:
 def _tunnel_ports(fleet: Fleet, endpoints: list[Endpoint]) -> Iterator[TunnelPort]:
     types_by_host: dict[str, set[str]] = {}
     for endpoint in endpoints:
-        if endpoint["zone_type"]:
-            types_by_host.setdefault(endpoint["host"], set()).add(endpoint["zone_type"])
+        if endpoint.zone_type:
+            types_by_host.setdefault(endpoint.host, set()).add(endpoint.zone_type)
     all_types = set(PORT_OF_TYPE)
     for host in fleet.agents:
         for tunnel_type in sorted(types_by_host.get(host.name, all_types)):
@@ -440,21 +444,21 @@ def _tunnel_port(host: Host, tunnel_type: str) -> TunnelPort:
     name = PORT_OF_TYPE[tunnel_type]
     port = host.tunnel_ports.get(name, _NO_PORT)
     present = is_in_datapath(host, name)
-    return {
-        "host": host.name,
-        "name": name,
-        "zone_type": tunnel_type,
-        "present": present,
-        "reason": host.why("datapath") if present is None else None,
-        "has_machines": host.is_in("compute"),
-        "rx_packets": port["rx_packets"],
-        "rx_errors": port["rx_errors"],
-        "rx_dropped": port["rx_dropped"],
-        "tx_packets": port["tx_packets"],
-        "tx_errors": port["tx_errors"],
-        "tx_dropped": port["tx_dropped"],
-        "delta": port["delta"],
-    }
+    return TunnelPort(
+        host=host.name,
+        name=name,
+        zone_type=tunnel_type,
+        present=present,
+        reason=host.why("datapath") if present is None else None,
+        has_machines=host.is_in("compute"),
+        rx_packets=port["rx_packets"],
+        rx_errors=port["rx_errors"],
+        rx_dropped=port["rx_dropped"],
+        tx_packets=port["tx_packets"],
+        tx_errors=port["tx_errors"],
+        tx_dropped=port["tx_dropped"],
+        delta=port["delta"],
+    )
 
 
 def is_in_datapath(host: Host, name: str) -> bool | None:
@@ -496,7 +500,7 @@ def plan_probes(endpoint_by_host: Mapping[str, Endpoint]) -> dict[str, list[str]
     """The tunnel peers of each host that has an endpoint, sampled within each zone."""
     zones: dict[str | None, list[str]] = {}
     for name, endpoint in endpoint_by_host.items():
-        zones.setdefault(endpoint["zone"], []).append(name)
+        zones.setdefault(endpoint.zone, []).append(name)
     plan: dict[str, list[str]] = {}
     for members in zones.values():
         plan.update(sample(sorted(members)))
@@ -532,7 +536,7 @@ def _member_addresses(fleet: Fleet, zone_id: str) -> dict[str, str]:
 
 def payload(endpoint: Endpoint) -> int | None:
     """The ping payload, in bytes, that fills the zone's most common MTU."""
-    mtu = endpoint["common_mtu"] or endpoint["mtu"]
+    mtu = endpoint.common_mtu or endpoint.mtu
     if mtu is None or mtu <= PING_HEADERS:
         return None
     return mtu - PING_HEADERS
@@ -552,7 +556,7 @@ class _ProbeResults(NamedTuple):
 
 def _pairs(fleet: Fleet, endpoint_by_host: Mapping[str, Endpoint], plan: dict[str, list[str]]) -> Iterator[TunnelPair]:
     """One entry for each probe that was planned or made."""
-    owners = {endpoint["address"]: name for name, endpoint in endpoint_by_host.items()}
+    owners = {endpoint.address: name for name, endpoint in endpoint_by_host.items()}
     slice_plan = plan_fleet_probes(fleet)
     # Slices also ping members that turn out to be in no slice, such as decommissioned hosts.
     outsiders = set[str | None]().union(*slice_plan.values()) - owners.keys()
@@ -561,7 +565,7 @@ def _pairs(fleet: Fleet, endpoint_by_host: Mapping[str, Endpoint], plan: dict[st
         if endpoint is None or not plan.get(host.name):
             continue
         results = _probe_results(host)
-        planned = {endpoint_by_host[peer]["address"]: peer for peer in plan[host.name]}
+        planned = {endpoint_by_host[peer].address: peer for peer in plan[host.name]}
         slice_addresses = slice_plan.get(host.name, [])
         if _followed_slice_plan(set(results.small), planned, slice_addresses):
             planned = {address: owners.get(address, "") for address in slice_addresses}
@@ -593,38 +597,34 @@ def _pair(fleet: Fleet, host: Host, endpoint: Endpoint, peer: str, address: str 
     full_size = results.full_size.get(address, _NO_FULL_SIZE_PING)
     payload_bytes = full_size["payload_bytes"]
     packet_bytes = None if payload_bytes is None else payload_bytes + PING_HEADERS
-    pair: TunnelPair = {
-        "host": host.name,
-        "peer": peer,
-        "from_address": str(endpoint["address"]),
-        "to_address": str(address),
-        "link": endpoint["link"],
-        "sent": small["sent"],
-        "received": small["received"],
-        "duplicates": small["duplicates"],
-        "answered_again": bool(small["answered_again"]),
-        "answers_arp": address in results.answered_arp,
-        "other_path_answered": small["received"] == 0 and bool(small["answered_again"] or full_size["received"]),
-        "loss_ratio": small["loss_ratio"],
-        "rtt_avg_ms": small["rtt_avg_ms"],
-        "full_size_bytes": packet_bytes,
-        "full_size_sent": full_size["sent"],
-        "full_size_received": full_size["received"],
-        "full_size_loss_ratio": full_size["loss_ratio"],
-        "full_size_error": full_size["error"],
-        "full_size_traced": _trace_carried(results.traces.get(address), packet_bytes),
-        "path_mtu": full_size["path_mtu"],
-        "measured": UNMEASURED,
-        "reason": _why_not_probed(host, address, results),
-        "filtered": "none",
+    pair = TunnelPair(
+        host=host.name,
+        peer=peer,
+        from_address=str(endpoint.address),
+        to_address=str(address),
+        link=endpoint.link,
+        sent=small["sent"],
+        received=small["received"],
+        duplicates=small["duplicates"],
+        answered_again=bool(small["answered_again"]),
+        answers_arp=address in results.answered_arp,
+        other_path_answered=small["received"] == 0 and bool(small["answered_again"] or full_size["received"]),
+        loss_ratio=small["loss_ratio"],
+        rtt_avg_ms=small["rtt_avg_ms"],
+        full_size_bytes=packet_bytes,
+        full_size_sent=full_size["sent"],
+        full_size_received=full_size["received"],
+        full_size_loss_ratio=full_size["loss_ratio"],
+        full_size_error=full_size["error"],
+        full_size_traced=_trace_carried(results.traces.get(address), packet_bytes),
+        path_mtu=full_size["path_mtu"],
+        measured=UNMEASURED,
+        reason=_why_not_probed(host, address, results),
+        filtered="none",
         # _PooledPairs fills these in.
-        "both_ways_sent": None,
-        "both_ways_lost": None,
-        "both_ways_loss_ratio": None,
-        "usual_rtt_ms": None,
-    }
+    )
     if _lost_packets(small) or _lost_packets(full_size):
-        pair["filtered"] = _filtered_pings(host, fleet.by_name.get(peer), pair)
+        pair.filtered = _filtered_pings(host, fleet.by_name.get(peer), pair)
     return pair
 
 
@@ -651,8 +651,8 @@ def _lost_packets(ping: Ping | FullSizePing) -> bool:
 
 def _filtered_pings(host: Host, peer: Host | None, pair: TunnelPair) -> Stopped:
     """Which pings the peer's firewall drops, or which replies the host's firewall drops."""
-    requests = stopped_pings(peer, pair["from_address"], pair["to_address"])
-    replies = stopped_pings(host, pair["to_address"], pair["from_address"], "ESTABLISHED")
+    requests = stopped_pings(peer, pair.from_address, pair.to_address)
+    replies = stopped_pings(host, pair.to_address, pair.from_address, "ESTABLISHED")
     if "all" in (requests, replies):
         return "all"
     if "some" in (requests, replies):
@@ -688,28 +688,28 @@ class _PooledPairs:
         self._median_rtt_ms = statistics.median(self._round_trips_ms) if self._round_trips_ms else None
 
     def _add_to_totals(self, pair: TunnelPair) -> TunnelPair:
-        if pair["rtt_avg_ms"] is not None:
-            self._round_trips_ms.append(pair["rtt_avg_ms"])
-        if pair["sent"] and pair["received"] and pair["filtered"] == "none":
+        if pair.rtt_avg_ms is not None:
+            self._round_trips_ms.append(pair.rtt_avg_ms)
+        if pair.sent and pair.received and pair.filtered == "none":
             first, second = _sorted_ends(pair)
             losses = self._losses.setdefault(first, {})
             total = losses.get(second, _NO_LOSS)
-            lost = max(0, pair["sent"] - pair["received"])
-            losses[second] = _shared_loss(total.sent + pair["sent"], total.lost + lost)
+            lost = max(0, pair.sent - pair.received)
+            losses[second] = _shared_loss(total.sent + pair.sent, total.lost + lost)
         return pair
 
     def __iter__(self) -> Iterator[TunnelPair]:
         for pair in self._pairs:
             first, second = _sorted_ends(pair)
             sent, lost = self._losses.get(first, {}).get(second, _NO_LOSS)
-            pair["both_ways_sent"] = sent
-            pair["both_ways_lost"] = lost
-            pair["both_ways_loss_ratio"] = lost / sent if sent else None
-            pair["usual_rtt_ms"] = self._median_rtt_ms
+            pair.both_ways_sent = sent
+            pair.both_ways_lost = lost
+            pair.both_ways_loss_ratio = lost / sent if sent else None
+            pair.usual_rtt_ms = self._median_rtt_ms
             yield pair
 
 
 def _sorted_ends(pair: TunnelPair) -> tuple[str, str]:
-    host = pair["host"]
-    peer = pair["peer"] or pair["to_address"]
+    host = pair.host
+    peer = pair.peer or pair.to_address
     return (host, peer) if host < peer else (peer, host)

@@ -12,7 +12,6 @@ from collections import Counter
 from collections.abc import Iterable
 from typing import Annotated
 
-from .....module_utils._host.parsing.parsed import blank
 from ...topology.model import ZoneMember
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
@@ -21,14 +20,14 @@ from ..index import Fleet
 from .tunnels import overlay_zones, zone_label
 
 
-class ZoneReachability(HostEntry):
-    zone_count: Annotated[int | None, "Overlay zones that it is in (count)."]
-    zones: Annotated[list[str] | None, "Their names."]
-    apart: Annotated[list[str] | None, "The first of the hosts that it must reach and cannot."]
-    apart_count: Annotated[int | None, "How many they are (count)."]
-    apart_zone: Annotated[str | None, "UUID of a zone of the first of them."]
-    host_id: Annotated[str | None, "The host's UUID; only if there are such hosts."]
-    address: Annotated[str | None, "Its tunnel address in its own zone; only if there are such hosts."]
+class ZoneReachability(HostEntry, kw_only=True):
+    zone_count: Annotated[int | None, "Overlay zones that it is in (count)."] = None
+    zones: Annotated[list[str] | None, "Their names."] = None
+    apart: Annotated[list[str] | None, "The first of the hosts that it must reach and cannot."] = None
+    apart_count: Annotated[int | None, "How many they are (count)."] = None
+    apart_zone: Annotated[str | None, "UUID of a zone of the first of them."] = None
+    host_id: Annotated[str | None, "The host's UUID; only if there are such hosts."] = None
+    address: Annotated[str | None, "Its tunnel address in its own zone; only if there are such hosts."] = None
 
 
 _Zones = frozenset[str]  # the IDs of one host's zones
@@ -63,9 +62,9 @@ def _zone_reachability(fleet: Fleet) -> list[ZoneReachability]:
         entry = _reachability(fleet, host, zone_names, peers, is_complete)
         if peers:
             member = _membership(fleet, host, zone_ids)
-            entry["apart_zone"] = min(zones_by_host[peers[0]], default=None)
-            entry["host_id"] = member.host_id if member else None
-            entry["address"] = member.address if member else None
+            entry.apart_zone = min(zones_by_host[peers[0]], default=None)
+            entry.host_id = member.host_id if member else None
+            entry.address = member.address if member else None
         entries.append(entry)
     return entries
 
@@ -76,26 +75,20 @@ def _membership(fleet: Fleet, host: Host, zone_ids: _Zones) -> ZoneMember | None
 
 
 def _unknown(host: Host, reason: str) -> ZoneReachability:
-    return {**blank(ZoneReachability), "host": host.name, "reason": reason}
+    return ZoneReachability(host=host.name, reason=reason)
 
 
 def _reachability(fleet: Fleet, host: Host, zone_names: list[str], unreachable: list[str], is_complete: bool) -> ZoneReachability:
-    entry: ZoneReachability = {
-        "host": host.name,
-        "zone_count": len(zone_names),
-        "zones": zone_names,
-        "apart": None,
-        "apart_count": None,
-        "apart_zone": None,
-        "host_id": None,
-        "address": None,
-        "reason": None,
-    }
+    entry = ZoneReachability(
+        host=host.name,
+        zone_count=len(zone_names),
+        zones=zone_names,
+    )
     if unreachable or is_complete:
-        entry["apart"] = unreachable[:_SHOWN_HOSTS]
-        entry["apart_count"] = len(unreachable)
+        entry.apart = unreachable[:_SHOWN_HOSTS]
+        entry.apart_count = len(unreachable)
     else:
-        entry["reason"] = fleet.topology.origin.reason or "the list of virtual ports is incomplete"
+        entry.reason = fleet.topology.origin.reason or "the list of virtual ports is incomplete"
     return entry
 
 

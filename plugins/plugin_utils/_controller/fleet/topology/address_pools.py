@@ -5,7 +5,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import Annotated, TypedDict
+from typing import Annotated
+
+from msgspec import Struct
 
 from ...network import ip
 from ...network.prefixes import is_ipv4
@@ -16,10 +18,10 @@ from ..entry import Built, about
 from ..index import Fleet
 
 
-class FullNetworks(TypedDict):
+class FullNetworks(Struct, kw_only=True):
     kind: Annotated[str, "external or tenant."]
     networks: Annotated[str, "The first networks of this kind without a free address, as a phrase; empty if there are none."]
-    first_id: Annotated[str | None, "UUID of the first of them."]
+    first_id: Annotated[str | None, "UUID of the first of them."] = None
 
 
 _ON_EXTERNAL_NETWORKS = ("network:router_gateway", "network:floatingip")

@@ -4,11 +4,14 @@
 
 from __future__ import annotations
 
+import dataclasses
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import replace
 from functools import cached_property
 from itertools import chain
-from typing import Annotated, TypedDict
+from typing import Annotated
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from ...model import UUID
 from ...network.prefixes import is_ipv4
@@ -26,20 +29,20 @@ from .neutron_harm import Drift, Harm
 from .neutron_kinds import NeutronObject
 
 
-class NeutronDifference(TypedDict):
+class NeutronDifference(Struct, kw_only=True):
     host: Annotated[str, "The host on which the port's VM runs; empty for other objects."]
     name: Annotated[str, "The kind of object and its name, or the name of a whole list."]
     key: Annotated[str, "UUID of the object; empty for a whole list."]
     objects: Annotated[list[str], "UUIDs of all objects that differ in this way: several for the rules of one group."]
-    difference: Annotated[str | None, "How it differs; empty for a list without differences, null for one that was not compared."]
+    difference: Annotated[str | None, "How it differs; empty for a list without differences, null for one that was not compared."] = None
     fix: Annotated[str, "What to do about it."]
     in_use: Annotated[bool, "A running VM is hurt by it, or is open to more than was asked for."]
     vm_ports: Annotated[list[str], "UUIDs of the ports of those VMs, as far as the simulation shows them."]
     vms: Annotated[str, "The first of them, as a phrase."]
-    reason: Annotated[str | None, "Why a list was not compared."]
+    reason: Annotated[str | None, "Why a list was not compared."] = None
 
 
-class NeutronService(TypedDict):
+class NeutronService(Struct, kw_only=True):
     host: Annotated[str, "Always empty: Neutron need not run on a host of the inventory."]
     outage: Annotated[str, "How it failed to list its objects; empty if it listed them."]
 
@@ -66,7 +69,7 @@ def build_neutron_differences(fleet: Fleet, transit_by_port: Transits) -> Built[
     if reason:
         return None, about("unknown", reason, (), evidence)
     # The topology may come from another host, and this one's copy is from the same moment as Neutron's lists.
-    topology = replace(fleet.topology, neutron=answer.copy)
+    topology = dataclasses.replace(fleet.topology, neutron=answer.copy)
     return _Comparison(fleet, answer, topology, transit_by_port).differences(), about("known", "", (), evidence)
 
 
@@ -162,10 +165,10 @@ class _Comparison:
             vms = list(dict.fromkeys(vm for drift in together for vm in harm.vms_hurt_by(drift)))
             text = UUID.sub(lambda uuid: self._names.get(uuid[0]) or uuid[0], _how_it_differs(first, len(together)))
             entry = _entry(self._label(together), first.either.id, text, self._fixes.of(together), host)
-            entry["in_use"] = bool(vms) or (bool(host) and self._hurts_any_vm(first))
-            entry["objects"] = [drift.either.id for drift in together]
-            entry["vm_ports"] = vms
-            entry["vms"] = names.listing((names.port(self._topology, vm).name for vm in vms), _MOST_NAMED_VMS)
+            entry.in_use = bool(vms) or (bool(host) and self._hurts_any_vm(first))
+            entry.objects = [drift.either.id for drift in together]
+            entry.vm_ports = vms
+            entry.vms = names.listing((names.port(self._topology, vm).name for vm in vms), _MOST_NAMED_VMS)
             yield entry
 
     def _hurts_any_vm(self, drift: Drift) -> bool:
@@ -248,12 +251,12 @@ class _Comparison:
             name = f"port {port.name or port.id}"
             if nsdb_ports.lacks(port.id):
                 text = "exists in Neutron but has no virtual port in NSDB"
-                yield {**_entry(name, port.id, text, self._fixes.without_virtual_port(port.id), vm_host), "in_use": True}
+                yield replace(_entry(name, port.id, text, self._fixes.without_virtual_port(port.id), vm_host), in_use=True)
             elif bound_to.get(port.id) == vm_host:
                 other_host = _bound_host_without_tap(fleet, port, outside_inventory)
                 if other_host not in ("", vm_host) and not has_just_migrated(fleet.topology, nsdb_ports[port.id], fleet.by_name[vm_host]):
                     text = f"is bound to {other_host} in Neutron but to {vm_host} in MidoNet"
-                    yield {**_entry(name, port.id, text, self._fixes.bound_elsewhere(port.id), vm_host), "in_use": True}
+                    yield replace(_entry(name, port.id, text, self._fixes.bound_elsewhere(port.id), vm_host), in_use=True)
 
 
 def _entry(name: str, key: str, difference: str | None, fix: str = "", host: str = "", reason: str | None = None) -> NeutronDifference:

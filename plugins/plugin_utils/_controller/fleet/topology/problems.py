@@ -5,7 +5,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import Annotated, Literal, TypedDict
+from typing import Annotated, Literal
+
+from msgspec import Struct
 
 from ...topology import audit, intent
 from ...topology.explain import changes, names
@@ -21,7 +23,7 @@ Kind = Literal[
 ]  # fmt: skip
 
 
-class TopologyProblem(TypedDict):
+class TopologyProblem(Struct, kw_only=True):
     kind: Annotated[
         Kind,
         "not_made: MidoNet lacks what Neutron asked for; too_open: it lets more pass; drift: it differs, which hurts no VM; "
@@ -30,7 +32,7 @@ class TopologyProblem(TypedDict):
     ]
     name: Annotated[str, "The kind of object and its name."]
     key: Annotated[str, "UUID of the object; empty in the entry that stands for a kind without problems."]
-    problem: Annotated[str | None, "What is wrong; empty if nothing of this kind is, null if that is unknown."]
+    problem: Annotated[str | None, "What is wrong; empty if nothing of this kind is, null if that is unknown."] = None
     function: Annotated[str, "The function that its VMs lose, such as outside; empty if they lose none."]
     fix: Annotated[str, "What to do about it."]
     cli_query: Annotated[list[str], "The words with which midonet-cli shows it; empty if it cannot."]
@@ -38,21 +40,21 @@ class TopologyProblem(TypedDict):
     vms: Annotated[str, "The first of them, as a phrase."]
     nodes: Annotated[str, "UUIDs of the further objects that show it, with spaces between them."]
     changed: Annotated[str, "When and by whom the object that shows it was last changed, as a clause; empty if NSDB does not tell."]
-    reason: Annotated[str | None, "Why it is unknown."]
+    reason: Annotated[str | None, "Why it is unknown."] = None
 
 
-class TopologyCoverage(TypedDict):
+class TopologyCoverage(Struct, kw_only=True):
     complete: Annotated[bool, "All devices were read, with their routes, rules, groups, tables, DHCP and services."]
-    reason: Annotated[str | None, "How much is missing."]
+    reason: Annotated[str | None, "How much is missing."] = None
     has_broken_nodes: Annotated[bool, "All nodes arrived, but some are broken."]
     nsdb_failure: Annotated[str, "Why the API stands in for NSDB; empty if it does not, or if no host tried NSDB."]
 
 
-class BrokenNode(TypedDict):
+class BrokenNode(Struct, kw_only=True):
     kind: Annotated[str, "Its class in NSDB, such as Chain."]
     key: Annotated[str, "Its UUID; empty in the entry that stands for a tree without broken nodes."]
     name: Annotated[str, "Its name, or else its UUID."]
-    missing: Annotated[str | None, "UUID of the rule or route that it lists in vain; null if the node itself is malformed."]
+    missing: Annotated[str | None, "UUID of the rule or route that it lists in vain; null if the node itself is malformed."] = None
 
 
 _RULES = "topology.rules"
@@ -90,7 +92,13 @@ def build_broken_nodes(fleet: Fleet) -> Built[Iterable[BrokenNode] | None]:
         return None, _about_missing_ports(fleet)
     if not entries and not fleet.has_read_nsdb:
         return None, about("not_applicable", "the topology was not read from NSDB")
-    return entries or [BrokenNode(kind="", key="", name="", missing=None)], about(shared=fleet.shared(_RULES))
+    return entries or [
+        BrokenNode(
+            kind="",
+            key="",
+            name="",
+        )
+    ], about(shared=fleet.shared(_RULES))
 
 
 def _broken_node(topology: Topology, broken: BrokenObject) -> BrokenNode:
@@ -146,7 +154,6 @@ def _entry(topology: Topology, problem: audit.Problem) -> TopologyProblem:
         vms=names.listing((names.port(topology, vm).name for vm in vms), _MOST_NAMED_VMS),
         nodes=" ".join(filter(None, problem.nodes)),
         changed=changes.last_change(topology, problem.nodes),
-        reason=None,
     )
 
 

@@ -7,7 +7,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from typing import Annotated
 
-from .....module_utils._host.parsing.parsed import blank
+from msgspec.structs import replace
+
 from .....module_utils._host.underlay.links import Link
 from ...topology.explain import admin_state, names
 from ...topology.explain.changes import last_write
@@ -20,26 +21,28 @@ from ..hosts import Host
 from ..index import Fleet
 
 
-class Tap(HostEntry):
-    interface: Annotated[str | None, "Name of the tap."]
-    key: Annotated[str | None, "UUID of its virtual port."]
-    carrier: Annotated[bool | None, "A VM is attached to it here."]
-    bound: Annotated[bool | None, "NSDB has the port bound to some host."]
-    bound_here: Annotated[bool | None, "NSDB has the port bound to this host."]
-    bound_host: Annotated[str | None, "The host that NSDB has the port bound to; its UUID when it is none of the inventory; null: to none."]
-    works_there: Annotated[bool | None, "That host also has the tap, with a VM attached, and its agent is not dead."]
+class Tap(HostEntry, kw_only=True):
+    interface: Annotated[str | None, "Name of the tap."] = None
+    key: Annotated[str | None, "UUID of its virtual port."] = None
+    carrier: Annotated[bool | None, "A VM is attached to it here."] = None
+    bound: Annotated[bool | None, "NSDB has the port bound to some host."] = None
+    bound_here: Annotated[bool | None, "NSDB has the port bound to this host."] = None
+    bound_host: Annotated[
+        str | None, "The host that NSDB has the port bound to; its UUID when it is none of the inventory; null: to none."
+    ] = None
+    works_there: Annotated[bool | None, "That host also has the tap, with a VM attached, and its agent is not dead."] = None
     changed: Annotated[str, "When and by whom the port was last changed, as a clause; only if it is not bound here."]
 
 
-class VmPort(HostEntry):
+class VmPort(HostEntry, kw_only=True):
     interface: Annotated[str, "Name of the interface that the port is bound to."]
     key: Annotated[str, "UUID of the virtual port."]
-    admin_up: Annotated[bool | None, "The port is administratively up. One that is down stays active."]
+    admin_up: Annotated[bool | None, "The port is administratively up. One that is down stays active."] = None
     disabled_in_neutron: Annotated[bool, "Neutron has it down too, so that it must be enabled there; only for a port that is down."]
     fix: Annotated[str, "How to enable it; empty unless it is down."]
-    attached: Annotated[bool | None, "A VM is attached to the interface; only for a port that is down."]
-    network: Annotated[str | None, "Name of its network, else the network's UUID."]
-    vm: Annotated[str | None, "The VM's name or addresses, else the MAC address that its tap implies; only for a port that is down."]
+    attached: Annotated[bool | None, "A VM is attached to the interface; only for a port that is down."] = None
+    network: Annotated[str | None, "Name of its network, else the network's UUID."] = None
+    vm: Annotated[str | None, "The VM's name or addresses, else the MAC address that its tap implies; only for a port that is down."] = None
     changed: Annotated[str, "When and by whom it was last changed, as a clause; only for a port that is down."]
 
 
@@ -55,7 +58,7 @@ def build_taps(fleet: Fleet, transit_by_port: Transits) -> Built[Iterable[Tap] |
     shared = fleet.shared("topology.rest")
     if not fleet.topology.bindings.was_read:
         return None, about("unknown", fleet.topology.origin.reason, evidence, shared)
-    settled = (tap for tap in _taps(fleet) if tap["key"] not in transit_by_port)
+    settled = (tap for tap in _taps(fleet) if tap.key not in transit_by_port)
     return settled, about("known", fleet.topology.origin.reason, evidence, shared)
 
 
@@ -80,7 +83,7 @@ def _taps(fleet: Fleet) -> Iterator[Tap]:
     for host in fleet.agents:
         taps = host.taps
         if not taps and host.links is None:
-            yield {**blank(Tap), "host": host.name, "changed": "", "reason": host.why("links")}
+            yield Tap(host=host.name, changed="", reason=host.why("links"))
         for name, link in sorted(taps.items()):
             if name in bindings:
                 yield _with_last_change(fleet, _bound_tap(fleet, host, link, bindings[name]))
@@ -89,7 +92,7 @@ def _taps(fleet: Fleet) -> Iterator[Tap]:
 
 
 def _with_last_change(fleet: Fleet, tap: Tap) -> Tap:
-    return tap if tap["bound_here"] else {**tap, "changed": last_write(fleet.topology, tap["key"], "port")}
+    return tap if tap.bound_here else replace(tap, changed=last_write(fleet.topology, tap.key, "port"))
 
 
 def _bindings_by_tap(fleet: Fleet) -> dict[str, _TapBindings]:
@@ -119,18 +122,16 @@ def _neutron_id(port: Port) -> str:
 
 
 def _unbound_tap(host: Host, link: Link, port_id: str) -> Tap:
-    return {
-        "host": host.name,
-        "interface": link["name"],
-        "key": port_id,
-        "carrier": link["carrier"],
-        "bound": False,
-        "bound_here": False,
-        "bound_host": None,
-        "works_there": False,
-        "changed": "",
-        "reason": None,
-    }
+    return Tap(
+        host=host.name,
+        interface=link["name"],
+        key=port_id,
+        carrier=link["carrier"],
+        bound=False,
+        bound_here=False,
+        works_there=False,
+        changed="",
+    )
 
 
 def _bound_tap(fleet: Fleet, host: Host, link: Link, bindings: _TapBindings) -> Tap:
@@ -142,36 +143,35 @@ def _bound_tap(fleet: Fleet, host: Host, link: Link, bindings: _TapBindings) -> 
 
 
 def _tap_bound_here(host: Host, link: Link, port_id: str) -> Tap:
-    return {
-        "host": host.name,
-        "interface": link["name"],
-        "key": port_id,
-        "carrier": link["carrier"],
-        "bound": True,
-        "bound_here": True,
-        "bound_host": host.name,
-        "works_there": True,
-        "changed": "",
-        "reason": None,
-    }
+    return Tap(
+        host=host.name,
+        interface=link["name"],
+        key=port_id,
+        carrier=link["carrier"],
+        bound=True,
+        bound_here=True,
+        bound_host=host.name,
+        works_there=True,
+        changed="",
+    )
 
 
 def _tap_bound_elsewhere(fleet: Fleet, host: Host, link: Link, port_id: str, host_id: str) -> Tap:
     tap = _unbound_tap(host, link, port_id)
-    tap["bound"] = True
+    tap.bound = True
     bound_host = fleet.by_name.get(fleet.member(host_id))
     if fleet.is_dead(host_id):
-        tap["bound_host"] = bound_host.name if bound_host else host_id
+        tap.bound_host = bound_host.name if bound_host else host_id
         return tap
     if bound_host is None:
-        tap["bound_host"] = host_id
-        tap["works_there"] = None
-        tap["reason"] = f"the port is bound to {host_id}, which was not asked"
+        tap.bound_host = host_id
+        tap.works_there = None
+        tap.reason = f"the port is bound to {host_id}, which was not asked"
         return tap
-    tap["bound_host"] = bound_host.name
-    tap["works_there"] = _has_vm_attached(bound_host, link["name"])
-    if tap["works_there"] is None:
-        tap["reason"] = bound_host.why("links")
+    tap.bound_host = bound_host.name
+    tap.works_there = _has_vm_attached(bound_host, link["name"])
+    if tap.works_there is None:
+        tap.reason = bound_host.why("links")
     return tap
 
 
@@ -194,30 +194,27 @@ def _vm_ports(fleet: Fleet) -> Iterator[VmPort]:
         interface = port.interface
         if port.kind != "bridge" or host is None or not interface:
             continue
-        entry: VmPort = {
-            "host": host.name,
-            "interface": interface,
-            "key": port.id,
-            "admin_up": port.admin_up,
-            "disabled_in_neutron": False,
-            "fix": "",
-            "attached": None,
-            "changed": "" if port.admin_up else last_write(fleet.topology, port.id, "port"),
-            "network": port.device.name or port.device_id,
-            "vm": None,
-            "reason": None,
-        }
+        entry = VmPort(
+            host=host.name,
+            interface=interface,
+            key=port.id,
+            admin_up=port.admin_up,
+            disabled_in_neutron=False,
+            fix="",
+            changed="" if port.admin_up else last_write(fleet.topology, port.id, "port"),
+            network=port.device.name or port.device_id,
+        )
         # Reading the host's interfaces is expensive in a large fleet, and matters only for the few ports that are down.
         if port.admin_up is False:
-            entry["attached"] = _has_vm_attached(host, interface)
+            entry.attached = _has_vm_attached(host, interface)
             neutron_port = neutron_ports.get(_neutron_id(port)) or NeutronPort(id="")
-            entry["disabled_in_neutron"] = neutron_port.admin_up is False
-            owners_id = _neutron_id(port) if entry["disabled_in_neutron"] else port.id
-            entry["fix"] = admin_state.enable(fleet.topology, "port", owners_id)
+            entry.disabled_in_neutron = neutron_port.admin_up is False
+            owners_id = _neutron_id(port) if entry.disabled_in_neutron else port.id
+            entry.fix = admin_state.enable(fleet.topology, "port", owners_id)
             has_server = fleet.topology.owner(port.id).server
-            entry["vm"] = names.port(fleet.topology, port.id).name if has_server else _vm_name(neutron_port.addresses, host.link(interface))
-            if entry["attached"] is None:
-                entry["reason"] = host.why("links")
+            entry.vm = names.port(fleet.topology, port.id).name if has_server else _vm_name(neutron_port.addresses, host.link(interface))
+            if entry.attached is None:
+                entry.reason = host.why("links")
         yield entry
 
 

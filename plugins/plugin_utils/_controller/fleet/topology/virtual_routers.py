@@ -5,7 +5,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from typing import Annotated, TypedDict
+from typing import Annotated
+
+from msgspec import Struct
 
 from ...topology.explain import admin_state
 from ...topology.explain.changes import last_write
@@ -18,35 +20,35 @@ from ..entry import Built, Entry, about
 from ..index import Fleet
 
 
-class VirtualRouter(TypedDict):
-    key: Annotated[str | None, "Id of the router."]
-    name: Annotated[str | None, "Name of the router."]
-    admin_up: Annotated[bool | None, "Whether it is administratively up."]
+class VirtualRouter(Struct, kw_only=True):
+    key: Annotated[str | None, "Id of the router."] = None
+    name: Annotated[str | None, "Name of the router."] = None
+    admin_up: Annotated[bool | None, "Whether it is administratively up."] = None
     fix: Annotated[str, "How to enable it; empty unless it is down."]
-    asn: Annotated[int | None, "AS number; null or 0 when it does not speak BGP."]
-    hosts: Annotated[list[str] | None, "Hosts to which its uplinks are bound."]
+    asn: Annotated[int | None, "AS number; null or 0 when it does not speak BGP."] = None
+    hosts: Annotated[list[str] | None, "Hosts to which its uplinks are bound."] = None
     is_edge: Annotated[bool, "Whether it has an uplink: a port that is bound to a host, and not to a service container."]
-    has_peers: Annotated[bool | None, "It has a BGP peer; null unless it is an edge router of 5.x whose peers were read."]
+    has_peers: Annotated[bool | None, "It has a BGP peer; null unless it is an edge router of 5.x whose peers were read."] = None
     has_networks: Annotated[bool, "It has networks to announce by BGP (5.x)."]
-    has_default: Annotated[bool | None, "It has a learned or static default route; null if not requested."]
+    has_default: Annotated[bool | None, "It has a learned or static default route; null if not requested."] = None
     learnt_by: Annotated[list[str], "Gateways of its AS whose daemon has learned a default route by a session that has lasted."]
     routes_offered: Annotated[bool, "The API lists routes of routers, as far as is known."]
     changed: Annotated[str, "When and by whom it was last changed, as a clause; empty if NSDB does not tell."]
-    reason: Annotated[str | None, "Why values are null; null when nothing is missing."]
+    reason: Annotated[str | None, "Why values are null; null when nothing is missing."] = None
 
 
-class VirtualPort(TypedDict):
-    host: Annotated[str | None, "Inventory name of the host the entry is about; empty when no inventory host is known for it."]
-    key: Annotated[str | None, "Id of the port."]
-    interface: Annotated[str | None, "Interface that it is bound to."]
-    router: Annotated[str | None, "Name of its router."]
-    address: Annotated[str | None, "Address of the port."]
-    admin_up: Annotated[bool | None, "Whether it is administratively up."]
+class VirtualPort(Struct, kw_only=True):
+    host: Annotated[str | None, "Inventory name of the host the entry is about; empty when no inventory host is known for it."] = None
+    key: Annotated[str | None, "Id of the port."] = None
+    interface: Annotated[str | None, "Interface that it is bound to."] = None
+    router: Annotated[str | None, "Name of its router."] = None
+    address: Annotated[str | None, "Address of the port."] = None
+    admin_up: Annotated[bool | None, "Whether it is administratively up."] = None
     fix: Annotated[str, "How to enable it; empty unless it is down."]
-    plugged: Annotated[bool | None, "Whether something is plugged in."]
+    plugged: Annotated[bool | None, "Whether something is plugged in."] = None
     bound: Annotated[bool, "Whether it is bound to an interface of a host of the inventory."]
     changed: Annotated[str, "When and by whom it was last changed, as a clause; empty if NSDB does not tell."]
-    reason: Annotated[str | None, "Why values are null; null when nothing is missing."]
+    reason: Annotated[str | None, "Why values are null; null when nothing is missing."] = None
 
 
 @fleet_fact("virtual_routers")
@@ -62,7 +64,7 @@ def build_virtual_ports(fleet: Fleet, router_bindings: list[Binding]) -> Built[I
 
 
 def _by_port(bindings: list[Binding]) -> dict[str, Binding]:
-    return {binding["key"]: binding for binding in bindings}
+    return {binding.key: binding for binding in bindings}
 
 
 def _about_routers(fleet: Fleet, *command_ids: str) -> Entry:
@@ -81,24 +83,23 @@ def _virtual_routers(fleet: Fleet, binding_by_port: Mapping[str, Binding]) -> li
     entries = []
     for router in routers.values():
         hosts = sorted(hosts_by_router.get(router.id, ()))
-        entry: VirtualRouter = {
-            "key": router.id,
-            "name": router.name,
-            "admin_up": router.admin_up,
-            "fix": admin_state.enable(fleet.topology, "router", router.id) if router.admin_up is False else "",
-            "asn": router.asn,
-            "hosts": hosts,
-            "is_edge": bool(hosts),
-            "has_peers": has_peers(fleet, router.id) if hosts else None,
-            "has_networks": bool(router.bgp_networks.known),
-            "routes_offered": routes_offered,
-            "has_default": _has_default_route(fleet, router),
-            "learnt_by": sorted(learners_by_asn.get(router.asn, ())),
-            "changed": last_write(fleet.topology, router.id, "router"),
-            "reason": None,
-        }
-        if entry["has_default"] is None:
-            entry["reason"] = fleet.topology.origin.reason or "its routes were not listed"
+        entry = VirtualRouter(
+            key=router.id,
+            name=router.name,
+            admin_up=router.admin_up,
+            fix=admin_state.enable(fleet.topology, "router", router.id) if router.admin_up is False else "",
+            asn=router.asn,
+            hosts=hosts,
+            is_edge=bool(hosts),
+            has_peers=has_peers(fleet, router.id) if hosts else None,
+            has_networks=bool(router.bgp_networks.known),
+            routes_offered=routes_offered,
+            has_default=_has_default_route(fleet, router),
+            learnt_by=sorted(learners_by_asn.get(router.asn, ())),
+            changed=last_write(fleet.topology, router.id, "router"),
+        )
+        if entry.has_default is None:
+            entry.reason = fleet.topology.origin.reason or "its routes were not listed"
         entries.append(entry)
     return entries
 
@@ -107,8 +108,8 @@ def _hosts_by_router(fleet: Fleet, binding_by_port: Mapping[str, Binding]) -> di
     hosts: dict[str | None, set[str]] = {}
     for port in fleet.topology.router_ports:
         binding = binding_by_port.get(port.id)
-        if binding and binding["purpose"] != "container":
-            hosts.setdefault(port.device_id, set()).add(binding["host"])
+        if binding and binding.purpose != "container":
+            hosts.setdefault(port.device_id, set()).add(binding.host)
     return hosts
 
 
@@ -133,23 +134,21 @@ def _virtual_ports(fleet: Fleet, binding_by_port: Mapping[str, Binding]) -> list
         return None
     entries = []
     for port in fleet.topology.router_ports:
-        entry: VirtualPort = {
-            "host": "",
-            "key": port.id,
-            "interface": None,
-            "router": port.device.name,
-            "address": port.address,
-            "admin_up": port.admin_up,
-            "fix": admin_state.enable(fleet.topology, "port", port.id) if port.admin_up is False else "",
-            "plugged": port.active,
-            "bound": False,
-            "changed": last_write(fleet.topology, port.id, "port"),
-            "reason": None,
-        }
+        entry = VirtualPort(
+            host="",
+            key=port.id,
+            router=port.device.name,
+            address=port.address,
+            admin_up=port.admin_up,
+            fix=admin_state.enable(fleet.topology, "port", port.id) if port.admin_up is False else "",
+            plugged=port.active,
+            bound=False,
+            changed=last_write(fleet.topology, port.id, "port"),
+        )
         binding = binding_by_port.get(port.id)
         if binding:
-            entry["host"] = binding["host"]
-            entry["interface"] = binding["interface"]
-            entry["bound"] = True
+            entry.host = binding.host
+            entry.interface = binding.interface
+            entry.bound = True
         entries.append(entry)
     return entries

@@ -19,11 +19,11 @@ from .programs import possible_programs
 System = Literal["selinux", "apparmor"]
 
 
-class Refusals(HostEntry):
+class Refusals(HostEntry, kw_only=True):
     system: Annotated[str, "selinux or apparmor."]
-    mode: Annotated[str | None, "enforcing, permissive or disabled (SELinux); enabled or disabled (AppArmor)."]
-    refused: Annotated[list[str] | None, "Enforced denials: program, action, object."]
-    noted: Annotated[list[str] | None, "Denials that were logged but not enforced."]
+    mode: Annotated[str | None, "enforcing, permissive or disabled (SELinux); enabled or disabled (AppArmor)."] = None
+    refused: Annotated[list[str] | None, "Enforced denials: program, action, object."] = None
+    noted: Annotated[list[str] | None, "Denials that were logged but not enforced."] = None
     programs: Annotated[list[str], "Whose programs were refused something: agent, bgp, vm, zookeeper, cassandra, api."]
     log_read: Annotated[bool, "The log was read, or a denial was found anyway."]
 

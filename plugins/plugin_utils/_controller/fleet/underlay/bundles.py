@@ -7,7 +7,6 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Annotated
 
-from .....module_utils._host.parsing.parsed import blank
 from .....module_utils._host.underlay.bonds import Bond
 from .....module_utils._host.underlay.links import Link
 from ..builders import fleet_fact
@@ -17,17 +16,17 @@ from ..index import Fleet
 from .links import LinkUses
 
 
-class Bundle(HostEntry):
-    name: Annotated[str | None, "The bond or team; ovs-system for the cards of Open vSwitch."]
-    up: Annotated[bool | None, "It has a link."]
-    used_for: Annotated[list[str] | None, "What it, or an interface on top of it, carries."]
-    down_members: Annotated[list[str] | None, "Members without a link."]
-    live_members: Annotated[int | None, "Members with a link (count)."]
-    dead_senders: Annotated[list[str] | None, "Members without a carrier over which the bond still sends."]
-    min_links: Annotated[int | None, "The bond is down while fewer members than this have a link (count)."]
-    failures: Annotated[int | None, "Link failures of its members since they joined (count)."]
-    new_failures: Annotated[int | None, "Those between the two samples (count)."]
-    uptime_s: Annotated[float | None, "Seconds since the host booted."]
+class Bundle(HostEntry, kw_only=True):
+    name: Annotated[str | None, "The bond or team; ovs-system for the cards of Open vSwitch."] = None
+    up: Annotated[bool | None, "It has a link."] = None
+    used_for: Annotated[list[str] | None, "What it, or an interface on top of it, carries."] = None
+    down_members: Annotated[list[str] | None, "Members without a link."] = None
+    live_members: Annotated[int | None, "Members with a link (count)."] = None
+    dead_senders: Annotated[list[str] | None, "Members without a carrier over which the bond still sends."] = None
+    min_links: Annotated[int | None, "The bond is down while fewer members than this have a link (count)."] = None
+    failures: Annotated[int | None, "Link failures of its members since they joined (count)."] = None
+    new_failures: Annotated[int | None, "Those between the two samples (count)."] = None
+    uptime_s: Annotated[float | None, "Seconds since the host booted."] = None
 
 
 _OPEN_VSWITCH = "ovs-system"
@@ -44,7 +43,7 @@ def build_bundles(fleet: Fleet, link_uses: Mapping[str, LinkUses]) -> Built[Iter
 
 def _bundles_of(host: Host, link_uses: LinkUses) -> Iterator[Bundle]:
     if host.facts["bonds"] is None:
-        yield {**blank(Bundle), "host": host.name, "reason": host.why("bonds")}
+        yield Bundle(host=host.name, reason=host.why("bonds"))
     bonds = {bond["name"]: bond for bond in host.facts["bonds"] or ()}
     members_by_master = _members_by_master(host)
     for name in sorted(bonds.keys() | members_by_master.keys()):
@@ -52,7 +51,7 @@ def _bundles_of(host: Host, link_uses: LinkUses) -> Iterator[Bundle]:
         bundle = _bundle(host, name, members, _uses_above(host, name, link_uses))
         if name in bonds:
             _add_bond_status(bundle, bonds[name], host)
-        if name != _OPEN_VSWITCH or bundle["used_for"]:
+        if name != _OPEN_VSWITCH or bundle.used_for:
             yield bundle
 
 
@@ -96,21 +95,20 @@ def _bundle(host: Host, name: str, members: list[Link], used_for: list[str]) -> 
         failures=0,
         new_failures=0,
         uptime_s=host.info["uptime_s"],
-        reason=None,
     )
 
 
 def _add_bond_status(bundle: Bundle, bond: Bond, host: Host) -> None:
     """Add what the bonding driver believes."""
     members = [member["name"] for member in bond["members"]]
-    without_carrier = set(bundle["down_members"] or ())
+    without_carrier = set(bundle.down_members or ())
     unnoticed = without_carrier.difference(bond["down_members"])
     down_members = without_carrier.union(bond["down_members"])
     senders = [bond["active"]] if "active-backup" in (bond["mode"] or "") else members
-    bundle["up"] = bond["up"]
-    bundle["down_members"] = sorted(down_members)
-    bundle["live_members"] = len(set(members) - down_members)
-    bundle["dead_senders"] = sorted(unnoticed.intersection(senders))
-    bundle["min_links"] = bond["min_links"] or 0
-    bundle["failures"] = sum(member["failures"] or 0 for member in bond["members"])
-    bundle["new_failures"] = sum(counter["delta"] or 0 for counter in host.stack["member_failures"] or () if counter["link"] in members)
+    bundle.up = bond["up"]
+    bundle.down_members = sorted(down_members)
+    bundle.live_members = len(set(members) - down_members)
+    bundle.dead_senders = sorted(unnoticed.intersection(senders))
+    bundle.min_links = bond["min_links"] or 0
+    bundle.failures = sum(member["failures"] or 0 for member in bond["members"])
+    bundle.new_failures = sum(counter["delta"] or 0 for counter in host.stack["member_failures"] or () if counter["link"] in members)

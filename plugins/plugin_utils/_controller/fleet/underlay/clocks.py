@@ -16,14 +16,14 @@ from ..index import Fleet
 from ..values import most_common
 
 
-class ClockOffset(HostEntry):
-    skew_s: Annotated[float | None, "Seconds by which it is ahead of the controller."]
-    error_s: Annotated[float | None, "Half the round trip of that measurement, in seconds."]
-    apart_s: Annotated[float | None, "Seconds between it and the median of the fleet beyond the errors of both."]
-    ahead: Annotated[bool | None, "Whether it is ahead of the median."]
-    utc_offset_s: Annotated[int | None, "Offset of its time zone from UTC, in seconds."]
-    common_utc_offset_s: Annotated[int | None, "The offset that most hosts have, in seconds."]
-    timezone: Annotated[str | None, "Name or abbreviation of its time zone."]
+class ClockOffset(HostEntry, kw_only=True):
+    skew_s: Annotated[float | None, "Seconds by which it is ahead of the controller."] = None
+    error_s: Annotated[float | None, "Half the round trip of that measurement, in seconds."] = None
+    apart_s: Annotated[float | None, "Seconds between it and the median of the fleet beyond the errors of both."] = None
+    ahead: Annotated[bool | None, "Whether it is ahead of the median."] = None
+    utc_offset_s: Annotated[int | None, "Offset of its time zone from UTC, in seconds."] = None
+    common_utc_offset_s: Annotated[int | None, "The offset that most hosts have, in seconds."] = None
+    timezone: Annotated[str | None, "Name or abbreviation of its time zone."] = None
 
 
 class _MedianSkew(NamedTuple):

@@ -7,7 +7,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from typing import Annotated
 
-from .....module_utils._host.parsing.parsed import blank
+from msgspec.structs import replace
+
 from .....module_utils._host.underlay.routes import Route
 from .....module_utils._host.underlay.routing_rules import RoutingRule
 from ..builders import fleet_fact
@@ -18,12 +19,12 @@ from .routing import UNKNOWN_TABLES, is_default, metric_of
 from .usual_routes import UsualRoutes
 
 
-class DefaultRoute(HostEntry):
-    default_routes: Annotated[int | None, "Number of default routes in the main table."]
-    default_links: Annotated[list[str] | None, "Interfaces of the default routes."]
-    default_conflict: Annotated[bool | None, "Whether two default routes of the same metric leave by different interfaces."]
-    default_down: Annotated[list[str] | None, "Interfaces of default routes that are down."]
-    usual_gateway: Annotated[str | None, "If it has no default route, the gateway of most hosts in its networks."]
+class DefaultRoute(HostEntry, kw_only=True):
+    default_routes: Annotated[int | None, "Number of default routes in the main table."] = None
+    default_links: Annotated[list[str] | None, "Interfaces of the default routes."] = None
+    default_conflict: Annotated[bool | None, "Whether two default routes of the same metric leave by different interfaces."] = None
+    default_down: Annotated[list[str] | None, "Interfaces of default routes that are down."] = None
+    usual_gateway: Annotated[str | None, "If it has no default route, the gateway of most hosts in its networks."] = None
     default_expected: Annotated[
         bool, "Whether most hosts have a default route, and this one does not speak BGP itself, which may give it all routes instead."
     ]
@@ -38,16 +39,16 @@ def build_routing(fleet: Fleet) -> Built[Iterable[DefaultRoute]]:
 def _default_routes(fleet: Fleet) -> Iterator[DefaultRoute]:
     usual_routes = UsualRoutes(fleet.hosts)
     entries: Iterable[DefaultRoute] = [_default_route(host, usual_routes) for host in fleet.hosts]
-    hosts_without = sum(entry["default_routes"] == 0 for entry in entries)
+    hosts_without = sum(entry.default_routes == 0 for entry in entries)
     most_have_none = 2 * hosts_without > len(fleet.hosts)
     for entry in entries:
-        yield {**entry, "default_expected": False} if most_have_none else entry
+        yield replace(entry, default_expected=False) if most_have_none else entry
 
 
 def _default_route(host: Host, usual_routes: UsualRoutes) -> DefaultRoute:
     routes = host.facts["routes"]
     if routes is None:
-        return {**blank(DefaultRoute), "host": host.name, "default_expected": not host.is_plain_router, "reason": host.why("routes")}
+        return DefaultRoute(host=host.name, default_expected=not host.is_plain_router, reason=host.why("routes"))
     defaults = list(filter(is_default, routes))
     early_rules = list(filter(_precedes_main_table, host.routing_rules))
     count = len(defaults) + sum(map(_count_defaults, early_rules))

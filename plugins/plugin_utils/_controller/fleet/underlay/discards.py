@@ -10,7 +10,8 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import Annotated, Literal, NamedTuple
 
-from .....module_utils._host.parsing.parsed import blank
+from msgspec.structs import replace
+
 from .....module_utils._host.underlay.links import Link
 from ..agent.guests import condition_behind
 from ..agent.processing import has_stopped
@@ -25,19 +26,19 @@ Place = Literal["checksum", "ipsec", "too_large", "stack", "queue", "vm", "agent
 Victims = Literal["vms", "maybe_vms", "strays"]
 
 
-class DiscardCounter(HostEntry):
-    counter: Annotated[str | None, "Name of the counter; empty on a host where none grew."]
-    place: Annotated[Place | None, "Where or why packets are discarded."]
+class DiscardCounter(HostEntry, kw_only=True):
+    counter: Annotated[str | None, "Name of the counter; empty on a host where none grew."] = None
+    place: Annotated[Place | None, "Where or why packets are discarded."] = None
     victims: Annotated[
         Victims | None,
         "Whose packets they are: vms; maybe_vms, or another program's, or dropped on purpose; strays, which usually nobody wants.",
-    ]
-    link: Annotated[str | None, "The interface, if the counter belongs to one."]
-    sampled_twice: Annotated[bool | None, "The host's counters were sampled twice."]
-    dropped: Annotated[int | None, "Packets discarded (count)."]
-    passed: Annotated[int | None, "Packets that passed the same place (count); null if it does not count them."]
-    ratio: Annotated[float | None, "The share of discarded packets, 0 to 1; 1 if the others are not counted."]
-    seconds: Annotated[float | None, "The time in which they were counted, in seconds."]
+    ] = None
+    link: Annotated[str | None, "The interface, if the counter belongs to one."] = None
+    sampled_twice: Annotated[bool | None, "The host's counters were sampled twice."] = None
+    dropped: Annotated[int | None, "Packets discarded (count)."] = None
+    passed: Annotated[int | None, "Packets that passed the same place (count); null if it does not count them."] = None
+    ratio: Annotated[float | None, "The share of discarded packets, 0 to 1; 1 if the others are not counted."] = None
+    seconds: Annotated[float | None, "The time in which they were counted, in seconds."] = None
 
 
 class _Growth(NamedTuple):
@@ -59,14 +60,13 @@ _OF_SOCKETS = ("IpOutDiscards", "TcpExt", "UdpRcvbuf", "UdpSndbuf", "UdpMem", "U
 _PLACES: dict[str, Place] = {"UdpInCsumErrors": "checksum", "IpFragFails": "too_large"}
 _METRICS_WINDOW_S = 60
 _FRESH_METRICS_S = 300
-_NO_COUNTER = blank(DiscardCounter)
 
 
 @fleet_fact("discards")
 def build_discards(fleet: Fleet, link_uses: Mapping[str, LinkUses], transit_by_port: Transits) -> Built[Iterable[DiscardCounter]]:
     """Counters of discarded packets that grew; one entry for each host without any."""
     counters = []
-    taps_in_transit = {transit["interface"] for transit in transit_by_port.values()}
+    taps_in_transit = {transit.interface for transit in transit_by_port.values()}
     for host in fleet.hosts:
         counters.extend(_counters_of(host, link_uses.get(host.name, {}), taps_in_transit))
     return counters, about(evidence=_EVIDENCE)
@@ -79,12 +79,12 @@ def _counters_of(host: Host, link_uses: LinkUses, taps_in_transit: Collection[st
     growths = [growth for growth in growths if growth.link not in taps_in_transit]
     if growths:
         return [_counter(host, growth) for growth in growths]
-    quiet: DiscardCounter = {**_NO_COUNTER, "host": host.name, "counter": ""}
+    quiet = DiscardCounter(host=host.name, counter="")
     if host.stack["discards"] is not None:
-        return [{**quiet, "sampled_twice": True, "dropped": 0, "ratio": 0.0}]
+        return [replace(quiet, sampled_twice=True, dropped=0, ratio=0.0)]
     if host.state("stack") == "known":
-        return [{**quiet, "sampled_twice": False}]
-    return [{**quiet, "reason": host.why("stack")}]
+        return [replace(quiet, sampled_twice=False)]
+    return [replace(quiet, reason=host.why("stack"))]
 
 
 def _counter(host: Host, growth: _Growth) -> DiscardCounter:
@@ -99,7 +99,6 @@ def _counter(host: Host, growth: _Growth) -> DiscardCounter:
         passed=growth.passed,
         ratio=growth.dropped / (growth.dropped + (growth.passed or 0)),
         seconds=growth.seconds or (host.stack["delta"]["seconds"] if host.stack["delta"] else None),
-        reason=None,
     )
 
 

@@ -17,19 +17,19 @@ from ..index import Fleet
 from .unknown_nics import unknown_nics
 
 
-class HeldAddress(PairEntry):
+class HeldAddress(PairEntry, kw_only=True):
     key: Annotated[str, "The address."]
-    link: Annotated[str | None, "Interface with the address."]
-    address: Annotated[str | None, "The address; null when the host's addresses are not known."]
-    holders: Annotated[int | None, "Hosts and unknown devices that have it, this one included."]
-    others: Annotated[list[str] | None, "The other hosts that have it."]
-    card: Annotated[str | None, "Hardware address that answers for it and is no network card of the fleet."]
+    link: Annotated[str | None, "Interface with the address."] = None
+    address: Annotated[str | None, "The address; null when the host's addresses are not known."] = None
+    holders: Annotated[int | None, "Hosts and unknown devices that have it, this one included."] = None
+    others: Annotated[list[str] | None, "The other hosts that have it."] = None
+    card: Annotated[str | None, "Hardware address that answers for it and is no network card of the fleet."] = None
 
 
-class Identity(HostEntry):
+class Identity(HostEntry, kw_only=True):
     what: Annotated[str, "host name, host ID, ZooKeeper myid or address; empty if the host shares nothing."]
     value: Annotated[str, "The shared value."]
-    others: Annotated[list[str] | None, "Other hosts that have it."]
+    others: Annotated[list[str] | None, "Other hosts that have it."] = None
 
 
 class _Assignment(NamedTuple):
@@ -141,11 +141,6 @@ def _unknown_addresses(host: Host) -> HeldAddress:
         host=host.name,
         peer="",
         key="",
-        link=None,
-        address=None,
-        holders=None,
-        others=None,
-        card=None,
         reason=host.why("addresses"),
     )
 
@@ -161,7 +156,6 @@ def _held_address(name: str, link: str, address: str, others: list[str], foreign
         holders=1 + len(others) + foreign_devices,
         others=others,
         card=foreign_mac,
-        reason=None,
     )
 
 
@@ -212,9 +206,9 @@ def _duplicate_macs(
 
 def _identities(fleet: Fleet, machines: Mapping[str, str], addresses: Iterable[HeldAddress]) -> list[Identity]:
     claims = [claim for host in fleet.hosts for claim in _claims(host)]
-    claims += [_Claim(held["host"], "address", held["key"]) for held in addresses if held["others"]]
+    claims += [_Claim(held.host, "address", held.key) for held in addresses if held.others]
     shared = list(_shared_identities(claims, machines))
-    sharing_hosts = {identity["host"] for identity in shared}
+    sharing_hosts = {identity.host for identity in shared}
     return shared + [_nothing_shared(host) for host in fleet.hosts if host.name not in sharing_hosts]
 
 
@@ -236,10 +230,20 @@ def _shared_identities(claims: list[_Claim], machines: Mapping[str, str]) -> Ite
     for name, what, value in claims:
         others = _on_other_machines(name, holders[what, value][:_MOST_NAMESAKES], machines)
         if others:
-            yield Identity(host=name, what=what, value=value, others=others, reason=None)
+            yield Identity(
+                host=name,
+                what=what,
+                value=value,
+                others=others,
+            )
 
 
 def _nothing_shared(host: Host) -> Identity:
     if not host.hostname:
-        return Identity(host=host.name, what="", value="", others=None, reason=host.why("host"))
-    return Identity(host=host.name, what="", value="", others=[], reason=None)
+        return Identity(host=host.name, what="", value="", reason=host.why("host"))
+    return Identity(
+        host=host.name,
+        what="",
+        value="",
+        others=[],
+    )

@@ -15,14 +15,14 @@ from ..hosts import Host
 from ..index import Fleet
 
 
-class UsedFilesystem(HostEntry):
-    mount: Annotated[str | None, "Mount point."]
-    device: Annotated[str | None, "Device."]
-    size_bytes: Annotated[int | None, "Size in bytes."]
-    available_bytes: Annotated[int | None, "Bytes available to services."]
-    used_ratio: Annotated[float | None, "Share of space in use, 0 to 1."]
-    inodes_used_ratio: Annotated[float | None, "Share of inodes in use, 0 to 1."]
-    used_for: Annotated[list[str] | None, "Services that write there: system, log, agent, zookeeper, cassandra."]
+class UsedFilesystem(HostEntry, kw_only=True):
+    mount: Annotated[str | None, "Mount point."] = None
+    device: Annotated[str | None, "Device."] = None
+    size_bytes: Annotated[int | None, "Size in bytes."] = None
+    available_bytes: Annotated[int | None, "Bytes available to services."] = None
+    used_ratio: Annotated[float | None, "Share of space in use, 0 to 1."] = None
+    inodes_used_ratio: Annotated[float | None, "Share of inodes in use, 0 to 1."] = None
+    used_for: Annotated[list[str] | None, "Services that write there: system, log, agent, zookeeper, cassandra."] = None
 
 
 @fleet_fact("used_filesystems")

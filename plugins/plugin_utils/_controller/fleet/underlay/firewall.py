@@ -8,6 +8,8 @@ import re
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Annotated, Literal, NamedTuple
 
+from msgspec.structs import replace
+
 from .....module_utils._host.underlay.firewall import Firewall
 from ..builders import fleet_fact
 from ..entry import UNMEASURED, Built, HostEntry, Measured, about
@@ -21,22 +23,26 @@ from .packet_matches import FirstPacket, is_within
 from .required_traffic import RequiredTraffic, client_services, networks_of, server_services, tunnel_services
 
 
-class FirewallPort(HostEntry):
+class FirewallPort(HostEntry, kw_only=True):
     service: Annotated[
         str, "The service: tunnel, zookeeper, zookeeper_peers, zookeeper_election, cassandra, cassandra_gossip, api or metadata."
     ]
     key: Annotated[str, "Protocol and port, followed by 'out' for outgoing traffic."]
     outgoing: Annotated[bool, "Whether the host sends this traffic rather than receives it."]
     protocol: Annotated[str, "Protocol."]
-    port: Annotated[int | None, "Destination port; null for a protocol without ports."]
-    source: Annotated[str | None, "Address of a host that sends such packets; null for anywhere."]
-    verdict: Annotated[Literal["accept", "drop", "reject", "undecidable"] | None, "The firewall's verdict."]
-    rule: Annotated[str | None, "The rule or policy that decides."]
-    packets: Annotated[int | None, "How many packets that rule or policy has decided about."]
+    port: Annotated[int | None, "Destination port; null for a protocol without ports."] = None
+    source: Annotated[str | None, "Address of a host that sends such packets; null for anywhere."] = None
+    verdict: Annotated[Literal["accept", "drop", "reject", "undecidable"] | None, "The firewall's verdict."] = None
+    rule: Annotated[str | None, "The rule or policy that decides."] = None
+    packets: Annotated[int | None, "How many packets that rule or policy has decided about."] = None
     is_aimed: Annotated[bool, "The verdict is undecidable, but the rule's counter is taken to include this service's packets."]
-    new_packets: Annotated[int | None, "Packets that such a rule stopped between the two samples (count); null without a second sample."]
+    new_packets: Annotated[
+        int | None, "Packets that such a rule stopped between the two samples (count); null without a second sample."
+    ] = None
     measured: Annotated[Measured, "The measured result for this traffic, which overrides the rules."]
-    accept_command: Annotated[str | None, "A command that accepts this traffic from its senders' networks; null if no safe one is known."]
+    accept_command: Annotated[
+        str | None, "A command that accepts this traffic from its senders' networks; null if no safe one is known."
+    ] = None
 
 
 class _Trial(NamedTuple):
@@ -80,7 +86,7 @@ def _firewall_ports(
     fleet: Fleet, endpoints: Mapping[str, Endpoint], peers: Mapping[str, list[str]], traffic: Traffic
 ) -> Iterator[FirewallPort]:
     # A host probes only some of its peers, but all of them send to it.
-    tunnel_networks = networks_with(fleet, (endpoint["address"] or "" for endpoint in endpoints.values()))
+    tunnel_networks = networks_with(fleet, (endpoint.address or "" for endpoint in endpoints.values()))
     for host in fleet.hosts:
         firewall = _HostFirewall(fleet, host, traffic, tunnel_networks)
         if host.is_agent:
@@ -94,7 +100,7 @@ def _firewall_ports(
 
 def _rank(port: FirewallPort) -> int:
     """Sort key, worst first. Measurements outrank rules."""
-    return _RANKS.get((port["verdict"], port["measured"]["outcome"]), _HARMLESS_RANK)
+    return _RANKS.get((port.verdict, port.measured.outcome), _HARMLESS_RANK)
 
 
 class _HostFirewall:
@@ -114,10 +120,10 @@ class _HostFirewall:
         """The verdict on a service's traffic: the worst one, if the rules distinguish between its senders."""
         unknown = _without_verdict(self._host, service)
         if self._rules is None or self._why_unknown:
-            return {**unknown, "reason": self._why_unknown}
+            return replace(unknown, reason=self._why_unknown)
         is_filtered = self.filters_outgoing if service.packet.outgoing else self.filters_incoming
         if not is_filtered:
-            return {**unknown, "verdict": "accept", "rule": "no rule can stop it"}
+            return replace(unknown, verdict="accept", rule="no rule can stop it")
         networks = list(networks_of(self._host))
         if service.senders_guessed:
             trials = [_try_guessed_senders(self._rules, service, networks)]
@@ -126,10 +132,10 @@ class _HostFirewall:
         worst = min((self._with_verdict(unknown, trial) for trial in trials), key=_rank)
         doubt = self._doubt(service, worst)
         if doubt:
-            return {**unknown, "reason": doubt}
-        if worst["verdict"] != "accept":
-            chain = chain_of(self._rules, worst["rule"] or "")
-            worst["accept_command"] = accept_command(chain, service.packet, self._client_networks(service))
+            return replace(unknown, reason=doubt)
+        if worst.verdict != "accept":
+            chain = chain_of(self._rules, worst.rule or "")
+            worst.accept_command = accept_command(chain, service.packet, self._client_networks(service))
         return worst
 
     def _client_networks(self, service: RequiredTraffic) -> set[str]:
@@ -144,25 +150,25 @@ class _HostFirewall:
         verdict = trial.verdict
         measured = UNMEASURED
         if verdict.outcome != "accept":
-            measured = self._traffic.measured(port["host"], port["key"], trial.clients, verdict.stops)
-        if self._rules and verdict.outcome == "undecidable" and _counts_packets_of(port["service"], self._rules, trial):
-            port = {**port, "is_aimed": True, "new_packets": _new_packets(self._rules, verdict.rule)}
+            measured = self._traffic.measured(port.host, port.key, trial.clients, verdict.stops)
+        if self._rules and verdict.outcome == "undecidable" and _counts_packets_of(port.service, self._rules, trial):
+            port = replace(port, is_aimed=True, new_packets=_new_packets(self._rules, verdict.rule))
             # That some packets get through does not refute a rule that is counting the others.
-            if port["new_packets"] != 0 and measured["outcome"] != "fails":
+            if port.new_packets != 0 and measured.outcome != "fails":
                 measured = UNMEASURED
-        return {
-            **port,
-            "source": trial.packet.source or None,
-            "verdict": verdict.outcome,
-            "rule": verdict.rule,
-            "packets": verdict.packets,
-            "measured": measured,
-        }
+        return replace(
+            port,
+            source=trial.packet.source or None,
+            verdict=verdict.outcome,
+            rule=verdict.rule,
+            packets=verdict.packets,
+            measured=measured,
+        )
 
     def _doubt(self, service: RequiredTraffic, port: FirewallPort) -> str:
         """Why a verdict other than accept cannot be trusted; empty if it can."""
         host = self._host
-        if port["verdict"] == "accept":
+        if port.verdict == "accept":
             return ""
         if service.doubt:
             return service.doubt
@@ -170,7 +176,7 @@ class _HostFirewall:
         if not host.is_complete("addresses"):
             return host.why("addresses")
         # The verdict depends on the source and destination addresses.
-        if port["verdict"] == "undecidable" and host.facts["addresses"] is None:
+        if port.verdict == "undecidable" and host.facts["addresses"] is None:
             return host.why("addresses")
         return ""
 
@@ -200,23 +206,17 @@ def _why_rules_are_unknown(host: Host, firewall: Firewall | None) -> str | None:
 
 
 def _without_verdict(host: Host, service: RequiredTraffic) -> FirewallPort:
-    return {
-        "host": host.name,
-        "service": service.name,
-        "key": service.key,
-        "outgoing": service.packet.outgoing,
-        "protocol": service.packet.protocol,
-        "port": service.packet.port,
-        "source": service.packet.source or None,
-        "verdict": None,
-        "rule": None,
-        "packets": None,
-        "is_aimed": False,
-        "new_packets": None,
-        "measured": UNMEASURED,
-        "accept_command": None,
-        "reason": None,
-    }
+    return FirewallPort(
+        host=host.name,
+        service=service.name,
+        key=service.key,
+        outgoing=service.packet.outgoing,
+        protocol=service.packet.protocol,
+        port=service.packet.port,
+        source=service.packet.source or None,
+        is_aimed=False,
+        measured=UNMEASURED,
+    )
 
 
 def _try_known_senders(firewall: Firewall, service: RequiredTraffic, networks: list[tuple[str, str]]) -> list[_Trial]:

@@ -17,9 +17,9 @@ from .packet_matches import FirstPacket, is_within
 from .required_traffic import tunnel_packet
 
 
-class TunnelPolicies(HostEntry):
-    blocked: Annotated[list[str] | None, "Peers to or from which a policy blocks tunnel packets."]
-    one_sided: Annotated[list[str] | None, "Peers whose tunnel packets this host protects by IPsec, while they have no such policy."]
+class TunnelPolicies(HostEntry, kw_only=True):
+    blocked: Annotated[list[str] | None, "Peers to or from which a policy blocks tunnel packets."] = None
+    one_sided: Annotated[list[str] | None, "Peers whose tunnel packets this host protects by IPsec, while they have no such policy."] = None
 
 
 @fleet_fact("tunnel_policies")
@@ -35,7 +35,7 @@ def _tunnel_policies(fleet: Fleet, endpoints: Mapping[str, Endpoint], peers: Map
         if host.state("ipsec") == "not_applicable":
             continue
         if host.state("ipsec") != "known":
-            yield TunnelPolicies(host=host.name, blocked=None, one_sided=None, reason=host.why("ipsec"))
+            yield TunnelPolicies(host=host.name, reason=host.why("ipsec"))
             continue
         compared = peers.get(host.name, []) if host.facts["ipsec"] else []
         yield _policies_of(host, [fleet.by_name[name] for name in compared], endpoints)
@@ -50,13 +50,17 @@ def _policies_of(host: Host, peers: list[Host], endpoints: Mapping[str, Endpoint
             blocked.append(peer.name)
         elif "protect" in own_actions and peer.state("ipsec") == "known" and "protect" not in _actions(peer, host, endpoints):
             one_sided.append(peer.name)
-    return TunnelPolicies(host=host.name, blocked=blocked, one_sided=one_sided, reason=None)
+    return TunnelPolicies(
+        host=host.name,
+        blocked=blocked,
+        one_sided=one_sided,
+    )
 
 
 def _actions(sender: Host, receiver: Host, endpoints: Mapping[str, Endpoint]) -> set[str]:
     """What the sender does with its tunnel packets to the receiver, and with the replies."""
     own = endpoints[sender.name]
-    sent = tunnel_packet(sender, own["zone_type"], str(own["address"]), str(endpoints[receiver.name]["address"]))
+    sent = tunnel_packet(sender, own.zone_type, str(own.address), str(endpoints[receiver.name].address))
     policies = sender.facts["ipsec"] or []
     return {_action(policies, "out", sent), _action(policies, "in", sent.reversed())}
 

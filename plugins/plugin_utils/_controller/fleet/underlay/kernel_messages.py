@@ -19,14 +19,14 @@ from ..stages import PROGRAMS, Service
 from .programs import possible_programs
 
 
-class KernelTroubles(HostEntry):
-    killed: Annotated[list[str] | None, "Programs that were killed because memory ran out, with how long ago (in words)."]
-    programs: Annotated[list[str] | None, "Whose programs they were: agent, bgp, vm, zookeeper, cassandra, api."]
-    troubles: Annotated[list[str] | None, "Other trouble, in words: what, where, how long ago."]
-    signatures: Annotated[list[str] | None, "Ids of the kernel's messages behind that trouble; also agent_crashed, bgp_crashed, …"]
-    still_down: Annotated[bool | None, "One of those programs is not known to be running again."]
-    serious: Annotated[bool | None, "Some of the trouble lasts, or has hit the network several times."]
-    losses: Annotated[list[str] | None, "Messages that keep coming and mean that packets are lost, with their rates."]
+class KernelTroubles(HostEntry, kw_only=True):
+    killed: Annotated[list[str] | None, "Programs that were killed because memory ran out, with how long ago (in words)."] = None
+    programs: Annotated[list[str] | None, "Whose programs they were: agent, bgp, vm, zookeeper, cassandra, api."] = None
+    troubles: Annotated[list[str] | None, "Other trouble, in words: what, where, how long ago."] = None
+    signatures: Annotated[list[str] | None, "Ids of the kernel's messages behind that trouble; also agent_crashed, bgp_crashed, …"] = None
+    still_down: Annotated[bool | None, "One of those programs is not known to be running again."] = None
+    serious: Annotated[bool | None, "Some of the trouble lasts, or has hit the network several times."] = None
+    losses: Annotated[list[str] | None, "Messages that keep coming and mean that packets are lost, with their rates."] = None
     log_read: Annotated[bool, "The kernel's log was read."]
 
 
@@ -89,13 +89,6 @@ def _kernel_troubles(host: Host) -> KernelTroubles:
     if log is None:
         return KernelTroubles(
             host=host.name,
-            killed=None,
-            programs=None,
-            troubles=None,
-            signatures=None,
-            serious=None,
-            losses=None,
-            still_down=None,
             log_read=False,
             reason=host.why("kernel_log"),
         )
@@ -114,7 +107,6 @@ def _kernel_troubles(host: Host) -> KernelTroubles:
         losses=[_quote(group) for group in log["messages"] if group["ongoing"] and group["signature"] in _LOSSES],
         still_down=any(host.process_age_s(*_process_names(program)) is None for program in programs),
         log_read=True,
-        reason=None,
     )
 
 

@@ -8,7 +8,6 @@ from collections.abc import Iterable, Iterator, Mapping
 from functools import cache
 from typing import Annotated, NamedTuple
 
-from .....module_utils._host.parsing.parsed import blank
 from .....module_utils._host.underlay.links import Growth as LinkGrowth
 from .....module_utils._host.underlay.links import Link
 from ...network.addresses import host_of
@@ -27,23 +26,25 @@ from .usual_routes import UsualRoutes
 LinkUses = Mapping[str, list[str]]  # by interface, what it is used for
 
 
-class UsedLink(HostEntry):
-    name: Annotated[str | None, "Name of the interface."]
-    kind: Annotated[str | None, "Kind of the interface."]
-    flags: Annotated[list[str] | None, "Flags as ip prints them."]
-    admin_up: Annotated[bool | None, "Whether it is administratively up."]
-    carrier: Annotated[bool | None, "Whether it has a carrier."]
-    oper_state: Annotated[str | None, "Operational state as ip prints it, in small letters."]
-    mtu: Annotated[int | None, "MTU in bytes."]
-    mac: Annotated[str | None, "Hardware address."]
-    qdisc: Annotated[str | None, "Its root queueing discipline."]
-    master: Annotated[str | None, "Bond or bridge that it belongs to."]
-    parent: Annotated[str | None, "Interface below it."]
-    is_stray_bridge: Annotated[bool | None, "It is a bridge without ports and without the default route, as docker0 may be."]
-    rx_errors: Annotated[int | None, "Receive errors since boot."]
-    tx_errors: Annotated[int | None, "Send errors since boot."]
-    used_for: Annotated[list[str] | None, "Why it matters: tunnel, default_route, zookeeper, cassandra, uplink."]
-    delta: Annotated[LinkGrowth | None, "Growth of the counters between the two samples; null without a second sample or after a reset."]
+class UsedLink(HostEntry, kw_only=True):
+    name: Annotated[str | None, "Name of the interface."] = None
+    kind: Annotated[str | None, "Kind of the interface."] = None
+    flags: Annotated[list[str] | None, "Flags as ip prints them."] = None
+    admin_up: Annotated[bool | None, "Whether it is administratively up."] = None
+    carrier: Annotated[bool | None, "Whether it has a carrier."] = None
+    oper_state: Annotated[str | None, "Operational state as ip prints it, in small letters."] = None
+    mtu: Annotated[int | None, "MTU in bytes."] = None
+    mac: Annotated[str | None, "Hardware address."] = None
+    qdisc: Annotated[str | None, "Its root queueing discipline."] = None
+    master: Annotated[str | None, "Bond or bridge that it belongs to."] = None
+    parent: Annotated[str | None, "Interface below it."] = None
+    is_stray_bridge: Annotated[bool | None, "It is a bridge without ports and without the default route, as docker0 may be."] = None
+    rx_errors: Annotated[int | None, "Receive errors since boot."] = None
+    tx_errors: Annotated[int | None, "Send errors since boot."] = None
+    used_for: Annotated[list[str] | None, "Why it matters: tunnel, default_route, zookeeper, cassandra, uplink."] = None
+    delta: Annotated[
+        LinkGrowth | None, "Growth of the counters between the two samples; null without a second sample or after a reset."
+    ] = None
 
 
 _STACKED_KINDS = ("vlan", "macvlan", "ipvlan")
@@ -93,7 +94,7 @@ def look_up_routes(
     used_links: list[UsedLink] = []
     routes_to = []
     neighbours: list[NextHop] = []
-    tunnel_targets = {name: Target(str(endpoint["address"]), "tunnel", name) for name, endpoint in endpoint_by_host.items()}
+    tunnel_targets = {name: Target(str(endpoint.address), "tunnel", name) for name, endpoint in endpoint_by_host.items()}
     probers = _probers(probed_peers)
     get_actual_macs = cache(lambda: actual_macs(fleet))
     usual_routes = UsualRoutes(fleet.hosts)
@@ -109,8 +110,8 @@ def look_up_routes(
         routes = list(finder.all_routes(targets))
         other_routes = list(finder.distinct_routes(_without(other_peers, targets)))
         for route in routes + other_routes:
-            if route["found"] is False:
-                route["usual_destination"], route["usual_gateway"] = usual_routes.towards(host, str(route["address"]))
+            if route.found is False:
+                route.usual_destination, route.usual_gateway = usual_routes.towards(host, str(route.address))
         routes_to.extend(routes + [route for route in other_routes if not is_unremarkable(route)])
         neighbours.extend(next_hops(host, routes, get_actual_macs))
         used_links.extend(_used_links(host, routes + other_routes, endpoint, uplink_names.get(host.name, ())))
@@ -122,8 +123,8 @@ def uses_by_host(used_links: Iterable[UsedLink]) -> Mapping[str, LinkUses]:
     """The uses of each host's interfaces, for the hosts that have any."""
     uses: dict[str, dict[str, list[str]]] = {}
     for link in used_links:
-        if link["name"]:
-            uses.setdefault(link["host"], {})[link["name"]] = link["used_for"] or []
+        if link.name:
+            uses.setdefault(link.host, {})[link.name] = link.used_for or []
     return uses
 
 
@@ -164,7 +165,7 @@ def _without(targets: Iterable[Target], excluded: Iterable[Target]) -> list[Targ
 
 def _used_links(host: Host, routes: list[RouteTo], endpoint: Endpoint | None, uplinks: Iterable[str]) -> Iterator[UsedLink]:
     if host.links is None:
-        yield {**blank(UsedLink), "host": host.name, "reason": host.why("links")}
+        yield UsedLink(host=host.name, reason=host.why("links"))
         return
     uses: dict[str, set[str]] = {}
     for name, purpose in _direct_uses(host, routes, endpoint, uplinks):
@@ -180,11 +181,11 @@ def _used_links(host: Host, routes: list[RouteTo], endpoint: Endpoint | None, up
 def _direct_uses(host: Host, routes: list[RouteTo], endpoint: Endpoint | None, uplinks: Iterable[str]) -> Iterator[tuple[str | None, str]]:
     """Each use of an interface, as its name and the purpose."""
     for route_to in routes:
-        yield route_to["link"], route_to["purpose"]
+        yield route_to.link, route_to.purpose
     for route in filter(is_default, host.routes):
         yield route["link"], "default_route"
     if endpoint:
-        yield endpoint["link"], "tunnel"
+        yield endpoint.link, "tunnel"
     for name in uplinks:
         yield name, "uplink"
     for service, address in _server_addresses(host):
@@ -235,7 +236,6 @@ def _used_link(host: Host, link: Link, used_for: list[str]) -> UsedLink:
         tx_errors=link["tx_errors"],
         used_for=used_for,
         delta=link["delta"],
-        reason=None,
     )
 
 

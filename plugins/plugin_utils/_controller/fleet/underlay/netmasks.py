@@ -9,7 +9,6 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Annotated, NamedTuple
 
-from .....module_utils._host.parsing.parsed import blank
 from .....module_utils._host.underlay.routes import Route
 from ...network import ip
 from ..builders import fleet_fact
@@ -19,12 +18,12 @@ from ..index import Fleet
 from .links import LinkUses
 
 
-class Netmask(HostEntry):
-    link: Annotated[str | None, "Interface with the address."]
-    address: Annotated[str | None, "The address."]
-    prefix_length: Annotated[int | None, "Its prefix length, in bits."]
-    common_prefix_length: Annotated[int | None, "Prefix length of the most used network that contains the address, in bits."]
-    odd_routes: Annotated[list[str] | None, "Routes to the fleet's networks with a next hop or type that no other host uses."]
+class Netmask(HostEntry, kw_only=True):
+    link: Annotated[str | None, "Interface with the address."] = None
+    address: Annotated[str | None, "The address."] = None
+    prefix_length: Annotated[int | None, "Its prefix length, in bits."] = None
+    common_prefix_length: Annotated[int | None, "Prefix length of the most used network that contains the address, in bits."] = None
+    odd_routes: Annotated[list[str] | None, "Routes to the fleet's networks with a next hop or type that no other host uses."] = None
 
 
 class _UsedAddress(NamedTuple):
@@ -69,7 +68,7 @@ def _netmasks(fleet: Fleet, link_uses: Mapping[str, LinkUses]) -> Iterator[Netma
 
 
 def _unknown_netmask(host: Host, reason: str) -> Netmask:
-    return {**blank(Netmask), "host": host.name, "reason": reason}
+    return Netmask(host=host.name, reason=reason)
 
 
 def _used_addresses(host: Host, link_uses: LinkUses) -> Iterator[_UsedAddress]:

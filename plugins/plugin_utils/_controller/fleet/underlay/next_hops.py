@@ -14,13 +14,13 @@ from ..values import lower
 from .peer_routes import RouteTo
 
 
-class NextHop(PairEntry):
+class NextHop(PairEntry, kw_only=True):
     address: Annotated[str, "Address of the next hop."]
-    link: Annotated[str | None, "Interface of the route."]
+    link: Annotated[str | None, "Interface of the route."] = None
     purpose: Annotated[str, "Its role: gateway, tunnel, zookeeper or cassandra."]
-    listed: Annotated[bool | None, "Whether the neighbour table has an entry."]
-    state: Annotated[str | None, "State of the entry as ip prints it, in small letters; null when there is none."]
-    actual_mac: Annotated[str | None, "The real hardware address, where a permanent entry has another; else null."]
+    listed: Annotated[bool | None, "Whether the neighbour table has an entry."] = None
+    state: Annotated[str | None, "State of the entry as ip prints it, in small letters; null when there is none."] = None
+    actual_mac: Annotated[str | None, "The real hardware address, where a permanent entry has another; else null."] = None
 
 
 def next_hops(host: Host, routes: Iterable[RouteTo], get_actual_macs: Callable[[], dict[str, str]]) -> Iterator[NextHop]:
@@ -30,30 +30,28 @@ def next_hops(host: Host, routes: Iterable[RouteTo], get_actual_macs: Callable[[
     for address, route in _first_route_by_hop(routes).items():
         hop = NextHop(
             host=host.name,
-            peer="" if route["gateway"] else route["peer"],
+            peer="" if route.gateway else route.peer,
             address=address,
-            link=route["link"],
-            purpose="gateway" if route["gateway"] else route["purpose"],
+            link=route.link,
+            purpose="gateway" if route.gateway else route.purpose,
             listed=False if has_whole_table else None,
-            state=None,
-            actual_mac=None,
             reason=None if has_whole_table else host.why("neighbours"),
         )
         neighbour = neighbours.get(address)
         if neighbour:
-            hop["listed"] = True
-            hop["state"] = lower(neighbour["state"])
+            hop.listed = True
+            hop.state = lower(neighbour["state"])
             if neighbour["state"] == "PERMANENT":
                 actual_mac = get_actual_macs().get(address)
-                hop["actual_mac"] = None if actual_mac == neighbour["mac"] else actual_mac
+                hop.actual_mac = None if actual_mac == neighbour["mac"] else actual_mac
         yield hop
 
 
 def _first_route_by_hop(routes: Iterable[RouteTo]) -> dict[str, RouteTo]:
     by_hop: dict[str, RouteTo] = {}
     for route in routes:
-        if route["found"] and route["link"]:
-            by_hop.setdefault(route["gateway"] or route["address"], route)
+        if route.found and route.link:
+            by_hop.setdefault(route.gateway or route.address, route)
     return by_hop
 
 

@@ -19,17 +19,17 @@ from ..values import most_common
 from .links import LinkUses
 
 
-class Nic(HostEntry):
-    name: Annotated[str | None, "Name of the interface."]
-    used_for: Annotated[list[str] | None, "What it, or the bond or VLAN on top of it, carries."]
-    is_member: Annotated[bool | None, "It belongs to a bond or bridge."]
-    reports_speed: Annotated[bool | None, "It has a link and reports a speed, which virtual cards do not."]
-    speed_mbps: Annotated[int | None, "Its speed, in megabits per second."]
-    common_speed_mbps: Annotated[int | None, "The speed of most cards with the same use, in megabits per second."]
-    half_duplex: Annotated[bool | None, "It runs at half duplex."]
-    carrier_changes: Annotated[int | None, "How often it lost or regained its carrier between the two samples (count)."]
-    logged_losses: Annotated[int | None, "Losses of its link in the kernel's log within the last hour (count)."]
-    just_lost: Annotated[bool | None, "The last of them was within two minutes."]
+class Nic(HostEntry, kw_only=True):
+    name: Annotated[str | None, "Name of the interface."] = None
+    used_for: Annotated[list[str] | None, "What it, or the bond or VLAN on top of it, carries."] = None
+    is_member: Annotated[bool | None, "It belongs to a bond or bridge."] = None
+    reports_speed: Annotated[bool | None, "It has a link and reports a speed, which virtual cards do not."] = None
+    speed_mbps: Annotated[int | None, "Its speed, in megabits per second."] = None
+    common_speed_mbps: Annotated[int | None, "The speed of most cards with the same use, in megabits per second."] = None
+    half_duplex: Annotated[bool | None, "It runs at half duplex."] = None
+    carrier_changes: Annotated[int | None, "How often it lost or regained its carrier between the two samples (count)."] = None
+    logged_losses: Annotated[int | None, "Losses of its link in the kernel's log within the last hour (count)."] = None
+    just_lost: Annotated[bool | None, "The last of them was within two minutes."] = None
 
 
 _JUST_NOW_S = 120
@@ -50,15 +50,15 @@ def _nics(fleet: Fleet, link_uses: Mapping[str, LinkUses]) -> Iterator[Nic]:
     by_main_use: dict[str, list[Nic]] = defaultdict(list)
     for host in fleet.hosts:
         if host.links is None:
-            nics.append({**blank(Nic), "host": host.name, "reason": host.why("links")})
+            nics.append(Nic(host=host.name, reason=host.why("links")))
         for name, uses in _lowest_links(host, link_uses.get(host.name, {})).items():
             nic = _nic(host, name, uses)
             nics.append(nic)
             by_main_use[min(uses, key=_USES.index)].append(nic)
     for comparable in by_main_use.values():
-        common_speed = most_common(nic["speed_mbps"] for nic in comparable if nic["speed_mbps"])
+        common_speed = most_common(nic.speed_mbps for nic in comparable if nic.speed_mbps)
         for nic in comparable:
-            nic["common_speed_mbps"] = common_speed
+            nic.common_speed_mbps = common_speed
     yield from nics
 
 
@@ -99,23 +99,18 @@ def _nic(host: Host, name: str, uses: set[str]) -> Nic:
         name=name,
         used_for=sorted(uses),
         is_member=bool(link["master"]) if link else None,
-        reports_speed=None,
-        speed_mbps=None,
-        common_speed_mbps=None,
-        half_duplex=None,
         carrier_changes=carrier_changes,
         logged_losses=sum(loss["last_hour"] for loss in losses),
         just_lost=any(loss["age_s"] is not None and loss["age_s"] <= _JUST_NOW_S for loss in losses),
-        reason=None,
     )
     if settings is not None:
-        nic["reports_speed"] = bool(settings["speed_mbps"]) and settings["link_detected"] is not False
-        nic["speed_mbps"] = settings["speed_mbps"]
-        nic["half_duplex"] = str(settings["duplex"]).lower() == "half"
+        nic.reports_speed = bool(settings["speed_mbps"]) and settings["link_detected"] is not False
+        nic.speed_mbps = settings["speed_mbps"]
+        nic.half_duplex = str(settings["duplex"]).lower() == "half"
     if carrier_changes is None:
-        nic["reason"] = host.why("stack")
+        nic.reason = host.why("stack")
     elif settings is None:
-        nic["reason"] = host.why("link_settings")
+        nic.reason = host.why("link_settings")
     return nic
 
 

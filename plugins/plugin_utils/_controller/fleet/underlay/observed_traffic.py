@@ -90,22 +90,22 @@ class Traffic:
         self._outgoing: dict[str, dict[str, str]] = defaultdict(dict)  # results by client, then by server ("address:port")
         self._live_sessions: dict[tuple[str, str], str] = {}  # descriptions by host and key
         for connection in connections:
-            if connection["result"] and connection["server"]:
-                self._add_connection(connection["host"], connection["peer"], connection["server"], connection["result"])
+            if connection.result and connection.server:
+                self._add_connection(connection.host, connection.peer, connection.server, connection.result)
         for host in fleet.hosts:
             self._add_zookeeper_server(host)
         self._outgoing = _share_equal_results(self._outgoing)
 
     def _add_pings(self, pair: TunnelPair) -> None:
-        if pair["received"]:
-            self._ping_replies[intern(pair["host"])].append(intern(pair["to_address"]))
-            self._answers_pings.add(intern(pair["peer"]))
-        elif pair["received"] == 0:
-            self.unanswered.append((pair["host"], pair["peer"]))
+        if pair.received:
+            self._ping_replies[intern(pair.host)].append(intern(pair.to_address))
+            self._answers_pings.add(intern(pair.peer))
+        elif pair.received == 0:
+            self.unanswered.append((pair.host, pair.peer))
 
     def _add_tunnel_traffic(self, flows: TunnelTraffic | ProbedPath) -> None:
-        if flows["peer"] in self._fleet.by_name and flows["arrived"] is not None:
-            self._tunnel_results[intern(flows["peer"])][intern(flows["host"])] = "open" if flows["arrived"] else "lost"
+        if flows.peer in self._fleet.by_name and flows.arrived is not None:
+            self._tunnel_results[intern(flows.peer)][intern(flows.host)] = "open" if flows.arrived else "lost"
 
     def _add_connection(self, client: str, host: str, server: str, result: str) -> None:
         client = intern(client)

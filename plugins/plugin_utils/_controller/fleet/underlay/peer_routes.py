@@ -16,18 +16,18 @@ from .observed_traffic import Traffic
 from .routing import UNKNOWN_TABLES, RouteTable
 
 
-class RouteTo(PairEntry):
+class RouteTo(PairEntry, kw_only=True):
     address: Annotated[str, "Address to be reached."]
     purpose: Annotated[str, "The purpose: tunnel, zookeeper or cassandra."]
-    found: Annotated[bool | None, "Whether a route matches."]
-    type: Annotated[str | None, "Type of the route: unicast, blackhole, unreachable, prohibit, …"]
+    found: Annotated[bool | None, "Whether a route matches."] = None
+    type: Annotated[str | None, "Type of the route: unicast, blackhole, unreachable, prohibit, …"] = None
     is_host_route: Annotated[bool, "The route is in the main table and covers only this address, so deleting it affects no other."]
-    link: Annotated[str | None, "Interface by which it leaves."]
-    gateway: Annotated[str | None, "Next hop; null when the address is on link."]
-    usual_destination: Annotated[str | None, "If there is no route, the destination of the one that hosts in its networks use."]
-    usual_gateway: Annotated[str | None, "The gateway of that route."]
-    linkdown: Annotated[bool | None, "Whether the kernel marks the route's interface as down."]
-    tunnel_link: Annotated[str | None, "Interface with the host's own tunnel address; null unless the purpose is tunnel."]
+    link: Annotated[str | None, "Interface by which it leaves."] = None
+    gateway: Annotated[str | None, "Next hop; null when the address is on link."] = None
+    usual_destination: Annotated[str | None, "If there is no route, the destination of the one that hosts in its networks use."] = None
+    usual_gateway: Annotated[str | None, "The gateway of that route."] = None
+    linkdown: Annotated[bool | None, "Whether the kernel marks the route's interface as down."] = None
+    tunnel_link: Annotated[str | None, "Interface with the host's own tunnel address; null unless the purpose is tunnel."] = None
     measured: Annotated[Measured, "Whether anything answers at an address to which no usable route leads."]
 
 
@@ -41,10 +41,10 @@ class Target(NamedTuple):
 
 def is_unremarkable(route_to: RouteTo) -> bool:
     """Whether the route exists and uses the tunnel interface, which is by far the most common case, or is not known at all."""
-    if route_to["found"] is None:
+    if route_to.found is None:
         return True
-    is_usable = route_to["found"] and route_to["type"] in (None, "unicast") and not route_to["linkdown"]
-    return is_usable and route_to["tunnel_link"] in (None, route_to["link"])
+    is_usable = route_to.found and route_to.type in (None, "unicast") and not route_to.linkdown
+    return is_usable and route_to.tunnel_link in (None, route_to.link)
 
 
 class RouteFinder:
@@ -61,8 +61,8 @@ class RouteFinder:
         self._tunnel_link = ""
         self._required_link = None
         if endpoint:
-            self._tunnel_source = endpoint["address"] or ""
-            self._tunnel_link = endpoint["link"] or ""
+            self._tunnel_source = endpoint.address or ""
+            self._tunnel_link = endpoint.link or ""
             self._required_link = _required_link(host, endpoint)
 
     def all_routes(self, targets: Iterable[Target]) -> Iterator[RouteTo]:
@@ -94,39 +94,31 @@ class RouteFinder:
         return self._table.decide(target.address)
 
     def _route_to(self, target: Target, route: Route | None, is_certain: bool) -> RouteTo:
-        route_to: RouteTo = {
-            "host": self._host.name,
-            "peer": target.peer,
-            "address": target.address,
-            "purpose": target.purpose,
-            "found": None,
-            "type": None,
-            "is_host_route": False,
-            "link": None,
-            "gateway": None,
-            "usual_destination": None,
-            "usual_gateway": None,
-            "linkdown": None,
-            "tunnel_link": self._required_link if target.purpose == "tunnel" else None,
-            "reason": None,
-            "measured": UNMEASURED,
-        }
+        route_to = RouteTo(
+            host=self._host.name,
+            peer=target.peer,
+            address=target.address,
+            purpose=target.purpose,
+            is_host_route=False,
+            tunnel_link=self._required_link if target.purpose == "tunnel" else None,
+            measured=UNMEASURED,
+        )
         if not self._has_all_routes:
-            route_to["reason"] = self._host.why("routes")
+            route_to.reason = self._host.why("routes")
         elif not is_certain:
-            route_to["reason"] = UNKNOWN_TABLES
+            route_to.reason = UNKNOWN_TABLES
         elif route is None:
-            route_to["found"] = False
-            route_to["linkdown"] = False
+            route_to.found = False
+            route_to.linkdown = False
         else:
-            route_to["found"] = True
-            route_to["type"] = route["type"]
-            route_to["is_host_route"] = route["destination"] == f"{target.address}/32" and route in self._host.routes
-            route_to["link"] = route["link"]
-            route_to["gateway"] = route["gateway"]
-            route_to["linkdown"] = route["linkdown"]
+            route_to.found = True
+            route_to.type = route["type"]
+            route_to.is_host_route = route["destination"] == f"{target.address}/32" and route in self._host.routes
+            route_to.link = route["link"]
+            route_to.gateway = route["gateway"]
+            route_to.linkdown = route["linkdown"]
         if not _is_usable(route):
-            route_to["measured"] = self._traffic.reached(self._host.name, target.address)
+            route_to.measured = self._traffic.reached(self._host.name, target.address)
         return route_to
 
 
@@ -137,6 +129,6 @@ def _is_usable(route: Route | None) -> bool:
 def _required_link(host: Host, endpoint: Endpoint) -> str | None:
     """The interface that carries the tunnels, if it has the tunnel address. If that is on lo, any route will do."""
     for source in host.sources:
-        if source.address == endpoint["address"] and source.link == endpoint["link"]:
+        if source.address == endpoint.address and source.link == endpoint.link:
             return source.link
     return None

@@ -8,6 +8,8 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import chain
 from typing import Annotated
 
+from msgspec.structs import replace
+
 from .....module_utils._host.parsing.parsed import blank
 from .....module_utils._host.underlay.probes import PING_HEADERS
 from .....module_utils._host.underlay.server_pings import ServerPing
@@ -24,15 +26,15 @@ from .packet_filter import Stopped, stopped_pings
 from .routing import Networks, egress
 
 
-class ServerPath(PairEntry):
+class ServerPath(PairEntry, kw_only=True):
     address: Annotated[str, "Address of the server."]
-    sent: Annotated[int | None, "Packets sent (count)."]
-    received: Annotated[int | None, "Replies (count)."]
-    lost: Annotated[int | None, "Packets without a reply (count)."]
-    loss_ratio: Annotated[float | None, "Their share, 0 to 1."]
-    rtt_avg_ms: Annotated[float | None, "Mean round trip, in milliseconds."]
-    full_size_bytes: Annotated[int | None, "Size of the full-size packets, IP header included, in bytes."]
-    full_size_received: Annotated[int | None, "Replies to full-size packets (count)."]
+    sent: Annotated[int | None, "Packets sent (count)."] = None
+    received: Annotated[int | None, "Replies (count)."] = None
+    lost: Annotated[int | None, "Packets without a reply (count)."] = None
+    loss_ratio: Annotated[float | None, "Their share, 0 to 1."] = None
+    rtt_avg_ms: Annotated[float | None, "Mean round trip, in milliseconds."] = None
+    full_size_bytes: Annotated[int | None, "Size of the full-size packets, IP header included, in bytes."] = None
+    full_size_received: Annotated[int | None, "Replies to full-size packets (count)."] = None
     filtered: Annotated[Stopped, "Which pings the server's packet filter drops, where any were lost."]
 
 
@@ -190,11 +192,11 @@ def _explain_unanswered(fleet: Fleet, pairs: Iterable[TunnelPair], paths: Iterab
     ping_filters = _PingFilters(fleet, pairs, paths, traffic)
     for pair in pairs:
         # A filter would have dropped the same ping again.
-        if pair["received"] != 0 or pair["answered_again"]:
+        if pair.received != 0 or pair.answered_again:
             yield pair
             continue
-        filtered: Stopped = "all" if ping_filters.block(pair) else pair["filtered"]
-        yield {**pair, "filtered": filtered, "measured": traffic.tunnelled(pair["host"], pair["peer"])}
+        filtered: Stopped = "all" if ping_filters.block(pair) else pair.filtered
+        yield replace(pair, filtered=filtered, measured=traffic.tunnelled(pair.host, pair.peer))
 
 
 class _PingFilters:
@@ -219,8 +221,8 @@ class _PingFilters:
         return bool(self._between) and self._networks_of_pair(pair) in self._between
 
     def _exclude_answered(self, pairs: Iterable[TunnelPair], paths: Iterable[ServerPath]) -> None:
-        answered_paths = (self._networks_of_path(path) for path in paths if path["received"])
-        answered_pairs = (self._networks_of_pair(pair) for pair in pairs if pair["received"])
+        answered_paths = (self._networks_of_path(path) for path in paths if path.received)
+        answered_pairs = (self._networks_of_pair(pair) for pair in pairs if pair.received)
         for networks in chain(answered_paths, answered_pairs):
             self._everywhere = False
             self._between.discard(networks)
@@ -228,11 +230,11 @@ class _PingFilters:
                 return
 
     def _networks_of_path(self, path: ServerPath) -> frozenset[str]:
-        source = egress(self._fleet.by_name[path["host"]], path["address"]).source
-        return self._networks_of(source, path["address"])
+        source = egress(self._fleet.by_name[path.host], path.address).source
+        return self._networks_of(source, path.address)
 
     def _networks_of_pair(self, pair: TunnelPair) -> frozenset[str]:
-        return self._networks_of(pair["from_address"], pair["to_address"])
+        return self._networks_of(pair.from_address, pair.to_address)
 
     def _networks_of(self, source: str, destination: str) -> frozenset[str]:
         """The networks of both ends; fewer than two if they are equal or unknown."""
@@ -241,6 +243,6 @@ class _PingFilters:
 
 def _answers_only_tcp(path: ServerPath, traffic: Traffic) -> bool:
     """Whether a server answers connections but no ping, although its own firewall lets pings in."""
-    if path["received"] != 0 or path["filtered"] != "none":
+    if path.received != 0 or path.filtered != "none":
         return False
-    return traffic.reached(path["host"], path["address"])["outcome"] is not None
+    return traffic.reached(path.host, path.address).outcome is not None

@@ -87,15 +87,15 @@ def _both_ways(received: RequiredTraffic) -> tuple[RequiredTraffic, RequiredTraf
 def _zone_tunnel(fleet: Fleet, host: Host, endpoints: Mapping[str, Endpoint], peers: Sequence[str]) -> RequiredTraffic:
     """To the host's address in the zone, by the zone's protocol."""
     endpoint = endpoints[host.name]
-    senders = {peer: str(endpoints[peer]["address"]) for peer in peers if peer in endpoints}
+    senders = {peer: str(endpoints[peer].address) for peer in peers if peer in endpoints}
     first_sender = next(iter(senders.values()), "")
-    packet = tunnel_packet(host, endpoint["zone_type"], first_sender, str(endpoint["address"]), endpoint["link"] or "")
+    packet = tunnel_packet(host, endpoint.zone_type, first_sender, str(endpoint.address), endpoint.link or "")
     return RequiredTraffic("tunnel", packet, senders, doubt="" if senders else _why_zones_are_incomplete(fleet))
 
 
 def _guessed_tunnels(fleet: Fleet, host: Host) -> list[RequiredTraffic]:
     """Without a zone, the datapath port with traffic shows the protocol. If both or neither have traffic, either may be needed."""
-    zone_types = {str(zone["type"]).lower() for zone in tunnels.overlay_zones(fleet).values()}
+    zone_types = {str(zone.type).lower() for zone in tunnels.overlay_zones(fleet).values()}
     if len(zone_types) != 1:
         ports = host.tunnel_ports
         zone_types = {zone_type for zone_type, name in tunnels.PORT_OF_TYPE.items() if _has_traffic(ports.get(name))}

@@ -16,15 +16,15 @@ from ..index import Fleet
 from ..values import most_common
 
 
-class Uplink(HostEntry):
-    name: Annotated[str | None, "Name of the interface."]
-    mtu: Annotated[int | None, "Its MTU, in bytes."]
-    common_mtu: Annotated[int | None, "The most frequent MTU of the gateways' uplinks, in bytes."]
-    uplinks: Annotated[int | None, "Uplinks with a known MTU (count)."]
+class Uplink(HostEntry, kw_only=True):
+    name: Annotated[str | None, "Name of the interface."] = None
+    mtu: Annotated[int | None, "Its MTU, in bytes."] = None
+    common_mtu: Annotated[int | None, "The most frequent MTU of the gateways' uplinks, in bytes."] = None
+    uplinks: Annotated[int | None, "Uplinks with a known MTU (count)."] = None
     merging_links: Annotated[
         list[str] | None,
         "The uplink and its lower interfaces, where LRO is enabled.",
-    ]
+    ] = None
 
 
 # Taps, the agent's tunnel and internal ports, and the ends of BGP namespaces.
@@ -56,11 +56,11 @@ def build_uplinks(fleet: Fleet, uplink_names: Mapping[str, list[str]]) -> Built[
     uplinks: list[Uplink] = []
     for gateway in fleet.in_group("gateway"):
         uplinks += _uplinks_of(fleet, gateway, uplink_names.get(gateway.name, []))
-    mtus = [uplink["mtu"] for uplink in uplinks if uplink["mtu"] is not None]
+    mtus = [uplink.mtu for uplink in uplinks if uplink.mtu is not None]
     common_mtu = most_common(mtus)
     for uplink in uplinks:
-        uplink["common_mtu"] = common_mtu
-        uplink["uplinks"] = len(mtus)
+        uplink.common_mtu = common_mtu
+        uplink.uplinks = len(mtus)
     evidence = ["underlay.ip_link", "overlay.datapath", "underlay.link_settings"]
     return uplinks, about(evidence=evidence, shared=fleet.shared("topology.rest"))
 
@@ -92,7 +92,7 @@ def _entry(
     gateway: Host, name: str | None = None, mtu: int | None = None, merging_links: list[str] | None = None, reason: str | None = None
 ) -> Uplink:
     """An entry that is not yet compared with the other gateways."""
-    return Uplink(host=gateway.name, name=name, mtu=mtu, common_mtu=None, uplinks=None, merging_links=merging_links, reason=reason)
+    return Uplink(host=gateway.name, name=name, mtu=mtu, merging_links=merging_links, reason=reason)
 
 
 def _with_lower_links(host: Host, name: str) -> set[str]:

@@ -8,6 +8,8 @@ from collections import Counter
 from collections.abc import Iterable
 from typing import Annotated, NamedTuple
 
+from msgspec.structs import replace
+
 from .....module_utils._host.zookeeper.facts import Server
 from ...network import ip
 from ..builders import fleet_fact
@@ -17,18 +19,18 @@ from ..index import Fleet
 from ..values import most_common
 
 
-class EnsembleServer(HostEntry):
-    my_id: Annotated[int | None, "Number in its file myid."]
-    my_id_listed: Annotated[bool | None, "Whether its own server list has that number."]
-    my_id_count: Annotated[int | None, "Servers with this number, itself included."]
-    listed: Annotated[list[str] | None, "Numbers in its server list."]
-    voters: Annotated[int | None, "Voting servers in its list."]
-    same_list: Annotated[bool | None, "Whether its list is the one that most servers have."]
-    common_ids: Annotated[list[str] | None, "Numbers in the list that most servers have."]
+class EnsembleServer(HostEntry, kw_only=True):
+    my_id: Annotated[int | None, "Number in its file myid."] = None
+    my_id_listed: Annotated[bool | None, "Whether its own server list has that number."] = None
+    my_id_count: Annotated[int | None, "Servers with this number, itself included."] = None
+    listed: Annotated[list[str] | None, "Numbers in its server list."] = None
+    voters: Annotated[int | None, "Voting servers in its list."] = None
+    same_list: Annotated[bool | None, "Whether its list is the one that most servers have."] = None
+    common_ids: Annotated[list[str] | None, "Numbers in the list that most servers have."] = None
     my_id_taken: Annotated[
         bool | None,
         "Whether another server has the same number and this one is not the server that the configuration gives it to.",
-    ]
+    ] = None
     loopback: Annotated[str, "The loopback address that its own server line resolves to on this host; empty if it does not."]
 
 
@@ -102,33 +104,28 @@ def _common_server_list(fleet: Fleet, servers: list[Host]) -> _ServerList | None
 def _ensemble_server(fleet: Fleet, host: Host, common: _ServerList | None, id_counts: Counter[int | None]) -> EnsembleServer:
     my_id = host.zookeeper_config["my_id"]
     lines = _server_list(fleet, host)
-    entry: EnsembleServer = {
-        "host": host.name,
-        "my_id": my_id,
-        "my_id_listed": None,
-        "my_id_count": None,
-        "my_id_taken": None,
-        "listed": _ids(lines),
-        "voters": None,
-        "same_list": _is_same_list(fleet, lines, common),
-        "common_ids": _ids(common),
-        "loopback": _own_loopback_address(host),
-        "reason": None,
-    }
+    entry = EnsembleServer(
+        host=host.name,
+        my_id=my_id,
+        listed=_ids(lines),
+        same_list=_is_same_list(fleet, lines, common),
+        common_ids=_ids(common),
+        loopback=_own_loopback_address(host),
+    )
     if my_id is not None:
-        entry["my_id_count"] = id_counts[my_id]
+        entry.my_id_count = id_counts[my_id]
         # If two servers share an ID, the one listed under it is correct.
-        entry["my_id_taken"] = id_counts[my_id] > 1 and not _is_listed_under_own_id(fleet, host)
+        entry.my_id_taken = id_counts[my_id] > 1 and not _is_listed_under_own_id(fleet, host)
     if lines is None:
-        return {**entry, "reason": host.why("zookeeper")}
+        return replace(entry, reason=host.why("zookeeper"))
     if not lines:
         # A standalone server needs no ID.
-        return {**entry, "voters": 1, "my_id_listed": True, "my_id_taken": False}
-    entry["voters"] = _count_voting_lines(lines)
+        return replace(entry, voters=1, my_id_listed=True, my_id_taken=False)
+    entry.voters = _count_voting_lines(lines)
     if my_id is None:
-        entry["reason"] = "the myid file was not read"
+        entry.reason = "the myid file was not read"
     else:
-        entry["my_id_listed"] = any(line.id == str(my_id) for line in lines)
+        entry.my_id_listed = any(line.id == str(my_id) for line in lines)
     return entry
 
 

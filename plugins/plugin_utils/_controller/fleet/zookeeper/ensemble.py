@@ -5,7 +5,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import Annotated, Literal, TypedDict
+from typing import Annotated, Literal
+
+from msgspec import Struct
 
 from .....module_utils._host.zookeeper.facts import Server
 from ...network import ip
@@ -18,43 +20,45 @@ from ..round_two import NO_SECOND_ROUND
 from .config import configured_servers, count_voters, zookeeper_hosts
 
 
-class Ensemble(TypedDict):
+class Ensemble(Struct, kw_only=True):
     voters: Annotated[int, "Servers that vote, by the configuration that most have."]
     quorum_needed: Annotated[int, "Voters that must serve."]
-    serving: Annotated[list[str] | None, "Voting servers that serve."]
+    serving: Annotated[list[str] | None, "Voting servers that serve."] = None
     serving_count: Annotated[int, "Their number."]
-    down: Annotated[list[str] | None, "Voting servers that do not serve."]
+    down: Annotated[list[str] | None, "Voting servers that do not serve."] = None
     down_count: Annotated[int, "Their number."]
-    unknown: Annotated[list[str] | None, "Servers whose state is unknown."]
+    unknown: Annotated[list[str] | None, "Servers whose state is unknown."] = None
     unknown_count: Annotated[int, "Their number."]
-    alone: Annotated[list[str] | None, "Servers in standalone mode."]
-    alone_count: Annotated[int | None, "Their number; null if no server reported its mode."]
-    leaders: Annotated[list[str] | None, "Servers in leader mode."]
-    leader_count: Annotated[int | None, "Their number; null when the leader may be one of the unknown."]
+    alone: Annotated[list[str] | None, "Servers in standalone mode."] = None
+    alone_count: Annotated[int | None, "Their number; null if no server reported its mode."] = None
+    leaders: Annotated[list[str] | None, "Servers in leader mode."] = None
+    leader_count: Annotated[int | None, "Their number; null when the leader may be one of the unknown."] = None
     short_by: Annotated[int, "How many more voters would have to serve for a majority; 0 when there is one."]
-    has_quorum: Annotated[bool | None, "Whether enough voters serve."]
+    has_quorum: Annotated[bool | None, "Whether enough voters serve."] = None
     followers_synced: Annotated[
         int | None, "Voters that follow the leader and have its data, as the leader says (count); null without one leader."
-    ]
-    reason: Annotated[str | None, "Why values are null; null when nothing is missing."]
+    ] = None
+    reason: Annotated[str | None, "Why values are null; null when nothing is missing."] = None
 
 
-class EnsembleState(HostEntry):
-    mode: Annotated[Literal["leader", "follower", "observer", "standalone", "read-only"] | None, "Its role in the ensemble."]
-    serving: Annotated[bool | None, "Whether it serves: a member of a quorum, or alone."]
-    read_only: Annotated[bool | None, "Whether it serves read-only clients only."]
+class EnsembleState(HostEntry, kw_only=True):
+    mode: Annotated[Literal["leader", "follower", "observer", "standalone", "read-only"] | None, "Its role in the ensemble."] = None
+    serving: Annotated[bool | None, "Whether it serves: a member of a quorum, or alone."] = None
+    read_only: Annotated[bool | None, "Whether it serves read-only clients only."] = None
 
 
-class Access(HostEntry):
-    refuses_clients: Annotated[bool | None, "It requires authentication, and no client has a session on any server that does."]
+class Access(HostEntry, kw_only=True):
+    refuses_clients: Annotated[bool | None, "It requires authentication, and no client has a session on any server that does."] = None
     all_refuse: Annotated[bool, "The same holds for every server."]
 
 
-class Voter(HostEntry):
-    running: Annotated[bool | None, "Whether the server runs."]
-    witnesses: Annotated[int | None, "Other voters that tried to connect and reach at least one voter (count); null when there is none."]
-    closed_for: Annotated[list[str] | None, "The voters that cannot reach this one."]
-    closed_count: Annotated[int | None, "Their number."]
+class Voter(HostEntry, kw_only=True):
+    running: Annotated[bool | None, "Whether the server runs."] = None
+    witnesses: Annotated[
+        int | None, "Other voters that tried to connect and reach at least one voter (count); null when there is none."
+    ] = None
+    closed_for: Annotated[list[str] | None, "The voters that cannot reach this one."] = None
+    closed_count: Annotated[int | None, "Their number."] = None
     results: Annotated[list[str], "Their results: refused, timeout or unreachable."]
 
 
@@ -131,28 +135,28 @@ def _have_no_sessions(fleet: Fleet, servers: list[Host]) -> bool | None:
 def _states(fleet: Fleet, servers: list[Host], voters: int) -> list[EnsembleState]:
     """Each server's state in the ensemble: its own report, corrected by evidence from clients and other servers."""
     states = [_reported_state(host) for host in servers]
-    undecided = [state for state in states if state["serving"] is None]
+    undecided = [state for state in states if state.serving is None]
     if undecided:
         in_use = _servers_with_sessions(fleet)
         for state in undecided:
             # Clients cannot hold sessions on a server that is not serving.
-            if state["host"] in in_use and fleet.by_name[state["host"]].facts["zookeeper"]:
-                state["serving"] = True
+            if state.host in in_use and fleet.by_name[state.host].facts["zookeeper"]:
+                state.serving = True
     leader = _leader_without_clients(fleet, states, voters)
     if leader:
-        leader["mode"] = "leader"
-        leader["serving"] = True
-        leader["read_only"] = False
+        leader.mode = "leader"
+        leader.serving = True
+        leader.read_only = False
     for follower in _followers_behind_tls(fleet, states, voters):
-        follower["mode"] = "follower"
-        follower["serving"] = True
-        follower["read_only"] = False
+        follower.mode = "follower"
+        follower.serving = True
+        follower.read_only = False
     return states
 
 
 def _followers_behind_tls(fleet: Fleet, states: list[EnsembleState], voters: int) -> list[EnsembleState]:
     """The voters that could not be asked, if the leader counts every voter as in sync."""
-    hosts = [fleet.by_name[state["host"]] for state in states]
+    hosts = [fleet.by_name[state.host] for state in states]
     if not any(host.zookeeper["followers_synced"] == voters - 1 for host in hosts):
         return []
     return [state for state, host in zip(states, hosts, strict=True) if host.zookeeper["tls_only"] and _is_voter(fleet, host)]
@@ -160,13 +164,13 @@ def _followers_behind_tls(fleet: Fleet, states: list[EnsembleState], voters: int
 
 def _reported_state(host: Host) -> EnsembleState:
     zookeeper = host.zookeeper
-    return {
-        "host": host.name,
-        "mode": zookeeper["mode"],
-        "serving": zookeeper["serving"],
-        "read_only": zookeeper["read_only"],
-        "reason": host.why("zookeeper") if zookeeper["serving"] is None else None,
-    }
+    return EnsembleState(
+        host=host.name,
+        mode=zookeeper["mode"],
+        serving=zookeeper["serving"],
+        read_only=zookeeper["read_only"],
+        reason=host.why("zookeeper") if zookeeper["serving"] is None else None,
+    )
 
 
 def _servers_with_sessions(fleet: Fleet) -> set[str]:
@@ -181,22 +185,22 @@ def _leader_without_clients(fleet: Fleet, states: list[EnsembleState], voters: i
     """The leader if it takes no clients (leaderServes=no). It answers like a server without a quorum, but has followers."""
     if voters < 2 or len(states) != voters:
         return None
-    others = [state for state in states if state["mode"] != "follower" or not state["serving"]]
+    others = [state for state in states if state.mode != "follower" or not state.serving]
     if len(others) != 1:
         return None
     candidate = others[0]
-    zookeeper = fleet.by_name[candidate["host"]].zookeeper
+    zookeeper = fleet.by_name[candidate.host].zookeeper
     if zookeeper["tls_only"]:  # it could not be asked, but all the others follow somebody
         return candidate
     is_alive = zookeeper["ruok"] == "imok" and zookeeper["running"] is not False
-    return candidate if is_alive and candidate["serving"] is False else None
+    return candidate if is_alive and candidate.serving is False else None
 
 
 # --- the quorum
 
 
 def _ensemble(fleet: Fleet, states: list[EnsembleState], voters: int) -> Ensemble:
-    modes = {state["host"]: state["mode"] for state in states}
+    modes = {state.host: state.mode for state in states}
     serving, down, unknown = _voters_by_state(states, voters)
     standalone = sorted(name for name, mode in modes.items() if mode == "standalone")
     leaders = [name for name, mode in modes.items() if _is_leader(mode, name in serving)]
@@ -205,50 +209,48 @@ def _ensemble(fleet: Fleet, states: list[EnsembleState], voters: int) -> Ensembl
     # Left out by --limit, or missing from the inventory.
     absent_count = max(0, voters - len(serving) - len(down) - len(unknown))
     quorum = voters // 2 + 1
-    ensemble: Ensemble = {
-        "voters": voters,
-        "quorum_needed": quorum,
-        "serving": serving,
-        "serving_count": len(serving),
-        "short_by": max(quorum - len(serving), 0),
-        "down": down,
-        "down_count": len(down),
-        "unknown": unknown,
-        "unknown_count": len(unknown),
-        "alone": standalone,
-        "alone_count": len(standalone) if any(modes.values()) else None,
-        "leaders": leaders,
-        "leader_count": len(leaders),
-        "followers_synced": None,
-        "has_quorum": _has_quorum(quorum, len(serving), len(unknown) + absent_count),
-        "reason": None,
-    }
+    ensemble = Ensemble(
+        voters=voters,
+        quorum_needed=quorum,
+        serving=serving,
+        serving_count=len(serving),
+        short_by=max(quorum - len(serving), 0),
+        down=down,
+        down_count=len(down),
+        unknown=unknown,
+        unknown_count=len(unknown),
+        alone=standalone,
+        alone_count=len(standalone) if any(modes.values()) else None,
+        leaders=leaders,
+        leader_count=len(leaders),
+        has_quorum=_has_quorum(quorum, len(serving), len(unknown) + absent_count),
+    )
     if len(leaders) == 1:
-        ensemble["followers_synced"] = fleet.by_name[leaders[0]].zookeeper["followers_synced"]
+        ensemble.followers_synced = fleet.by_name[leaders[0]].zookeeper["followers_synced"]
     if absent_count:
-        ensemble["leader_count"] = len(leaders) or None
-        ensemble["reason"] = f"this run does not include {absent_count} of the {voters} voters"
-        ensemble["has_quorum"] = _leader_vouches_for_all(ensemble) or ensemble["has_quorum"]
+        ensemble.leader_count = len(leaders) or None
+        ensemble.reason = f"this run does not include {absent_count} of the {voters} voters"
+        ensemble.has_quorum = _leader_vouches_for_all(ensemble) or ensemble.has_quorum
     if possible_leaders:
-        ensemble["leader_count"] = len(leaders) or None
-        ensemble["reason"] = f"{', '.join(possible_leaders)}: {fleet.by_name[possible_leaders[0]].why('zookeeper')}"
+        ensemble.leader_count = len(leaders) or None
+        ensemble.reason = f"{', '.join(possible_leaders)}: {fleet.by_name[possible_leaders[0]].why('zookeeper')}"
     return ensemble
 
 
 def _leader_vouches_for_all(ensemble: Ensemble) -> bool:
-    synced = ensemble["followers_synced"]
-    return synced is not None and synced >= ensemble["voters"] - 1 and not ensemble["down"]
+    synced = ensemble.followers_synced
+    return synced is not None and synced >= ensemble.voters - 1 and not ensemble.down
 
 
 def _voters_by_state(states: list[EnsembleState], voters: int) -> tuple[list[str], list[str], list[str]]:
     """The voters that serve the ensemble, those that don't, and those whose state is unknown."""
     names: dict[bool | None, list[str]] = {True: [], False: [], None: []}
     for state in states:
-        if state["mode"] == "standalone" and voters > 1:
+        if state.mode == "standalone" and voters > 1:
             # A standalone server does not serve the ensemble's data.
-            names[False].append(state["host"])
-        elif state["mode"] != "observer":
-            names[state["serving"]].append(state["host"])
+            names[False].append(state.host)
+        elif state.mode != "observer":
+            names[state.serving].append(state.host)
     return names[True], names[False], names[None]
 
 
@@ -322,21 +324,17 @@ def _is_voter(fleet: Fleet, host: Host) -> bool:
 
 def _voter(host: Host, result_by_witness: dict[str, str]) -> Voter:
     failures = {witness: result for witness, result in result_by_witness.items() if result != "open"}
-    voter: Voter = {
-        "host": host.name,
-        "running": host.zookeeper["running"],
-        "witnesses": None,
-        "closed_for": None,
-        "closed_count": None,
-        "results": sorted(set(failures.values())),
-        "reason": None,
-    }
+    voter = Voter(
+        host=host.name,
+        running=host.zookeeper["running"],
+        results=sorted(set(failures.values())),
+    )
     if result_by_witness:
-        voter["witnesses"] = len(result_by_witness)
-        voter["closed_for"] = sorted(failures)
-        voter["closed_count"] = len(failures)
-    if voter["running"] is None:
-        voter["reason"] = host.why("zookeeper")
+        voter.witnesses = len(result_by_witness)
+        voter.closed_for = sorted(failures)
+        voter.closed_count = len(failures)
+    if voter.running is None:
+        voter.reason = host.why("zookeeper")
     elif not result_by_witness:
-        voter["reason"] = "no connected voter tested it"
+        voter.reason = "no connected voter tested it"
     return voter

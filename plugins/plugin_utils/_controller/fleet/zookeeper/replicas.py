@@ -7,7 +7,6 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Annotated, Literal, NamedTuple
 
-from .....module_utils._host.parsing.parsed import blank
 from .....module_utils._host.zookeeper.facts import Sample
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
@@ -18,19 +17,19 @@ from .config import zookeeper_hosts
 Progress = Literal["in_step", "stuck", "behind", "ahead", "commits_nothing"]
 
 
-class Replica(HostEntry):
-    sampled_twice: Annotated[bool | None, "It serves under one leader, and both reported their data twice."]
-    leader: Annotated[str | None, "The leader."]
-    zxid: Annotated[str | None, "Its last transaction at the second sample, hexadecimal."]
-    leader_zxid: Annotated[str | None, "That of the leader."]
-    seconds: Annotated[float | None, "Time between its samples, in seconds."]
-    progress: Annotated[Progress | None, "How it keeps up with the leader; for the leader, whether it commits while requests wait."]
-    waiting: Annotated[int | None, "Requests that wait on all servers whose queue has not shrunk (count)."]
-    comparable: Annotated[bool | None, "In both samples, another server was seen at the same transaction."]
-    differs_in: Annotated[str | None, "What it has more or less of than most such servers; empty if they agree."]
-    amount: Annotated[int | None, "How many of those it has (count)."]
-    usual_amount: Annotated[int | None, "How many the others have (count)."]
-    twins: Annotated[list[str] | None, "Those others."]
+class Replica(HostEntry, kw_only=True):
+    sampled_twice: Annotated[bool | None, "It serves under one leader, and both reported their data twice."] = None
+    leader: Annotated[str | None, "The leader."] = None
+    zxid: Annotated[str | None, "Its last transaction at the second sample, hexadecimal."] = None
+    leader_zxid: Annotated[str | None, "That of the leader."] = None
+    seconds: Annotated[float | None, "Time between its samples, in seconds."] = None
+    progress: Annotated[Progress | None, "How it keeps up with the leader; for the leader, whether it commits while requests wait."] = None
+    waiting: Annotated[int | None, "Requests that wait on all servers whose queue has not shrunk (count)."] = None
+    comparable: Annotated[bool | None, "In both samples, another server was seen at the same transaction."] = None
+    differs_in: Annotated[str | None, "What it has more or less of than most such servers; empty if they agree."] = None
+    amount: Annotated[int | None, "How many of those it has (count)."] = None
+    usual_amount: Annotated[int | None, "How many the others have (count)."] = None
+    twins: Annotated[list[str] | None, "Those others."] = None
 
 
 class _Member(NamedTuple):
@@ -87,8 +86,8 @@ def build_zookeeper_replicas(fleet: Fleet) -> Built[list[Replica]]:
 
 def _not_compared(host: Host) -> Replica:
     if host.zookeeper["serving"] is None and not host.zookeeper["tls_only"]:
-        return {**blank(Replica), "host": host.name, "reason": host.why("zookeeper")}
-    return {**blank(Replica), "host": host.name, "sampled_twice": False, "comparable": False}
+        return Replica(host=host.name, reason=host.why("zookeeper"))
+    return Replica(host=host.name, sampled_twice=False, comparable=False)
 
 
 def _replica(member: _Member, leader: _Member, members: Sequence[_Member]) -> Replica:
@@ -109,7 +108,6 @@ def _replica(member: _Member, leader: _Member, members: Sequence[_Member]) -> Re
         amount=disagreement.amount,
         usual_amount=disagreement.usual_amount,
         twins=list(disagreements),
-        reason=None,
     )
 
 

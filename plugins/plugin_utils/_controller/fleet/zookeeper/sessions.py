@@ -5,7 +5,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from typing import Annotated, NamedTuple, TypedDict
+from typing import Annotated, NamedTuple
+
+from msgspec import Struct
 
 from .....module_utils._host.services.log_summary import Signature
 from ...network import ip
@@ -19,29 +21,29 @@ from .config import configured_servers, zookeeper_hosts
 from .ensemble import NO_SERVER
 
 
-class ZookeeperSessions(TypedDict):
-    clients: Annotated[int | None, "Agents that run and can connect to a server (count)."]
-    without: Annotated[int | None, "Those of them that have no session (count)."]
-    refusing: Annotated[list[str] | None, "Servers that log refused sessions."]
-    refusal: Annotated[str | None, "Their log message."]
-    remedy: Annotated[str | None, "The remedy, if one is known."]
-    reason: Annotated[str | None, "Why values are null; null when nothing is missing."]
+class ZookeeperSessions(Struct, kw_only=True):
+    clients: Annotated[int | None, "Agents that run and can connect to a server (count)."] = None
+    without: Annotated[int | None, "Those of them that have no session (count)."] = None
+    refusing: Annotated[list[str] | None, "Servers that log refused sessions."] = None
+    refusal: Annotated[str | None, "Their log message."] = None
+    remedy: Annotated[str | None, "The remedy, if one is known."] = None
+    reason: Annotated[str | None, "Why values are null; null when nothing is missing."] = None
 
 
-class EnsembleClient(HostEntry):
-    running: Annotated[bool | None, "Whether the agent runs."]
-    uptime_s: Annotated[int | None, "For how long, in seconds."]
-    is_client: Annotated[bool | None, "Whether a server has a connection from one of the addresses of the host."]
+class EnsembleClient(HostEntry, kw_only=True):
+    running: Annotated[bool | None, "Whether the agent runs."] = None
+    uptime_s: Annotated[int | None, "For how long, in seconds."] = None
+    is_client: Annotated[bool | None, "Whether a server has a connection from one of the addresses of the host."] = None
 
 
-class ZookeeperLoad(HostEntry):
+class ZookeeperLoad(HostEntry, kw_only=True):
     peer: Annotated[str, "Inventory name of that client; empty when it is none of the inventory."]
-    serving: Annotated[bool | None, "The server serves clients."]
-    client: Annotated[str | None, "Address of the client with the most connections; null when none has any."]
-    connections: Annotated[int | None, "Its connections (count)."]
-    limit: Annotated[int | None, "Connections that the server takes from one address (count); 0: any number."]
-    used_ratio: Annotated[float | None, "Part of the limit that the client uses, 0 to 1; 0 when there is no limit."]
-    refused_age_s: Annotated[float | None, "Seconds since the server last logged too many connections; null if it never did."]
+    serving: Annotated[bool | None, "The server serves clients."] = None
+    client: Annotated[str | None, "Address of the client with the most connections; null when none has any."] = None
+    connections: Annotated[int | None, "Its connections (count)."] = None
+    limit: Annotated[int | None, "Connections that the server takes from one address (count); 0: any number."] = None
+    used_ratio: Annotated[float | None, "Part of the limit that the client uses, 0 to 1; 0 when there is no limit."] = None
+    refused_age_s: Annotated[float | None, "Seconds since the server last logged too many connections; null if it never did."] = None
 
 
 _CLIENTS_COMMAND_ID = "zookeeper.cons"
@@ -92,23 +94,20 @@ def _sessions(fleet: Fleet, servers: list[Host]) -> ZookeeperSessions:
     counts = {host.name: host.nsdb["zookeeper_sessions"] for host in fleet.agents if _should_have_session(host)}
     known_counts = [count for count in counts.values() if count is not None]
     refusals = _refusals_by_server(servers)
-    sessions: ZookeeperSessions = {
-        "clients": len(known_counts),
-        "without": known_counts.count(0),
-        "refusing": sorted(refusals),
-        "refusal": None,
-        "remedy": None,
-        "reason": None,
-    }
+    sessions = ZookeeperSessions(
+        clients=len(known_counts),
+        without=known_counts.count(0),
+        refusing=sorted(refusals),
+    )
     if counts and not known_counts:
         example = fleet.by_name[min(counts)]
-        sessions["clients"] = None
-        sessions["without"] = None
-        sessions["reason"] = f"{example.name}: {example.why('nsdb')}"
+        sessions.clients = None
+        sessions.without = None
+        sessions.reason = f"{example.name}: {example.why('nsdb')}"
     if refusals:
         message = next(iter(refusals.values()))
-        sessions["refusal"] = f"{', '.join(sorted(refusals))} said: {message}"
-        sessions["remedy"] = remedy_for(message)
+        sessions.refusal = f"{', '.join(sorted(refusals))} said: {message}"
+        sessions.remedy = remedy_for(message)
     return sessions
 
 
@@ -179,18 +178,17 @@ def _client_addresses(host: Host) -> list[str] | None:
 
 def _ensemble_client(host: Host, connections: _Connections) -> EnsembleClient:
     agent = host.agent
-    entry: EnsembleClient = {
-        "host": host.name,
-        "running": agent["running"],
-        "uptime_s": agent["uptime_s"],
-        "is_client": True,
-        "reason": None,
-    }
+    entry = EnsembleClient(
+        host=host.name,
+        running=agent["running"],
+        uptime_s=agent["uptime_s"],
+        is_client=True,
+    )
     if connections.clients.isdisjoint(_names_and_addresses(host)):
-        entry["reason"] = _why_connection_may_be_unseen(host, connections)
-        entry["is_client"] = None if entry["reason"] else False
+        entry.reason = _why_connection_may_be_unseen(host, connections)
+        entry.is_client = None if entry.reason else False
     if agent["running"] is None:
-        entry["reason"] = host.why("agent")
+        entry.reason = host.why("agent")
     return entry
 
 
@@ -226,30 +224,26 @@ def _load(fleet: Fleet, host: Host) -> ZookeeperLoad:
     zookeeper = host.zookeeper
     limit = zookeeper["limits"]["max_client_connections"] if zookeeper["limits"] else None
     refusal = next(_logged(host, "zookeeper_too_many_connections"), None)
-    load: ZookeeperLoad = {
-        "host": host.name,
-        "peer": "",
-        "serving": zookeeper["serving"],
-        "client": None,
-        "connections": None,
-        "limit": limit,
-        "used_ratio": None,
-        "refused_age_s": refusal["age_s"] if refusal else None,
-        "reason": None,
-    }
+    load = ZookeeperLoad(
+        host=host.name,
+        peer="",
+        serving=zookeeper["serving"],
+        limit=limit,
+        refused_age_s=refusal["age_s"] if refusal else None,
+    )
     clients = zookeeper["clients"]
     if clients:
         busiest = max(clients, key=lambda client: (client["connections"], client["address"]))
-        load["peer"] = fleet.named(busiest["address"])
-        load["client"] = busiest["address"]
-        load["connections"] = busiest["connections"]
+        load.peer = fleet.named(busiest["address"])
+        load.client = busiest["address"]
+        load.connections = busiest["connections"]
     elif clients is not None:
-        load["connections"] = 0
+        load.connections = 0
     if host.facts["zookeeper"] is None:
-        load["reason"] = host.why("zookeeper")
-    elif load["connections"] is None or limit is None:
-        load["reason"] = "the server did not report its connections and limits"
+        load.reason = host.why("zookeeper")
+    elif load.connections is None or limit is None:
+        load.reason = "the server did not report its connections and limits"
     else:
         # A limit of 0 means unlimited.
-        load["used_ratio"] = load["connections"] / limit if limit else 0.0
+        load.used_ratio = load.connections / limit if limit else 0.0
     return load

@@ -70,7 +70,7 @@ class Look:
 
     @cached_property
     def _has_every_object(self) -> bool:
-        return coverage_of(self.topology)["complete"]
+        return coverage_of(self.topology).complete
 
 
 @dataclass
