@@ -190,7 +190,7 @@ accuracy-page: .venv/.lint ## update docs/accuracy.md from generated fleets of 1
 	.venv/bin/python tests/accuracy/accuracy_page.py
 
 bench-analyse: .venv/.lint ## compare time and memory of the analysis with an earlier commit (ARGS="--hosts 1000 --fault S35")
-	.venv/bin/python benchmarks/versus.py 00e316b $(ARGS)
+	.venv/bin/python benchmarks/versus.py 35c90b8f $(ARGS)
 
 bench-parse: .venv/.lint .venv-bench/.made ## time and memory of the flow reducer compared with simple readers (BIG_DUMP=..., FLOWS=..., ROUNDS=...)
 	BENCH_PYTHON=.venv-bench/bin/python .venv/bin/python benchmarks/parse.py

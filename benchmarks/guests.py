@@ -30,7 +30,11 @@ FIRST_ROUND = """
 import time
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector import on_host, script, stream
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import COLLECTION, commands
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import COLLECTION
+try:
+    from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import commands
+except ImportError:  # in earlier commits
+    from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import commands
 chosen = commands.select(commands.load_commands(sorted(COLLECTION.glob("roles/*/commands.yml"))), ["compute"])
 started = time.monotonic()
 answer = stream.decode(on_host.run(script.compile_script(chosen, "ab" * 16, 30), 30), "ab" * 16, chosen)

@@ -71,7 +71,10 @@ def ask(action, task_vars, host, commands, round_number, params, options):
 # Prints how many chains' rules the facts of a record's host have.
 CHAINS_READ = """
 import sys
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import host_facts
+try:
+    from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import host_facts
+except ImportError:  # in earlier commits
+    from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import host_facts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 record, host = Record.open(sys.argv[1]), sys.argv[2]
 if hasattr(host_facts, "topology_of"):

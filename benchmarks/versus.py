@@ -3,7 +3,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Analyse the same records with another commit's code and with this tree's, in turns, and print how they compare.
 
-    benchmarks/versus.py 00e316b [--hosts 1000] [--fault S35] [--generation legacy] [--seed 7] [--record PATH] [--repeat 3] [--live]
+    benchmarks/versus.py 35c90b8f [--hosts 1000] [--fault S35] [--generation legacy] [--seed 7] [--record PATH] [--repeat 3]
 
 As in a playbook, each role's checks and the diagnosis with its reports are processes of their own. Of several turns the fastest
 counts. Processor time and memory are the operating system's figures; written is what lies in the record afterwards and did not before.
@@ -20,8 +20,8 @@ import subprocess
 import sys
 import tempfile
 from collections.abc import Callable, Mapping
-from functools import partial
 from importlib import import_module
+from importlib.util import find_spec
 from pathlib import Path
 from typing import Any
 
@@ -29,7 +29,6 @@ ROOT = Path(__file__).resolve().parents[1]
 COLLECTION = "ansible_collections/midonet/diagnostics"
 FIGURES = {
     "cpu_s": "processor time, s",
-    "after_s": "after last answer, s",
     "peak_mib": "peak memory, MiB",
     "written_kib": "written a host, KiB",
     "causes": "causes",
@@ -68,7 +67,7 @@ def _bytes(record: Path) -> int:
     return sum(path.stat().st_size for path in record.rglob("*") if path.is_file())
 
 
-def measure(collections: Path, record: Path, directory: Path, live: bool) -> dict[str, float]:
+def measure(collections: Path, record: Path, directory: Path) -> dict[str, float]:
     with tempfile.TemporaryDirectory(dir=directory) as copy:
         _raw_copy(record, Path(copy))
         before = _bytes(Path(copy))
@@ -80,7 +79,7 @@ def measure(collections: Path, record: Path, directory: Path, live: bool) -> dic
             "PYTHONPYCACHEPREFIX": str(directory / "bytecode"),
         }
         done = subprocess.run(
-            [sys.executable, __file__, "--analyse", copy, *["--live"] * live],
+            [sys.executable, __file__, "--analyse", copy],
             env=environment,
             stdout=subprocess.PIPE,
             text=True,
@@ -90,52 +89,30 @@ def measure(collections: Path, record: Path, directory: Path, live: bool) -> dic
         return {**json.loads(done.stdout), "written_kib": (_bytes(Path(copy)) - before) / 1024 / hosts}
 
 
-def _analyse(path: str, live: bool) -> None:
+def _analyse(path: str) -> None:
     """In a process with one build on its path."""
-    try:
-        from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record  # noqa: PLC0415
-        from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline  # noqa: PLC0415
-    except ImportError:  # names of before the first release
-        from ansible_collections.midonet.diagnostics.plugins.plugin_utils import analysis as pipeline  # noqa: PLC0415
-        from ansible_collections.midonet.diagnostics.plugins.plugin_utils.evidence.record import Record  # noqa: PLC0415
+    controller = "ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller"
+    has_run_package = find_spec(f"{controller}.run") is not None
+    pipeline = import_module(f"{controller}.run.pipeline" if has_run_package else f"{controller}.pipeline")
 
     def report() -> None:
-        record = Record.open(path)
+        record = pipeline.Record.open(path)
         pipeline.render(record, pipeline.diagnose(record))
 
     os.sched_setaffinity(0, {max(os.sched_getaffinity(0))})
     pipeline.collection_checks()
-    with tempfile.TemporaryDirectory() as directory:
-        prepared = [Path(directory)] if live and hasattr(pipeline, "parts_of") else []
-        if prepared:
-            _in_a_process(lambda: _receive(pipeline, Record.open(path), *prepared))
-        before = _usage()[0] if prepared else 0
-        if prepared:
-            _in_a_process(lambda: import_module(".record.numbers", pipeline.__package__).number_secrets(Record.open(path)))
-        evaluate = getattr(pipeline, "evaluate", None) or pipeline.judge  # its name in earlier commits
-        for role in pipeline.roles():
-            _in_a_process(lambda role=role: evaluate(Record.open(path), role, *prepared))
+    for role in pipeline.roles():
+        _in_a_process(lambda role=role: pipeline.evaluate(pipeline.Record.open(path), role))
     _in_a_process(report)
     seconds, peak = _usage()
     causes: list[Mapping[str, Any]] = json.loads((Path(path) / "diagnosis.json").read_text("utf-8"))["causes"]
-    print(json.dumps({"cpu_s": seconds, "after_s": seconds - before, "peak_mib": peak / 1024, "causes": len(causes)}))
+    print(json.dumps({"cpu_s": seconds, "peak_mib": peak / 1024, "causes": len(causes)}))
 
 
 def _usage() -> tuple[float, int]:
     """CPU seconds and peak KiB of this process and its children."""
     used = [resource.getrusage(who) for who in (resource.RUSAGE_SELF, resource.RUSAGE_CHILDREN)]
     return sum(one.ru_utime + one.ru_stime for one in used), max(one.ru_maxrss for one in used)
-
-
-def _receive(pipeline: Any, record: Any, directory: Path) -> None:
-    parts = pipeline.parts_of(pipeline.collection_checks())
-    module = getattr(pipeline, "host_facts", None) or import_module(".analysis.prepared", pipeline.__package__)  # earlier, or now
-    for host in record.hosts():
-        work = partial(module.prepare, record.path, host, parts, directory)
-        if "api" in record.planned_groups(host):
-            _in_a_process(partial(work, alone=True))
-        else:
-            work()
 
 
 def _in_a_process(work: Callable[[], object]) -> None:
@@ -156,11 +133,10 @@ def main() -> int:
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--record", type=Path, action="append", default=[], help="an existing record; may be repeated")
     parser.add_argument("--repeat", type=int, default=3, help="how many turns each build gets (default 3)")
-    parser.add_argument("--live", action="store_true", help="make facts in advance, as the workers of a run on a large fleet do")
     parser.add_argument("--analyse", help=argparse.SUPPRESS)
     given = parser.parse_args()
     if given.analyse:
-        _analyse(given.analyse, given.live)
+        _analyse(given.analyse)
         return 0
     if not given.commit:
         parser.error("name a commit")
@@ -169,13 +145,11 @@ def main() -> int:
         paths = builds(given.commit, directory)
         sizes = given.hosts or ([] if given.record else [300])
         for record in [*given.record, *(generated_record(directory, hosts, given) for hosts in sizes)]:
-            turns = [
-                {build: measure(path, record, directory, given.live) for build, path in paths.items()} for _unused in range(given.repeat)
-            ]
+            turns = [{build: measure(path, record, directory) for build, path in paths.items()} for _unused in range(given.repeat)]
             print(f"{record.name:<22}" + "".join(f"{build:>12}" for build in paths) + f"{'ratio':>8}")
             for figure, words in FIGURES.items():
                 old, new = (min(turn[build][figure] for turn in turns) for build in paths)
-                print(f"  {words:<20}{old:>12.1f}{new:>12.1f}" + (f"{old / new:>8.1f}" if new else ""), flush=True)
+                print(f"  {words:<20}{old:>12.1f}{new:>12.1f}" + (f"{new / old:>8.2f}" if old else ""), flush=True)
     return 0
 
 

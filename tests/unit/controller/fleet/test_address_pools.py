@@ -24,7 +24,7 @@ def full(*pools_by_subnet: object, owner: str = "compute:nova", networks: str = 
     neutron = model.NeutronObjects()
     neutron.subnets.fill([neutron_object(model.NeutronSubnet, "api", subnet) for subnet in subnets])
     neutron.ports.fill([model.NeutronPort(id=network, network_id=network, kind=owner, addresses=["10.0.0.2"]) for network in networks])
-    return [entry["kind"] for entry in _full_networks(neutron) if entry["networks"]]
+    return [entry.kind for entry in _full_networks(neutron) if entry.networks]
 
 
 def test_many_tenants_make_one_warning() -> None:

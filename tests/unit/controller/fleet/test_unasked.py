@@ -48,7 +48,7 @@ def test_the_leader_vouches_for_synced_followers(hosts, synced, expected, monkey
     assert unvouched(fleet, "zookeeper", ["zk1", "zk2"]) == expected
     states, _about = ensemble.build_ensemble_states(fleet)
     built, _about = ensemble.build_ensemble(fleet, states)
-    assert built["has_quorum"] is (None if expected else True)
+    assert built.has_quorum is (None if expected else True)
 
 
 @pytest.mark.parametrize(("field", "value"), [("up", False), ("state", "joining")])
