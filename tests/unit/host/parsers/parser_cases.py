@@ -35,11 +35,21 @@ def _parsers_in(path: Path) -> dict[str, Parse]:
     return found
 
 
-_FILES = [path for domain in DOMAINS for path in sorted(HOST.glob(f"{domain}/[a-z]*.py")) if _parsers_in(path)]
-# The files that have parsers, by the name under which their fixtures are kept.
-FILES = {path.stem: path for path in _FILES}
-assert len(FILES) == len(_FILES), "two files with parsers have the same name"
-FUNCTIONS: dict[Name, Parse] = {(tool, name): function for tool, path in FILES.items() for name, function in _parsers_in(path).items()}
+def _name_of(path: Path, function: str) -> Name:
+    """The tool under which a parser's fixtures are kept: that of its file, or in a file for several, the one in `parse_TOOL`."""
+    tool = function.removeprefix("parse_")
+    return (tool, "parse") if (FIXTURES / tool).is_dir() else (path.stem, function)
+
+
+_FOUND = [
+    (_name_of(path, name), path, function)
+    for domain in DOMAINS
+    for path in sorted(HOST.glob(f"{domain}/[a-z]*.py"))
+    for name, function in _parsers_in(path).items()
+]
+FILES = {tool: path for (tool, _name), path, _function in _FOUND}
+FUNCTIONS: dict[Name, Parse] = {name: function for name, _path, function in _FOUND}
+assert len(FUNCTIONS) == len(_FOUND), "two parsers have the same name"
 NAMES = sorted(FUNCTIONS)
 
 

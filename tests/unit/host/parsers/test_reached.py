@@ -11,7 +11,7 @@ from pathlib import Path
 
 import yaml
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.facts import SUBSYSTEMS
-from parser_cases import FILES, NAMES, TESTS
+from parser_cases import FILES, FUNCTIONS, NAMES, TESTS
 
 
 def file_of(module: Path) -> Path:
@@ -45,7 +45,7 @@ def test_every_parser_is_reached_from_a_command() -> None:
         new = names_used_by(pending.pop()) - reached
         reached |= new
         pending += {file for file, _name in new}
-    assert [f"{tool}.{name}" for tool, name in NAMES if (FILES[tool], name) not in reached] == []
+    assert [f"{tool}.{name}" for tool, name in NAMES if (FILES[tool], FUNCTIONS[tool, name].__name__) not in reached] == []
 
 
 def test_only_the_apis_are_read_as_json() -> None:
