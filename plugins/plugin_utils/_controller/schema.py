@@ -10,10 +10,15 @@ from __future__ import annotations
 
 import difflib
 import re
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import is_dataclass
 from functools import cache
 from types import NoneType, UnionType
-from typing import Annotated, Any, Literal, Union, cast, get_args, get_origin, get_type_hints, is_typeddict
+from typing import Annotated, Any, Literal, TypeVar, Union, cast, get_args, get_origin, get_type_hints, is_typeddict
+
+import msgspec
+
+T = TypeVar("T")
 
 import msgspec
 
@@ -44,6 +49,26 @@ _TYPES_IN_WORDS = {
     "object": "a mapping",
 }
 _FEW_WORDS = 12
+
+_MSGSPEC_TYPES_IN_WORDS = {
+    "null": "nothing",
+    "bool": "true or false",
+    "int": "a number",
+    "float": "a number",
+    "str": "text",
+    "array": "a list",
+    "object": "a mapping",
+}
+# msgspec's messages, and ours. {0} is the pattern's group.
+_REWORDINGS = {
+    r"Object missing required field `(.*)`": '"{0}" is missing',
+    r"Expected `\w+` of length >= 1": "is empty",
+    r"Expected `str` of length <= (\d+)": "is longer than {0} characters",
+    r"Expected `\w+` >= (.*?)(?:\.0)?": "{value} is less than {0}",
+    r"Expected `\w+` <= (.*?)(?:\.0)?": "{value} is more than {0}",
+    r"Expected `int(?: \| null)?`, got `float`": "{value} is not a whole number",
+    r"Invalid RFC3339 encoded date": '"{value}" is not a valid date (a day, YYYY-MM-DD)',
+}
 
 
 @cache
@@ -113,6 +138,102 @@ def types_of(schema: Schema) -> set[str]:
     """The JSON types that a schema names itself."""
     declared = schema.get("type", ())
     return {declared} if isinstance(declared, str) else set(declared)
+
+
+def convert(value: Any, kind: type[T], place: str, error_type: type[Exception] = FileError) -> T:
+    """Validate plain data from YAML or JSON, and return it as this type. Keys must be plain `str`, not Ansible's subclasses of it.
+
+    Raises error_type with one line that starts with `place`, if that is not empty. Positions in lists count from 1:
+
+        own.yml:12: site.quota: causes.explains[1]: unknown key "wen" (did you mean "when"?)
+
+    A text that does not match `Meta(pattern=…, description="one word")` "does not look like one word". To reject a combination of
+    fields, raise ValueError in the Struct's `__post_init__`.
+    """
+    try:
+        return msgspec.convert(value, kind)
+    except (msgspec.ValidationError, UnicodeError) as error:
+        path, mistake = _locate(value, kind, str(error))
+    message = ": ".join(filter(None, (place, path.removeprefix("."), mistake)))
+    raise error_type(" ".join(message.splitlines()).encode(errors="backslashreplace").decode())
+
+
+def _locate(value: Any, kind: Any, message: str) -> tuple[str, str]:
+    """The path to the innermost invalid part of an invalid value, and what is wrong there. msgspec's own path omits a mapping's keys."""
+    for step, part, part_kind in _parts(value, kind):
+        try:
+            msgspec.convert(part, part_kind)
+        except (msgspec.ValidationError, UnicodeError) as error:
+            path, mistake = _locate(part, part_kind, str(error))
+            return step + path, mistake
+    return "", _reword(message, value, kind)
+
+
+def _parts(value: Any, kind: Any) -> Iterator[tuple[str, Any, Any]]:
+    """(step in a path, part, its declared type) for each element of a list, and each key and value of a mapping."""
+    if isinstance(value, Mapping):
+        yield from ((f".{key}", value[key], field) for key, field in _fields(kind).items() if key in value)
+    for alternative in _unwrap(kind):
+        origin = get_origin(alternative)
+        arguments = get_args(alternative)
+        is_list_type = origin in (list, Sequence, set, frozenset) or Ellipsis in arguments
+        if is_list_type and isinstance(value, list | tuple):
+            yield from ((f"[{number}]", element, arguments[0]) for number, element in enumerate(value, 1))
+        elif origin in (dict, Mapping) and isinstance(value, Mapping):
+            for key, element in value.items():
+                yield "", key, arguments[0]
+                yield f".{key}", element, arguments[1]
+
+
+def _unwrap(kind: Any) -> list[Any]:
+    """The alternatives of a type, and their annotations: `Annotated[str, meta] | None` gives str, meta and NoneType."""
+    if get_origin(kind) not in (Annotated, Union, UnionType):
+        return [kind]
+    return [inner for argument in get_args(kind) for inner in _unwrap(argument)]
+
+
+def _fields(kind: Any) -> dict[str, Any]:
+    """The types of a record's fields, by their keys in a file. Empty for any other type."""
+    for alternative in _unwrap(kind):
+        if isinstance(alternative, type(msgspec.Struct)):
+            return {field.encode_name: field.type for field in msgspec.structs.fields(alternative)}
+        if is_dataclass(alternative) or is_typeddict(alternative):
+            return get_type_hints(alternative, include_extras=True)
+    return {}
+
+
+def _reword(message: str, value: Any, kind: Any) -> str:
+    """msgspec's message about the value itself, in words for the author of a file."""
+    if message.startswith(("Object contains unknown field", "Expected `str` - at `key`")):
+        known = _fields(kind)
+        for key in value:
+            if key not in known:
+                return f'unknown key "{key}"{did_you_mean(str(key), known)}'
+    if message.startswith("Invalid enum value"):
+        return _not_one_of(value, kind)
+    if message.startswith("Expected `str` matching regex"):
+        meta = next(meta for meta in _unwrap(kind) if isinstance(meta, msgspec.Meta) and meta.pattern)
+        return f'"{value}" does not look like {meta.description or meta.pattern}'
+    for pattern, wording in _REWORDINGS.items():
+        if match := re.fullmatch(pattern, message):
+            return wording.format(*match.groups(), value=value)
+    if match := re.fullmatch(r"Expected `(.*?)(?: \| null)?`, got `(.*)`", message):
+        return f"is {_types_in_words(match[2])}, not {_types_in_words(match[1])}"
+    return message
+
+
+def _not_one_of(value: Any, kind: Any) -> str:
+    literals = [alternative for alternative in _unwrap(kind) if get_origin(alternative) is Literal]
+    words = [str(word) for literal in literals for word in get_args(literal)]
+    message = f'"{value}" is not one of {", ".join(words)}'
+    hint = did_you_mean(str(value), words)
+    return message + hint if "did you mean" in hint else message
+
+
+def _types_in_words(union: str) -> str:
+    """For example "a number or text" for "int | float | str"."""
+    words = (_MSGSPEC_TYPES_IN_WORDS.get(name, f"a {name}") for name in union.split(" | "))
+    return " or ".join(dict.fromkeys(words))
 
 
 def follow(reference: str, document: Schema) -> Schema:
