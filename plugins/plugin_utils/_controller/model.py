@@ -178,12 +178,12 @@ class PossibleCause:
 class Difference:
     """A way in which a suspected host differs from its peers. It is not a finding.
 
-    weight  cause: it is the title; candidate: it is one of several that can produce the failure; remark: it is merely unusual
+    weight  cause: it is the title; candidate: it is one of several that can produce the failure; remark: an unusual firewall rule
     """
 
     host: str
     text: str
-    weight: Literal["cause", "candidate", "remark"] = "remark"
+    weight: Literal["cause", "candidate", "remark"]
 
 
 # One log message: its finding on each host that logs it.

@@ -82,7 +82,7 @@ class Stack(TypedDict):
     ip_forward: Annotated[bool | None, "The host forwards IPv4 packets."]
     reverse_path_filter: Annotated[list[ReversePathFilter] | None, "The rp_filter setting of each interface; null if unknown."]
     proxy_arp: ProxyArp | None
-    sysctls: Annotated[list[Sysctl], "Other network sysctls, used to compare a host with its peers."]
+    sysctls: Annotated[list[Sysctl], "Other network sysctls."]
     counters: Counters | None
     delta: Growth | None
     discards: Annotated[list[Discard] | None, "Every counter of discarded packets that grew; null without a second sample."]

@@ -10,8 +10,6 @@ from __future__ import annotations
 
 from .declarations import EdgeError, read_edges
 from .edges import Edge, Edges, checks_to_know, values_to_know
-from .features import Features, features
-from .outliers import Effect, differences, peers, suspected
 from .root_causes import RootCauses, find, name
 from .twins import Surroundings, with_contrasts
 
@@ -19,18 +17,12 @@ __all__ = [
     "Edge",
     "EdgeError",
     "Edges",
-    "Effect",
-    "Features",
     "RootCauses",
     "Surroundings",
     "checks_to_know",
-    "differences",
-    "features",
     "find",
     "name",
-    "peers",
     "read_edges",
-    "suspected",
     "values_to_know",
     "with_contrasts",
 ]

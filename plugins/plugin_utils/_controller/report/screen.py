@@ -133,7 +133,7 @@ class _Screen(Page):
             if difference["weight"] == "candidate":
                 self.put("    ?   ", t("cause.candidate", **words), "yellow")
             elif difference["weight"] == "remark":
-                self.put("      ", t("cause.remark", **words), "dim", most=1)
+                self.put("      ", t("cause.remark", **words), "dim", most=2)
 
     def _short_cause(self, cause: Mapping[str, Any]) -> None:
         self._title(cause, _TITLE_LINES, keep_certainty=False)

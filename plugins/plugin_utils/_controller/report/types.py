@@ -174,10 +174,10 @@ class DifferenceEntry(TypedDict):
     """A way in which a suspected host differs from its peers."""
 
     host: Annotated[str, "The suspected host, or a list of them in words."]
-    text: Annotated[str, "The host's value, with its peers' value in brackets."]
+    text: Annotated[str, "The host's value, with its peers' value in brackets; or the firewall rule."]
     weight: Annotated[
         Literal["cause", "candidate", "remark"],
-        "cause: the title names it; candidate: one of several that can produce the failure; remark: merely unusual.",
+        "cause: the title names it; candidate: one of several that can produce the failure; remark: an unusual firewall rule.",
     ]
 
 
@@ -213,9 +213,7 @@ class CauseEntry(TypedDict):
     symptoms: Annotated[list[SymptomGroup], "Its symptoms by check, most frequent first."]
     remedy: Annotated[str, "What to do; may be empty."]
     quotes: Annotated[list[MessageEntry], "What the failing hosts log and healthy ones do not, the most telling first."]
-    differences: Annotated[
-        list[DifferenceEntry], "How the hosts differ from their peers, rarest first. Only set if the findings show just an effect."
-    ]
+    differences: Annotated[list[DifferenceEntry], "How the hosts differ from their peers. Only set if the findings show just an effect."]
     folded: Annotated[str, "The rule that grouped the findings; empty for a single finding."]
     group: Annotated[str, "What the grouped findings share: a rack, a server or a setting; may be empty."]
 

@@ -140,7 +140,8 @@ cause:
   look_for: "look for: {what}"
   explains: ["explains {n:failure} on {hosts:host}", "explains {n:failure}"]
   candidate: "may be the cause, on {host}: {difference}"
-  remark: "{host} stands out: {difference}"
+  remark: "on {host}: {difference}"
+  unique_rule: "an {tool} rule that {n} other hosts don't have: {rule}"
   unchecked: "may be a symptom of something {gap}"
   unlinked:
     - "may be a symptom of {check} on {hosts} ({reason}), but the evidence to link them is missing"
@@ -180,19 +181,6 @@ message:
   accept: "To accept a message, put its line into a file and run with -e midonet_waivers=FILE:"
   reason: harmless here
 
-# How a host stands out from its peers, and from its own last healthy run.
-outlier:
-  row: "{where}: {what} ({n} of {total} others have it)"
-  no_row: "{where}: {what} is missing ({n} of {total} others have it)"
-  value: ["{where}: {name} {value} ({n:other}: {others})", "{where}: {name} {value}"]
-  range: "{low} to {high}"
-  new: "; new since the last healthy run"
-  gone: "; gone since the last healthy run"
-  was: "; {value} in the last healthy run"
-  own_name: own name
-  own_address: own address of {link}
-  gateway: gateway on {link}
-  network: network of {link}
 table:
   host: asked
   files: "wrote matrix.html, matrix.csv and matrix.json to {directory}"
@@ -207,7 +195,6 @@ twin:
   unset: not set
   remedy: "Before you change anything, check that {test}. If so, {fix}."
   otherwise: ["{fix} If not: {of_effect}", "{fix}"]
-unit: {mbps: Mb/s, ratio: "%", bytes: bytes, s: s, ms: ms}
 
 title:
   more: ["{title} (and {n} more)", "{title}"]

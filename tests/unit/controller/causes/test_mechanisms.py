@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A cause is found through any of the effects that it can have, and a setting that no check knows is listed. On generated fleets."""
+"""A cause is found through any of the effects that it can have. On generated fleets."""
 
 from __future__ import annotations
 
@@ -114,16 +114,6 @@ def test_the_cause_stands_alone(host: str, changes: Changes, title: str, tmp_pat
     assert title in only_cause(host, changes, tmp_path)["title"]
 
 
-@pytest.mark.parametrize(
-    ("host", "changes", "line"),
-    [
-        ("compute02", edit("underlay.link_settings", "0x800003df", "0x61c10001") + LOSSY, "firmware-version 0x61c10001"),
-        ("compute02", edit("underlay.ip_link", r"(eth1: .*mtu \d+)", r"\1 xdp") + LOSSY, "eth1: xdp yes"),
-        ("compute02", edit("underlay.ip_link", "(eth1: .*) state", r"\1 master br-ex state") + LOSSY, "eth1: master br-ex"),
-        ("compute02", edit("agent.processes", "Xmx2048M", "Xmx256M") + restarts(1), "-Xmx 256M"),
-        ("zk1", edit("zookeeper.config", "syncLimit=5", "syncLimit=1") + STOPPED, "syncLimit 1 (2 others: 5)"),
-        ("zk1", edit("agent.files", "644 root", "600 root") + STOPPED, "600 root"),
-    ],
-)
-def test_an_unknown_setting_is_listed_first(host: str, changes: Changes, line: str, tmp_path: Path) -> None:
-    assert line in only_cause(host, changes, tmp_path)["differences"][0]["text"]
+def test_a_file_that_the_server_cannot_read_is_listed_first(tmp_path: Path) -> None:
+    cause = only_cause("zk1", edit("agent.files", "644 root", "600 root") + STOPPED, tmp_path)
+    assert "600 root" in cause["differences"][0]["text"]

@@ -10,10 +10,10 @@ from typing import Any
 import pytest
 import yaml
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes import Surroundings, with_contrasts
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.settings import READERS
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.traits import FailureMode
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.twins import link_states
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.twins.factors import all_factors
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.twins.settings import READERS
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline

@@ -23,7 +23,7 @@ checked through another fact that is derived from it:
   - zookeeper.config.secure_client_port
   - "*.last_epoch_s"
 
-only compared with the peers of a host that is already suspected:
+settings and load that no check has a limit for, shown by midonet_facts and the info modules:
   - "*.config.max_heap_bytes"
   - agent.pipeline.packets_on_hold
   - agent.settings.max_bgp_peer_routes

@@ -5,7 +5,7 @@
 #   causes     the failure modes that it can produce; a check names its own under `failure`
 #   of         whose setting it is. host (the default): any section of the output. interface: one that carries the failing traffic, or a
 #              card below it. subject: the tap that the finding names
-#   sources    the outputs that show it (../settings.py); sections, names: patterns for what to compare in them
+#   sources    the outputs that show it (settings.py); sections, names: patterns for what to compare in them
 #   groups     only hosts in these groups have it
 #   place      what a title calls the section
 #   test, fix  how to confirm it without a change, and what to do then. {usual} is the value of most working twins

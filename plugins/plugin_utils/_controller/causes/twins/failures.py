@@ -11,9 +11,9 @@ from typing import NamedTuple
 
 from ...model import Finding
 from ..fleet import Fleet
-from ..settings import Sections
 from ..traits import FailureMode
 from .factors import Factor
+from .settings import Sections
 
 Reader = Callable[[str, str, tuple[str, ...]], Sections]
 

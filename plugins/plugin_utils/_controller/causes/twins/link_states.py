@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from .....module_utils._host.facts import HostFacts
 from .....module_utils._host.underlay.links import Growth, Link
-from ..settings import Sections
+from .settings import Sections
 
 SOURCE = "links"
 SUBSYSTEMS = ("links", "addresses", "bonds")

@@ -12,11 +12,11 @@ from dataclasses import replace
 from ...model import LAST_ERROR, LAYERS, OBSTACLE, Cause, Difference, Finding, Symptom
 from ...texts import t
 from ..fleet import Fleet
-from ..settings import PRESENT
 from ..titles import listed
 from ..traits import FailureMode
 from .contrast import Contrast, contrasts
 from .failures import Failure, Surroundings
+from .settings import PRESENT
 
 _MOST_SETTINGS = 3  # of one factor, in a title
 
