@@ -9,44 +9,15 @@ import yaml
 from generated import ROOT, update
 
 sys.path.insert(0, str(ROOT / ".build"))
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import problem
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.log_meanings import MessageFile
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import FileError, convert
 
 TARGET = ROOT / "plugins/module_utils/_host/services/signatures.py"
-TEXT = {"type": "string", "minLength": 1}
-TEXTS = {"type": "array", "minItems": 1, "items": TEXT}
 SIGNS = ("pattern", "exception")
 # Several rows may share an ID, and must then agree on everything but these.
 MATCHING = (*SIGNS, "regex")
 KINDS = ("lost", "risk", "routine")
 NO_EXCEPTION = "$"
-PATTERN = {"anyOf": [TEXT, {"type": "array", "minItems": 1, "items": {"anyOf": [TEXT, TEXTS]}}]}
-HARMLESS = {"type": "object", "additionalProperties": False, "properties": {"pattern": PATTERN, "exception": TEXT}}
-DEFECT = {
-    "type": "object",
-    "additionalProperties": False,
-    "required": ["name", "releases"],
-    "properties": {"name": TEXT, "releases": TEXTS, "fixed_in": TEXT},
-}
-ROW = {
-    "type": "object",
-    "additionalProperties": False,
-    "properties": {
-        "id": {"type": "string", "pattern": "^[a-z][a-z0-9_]*$", "description": "small letters, digits and _"},
-        "pattern": PATTERN,
-        **dict.fromkeys(("exception", "regex", "lost", "risk", "refuted_by", "remedy"), TEXT),
-        "routine": {"type": "boolean"},
-        "refuses": {"enum": ["peer", "client"]},
-        "lasting": {"type": "boolean"},
-        "metadata_request": {"type": "boolean"},
-        "defect": DEFECT,
-    },
-}
-FILE = {
-    "type": "object",
-    "additionalProperties": False,
-    "required": ["messages"],
-    "properties": {"messages": {"type": "array", "items": ROW}, "harmless": {"type": "array", "items": HARMLESS}},
-}
 MODULE = '''\
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
@@ -72,7 +43,11 @@ def read_files() -> dict[str, dict[str, Any]]:
     meanings: dict[str, dict[str, Any]] = {}
     for path in sorted(ROOT.glob("roles/*/log_messages.yml")):
         content = yaml.safe_load(path.read_text("utf-8"))
-        if violation := problem(content, FILE) or invalid_regex(content):
+        try:
+            convert(content, MessageFile, str(path.relative_to(ROOT)))
+        except FileError as error:
+            raise SystemExit(str(error)) from None
+        if violation := invalid_regex(content):
             raise SystemExit(f"{path.relative_to(ROOT)}: {violation}")
         for number, row in enumerate(content["messages"], 1):
             if violation := row_problem(row, meanings):
@@ -92,7 +67,7 @@ def invalid_regex(content: dict[str, Any]) -> str | None:
 
 
 def row_problem(row: dict[str, Any], meanings: dict[str, dict[str, Any]]) -> str | None:
-    """What the schema cannot see. meanings: those of the rows so far, by ID; this row's is added."""
+    """What the types cannot express. meanings: those of the rows so far, by ID; this row's is added."""
     if "regex" in row and "remedy" not in row:
         return '"regex" needs "remedy"'
     if len(row.keys() & KINDS) > 1:

@@ -438,7 +438,7 @@ ansible_facts:
                     address: {description: The address that the host answers for., type: str}
                     link: {description: The interface on which it answers; null for all., type: str}
             sysctls:
-              description: Other network sysctls, used to compare a host with its peers.
+              description: Other network sysctls.
               type: list
               elements: dict
               contains:

@@ -1,15 +1,12 @@
 ---
 # The MidoNet agent of compute and gateway hosts.
-proof: {module: midonet_facts -a gather_subset=agent}
+report:
+  proof: {module: midonet_facts -a gather_subset=agent}
 checks:
   - id: agent.process.midolman
-    label: agents stopped
     asserts: Exactly one agent is running.
-    effect: true
-    failure: {modes: [agent_start]}
     guide: [G55]
     groups: [compute, gateway]
-    needed_for: [tunnels, connections, outside, dhcp, metadata, changes]
     subjects: facts.agent
     subject: {kind: host}
     # agent.process.uptime judges that; which of the two a look finds is chance.
@@ -51,11 +48,15 @@ checks:
           text: Read the end of minions.log and minions-stderr.log in /var/log/midolman on {host}, then run `service midolman start`.
         - Read the end of /var/log/midolman/upstart-stderr.log on {host}, then run `service midolman start`.
       warn: Check again in a minute. If both are still running, stop the older one.
-    proof: {run: 'pgrep -a -f "[M]idolman" || echo stopped', output: agent.processes}
-    seen_directly: true
-    ruled_out_by: [nsdb.zookeeper.session]
-    # An agent also exits when its network cards make it lose ZooKeeper.
-    depends_on: &agent_process [resources, agent, datapath, kernel, underlay.kernel, link_settings, bonds]
+    report:
+      label: agents stopped
+      needed_for: [tunnels, connections, outside, dhcp, metadata, changes]
+      proof: {run: 'pgrep -a -f "[M]idolman" || echo stopped', output: agent.processes}
+    causes:
+      effect: true
+      failure: {modes: [agent_start]}
+      seen_directly: true
+      ruled_out_by: [nsdb.zookeeper.session]
     explains:
       # The agent invalidates flows by datapath port.
       - checks: [overlay.flow.output_port]
@@ -84,11 +85,7 @@ checks:
         because: No agent is running to serve the test ports.
 
   - id: agent.process.started
-    label: agents still starting
     asserts: The agent has finished starting.
-    effect: true
-    failure: {modes: [agent_start]}
-    breaks: [tunnels, connections, outside, dhcp, metadata, changes]
     subjects: fleet.agent_starts
     subject: {kind: host}
     none_reason: the run has no agent host
@@ -106,9 +103,14 @@ checks:
       fail: Make ZooKeeper reachable from {host}. The agent then finishes starting by itself; a restart does not help.
       info: Wait a minute and run again. If the agent is still starting, read the end of /var/log/midolman/midolman.log on {host}.
     unknown_reason: the agent started minutes ago, and its log was not read
-    proof: {run: tail -n 20 /var/log/midolman/midolman.log, look_for: what it does last, output: agent.log}
-    circumstantial: true
-    depends_on: *agent_process
+    report:
+      label: agents still starting
+      breaks: [tunnels, connections, outside, dhcp, metadata, changes]
+      proof: {run: tail -n 20 /var/log/midolman/midolman.log, look_for: what it does last, output: agent.log}
+    causes:
+      effect: true
+      failure: {modes: [agent_start]}
+      circumstantial: true
     explains:
       # Seen on a real agent of 2015.06.
       - checks: [overlay.datapath.exists, overlay.datapath.base_ports, overlay.datapath.bound_ports, vm.tap.datapath,
@@ -126,7 +128,6 @@ checks:
         because: The agent has not finished starting.
 
   - id: agent.process.stopping
-    label: agents that hang in their shutdown
     asserts: An agent that has begun to shut down exits.
     groups: [compute, gateway]
     subjects: facts.agent
@@ -137,7 +138,9 @@ checks:
     warns_when: known(stopping_s) and stopping_s > 45
     message: "the agent on {host} hangs in its shutdown: it gave up {stopping_s:duration} ago after losing ZooKeeper, but is still running"
     remedy: While ZooKeeper is serving, run `service midolman restart` on {host}, which interrupts the VM traffic that still flows.
-    proof: {run: 'grep -iE "shutting down|exiting" /var/log/midolman/midolman*.log | tail -n 5', output: agent.log, line: 'hutting down|exiting'}
+    report:
+      label: agents that hang in their shutdown
+      proof: {run: 'grep -iE "shutting down|exiting" /var/log/midolman/midolman*.log | tail -n 5', output: agent.log, line: 'hutting down|exiting'}
     explains:
       - checks: [nsdb.zookeeper.session, overlay.host.alive, agent.packets.processed, agent.bindings.port_active]
         join: same
@@ -145,7 +148,6 @@ checks:
         because: The agent has stopped a part of its services, and is not restarted until it exits.
 
   - id: agent.process.wdog
-    label: missing watchdogs
     asserts: A watchdog restarts the agent if it exits.
     guide: [G55]
     groups: [compute, gateway]
@@ -159,15 +161,12 @@ checks:
       At a quiet time, run `service midolman restart` on {host}: it interrupts VM traffic. If the watchdog is still missing, reinstall midolman. To
       disable it on purpose, set WATCHDOG_DISABLE in /etc/midolman/midolman-env.sh.
     unknown_reason: the process list or midolman-env.sh was not read
-    proof: {run: 'pgrep -a -f "[M]idolman" || echo stopped', output: agent.processes}
-    depends_on: *agent_process
+    report:
+      label: missing watchdogs
+      proof: {run: 'pgrep -a -f "[M]idolman" || echo stopped', output: agent.processes}
 
   - id: agent.process.uptime
-    label: agents restarting
     asserts: The agent is not in a restart loop.
-    rate: true
-    effect: true
-    failure: {modes: [agent_start]}
     guide: [G22]
     groups: [compute, gateway]
     subjects: facts.agent
@@ -193,8 +192,13 @@ checks:
         interface, 29 or 30 ZooKeeper lost, 113 unhandled error, 114 dead packet thread, 115 its second process died (see minions.log).
         Signals: 6 or 11 JVM crash, 9 the watchdog or lack of memory, 15 stopped on request.
     unknown_reason: the watchdog's log was not read
-    proof: {run: '', output: agent.watchdog_log, line: died}
-    depends_on: *agent_process
+    report:
+      label: agents restarting
+      rate: true
+      proof: {run: '', output: agent.watchdog_log, line: died}
+    causes:
+      effect: true
+      failure: {modes: [agent_start]}
     explains:
       - checks: [overlay.host.alive, bgp.session, bgp.session.stable, overlay.datapath.exists, agent.bindings.port_active]
         join: same
@@ -221,11 +225,7 @@ checks:
         because: The agent keeps restarting.
 
   - id: agent.packets.processed
-    label: agents that handle no packets
     asserts: The agent handles the packets that match no flow.
-    effect: true
-    shows: {connections: forwarded first packets}
-    needed_for: [tunnels, connections, outside, dhcp, metadata]
     subjects: fleet.packet_processing
     subject: {kind: host}
     none_reason: the run has no agent host
@@ -234,8 +234,6 @@ checks:
     fails_when: activity in ['stalled', 'abandoning', 'frozen']
     unknown_when: activity == 'just_frozen'
     info_when: activity == 'no_result'
-    note: true
-    volatile: [activity]
     message:
       fail:
         - when: activity == 'stalled'
@@ -253,13 +251,21 @@ checks:
         interrupts the VM traffic that still flows.
       info: Rules may drop them, or it has just stopped. To tell, run again in two minutes, or run midonet.diagnostics.connectivity.
       unknown: Run again in two minutes, or run midonet.diagnostics.connectivity.
-    proof:
-      run: grep -e notifications -e packetsProcessed /var/log/midolman/midolman.metrics.log | cut -d, -f1-3 | tail -n 20
-      run_legacy: mm-dpctl --show-dp midonet
-      look_for: notifications or Misses that grow, while packetsProcessed or Flows stand still
-      output: overlay.datapath
-      line: Flows|Misses
-    explained_like: [connectivity.agent.forwarding]
+    report:
+      label: agents that handle no packets
+      shows: {connections: forwarded first packets}
+      needed_for: [tunnels, connections, outside, dhcp, metadata]
+      note: true
+      volatile: [activity]
+      proof:
+        run: grep -e notifications -e packetsProcessed /var/log/midolman/midolman.metrics.log | cut -d, -f1-3 | tail -n 20
+        run_legacy: mm-dpctl --show-dp midonet
+        look_for: notifications or Misses that grow, while packetsProcessed or Flows stand still
+        output: overlay.datapath
+        line: Flows|Misses
+    causes:
+      effect: true
+      explained_like: [connectivity.agent.forwarding]
     explains:
       - through: [idle_agent]
         because: Every packet without a flow waits for the agent.
@@ -271,9 +277,7 @@ checks:
         because: The agent installs no flows for new tunnel packets.
 
   - id: agent.jvm.memory
-    label: agents out of memory
     asserts: The agent has not run out of memory.
-    effect: true
     groups: [compute, gateway]
     subjects: facts.agent
     subject: {kind: host}
@@ -292,12 +296,16 @@ checks:
     remedy: >-
       Raise MAX_HEAP_SIZE in /etc/midolman/midolman-env.sh on {host}, then restart the agent, which interrupts VM traffic. A heap dump in
       /var/log/midolman shows what filled the heap.
-    proof:
-      run: grep -h OutOfMemoryError /var/log/midolman/midolman.log | tail -n 5
-      look_for: the kind of memory that ran out
-      output: agent.log
-      line: OutOfMemoryError
-    circumstantial: true
+    report:
+      label: agents out of memory
+      proof:
+        run: grep -h OutOfMemoryError /var/log/midolman/midolman.log | tail -n 5
+        look_for: the kind of memory that ran out
+        output: agent.log
+        line: OutOfMemoryError
+    causes:
+      effect: true
+      circumstantial: true
     explains:
       - checks: [agent.process.uptime, agent.process.midolman, nsdb.zookeeper.session, nsdb.events.expired,
                  overlay.datapath.lost]
@@ -308,7 +316,6 @@ checks:
         because: BGP packets pass through the stalled agent.
 
   - id: agent.host_id.unique
-    label: duplicate host IDs
     asserts: The agent's host ID is unique.
     subjects: fleet.agents
     subject: {kind: host, key: host_id}
@@ -319,14 +326,17 @@ checks:
       On the clone only (port bindings follow the ID), stop the agent and move /etc/midonet_host_id.properties or /etc/midolman/host_uuid.properties
       aside. Start the agent, add the new ID to the tunnel zone and bind the clone's ports again. Its VMs have no traffic until then.
     unknown_reason: the host ID file was not read
-    proof:
-      run: grep -sH host_uuid /etc/midonet_host_id.properties /etc/midolman/host_uuid.properties
-      look_for: the same ID as on the other host
-      output: agent.host_id
-      line: '{key}'
-    conclusive: true
-    other_hosts: twins
-    group_by: key
+    report:
+      label: duplicate host IDs
+      proof:
+        run: grep -sH host_uuid /etc/midonet_host_id.properties /etc/midolman/host_uuid.properties
+        look_for: the same ID as on the other host
+        output: agent.host_id
+        line: '{key}'
+    causes:
+      conclusive: true
+      other_hosts: twins
+      group_by: key
     explains:
       - checks: [underlay.identity.unique]
         join: same
@@ -348,9 +358,7 @@ checks:
         because: The agent that lost the host ID has no session.
 
   - id: agent.host_id.kept
-    label: changed host IDs
     asserts: No port in use is bound to a former ID of its host.
-    breaks: [tunnels, connections, outside, dhcp, metadata]
     subjects: fleet.former_identities
     subject: {kind: host, key: former_id}
     none_reason: no dead host in NSDB has the name or address of a host of the run
@@ -366,10 +374,13 @@ checks:
         Unless a VM has been started on {host} since this run, give it its former ID back. Stop the agent, set host_uuid={former_id} in
         /etc/midonet_host_id.properties (or /etc/midolman/host_uuid.properties), and start it. This interrupts nothing: its ports have no
         traffic. The tunnel zone must list {former_id}, and not {host_id}.
-    proof:
-      run: grep -sH host_uuid /etc/midonet_host_id.properties /etc/midolman/host_uuid.properties
-      look_for: an ID other than {key}
-      output: agent.host_id
+    report:
+      label: changed host IDs
+      breaks: [tunnels, connections, outside, dhcp, metadata]
+      proof:
+        run: grep -sH host_uuid /etc/midonet_host_id.properties /etc/midolman/host_uuid.properties
+        look_for: an ID other than {key}
+        output: agent.host_id
     explains:
       - checks: [overlay.zone.member, topology.port.bound, bgp.uplink.plugged]
         join: same
@@ -384,7 +395,6 @@ checks:
         when: [{member: bgp.uplink.plugged, where: cause.host}]
 
   - id: agent.config.zk_hosts
-    label: wrong ZooKeeper lists
     asserts: The agent uses the same ZooKeeper servers as the others.
     subjects: fleet.agents
     subject: {kind: host, key: host_id}
@@ -418,12 +428,15 @@ checks:
         Set zookeeper_hosts in /etc/midolman/midolman.conf on {host} to {common_zookeeper_servers}. Then restart the agent, which interrupts VM
         traffic.
     unknown_reason: the ZooKeeper servers are missing from the agent's configuration or from their own
-    proof:
-      run: grep -E 'zookeeper_hosts|root_key' /etc/midolman/midolman.conf
-      look_for: other servers or another key than on a healthy agent
-      output: agent.config
-      line: ^\s*(zookeeper_hosts|root_key)
-    settings: [zookeeper_servers, root_key]
+    report:
+      label: wrong ZooKeeper lists
+      proof:
+        run: grep -E 'zookeeper_hosts|root_key' /etc/midolman/midolman.conf
+        look_for: other servers or another key than on a healthy agent
+        output: agent.config
+        line: ^\s*(zookeeper_hosts|root_key)
+    causes:
+      settings: [zookeeper_servers, root_key]
     explains:
       - checks: [nsdb.zookeeper.connect, nsdb.zookeeper.session, overlay.host.alive, agent.process.uptime, zookeeper.clients_present]
         join: same
@@ -443,7 +456,6 @@ checks:
         when: [{cause: share, at_least: 1}]
 
   - id: agent.config.files
-    label: missing agent files
     asserts: The agent's configuration files exist.
     guide: [G54]
     groups: [compute, gateway]
@@ -462,8 +474,11 @@ checks:
     message: /etc/midolman/{name} is missing
     remedy: Restore {name} on {host} from a backup, a working host or the midolman package. Then restart the agent, which interrupts VM traffic.
     unknown_reason: a configuration directory is not readable
-    proof: {run: ls -l /etc/midolman, output: agent.files}
-    conclusive: true
+    report:
+      label: missing agent files
+      proof: {run: ls -l /etc/midolman, output: agent.files}
+    causes:
+      conclusive: true
     explains:
       - checks: [agent.process.midolman, agent.process.uptime]
         join: same
@@ -471,7 +486,6 @@ checks:
         when: [{cause: status, in: [fail]}]
 
   - id: agent.version.fleet
-    label: version mismatches
     asserts: All agents run the same version, and none is newer than the API servers.
     subjects: fleet.agent_versions
     subject: {kind: host}
@@ -496,15 +510,17 @@ checks:
       - >-
         Finish the upgrade: API servers first, then one agent at a time. If {common_version} is the target, install it on {host} and restart the
         agent, which interrupts VM traffic.
-    proof:
-      run: dpkg-query -W midolman || rpm -q midolman
-      look_for: another version than on the other agents
-      output: agent.packages
-      line: midolman
-    settings: [version]
+    report:
+      label: version mismatches
+      proof:
+        run: dpkg-query -W midolman || rpm -q midolman
+        look_for: another version than on the other agents
+        output: agent.packages
+        line: midolman
+    causes:
+      settings: [version]
 
   - id: agent.bindings.unique
-    label: ports bound twice
     asserts: The virtual port is bound to one interface, and the interface to one port.
     guide: [G19]
     subjects: fleet.bound_ports
@@ -528,16 +544,19 @@ checks:
         Check first where the VM runs, and that it is not starting, stopping or migrating (openstack server show).
         Then remove the other binding with mm-ctl --unbind-port ID on the wrong host, or with
         midonet-cli if that host is gone.
-    proof:
-      # `port ID show` prints no binding.
-      run: &bindings midonet-cli -e list host | cut -d' ' -f1,2 | sed 's/$/ list binding/' | midonet-cli | grep -e {key} -e {name}
-      look_for: more than one binding
-      group: api
-      output: topology.nsdb
-      section: Port$
-      line: '{key}'
-    other_hosts: also_on
-    group_by: key
+    report:
+      label: ports bound twice
+      proof:
+        # `port ID show` prints no binding.
+        run: &bindings midonet-cli -e list host | cut -d' ' -f1,2 | sed 's/$/ list binding/' | midonet-cli | grep -e {key} -e {name}
+        look_for: more than one binding
+        group: api
+        output: topology.nsdb
+        section: Port$
+        line: '{key}'
+    causes:
+      other_hosts: also_on
+      group_by: key
     explains:
       - checks: [overlay.tunnel.destination]
         join: pair
@@ -551,7 +570,6 @@ checks:
         when: [{cause: status, in: [fail]}]
 
   - id: agent.bindings.agree
-    label: bindings missing from hosts
     asserts: The virtual port and its host agree on the binding.
     guide: [G19]
     subjects: fleet.bound_ports
@@ -570,12 +588,14 @@ checks:
         Run `mm-ctl --bind-port {key} {interface}` on {host}.
       warn: >-
         If {stale_on} no longer has the interface, delete the old binding: `midonet-cli -e host {stale_host_id} delete binding port {key}` on an API host.
-    proof:
-      run: *bindings
-      look_for: the hosts that list it
-      group: api
-      output: topology.nsdb
-      section: Port$
+    report:
+      label: bindings missing from hosts
+      proof:
+        run: *bindings
+        look_for: the hosts that list it
+        group: api
+        output: topology.nsdb
+        section: Port$
     explains:
       # Seen on 2015.06 with a port that was bound elsewhere without being unbound.
       - checks: [agent.bindings.port_active]
@@ -584,9 +604,7 @@ checks:
         when: [{cause: status, in: [fail]}]
 
   - id: agent.bindings.port_active
-    label: inactive ports
     asserts: Bound ports are active when their interface is up.
-    effect: true
     guide: [G19, G41]
     subjects: fleet.bound_ports
     subject: {kind: port, name: interface, key: key}
@@ -601,17 +619,19 @@ checks:
       If a VM uses it, that must still run on {host}, and not be starting, stopping or migrating.
       Run `mm-ctl --unbind-port {key} && sleep 5 && mm-ctl --bind-port {key} {interface}` on {host}, which interrupts only this port. If that
       doesn't help, search /var/log/midolman/midolman.log for {interface}, then restart the agent, which interrupts all VM traffic.
-    proof:
-      run: midonet-cli -e port {key} show
-      look_for: plugged no
-      group: api
-      output: topology.nsdb
-      section: Port$
+    report:
+      label: inactive ports
+      proof:
+        run: midonet-cli -e port {key} show
+        look_for: plugged no
+        group: api
+        output: topology.nsdb
+        section: Port$
+    causes:
+      effect: true
 
   - id: agent.metadata.enabled
-    label: metadata switched off
     asserts: Either all compute hosts serve metadata, or none does.
-    breaks: [metadata]
     subjects: fleet.metadata_proxies
     subject: {kind: host}
     none_reason: the run has no compute host
@@ -623,12 +643,13 @@ checks:
     remedy: >-
       Set agent.openstack.metadata.enabled to true for {host} with mn-conf, or remove the host's own value (mn-conf unset). Then restart its
       agent, which briefly interrupts VM traffic.
-    proof: {run: mn-conf get -h local agent.openstack.metadata.enabled, output: agent.settings, line: enabled=false}
+    report:
+      label: metadata switched off
+      breaks: [metadata]
+      proof: {run: mn-conf get -h local agent.openstack.metadata.enabled, output: agent.settings, line: enabled=false}
 
   - id: agent.metadata.proxy
-    label: metadata proxy down
     asserts: Where metadata is enabled, its interface is up and the proxy takes the requests of VMs.
-    needed_for: [metadata]
     subjects: fleet.metadata_proxies
     subject: {kind: host}
     none_reason: the run has no compute host
@@ -664,12 +685,13 @@ checks:
         The agent keeps sending to the first address. Give the interface a file in /etc/systemd/network on {host} (OriginalName=metadata,
         MACAddressPolicy=none), then restart the agent, which interrupts VM traffic.
     unknown_reason: the host's interfaces, addresses or listening sockets are unknown
-    proof: {run: ip addr show metadata; ss -ltn sport = :9697, output: underlay.ip_addr, line: metadata}
+    report:
+      label: metadata proxy down
+      needed_for: [metadata]
+      proof: {run: ip addr show metadata; ss -ltn sport = :9697, output: underlay.ip_addr, line: metadata}
 
   - id: agent.metadata.nova
-    label: Nova unreachable
     asserts: Nova's metadata API accepts a connection from each host that forwards requests to it.
-    needed_for: [metadata]
     subjects: fleet.metadata_proxies
     subject: {kind: connection, name: nova_server}
     none_reason: the run has no compute host
@@ -686,9 +708,13 @@ checks:
       - when: nova_result == 'unresolved'
         text: Make the name in {nova_server} resolve on {host}, or correct agent.openstack.metadata.nova_metadata_url in mn-conf.
       - Check that Nova's metadata API is running at {nova_server} and lets {host} in, or correct agent.openstack.metadata.nova_metadata_url in mn-conf.
-    proof: {run: mn-conf get -h local agent.openstack.metadata.nova_metadata_url, output: agent.settings, line: nova_metadata_url}
-    needs_network: true
-    configured_in: agent.openstack.metadata.nova_metadata_url in mn-conf
+    report:
+      label: Nova unreachable
+      needed_for: [metadata]
+      proof: {run: mn-conf get -h local agent.openstack.metadata.nova_metadata_url, output: agent.settings, line: nova_metadata_url}
+    causes:
+      needs_network: true
+      configured_in: agent.openstack.metadata.nova_metadata_url in mn-conf
     explains:
       - checks: [agent.log.errors]
         join: same
@@ -697,7 +723,6 @@ checks:
         when: [{effect: signature, in: [metadata_unreachable]}]
 
   - id: agent.log.level
-    label: debug logging
     asserts: MidoNet logs at INFO or above.
     guide: [G28, G30]
     subjects: fleet.log_levels
@@ -710,7 +735,9 @@ checks:
     remedy: >-
       When you have finished debugging, set the level on {host} back to INFO: agent.loggers.root or cluster.loggers.root in mn-conf, or <root> in
       logback.xml.
-    proof: {output: agent.settings, line: '{level}'}
+    report:
+      label: debug logging
+      proof: {output: agent.settings, line: '{level}'}
     explains:
       - checks: [underlay.resource.disk]
         join: same
@@ -726,7 +753,6 @@ checks:
         when: [{cause: status, in: [warn]}]
 
   - id: agent.log.files
-    label: stale agent logs
     asserts: The agent writes its log.
     guide: [G54]
     groups: [compute, gateway]
@@ -744,9 +770,10 @@ checks:
     message: "the agent is not writing its log: it has run for {facts.agent.uptime_s} s, but {path} last changed {age_s} s ago"
     remedy: Check on {host} whether /var/log is full or read-only, whether the agent's user owns the log, and whether /etc/midolman/logback.xml was changed.
     unknown_reason: the age of the log or the agent's uptime is unknown
+    report:
+      label: stale agent logs
 
   - id: agent.trace.left_on
-    label: traces left on
     asserts: No packet trace was left on.
     guide: [G52]
     subjects: fleet.traces
@@ -755,10 +782,11 @@ checks:
     warns_when: enabled and age_s > limit('agent_trace_forgotten_s')
     message: trace {name} ({device_kind} {device}) has been enabled for {age_s:.0f} s, and agents log all traffic that matches it
     remedy: "If it is no longer needed, disable it: `midonet-cli -e tracerequest {key} set enabled false`."
-    proof: {module: topology_info, group: api}
+    report:
+      label: traces left on
+      proof: {module: topology_info, group: api}
 
   - id: agent.tools.left
-    label: opt-in tools not undone
     asserts: The opt-in tools of earlier runs are undone, or have a running timer.
     groups: [compute, gateway]
     subjects: facts.files.tools
@@ -781,19 +809,13 @@ checks:
       - >-
         {directory} has no undo script. On {host}, look for a tracer with `mm-trace list`, for DEBUG with `mn-conf get -h local agent.loggers.root`,
         and for processes that still run in that directory. Then remove it.
-    proof: {run: 'ls -ld {name}', output: agent.files, line: midonet-undo}
+    report:
+      label: opt-in tools not undone
+      proof: {run: 'ls -ld {name}', output: agent.files, line: midonet-undo}
 
   - id: agent.log.errors
-    label: agent log errors
     asserts: The agent repeats no warning or error.
-    effect: true
     guide: [G22]
-    breaks:
-      connections: {signature: [address_group_missing, object_unreadable, zookeeper_reply_too_long]}
-      outside: {signature: [nat_ports_exhausted, bgp_routes_not_stored, bgpd_died]}
-      dhcp: {signature: [dhcp_beside_ipv6, interface_mtu_unknown]}
-      metadata: {signature: [metadata_rejected, metadata_failed, metadata_unreachable]}
-      changes: {signature: [zookeeper_refuses]}
     subjects: fleet.log_messages
     subject: {kind: program, name: name}
     none_reason: the run has no agent host
@@ -802,16 +824,26 @@ checks:
     warns_when: weight == 'unexplained'
     info_when: weight == 'context' and age_s < limit('agent_log_recent_s')
     keeps: [signature, other_host]
-    merges_healthy: true
     message: ["{account}: {message}; {exception}", "{account}: {message}"]
     remedy:
       - "{remedy}"
       - >-
         Read midolman.log and minions.log in /var/log/midolman on {host} from where the message first appears.
     unknown_reason: the log was not read
-    proof:
-      run: for log in midolman minions; do grep -s -E 'WARN|ERROR' /var/log/midolman/$log.log | tail -n 20; done
-      look_for: the same message, again and again
-      output: agent.log
-      line: '{message}'
-    from_log: true
+    report:
+      label: agent log errors
+      breaks:
+        connections: {signature: [address_group_missing, object_unreadable, zookeeper_reply_too_long]}
+        outside: {signature: [nat_ports_exhausted, bgp_routes_not_stored, bgpd_died]}
+        dhcp: {signature: [dhcp_beside_ipv6, interface_mtu_unknown]}
+        metadata: {signature: [metadata_rejected, metadata_failed, metadata_unreachable]}
+        changes: {signature: [zookeeper_refuses]}
+      merges_healthy: true
+      proof:
+        run: for log in midolman minions; do grep -s -E 'WARN|ERROR' /var/log/midolman/$log.log | tail -n 20; done
+        look_for: the same message, again and again
+        output: agent.log
+        line: '{message}'
+    causes:
+      effect: true
+      from_log: true

@@ -1,16 +1,13 @@
 ---
 # The API server: midonet-api in Tomcat, or midonet-cluster.
-proof: {module: midonet_facts -a gather_subset=api}
-impact: server
+report:
+  proof: {module: midonet_facts -a gather_subset=api}
+  impact: server
 checks:
   - id: api.process
-    label: API stopped
     asserts: The API server is running.
-    effect: true
     guide: [G55]
     groups: [api]
-    breaks: [changes]
-    redundant: true
     subjects: facts.api
     subject: {kind: server}
     fails_when: not running
@@ -19,13 +16,18 @@ checks:
     remedy:
       - Run `service {service} start` on {host}. If it stops again, read its log in /var/log/{service}.
       - Start the API server on {host} (midonet-cluster, or Tomcat before 5.0). If it stops again, read its log.
-    proof:
-      run: pgrep -a -f "[C]lusterNode|[c]atalina" || echo stopped
-      look_for: stopped
-      output: agent.processes
-    seen_directly: true
-    ruled_out_by: [api.http]
-    depends_on: [resources, api, agent, sockets]
+    report:
+      label: API stopped
+      breaks: [changes]
+      redundant: true
+      proof:
+        run: pgrep -a -f "[C]lusterNode|[c]atalina" || echo stopped
+        look_for: stopped
+        output: agent.processes
+    causes:
+      effect: true
+      seen_directly: true
+      ruled_out_by: [api.http]
     explains:
       - checks: [api.http]
         join: server
@@ -35,7 +37,6 @@ checks:
         because: A stopped API server has no session.
 
   - id: api.config.files
-    label: missing API files
     asserts: The API server's configuration file exists.
     guide: [G54]
     groups: [api]
@@ -49,22 +50,20 @@ checks:
     message: "{host} has neither /etc/midonet/midonet.conf (5.x) nor /usr/share/midonet-api/WEB-INF/web.xml (earlier versions)"
     remedy: Restore the file on {host} from a backup, or reinstall midonet-cluster (midonet-api before 5.0), then start the server.
     unknown_reason: a configuration directory is not readable
-    proof:
-      run: ls -l {name}
-      look_for: a missing or unreadable file
+    report:
+      label: missing API files
+      proof:
+        run: ls -l {name}
+        look_for: a missing or unreadable file
     explains:
       - checks: [api.process]
         join: same
         because: The server does not start without its configuration.
 
   - id: api.http
-    label: API errors
     asserts: The API answers requests.
-    effect: true
     guide: [G50]
     groups: [api]
-    needed_for: [changes]
-    redundant: true
     subjects: facts.api
     subject: {kind: server}
     # 401 is an answer of a living server to someone without a token.
@@ -92,12 +91,18 @@ checks:
           Read the API log on {host} (/var/log/midonet-cluster, or catalina.out before 5.0). It has no connection to ZooKeeper: restart it once
           ZooKeeper is serving and reachable.
       - Read the API log on {host} (/var/log/midonet-cluster, or catalina.out before 5.0).
-    proof:
-      run: curl -sS -i -m 10 http://localhost:8181/midonet-api/ || curl -sS -i -m 10 http://localhost:8080/midonet-api/
-      look_for: no answer, or a status of 500 or more
-      output: api.http
-      line: '^HTTP/\S+ [45]|^curl:'
-    needs_network: true
+    report:
+      label: API errors
+      needed_for: [changes]
+      redundant: true
+      proof:
+        run: curl -sS -i -m 10 http://localhost:8181/midonet-api/ || curl -sS -i -m 10 http://localhost:8080/midonet-api/
+        look_for: no answer, or a status of 500 or more
+        output: api.http
+        line: '^HTTP/\S+ [45]|^curl:'
+    causes:
+      effect: true
+      needs_network: true
     explains:
       - checks: [api.auth]
         join: same
@@ -108,9 +113,7 @@ checks:
         because: An API that has not started, or cannot read its database, holds no session.
 
   - id: api.same_cloud
-    label: API of another cloud
     asserts: The API knows the agents of the inventory.
-    breaks: [changes]
     subjects: fleet.api_servers
     subject: {kind: server}
     none_reason: the run has no API host
@@ -125,8 +128,12 @@ checks:
       Check that {host} belongs in this inventory, and that api_url in its ~/.midonetrc is this cloud's. Then compare its ZooKeeper servers and root
       key (/etc/midonet/midonet.conf, or web.xml before 5.0) with those of the agents.
     unknown_reason: no agent reported its ID
-    proof: {run: midonet-cli -e list host, output: topology.rest, section: /hosts}
-    circumstantial: true
+    report:
+      label: API of another cloud
+      breaks: [changes]
+      proof: {run: midonet-cli -e list host, output: topology.rest, section: /hosts}
+    causes:
+      circumstantial: true
     explains:
       - checks: [overlay.host.alive, overlay.zone.exists, overlay.zone.member, bgp.uplink.plugged, bgp.namespace, bgp.config,
                  bgp.routes.advertised, overlay.tunnel.destination, topology.port.bound, topology.router.state, topology.router.routes]
@@ -134,10 +141,8 @@ checks:
         because: The hosts were compared with the database of another cloud.
 
   - id: api.writable
-    label: API read-only
     asserts: The API is not in upgrade or read-only mode.
     groups: [api]
-    breaks: [changes]
     subjects: facts.api
     subject: {kind: server}
     skip_when: known(answers) and not known(system_state)
@@ -149,14 +154,15 @@ checks:
         text: "the API on {host} is in read-only mode, in which new networks and ports cannot be made"
       - the API on {host} reports that an upgrade is under way
     remedy: If no upgrade is running, set /system_state back to ACTIVE and READWRITE through the REST API.
-    proof: {output: topology.rest, section: /system_state, line: availability}
+    report:
+      label: API read-only
+      breaks: [changes]
+      proof: {output: topology.rest, section: /system_state, line: availability}
 
   - id: api.auth
-    label: API login problems
     asserts: The API requires a login and accepts the configured client.
     guide: [G50]
     groups: [api]
-    breaks: {changes: {login.blamed: [identity_service, silence, own_credentials, token]}}
     subjects: facts.api
     subject: {kind: server}
     skip_when: not answers or http_status == 404 or (not known(login) and not known(config.auth_provider) and not known(open))
@@ -202,20 +208,21 @@ checks:
       warn: >-
         Configure Keystone authentication on {host} (cluster.auth.provider_class in mn-conf, or web.xml before 5.0). Check first that Neutron has
         valid credentials.
-    proof:
-      # Without credentials, a made-up token shows whether the API reaches Keystone.
-      run: >-
-        if [ -r ~/.midonetrc ]; then midonet-cli -e list host;
-        else curl -sS -m 15 -H X-Auth-Token:made-up http://localhost:8181/midonet-api/system_state; fi
-      run_legacy: >-
-        if [ -r ~/.midonetrc ]; then midonet-cli -e list host;
-        else curl -sS -m 15 -H X-Auth-Token:made-up http://localhost:8080/midonet-api/system_state; fi
-      look_for: a refused login of midonet-cli, a failed connection to Keystone, or no answer
+    report:
+      label: API login problems
+      breaks: {changes: {login.blamed: [identity_service, silence, own_credentials, token]}}
+      proof:
+        # Without credentials, a made-up token shows whether the API reaches Keystone.
+        run: >-
+          if [ -r ~/.midonetrc ]; then midonet-cli -e list host;
+          else curl -sS -m 15 -H X-Auth-Token:made-up http://localhost:8181/midonet-api/system_state; fi
+        run_legacy: >-
+          if [ -r ~/.midonetrc ]; then midonet-cli -e list host;
+          else curl -sS -m 15 -H X-Auth-Token:made-up http://localhost:8080/midonet-api/system_state; fi
+        look_for: a refused login of midonet-cli, a failed connection to Keystone, or no answer
 
   - id: api.neutron
-    label: no answer from Neutron
     asserts: Neutron answers requests.
-    needed_for: [changes]
     subjects: fleet.neutron_service
     subject: {kind: fleet}
     # Not a failure: a firewall in front of the controller looks the same as a stopped Neutron.
@@ -226,14 +233,14 @@ checks:
       unknown: >-
         Try `openstack network list` where it usually works. If it fails, start neutron-server or read its log. If it works, let the controller
         reach Neutron, or raise midonet_host_deadline if it is slow.
-    proof: {output: topology.neutron}
+    report:
+      label: no answer from Neutron
+      needed_for: [changes]
+      proof: {output: topology.neutron}
 
   - id: api.log.errors
-    label: API log errors
     asserts: The API server repeats no warning or error.
-    effect: true
     guide: [G29]
-    breaks: {changes: {signature: [zookeeper_refuses, topology_lock_timeout, neutron_sync_failed]}}
     subjects: fleet.log_messages
     subject: {kind: server, name: name}
     none_reason: the run has no API host
@@ -244,16 +251,21 @@ checks:
     warns_when: weight == 'unexplained'
     info_when: weight == 'context' and age_s < limit('api_log_recent_s')
     keeps: [signature, other_host]
-    merges_healthy: true
     message: ["{account}: {message}; {exception}", "{account}: {message}"]
     remedy:
       - "{remedy}"
       - >-
         Read /var/log/midonet-cluster or /var/log/tomcat7 on {host} from where the message first appears.
     unknown_reason: the log was not read
-    proof:
-      run: grep -sh -E 'WARN|ERROR' /var/log/midonet-cluster/midonet-cluster.log /var/log/tomcat*/midonet-api.log | tail -n 20
-      look_for: the same message, again and again
-      output: api.log
-      line: '{message}'
-    from_log: true
+    report:
+      label: API log errors
+      breaks: {changes: {signature: [zookeeper_refuses, topology_lock_timeout, neutron_sync_failed]}}
+      merges_healthy: true
+      proof:
+        run: grep -sh -E 'WARN|ERROR' /var/log/midonet-cluster/midonet-cluster.log /var/log/tomcat*/midonet-api.log | tail -n 20
+        look_for: the same message, again and again
+        output: api.log
+        line: '{message}'
+    causes:
+      effect: true
+      from_log: true

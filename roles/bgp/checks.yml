@@ -1,16 +1,13 @@
 ---
 # BGP of the gateways, each session in the namespace that the agent made for it. Where by_agent is false, the host has no agent and speaks BGP
 # with its own FRR or Quagga: nothing is compared with NSDB then, and "namespace" is a VRF.
-proof: {module: bgp_info, group: gateway, output: bgp.summary}
-impact: gateway
-depends_on: [resources, network, bgp, agent.log]
+report:
+  proof: {module: bgp_info, group: gateway, output: bgp.summary}
+  impact: gateway
 checks:
   - id: bgp.uplink.plugged
-    label: inactive uplinks
     asserts: The gateway's uplink is bound to an edge router port, and the port is active.
     guide: [G41]
-    breaks: [outside]
-    redundant: true
     subjects: fleet.uplink_ports
     subject: {kind: port, name: interface, key: key}
     none_reason: the run has no gateway whose uplinks are ports of a virtual router
@@ -43,12 +40,16 @@ checks:
           text: Bind port {key} ({address}) to the interface of {host} that leads to the upstream router, with mm-ctl --bind-port.
         - Bind the uplink on {host} again with mm-ctl --bind-port PORT INTERFACE, where PORT is the port with address {free_ports}.
     unknown_reason: the gateway's port bindings are unknown
-    proof:
-      run: midonet-cli -e port {key} show
-      look_for: plugged no
-      group: api
-      output: topology.nsdb
-      section: Port$
+    report:
+      label: inactive uplinks
+      breaks: [outside]
+      redundant: true
+      proof:
+        run: midonet-cli -e port {key} show
+        look_for: plugged no
+        group: api
+        output: topology.nsdb
+        section: Port$
     explains:
       - checks: [bgp.namespace, bgp.neigh, bgp.session, bgp.prefixes]
         join: port
@@ -73,9 +74,7 @@ checks:
         because: The test packets for the outside, and their replies, pass through the gateways.
 
   - id: bgp.uplink.forwarding
-    label: hosts that do not forward
     asserts: A host that is the next hop of a virtual router has a route to it, and forwards its packets.
-    breaks: [outside]
     subjects: fleet.host_uplinks
     subject: {kind: port, name: interface, key: key}
     none_reason: no uplink ends on its own host
@@ -99,7 +98,10 @@ checks:
         text: Route the floating IP network to {address} on {host} (ip route add NETWORK via {address}), then make it permanent.
       - Allow {networks} in both directions in the FORWARD chain on {host}, then make it permanent. Don't disable the firewall.
     unknown_reason: the host's forwarding switch was not read
-    proof: {run: 'sysctl net.ipv4.ip_forward; ip route', output: underlay.resources, line: ip_forward}
+    report:
+      label: hosts that do not forward
+      breaks: [outside]
+      proof: {run: 'sysctl net.ipv4.ip_forward; ip route', output: underlay.resources, line: ip_forward}
     explains:
       - checks: [bgp.uplink.replies]
         join: all
@@ -110,9 +112,7 @@ checks:
         because: The test packets for the outside, and their replies, pass through the gateways.
 
   - id: bgp.uplink.proxy_arp
-    label: hosts without proxy ARP
     asserts: A host that routes a part of its own subnet to a virtual router answers ARP for it.
-    breaks: [outside]
     subjects: fleet.host_uplinks
     subject: {kind: port, name: interface, key: key}
     none_reason: no uplink ends on its own host
@@ -131,7 +131,10 @@ checks:
       answers there for every address that it routes elsewhere. Traffic from outside does not need this if the subnet's router has a route
       for {unanswered} to {host}.
     unknown_reason: the host's proxy ARP settings were not read
-    proof: {run: 'grep . /proc/sys/net/ipv4/conf/*/proxy_arp; ip neigh show proxy', output: underlay.resources, line: proxy_arp}
+    report:
+      label: hosts without proxy ARP
+      breaks: [outside]
+      proof: {run: 'grep . /proc/sys/net/ipv4/conf/*/proxy_arp; ip neigh show proxy', output: underlay.resources, line: proxy_arp}
     explains:
       - checks: [bgp.uplink.replies]
         join: all
@@ -143,12 +146,7 @@ checks:
         because: The router upstream cannot resolve the address that the replies are for.
 
   - id: bgp.uplink.replies
-    label: no traffic from outside
     asserts: When packets leave by the uplinks, others come back.
-    rate: true
-    effect: true
-    breaks: [outside]
-    shows: {outside: data coming in by the uplinks}
     subjects: fleet.outside
     subject: {kind: outside}
     skip_when: len(uplinks) == 0 or not sees_all_uplinks or not sampled_twice
@@ -166,16 +164,21 @@ checks:
         Check that the upstream routers have a route to the floating IP networks, accept the announced prefixes, and do not filter these
         addresses. VMs that only send are not a fault.
       info: To test it, start a download in a VM and run again.
-    proof: {module: datapath_info, output: underlay.ip_link}
+    report:
+      label: no traffic from outside
+      rate: true
+      breaks: [outside]
+      shows: {outside: data coming in by the uplinks}
+      proof: {module: datapath_info, output: underlay.ip_link}
+    causes:
+      effect: true
     explains:
       - checks: [connectivity.gateway.outside]
         join: all
         because: The test packets for the outside, and their replies, pass through the gateways.
 
   - id: bgp.namespace
-    label: BGP namespace mismatches
     asserts: The gateway has a namespace for each of its BGP uplinks.
-    effect: true
     guide: [G31, G53]
     subjects: fleet.gateways
     subject: {kind: host}
@@ -189,11 +192,15 @@ checks:
     remedy:
       fail: Search the agent log on {host} for RoutingHandler. The agent creates the namespace once the uplink is up and active.
       warn: A leftover namespace is harmless. The agent on {host} removes it when it next starts.
-    proof:
-      run: ip netns list
-      look_for: no namespace for the uplink
-      output: bgp.namespaces
-    ruled_out_by: [bgp.process]
+    report:
+      label: BGP namespace mismatches
+      proof:
+        run: ip netns list
+        look_for: no namespace for the uplink
+        output: bgp.namespaces
+    causes:
+      effect: true
+      ruled_out_by: [bgp.process]
     explains:
       - checks: [bgp.process, bgp.ns.link, bgp.listen]
         join: port
@@ -204,9 +211,7 @@ checks:
         because: A gateway without its BGP namespace has no session.
 
   - id: bgp.log.errors
-    label: BGP log errors
     asserts: The BGP daemons repeat no warning or error.
-    effect: true
     subjects: fleet.log_messages
     subject: {kind: program, name: name}
     none_reason: no gateway speaks BGP
@@ -217,20 +222,22 @@ checks:
     warns_when: weight == 'unexplained'
     info_when: weight == 'context' and age_s < limit('bgp_log_recent_s')
     keeps: [signature, other_host]
-    merges_healthy: true
     message: ["{account}: {message}; {exception}", "{account}: {message}"]
     remedy:
       - "{remedy}"
       - >-
         Read bgpd.log in /var/log/midolman/quagga.*, /var/log/quagga or /var/log/frr on {host} from where the message first appears.
     unknown_reason: the log was not read
-    proof: {output: bgp.log, line: '{message}'}
-    from_log: true
+    report:
+      label: BGP log errors
+      merges_healthy: true
+      proof: {output: bgp.log, line: '{message}'}
+    causes:
+      effect: true
+      from_log: true
 
   - id: bgp.process
-    label: BGP daemon problems
     asserts: One BGP daemon is running in the namespace.
-    effect: true
     guide: [G32]
     subjects: fleet.bgp_routers
     subject: {kind: namespace, name: namespace}
@@ -263,12 +270,16 @@ checks:
           Search the agent log on {host} for bgpd or vtysh errors, then restart the agent to reconfigure the daemon. This interrupts its traffic, so
           check first that another gateway can take it.
       - Check that /etc/frr/daemons on {host} has bgpd=yes, then restart FRR or Quagga. This interrupts all of its routing protocols.
-    proof:
-      run: pgrep -a bgpd || echo stopped
-      look_for: no bgpd for {name}
-      output: bgp.namespaces
-    seen_directly: true
-    ruled_out_by: [bgp.session]
+    report:
+      label: BGP daemon problems
+      proof:
+        run: pgrep -a bgpd || echo stopped
+        look_for: no bgpd for {name}
+        output: bgp.namespaces
+    causes:
+      effect: true
+      seen_directly: true
+      ruled_out_by: [bgp.session]
     explains:
       - checks: [bgp.session, bgp.prefixes, bgp.listen]
         join: port
@@ -283,9 +294,7 @@ checks:
         because: No BGP daemon is running at the other end.
 
   - id: bgp.listen
-    label: BGP not listening
     asserts: The BGP daemon listens for its peers.
-    effect: true
     guide: [G33]
     subjects: fleet.bgp_routers
     subject: {kind: namespace, name: namespace}
@@ -300,16 +309,19 @@ checks:
         text: Find the reason in the daemon's log ({namespace} on {host}). Restarting the agent restarts the daemon, and interrupts traffic.
       - Find the reason in the daemon's log ({namespace} on {host}).
     unknown_reason: the namespace's listening ports were not read
-    proof:
-      run: ip netns exec {name} ss -ltn
-      look_for: no listener on port 179
+    report:
+      label: BGP not listening
+      proof:
+        run: ip netns exec {name} ss -ltn
+        look_for: no listener on port 179
+    causes:
+      effect: true
     explains:
       - checks: [bgp.session]
         join: port
         because: Nothing accepts the peer's connections.
 
   - id: bgp.ns.link
-    label: BGP links down
     asserts: The agent's interfaces in the namespace are up and have addresses.
     guide: [G34]
     subjects: fleet.bgp_routers
@@ -330,12 +342,15 @@ checks:
       - >-
         Restart the agent on {host} to recreate the interfaces in {namespace}. This interrupts its traffic, so check first that another gateway can
         take it.
-    proof:
-      run: ip netns exec {name} ip link
-      look_for: an interface that is DOWN
-      output: bgp.links
-      line: '^\d+: {links_down}'
-    ruled_out_by: [bgp.session]
+    report:
+      label: BGP links down
+      proof:
+        run: ip netns exec {name} ip link
+        look_for: an interface that is DOWN
+        output: bgp.links
+        line: '^\d+: {links_down}'
+    causes:
+      ruled_out_by: [bgp.session]
     explains:
       - checks: [bgp.peer.address]
         join: port
@@ -346,7 +361,6 @@ checks:
         when: [{cause: cut_off, in: [true], or_missing: true}]
 
   - id: bgp.peer.address
-    label: BGP peers outside the subnet
     asserts: The BGP peer's address lies in the subnet of the uplink port.
     subjects: fleet.bgp_peers
     subject: {kind: peer, name: address, key: key}
@@ -356,23 +370,23 @@ checks:
     message: "BGP peer {address} lies outside the networks of {namespace} ({own_networks}), and the agent only peers with direct neighbours"
     remedy: Correct the peer's address, or the address and prefix length of the router's uplink port, in the API. The cabling of {host} is not at fault.
     unknown_reason: the addresses in the namespace were not read
-    proof:
-      run: ip -all netns exec ip -4 addr
-      look_for: no subnet that holds {name}
-      output: bgp.addresses
-      line: 'inet '
-    circumstantial: true
-    group_by: key
+    report:
+      label: BGP peers outside the subnet
+      proof:
+        run: ip -all netns exec ip -4 addr
+        look_for: no subnet that holds {name}
+        output: bgp.addresses
+        line: 'inet '
+    causes:
+      circumstantial: true
+      group_by: key
     explains:
       - checks: [bgp.neigh, bgp.session]
         join: peer
         because: The daemon has no path to an address outside its subnet.
 
   - id: bgp.neigh
-    label: BGP peers not answering ARP
     asserts: The BGP peer answers ARP.
-    effect: true
-    failure: {modes: [silence], over: [uplink]}
     guide: [G35]
     subjects: fleet.bgp_peers
     subject: {kind: peer, name: address, key: key}
@@ -385,20 +399,24 @@ checks:
     message: "{address} does not answer ARP in {namespace}: {neighbour_state}"
     remedy: Check that router {address} is up and has that address, and the VLAN and switches between it and the uplink of {host}.
     unknown_reason: the neighbour table of the namespace was not read
-    proof:
-      # The table forgets a silent peer, so the ping makes the kernel ask. Its reply would go to the virtual router.
-      run: ip netns exec {namespace} ping -n -w 4 {name} >/dev/null; ip netns exec {namespace} ip neigh show {name}
-      look_for: FAILED or INCOMPLETE
-      output: bgp.neighbours
-      line: ^{name}
-    group_by: key
+    report:
+      label: BGP peers not answering ARP
+      proof:
+        # The table forgets a silent peer, so the ping makes the kernel ask. Its reply would go to the virtual router.
+        run: ip netns exec {namespace} ping -n -w 4 {name} >/dev/null; ip netns exec {namespace} ip neigh show {name}
+        look_for: FAILED or INCOMPLETE
+        output: bgp.neighbours
+        line: ^{name}
+    causes:
+      effect: true
+      failure: {modes: [silence], over: [uplink]}
+      group_by: key
     explains:
       - checks: [bgp.session]
         join: peer
         because: The peer's MAC address is not resolved, so TCP cannot connect.
 
   - id: bgp.config
-    label: BGP misconfigured
     asserts: The BGP daemon's AS numbers and neighbours match its configuration and NSDB.
     guide: [G37]
     subjects: fleet.bgp_routers
@@ -447,12 +465,15 @@ checks:
         text: Correct the AS number of the router or its peer in the API. The agent on {host} configures the daemon from there.
       - Correct the AS number on {host} (router bgp, neighbor … remote-as) or on its peer.
     unknown_reason: no virtual router has a port with an address in this namespace
-    proof:
-      # Without the pipe, vtysh waits in a pager.
-      run: ip netns exec {name} vtysh -c "show ip bgp neighbors" | cat
-      look_for: the remote and local AS, and Opens and Notifications that grow without a new connection
-      line: '^({other_as_peers}|{listed_as_peers}|{refused_as_peers})|local AS number'
-    conclusive: true
+    report:
+      label: BGP misconfigured
+      proof:
+        # Without the pipe, vtysh waits in a pager.
+        run: ip netns exec {name} vtysh -c "show ip bgp neighbors" | cat
+        look_for: the remote and local AS, and Opens and Notifications that grow without a new connection
+        line: '^({other_as_peers}|{listed_as_peers}|{refused_as_peers})|local AS number'
+    causes:
+      conclusive: true
     explains:
       - checks: [bgp.session, bgp.routes.advertised]
         join: peer
@@ -463,13 +484,8 @@ checks:
         because: Peers whose AS numbers do not match refuse each other.
 
   - id: bgp.session
-    label: BGP sessions down
     asserts: The BGP session is established.
-    effect: true
-    failure: {modes: [loss], over: [uplink], reasons: {down_reason: []}}
     guide: [G38, G42]
-    needed_for: [outside]
-    redundant: true
     subjects: fleet.bgp_peers
     subject: {kind: peer, name: address, key: key}
     none_reason: no gateway has a BGP session
@@ -509,12 +525,19 @@ checks:
             port 179.
         - Check the uplink of {host} and the peer {address}, which does not answer on TCP port 179.
       warn: Check again in two minutes.
-    proof:
-      run: ip netns exec {namespace} vtysh -c "show ip bgp neighbors {name}" | cat
-      look_for: the state and last reset of {name}
-      line: ^{name}
-    group_by: key
-    picture: bgp_sessions
+    report:
+      label: BGP sessions down
+      needed_for: [outside]
+      redundant: true
+      proof:
+        run: ip netns exec {namespace} vtysh -c "show ip bgp neighbors {name}" | cat
+        look_for: the state and last reset of {name}
+        line: ^{name}
+      picture: bgp_sessions
+    causes:
+      effect: true
+      failure: {modes: [loss], over: [uplink], reasons: {down_reason: []}}
+      group_by: key
     explains:
       - checks: [bgp.prefixes, bgp.routes.default]
         join: peer
@@ -530,11 +553,7 @@ checks:
         because: The test packets for the outside, and their replies, pass through the gateways.
 
   - id: bgp.session.stable
-    label: flapping BGP sessions
     asserts: The BGP session is stable.
-    rate: true
-    effect: true
-    failure: {modes: [loss, large_packets], over: [uplink], reasons: {last_reset_reason: []}}
     guide: [G42]
     subjects: fleet.bgp_peers
     subject: {kind: peer, name: address, key: key}
@@ -562,18 +581,20 @@ checks:
       fail: Read the daemon's log ({namespace} on {host}). Expired hold timers point to a lossy uplink; resets by the peer point to router {address}.
       warn: Read the daemon's log ({namespace} on {host}) and check again in ten minutes.
     unknown_reason: the daemon did not report how often the session was lost
-    proof:
-      run: ip netns exec {namespace} vtysh -c "show ip bgp neighbors {name}" | cat
-      look_for: the uptime and drops of {name}
-      line: ^{name}
+    report:
+      label: flapping BGP sessions
+      rate: true
+      proof:
+        run: ip netns exec {namespace} vtysh -c "show ip bgp neighbors {name}" | cat
+        look_for: the uptime and drops of {name}
+        line: ^{name}
+    causes:
+      effect: true
+      failure: {modes: [loss, large_packets], over: [uplink], reasons: {last_reset_reason: []}}
 
   - id: bgp.prefixes
-    label: unexpected prefix counts
     asserts: The peer sends prefixes, and stays below the agent's limit.
-    effect: true
     guide: [G38]
-    breaks: [outside]
-    redundant: true
     subjects: fleet.bgp_peers
     subject: {kind: peer, name: address, key: key}
     none_reason: no gateway has a BGP session
@@ -609,12 +630,18 @@ checks:
         - Permit the routes of {address} in {inbound_filter} in {namespace} on {host}. A filter that is not defined denies everything.
         - Check what router {address} (AS {remote_as}) announces to {host}.
       warn: *prefixes
-    proof:
-      run: ip netns exec {namespace} vtysh -c "show ip bgp summary" | cat
-      look_for: the number of prefixes from {name}
-      line: ^{name}
-    group_by: key
-    picture: bgp_prefixes
+    report:
+      label: unexpected prefix counts
+      breaks: [outside]
+      redundant: true
+      proof:
+        run: ip netns exec {namespace} vtysh -c "show ip bgp summary" | cat
+        look_for: the number of prefixes from {name}
+        line: ^{name}
+      picture: bgp_prefixes
+    causes:
+      effect: true
+      group_by: key
     explains:
       - checks: [bgp.routes.advertised]
         join: same
@@ -625,12 +652,8 @@ checks:
         because: The default route is among the prefixes that the peer does not announce.
 
   - id: bgp.routes.advertised
-    label: networks not announced
     asserts: The daemon announces the networks listed in NSDB, including floating IP ranges.
-    effect: true
     guide: [G39]
-    needed_for: [outside]
-    redundant: true
     subjects: fleet.bgp_routers
     subject: {kind: namespace, name: namespace}
     none_reason: no gateway has a BGP namespace
@@ -688,10 +711,16 @@ checks:
         The network is missing from the BGP table of {namespace} on {host}. Look for a route map on its network statement, or for 'bgp network
         import-check' without a route to it ('show running-config').
     unknown_reason: the BGP table was only partly read, or neither NSDB nor another gateway shows what should be announced
-    proof:
-      run: ip netns exec {name} vtysh -c "show ip bgp" | cat
-      look_for: no line with *> and weight 32768 for {missing_networks}, unless a filter holds it back
-      output: bgp.routes
+    report:
+      label: networks not announced
+      needed_for: [outside]
+      redundant: true
+      proof:
+        run: ip netns exec {name} vtysh -c "show ip bgp" | cat
+        look_for: no line with *> and weight 32768 for {missing_networks}, unless a filter holds it back
+        output: bgp.routes
+    causes:
+      effect: true
     explains:
       - checks: [bgp.uplink.replies]
         join: all
@@ -702,11 +731,8 @@ checks:
         because: The test packets for the outside, and their replies, pass through the gateways.
 
   - id: bgp.routes.default
-    label: default routes not learned
     asserts: The daemon has learned a default route, unless a static one leads out.
-    effect: true
     guide: [G39]
-    needed_for: [outside]
     subjects: fleet.bgp_routers
     subject: {kind: namespace, name: namespace}
     none_reason: no gateway has a BGP namespace
@@ -744,20 +770,23 @@ checks:
         text: See 'show ip bgp 0.0.0.0/0' in {namespace} on {host} for why the path is not selected.
       - Have the peers of {host} announce a default route. If VMs should only reach the announced networks, set bgp_default_route_wanted to false.
     unknown_reason: the BGP table was not read
-    proof:
-      run: ip netns exec {name} vtysh -c "show ip bgp" | cat
-      look_for: no line with *> for 0.0.0.0
-      output: bgp.routes
+    report:
+      label: default routes not learned
+      needed_for: [outside]
+      proof:
+        run: ip netns exec {name} vtysh -c "show ip bgp" | cat
+        look_for: no line with *> for 0.0.0.0
+        output: bgp.routes
+    causes:
+      effect: true
     explains:
       - checks: [connectivity.gateway.outside]
         join: all
         because: The test packets for the outside, and their replies, pass through the gateways.
 
   - id: bgp.redundancy
-    label: gateways without BGP
     asserts: Every gateway has an established BGP session.
     guide: [G42]
-    breaks: [outside]
     subjects: fleet.bgp
     subject: {kind: fleet}
     skip_when: not uses_bgp
@@ -776,9 +805,13 @@ checks:
           Restore the BGP sessions on {without}. Some are shut down in the daemon's configuration: unless that is intended, remove 'neighbor …
           shutdown'.
       - Restore the BGP sessions on {without}.
-    proof:
-      look_for: sessions that are not established
-    members_from: bgp.session
+    report:
+      label: gateways without BGP
+      breaks: [outside]
+      proof:
+        look_for: sessions that are not established
+    causes:
+      members_from: bgp.session
     explains:
       - checks: [bgp.uplink.replies]
         join: all
@@ -789,11 +822,7 @@ checks:
         because: The test packets for the outside, and their replies, pass through the gateways.
 
   - id: bgp.watch.session
-    label: BGP sessions that drop
     asserts: BGP sessions stay up throughout a watch.
-    rate: true
-    needed_for: [outside]
-    redundant: true
     subjects: fleet.watched
     subject: {kind: peer, name: name, key: name}
     where: kind == 'bgp'
@@ -806,7 +835,12 @@ checks:
       - when: "'link' in alongside"
         text: A link went down at the same moments. Check it first.
       - Read the reason for the last reset on {host} and on the router {name}, and that router's log for those times.
-    proof: {output: underlay.watch}
+    report:
+      label: BGP sessions that drop
+      rate: true
+      needed_for: [outside]
+      redundant: true
+      proof: {output: underlay.watch}
     explains:
       - checks: [bgp.session, bgp.session.stable]
         join: peer

@@ -1,13 +1,11 @@
 ---
 # Cassandra servers, where the cloud has them (MidoNet keeps flow state there up to 5.2).
-proof: {module: cassandra_info, group: cassandra}
-impact: server
+report:
+  proof: {module: cassandra_info, group: cassandra}
+  impact: server
 checks:
   - id: cassandra.process
-    label: Cassandra stopped
     asserts: Cassandra is running.
-    effect: true
-    failure: {modes: [cassandra_start]}
     guide: [G55]
     groups: [cassandra]
     subjects: facts.cassandra
@@ -24,11 +22,15 @@ checks:
           Raise MAX_HEAP_SIZE in cassandra-env.sh on {host}, move the *.hprof file out of /var/lib/cassandra or /var/log/cassandra, then run
           `service cassandra start`.
       - Read the end of /var/log/cassandra/system.log on {host}, then run `service cassandra start`.
-    proof: {run: 'pgrep -a -f "[C]assandraDaemon" || echo stopped', output: agent.processes}
-    conclusive: true
-    seen_directly: true
-    ruled_out_by: [cassandra.native_port]
-    depends_on: [resources, cassandra, agent, sockets]
+    report:
+      label: Cassandra stopped
+      proof: {run: 'pgrep -a -f "[C]assandraDaemon" || echo stopped', output: agent.processes}
+    causes:
+      effect: true
+      failure: {modes: [cassandra_start]}
+      conclusive: true
+      seen_directly: true
+      ruled_out_by: [cassandra.native_port]
     explains:
       - checks: [cassandra.native_port]
         join: server
@@ -42,7 +44,6 @@ checks:
         because: The other nodes see this one as down.
 
   - id: cassandra.config.files
-    label: missing Cassandra files
     asserts: Cassandra's configuration file exists.
     guide: [G54]
     groups: [cassandra]
@@ -59,22 +60,20 @@ checks:
         text: "{host} has no log of Cassandra either. Install it with the {name} of another server, or take {host} out of the cassandra group."
       - Restore {name} on {host} from another node, set this node's listen_address and rpc_address, then start Cassandra.
     unknown_reason: a configuration directory is not readable
-    proof:
-      run: ls -l {name}
-      look_for: a missing or unreadable file
+    report:
+      label: missing Cassandra files
+      proof:
+        run: ls -l {name}
+        look_for: a missing or unreadable file
     explains:
       - checks: [cassandra.process]
         join: same
         because: The server does not start without its configuration.
 
   - id: cassandra.native_port
-    label: CQL unavailable
     asserts: Cassandra accepts CQL connections.
-    effect: true
     guide: [G25]
     groups: [cassandra]
-    needed_for: [connections]
-    breaks: []    # connections only need Cassandra to survive a migration or a restart
     subjects: facts.cassandra
     subject: {kind: server}
     fails_when: (not native_answers and not probe_lost) or (known(native_transport) and not native_transport)
@@ -100,11 +99,17 @@ checks:
       - when: native_transport
         text: CQL is enabled on {host}. Compare rpc_address and native_transport_port with `ss -ltn`, and look for long pauses in system.log.
       - Find in system.log on {host} why CQL was stopped or has not started. If the node is otherwise well, run `nodetool enablebinary`.
-    proof:
-      run: ss -ltn sport = :9042
-      look_for: no listener
-      output: cassandra.config
-      line: '^start_native_transport: *false'
+    report:
+      label: CQL unavailable
+      needed_for: [connections]
+      breaks: []    # connections only need Cassandra to survive a migration or a restart
+      proof:
+        run: ss -ltn sport = :9042
+        look_for: no listener
+        output: cassandra.config
+        line: '^start_native_transport: *false'
+    causes:
+      effect: true
     explains:
       - checks: [nsdb.cassandra.connect]
         join: server
@@ -121,12 +126,7 @@ checks:
         when: [{effect: result, in: [timeout]}]
 
   - id: cassandra.ring
-    label: Cassandra ring degraded
     asserts: Every node in the ring sees this node as up and normal.
-    effect: true
-    failure: {modes: [silence], over: [cassandra]}
-    needed_for: [connections]
-    breaks: []    # connections only need Cassandra to survive a migration or a restart
     subjects: fleet.ring
     subject: {kind: server, name: address, key: key}
     none_reason: the run has no Cassandra server
@@ -162,11 +162,18 @@ checks:
       - when: not running
         text: Start Cassandra on {host}.
       - Check whether {address} is up. If it is gone for good, take it out of the ring (nodetool removenode).
-    proof: {run: nodetool status, output: cassandra.nodetool_status, line: '^(D.|U[^N]) +{name}'}
-    per_path: true
-    shows_partition: {rank: 6}
-    members_from: cassandra.process
-    picture: ring
+    report:
+      label: Cassandra ring degraded
+      needed_for: [connections]
+      breaks: []    # connections only need Cassandra to survive a migration or a restart
+      proof: {run: nodetool status, output: cassandra.nodetool_status, line: '^(D.|U[^N]) +{name}'}
+      picture: ring
+    causes:
+      effect: true
+      failure: {modes: [silence], over: [cassandra]}
+      per_path: true
+      shows_partition: {rank: 6}
+      members_from: cassandra.process
     explains:
       - checks: [agent.log.errors]
         join: all
@@ -175,9 +182,7 @@ checks:
         when: [{effect: signature, in: [cassandra_unreachable, cassandra_refuses]}]
 
   - id: cassandra.log.errors
-    label: Cassandra log errors
     asserts: Cassandra repeats no warning or error.
-    effect: true
     guide: [G54]
     subjects: fleet.log_messages
     subject: {kind: server, name: name}
@@ -189,7 +194,6 @@ checks:
     warns_when: weight == 'unexplained'
     info_when: weight == 'context' and age_s < limit('cassandra_log_recent_s')
     keeps: [signature, other_host]
-    merges_healthy: true
     message: ["{account}: {message}; {exception}", "{account}: {message}"]
     remedy:
       - "{remedy}"
@@ -197,16 +201,19 @@ checks:
         Read /var/log/cassandra/system.log on {host} around that time. FSWriteError points to the disk; dropped messages point to overload or to
         other nodes.
     unknown_reason: the log was not read
-    proof:
-      run: grep -h -E 'WARN|ERROR' /var/log/cassandra/system.log | tail -n 20
-      look_for: the same message, again and again
-      output: cassandra.log
-      line: '{message}'
-    from_log: true
-    depends_on: [resources, cassandra, agent, sockets, firewall]
+    report:
+      label: Cassandra log errors
+      merges_healthy: true
+      proof:
+        run: grep -h -E 'WARN|ERROR' /var/log/cassandra/system.log | tail -n 20
+        look_for: the same message, again and again
+        output: cassandra.log
+        line: '{message}'
+    causes:
+      effect: true
+      from_log: true
 
   - id: cassandra.config.cluster
-    label: Cassandra misconfigured
     asserts: The node has the same cluster name as the others and listens on a reachable address.
     subjects: fleet.cassandra_configs
     subject: {kind: server}
@@ -231,12 +238,15 @@ checks:
         - Set rpc_address in cassandra.yaml on {host} to the host's underlay address, then restart Cassandra.
       warn: Give {host} the same seeds as the other nodes, then restart Cassandra.
     unknown_reason: cluster_name and seeds were not found in cassandra.yaml
-    proof:
-      run: grep -rhE 'cluster_name:|seeds:|_address:' /etc/cassandra --include=cassandra.yaml
-      look_for: other values than on the other servers
-      output: cassandra.config
-      line: ^(cluster_name|listen_address|rpc_address)
-    conclusive: true
+    report:
+      label: Cassandra misconfigured
+      proof:
+        run: grep -rhE 'cluster_name:|seeds:|_address:' /etc/cassandra --include=cassandra.yaml
+        look_for: other values than on the other servers
+        output: cassandra.config
+        line: ^(cluster_name|listen_address|rpc_address)
+    causes:
+      conclusive: true
     explains:
       - checks: [cassandra.process, cassandra.ring, cassandra.native_port]
         join: server
@@ -250,7 +260,6 @@ checks:
           - {effect: result, in: [refused]}
 
   - id: cassandra.disk
-    label: Cassandra disk full
     asserts: Cassandra has room for its data and for compaction.
     subjects: fleet.used_filesystems
     subject: {kind: filesystem, name: mount}
@@ -263,9 +272,12 @@ checks:
         text: Cassandra's data disk {mount} has used {inodes_used_ratio:.0%} of its inodes
       - Cassandra's data disk {mount} is {used_ratio:.0%} full
     remedy: Extend {mount} on {host}, or remove snapshots with nodetool clearsnapshot. They may be your backups, so check `nodetool listsnapshots` first.
-    proof: {run: 'df -h {name}; df -i {name}', output: underlay.filesystems, line: '\b([5-9]\d|100)% +{name}$'}
-    conclusive: true
-    ruled_out_by: [cassandra.native_port]
+    report:
+      label: Cassandra disk full
+      proof: {run: 'df -h {name}; df -i {name}', output: underlay.filesystems, line: '\b([5-9]\d|100)% +{name}$'}
+    causes:
+      conclusive: true
+      ruled_out_by: [cassandra.native_port]
     explains:
       - checks: [cassandra.process]
         join: same

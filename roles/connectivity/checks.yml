@@ -1,14 +1,10 @@
 ---
 # Real packets through the agents and their tunnels. Each check is skipped where one before it fails, so that it says only what is new.
-proof: {module: datapath_info, output: connectivity.probe}
-depends_on: [resources, network, datapath, sockets, agent]
+report:
+  proof: {module: datapath_info, output: connectivity.probe}
 checks:
   - id: connectivity.agent.port
-    label: new ports not activated
     asserts: The agent activates a new port.
-    effect: true
-    needed_for: [changes]
-    shows: {changes: a new test port}
     subjects: fleet.probed_agents
     subject: {kind: host}
     fails_when: not plugged
@@ -16,14 +12,17 @@ checks:
     remedy: &restart_agent >-
       Read the end of /var/log/midolman/midolman.log on {host}, and check its CPU load and its connection to ZooKeeper. If nothing explains it,
       run `service midolman restart` on {host}, which interrupts VM traffic.
-    proof: &of_start {run: tail -n 50 /var/log/midolman/midolman.log, output: connectivity.start}
-    needs_network: true
+    report:
+      label: new ports not activated
+      needed_for: [changes]
+      shows: {changes: a new test port}
+      proof: &of_start {run: tail -n 50 /var/log/midolman/midolman.log, output: connectivity.start}
+    causes:
+      effect: true
+      needs_network: true
 
   - id: connectivity.agent.arp
-    label: agents that answer no ARP
     asserts: The agent answers ARP for a virtual router.
-    effect: true
-    breaks: [connections, dhcp]
     subjects: fleet.probed_agents
     subject: {kind: host}
     skip_when: not plugged
@@ -31,15 +30,16 @@ checks:
     fails_when: not answers_arp
     message: "the agent on {host} activated a new port, but does not handle its packets: ARP for the virtual router got no answer"
     remedy: *restart_agent
-    proof: *of_start
-    needs_network: true
+    report:
+      label: agents that answer no ARP
+      breaks: [connections, dhcp]
+      proof: *of_start
+    causes:
+      effect: true
+      needs_network: true
 
   - id: connectivity.agent.dhcp
-    label: DHCP failures
     asserts: DHCP offers a port its address and an MTU.
-    effect: true
-    needed_for: [dhcp]
-    shows: {dhcp: test packets}
     subjects: fleet.probed_agents
     subject: {kind: host}
     skip_when: not answers_arp
@@ -53,14 +53,16 @@ checks:
       - DHCP on {host} offers no MTU, so VMs there send packets that do not fit into a tunnel
     remedy: >-
       Search /var/log/midolman/midolman.log on {host} for DHCP and MTU, and look for a filter on UDP ports 67 and 68 of its VMs' interfaces.
-    proof: *of_start
+    report:
+      label: DHCP failures
+      needed_for: [dhcp]
+      shows: {dhcp: test packets}
+      proof: *of_start
+    causes:
+      effect: true
 
   - id: connectivity.agent.forwarding
-    label: agents that do not forward
     asserts: The agent routes packets between two ports of its own host.
-    effect: true
-    needed_for: [connections]
-    shows: {connections: test packets}
     subjects: fleet.probed_agents
     subject: {kind: host}
     skip_when: not answers_arp
@@ -68,8 +70,14 @@ checks:
     fails_when: not forwards
     message: the agent on {host} does not route packets even between two of its own ports
     remedy: *restart_agent
-    proof: {run: tail -n 50 /var/log/midolman/midolman.log}
-    needs_network: true
+    report:
+      label: agents that do not forward
+      needed_for: [connections]
+      shows: {connections: test packets}
+      proof: {run: tail -n 50 /var/log/midolman/midolman.log}
+    causes:
+      effect: true
+      needs_network: true
     explains:
       - checks: [connectivity.tunnel.delivery, connectivity.tunnel.protocols, connectivity.tunnel.full_size, connectivity.tunnel.bulk,
                  connectivity.filter.replies, connectivity.gateway.outside]
@@ -77,12 +85,7 @@ checks:
         because: The test packets pass through this agent.
 
   - id: connectivity.tunnel.delivery
-    label: test packets lost
     asserts: Test packets arrive through the tunnel, on each of several flows.
-    effect: true
-    failure: {modes: [tunnel, loss], over: [tunnel]}
-    needed_for: [tunnels]
-    shows: {tunnels: test packets}
     subjects: fleet.probed_paths
     subject: {kind: pair}
     none_reason: &no_pair no two hosts with a working agent share a tunnel zone
@@ -112,16 +115,23 @@ checks:
           The first packet of a flow goes through the agent, and the others do not. Check the log and load of the agent on {host}, then stateful
           firewalls on the way to {peer}.
       - Look for a rate limit on UDP or GRE, an overloaded link, or one bad member of a port channel or ECMP group between {host} and {peer}.
-    proof: &on_the_wire
-      run: timeout 60 tcpdump -n -i any -c 20 src host {from_address} and dst host {to_address} and ip and not tcp and not icmp
-      both_ends: true
-      look_for: packets on the sender that are missing or changed on the receiver, while the test runs again
-    explained_like: [overlay.tunnel.delivery]
-    one_way: true
-    needs_network: true
-    per_path: {loss: [all, whole_flows]}
-    shows_partition: {rank: 2, values: {status: [fail], arrived: [false]}}
-    tunnel_map: {fail: lost, pass: tested}
+    report:
+      label: test packets lost
+      needed_for: [tunnels]
+      shows: {tunnels: test packets}
+      proof: &on_the_wire
+        run: timeout 60 tcpdump -n -i any -c 20 src host {from_address} and dst host {to_address} and ip and not tcp and not icmp
+        both_ends: true
+        look_for: packets on the sender that are missing or changed on the receiver, while the test runs again
+      tunnel_map: {fail: lost, pass: tested}
+    causes:
+      effect: true
+      failure: {modes: [tunnel, loss], over: [tunnel]}
+      explained_like: [overlay.tunnel.delivery]
+      one_way: true
+      needs_network: true
+      per_path: {loss: [all, whole_flows]}
+      shows_partition: {rank: 2, values: {status: [fail], arrived: [false]}}
     explains:
       - checks: [overlay.tunnel.delivery, overlay.tunnel.large, overlay.tunnel.traffic, connectivity.gateway.outside]
         join: pair
@@ -135,11 +145,7 @@ checks:
         when: [{cause: loss, in: [whole_flows]}]
 
   - id: connectivity.tunnel.protocols
-    label: protocols lost
     asserts: Pings, TCP and UDP are answered by another host, across a bridge and through a router.
-    effect: true
-    failure: {modes: [tunnel], over: [tunnel]}
-    breaks: [tunnels]
     subjects: fleet.probed_paths
     subject: {kind: pair}
     none_reason: *no_pair
@@ -150,15 +156,17 @@ checks:
     remedy: >-
       Look for a firewall between {host} and {peer} that inspects what is inside tunnels, and read the agents' logs. If only TCP fails, check the
       tunnel offloads of their network cards (ethtool -k).
-    proof: *on_the_wire
-    tunnel_map: {fail: lost, pass: tested}
+    report:
+      label: protocols lost
+      breaks: [tunnels]
+      proof: *on_the_wire
+      tunnel_map: {fail: lost, pass: tested}
+    causes:
+      effect: true
+      failure: {modes: [tunnel], over: [tunnel]}
 
   - id: connectivity.tunnel.full_size
-    label: full-size test packets lost
     asserts: The tunnel carries packets as large as the MTU that DHCP offers.
-    effect: true
-    failure: {modes: [large_packets], over: [tunnel]}
-    breaks: [tunnels]
     subjects: fleet.probed_paths
     subject: {kind: pair}
     none_reason: *no_pair
@@ -167,13 +175,19 @@ checks:
     fails_when: not carries_full_size
     message: packets of {mtu} bytes, the MTU that DHCP offers, are lost in the tunnel from {host} to {peer}; small ones arrive
     remedy: Compare the MTU of the tunnel interfaces of {host} and {peer} and of all switches and routers between them, and look for size limits.
-    proof:
-      run: timeout 60 tcpdump -n -i any -c 5 src host {from_address} and dst host {to_address} and not tcp and greater 1200
-      both_ends: true
-      look_for: large packets on the sender and none on the receiver, while the test runs again
-    explained_like: [overlay.tunnel.large]
-    one_way: true
-    tunnel_map: {fail: narrow, pass: tested}
+    report:
+      label: full-size test packets lost
+      breaks: [tunnels]
+      proof:
+        run: timeout 60 tcpdump -n -i any -c 5 src host {from_address} and dst host {to_address} and not tcp and greater 1200
+        both_ends: true
+        look_for: large packets on the sender and none on the receiver, while the test runs again
+      tunnel_map: {fail: narrow, pass: tested}
+    causes:
+      effect: true
+      failure: {modes: [large_packets], over: [tunnel]}
+      explained_like: [overlay.tunnel.large]
+      one_way: true
     explains:
       - checks: [connectivity.tunnel.bulk, overlay.tunnel.large]
         join: pair
@@ -184,11 +198,7 @@ checks:
         when: [{effect: arrived, in: [true]}]
 
   - id: connectivity.tunnel.bulk
-    label: stalled transfers
     asserts: A TCP transfer of several segments gets through the tunnel.
-    effect: true
-    failure: {modes: [tunnel, loss], over: [tunnel]}
-    breaks: [tunnels]
     subjects: fleet.probed_paths
     subject: {kind: pair}
     none_reason: *no_pair
@@ -199,20 +209,23 @@ checks:
     remedy: >-
       Check the segmentation and receive offloads of the network cards of {host} and {peer} (ethtool -k: tx-udp_tnl-segmentation,
       tx-gre-segmentation, large-receive-offload), and look for a rate limit between them.
-    proof: *on_the_wire
-    explained_like: [overlay.tunnel.large]
-    one_way: true
-    tunnel_map: {fail: narrow, pass: tested}
+    report:
+      label: stalled transfers
+      breaks: [tunnels]
+      proof: *on_the_wire
+      tunnel_map: {fail: narrow, pass: tested}
+    causes:
+      effect: true
+      failure: {modes: [tunnel, loss], over: [tunnel]}
+      explained_like: [overlay.tunnel.large]
+      one_way: true
     explains:
       - checks: [overlay.tunnel.large]
         join: pair
         because: The segments of the transfer are the large packets that are lost.
 
   - id: connectivity.filter.replies
-    label: flow state lost
     asserts: A reply from another host passes a filter that refuses new connections.
-    effect: true
-    breaks: [connections]
     subjects: fleet.probed_paths
     subject: {kind: pair}
     none_reason: *no_pair
@@ -223,13 +236,16 @@ checks:
     remedy: >-
       Agents send flow state through the tunnel with the key 0xffffff. Look for a device between {host} and {peer} that filters by VNI or GRE key,
       check that both agents have the same version, and read their logs.
-    proof: *on_the_wire
-    one_way: true
+    report:
+      label: flow state lost
+      breaks: [connections]
+      proof: *on_the_wire
+    causes:
+      effect: true
+      one_way: true
 
   - id: connectivity.filter.refusal
-    label: filters not applied
     asserts: The agent drops what a filter refuses.
-    effect: true
     subjects: fleet.probed_paths
     subject: {kind: pair}
     none_reason: *no_pair
@@ -238,15 +254,15 @@ checks:
     fails_when: filter_leaks
     message: the agent on {host} sent a packet to {peer} that a filter must drop, so security groups may not protect VMs
     remedy: *restart_agent
-    proof: {run: tail -n 50 /var/log/midolman/midolman.log}
-    one_way: true
+    report:
+      label: filters not applied
+      proof: {run: tail -n 50 /var/log/midolman/midolman.log}
+    causes:
+      effect: true
+      one_way: true
 
   - id: connectivity.gateway.outside
-    label: no way out
     asserts: A target outside the cloud answers a port on the external network.
-    effect: true
-    needed_for: [outside]
-    shows: {outside: test packets}
     subjects: fleet.ways_out
     subject: {kind: host}
     fails_when: not answered
@@ -258,16 +274,17 @@ checks:
       - when: not gateway_answers
         text: Check that the external network, the edge router and the port between them are administratively up.
       - Check that {target} answers others, then the edge router's routes and filters, and that the upstream routers have a route to {address}.
-    proof: {module: topology_info, group: api}
-    impact: gateway
-    depends_on: [network]
+    report:
+      label: no way out
+      needed_for: [outside]
+      shows: {outside: test packets}
+      proof: {module: topology_info, group: api}
+      impact: gateway
+    causes:
+      effect: true
 
   - id: connectivity.tunnel.delay
-    label: slow tunnels
     asserts: The first packet of a flow is answered promptly.
-    effect: true
-    failure: {modes: [delay], over: [tunnel]}
-    breaks: [tunnels]
     subjects: fleet.probed_paths
     subject: {kind: pair}
     none_reason: *no_pair
@@ -280,26 +297,29 @@ checks:
     warns_when: fastest_ms >= limit('connectivity_round_trip_warn_ms')
     message: even the fastest test packet from {host} to {peer} took {fastest_ms:.0f} ms to be answered
     remedy: Check the CPU load of the agents on {host} and {peer}, and look for a queue that delays tunnel packets between them.
-    proof: *on_the_wire
-    volatile: [fastest_ms, established_ms]
-    tunnel_map: {fail: slow, pass: tested}
+    report:
+      label: slow tunnels
+      breaks: [tunnels]
+      proof: *on_the_wire
+      volatile: [fastest_ms, established_ms]
+      tunnel_map: {fail: slow, pass: tested}
+    causes:
+      effect: true
+      failure: {modes: [delay], over: [tunnel]}
 
   - id: connectivity.times
-    label: times of the test
     asserts: The steps of the connectivity test were timed.
     subjects: fleet.test_times
     subject: {kind: fleet}
     info_when: steps != ''
     message: "test times in ms, median/slowest: {steps}"
-    volatile: [steps]
-    note: true
+    report:
+      label: times of the test
+      volatile: [steps]
+      note: true
 
   - id: connectivity.watch.tunnel
-    label: intermittent tunnels
     asserts: Test packets get through each tunnel throughout a watch.
-    rate: true
-    effect: true
-    needed_for: [tunnels]
     subjects: fleet.watched
     subject: {kind: pair, peer: peer}
     where: kind == 'tunnel'
@@ -311,8 +331,14 @@ checks:
     message: "{label} are lost {pattern}{meanwhile}"
     remedy: >-
       Look for what drops the tunnels' UDP port or GRE between {host} and {peer} at those times, such as a firewall that is reloaded or a rate limit.
-    proof: {output: connectivity.watch}
-    explained_like: [overlay.tunnel.delivery]
+    report:
+      label: intermittent tunnels
+      rate: true
+      needed_for: [tunnels]
+      proof: {output: connectivity.watch}
+    causes:
+      effect: true
+      explained_like: [overlay.tunnel.delivery]
     explains:
       - checks: [connectivity.tunnel.delivery, connectivity.tunnel.protocols, connectivity.filter.replies, connectivity.watch.full_size,
                  connectivity.tunnel.full_size, connectivity.tunnel.bulk, overlay.tunnel.delivery, overlay.tunnel.large]
@@ -320,11 +346,7 @@ checks:
         because: The tunnel loses packets at times.
 
   - id: connectivity.watch.full_size
-    label: large packets lost at times
     asserts: Full-size test packets get through each tunnel throughout a watch.
-    rate: true
-    effect: true
-    breaks: [tunnels]
     subjects: fleet.watched
     subject: {kind: pair, peer: peer}
     where: kind == 'full_size'
@@ -334,8 +356,14 @@ checks:
     fails_when: *intermittent
     message: "{label} are lost {pattern}, while small ones arrive{meanwhile}"
     remedy: Look for what limits the size of packets between {host} and {peer} at those times, such as a change of route to a link with a lower MTU.
-    proof: {output: connectivity.watch}
-    one_way: true
+    report:
+      label: large packets lost at times
+      rate: true
+      breaks: [tunnels]
+      proof: {output: connectivity.watch}
+    causes:
+      effect: true
+      one_way: true
     explains:
       - checks: [connectivity.tunnel.full_size, connectivity.tunnel.bulk, underlay.mtu.path, overlay.tunnel.large]
         join: pair

@@ -1,12 +1,10 @@
 ---
 # The network state database as its clients see it.
-proof: {module: nsdb_info, output: nsdb.sessions}
+report:
+  proof: {module: nsdb_info, output: nsdb.sessions}
 checks:
   - id: nsdb.zookeeper.connect
-    label: ZooKeeper unreachable
     asserts: The ZooKeeper server accepts a connection from the client.
-    effect: true
-    failure: {modes: [connections, silence], over: [zookeeper], reasons: {result: [timeout, unreachable]}}
     guide: [G24]
     subjects: fleet.zookeeper_clients
     subject: {kind: connection, name: server}
@@ -35,12 +33,17 @@ checks:
       - when: result == 'unresolved'
         text: Correct the name {server} in the configuration on {host}, or make it resolve.
       - Check the route and firewalls from {host} to {server if peer == '' else peer}.
-    proof: {output: nsdb.zookeeper_connect, line: '{result}'}
-    needs_network: true
-    per_path: {result: [timeout]}
-    shows_partition: {rank: 3, values: {result: [timeout, unreachable]}}
-    served_by: zookeeper.mode
-    configured_in: zookeeper_hosts in midolman.conf
+    report:
+      label: ZooKeeper unreachable
+      proof: {output: nsdb.zookeeper_connect, line: '{result}'}
+    causes:
+      effect: true
+      failure: {modes: [connections, silence], over: [zookeeper], reasons: {result: [timeout, unreachable]}}
+      needs_network: true
+      per_path: {result: [timeout]}
+      shows_partition: {rank: 3, values: {result: [timeout, unreachable]}}
+      served_by: zookeeper.mode
+      configured_in: zookeeper_hosts in midolman.conf
     explains:
       - checks: [nsdb.zookeeper.session, overlay.host.alive, agent.process.uptime, agent.process.midolman]
         join: same
@@ -61,13 +64,9 @@ checks:
         when: [{unanimous: cause.host}]
 
   - id: nsdb.zookeeper.session
-    label: NSDB sessions lost
     asserts: The agent or API server is connected to ZooKeeper.
-    effect: true
-    failure: {modes: [connections, loss], over: [zookeeper]}
     guide: [G23]
     groups: [compute, gateway, api]
-    needed_for: [connections, changes]
     subjects: facts.nsdb
     subject: {kind: host}
     # Exit codes that tell of another reason: see agent.process.uptime.
@@ -82,10 +81,16 @@ checks:
         text: the agent on {host} is still starting, and waits for its first session with ZooKeeper
       - no process on {host} is connected to ZooKeeper
     remedy: Search the log of the agent or API on {host} for session errors, and the ZooKeeper logs for the address of {host}.
-    proof:
-      run: ss -tn state established dport = :2181
-      look_for: no connection
-    needs_network: true
+    report:
+      label: NSDB sessions lost
+      needed_for: [connections, changes]
+      proof:
+        run: ss -tn state established dport = :2181
+        look_for: no connection
+    causes:
+      effect: true
+      failure: {modes: [connections, loss], over: [zookeeper]}
+      needs_network: true
     explains:
       # Seen on a real agent of 2015.06.
       - checks: [agent.process.started]
@@ -126,11 +131,7 @@ checks:
         because: The agent learns of new ports from ZooKeeper.
 
   - id: nsdb.events.expired
-    label: unstable NSDB sessions
     asserts: The ZooKeeper session is stable.
-    rate: true
-    effect: true
-    failure: {modes: [loss], over: [zookeeper]}
     guide: [G54]
     groups: [compute, gateway, api]
     subjects: facts.nsdb
@@ -148,13 +149,16 @@ checks:
       Compare the times in the event log on {host} with load peaks, garbage collection pauses, packet loss towards ZooKeeper and slow disks on the
       ZooKeeper servers.
     unknown_reason: the event log was not read
-    needs_network: true
+    report:
+      label: unstable NSDB sessions
+      rate: true
+    causes:
+      effect: true
+      failure: {modes: [loss], over: [zookeeper]}
+      needs_network: true
 
   - id: nsdb.cassandra.connect
-    label: Cassandra unreachable
     asserts: The Cassandra server accepts a connection from the agent host.
-    effect: true
-    failure: {modes: [connections, silence], over: [cassandra], reasons: {result: [timeout, unreachable]}}
     guide: [G25]
     subjects: fleet.cassandra_clients
     subject: {kind: connection, name: server}
@@ -164,11 +168,16 @@ checks:
     unknown_reason: no connection to this server was tried, or the host has no tool to test it
     message: "cannot connect to {server}: {result} ({open} of {servers} servers accept connections)"
     remedy: *unconnected
-    proof: {output: nsdb.cassandra_connect, line: '{result}'}
-    needs_network: true
-    per_path: {result: [timeout]}
-    shows_partition: {rank: 4, values: {result: [timeout, unreachable]}}
-    configured_in: cassandra.servers in mn-conf or midolman.conf
+    report:
+      label: Cassandra unreachable
+      proof: {output: nsdb.cassandra_connect, line: '{result}'}
+    causes:
+      effect: true
+      failure: {modes: [connections, silence], over: [cassandra], reasons: {result: [timeout, unreachable]}}
+      needs_network: true
+      per_path: {result: [timeout]}
+      shows_partition: {rank: 4, values: {result: [timeout, unreachable]}}
+      configured_in: cassandra.servers in mn-conf or midolman.conf
     explains:
       - checks: [agent.log.errors]
         join: same
@@ -176,11 +185,7 @@ checks:
         when: [{effect: signature, in: [cassandra_unreachable, cassandra_refuses]}]
 
   - id: nsdb.watch.session
-    label: ZooKeeper connections that drop
     asserts: Clients stay connected to ZooKeeper throughout a watch.
-    rate: true
-    effect: true
-    needed_for: [connections, changes]
     subjects: fleet.watched
     subject: {kind: host}
     where: kind == 'session'
@@ -193,7 +198,13 @@ checks:
       - when: "'zookeeper' in alongside or 'quorum' in alongside"
         text: A ZooKeeper server failed at the same moments. Check it first.
       - Read the log of the agent or API on {host} for those times, and check for firewalls that reset connections to ZooKeeper.
-    proof: {run: 'ss -tn state established', output: underlay.watch}
+    report:
+      label: ZooKeeper connections that drop
+      rate: true
+      needed_for: [connections, changes]
+      proof: {run: 'ss -tn state established', output: underlay.watch}
+    causes:
+      effect: true
     explains:
       - checks: [nsdb.zookeeper.session, nsdb.events.expired]
         join: same

@@ -1,12 +1,11 @@
 ---
 # Tunnel zones, the liveness of agents, the datapath and the ports that carry tunnels.
-proof: {module: datapath_info, output: overlay.datapath}
+report:
+  proof: {module: datapath_info, output: overlay.datapath}
 checks:
   - id: overlay.zone.exists
-    label: no tunnel zone
     asserts: There is a tunnel zone for the overlay.
     guide: [G13]
-    breaks: [tunnels]
     subjects: fleet.overlay
     subject: {kind: fleet}
     # A zone of type vtep serves hardware VTEPs only.
@@ -16,22 +15,23 @@ checks:
         text: there is no tunnel zone
       - there is no GRE or VXLAN tunnel zone
     remedy: Create a tunnel zone of type vxlan and add every agent host to it with its tunnel address.
-    proof:
-      run: midonet-cli -e list tunnel-zone
-      look_for: no tunnel zone
-      group: api
-      output: topology.nsdb
-      section: TunnelZone$
+    report:
+      label: no tunnel zone
+      breaks: [tunnels]
+      proof:
+        run: midonet-cli -e list tunnel-zone
+        look_for: no tunnel zone
+        group: api
+        output: topology.nsdb
+        section: TunnelZone$
     explains:
       - checks: [overlay.zone.member, overlay.zone.shared, overlay.tunnel.traffic]
         join: all
         because: There is no zone to be a member of.
 
   - id: overlay.zone.member
-    label: zone membership problems
     asserts: Every agent host is a member of an overlay zone.
     guide: [G14]
-    needed_for: [tunnels]
     subjects: fleet.agents
     subject: {kind: host, key: host_id}
     none_reason: the run has no agent host
@@ -49,12 +49,15 @@ checks:
         - Add {host} ({host_id}) with its tunnel address to the same tunnel zone as its peers.
       warn: Keep {host} only in the zone that its peers use.
     unknown_reason: the host's ID in NSDB is unknown
-    proof:
-      run: for zone in $(midonet-cli -e list tunnel-zone | cut -d' ' -f2); do midonet-cli -e tunnel-zone $zone list member; done
-      look_for: no member {key}
-      group: api
-      output: topology.nsdb
-      section: TunnelZone$
+    report:
+      label: zone membership problems
+      needed_for: [tunnels]
+      proof:
+        run: for zone in $(midonet-cli -e list tunnel-zone | cut -d' ' -f2); do midonet-cli -e tunnel-zone $zone list member; done
+        look_for: no member {key}
+        group: api
+        output: topology.nsdb
+        section: TunnelZone$
     explains:
       - checks: [overlay.tunnel.delivery]
         join: pair
@@ -68,10 +71,8 @@ checks:
         when: [{effect: signature, in: [tunnel_peer_unknown, interface_mtu_unknown]}]
 
   - id: overlay.zone.shared
-    label: split tunnel zones
     asserts: Hosts that share a virtual network also share a tunnel zone, with each other and with the gateways.
     guide: [G14]
-    breaks: [tunnels]
     subjects: fleet.zone_company
     subject: {kind: host}
     none_reason: the run has no agent host
@@ -87,17 +88,18 @@ checks:
         Add {host} to the zone of {apart}: `midonet-cli -e tunnel-zone {apart_zone} add member host {host_id} address {address}` on an API host.
         Then remove it from {zones} if it is the only member.
       - Add {host} to the zone of {apart}. Then remove it from {zones} if it is the only member.
-    proof: {module: tunnel_zone_info, output: topology.nsdb, section: TunnelZone$, group: api}
+    report:
+      label: split tunnel zones
+      breaks: [tunnels]
+      proof: {module: tunnel_zone_info, output: topology.nsdb, section: TunnelZone$, group: api}
     explains:
       - checks: [overlay.tunnel.traffic]
         join: pair
         because: No tunnels lead from one zone to another.
 
   - id: overlay.zone.address
-    label: wrong zone addresses
     asserts: The host's tunnel zone address is its own, and is in the same subnet as other members.
     guide: [G14]
-    breaks: [tunnels]
     subjects: fleet.tunnel_endpoints
     subject: {kind: address, name: address, peer: owner, key: zone}
     rests_on: []
@@ -119,15 +121,19 @@ checks:
         `midonet-cli -e tunnel-zone {zone} delete member host {host_id}`, then
         `midonet-cli -e tunnel-zone {zone} add member host {host_id} address {likely_address}`.
       - Correct the address of {host} in tunnel zone {zone_name}.
-    proof:
-      run: midonet-cli -e tunnel-zone {key} list member
-      look_for: the member with the address {name}
-      group: api
-      output: topology.nsdb
-      section: TunnelZone$
-      line: '{name}'
-    other_hosts: owner
-    group_by: name
+    report:
+      label: wrong zone addresses
+      breaks: [tunnels]
+      proof:
+        run: midonet-cli -e tunnel-zone {key} list member
+        look_for: the member with the address {name}
+        group: api
+        output: topology.nsdb
+        section: TunnelZone$
+        line: '{name}'
+    causes:
+      other_hosts: owner
+      group_by: name
     explains:
       # Seen on a real agent of 2015.06.
       - checks: [overlay.tunnel.errors, overlay.tunnel.dropped]
@@ -146,9 +152,7 @@ checks:
         when: [{match: address}]
 
   - id: overlay.vtep.connected
-    label: hardware VTEPs disconnected
     asserts: MidoNet is connected to each hardware VTEP.
-    effect: true
     subjects: fleet.vteps
     subject: {kind: vtep, name: address, key: address}
     none_reason: the cloud has no hardware VTEP
@@ -157,12 +161,16 @@ checks:
     remedy: >-
       Check that the OVSDB server of the switch is running and accepts connections from the API hosts on {address}:{port}, and that the VXLAN
       gateway service is enabled (cluster.vxgw.enabled in mn-conf).
-    proof:
-      run: midonet-cli -e list vtep
-      look_for: the connection state of {name}
-      group: api
-      output: topology.rest
-      line: connectionState
+    report:
+      label: hardware VTEPs disconnected
+      proof:
+        run: midonet-cli -e list vtep
+        look_for: the connection state of {name}
+        group: api
+        output: topology.rest
+        line: connectionState
+    causes:
+      effect: true
     explains:
       - checks: [agent.log.errors, api.log.errors]
         join: all
@@ -170,10 +178,8 @@ checks:
         when: [{effect: signature, in: [vtep_error]}]
 
   - id: overlay.mtu.dhcp
-    label: VM MTU too large
     asserts: The MTU that DHCP gives VMs fits into their host's tunnels.
     guide: [G21]
-    breaks: [tunnels]
     subjects: fleet.announced_mtus
     subject: {kind: link, name: link}
     none_reason: the run has no compute host
@@ -183,15 +189,16 @@ checks:
       Set the subnet's MTU (or agent.midolman.dhcp_mtu) to {room} or less, or raise the MTU of {link} on {host} and its switch. VMs pick up the change
       when they renew their lease.
     unknown_reason: the DHCP MTU or the MTU of the tunnel interface is unknown
-    proof: {output: underlay.ip_link, run: 'ip -s link show {name}', line: '^\d+: {name}[:@]'}
-    settings: [told]
+    report:
+      label: VM MTU too large
+      breaks: [tunnels]
+      proof: {output: underlay.ip_link, run: 'ip -s link show {name}', line: '^\d+: {name}[:@]'}
+    causes:
+      settings: [told]
 
   - id: overlay.host.alive
-    label: agents dead in NSDB
     asserts: NSDB shows the agent as alive.
-    effect: true
     guide: [G15, G19]
-    breaks: [tunnels, connections, outside, dhcp, metadata, changes]
     subjects: fleet.agents
     subject: {kind: host, key: host_id}
     none_reason: the run has no agent host
@@ -207,14 +214,19 @@ checks:
           to the tunnel zone.
       - Search /var/log/midolman/midolman.log on {host} for its ZooKeeper session and host ID. A restart registers the agent again, and interrupts VM traffic.
     unknown_reason: the host's ID in NSDB is unknown
-    proof:
-      run: midonet-cli -e host {key} show
-      look_for: alive false
-      group: api
-      output: topology.nsdb
-      section: Host$
-      line: '{key}'
-    needs_network: true
+    report:
+      label: agents dead in NSDB
+      breaks: [tunnels, connections, outside, dhcp, metadata, changes]
+      proof:
+        run: midonet-cli -e host {key} show
+        look_for: alive false
+        group: api
+        output: topology.nsdb
+        section: Host$
+        line: '{key}'
+    causes:
+      effect: true
+      needs_network: true
     explains:
       # Seen when the host ID file was replaced.
       - checks: [overlay.zone.member]
@@ -226,12 +238,9 @@ checks:
         because: The agent learns of new ports from ZooKeeper.
 
   - id: overlay.datapath.exists
-    label: missing datapaths
     asserts: The datapath exists.
-    effect: true
     guide: [G17, G51]
     groups: [compute, gateway]
-    needed_for: [tunnels, connections, outside, dhcp, metadata, changes]
     subjects: facts.datapath
     subject: {kind: datapath, name: name}
     fails_when: not exists
@@ -245,10 +254,14 @@ checks:
           Run `service midolman restart` on {host}: the agent creates the datapath only at startup. This interrupts nothing more, because no VM has
           traffic without it.
       - Check that openvswitch is loaded and the agent is running on {host}. The agent creates the datapath at startup.
-    proof:
-      run: ip -d link show midonet
-      look_for: no such device
-    depends_on: &of_datapath [resources, datapath, link, kernel, underlay.ip_link, underlay.kernel, processes]
+    report:
+      label: missing datapaths
+      needed_for: [tunnels, connections, outside, dhcp, metadata, changes]
+      proof:
+        run: ip -d link show midonet
+        look_for: no such device
+    causes:
+      effect: true
     explains:
       - checks: [overlay.tunnel.delivery]
         join: pair
@@ -264,11 +277,8 @@ checks:
         because: Without the datapath there are no datapath ports.
 
   - id: overlay.datapath.base_ports
-    label: missing tunnel ports
     asserts: The datapath has the port that carries the zone's tunnels.
-    effect: true
     guide: [G17]
-    needed_for: [tunnels]
     subjects: fleet.tunnel_ports
     subject: {kind: port, name: name}
     none_reason: the run has no agent host
@@ -278,11 +288,15 @@ checks:
       - when: zone_type == 'gre'
         text: Search the agent log on {host} for {name}. The usual reasons are another GRE device or a missing kernel module (vport_gre).
       - Search the agent log on {host} for {name}. The usual reasons are another program on UDP port 6677 or a missing kernel module.
-    proof:
-      run: mm-dpctl datapath --show midonet
-      run_legacy: mm-dpctl --show-dp midonet
-      look_for: no port {name}
-    depends_on: *of_datapath
+    report:
+      label: missing tunnel ports
+      needed_for: [tunnels]
+      proof:
+        run: mm-dpctl datapath --show midonet
+        run_legacy: mm-dpctl --show-dp midonet
+        look_for: no port {name}
+    causes:
+      effect: true
     explains:
       - checks: [overlay.tunnel.delivery]
         join: pair
@@ -292,11 +306,9 @@ checks:
         because: Without the port there are no tunnels.
 
   - id: overlay.datapath.upcalls
-    label: per-CPU upcalls
     asserts: The datapath sends packets without a flow to the agent's sockets.
     guide: [G17]
     groups: [compute, gateway]
-    breaks: [connections, outside, dhcp, metadata]
     subjects: facts.upcalls
     subject: {kind: host}
     fails_when: per_cpu
@@ -304,9 +316,12 @@ checks:
     remedy: >-
       Make sure that agent.midolman.reclaim_datapath is off, then run `service midolman restart` on {host} to recreate the datapath. This briefly
       interrupts VM traffic. Never run ovs-dpctl or ovs-appctl dpctl/… on a MidoNet host, because even their show commands cause this.
-    proof: {output: overlay.upcalls, line: '^datapath midonet '}
-    ruled_out_by: [overlay.datapath.lost]
-    depends_on: *of_datapath
+    report:
+      label: per-CPU upcalls
+      breaks: [connections, outside, dhcp, metadata]
+      proof: {output: overlay.upcalls, line: '^datapath midonet '}
+    causes:
+      ruled_out_by: [overlay.datapath.lost]
     explains:
       # Measured in tests/kernel.
       - checks: [overlay.datapath.lost]
@@ -326,13 +341,9 @@ checks:
         because: The packets of the test ports never reach the agent.
 
   - id: overlay.datapath.lost
-    label: lost upcalls
     asserts: Packets without a flow reach the agent.
-    rate: true
-    effect: true
     guide: [G17]
     groups: [compute, gateway]
-    breaks: [connections, outside, dhcp, metadata]
     subjects: facts.datapath
     subject: {kind: datapath, name: name}
     skip_when: not exists or (exists and not known(delta))
@@ -341,11 +352,16 @@ checks:
     warns_when: delta.lost > 0
     message: "{delta.lost} of {delta.misses} packets for the agent were lost in {delta.seconds:.0f} s"
     remedy: The agent on {host} is overloaded. Check its CPU usage and look for a VM that opens a large number of connections.
-    proof:
-      run: mm-dpctl datapath --show midonet
-      run_legacy: mm-dpctl --show-dp midonet
-      look_for: Lost, growing from one call to the next
-    depends_on: *of_datapath
+    report:
+      label: lost upcalls
+      rate: true
+      breaks: [connections, outside, dhcp, metadata]
+      proof:
+        run: mm-dpctl datapath --show midonet
+        run_legacy: mm-dpctl --show-dp midonet
+        look_for: Lost, growing from one call to the next
+    causes:
+      effect: true
     explains:
       - through: [idle_agent]
         from_warning: false
@@ -356,7 +372,6 @@ checks:
         when: [{effect: arrived, in: [true]}]
 
   - id: overlay.datapath.flows
-    label: full flow tables
     asserts: The number of flows is below the agent's limit.
     guide: [G17]
     subjects: fleet.agent_settings
@@ -366,20 +381,19 @@ checks:
     warns_when: flows >= limit('overlay_datapath_flows_warn_ratio') * max_flow_count
     message: "{flows} flows are installed; the limit is {max_flow_count}"
     remedy: Find the top talkers on {host} with the flows_info module. If the traffic is legitimate, raise agent.datapath.max_flow_count for {host}.
-    proof:
-      run: mm-dpctl datapath --show midonet
-      run_legacy: mm-dpctl --show-dp midonet
-      look_for: Flows, near max_flow_count
-    depends_on: *of_datapath
+    report:
+      label: full flow tables
+      proof:
+        run: mm-dpctl datapath --show midonet
+        run_legacy: mm-dpctl --show-dp midonet
+        look_for: Flows, near max_flow_count
     explains:
       - checks: [overlay.datapath.lost]
         join: same
         because: Flows are evicted to make room, so their packets go to the agent again.
 
   - id: overlay.datapath.messages
-    label: datapath errors
     asserts: The kernel's datapath repeats no warning or error.
-    effect: true
     subjects: fleet.log_messages
     subject: {kind: program, name: name}
     none_reason: the run has no agent host
@@ -388,21 +402,22 @@ checks:
     warns_when: weight == 'unexplained'
     info_when: weight == 'context' and age_s < limit('overlay_log_recent_s')
     keeps: [signature, other_host]
-    merges_healthy: true
     message: ["{account}: {message}; {exception}", "{account}: {message}"]
     remedy:
       - "{remedy}"
       - >-
         Read `dmesg -T` on {host} from where the message first appears.
     unknown_reason: the log was not read
-    proof: {run: dmesg -T | tail -n 50, output: underlay.kernel_log, line: '{message}'}
-    from_log: true
-    depends_on: *of_datapath
+    report:
+      label: datapath errors
+      merges_healthy: true
+      proof: {run: dmesg -T | tail -n 50, output: underlay.kernel_log, line: '{message}'}
+    causes:
+      effect: true
+      from_log: true
 
   - id: overlay.datapath.bound_ports
-    label: ports not in the datapath
     asserts: Interfaces bound to virtual ports are in the datapath.
-    effect: true
     guide: [G17, G19]
     subjects: fleet.bindings
     subject: {kind: port, name: interface, key: key}
@@ -422,11 +437,14 @@ checks:
         Run `mm-ctl --unbind-port {key} && sleep 5 && mm-ctl --bind-port {key} {interface}` on {host}, which interrupts only this port. If
         that doesn't help, search the agent log for {interface}. If an older interface of that name was deleted, the agent may have missed
         that: restart it, which interrupts VM traffic.
-    proof:
-      run: mm-dpctl datapath --show midonet
-      run_legacy: mm-dpctl --show-dp midonet
-      look_for: no port {name}
-    depends_on: *of_datapath
+    report:
+      label: ports not in the datapath
+      proof:
+        run: mm-dpctl datapath --show midonet
+        run_legacy: mm-dpctl --show-dp midonet
+        look_for: no port {name}
+    causes:
+      effect: true
     explains:
       - checks: [overlay.flow.output_port]
         join: same
@@ -436,10 +454,8 @@ checks:
         because: The agent did not add the interface to the datapath.
 
   - id: overlay.tunnel.udp_port
-    label: wrong tunnel ports
     asserts: All agents use the same UDP port for tunnels, and a different one for hardware VTEPs.
     guide: [G16]
-    breaks: [tunnels]
     subjects: fleet.agent_settings
     subject: {kind: host}
     none_reason: the run has no agent host
@@ -456,13 +472,16 @@ checks:
       - >-
         Remove the override of agent.datapath.vxlan_overlay_udp_port for {host} (mn-conf unset, or midolman.conf). Then restart its agent, which
         interrupts VM traffic.
-    proof:
-      run: mn-conf get -h local agent.datapath.vxlan_overlay_udp_port
-      look_for: another port than on the other agents
-      output: agent.settings
-      line: vxlan_overlay_udp_port
-    settings: [overlay_udp_port]
-    depends_on: &of_tunnels [resources, network, datapath, sockets]
+    report:
+      label: wrong tunnel ports
+      breaks: [tunnels]
+      proof:
+        run: mn-conf get -h local agent.datapath.vxlan_overlay_udp_port
+        look_for: another port than on the other agents
+        output: agent.settings
+        line: vxlan_overlay_udp_port
+    causes:
+      settings: [overlay_udp_port]
     explains:
       - checks: [underlay.firewall.ports]
         join: same
@@ -476,11 +495,7 @@ checks:
         because: Agents that use different UDP ports cannot exchange tunnel traffic.
 
   - id: overlay.tunnel.errors
-    label: tunnel errors
     asserts: The tunnel port has no errors.
-    rate: true
-    effect: true
-    failure: {modes: [tunnel, large_packets, queue], over: [tunnel]}
     guide: [G16]
     subjects: fleet.tunnel_ports
     subject: {kind: port, name: name}
@@ -490,20 +505,21 @@ checks:
     fails_when: delta.rx_errors + delta.tx_errors > 0
     message: "{name} had {delta.rx_errors} receive and {delta.tx_errors} transmit errors in {delta.seconds:.0f} s"
     remedy: Fix any underlay findings on {host} and its peers first, then check its MTU, routes and kernel log.
-    proof:
-      run: mm-dpctl datapath --show midonet
-      run_legacy: mm-dpctl --show-dp midonet
-      look_for: errors of {name}, growing from one call to the next
-      line: '{name}'
-    needs_network: true
-    depends_on: *of_tunnels
+    report:
+      label: tunnel errors
+      rate: true
+      proof:
+        run: mm-dpctl datapath --show midonet
+        run_legacy: mm-dpctl --show-dp midonet
+        look_for: errors of {name}, growing from one call to the next
+        line: '{name}'
+    causes:
+      effect: true
+      failure: {modes: [tunnel, large_packets, queue], over: [tunnel]}
+      needs_network: true
 
   - id: overlay.tunnel.dropped
-    label: tunnel drops
     asserts: The tunnel port drops no packets.
-    rate: true
-    effect: true
-    failure: {modes: [tunnel, large_packets, queue], over: [tunnel]}
     guide: [G16]
     subjects: fleet.tunnel_ports
     subject: {kind: port, name: name}
@@ -517,13 +533,18 @@ checks:
       {name} dropped {delta.rx_dropped} incoming and {delta.tx_dropped} outgoing packets in {delta.seconds:.0f} s ({delta.rx_packets} packets in,
       {delta.tx_packets} out)
     remedy: Check the NIC, MTU and CPU load of {host} and its peers.
-    proof:
-      run: mm-dpctl datapath --show midonet
-      run_legacy: mm-dpctl --show-dp midonet
-      look_for: drops of {name}, growing from one call to the next
-      line: '{name}'
-    needs_network: true
-    depends_on: *of_tunnels
+    report:
+      label: tunnel drops
+      rate: true
+      proof:
+        run: mm-dpctl datapath --show midonet
+        run_legacy: mm-dpctl --show-dp midonet
+        look_for: drops of {name}, growing from one call to the next
+        line: '{name}'
+    causes:
+      effect: true
+      failure: {modes: [tunnel, large_packets, queue], over: [tunnel]}
+      needs_network: true
     explains:
       - checks: [overlay.tunnel.delivery]
         join: pair
@@ -531,11 +552,7 @@ checks:
         when: [{effect: arrived, in: [true]}]
 
   - id: overlay.tunnel.traffic
-    label: one-way tunnels
     asserts: A host that sends tunnel traffic also receives some.
-    rate: true
-    effect: true
-    failure: {modes: [tunnel], over: [tunnel]}
     guide: [G16]
     subjects: fleet.tunnel_ports
     subject: {kind: port, name: name}
@@ -550,14 +567,17 @@ checks:
     remedy: >-
       Watch `timeout 30 tcpdump -n -c 20 -i any udp port 6677 or proto gre` on {host} while its VMs are active. A firewall may pass pings but block
       tunnels. VMs that only send are not a fault.
-    needs_network: true
-    depends_on: *of_tunnels
+    report:
+      label: one-way tunnels
+      rate: true
+    causes:
+      effect: true
+      failure: {modes: [tunnel], over: [tunnel]}
+      needs_network: true
 
   - id: overlay.tunnel.balance
-    label: tunnel packets that nobody counted
     asserts: Some of a host's tunnel packets reach another host.
     guide: [G16]
-    needed_for: [tunnels]
     subjects: fleet.tunnel_balances
     subject: {kind: host}
     skip_when: sent < limit('overlay_tunnel_balance_least') or (received > 0 and others_sent == 0)
@@ -566,16 +586,13 @@ checks:
     unknown_when: others_received == 0
     message: "{host} sent {sent} packets into its tunnels, and no host received any"
     remedy: Run midonet.diagnostics.connectivity, which finds the tunnels that lose packets.
+    report:
+      label: tunnel packets that nobody counted
+      needed_for: [tunnels]
 
   - id: overlay.tunnel.delivery
-    label: broken tunnels
     asserts: Tunnel packets arrive at the host they are sent to.
-    rate: true
-    effect: true
-    failure: {modes: [tunnel, loss], over: [tunnel]}
     guide: [G16]
-    breaks: [tunnels]
-    shows: {tunnels: VM traffic}
     subjects: fleet.tunnel_traffic
     subject: {kind: pair, name: to_address}
     none_reason: no tunnel carried a packet between the two samples
@@ -604,29 +621,31 @@ checks:
         - >-
           Look for a rate limit on UDP or GRE, an overloaded link, or one bad member of a port channel or ECMP group between {host} and {peer}.
       warn: Run again, because a burst of traffic can look like this. If it stays, look for a rate limit or a bad link between {host} and {peer}.
-    proof:
-      run: timeout 10 tcpdump -n -i any -c 5 src host {from_address} and dst host {to_address} and ip and not tcp and not icmp
-      both_ends: true
-      look_for: packets on the sender and fewer or none on the receiver, while their VMs talk
-    one_way: true
-    needs_network: true
-    per_path: true
-    shows_partition: {rank: 2, values: {status: [fail], arrived: [false]}}
-    depends_on: *of_tunnels
-    tunnel_map: {fail: lost, pass: fine}
+    report:
+      label: broken tunnels
+      rate: true
+      breaks: [tunnels]
+      shows: {tunnels: VM traffic}
+      proof:
+        run: timeout 10 tcpdump -n -i any -c 5 src host {from_address} and dst host {to_address} and ip and not tcp and not icmp
+        both_ends: true
+        look_for: packets on the sender and fewer or none on the receiver, while their VMs talk
+      tunnel_map: {fail: lost, pass: fine}
+    causes:
+      effect: true
+      failure: {modes: [tunnel, loss], over: [tunnel]}
+      one_way: true
+      needs_network: true
+      per_path: true
+      shows_partition: {rank: 2, values: {status: [fail], arrived: [false]}}
     explains:
       - checks: [overlay.tunnel.traffic]
         join: pair
         because: Tunnel packets are lost in transit.
 
   - id: overlay.tunnel.large
-    label: large tunnel packets lost
     asserts: Large tunnel packets arrive as well as small ones.
-    rate: true
-    effect: true
-    failure: {modes: [tunnel, large_packets], over: [tunnel]}
     guide: [G20]
-    breaks: [tunnels]
     subjects: fleet.tunnel_traffic
     subject: {kind: pair, name: to_address}
     none_reason: no tunnel carried a packet between the two samples
@@ -644,14 +663,20 @@ checks:
     remedy: >-
       If full-size pings pass from {host} to {peer}, check the tunnel offloads of their cards, and whether a VM's MTU is too large for the
       tunnel. If not, check the MTU of the switches and routers between them.
-    proof:
-      run: timeout 10 tcpdump -n -i any -c 5 src host {from_address} and dst host {to_address} and not tcp and greater 1200
-      both_ends: true
-      look_for: large packets on the sender and none on the receiver
-    one_way: true
-    per_path: true
-    depends_on: *of_tunnels
-    tunnel_map: {fail: narrow, pass: fine}
+    report:
+      label: large tunnel packets lost
+      rate: true
+      breaks: [tunnels]
+      proof:
+        run: timeout 10 tcpdump -n -i any -c 5 src host {from_address} and dst host {to_address} and not tcp and greater 1200
+        both_ends: true
+        look_for: large packets on the sender and none on the receiver
+      tunnel_map: {fail: narrow, pass: fine}
+    causes:
+      effect: true
+      failure: {modes: [tunnel, large_packets], over: [tunnel]}
+      one_way: true
+      per_path: true
     explains:
       - checks: [overlay.tunnel.delivery]
         join: pair
@@ -659,10 +684,8 @@ checks:
         when: [{effect: arrived, in: [true]}]
 
   - id: overlay.tunnel.destination
-    label: tunnels to the wrong host
     asserts: Tunnel packets are sent to the host that has the virtual port.
     guide: [G16]
-    breaks: [tunnels]
     subjects: fleet.tunnel_traffic
     subject: {kind: pair, name: to_address}
     rests_on: []
@@ -682,14 +705,16 @@ checks:
     remedy: >-
       Check that the VM's port is bound to the host it runs on, and that the tunnel zone has the right addresses. If {host} still sends to
       {to_address}, restart its agent, which interrupts VM traffic.
-    proof:
-      run: timeout 10 tcpdump -n -T vxlan -i any -c 20 dst host {to_address} and ip and not tcp and not icmp
-      look_for: tunnel packets that carry traffic for a VM on another host
-    one_way: true
-    depends_on: *of_tunnels
+    report:
+      label: tunnels to the wrong host
+      breaks: [tunnels]
+      proof:
+        run: timeout 10 tcpdump -n -T vxlan -i any -c 20 dst host {to_address} and ip and not tcp and not icmp
+        look_for: tunnel packets that carry traffic for a VM on another host
+    causes:
+      one_way: true
 
   - id: overlay.tunnel.tested
-    label: untested tunnels
     asserts: Every pair of hosts exchanged tunnel traffic during the run, so every tunnel was tested.
     guide: [G16]
     subjects: fleet.tunnel_coverage
@@ -704,10 +729,10 @@ checks:
       - when: has_test
         text: The connectivity test samples the pairs of a large zone. To test one more, such as {example}, limit it to those and an API host.
       - midonet.diagnostics.connectivity tests them without VMs. For one pair, such as {example}, a ping between their VMs will do.
-    depends_on: *of_tunnels
+    report:
+      label: untested tunnels
 
   - id: overlay.flow.output_port
-    label: flows to missing ports
     asserts: Flows output only to ports that exist.
     guide: [G18]
     groups: [compute, gateway]
@@ -718,9 +743,10 @@ checks:
     fails_when: dead_ends.packets > 0
     message: "stale flows sent {dead_ends.packets} packets in {seconds:.0f} s to {dead_ends.ports}, which the datapath no longer has"
     remedy: Run `service midolman restart` on {host} to clear its flows. This briefly interrupts VM traffic.
+    report:
+      label: flows to missing ports
 
   - id: overlay.flow.drops
-    label: dropped traffic
     asserts: The agent drops little traffic from local ports.
     guide: [G18]
     groups: [compute, gateway]
@@ -732,4 +758,6 @@ checks:
     info_when: drops.packets >= seconds
     message: "{host} dropped {drops.packets} packets in {seconds:.0f} s, from {drops.ports}"
     remedy: If this traffic should pass, find out why it doesn't with midonet.diagnostics.trace -e midonet_from=TAP -e midonet_to=ADDRESS.
-    note: true
+    report:
+      label: dropped traffic
+      note: true

@@ -1,9 +1,9 @@
 ---
-# Checks about the run itself. docs/architecture.md tells the language; check-file.schema.json tells the form.
-impact: server
+# Checks about the run itself. docs/add-a-check.md explains the keys.
+report:
+  impact: server
 checks:
   - id: meta.host.answered
-    label: incomplete answers
     asserts: The host answered, and its evidence is complete.
     subjects: fleet.hosts
     subject: {kind: host}
@@ -18,18 +18,21 @@ checks:
       fail: Check on the console whether {host} is up, then fix SSH access for the inventory's account. Nothing was checked on {host}.
       warn: See the record for why these commands failed on {host}. Checks that depend on them were not run.
     unknown_reason: the run did not record how the host answered
-    proof: {run: uptime}
-    ruled_out_by: [overlay.host.alive]
-    # A host that does not answer may be unreachable only from the controller.
-    needs_confirmation:
-      witnesses:
-        underlay.ping.peer: {status: [fail]}
-        underlay.neigh.peers: {status: [fail]}
-        nsdb.zookeeper.connect: {result: [timeout, unreachable]}
-        nsdb.cassandra.connect: {result: [timeout, unreachable]}
-      at_least: 2
-      confirmed_by: overlay.host.alive
-      title: "{host} is down: it does not answer, and {witnesses} cannot reach it"
+    report:
+      label: incomplete answers
+      proof: {run: uptime}
+    causes:
+      ruled_out_by: [overlay.host.alive]
+      # A host that does not answer may be unreachable only from the controller.
+      needs_confirmation:
+        witnesses:
+          underlay.ping.peer: {status: [fail]}
+          underlay.neigh.peers: {status: [fail]}
+          nsdb.zookeeper.connect: {result: [timeout, unreachable]}
+          nsdb.cassandra.connect: {result: [timeout, unreachable]}
+        at_least: 2
+        confirmed_by: overlay.host.alive
+        title: "{host} is down: it does not answer, and {witnesses} cannot reach it"
     explains:
       - checks: [overlay.tunnel.delivery]
         join: pair
@@ -62,7 +65,6 @@ checks:
         when: [{member: cassandra.process, where: cause.host}]
 
   - id: meta.evidence.age
-    label: stale evidence
     asserts: The host was queried at about the same time as the others.
     subjects: fleet.evidence_times
     subject: {kind: host}
@@ -74,13 +76,12 @@ checks:
       - "{host} was queried {abs(after_others_s):.0f} s before most others, so comparisons with them may be out of date"
     remedy: Run again with more forks or a shorter midonet_host_deadline. Only merge records that were collected at the same time.
     unknown_reason: the time of the host's answer is unknown
+    report:
+      label: stale evidence
 
   - id: meta.inventory.agent
-    label: hosts without an agent
     asserts: Compute and gateway hosts have a MidoNet agent.
     layer: simulation    # it is about MidoNet's services, unlike the rest of this role
-    needed_for: [tunnels, connections]
-    impact: host
     subjects: fleet.expected_agents
     subject: {kind: host, key: group}
     none_reason: the run has no compute or gateway hosts
@@ -94,17 +95,19 @@ checks:
     remedy:
       fail: Install midolman on {host}, in the version that the other hosts have, then start it.
       unknown: Install the agent on {host}, or remove the host from the {group} group.
-    proof: {run: dpkg -l midolman || rpm -q midolman, output: agent.packages}
+    report:
+      label: hosts without an agent
+      needed_for: [tunnels, connections]
+      impact: host
+      proof: {run: dpkg -l midolman || rpm -q midolman, output: agent.packages}
     explains:
       - checks: [overlay.tunnel.delivery, overlay.tunnel.destination, agent.bindings.port_active]
         join: pair
         because: Without an agent, no port of the host works.
 
   - id: meta.inventory.matches
-    label: agents outside the inventory
     asserts: Every live agent in NSDB is in the inventory.
     layer: simulation    # it is about MidoNet's services, unlike the rest of this role
-    needed_for: [tunnels, connections]
     subjects: fleet.registered_hosts
     subject: {kind: agent, name: name, key: id}
     none_reason: NSDB lists no agents
@@ -117,3 +120,6 @@ checks:
       warn: If {name} was scrapped, evacuate or delete its servers. Otherwise add it to the inventory.
       unknown: Add {name} to the inventory and run again.
     unknown_reason: NSDB does not show whether the agent is alive
+    report:
+      label: agents outside the inventory
+      needed_for: [tunnels, connections]

@@ -1,12 +1,11 @@
 ---
 # The virtual topology, as far as hosts show whether it is right.
-proof: {module: topology_info, group: api}
+report:
+  proof: {module: topology_info, group: api}
 checks:
   - id: topology.router.state
-    label: disabled routers
     asserts: An edge router is up and has an AS number.
     guide: [G40]
-    needed_for: [outside]
     subjects: fleet.virtual_routers
     subject: {kind: router, name: name, key: key}
     none_reason: there are no virtual routers
@@ -18,25 +17,27 @@ checks:
       info: "router {name}, with ports on {hosts}, has no AS number: it does not speak BGP"
     remedy:
       fail: "{fix:remedy}"
-    proof:
-      run: midonet-cli -e router {key} show
-      look_for: state down
-      group: api
-      output: topology.nsdb
-      section: Router$
-      line: '{key}'
-    volatile: [changed]
-    other_hosts: hosts
-    impact: gateway
+    report:
+      label: disabled routers
+      needed_for: [outside]
+      proof:
+        run: midonet-cli -e router {key} show
+        look_for: state down
+        group: api
+        output: topology.nsdb
+        section: Router$
+        line: '{key}'
+      volatile: [changed]
+      impact: gateway
+    causes:
+      other_hosts: hosts
     explains:
       - checks: [bgp.session, bgp.routes.advertised]
         join: port
         because: A disabled router does not run BGP.
 
   - id: topology.router.bgp
-    label: edge routers with half of BGP
     asserts: An edge router that needs BGP for its default route has both an AS number and a peer.
-    needed_for: [outside]
     subjects: fleet.virtual_routers
     subject: {kind: router, name: name, key: key}
     none_reason: no edge router of 5.x is set up for BGP
@@ -55,9 +56,12 @@ checks:
           Give it an AS number, and the upstream router as a peer:
           `midonet-cli -e router {key} set asn NUMBER && midonet-cli -e router {key} add bgp-peer asn PEER_NUMBER address ADDRESS` on an API host.
       - "Add the upstream router as a peer: `midonet-cli -e router {key} add bgp-peer asn NUMBER address ADDRESS` on an API host."
-    proof: {run: 'midonet-cli -e router {key} show; midonet-cli -e router {key} list bgp-peer', look_for: 'asn -1, or no peer', group: api}
-    volatile: [changed]
-    impact: gateway
+    report:
+      label: edge routers with half of BGP
+      needed_for: [outside]
+      proof: {run: 'midonet-cli -e router {key} show; midonet-cli -e router {key} list bgp-peer', look_for: 'asn -1, or no peer', group: api}
+      volatile: [changed]
+      impact: gateway
     explains:
       - checks: [connectivity.gateway.outside]
         join: all
@@ -68,9 +72,7 @@ checks:
         when: [{match: key}, {effect: function, in: [outside]}]
 
   - id: topology.router.routes
-    label: routes not installed
     asserts: The default route that a router's gateways have learned is in NSDB.
-    breaks: [outside]
     subjects: fleet.virtual_routers
     subject: {kind: router, name: name, key: key}
     none_reason: no virtual router with ports on gateways has an AS number
@@ -82,19 +84,20 @@ checks:
     remedy: >-
       Search the agent log on {learnt_by} for RoutingHandler and max_bgp_peer_routes. Restarting the agent reinstalls the routes, but drops the
       session. As a workaround, add a static default route to router {key}.
-    proof:
-      run: midonet-cli -e router {key} list route
-      look_for: no route to 0.0.0.0/0
-      group: api
-    other_hosts: learnt_by
-    impact: gateway
+    report:
+      label: routes not installed
+      breaks: [outside]
+      proof:
+        run: midonet-cli -e router {key} list route
+        look_for: no route to 0.0.0.0/0
+        group: api
+      impact: gateway
+    causes:
+      other_hosts: learnt_by
 
   - id: topology.port.admin
-    label: disabled ports
     asserts: A router port that is bound to a host is up.
     guide: [G41]
-    breaks: [outside]
-    redundant: true
     subjects: fleet.virtual_ports
     subject: {kind: port, name: interface, key: key}
     none_reason: there are no router ports
@@ -102,25 +105,27 @@ checks:
     fails_when: not admin_up
     message: port {address} of router {router}, bound to {interface} on {host}, is administratively down{changed:aside}
     remedy: "{fix:remedy}"
-    proof:
-      run: midonet-cli -e port {key} show
-      look_for: state down
-      group: api
-      output: topology.nsdb
-      section: Port$
-      line: '{key}'
-    volatile: [changed]
-    impact: gateway
+    report:
+      label: disabled ports
+      breaks: [outside]
+      redundant: true
+      proof:
+        run: midonet-cli -e port {key} show
+        look_for: state down
+        group: api
+        output: topology.nsdb
+        section: Port$
+        line: '{key}'
+      volatile: [changed]
+      impact: gateway
     explains:
       - checks: [bgp.uplink.plugged, agent.bindings.port_active]
         join: port
         because: A disabled port is inactive.
 
   - id: topology.port.vm_admin
-    label: VMs on disabled ports
     asserts: The port of a running VM is administratively up.
     guide: [G19]
-    breaks: [connections]
     subjects: fleet.vm_ports
     subject: {kind: port, name: interface, key: key}
     rests_on: [key]
@@ -132,14 +137,15 @@ checks:
       - "VM {vm} on {host} is cut off: its port is administratively down ({interface}, network {network}){changed:aside}"
       - "the VM behind {interface} on {host} is cut off: its port is administratively down (network {network}){changed:aside}"
     remedy: "{fix:remedy}"
-    proof: {output: topology.rest, line: '{key}'}
-    volatile: [changed]
+    report:
+      label: VMs on disabled ports
+      breaks: [connections]
+      proof: {output: topology.rest, line: '{key}'}
+      volatile: [changed]
 
   - id: topology.port.bound
-    label: wrong VM bindings
     asserts: Each VM's port is bound to the host that the VM runs on.
     guide: [G19]
-    breaks: [connections]
     subjects: fleet.taps
     subject: {kind: port, name: interface, key: key}
     rests_on: [key, bound_host]
@@ -155,14 +161,17 @@ checks:
       Check first that the VM is not starting, stopping or migrating (openstack server show). If Nova then has it on {host}, run
       `mm-ctl --bind-port {key} {interface}` there; a guest that booted without a network may have given up DHCP. If Nova has it elsewhere, stop
       the leftover VM.
-    proof:
-      run: midonet-cli -e list host | cut -d' ' -f1,2 | sed 's/$/ list binding/' | midonet-cli | grep -e {key} -e {name}
-      look_for: the host that it is bound to, if any
-      group: api
-      output: topology.nsdb
-      section: Port$
-      line: '{key}'
-    volatile: [changed]
+    report:
+      label: wrong VM bindings
+      breaks: [connections]
+      proof:
+        run: midonet-cli -e list host | cut -d' ' -f1,2 | sed 's/$/ list binding/' | midonet-cli | grep -e {key} -e {name}
+        look_for: the host that it is bound to, if any
+        group: api
+        output: topology.nsdb
+        section: Port$
+        line: '{key}'
+      volatile: [changed]
     explains:
       - checks: [overlay.tunnel.destination]
         join: pair
@@ -175,11 +184,9 @@ checks:
         because: The port is bound to a host that is not running its VM.
 
   - id: topology.sg.chains
-    label: missing objects
     asserts: All chains, groups and devices that ports, devices and rules refer to exist.
     guide: [G27]
     not_in_trace: true
-    breaks: [connections]
     subjects: fleet.topology_problems
     subject: {kind: object, name: name, key: key}
     rests_on: [key, nodes, vm_ports]
@@ -191,15 +198,16 @@ checks:
         text: "{problem} (VMs: {vms}){changed:aside}"
       - "{problem}{changed:aside}"
     remedy: "{fix:remedy}"
-    volatile: [changed, kind]
-    proof: {run: 'midonet-cli -e {cli_query}', output: topology.rules, line: jumpChainId}
+    report:
+      label: missing objects
+      breaks: [connections]
+      volatile: [changed, kind]
+      proof: {run: 'midonet-cli -e {cli_query}', output: topology.rules, line: jumpChainId}
 
   - id: topology.translation
-    label: objects that MidoNet lacks
     asserts: MidoNet has the rules, address groups, NAT rules, routes, router interfaces and DHCP entries that Neutron asked for, and no others.
     guide: [G26, G27]
     not_in_trace: true
-    breaks: &its_function {connections: {function: [connections]}, outside: {function: [outside]}, dhcp: {function: [dhcp]}}
     subjects: fleet.topology_problems
     subject: {kind: object, name: name, key: key}
     rests_on: [key, kind, nodes, vm_ports]
@@ -210,8 +218,11 @@ checks:
     info_when: problem != ''
     message: *with_vms
     remedy: "{fix:remedy}"
-    volatile: [changed, kind]
-    proof: {run: 'midonet-cli -e {cli_query}', output: topology.neutron_copy, line: '{key}'}
+    report:
+      label: objects that MidoNet lacks
+      breaks: &its_function {connections: {function: [connections]}, outside: {function: [outside]}, dhcp: {function: [dhcp]}}
+      volatile: [changed, kind]
+      proof: {run: 'midonet-cli -e {cli_query}', output: topology.neutron_copy, line: '{key}'}
     explains:
       - checks: [agent.log.errors]
         join: all
@@ -219,7 +230,6 @@ checks:
         when: [{effect: signature, in: [address_group_missing, dhcp_beside_ipv6]}]
 
   - id: topology.sg.leftovers
-    label: addresses of deleted ports
     asserts: The address lists of security groups have no addresses of deleted ports.
     not_in_trace: true
     subjects: fleet.topology_problems
@@ -230,16 +240,15 @@ checks:
     warns_when: problem != ''
     message: "{problem}"
     remedy: "{fix:remedy}"
-    proof: {run: 'midonet-cli -e {cli_query}', output: topology.nsdb, line: ip_addr_ports}
+    report:
+      label: addresses of deleted ports
+      proof: {run: 'midonet-cli -e {cli_query}', output: topology.nsdb, line: ip_addr_ports}
 
   - id: topology.promises
-    label: broken promises of the topology
     asserts: >-
       Running VMs reach their neighbours, floating IPs and the outside as their security groups allow, each public address is announced and
       reached from each uplink, and the tables of a network agree.
     not_in_trace: true
-    needed_for: [connections, outside]
-    breaks: *its_function
     keeps: [key]
     subjects: fleet.topology_problems
     subject: {kind: object, name: name, key: key}
@@ -250,8 +259,12 @@ checks:
     info_when: problem != ''
     message: *with_vms
     remedy: "{fix:remedy}"
-    volatile: [changed, kind]
-    proof: {run: 'midonet-cli -e {cli_query}', output: topology.rules, line: '{key}'}
+    report:
+      label: broken promises of the topology
+      needed_for: [connections, outside]
+      breaks: *its_function
+      volatile: [changed, kind]
+      proof: {run: 'midonet-cli -e {cli_query}', output: topology.rules, line: '{key}'}
     explains:
       - checks: [bgp.uplink.replies, connectivity.gateway.outside]
         join: all
@@ -259,7 +272,6 @@ checks:
         when: [{cause: function, in: [outside]}]
 
   - id: topology.disabled
-    label: disabled routers and networks
     asserts: The routers, networks, firewalls and DHCP that running VMs use are enabled.
     guide: [G40]
     not_in_trace: true
@@ -270,11 +282,12 @@ checks:
     warns_when: problem != '' and len(vm_ports) > 0
     message: *with_vms
     remedy: "{fix:remedy}"
-    volatile: [changed, kind]
-    proof: {output: topology.rest, line: '{key}'}
+    report:
+      label: disabled routers and networks
+      volatile: [changed, kind]
+      proof: {output: topology.rest, line: '{key}'}
 
   - id: topology.dead_ends
-    label: routes that lead nowhere
     asserts: The next hops of routers and of DHCP's routes exist, and so do the members of load balancers and the service containers.
     not_in_trace: true
     subjects: fleet.topology_problems
@@ -285,11 +298,12 @@ checks:
     info_when: problem != '' and len(vm_ports) > 0
     message: *with_vms
     remedy: "{fix:remedy}"
-    volatile: [changed, kind]
-    proof: {output: topology.rules, line: '{key}'}
+    report:
+      label: routes that lead nowhere
+      volatile: [changed, kind]
+      proof: {output: topology.rules, line: '{key}'}
 
   - id: topology.pools
-    label: used-up address pools
     asserts: Networks have a free IPv4 address for the next VM, router or floating IP.
     not_in_trace: true
     subjects: fleet.full_networks
@@ -306,17 +320,17 @@ checks:
           Widen the allocation pools, add a subnet, or have unused floating IPs released. `openstack floating ip list --network {first_id}`
           lists them all; the unused ones have no port.
       - If the owner needs more VMs, they can add a subnet or release unused ports. `openstack port list --network {first_id}` shows the ports.
-    proof:
-      run: openstack subnet list --long --network {first_id}
-      look_for: the allocation pools
-      group: api
-      output: topology.nsdb
-      section: NeutronSubnet$
+    report:
+      label: used-up address pools
+      proof:
+        run: openstack subnet list --long --network {first_id}
+        look_for: the allocation pools
+        group: api
+        output: topology.nsdb
+        section: NeutronSubnet$
 
   - id: topology.coverage
-    label: unread parts of the topology
     asserts: The whole virtual topology was read.
-    needed_for: [connections, outside, dhcp]
     subjects: fleet.topology_coverage
     subject: {kind: fleet}
     rests_on: []
@@ -331,10 +345,12 @@ checks:
       - >-
         One host needs Python and a ZooKeeper server with a quorum: see topology.nsdb in the record. If time ran out, raise
         midonet_host_deadline.
-    proof: {output: topology.rules}
+    report:
+      label: unread parts of the topology
+      needed_for: [connections, outside, dhcp]
+      proof: {output: topology.rules}
 
   - id: topology.nodes
-    label: broken nodes in NSDB
     asserts: Each object in NSDB can be decoded, and the rules and routes that it lists exist.
     subjects: fleet.broken_nodes
     subject: {kind: object, name: name, key: key}
@@ -350,7 +366,9 @@ checks:
     remedy: >-
       MidoNet does not write such nodes. Find out who edited or restored ZooKeeper's data, and restore the node from a backup. Ports that an
       agent has given up meanwhile stay inactive until you bind them again.
-    proof: {output: topology.nsdb, line: '{key}'}
+    report:
+      label: broken nodes in NSDB
+      proof: {output: topology.nsdb, line: '{key}'}
     explains:
       - checks: [overlay.datapath.bound_ports, vm.tap.datapath]
         join: all
@@ -358,7 +376,6 @@ checks:
         when: [{cause: kind, in: [Port, Chain, RuleList, Rule, IPAddrGroup]}]
 
   - id: topology.sync
-    label: differences from Neutron
     asserts: Neutron and MidoNet agree on networks, subnets, routers, ports, bindings, floating addresses and security groups.
     guide: [G26]
     subjects: fleet.neutron_differences
@@ -366,25 +383,27 @@ checks:
     rests_on: [objects]
     fails_when: difference != '' and in_use
     warns_when: difference != ''
-    split_by: difference
     message:
       - when: len(vm_ports) > 0
         text: "{name} {difference} (VMs: {vms})"
       - "{name} {difference}"
     remedy: "{fix:remedy}"
-    proof:
-      query: >-
-        topology.{neutron: neutron_answers[0].objects.*[] | [?id=='{key}'], midonet: neutron.*[] | [?id=='{key}'],
-        error: neutron_answers[0].error}
-      look_for: the object as Neutron has it, and MidoNet's copy. Unless there is an error, an empty list means that this side lacks it
-      output: topology.neutron
+    report:
+      label: differences from Neutron
+      proof:
+        query: >-
+          topology.{neutron: neutron_answers[0].objects.*[] | [?id=='{key}'], midonet: neutron.*[] | [?id=='{key}'],
+          error: neutron_answers[0].error}
+        look_for: the object as Neutron has it, and MidoNet's copy. Unless there is an error, an empty list means that this side lacks it
+        output: topology.neutron
+    causes:
+      split_by: difference
     explains:
       - checks: [topology.port.vm_admin]
         join: port
         because: MidoNet missed the update that enabled the port.
 
   - id: topology.test.left
-    label: test networks left behind
     asserts: No connectivity test has left its objects in MidoNet.
     subjects: fleet.test_networks
     subject: {kind: network, name: name}
@@ -395,6 +414,8 @@ checks:
       warn: "a connectivity test that was cut short left its router, bridges and chain in MidoNet ({name}-…); they expired {expired_s:duration} ago"
       info: "another connectivity test is running, or was cut short ({name}-…); its objects expire in {abs(expired_s):duration}"
     remedy: The next run of midonet.diagnostics.connectivity removes them once they have expired. They carry no traffic of VMs.
-    proof: {run: midonet-cli --tenant midonet-diagnostics -e list chain, group: api, output: topology.rest, section: /chains, line: '{name}'}
-    volatile: [expired_s]
-    note: true
+    report:
+      label: test networks left behind
+      proof: {run: midonet-cli --tenant midonet-diagnostics -e list chain, group: api, output: topology.rest, section: /chains, line: '{name}'}
+      volatile: [expired_s]
+      note: true

@@ -1,15 +1,12 @@
 ---
 # The network below the overlay: interfaces, MTU, addresses, routes, firewall, kernel, clock, disks.
-depends_on: [resources, network]
 checks:
   - id: underlay.link.carrier
-    label: no carrier
     asserts: Interfaces in use have a carrier.
     guide: [G01]
     subjects: fleet.used_links
     subject: {kind: link, name: name}
     where: not known(used_for) or len(used_for) > 0
-    lists_interfaces: true
     none_reason: no interface is in use
     skip_when: not admin_up
     skip_reason: an interface that is administratively down shows no carrier
@@ -24,9 +21,13 @@ checks:
       - when: kind in ['bond', 'team', 'bridge', 'vlan']
         text: Check the interfaces below {name} on {host}, and their cables and switch ports.
       - Check the cable, transceiver and switch port of {name} on {host}.
-    proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
-    conclusive: true
-    ruled_out_by: [underlay.link.oper_up]
+    report:
+      label: no carrier
+      proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
+    causes:
+      lists_interfaces: true
+      conclusive: true
+      ruled_out_by: [underlay.link.oper_up]
     explains:
       - checks: [underlay.link.flaps]
         join: same
@@ -39,7 +40,6 @@ checks:
         because: Without a carrier, the link's addresses and routes are not usable and no neighbour answers.
 
   - id: underlay.link.admin_up
-    label: disabled links
     asserts: Interfaces in use are administratively up.
     guide: [G02]
     subjects: fleet.used_links
@@ -49,9 +49,12 @@ checks:
     remedy: >-
       Run `ip link set {name} up` on {host}, then make it permanent in the network configuration. Static routes through {name} were lost when it
       went down: compare `ip route` with another host.
-    proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
-    conclusive: true
-    ruled_out_by: [underlay.link.carrier, underlay.link.oper_up]
+    report:
+      label: disabled links
+      proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
+    causes:
+      conclusive: true
+      ruled_out_by: [underlay.link.carrier, underlay.link.oper_up]
     explains:
       - checks: [underlay.link.carrier, underlay.link.oper_up]
         join: same
@@ -62,11 +65,8 @@ checks:
         because: The addresses and routes of a disabled link are not usable.
 
   - id: underlay.link.oper_up
-    label: links down
     asserts: Interfaces in use are operational.
     guide: [G02]
-    needed_for: [tunnels]
-    breaks: {tunnels: {used_for: [tunnel]}, outside: {used_for: [uplink]}}
     subjects: fleet.used_links
     subject: {kind: link, name: name}
     # UNKNOWN is what drivers without link detection say; DOWN, LOWERLAYERDOWN, DORMANT and NOTPRESENT mean what they say.
@@ -76,7 +76,11 @@ checks:
       - when: oper_state == 'dormant'
         text: "{name} on {host} has a link, but waits to be let in. Check its 802.1X login, or the program that manages it."
       - Check the carrier of {name} on {host}. If it is a VLAN or a bond, check the underlying interfaces too.
-    proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
+    report:
+      label: links down
+      needed_for: [tunnels]
+      breaks: {tunnels: {used_for: [tunnel]}, outside: {used_for: [uplink]}}
+      proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
     explains:
       # Seen in the lab.
       - checks: [underlay.link.drops, underlay.packets.discarded]
@@ -134,11 +138,7 @@ checks:
         when: [{cause: used_for, contains_any: [uplink], or_missing: true}]
 
   - id: underlay.link.errors
-    label: link errors
     asserts: The error counters of interfaces in use are not rising.
-    rate: true
-    effect: true
-    failure: {modes: [errors]}
     guide: [G01]
     subjects: fleet.used_links
     subject: {kind: link, name: name}
@@ -150,7 +150,13 @@ checks:
       {name} had {delta.rx_errors} receive and {delta.tx_errors} transmit errors in {delta.seconds:.0f} s ({delta.rx_packets} packets in,
       {delta.tx_packets} out); it is used for {used_for:words}
     remedy: Replace the cable or transceiver of {name} on {host}, then try another switch port. `ethtool -S {name}` shows the type of error.
-    proof: {run: 'ip -s -s link show {name}', output: underlay.ip_link}
+    report:
+      label: link errors
+      rate: true
+      proof: {run: 'ip -s -s link show {name}', output: underlay.ip_link}
+    causes:
+      effect: true
+      failure: {modes: [errors]}
     explains:
       - checks: [underlay.ping.server]
         join: pair
@@ -174,11 +180,7 @@ checks:
         when: [{cause: status, in: [fail]}]
 
   - id: underlay.link.drops
-    label: interface drops
     asserts: Interfaces in use drop no packets for lack of buffer space.
-    rate: true
-    effect: true
-    failure: {modes: [queue]}
     guide: [G01]
     subjects: fleet.used_links
     subject: {kind: link, name: name}
@@ -193,7 +195,13 @@ checks:
     remedy: >-
       Find the rising counter with `ethtool -S {name}` on {host}. Then enlarge the ring buffers (ethtool -G; this may reset the link) and spread the
       NIC's interrupts across CPUs.
-    proof: {run: 'ip -s -s link show {name}', output: underlay.ip_link}
+    report:
+      label: interface drops
+      rate: true
+      proof: {run: 'ip -s -s link show {name}', output: underlay.ip_link}
+    causes:
+      effect: true
+      failure: {modes: [queue]}
     explains:
       - checks: [underlay.ping.server]
         join: pair
@@ -217,7 +225,6 @@ checks:
         when: [{cause: status, in: [fail]}]
 
   - id: underlay.link.speed
-    label: slow links
     asserts: Network cards in use run at full duplex and at the speed of their peers.
     guide: [G01]
     subjects: fleet.cards
@@ -235,8 +242,11 @@ checks:
     remedy: >-
       Check that the switch port of {name} negotiates its speed, then run `ethtool -s {name} autoneg on` on {host}. This interrupts the link for
       some seconds. If it stays slow, replace the cable or transceiver.
-    proof: {run: 'ethtool {name}'}
-    circumstantial: true
+    report:
+      label: slow links
+      proof: {run: 'ethtool {name}'}
+    causes:
+      circumstantial: true
     explains:
       - through: [packet_loss, isolation, timeouts]
         because: The link is too slow for its traffic.
@@ -264,14 +274,11 @@ checks:
         when: [{effect: place, in: [queue]}]
 
   - id: underlay.link.flaps
-    label: flapping links
     asserts: Network cards in use are not flapping.
-    rate: true
     guide: [G01]
     subjects: fleet.cards
     subject: {kind: link, name: name}
     where: not known(used_for) or len(used_for) > 0
-    lists_interfaces: true
     # Down and up again is two changes.
     fails_when: (carrier_changes >= 4 or (just_lost and logged_losses >= 2 * limit('underlay_link_losses_warn'))) and not is_member
     warns_when: carrier_changes >= 2 or logged_losses >= limit('underlay_link_losses_warn')
@@ -279,7 +286,12 @@ checks:
       {name} is flapping: {carrier_changes} carrier changes during this run, {logged_losses} link losses in the last hour; it is used for
       {used_for:words}
     remedy: Replace the cable or transceiver of {name} on {host}, then try another switch port.
-    proof: {run: 'ip -s -s link show {name}', output: underlay.ip_link}
+    report:
+      label: flapping links
+      rate: true
+      proof: {run: 'ip -s -s link show {name}', output: underlay.ip_link}
+    causes:
+      lists_interfaces: true
     explains:
       - through: [packet_loss, isolation, timeouts]
         because: Packets are lost each time the link goes down.
@@ -293,7 +305,6 @@ checks:
         because: The link keeps going down.
 
   - id: underlay.link.bond
-    label: degraded bonds
     asserts: All members of a bond or team have a link, and keep it.
     guide: [G01]
     subjects: fleet.bundles
@@ -316,8 +327,11 @@ checks:
       - when: len(down_members) > 0
         text: Check the cable, transceiver and switch port of {down_members} on {host}.
       - If {name} on {host} monitors its links by ARP, check that its arp_ip_target answers. Otherwise check the cables and switch ports.
-    proof: {run: 'ip link show master {name}'}
-    circumstantial: true
+    report:
+      label: degraded bonds
+      proof: {run: 'ip link show master {name}'}
+    causes:
+      circumstantial: true
     explains:
       - checks: [underlay.link.drops, underlay.ping.quality, underlay.ping.server]
         join: centre
@@ -328,7 +342,6 @@ checks:
         when: [{cause: status, in: [warn]}]
 
   - id: underlay.link.failover
-    label: bonds that do not fail over
     asserts: A bond in use moves its traffic to the members that have a link.
     guide: [G01]
     subjects: fleet.bundles
@@ -345,8 +358,11 @@ checks:
       - when: len(dead_senders) > 0
         text: Run `ip link set {name} type bond miimon 100` on {host}, and make it permanent. Then check the cable and switch port of {dead_senders}.
       - Check the cable and switch port of {down_members} on {host}. To run on fewer links until then, run `ip link set {name} type bond min_links 1`.
-    proof: {run: 'ip link show master {name}; cat /proc/net/bonding/{name}'}
-    circumstantial: true
+    report:
+      label: bonds that do not fail over
+      proof: {run: 'ip link show master {name}; cat /proc/net/bonding/{name}'}
+    causes:
+      circumstantial: true
     explains:
       # Recorded on Linux 6.1.
       - checks: [underlay.link.carrier, underlay.link.oper_up, underlay.link.bond, underlay.link.drops, underlay.link.errors]
@@ -356,7 +372,6 @@ checks:
         because: The bond sends packets over a dead link.
 
   - id: underlay.link.aggregation
-    label: mismatched bonds
     asserts: A bond and its switch agree on how links are bundled.
     guide: [G01]
     subjects: facts.bonds
@@ -375,8 +390,11 @@ checks:
         - "{name} is in {mode} mode, which needs a static port channel on the switch"
     remedy: >-
       Put the switch ports of {name} on {host} into one port channel that matches the bond's mode, or change the mode (`cat /proc/net/bonding/{name}`).
-    proof: {run: 'cat /proc/net/bonding/{name}'}
-    circumstantial: true
+    report:
+      label: mismatched bonds
+      proof: {run: 'cat /proc/net/bonding/{name}'}
+    causes:
+      circumstantial: true
     explains:
       - through: [packet_loss, isolation, timeouts]
         because: The host and the switch disagree on which links carry traffic, so some of it is lost.
@@ -386,7 +404,6 @@ checks:
         because: The switch delivers packets to several members of the bond.
 
   - id: underlay.link.lro_off
-    label: uplinks with LRO
     asserts: LRO is off on uplinks (it breaks forwarded traffic).
     subjects: fleet.uplinks
     subject: {kind: link, name: name}
@@ -401,13 +418,13 @@ checks:
       - >-
         Turn LRO off (ethtool -K) for {merging_links} on {host}, then make it permanent in the network configuration. Some cards interrupt the link
         for a moment.
-    proof: {run: 'ethtool -k {name}'}
+    report:
+      label: uplinks with LRO
+      proof: {run: 'ethtool -k {name}'}
 
   - id: underlay.mtu.headroom
-    label: MTU too small
     asserts: The tunnel interface has room for a full-size VM packet plus the tunnel overhead.
     guide: [G20]
-    breaks: [tunnels]
     subjects: fleet.tunnel_endpoints
     subject: {kind: link, name: link, key: zone}
     none_reason: no agent host is a member of a tunnel zone
@@ -416,8 +433,12 @@ checks:
     remedy: >-
       Check that the switch port allows it, then run `ip link set {link} mtu {max(limit('underlay_vm_mtu') + overhead, common_mtu)}` on {host} and
       make it permanent. Some cards interrupt the link for a moment. Or lower the MTU of the VMs.
-    proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
-    settings: [mtu]
+    report:
+      label: MTU too small
+      breaks: [tunnels]
+      proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
+    causes:
+      settings: [mtu]
     explains:
       - checks: [overlay.tunnel.large]
         join: pair
@@ -439,7 +460,6 @@ checks:
         when: [{effect: place, in: [too_large]}]
 
   - id: underlay.mtu.consistent
-    label: MTU mismatches
     asserts: The tunnel interface has the same MTU as most others in its zone.
     guide: [G20]
     # When the API tells no zones, these are interfaces towards the NSDB that take less than most others in their network.
@@ -464,8 +484,11 @@ checks:
           a moment.
       # Lowering it would cut off storage or VLANs that rely on the larger one.
       - Find out whether anything on {host} needs the larger MTU. Then lower it on {link} to {common_mtu}, or raise it on the other hosts.
-    proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
-    settings: [mtu]
+    report:
+      label: MTU mismatches
+      proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
+    causes:
+      settings: [mtu]
     explains:
       - checks: [underlay.mtu.server]
         join: pair
@@ -483,9 +506,7 @@ checks:
         because: Full-size tunnel packets from peers do not fit this link.
 
   - id: underlay.mtu.uplink
-    label: low uplink MTU
     asserts: Gateway uplinks have room for a full-size VM packet.
-    breaks: [outside]
     subjects: fleet.uplinks
     subject: {kind: link, name: name}
     none_reason: the run has no gateway with an uplink
@@ -498,15 +519,14 @@ checks:
     remedy: >-
       Check that the upstream router allows it, then run `ip link set {name} mtu {max(common_mtu, limit('underlay_vm_mtu'))}` on {host} and make it
       permanent. Some cards interrupt the link for a moment.
-    proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
+    report:
+      label: low uplink MTU
+      breaks: [outside]
+      proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
 
   - id: underlay.mtu.path
-    label: full-size packets lost
     asserts: Full-size packets pass unfragmented between tunnel addresses wherever small ones do.
-    effect: true
-    failure: {modes: [large_packets], over: [tunnel]}
     guide: [G20]
-    breaks: [tunnels]
     subjects: fleet.tunnel_pairs
     subject: {kind: pair, name: to_address}
     none_reason: no host has a tunnel peer to probe
@@ -524,13 +544,19 @@ checks:
         {received} of {sent} small ones
     remedy: >-
       Find the switch, router or interface between {host} and {peer} that does not pass {full_size_bytes} bytes, and raise its MTU.
-    proof:
-      run: ping -n -c 3 -M do -s {payload} -I {from_address} {to_address}
-      output: underlay.ping_full_size
-      line: ' [1-9][\d.]*% packet loss|Frag needed|too long|is unreachable'
-      section: '{name}'
-    per_path: true
-    tunnel_map: {fail: narrow, pass: pinged}
+    report:
+      label: full-size packets lost
+      breaks: [tunnels]
+      proof:
+        run: ping -n -c 3 -M do -s {payload} -I {from_address} {to_address}
+        output: underlay.ping_full_size
+        line: ' [1-9][\d.]*% packet loss|Frag needed|too long|is unreachable'
+        section: '{name}'
+      tunnel_map: {fail: narrow, pass: pinged}
+    causes:
+      effect: true
+      failure: {modes: [large_packets], over: [tunnel]}
+      per_path: true
     explains:
       - checks: [underlay.mtu.server]
         join: all
@@ -544,10 +570,8 @@ checks:
         when: [{effect: arrived, in: [true]}]
 
   - id: underlay.addr.tunnel_ip
-    label: missing tunnel addresses
     asserts: The host's tunnel zone address is configured on an interface that is up.
     guide: [G14]
-    breaks: [tunnels]
     subjects: fleet.tunnel_endpoints
     subject: {kind: address, name: address, key: zone}
     none_reason: no agent host is a member of a tunnel zone
@@ -563,7 +587,10 @@ checks:
         If {host} was renumbered, change the address of member {host_id} in tunnel zone {zone_name} ({zone}) to {likely_address}. Otherwise
         add {address} to its tunnel interface.
       - Add {address} to the tunnel interface of {host}, or correct the host's address in tunnel zone {zone_name}.
-    proof: {run: ip addr show, output: topology.nsdb, section: TunnelZone$, line: '{name}'}
+    report:
+      label: missing tunnel addresses
+      breaks: [tunnels]
+      proof: {run: ip addr show, output: topology.nsdb, section: TunnelZone$, line: '{name}'}
     explains:
       - checks: [overlay.tunnel.errors, overlay.tunnel.dropped]
         join: same
@@ -615,7 +642,6 @@ checks:
         when: [{match: address}]
 
   - id: underlay.addr.unique
-    label: duplicate addresses
     asserts: No two hosts share an IP address, or a MAC address on the same network.
     subjects: fleet.addresses
     subject: {kind: address, name: address, peer: peer, key: key}
@@ -626,9 +652,12 @@ checks:
     remedy:
       - Change the address on either {host} or {card}. Neighbours may keep the wrong ARP entry for a minute.
       - Change the address on either {host} or {others}. Neighbours may keep the wrong ARP entry for a minute.
-    proof: {run: 'ip -o addr show to {name}', output: underlay.ip_addr, line: '{name}'}
-    other_hosts: others
-    group_by: key
+    report:
+      label: duplicate addresses
+      proof: {run: 'ip -o addr show to {name}', output: underlay.ip_addr, line: '{name}'}
+    causes:
+      other_hosts: others
+      group_by: key
     explains:
       - checks: [underlay.ping.server]
         join: pair
@@ -652,7 +681,6 @@ checks:
         because: Both owners of the address answer.
 
   - id: underlay.addr.mask
-    label: wrong netmasks
     asserts: Hosts in the same network use the same netmask.
     subjects: fleet.netmasks
     subject: {kind: address, name: address}
@@ -661,8 +689,11 @@ checks:
     info_when: prefix_length != common_prefix_length
     message: "{link} has {address}/{prefix_length}, but the other hosts in its network use the netmask /{common_prefix_length}"
     remedy: Change the address of {link} on {host} to {address}/{common_prefix_length} in its network configuration, and restore its routes.
-    proof: {run: ip addr show, output: underlay.ip_addr, line: '{name}'}
-    circumstantial: true
+    report:
+      label: wrong netmasks
+      proof: {run: ip addr show, output: underlay.ip_addr, line: '{name}'}
+    causes:
+      circumstantial: true
     explains:
       - checks: [underlay.route.peers, underlay.route.default]
         join: centre
@@ -672,7 +703,6 @@ checks:
         because: With the wrong netmask, the host treats remote addresses as local, or vice versa.
 
   - id: underlay.route.default
-    label: broken default routes
     asserts: The host has one usable default route.
     guide: [G03]
     subjects: fleet.routing
@@ -695,8 +725,11 @@ checks:
           Run `ip route add default via {usual_gateway}` on {host}, as other hosts in its network have it, and make it permanent. If it
           should have none, set underlay_default_route_wanted to false.
         - Restore the default route on {host}. If your site has none, set underlay_default_route_wanted to false.
-    proof: {run: ip route show default | grep . || echo no default route, output: underlay.ip_route, line: ^default}
-    settings: [default_routes]
+    report:
+      label: broken default routes
+      proof: {run: ip route show default | grep . || echo no default route, output: underlay.ip_route, line: ^default}
+    causes:
+      settings: [default_routes]
     explains:
       - checks: [underlay.route.peers]
         join: same
@@ -710,11 +743,9 @@ checks:
         because: Without a default route the host cannot answer other subnets.
 
   - id: underlay.route.peers
-    label: broken routes
     asserts: Routes to tunnel peers and servers use the intended interface.
     guide: [G03]
     subjects: fleet.routes_to
-    merges_healthy: true
     subject: {kind: route, name: address}
     none_reason: no host has peers or servers
     fails_when: not found or type in ['blackhole', 'unreachable', 'prohibit'] or link == 'lo' or linkdown
@@ -739,9 +770,13 @@ checks:
       - when: not found
         text: Restore the route to {address} on {host}. `ip route` on a host in the same network shows the gateway.
       - Correct the route to {address} on {host}.
-    proof: {run: 'ip route show to match {name}; ip route get {name}', output: underlay.ip_route, line: '^(\w+ )?{name}'}
     keeps: [usual_destination]
-    configured_in: the tunnel zone or the agents' list of servers
+    report:
+      label: broken routes
+      merges_healthy: true
+      proof: {run: 'ip route show to match {name}; ip route get {name}', output: underlay.ip_route, line: '^(\w+ )?{name}'}
+    causes:
+      configured_in: the tunnel zone or the agents' list of servers
     explains:
       # Seen on a real agent of 2015.06.
       - checks: [overlay.tunnel.errors, overlay.tunnel.dropped]
@@ -779,7 +814,6 @@ checks:
         when: [{effect: status, in: [warn]}]
 
   - id: underlay.route.unusual
-    label: unusual routes
     asserts: The host has the same routes to the fleet's networks as other hosts.
     subjects: fleet.netmasks
     subject: {kind: address, name: address}
@@ -788,15 +822,16 @@ checks:
     info_when: len(odd_routes) > 0
     message: no other host has the route {odd_routes}, which covers some of the fleet's hosts
     remedy: Compare `ip route` on {host} with its neighbours, then correct or delete the route {odd_routes}.
-    circumstantial: true
+    report:
+      label: unusual routes
+    causes:
+      circumstantial: true
     explains:
       - through: [isolation, timeouts]
         because: The route discards packets or sends them to the wrong next hop.
 
   - id: underlay.route.rp_filter
-    label: reverse path drops
     asserts: The reverse path filter drops no traffic.
-    rate: true
     subjects: facts.stack
     subject: {kind: host}
     skip_when: known(counters) and not known(delta)
@@ -813,19 +848,20 @@ checks:
     remedy: >-
       Correct the routes, so that packets reach {host} on the interface that its replies leave by. If the asymmetric routing is intended, run
       `sysctl -w net.ipv4.conf.all.rp_filter=2` on {host} and make it permanent; this weakens the protection against forged addresses.
-    proof:
-      run: for sample in 1 2; do nstat -asz TcpExtIPReversePathFilter; sleep 5; done
-      look_for: a counter that grows
-    circumstantial: true
+    report:
+      label: reverse path drops
+      rate: true
+      proof:
+        run: for sample in 1 2; do nstat -asz TcpExtIPReversePathFilter; sleep 5; done
+        look_for: a counter that grows
+    causes:
+      circumstantial: true
     explains:
       - through: [packet_loss, isolation, timeouts]
         because: The host drops packets whose return route uses a different interface.
 
   - id: underlay.neigh.peers
-    label: ARP failures
     asserts: Next hops on the local link resolve.
-    effect: true
-    failure: {modes: [silence], over: [tunnel, zookeeper, cassandra]}
     guide: [G04]
     subjects: fleet.neighbours
     subject: {kind: neighbour, name: address}
@@ -835,10 +871,15 @@ checks:
     fails_when: state in ['failed', 'incomplete']
     message: "{address} ({purpose:words}) does not answer ARP on {link}: {state}"
     remedy: Check that {address} is up and in the same VLAN as {link} on {host}. If it is behind a router, correct the route or netmask.
-    proof: {run: 'ip neigh show {name}', output: underlay.ip_neigh, line: '^{name} .*(FAILED|INCOMPLETE|PERMANENT)'}
-    needs_network: true
-    configured_in: the tunnel zone, the agents' list of servers or the routes
-    volatile: [state]
+    report:
+      label: ARP failures
+      proof: {run: 'ip neigh show {name}', output: underlay.ip_neigh, line: '^{name} .*(FAILED|INCOMPLETE|PERMANENT)'}
+      volatile: [state]
+    causes:
+      effect: true
+      failure: {modes: [silence], over: [tunnel, zookeeper, cassandra]}
+      needs_network: true
+      configured_in: the tunnel zone, the agents' list of servers or the routes
     explains:
       - checks: [underlay.ping.peer]
         join: pair
@@ -853,7 +894,6 @@ checks:
         when: [{effect: result, in: [timeout, unreachable]}]
 
   - id: underlay.neigh.static
-    label: outdated ARP entries
     asserts: Permanent ARP entries for next hops are up to date.
     subjects: fleet.neighbours
     subject: {kind: neighbour, name: address}
@@ -864,8 +904,11 @@ checks:
     info_when: known(actual_mac)
     message: "the permanent ARP entry for {address} on {link} is out of date: that address is at {actual_mac}"
     remedy: Run `ip neigh del {address} dev {link}` on {host} to delete the entry, and remove it from whatever set it.
-    proof: {run: 'ip neigh show {name}', output: underlay.ip_neigh, line: '^{name} .*(FAILED|INCOMPLETE|PERMANENT)'}
-    circumstantial: true
+    report:
+      label: outdated ARP entries
+      proof: {run: 'ip neigh show {name}', output: underlay.ip_neigh, line: '^{name} .*(FAILED|INCOMPLETE|PERMANENT)'}
+    causes:
+      circumstantial: true
     explains:
       # The kernel never refreshes a permanent entry.
       - checks: [underlay.ping.peer, overlay.tunnel.delivery, connectivity.tunnel.delivery, nsdb.zookeeper.connect, nsdb.cassandra.connect,
@@ -876,13 +919,8 @@ checks:
         when: [{effect: result, in: [timeout, unreachable], or_missing: true}]
 
   - id: underlay.ping.peer
-    label: pings lost
     asserts: Tunnel peers answer pings.
-    rate: true
-    effect: true
-    failure: {modes: [silence], over: [tunnel]}
     guide: [G04, G23]
-    needed_for: [tunnels]
     subjects: fleet.tunnel_pairs
     subject: {kind: pair, name: to_address}
     none_reason: no host has a tunnel peer to probe
@@ -897,16 +935,23 @@ checks:
         text: "{received} of {sent} pings from {from_address} to {to_address} were answered, although it answers ARP"
       - "{received} of {sent} pings from {from_address} to {to_address} were answered"
     remedy: Find out whether {host} or {peer} also fails with its other peers, then check that host's interface, routes and firewall.
-    proof:
-      run: ping -n -c 20 -i 0.2 -I {from_address} {to_address}
-      output: underlay.ping
-      section: '{name}'
-      line: ' [1-9][\d.]*% packet loss|Frag needed|too long|is unreachable'
-    needs_network: true
-    per_path: true
-    shows_partition: {rank: 1, values: {status: [fail]}}
-    tunnel_map: {fail: lost, pass: pinged}
-    probes_peer: true
+    report:
+      label: pings lost
+      rate: true
+      needed_for: [tunnels]
+      proof:
+        run: ping -n -c 20 -i 0.2 -I {from_address} {to_address}
+        output: underlay.ping
+        section: '{name}'
+        line: ' [1-9][\d.]*% packet loss|Frag needed|too long|is unreachable'
+      tunnel_map: {fail: lost, pass: pinged}
+      probes_peer: true
+    causes:
+      effect: true
+      failure: {modes: [silence], over: [tunnel]}
+      needs_network: true
+      per_path: true
+      shows_partition: {rank: 1, values: {status: [fail]}}
     explains:
       - checks: [overlay.tunnel.delivery]
         join: centre
@@ -933,11 +978,7 @@ checks:
           - {failed: underlay.ping.peer, where: effect.host}
 
   - id: underlay.ping.quality
-    label: slow or lossy paths
     asserts: Pings between tunnel peers show no unusual loss or delay.
-    rate: true
-    effect: true
-    failure: {modes: [loss], over: [tunnel]}
     guide: [G04]
     subjects: fleet.tunnel_pairs
     subject: {kind: pair, name: to_address}
@@ -953,13 +994,19 @@ checks:
     remedy: >-
       Look for a cable, switch port or overloaded link that the affected paths share, and check its error counters. An ICMP rate limit has the
       same symptoms.
-    proof:
-      run: ping -n -q -c 100 -i 0.2 -I {from_address} {to_address}
-      output: underlay.ping
-      section: '{name}'
-      line: ' [1-9][\d.]*% packet loss|Frag needed|too long|is unreachable'
-    per_path: {status: [fail]}
-    tunnel_map: {fail: slow, pass: pinged}
+    report:
+      label: slow or lossy paths
+      rate: true
+      proof:
+        run: ping -n -q -c 100 -i 0.2 -I {from_address} {to_address}
+        output: underlay.ping
+        section: '{name}'
+        line: ' [1-9][\d.]*% packet loss|Frag needed|too long|is unreachable'
+      tunnel_map: {fail: slow, pass: pinged}
+    causes:
+      effect: true
+      failure: {modes: [loss], over: [tunnel]}
+      per_path: {status: [fail]}
     explains:
       - checks: [underlay.kernel.reassembly]
         join: pair
@@ -990,11 +1037,7 @@ checks:
         when: [{effect: arrived, in: [true]}]
 
   - id: underlay.ping.duplicates
-    label: duplicated packets
     asserts: Each ping between tunnel peers is answered only once.
-    rate: true
-    effect: true
-    failure: {modes: [duplicates], over: [tunnel]}
     subjects: fleet.tunnel_pairs
     subject: {kind: pair, name: to_address}
     none_reason: no host has a tunnel peer to probe
@@ -1007,19 +1050,21 @@ checks:
     remedy: >-
       Look for a loop between the switches, a second host with the address {to_address}, or a bond on {host} or {peer} whose mode does not match
       its switch ports.
-    proof:
-      run: ping -n -c 20 -i 0.2 -I {from_address} {to_address}
-      output: underlay.ping
-      section: '{name}'
-      line: duplicates
-    circumstantial: true
+    report:
+      label: duplicated packets
+      rate: true
+      proof:
+        run: ping -n -c 20 -i 0.2 -I {from_address} {to_address}
+        output: underlay.ping
+        section: '{name}'
+        line: duplicates
+    causes:
+      effect: true
+      failure: {modes: [duplicates], over: [tunnel]}
+      circumstantial: true
 
   - id: underlay.ping.server
-    label: lossy paths to servers
     asserts: Pings to the ZooKeeper, Cassandra and API servers show no loss or long delays.
-    rate: true
-    effect: true
-    failure: {modes: [loss, silence], over: [zookeeper, cassandra]}
     guide: [G04]
     subjects: fleet.server_paths
     subject: {kind: pair, name: address}
@@ -1034,13 +1079,19 @@ checks:
       fail: "{lost} of {sent} pings to {address} were lost"
       warn: pings to {address} take {rtt_avg_ms:g} ms
     remedy: Find what the lossy paths have in common. If it is one host, check the error counters of its NIC and switch port, and its cable.
-    proof:
-      run: ping -n -q -c 100 -i 0.2 {name}
-      output: underlay.ping_servers
-      section: '{name}'
-      line: ' [1-9][\d.]*% packet loss|Frag needed|too long|is unreachable'
-    needs_network: true
-    per_path: {status: [fail]}
+    report:
+      label: lossy paths to servers
+      rate: true
+      proof:
+        run: ping -n -q -c 100 -i 0.2 {name}
+        output: underlay.ping_servers
+        section: '{name}'
+        line: ' [1-9][\d.]*% packet loss|Frag needed|too long|is unreachable'
+    causes:
+      effect: true
+      failure: {modes: [loss, silence], over: [zookeeper, cassandra]}
+      needs_network: true
+      per_path: {status: [fail]}
     explains:
       - checks: [nsdb.zookeeper.connect, nsdb.cassandra.connect]
         join: pair
@@ -1058,10 +1109,7 @@ checks:
         when: [{member: zookeeper.process, where: cause.peer}]
 
   - id: underlay.mtu.server
-    label: low MTU to servers
     asserts: Full-size packets reach ZooKeeper, Cassandra and API servers wherever small ones do.
-    effect: true
-    failure: {modes: [large_packets], over: [zookeeper, cassandra]}
     guide: [G20]
     subjects: fleet.server_paths
     subject: {kind: pair, name: address}
@@ -1071,18 +1119,21 @@ checks:
     fails_when: full_size_received == 0
     message: "{address} answered {received} of {sent} small pings, but none of {full_size_bytes} bytes"
     remedy: Compare the MTU of {host} and {peer} with the switches and routers between them. Until it is fixed, large replies from the server are lost.
-    proof:
-      run: ping -n -c 3 -M do -s {payload} {name}
-      output: underlay.ping_servers
-      line: ' [1-9][\d.]*% packet loss|Frag needed|too long|is unreachable'
-      section: '{name}'
-    per_path: true
+    report:
+      label: low MTU to servers
+      proof:
+        run: ping -n -c 3 -M do -s {payload} {name}
+        output: underlay.ping_servers
+        line: ' [1-9][\d.]*% packet loss|Frag needed|too long|is unreachable'
+        section: '{name}'
+    causes:
+      effect: true
+      failure: {modes: [large_packets], over: [zookeeper, cassandra]}
+      per_path: true
 
   - id: underlay.firewall.ports
-    label: blocked ports
     asserts: The firewall allows the traffic that the host's roles need, in both directions.
     guide: [G05]
-    breaks: {tunnels: {service: [tunnel]}, metadata: {service: [metadata]}}
     subjects: fleet.firewall_ports
     subject: {kind: service, name: service, key: key}
     fails_when: verdict in ['drop', 'reject'] or (known(new_packets) and new_packets >= limit('underlay_link_drop_least'))
@@ -1106,12 +1157,16 @@ checks:
           disable the firewall.
       - Run `{accept_command:remedy}` on {host} to allow {key} ahead of that rule, then make it permanent. Don't disable the firewall.
       - Allow {key} for the cloud's own hosts ahead of that rule on {host}, then make it permanent. Don't disable the firewall.
-    proof:
-      run: iptables-save -c; nft list ruleset 2>/dev/null || true
-      look_for: the rule that is quoted above, with a growing counter
-      output: underlay.firewall
-      line: '{rule}'
-    predicted: true
+    report:
+      label: blocked ports
+      breaks: {tunnels: {service: [tunnel]}, metadata: {service: [metadata]}}
+      proof:
+        run: iptables-save -c; nft list ruleset 2>/dev/null || true
+        look_for: the rule that is quoted above, with a growing counter
+        output: underlay.firewall
+        line: '{rule}'
+    causes:
+      predicted: true
     explains:
       - checks: [overlay.tunnel.delivery]
         join: pair
@@ -1160,9 +1215,7 @@ checks:
         when: [{cause: port, in: [3888]}]
 
   - id: underlay.ipsec.policy
-    label: IPsec policies on tunnels
     asserts: No IPsec policy blocks tunnel packets, or protects them at one end only.
-    breaks: [tunnels]
     subjects: fleet.tunnel_policies
     subject: {kind: host}
     none_reason: no agent host was asked for its IPsec policies
@@ -1175,8 +1228,12 @@ checks:
     remedy: >-
       Find the policy with `ip xfrm policy` on {host}, and the IPsec service that installs it. Exclude the tunnel addresses from it, or set up
       IPsec at both ends.
-    proof: {run: ip xfrm policy, output: underlay.ipsec}
-    circumstantial: true
+    report:
+      label: IPsec policies on tunnels
+      breaks: [tunnels]
+      proof: {run: ip xfrm policy, output: underlay.ipsec}
+    causes:
+      circumstantial: true
     explains:
       - through: [isolation, timeouts]
         because: The kernel discards packets that do not meet its IPsec policy.
@@ -1191,7 +1248,6 @@ checks:
         when: [{effect: place, in: [ipsec]}]
 
   - id: underlay.access.selinux
-    label: SELinux denials
     asserts: SELinux has logged no recent denials for the cloud's services.
     guide: [G07]
     subjects: fleet.access_control
@@ -1205,12 +1261,15 @@ checks:
     remedy: >-
       Review the denials with `ausearch -m AVC -ts recent` on {host} and allow what the program needs (audit2allow, or restorecon for a mislabelled
       file). Don't disable SELinux.
-    proof:
-      run: 'grep -h ''avc: *denied'' /var/log/audit/audit.log | tail -n 10'
-      look_for: recent denials
-      output: underlay.security
-      line: 'avc: +denied|apparmor="(DENIED|ALLOWED)"'
-    conclusive: true
+    report:
+      label: SELinux denials
+      proof:
+        run: 'grep -h ''avc: *denied'' /var/log/audit/audit.log | tail -n 10'
+        look_for: recent denials
+        output: underlay.security
+        line: 'avc: +denied|apparmor="(DENIED|ALLOWED)"'
+    causes:
+      conclusive: true
     explains:
       - checks: [bgp.process, bgp.namespace]
         join: same
@@ -1256,7 +1315,6 @@ checks:
         when: [{cause: programs, contains_any: [agent]}]
 
   - id: underlay.access.apparmor
-    label: AppArmor denials
     asserts: AppArmor has logged no recent denials for the cloud's services.
     guide: [G07]
     subjects: fleet.access_control
@@ -1270,12 +1328,15 @@ checks:
     remedy: >-
       Allow what the program needs in its profile on {host} (/etc/apparmor.d, then apparmor_parser -r). A VM's tap must be listed in its libvirt
       profile. Don't disable AppArmor.
-    proof:
-      run: dmesg -T | grep apparmor= | tail -n 10
-      look_for: recent denials
-      output: underlay.kernel_log
-      line: 'avc: +denied|apparmor="(DENIED|ALLOWED)"'
-    conclusive: true
+    report:
+      label: AppArmor denials
+      proof:
+        run: dmesg -T | grep apparmor= | tail -n 10
+        look_for: recent denials
+        output: underlay.kernel_log
+        line: 'avc: +denied|apparmor="(DENIED|ALLOWED)"'
+    causes:
+      conclusive: true
     explains:
       - checks: [bgp.process]
         join: same
@@ -1316,7 +1377,6 @@ checks:
           - {cause: programs, contains_any: [cassandra]}
 
   - id: underlay.kernel.ovs_loaded
-    label: module not loaded
     asserts: The kernel has the Open vSwitch datapath.
     guide: [G10]
     groups: [compute, gateway]
@@ -1325,16 +1385,18 @@ checks:
     fails_when: not ovs_loaded and not ovs_built_in
     message: the openvswitch module is not loaded
     remedy: Run `modprobe openvswitch` on {host} and list the module in /etc/modules-load.d. If it won't load, see underlay.kernel.ovs_matches.
-    proof: {run: grep openvswitch /proc/modules || echo not loaded, output: underlay.kernel_modules}
-    conclusive: true
-    ruled_out_by: [overlay.datapath.exists]
+    report:
+      label: module not loaded
+      proof: {run: grep openvswitch /proc/modules || echo not loaded, output: underlay.kernel_modules}
+    causes:
+      conclusive: true
+      ruled_out_by: [overlay.datapath.exists]
     explains:
       - checks: [overlay.datapath.exists, agent.process.uptime, agent.process.midolman]
         join: same
         because: Without the module there is no datapath, and the agent exits when it cannot open one.
 
   - id: underlay.kernel.ovs_matches
-    label: wrong kernel module
     asserts: The Open vSwitch module on disk matches the running kernel.
     guide: [G09]
     groups: [compute, gateway]
@@ -1346,19 +1408,20 @@ checks:
       - the openvswitch module {ovs_file} was not built for the running kernel {facts.host.kernel}
       - there is no openvswitch module for the running kernel {facts.host.kernel}
     remedy: Install the module for the running kernel on {host} (the kernel's modules package, or DKMS with headers), or boot the kernel it was built for.
-    proof: {run: uname -r; modinfo -F vermagic openvswitch, output: underlay.kernel_modules, line: ^vermagic|not found}
-    conclusive: true
-    ruled_out_by: [overlay.datapath.exists, underlay.kernel.ovs_loaded]
-    settings: [facts.host.kernel]
+    report:
+      label: wrong kernel module
+      proof: {run: uname -r; modinfo -F vermagic openvswitch, output: underlay.kernel_modules, line: ^vermagic|not found}
+    causes:
+      conclusive: true
+      ruled_out_by: [overlay.datapath.exists, underlay.kernel.ovs_loaded]
+      settings: [facts.host.kernel]
     explains:
       - checks: [underlay.kernel.ovs_loaded]
         join: same
         because: A module that was built for another kernel cannot be loaded.
 
   - id: underlay.port.conflict
-    label: UDP port conflicts
     asserts: No other program uses the UDP ports of the agent's tunnels.
-    breaks: [tunnels]
     subjects: fleet.agent_settings
     subject: {kind: host}
     none_reason: the run has no agent host
@@ -1366,7 +1429,10 @@ checks:
     message: UDP port {taken_udp_ports} is in use, so the kernel cannot open it for tunnels
     remedy: Stop that program on {host} or move it to another port, then restart the agent, which interrupts VM traffic.
     unknown_reason: the owners of the host's UDP ports are unknown
-    proof: {run: ss -lunp, output: underlay.sockets}
+    report:
+      label: UDP port conflicts
+      breaks: [tunnels]
+      proof: {run: ss -lunp, output: underlay.sockets}
     explains:
       - checks: [overlay.datapath.base_ports, agent.process.uptime, agent.process.midolman]
         join: same
@@ -1376,7 +1442,6 @@ checks:
         because: The other program receives the tunnel packets.
 
   - id: underlay.conflict.ovs_vswitchd
-    label: interfaces in other bridges
     asserts: Interfaces bound to virtual ports are not attached to another bridge.
     guide: [G10]
     subjects: fleet.bindings
@@ -1389,7 +1454,9 @@ checks:
     remedy: >-
       Stop the program that attached it on {host} (often a Neutron Open vSwitch or Linux bridge agent, or libvirt). Then detach it from {taken_by},
       with ovs-vsctl del-port or ip link set {interface} nomaster. This interrupts any traffic that it carries there.
-    proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
+    report:
+      label: interfaces in other bridges
+      proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
     explains:
       - checks: [overlay.datapath.bound_ports, vm.tap.datapath]
         join: same
@@ -1400,7 +1467,6 @@ checks:
         because: An interface that is attached to another bridge cannot join the datapath.
 
   - id: underlay.conflict.datapath
-    label: datapaths deleted by Open vSwitch
     asserts: ovs-vswitchd has not deleted the agent's datapath.
     guide: [G10]
     groups: [compute, gateway]
@@ -1413,8 +1479,11 @@ checks:
     remedy: >-
       Stop and disable Open vSwitch's service on {host}, unless the host's own network needs it; then it must always start before the agent. Then
       run `service midolman restart`. This interrupts nothing more: without a datapath, no VM of {host} has traffic.
-    proof: {run: pgrep -a ovs-vswitchd, output: agent.processes, line: ovs-vswitchd}
-    circumstantial: true
+    report:
+      label: datapaths deleted by Open vSwitch
+      proof: {run: pgrep -a ovs-vswitchd, output: agent.processes, line: ovs-vswitchd}
+    causes:
+      circumstantial: true
     explains:
       # Recorded with Open vSwitch 3.1 on Linux 6.1.
       - checks: [overlay.datapath.exists, underlay.conflict.ovs_vswitchd]
@@ -1422,7 +1491,6 @@ checks:
         because: Open vSwitch deletes the kernel datapaths that it does not know.
 
   - id: underlay.kernel.messages
-    label: kernel errors
     asserts: The kernel log shows no recent out-of-memory kills or other problems.
     guide: [G01]
     subjects: fleet.kernel_troubles
@@ -1452,8 +1520,11 @@ checks:
         - Read `dmesg -T` on {host} from where the message first appears. If it names a card, update its driver and firmware.
       warn: Read `dmesg -T` on {host}.
       info: Read `dmesg -T` on {host}.
-    proof: {run: dmesg -T | tail -n 50, output: underlay.kernel_log, line: Killed process|table full|I/O error|Unit Hang|WATCHDOG|lockup|overflow}
-    circumstantial: true
+    report:
+      label: kernel errors
+      proof: {run: dmesg -T | tail -n 50, output: underlay.kernel_log, line: Killed process|table full|I/O error|Unit Hang|WATCHDOG|lockup|overflow}
+    causes:
+      circumstantial: true
     explains:
       - checks: [agent.process.uptime]
         join: same
@@ -1562,7 +1633,6 @@ checks:
         when: [{cause: signatures, contains_any: [file_table_full]}]
 
   - id: underlay.kernel.log
-    label: kernel messages
     asserts: The kernel repeats no complaint about the network.
     subjects: fleet.log_messages
     subject: {kind: program, name: name}
@@ -1572,11 +1642,13 @@ checks:
     message: "{account}: {message}"
     remedy: Read `dmesg -T` on {host} from where the message first appears.
     unknown_reason: the log was not read
-    proof: {run: dmesg -T | tail -n 50, output: underlay.kernel_log, line: '{message}'}
-    from_log: true
+    report:
+      label: kernel messages
+      proof: {run: dmesg -T | tail -n 50, output: underlay.kernel_log, line: '{message}'}
+    causes:
+      from_log: true
 
   - id: underlay.kernel.conntrack
-    label: full conntrack tables
     asserts: The connection tracking table has room.
     subjects: facts.conntrack
     subject: {kind: host}
@@ -1589,16 +1661,15 @@ checks:
     remedy: >-
       Run `sysctl -w net.netfilter.nf_conntrack_max={limit * 2}` on {host}, and make it permanent. Then see what fills the table (`conntrack -L`); tunnel
       packets need no tracking.
-    proof: {run: sysctl net.netfilter.nf_conntrack_count net.netfilter.nf_conntrack_max}
+    report:
+      label: full conntrack tables
+      proof: {run: sysctl net.netfilter.nf_conntrack_count net.netfilter.nf_conntrack_max}
     explains:
       - through: [packet_loss, isolation, timeouts, lost_keepalives, no_local_answer]
         because: The connection tracking table is full, so the host drops the packets of new connections.
 
   - id: underlay.kernel.reassembly
-    label: reassembly failures
     asserts: Fragmented packets are reassembled.
-    rate: true
-    effect: true
     subjects: facts.stack
     subject: {kind: host}
     skip_when: known(counters) and not known(delta)
@@ -1612,8 +1683,13 @@ checks:
     remedy: >-
       Find the source of fragments on {host} (`timeout 30 tcpdump -n -c 20 -i any 'ip[6:2] & 0x3fff != 0'`) and correct that MTU. If fragments are
       expected, raise net.ipv4.ipfrag_high_thresh.
-    proof: {run: nstat -asz IpReasmFails}
-    circumstantial: true
+    report:
+      label: reassembly failures
+      rate: true
+      proof: {run: nstat -asz IpReasmFails}
+    causes:
+      effect: true
+      circumstantial: true
     explains:
       - checks: [overlay.tunnel.large, overlay.tunnel.delivery]
         join: centre
@@ -1621,11 +1697,7 @@ checks:
         because: Large tunnel packets arrive in fragments, which the host fails to reassemble.
 
   - id: underlay.packets.discarded
-    label: discarded packets
     asserts: No counter of discarded packets grows beside real traffic.
-    rate: true
-    effect: true
-    failure: {modes: [queue, tap]}
     subjects: fleet.discards
     subject: {kind: counter, name: counter, key: counter}
     skip_when: not sampled_twice
@@ -1667,9 +1739,15 @@ checks:
       - when: place == 'agent'
         text: Look for a VM on {host} that opens a large number of connections (flows_info), and check the agent's CPU usage.
       - Watch `nstat -z {counter}` on {host} while traffic flows, and find its source with tcpdump or dropwatch.
-    proof: {run: nstat -asz; tc -s qdisc show; ip -s link show}
-    circumstantial: true
-    group_by: key
+    report:
+      label: discarded packets
+      rate: true
+      proof: {run: nstat -asz; tc -s qdisc show; ip -s link show}
+    causes:
+      effect: true
+      failure: {modes: [queue, tap]}
+      circumstantial: true
+      group_by: key
     explains:
       - checks: [overlay.tunnel.delivery, overlay.tunnel.large, overlay.tunnel.traffic, overlay.tunnel.errors, overlay.tunnel.dropped]
         join: pair
@@ -1685,7 +1763,6 @@ checks:
           - {cause: victims, in: [vms]}
 
   - id: underlay.identity.unique
-    label: shared identities
     asserts: No two hosts share a name, an ID, an address or a server number.
     subjects: fleet.identities
     subject: {kind: host, key: value}
@@ -1698,10 +1775,13 @@ checks:
       - when: what == 'host name'
         text: Give {host} or {others} a name of its own (hostnamectl set-hostname), then restart its agent and nova-compute. This interrupts VM traffic.
       - Change the {what} on either {host} or {others}.
-    proof: {run: hostname}
-    circumstantial: true
-    other_hosts: others
-    group_by: key
+    report:
+      label: shared identities
+      proof: {run: hostname}
+    causes:
+      circumstantial: true
+      other_hosts: others
+      group_by: key
     explains:
       - checks: [topology.port.bound, agent.bindings.unique, vm.tap.name]
         join: same
@@ -1710,9 +1790,7 @@ checks:
         when: [{cause: what, in: [host name]}]
 
   - id: underlay.name.resolves
-    label: unresolved names
     asserts: The host's own name and the names of its configured servers resolve.
-    effect: true
     subjects: facts.names
     subject: {kind: name, name: name}
     fails_when: not own and not resolves
@@ -1723,9 +1801,13 @@ checks:
       - "{name}, a server in the agent or API configuration, does not resolve"
     remedy: Add {name} to DNS or to /etc/hosts on {host}. If other names fail too, check /etc/resolv.conf.
     unknown_reason: the lookup timed out
-    proof: {run: 'getent hosts {name}', output: underlay.names}
-    needs_network: true
-    configured_in: the agents' list of servers
+    report:
+      label: unresolved names
+      proof: {run: 'getent hosts {name}', output: underlay.names}
+    causes:
+      effect: true
+      needs_network: true
+      configured_in: the agents' list of servers
     explains:
       - checks: [nsdb.zookeeper.connect]
         join: same
@@ -1733,7 +1815,6 @@ checks:
         when: [{effect: result, in: [unresolved]}]
 
   - id: underlay.time.sources
-    label: time sources unreachable
     asserts: A time source answers, and the selected one answers regularly.
     guide: [G11]
     subjects: facts.clock
@@ -1759,12 +1840,15 @@ checks:
         - Check that {host} can reach the time servers of {daemon} on UDP port 123, and that they are synchronised themselves.
       warn: Check whether {source} answers other hosts more reliably, or give {host} a closer source.
     unknown_reason: no time daemon reported its sources
-    proof:
-      run: chronyc -n sources || ntpq -pn
-      look_for: no source that answers
-      output: underlay.time_daemon
-      line: ^\^\?|\.INIT\.
-    needs_network: true
+    report:
+      label: time sources unreachable
+      proof:
+        run: chronyc -n sources || ntpq -pn
+        look_for: no source that answers
+        output: underlay.time_daemon
+        line: ^\^\?|\.INIT\.
+    causes:
+      needs_network: true
     explains:
       - checks: [underlay.time.synced]
         join: same
@@ -1772,7 +1856,6 @@ checks:
         when: [{cause: status, in: [fail]}]
 
   - id: underlay.time.synced
-    label: clocks not synchronised
     asserts: A time source is selected.
     guide: [G11]
     subjects: facts.clock
@@ -1804,18 +1887,19 @@ checks:
         text: The time servers of {host} answer. Check that they are synchronised themselves, and read the log of {daemon} for why it selects none.
       - Check the time servers configured on {host}, and that it can reach them on UDP port 123.
     unknown_reason: no time daemon reported whether the clock is synchronised
-    proof:
-      run: chronyc -n tracking || ntpq -pn
-      look_for: no selected source
-      output: underlay.time_daemon
-      line: 'Not synchronised|synchronized: no|^\^?x'
+    report:
+      label: clocks not synchronised
+      proof:
+        run: chronyc -n tracking || ntpq -pn
+        look_for: no selected source
+        output: underlay.time_daemon
+        line: 'Not synchronised|synchronized: no|^\^?x'
     explains:
       - checks: [underlay.time.offset, underlay.time.fleet]
         join: same
         because: An unsynchronised clock drifts.
 
   - id: underlay.time.offset
-    label: clock offsets
     asserts: The clock is close to its time source.
     guide: [G11]
     subjects: facts.clock
@@ -1830,18 +1914,19 @@ checks:
         text: Run `chronyc makestep` on {host}. A large step can interrupt ZooKeeper sessions, so do one host at a time.
       - Restart the time daemon on {host}, which steps the clock. A large step can interrupt ZooKeeper sessions, so do one host at a time.
     unknown_reason: no time daemon reported the offset
-    proof:
-      run: chronyc -n tracking || ntpq -pn
-      look_for: the offset
-      output: underlay.time_daemon
-      line: ^System time|^\*
+    report:
+      label: clock offsets
+      proof:
+        run: chronyc -n tracking || ntpq -pn
+        look_for: the offset
+        output: underlay.time_daemon
+        line: ^System time|^\*
     explains:
       - checks: [underlay.time.fleet]
         join: same
         because: A clock that is off its source also differs from the rest of the fleet.
 
   - id: underlay.time.fleet
-    label: clock skew
     asserts: The clock agrees with the rest of the fleet.
     guide: [G11]
     subjects: fleet.clocks
@@ -1856,11 +1941,13 @@ checks:
       Compare the time sources of {host} with those of the other hosts, then step its clock. A large step can expire ZooKeeper sessions, so do one
       host at a time.
     unknown_reason: there is no other clock to compare with
-    proof:
-      run: date -u
-      look_for: another time than on the other hosts
-      output: underlay.time_daemon
-    picture: clocks
+    report:
+      label: clock skew
+      proof:
+        run: date -u
+        look_for: another time than on the other hosts
+        output: underlay.time_daemon
+      picture: clocks
     explains:
       - checks: [cassandra.ring]
         join: same
@@ -1874,7 +1961,6 @@ checks:
         because: A clock that was stepped during the run distorts the host's timestamps.
 
   - id: underlay.time.timezone
-    label: time zone mismatches
     asserts: The time zone matches the rest of the fleet.
     guide: [G12]
     subjects: fleet.clocks
@@ -1883,11 +1969,13 @@ checks:
     warns_when: utc_offset_s != common_utc_offset_s
     message: the time zone is {timezone} (UTC{utc_offset_s / 3600:+g}), but most hosts use UTC{common_utc_offset_s / 3600:+g}
     remedy: Set {host} to the same time zone as the others (timedatectl set-timezone), so that log timestamps can be compared.
-    proof: {module: midonet_facts -a gather_subset=clock, output: underlay.clock, run: date, line: '{timezone}'}
-    settings: [utc_offset_s]
+    report:
+      label: time zone mismatches
+      proof: {module: midonet_facts -a gather_subset=clock, output: underlay.clock, run: date, line: '{timezone}'}
+    causes:
+      settings: [utc_offset_s]
 
   - id: underlay.process.state
-    label: frozen processes
     asserts: No service of the cloud is stopped by a signal or blocked in the kernel.
     subjects: facts.processes
     subject: {kind: process, name: program}
@@ -1904,8 +1992,11 @@ checks:
     remedy:
       fail: Run `kill -CONT {pid}` on {host}. Then find out what stopped it, such as a debugger or Ctrl-Z in a terminal.
       info: Read `dmesg -T` and /proc/{pid}/stack on {host} to see what it waits for.
-    proof: {run: 'ps -o pid,stat,wchan,comm -p {pid}', output: underlay.resources, section: halted, line: '{pid}'}
-    circumstantial: true
+    report:
+      label: frozen processes
+      proof: {run: 'ps -o pid,stat,wchan,comm -p {pid}', output: underlay.resources, section: halted, line: '{pid}'}
+    causes:
+      circumstantial: true
     explains:
       - checks: [nsdb.zookeeper.session, nsdb.events.expired, overlay.host.alive, overlay.datapath.lost, agent.process.uptime,
                  agent.bindings.port_active, overlay.datapath.bound_ports, bgp.session, bgp.session.stable]
@@ -1937,7 +2028,6 @@ checks:
         because: A stopped agent serves no port.
 
   - id: underlay.resource.usable
-    label: broken files and namespaces
     asserts: The namespaces, files and file systems of the services can be used.
     subjects: facts.host
     subject: {kind: host}
@@ -1959,7 +2049,9 @@ checks:
       - when: broken.error == 'Too many levels of symbolic links'
         text: Correct the symbolic link at {broken.name} on {host}.
       - Read `dmesg -T` on {host}, and repair or remount the file system that holds {broken.name}.
-    proof: {module: midonet_facts -a gather_subset=host}
+    report:
+      label: broken files and namespaces
+      proof: {module: midonet_facts -a gather_subset=host}
     explains:
       - checks: [bgp.namespace, bgp.process, bgp.ns.link, bgp.redundancy]
         join: server
@@ -1983,7 +2075,6 @@ checks:
         when: [{cause: broken.service, in: [cassandra]}]
 
   - id: underlay.resource.disk
-    label: full disks
     asserts: File systems that services write to have free space and inodes.
     subjects: fleet.used_filesystems
     subject: {kind: filesystem, name: mount}
@@ -2012,8 +2103,11 @@ checks:
       - when: inodes_used_ratio > used_ratio
         text: Remove small files from {mount} on {host}. `du -x --inodes --max-depth 3 {mount} | sort -n | tail` shows where they are.
       - Free up or extend {mount} on {host}, starting with old logs. `du -xh --max-depth 2 {mount}` shows what uses the space.
-    proof: {run: 'df -h {name}; df -i {name}', output: underlay.filesystems, line: '\b([5-9]\d|100)% +{name}$'}
-    conclusive: true
+    report:
+      label: full disks
+      proof: {run: 'df -h {name}; df -i {name}', output: underlay.filesystems, line: '\b([5-9]\d|100)% +{name}$'}
+    causes:
+      conclusive: true
     explains:
       - checks: [zookeeper.disk, zookeeper.process, zookeeper.mode]
         join: same
@@ -2051,7 +2145,6 @@ checks:
         because: Writes to a full disk fail.
 
   - id: underlay.resource.memory
-    label: hosts short of memory
     asserts: The host has free memory, and its services are not swapped out.
     subjects: facts.memory
     subject: {kind: host}
@@ -2068,8 +2161,11 @@ checks:
       - when: services_swapped_bytes == 0
         text: Free memory on {host} (`ps aux --sort=-rss`), for example by moving VMs away.
       - Free memory on {host} (`ps aux --sort=-rss`), for example by moving VMs away. Then restart the services that were swapped out.
-    proof: {run: vmstat 1 3}
-    circumstantial: true
+    report:
+      label: hosts short of memory
+      proof: {run: vmstat 1 3}
+    causes:
+      circumstantial: true
     explains:
       - through: [stall, timeouts, lost_keepalives, no_local_answer]
         because: A service stalls while its memory is read back from disk.
@@ -2084,9 +2180,7 @@ checks:
         when: [{failed: overlay.datapath.lost, where: cause.host}]
 
   - id: underlay.resource.cpu
-    label: hosts short of CPU
     asserts: The host gets enough CPU time, and no CPU is saturated by packet processing.
-    rate: true
     subjects: facts.processors
     subject: {kind: host}
     skip_when: not known(delta)
@@ -2101,8 +2195,12 @@ checks:
       - when: delta.busiest_softirq_ratio >= 0.7
         text: Spread the queues and interrupts of the network cards on {host} over more CPUs (ethtool -L, irqbalance).
       - Reserve CPUs for {host}, or move it to a less busy hypervisor.
-    proof: {run: vmstat 1 3}
-    circumstantial: true
+    report:
+      label: hosts short of CPU
+      rate: true
+      proof: {run: vmstat 1 3}
+    causes:
+      circumstantial: true
     explains:
       - through: [stall, timeouts, lost_keepalives, no_local_answer]
         because: A service stalls while it waits for a CPU.
@@ -2112,9 +2210,7 @@ checks:
         because: The CPU cannot keep up with incoming packets.
 
   - id: underlay.resource.iowait
-    label: busy disks
     asserts: I/O wait is low.
-    rate: true
     subjects: facts.processors
     subject: {kind: host}
     skip_when: not known(delta)
@@ -2124,8 +2220,12 @@ checks:
     message: "the CPUs spend {delta.iowait_ratio:.0%} of their time in I/O wait"
     remedy: >-
       Find the busy disk on {host} (`iostat -x 1 3`) and the program that uses it (`iotop -b -o -n 3`). ZooKeeper's transaction log needs a disk of its own.
-    proof: {run: vmstat 1 3}
-    circumstantial: true
+    report:
+      label: busy disks
+      rate: true
+      proof: {run: vmstat 1 3}
+    causes:
+      circumstantial: true
     explains:
       - through: [stall, timeouts, lost_keepalives, no_local_answer]
         because: A service stalls while it waits for its disk.
@@ -2135,7 +2235,6 @@ checks:
         when: [{effect: signatures, contains_any: [hung_task]}]
 
   - id: underlay.resource.load
-    label: busy hosts
     asserts: The host has CPU time to spare.
     subjects: facts.processors
     subject: {kind: host}
@@ -2145,17 +2244,17 @@ checks:
     info_when: count > 4 and delta.user_ratio + delta.system_ratio >= 0.95
     message: "all {count} CPUs are busy ({delta.user_ratio + delta.system_ratio:.0%})"
     remedy: Find the busy programs on {host} (`top -b -n 1 | head -n 20`). Move them away, or reserve CPUs for MidoNet's services.
-    proof: {run: vmstat 1 3}
-    circumstantial: true
+    report:
+      label: busy hosts
+      proof: {run: vmstat 1 3}
+    causes:
+      circumstantial: true
     explains:
       - through: [stall, timeouts, lost_keepalives, no_local_answer]
         because: A service stalls while it waits for a CPU.
 
   - id: underlay.watch.link
-    label: intermittent links
     asserts: Links in use keep their carrier throughout a watch.
-    rate: true
-    needed_for: [tunnels]
     subjects: fleet.watched
     subject: {kind: link, name: name}
     where: kind == 'link'
@@ -2167,7 +2266,11 @@ checks:
     remedy: >-
       Replace the cable or transceiver of {name} on {host}, then try another switch port. If the kernel log shows no lost link, look for a
       job that resets it.
-    proof: {run: 'ip -s -s link show {name}', output: underlay.watch}
+    report:
+      label: intermittent links
+      rate: true
+      needed_for: [tunnels]
+      proof: {run: 'ip -s -s link show {name}', output: underlay.watch}
     explains:
       - checks: [underlay.link.flaps, underlay.link.carrier, underlay.link.admin_up, underlay.link.oper_up, underlay.link.errors,
                  underlay.link.drops]
@@ -2183,12 +2286,7 @@ checks:
         when: [{effect: alongside, contains_any: [link]}]
 
   - id: underlay.watch.host
-    label: hosts that drop off the network
     asserts: No host loses several others at once during a watch.
-    rate: true
-    effect: true
-    failure: {modes: [loss], over: [tunnel]}
-    needed_for: [tunnels]
     subjects: fleet.watched
     subject: {kind: host}
     where: kind == 'host'
@@ -2205,7 +2303,14 @@ checks:
           Look for what runs on {host} every {period_s} s, such as a job that reloads its firewall or network (`systemctl --no-pager list-timers`,
           cron), and read the log of its switch port.
       - Read the kernel log of {host} and the log and counters of its switch port for those times.
-    proof: {run: 'systemctl --no-pager list-timers --all', output: underlay.watch}
+    report:
+      label: hosts that drop off the network
+      rate: true
+      needed_for: [tunnels]
+      proof: {run: 'systemctl --no-pager list-timers --all', output: underlay.watch}
+    causes:
+      effect: true
+      failure: {modes: [loss], over: [tunnel]}
     explains:
       - checks: [underlay.watch.path]
         join: pair
@@ -2221,12 +2326,7 @@ checks:
         because: Packets are lost while the host is off the network.
 
   - id: underlay.watch.path
-    label: intermittent paths
     asserts: Pings between hosts are answered throughout a watch.
-    rate: true
-    effect: true
-    failure: {modes: [loss], over: [tunnel]}
-    needed_for: [tunnels]
     subjects: fleet.watched
     subject: {kind: pair, name: name, peer: peer}
     where: kind == 'path'
@@ -2239,7 +2339,14 @@ checks:
       - when: "'link' in alongside"
         text: A link went down at the same moments. Check it first, then the switches and routers between {host} and {name}.
       - Read the logs and counters of the switches and routers between {host} and {name} for those times.
-    proof: {run: 'ping -n -c 120 {name}', output: underlay.watch}
+    report:
+      label: intermittent paths
+      rate: true
+      needed_for: [tunnels]
+      proof: {run: 'ping -n -c 120 {name}', output: underlay.watch}
+    causes:
+      effect: true
+      failure: {modes: [loss], over: [tunnel]}
     explains:
       - checks: [underlay.ping.peer, underlay.ping.quality, underlay.ping.server, underlay.mtu.path, underlay.mtu.server,
                  overlay.tunnel.delivery, nsdb.zookeeper.connect, nsdb.cassandra.connect, nsdb.watch.session]
@@ -2247,11 +2354,8 @@ checks:
         because: The path loses packets at times.
 
   - id: underlay.watch.process
-    label: processes that pause or end
     asserts: MidoNet's processes and Cassandra keep running throughout a watch.
     layer: simulation    # it is about MidoNet's services, unlike the rest of this role
-    rate: true
-    needed_for: [connections, changes]
     subjects: fleet.watched
     subject: {kind: process, name: name}
     where: kind == 'process'
@@ -2267,7 +2371,11 @@ checks:
       - when: state == 'stopped'
         text: Find what sends SIGSTOP to {name} on {host}, such as a backup job, a debugger or a CPU limiter.
       - Read the log of {name} and the kernel log on {host} for those times.
-    proof: {run: 'ps -C java -o pid,stat,lstart', output: underlay.watch}
+    report:
+      label: processes that pause or end
+      rate: true
+      needed_for: [connections, changes]
+      proof: {run: 'ps -C java -o pid,stat,lstart', output: underlay.watch}
     explains:
       - checks: [nsdb.watch.session, bgp.watch.session, underlay.process.state, agent.process.midolman, agent.process.uptime,
                  cassandra.process, cassandra.native_port, api.process, api.http]

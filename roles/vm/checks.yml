@@ -2,9 +2,7 @@
 # What ties a VM or a container to the virtual network: its interface, whatever that is called.
 checks:
   - id: vm.transit
-    label: servers stuck on their way
     asserts: A server that starts, stops or moves is done within five minutes.
-    needed_for: [connections]
     subjects: fleet.transits
     subject: {kind: port, name: interface, key: key}
     rests_on: [key, transit]
@@ -12,8 +10,6 @@ checks:
     fails_when: is_stuck
     info_when: not is_stuck
     keeps: [server_id, is_presumed]
-    split_by: transit
-    volatile: [seconds]
     message:
       fail:
         - when: transit == 'migrating'
@@ -31,14 +27,19 @@ checks:
             the guest until the copy is done: `nova live-migration-force-complete {server_id} ID`. Aborting it would leave the port unbound.
         - Leave its port as it is while Nova works on it. Search nova-compute's log for the server to see what it is waiting for.
       info: Leave its port as it is, and check again in a few minutes.
-    proof: {run: 'virsh list --all; ip link show {name}', look_for: 'a paused or missing guest', output: vm.libvirt, line: '"{name}"'}
+    report:
+      label: servers stuck on their way
+      needed_for: [connections]
+      volatile: [seconds]
+      proof: {run: 'virsh list --all; ip link show {name}', look_for: 'a paused or missing guest', output: vm.libvirt, line: '"{name}"'}
+    causes:
+      split_by: transit
     explains:
       - checks: [overlay.tunnel.destination]
         join: pair
         because: The destination host drops packets for a VM that cannot receive them.
 
   - id: vm.guest.state
-    label: servers down or cut off
     asserts: The guest of each bound port runs and holds its tap, unless it was stopped or paused.
     subjects: fleet.guests
     subject: {kind: port, name: interface, key: key}
@@ -49,9 +50,6 @@ checks:
     unknown_when: condition == 'unknown'
     info_when: outcome == 'info'
     keeps: [condition, server_id]
-    split_by: condition
-    volatile: [outcome, party, server, text, fix]
-    breaks: {connections: {condition: [cut_off, link_down, not_attached, elsewhere]}}
     message:
       - when: party == 'operator'
         text: "{server} {text}; this is for the operator to fix"
@@ -59,18 +57,23 @@ checks:
         text: "{server} {text}; this is up to its tenant"
       - "{server} {text}"
     remedy: "{fix}"
-    proof:
-      run: virsh domstate --reason {domain}; virsh domif-getlink {domain} {name}; ip link show {name}
-      look_for: a state other than running, a link that is down, or a tap that is missing or has NO-CARRIER
-      output: vm.libvirt
-      line: '"{name}"'
+    report:
+      label: servers down or cut off
+      volatile: [outcome, party, server, text, fix]
+      breaks: {connections: {condition: [cut_off, link_down, not_attached, elsewhere]}}
+      proof:
+        run: virsh domstate --reason {domain}; virsh domif-getlink {domain} {name}; ip link show {name}
+        look_for: a state other than running, a link that is down, or a tap that is missing or has NO-CARRIER
+        output: vm.libvirt
+        line: '"{name}"'
+    causes:
+      split_by: condition
     explains:
       - checks: [overlay.tunnel.destination]
         join: pair
         because: The destination host drops packets for a VM that cannot receive them.
 
   - id: vm.tap.name
-    label: missing taps
     asserts: The interface of each bound port exists, and a tap has the usual name.
     guide: [G47]
     subjects: fleet.bindings
@@ -103,12 +106,14 @@ checks:
         - >-
           Check with `virsh list` whether the VM is running on {host}. If it has moved, and is no longer starting or migrating, bind its
           port on the new host.
-    proof:
-      run: ip link show {name} || ip -o link show | grep ' tap'
-      look_for: no such device, and perhaps a tap with a similar name and no master
-      output: topology.nsdb
-      section: Port$
-      line: '{key}'
+    report:
+      label: missing taps
+      proof:
+        run: ip link show {name} || ip -o link show | grep ' tap'
+        look_for: no such device, and perhaps a tap with a similar name and no master
+        output: topology.nsdb
+        section: Port$
+        line: '{key}'
     explains:
       - checks: [vm.tap.up, vm.tap.datapath, overlay.datapath.bound_ports, agent.bindings.port_active]
         join: port
@@ -121,10 +126,8 @@ checks:
         because: The uplink does not exist, so its port is inactive.
 
   - id: vm.tap.up
-    label: taps down
     asserts: The interface of a VM or container is up, and its other end is attached.
     guide: [G47]
-    breaks: [connections]
     subjects: fleet.bindings
     subject: {kind: port, name: interface, key: key}
     rests_on: [key, admin_up, carrier]
@@ -149,7 +152,10 @@ checks:
           text: Search /var/log/midolman on {host} for {interface}.
         - Set the other end of {interface} up, in the network namespace of its container on {host}.
       warn: Check with `virsh list` whether the VM of port {key} is running on {host}.
-    proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
+    report:
+      label: taps down
+      breaks: [connections]
+      proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
     explains:
       - checks: [vm.tap.datapath, overlay.datapath.bound_ports, agent.bindings.port_active]
         join: port
@@ -164,10 +170,8 @@ checks:
         when: [{effect: place, in: [vm]}]
 
   - id: vm.tap.datapath
-    label: taps not in the datapath
     asserts: The interface of a VM or container is in the datapath.
     guide: [G17]
-    needed_for: [connections]
     subjects: fleet.bindings
     subject: {kind: port, name: interface, key: key}
     rests_on: [key, carrier]
@@ -186,7 +190,10 @@ checks:
         The VM must still run on {host}, and not be starting, stopping or migrating (openstack server show).
         Run `mm-ctl --unbind-port {key} && sleep 5 && mm-ctl --bind-port {key} {interface}` on {host}, which interrupts only this port. If
         that doesn't help, search the agent log for {interface}.
-    proof:
-      run: ip -d link show {name}
-      look_for: no master midonet
-      output: overlay.datapath
+    report:
+      label: taps not in the datapath
+      needed_for: [connections]
+      proof:
+        run: ip -d link show {name}
+        look_for: no master midonet
+        output: overlay.datapath

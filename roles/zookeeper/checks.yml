@@ -1,13 +1,11 @@
 ---
 # ZooKeeper servers, each for itself and as an ensemble.
-proof: {module: zookeeper_info, group: zookeeper, output: zookeeper.srvr}
-impact: server
+report:
+  proof: {module: zookeeper_info, group: zookeeper, output: zookeeper.srvr}
+  impact: server
 checks:
   - id: zookeeper.process
-    label: ZooKeeper stopped
     asserts: ZooKeeper is running.
-    effect: true
-    failure: {modes: [zookeeper_start]}
     guide: [G55]
     groups: [zookeeper]
     subjects: facts.zookeeper
@@ -16,11 +14,15 @@ checks:
     log: zookeeper
     message: ZooKeeper is not running on {host}
     remedy: Read the end of the ZooKeeper log on {host}, then run `service zookeeper start`.
-    proof: {output: agent.processes, run: 'pgrep -a -f "[Q]uorumPeerMain" || echo stopped'}
-    conclusive: true
-    seen_directly: true
-    ruled_out_by: [zookeeper.ruok, zookeeper.mode]
-    depends_on: [resources, zookeeper, agent, sockets]
+    report:
+      label: ZooKeeper stopped
+      proof: {output: agent.processes, run: 'pgrep -a -f "[Q]uorumPeerMain" || echo stopped'}
+    causes:
+      effect: true
+      failure: {modes: [zookeeper_start]}
+      conclusive: true
+      seen_directly: true
+      ruled_out_by: [zookeeper.ruok, zookeeper.mode]
     explains:
       - checks: [zookeeper.ruok, zookeeper.mode, zookeeper.peer_ports]
         join: server
@@ -37,7 +39,6 @@ checks:
         because: A stopped voter does not count towards the quorum.
 
   - id: zookeeper.config.files
-    label: missing ZooKeeper files
     asserts: ZooKeeper's configuration files exist.
     guide: [G54]
     groups: [zookeeper]
@@ -54,20 +55,19 @@ checks:
         text: "{host} has no log of ZooKeeper either. Install it with the {name} of another server, or take {host} out of the zookeeper group."
       - Restore {name} on {host} from another server, check the myid file in its dataDir, then start ZooKeeper.
     unknown_reason: a configuration directory is not readable
-    proof:
-      run: ls -l {name}
-      look_for: a missing or unreadable file
-      output: zookeeper.config
+    report:
+      label: missing ZooKeeper files
+      proof:
+        run: ls -l {name}
+        look_for: a missing or unreadable file
+        output: zookeeper.config
     explains:
       - checks: [zookeeper.process]
         join: same
         because: The server does not start without its configuration.
 
   - id: zookeeper.ruok
-    label: ZooKeeper unresponsive
     asserts: ZooKeeper answers ruok with imok.
-    rate: true
-    effect: true
     guide: [G43]
     groups: [zookeeper]
     subjects: facts.zookeeper
@@ -92,11 +92,16 @@ checks:
       fail: >-
         Read the ZooKeeper log on {host}, and check that the other servers have a quorum. Then run `service zookeeper restart`, which interrupts the
         connections of this server's clients.
-    proof:
-      run: echo ruok | nc -w 3 localhost 2181
-      look_for: no imok
-      output: zookeeper.ruok
-    ruled_out_by: [zookeeper.mode]
+    report:
+      label: ZooKeeper unresponsive
+      rate: true
+      proof:
+        run: echo ruok | nc -w 3 localhost 2181
+        look_for: no imok
+        output: zookeeper.ruok
+    causes:
+      effect: true
+      ruled_out_by: [zookeeper.mode]
     explains:
       - checks: [zookeeper.mode]
         join: same
@@ -112,13 +117,8 @@ checks:
         when: [{effect: result, in: [timeout]}]
 
   - id: zookeeper.mode
-    label: ZooKeeper not serving
     asserts: ZooKeeper is serving requests as a member of its ensemble.
-    effect: true
-    failure: {modes: [zookeeper_member]}
     guide: [G44]
-    needed_for: [changes]
-    redundant: true
     subjects: fleet.ensemble_states
     subject: {kind: server}
     none_reason: the run has no ZooKeeper server
@@ -138,12 +138,19 @@ checks:
           The other servers have a quorum. Read the ZooKeeper logs on {host} and on the leader for why it does not join. If it cannot connect,
           check the leader's port 2888.
       - "Restore the quorum first: the ZooKeeper log on {host} shows which servers it misses."
-    proof:
-      run: echo srvr | nc -w 3 localhost 2181
-      look_for: 'no line Mode: leader or Mode: follower'
-      line: not currently serving|^Mode
-    needs_network: true
-    picture: voters
+    report:
+      label: ZooKeeper not serving
+      needed_for: [changes]
+      redundant: true
+      proof:
+        run: echo srvr | nc -w 3 localhost 2181
+        look_for: 'no line Mode: leader or Mode: follower'
+        line: not currently serving|^Mode
+      picture: voters
+    causes:
+      effect: true
+      failure: {modes: [zookeeper_member]}
+      needs_network: true
     explains:
       - checks: [zookeeper.followers]
         join: server
@@ -155,10 +162,8 @@ checks:
         when: [{effect: session_lost, in: [true]}]
 
   - id: zookeeper.access
-    label: clients refused
     asserts: ZooKeeper requires no authentication that its clients lack.
     guide: [G44]
-    breaks: {changes: {all_refuse: [true]}}
     subjects: fleet.zookeeper_access
     subject: {kind: server}
     none_reason: no ZooKeeper server is serving
@@ -170,10 +175,13 @@ checks:
       enforce.auth.enabled from zoo.cfg and the Java options on {host}, check that the other servers have a quorum, and run `service zookeeper
       restart`, which interrupts this server's part in it.
     unknown_reason: the server's configuration or its clients are unknown
-    proof:
-      run: grep -Rsh -E 'sessionRequireClientSASLAuth|enforce.auth|expected authentication scheme' /etc/zookeeper /var/log/zookeeper | tail -n 20
-      look_for: the setting, or sessions that were closed for lack of authentication
-      output: zookeeper.config
+    report:
+      label: clients refused
+      breaks: {changes: {all_refuse: [true]}}
+      proof:
+        run: grep -Rsh -E 'sessionRequireClientSASLAuth|enforce.auth|expected authentication scheme' /etc/zookeeper /var/log/zookeeper | tail -n 20
+        look_for: the setting, or sessions that were closed for lack of authentication
+        output: zookeeper.config
     explains:
       - checks: [zookeeper.sessions, nsdb.zookeeper.session, overlay.host.alive, zookeeper.clients_present, agent.bindings.port_active, nsdb.events.expired]
         join: all
@@ -185,10 +193,8 @@ checks:
         when: *all_refuse
 
   - id: zookeeper.separate
-    label: separate ZooKeeper databases
     asserts: The ZooKeeper servers form one ensemble.
     guide: [G44]
-    breaks: [changes]
     subjects: fleet.ensemble
     subject: {kind: ensemble}
     fails_when: alone_count > 1
@@ -197,10 +203,13 @@ checks:
       Back up every dataDir, and keep the data of the server with the most agents. Put the same server lines in zoo.cfg on {alone} and set each myid.
       Stop all servers, move dataDir/version-2 aside on the others, and start the one with the data first. This
       interrupts all agents, and loses the changes that only the other servers have.
-    proof:
-      run: echo srvr | nc -w 3 localhost 2181
-      look_for: 'Mode: standalone'
-      line: '^Mode: standalone'
+    report:
+      label: separate ZooKeeper databases
+      breaks: [changes]
+      proof:
+        run: echo srvr | nc -w 3 localhost 2181
+        look_for: 'Mode: standalone'
+        line: '^Mode: standalone'
     explains:
       - checks: [zookeeper.mode, zookeeper.clients_present, overlay.host.alive]
         join: all
@@ -210,10 +219,8 @@ checks:
         because: The API and the agents use different standalone servers.
 
   - id: zookeeper.sessions
-    label: sessions refused
     asserts: Agents that connect to ZooKeeper get a session.
     guide: [G23, G44]
-    breaks: [changes]
     subjects: fleet.zookeeper_sessions
     subject: {kind: ensemble}
     skip_when: clients < 2 or not fleet.ensemble.has_quorum
@@ -226,6 +233,9 @@ checks:
     remedy:
       - "{remedy}."
       - Find out from the ZooKeeper logs why the sessions are closed, then restart the agents one at a time, which interrupts VM traffic.
+    report:
+      label: sessions refused
+      breaks: [changes]
     explains:
       # Seen after ZooKeeper's data was restored from a backup.
       - checks: [nsdb.zookeeper.session, overlay.host.alive, zookeeper.clients_present, agent.bindings.port_active, nsdb.events.expired]
@@ -236,11 +246,8 @@ checks:
         because: Agents shut themselves down when the session does not come back.
 
   - id: zookeeper.quorum
-    label: quorum lost or at risk
     asserts: All voters are serving, with exactly one leader.
-    effect: true
     guide: [G44]
-    needed_for: [connections, changes]
     subjects: fleet.ensemble
     subject: {kind: ensemble}
     skip_when: known(alone_count) and alone_count > 1
@@ -267,12 +274,17 @@ checks:
           text: Bring back {down} first. A quorum needs {quorum_needed} servers that can reach each other.
         - Compare zoo.cfg on {serving}. A quorum needs {quorum_needed} servers that can reach each other and agree on one leader.
       warn: Bring {down} back before another server fails.
-    proof:
-      run: echo srvr | nc -w 3 localhost 2181
-      look_for: not currently serving requests
-    members_from: zookeeper.process
-    outage: {title: ZooKeeper has no quorum, members: are not serving, member: is not serving}
-    picture: quorum
+    report:
+      label: quorum lost or at risk
+      needed_for: [connections, changes]
+      proof:
+        run: echo srvr | nc -w 3 localhost 2181
+        look_for: not currently serving requests
+      picture: quorum
+    causes:
+      effect: true
+      members_from: zookeeper.process
+      outage: {title: ZooKeeper has no quorum, members: are not serving, member: is not serving}
     explains:
       - checks: [nsdb.zookeeper.session, overlay.host.alive]
         join: all
@@ -334,7 +346,6 @@ checks:
         when: [{cause: status, in: [fail]}]
 
   - id: zookeeper.config.ensemble
-    label: ensemble misconfigured
     asserts: The server list and myid are consistent across the ensemble.
     subjects: fleet.ensemble_servers
     subject: {kind: server}
@@ -363,14 +374,17 @@ checks:
           Make the server lines in zoo.cfg on {host} match the others and set myid to its own line's number. Restart one server at a time. With
           reconfigEnabled=true, use reconfig in zkCli.sh instead: ZooKeeper overwrites edits to the file.
       warn: Add or remove one voting server.
-    proof:
-      run: >-
-        cd /etc/zookeeper; grep -sh ^server conf/zoo.cfg zoo.cfg;
-        grep -H . "$(grep -sh ^dataDir= conf/zoo.cfg zoo.cfg | head -n 1 | cut -d= -f2)/myid"
-      look_for: another list than on the other servers, or a myid that is not this server's number in it
-      output: zookeeper.config
-      line: ^server\.|^\d+$
-    ruled_out_by: [zookeeper.mode]
+    report:
+      label: ensemble misconfigured
+      proof:
+        run: >-
+          cd /etc/zookeeper; grep -sh ^server conf/zoo.cfg zoo.cfg;
+          grep -H . "$(grep -sh ^dataDir= conf/zoo.cfg zoo.cfg | head -n 1 | cut -d= -f2)/myid"
+        look_for: another list than on the other servers, or a myid that is not this server's number in it
+        output: zookeeper.config
+        line: ^server\.|^\d+$
+    causes:
+      ruled_out_by: [zookeeper.mode]
     explains:
       # A standalone server has no election port.
       - checks: [zookeeper.peer_ports]
@@ -385,10 +399,7 @@ checks:
         when: [{effect: what, in: [ZooKeeper myid]}]
 
   - id: zookeeper.peer_ports
-    label: election ports unreachable
     asserts: The other voters can reach the server's election port.
-    effect: true
-    failure: {modes: [silence], over: [zookeeper]}
     subjects: fleet.zookeeper_voters
     subject: {kind: server}
     none_reason: there is no ensemble with several servers
@@ -405,9 +416,14 @@ checks:
       - >-
         See with `ss -ltn` whether {host} listens on the election port in zoo.cfg. If it does, look for a firewall rule that rejects {closed_for}. If
         not, restart ZooKeeper there.
-    needs_network: true
-    per_path: true
-    shows_partition: {rank: 5}
+    report:
+      label: election ports unreachable
+    causes:
+      effect: true
+      failure: {modes: [silence], over: [zookeeper]}
+      needs_network: true
+      per_path: true
+      shows_partition: {rank: 5}
     explains:
       - checks: [zookeeper.mode, zookeeper.followers]
         join: server
@@ -418,9 +434,7 @@ checks:
         when: [{failed: zookeeper.mode, where: cause.host}]
 
   - id: zookeeper.followers
-    label: followers out of sync
     asserts: All followers are in sync with the leader.
-    effect: true
     guide: [G44]
     subjects: fleet.ensemble
     subject: {kind: ensemble}
@@ -431,8 +445,12 @@ checks:
     message: the leader {leaders} has only {followers_synced} of {voters - 1} followers in sync
     remedy: Check the voters that are not serving. If all are, the leader's log names the follower that it dropped.
     unknown_reason: the leader did not report its followers (mntr)
-    proof: {output: zookeeper.mntr, line: synced_followers}
-    members_from: zookeeper.process
+    report:
+      label: followers out of sync
+      proof: {output: zookeeper.mntr, line: synced_followers}
+    causes:
+      effect: true
+      members_from: zookeeper.process
     explains:
       - checks: [zookeeper.latency]
         join: server
@@ -440,10 +458,7 @@ checks:
         when: [{effect: status, in: [warn]}]
 
   - id: zookeeper.replica.data
-    label: ZooKeeper servers with other data
     asserts: Servers that have applied the same transactions have the same data.
-    rate: true
-    breaks: [changes]
     subjects: fleet.zookeeper_replicas
     subject: {kind: server}
     none_reason: the run has no ZooKeeper server
@@ -459,11 +474,16 @@ checks:
     remedy: >-
       Back up the dataDir of every server, and check that the others have the right data. Then stop ZooKeeper on {host}, which interrupts its
       clients, move version-2 out of its dataDir and dataLogDir, and start it again. It then fetches the leader's copy.
-    proof:
-      run: echo srvr | nc -w 3 localhost 2181
-      look_for: another Node count than on the other servers, at the same Zxid
-      line: ^(Zxid|Node count)
-    circumstantial: true
+    report:
+      label: ZooKeeper servers with other data
+      rate: true
+      breaks: [changes]
+      proof:
+        run: echo srvr | nc -w 3 localhost 2181
+        look_for: another Node count than on the other servers, at the same Zxid
+        line: ^(Zxid|Node count)
+    causes:
+      circumstantial: true
     explains:
       - checks: &stale_views [overlay.host.alive, agent.bindings.port_active, overlay.tunnel.destination, meta.inventory.matches]
         join: all
@@ -471,11 +491,7 @@ checks:
         when: [{cause: status, in: [fail]}]
 
   - id: zookeeper.replica.progress
-    label: ZooKeeper servers that stand still
     asserts: The leader commits while requests wait, and the other servers apply what it has committed.
-    rate: true
-    effect: true
-    breaks: [changes]
     subjects: fleet.zookeeper_replicas
     subject: {kind: server}
     none_reason: the run has no ZooKeeper server
@@ -494,11 +510,17 @@ checks:
         Save a thread dump of ZooKeeper on {host} (jstack), and check that the other servers are serving. Then run `service zookeeper restart` on
         {host}, which interrupts its clients; if it leads, another server takes over.
       warn: Run again. If it still lags, compare the disk, network and garbage collection of {host} with those of the other servers.
-    proof:
-      run: for sample in 1 2; do echo srvr | nc -w 3 localhost 2181; sleep 5; done
-      look_for: a Zxid that stays the same
-      line: ^(Zxid|Outstanding)
-    circumstantial: true
+    report:
+      label: ZooKeeper servers that stand still
+      rate: true
+      breaks: [changes]
+      proof:
+        run: for sample in 1 2; do echo srvr | nc -w 3 localhost 2181; sleep 5; done
+        look_for: a Zxid that stays the same
+        line: ^(Zxid|Outstanding)
+    causes:
+      effect: true
+      circumstantial: true
     explains:
       - checks: [zookeeper.outstanding, zookeeper.latency, zookeeper.followers]
         join: server
@@ -516,11 +538,7 @@ checks:
         when: [{cause: status, in: [fail]}]
 
   - id: zookeeper.outstanding
-    label: ZooKeeper backlog
     asserts: ZooKeeper has few outstanding requests.
-    rate: true
-    effect: true
-    failure: {modes: [delay], over: [zookeeper]}
     guide: [G44]
     groups: [zookeeper]
     subjects: facts.zookeeper
@@ -532,16 +550,21 @@ checks:
     warns_when: outstanding >= limit('zookeeper_outstanding_warn') and outstanding_again >= limit('zookeeper_outstanding_warn')
     message: ZooKeeper on {host} had {outstanding} requests outstanding, and {outstanding_again} at the second sample
     remedy: Check the transaction log disk and garbage collection on {host}, then look for a busy client in the output of cons.
-    proof:
-      run: echo srvr | nc -w 3 localhost 2181
-      look_for: Outstanding
-      line: ^Outstanding
+    report:
+      label: ZooKeeper backlog
+      rate: true
+      proof:
+        run: echo srvr | nc -w 3 localhost 2181
+        look_for: Outstanding
+        line: ^Outstanding
+    causes:
+      effect: true
+      failure: {modes: [delay], over: [zookeeper]}
     explains:
       - through: [expired_sessions]
         because: Sessions expire when the server is too slow.
 
   - id: zookeeper.clients_present
-    label: agents not connected
     asserts: The agent is a client of the ensemble.
     guide: [G44]
     subjects: fleet.zookeeper_members
@@ -555,13 +578,11 @@ checks:
       Compare zookeeper_hosts in /etc/midolman/midolman.conf on {host} with the ensemble, and check where the agent connects: `ss -tnp dport = :2181`.
       If the host is behind NAT, waive this finding.
     unknown_reason: the servers' clients or the host's addresses are unknown
+    report:
+      label: agents not connected
 
   - id: zookeeper.latency
-    label: ZooKeeper slow
     asserts: ZooKeeper responds quickly.
-    rate: true
-    effect: true
-    failure: {modes: [delay], over: [zookeeper]}
     guide: [G44]
     groups: [zookeeper]
     subjects: facts.zookeeper
@@ -572,10 +593,16 @@ checks:
     warns_when: latency_ms.avg >= limit('zookeeper_latency_warn_ms')
     message: "requests take {latency_ms.avg:g} ms on average"
     remedy: Check the transaction log disk (fsync warnings in the ZooKeeper log) and garbage collection on {host}.
-    proof:
-      run: echo srvr | nc -w 3 localhost 2181
-      look_for: Latency
-      line: ^Latency
+    report:
+      label: ZooKeeper slow
+      rate: true
+      proof:
+        run: echo srvr | nc -w 3 localhost 2181
+        look_for: Latency
+        line: ^Latency
+    causes:
+      effect: true
+      failure: {modes: [delay], over: [zookeeper]}
     explains:
       - checks: [zookeeper.outstanding]
         join: all
@@ -587,7 +614,6 @@ checks:
         because: Sessions expire when the server is too slow.
 
   - id: zookeeper.connections
-    label: clients at the connection limit
     asserts: No client is close to ZooKeeper's connection limit per address.
     guide: [G44]
     subjects: fleet.zookeeper_loads
@@ -612,12 +638,15 @@ checks:
         Find the program that opens them on {client} (`ss -tnp`) and stop it. If they are needed, raise maxClientCnxns in zoo.cfg and restart the
         servers one at a time.
       - Find the client in the ZooKeeper log and stop it. If it needs the connections, raise maxClientCnxns in zoo.cfg and restart the servers one at a time.
-    proof:
-      run: echo cons | nc -w 3 localhost 2181
-      look_for: many connections from {key}
-      output: zookeeper.cons
-      line: '/{client}:'
-    group_by: key
+    report:
+      label: clients at the connection limit
+      proof:
+        run: echo cons | nc -w 3 localhost 2181
+        look_for: many connections from {key}
+        output: zookeeper.cons
+        line: '/{client}:'
+    causes:
+      group_by: key
     explains:
       - checks: [nsdb.zookeeper.session]
         join: pair
@@ -630,7 +659,6 @@ checks:
           - {effect: last_exit_code, in: [29], or_missing: true}
 
   - id: zookeeper.open_files
-    label: exhausted file descriptors
     asserts: ZooKeeper has file descriptors to spare.
     groups: [zookeeper]
     subjects: facts.zookeeper
@@ -641,14 +669,16 @@ checks:
     warns_when: open_files >= 0.95 * max_open_files
     message: ZooKeeper has {open_files} open files, and its limit is {max_open_files} file descriptors
     remedy: Look for a client that leaks connections to {host} (`ss -tn sport = :2181`), or raise the service's limit (LimitNOFILE) and restart it.
-    proof: {output: zookeeper.mntr, line: file_descriptor}
-    circumstantial: true
+    report:
+      label: exhausted file descriptors
+      proof: {output: zookeeper.mntr, line: file_descriptor}
+    causes:
+      circumstantial: true
     explains:
       - through: [timeouts, expired_sessions, no_descriptors]
         because: A server without a free file descriptor accepts no connections.
 
   - id: zookeeper.config.timeout
-    label: short session timeouts
     asserts: The server grants the session timeout that agents ask for.
     groups: [zookeeper]
     subjects: facts.zookeeper
@@ -663,17 +693,18 @@ checks:
     remedy: >-
       Set maxSessionTimeout={limit('zookeeper_session_timeout_ms')} in zoo.cfg on {host} (the default is 20 times tickTime), and restart one server at a
       time.
-    proof: {output: zookeeper.config}
-    circumstantial: true
-    settings: [limits.max_session_timeout_ms]
+    report:
+      label: short session timeouts
+      proof: {output: zookeeper.config}
+    causes:
+      circumstantial: true
+      settings: [limits.max_session_timeout_ms]
     explains:
       - through: [expired_sessions]
         because: With such a short timeout, any pause in the agent expires its session.
 
   - id: zookeeper.log.errors
-    label: ZooKeeper log errors
     asserts: ZooKeeper repeats no warning or error.
-    effect: true
     guide: [G54]
     subjects: fleet.log_messages
     subject: {kind: server, name: name}
@@ -686,7 +717,6 @@ checks:
     # Agents that lost their session to a slow disk may still be down.
     info_when: weight == 'context' and (age_s < limit('zookeeper_log_recent_s') or signature == 'zookeeper_slow_disk')
     keeps: [signature, other_host]
-    merges_healthy: true
     message: ["{account}: {message}; {exception}", "{account}: {message}"]
     remedy:
       - "{remedy}"
@@ -694,13 +724,18 @@ checks:
         Read /var/log/zookeeper on {host} around that time. "Cannot open channel" points to another server or the network, disk errors to
         dataDir or dataLogDir, and load errors to this server's copy of the data.
     unknown_reason: the log was not read
-    proof:
-      run: grep -sh -E 'WARN|ERROR' /var/log/zookeeper/zookeeper.log /var/log/zookeeper/zookeeper.out | tail -n 20
-      look_for: the same message, again and again
-      output: zookeeper.log
-      line: '{message}'
-    circumstantial: true
-    from_log: true
+    report:
+      label: ZooKeeper log errors
+      merges_healthy: true
+      proof:
+        run: grep -sh -E 'WARN|ERROR' /var/log/zookeeper/zookeeper.log /var/log/zookeeper/zookeeper.out | tail -n 20
+        look_for: the same message, again and again
+        output: zookeeper.log
+        line: '{message}'
+    causes:
+      effect: true
+      circumstantial: true
+      from_log: true
     explains:
       - checks: [zookeeper.latency, zookeeper.outstanding, zookeeper.followers, zookeeper.replica.progress]
         join: all
@@ -717,7 +752,6 @@ checks:
         when: [{cause: signature, in: [zookeeper_slow_disk]}]
 
   - id: zookeeper.disk
-    label: ZooKeeper disk full
     asserts: ZooKeeper has room for its data and transaction log.
     subjects: fleet.used_filesystems
     subject: {kind: filesystem, name: mount}
@@ -732,9 +766,12 @@ checks:
     remedy: >-
       Free space on {mount} of {host}; `du -xah {mount} | sort -h | tail` shows what fills it. If that is old snapshots, zkCleanup.sh -n 3 deletes
       all but the newest three; never delete any by hand. Then start ZooKeeper if it has stopped.
-    proof: {output: underlay.filesystems, run: 'df -h {name}; df -i {name}', line: '\b([5-9]\d|100)% +{name}$'}
-    conclusive: true
-    ruled_out_by: [zookeeper.mode]
+    report:
+      label: ZooKeeper disk full
+      proof: {output: underlay.filesystems, run: 'df -h {name}; df -i {name}', line: '\b([5-9]\d|100)% +{name}$'}
+    causes:
+      conclusive: true
+      ruled_out_by: [zookeeper.mode]
     explains:
       - checks: [zookeeper.process, zookeeper.mode, zookeeper.latency, zookeeper.replica.progress]
         join: same
@@ -752,11 +789,7 @@ checks:
         because: Writes to a full disk fail.
 
   - id: zookeeper.watch.answers
-    label: ZooKeeper servers that pause
     asserts: ZooKeeper answers within a second throughout a watch.
-    rate: true
-    needed_for: [changes]
-    redundant: true
     subjects: fleet.watched
     subject: {kind: server}
     where: kind == 'zookeeper'
@@ -766,7 +799,12 @@ checks:
     fails_when: longest >= limit('zookeeper_watch_bad_in_a_row')
     message: "ZooKeeper on {host} stops answering {pattern}{meanwhile}"
     remedy: On {host}, look for long garbage collections, slow writes to the transaction log, swapping, snapshots of the machine or restarts at those times.
-    proof: {run: 'grep -iE "fsync|pause|shutdown" /var/log/zookeeper/zookeeper.log | tail', output: underlay.watch}
+    report:
+      label: ZooKeeper servers that pause
+      rate: true
+      needed_for: [changes]
+      redundant: true
+      proof: {run: 'grep -iE "fsync|pause|shutdown" /var/log/zookeeper/zookeeper.log | tail', output: underlay.watch}
     explains:
       - checks: [zookeeper.process, zookeeper.ruok, zookeeper.mode, zookeeper.latency, zookeeper.outstanding, zookeeper.watch.serving,
                  underlay.process.state]
@@ -778,13 +816,7 @@ checks:
         when: [{effect: alongside, contains_any: [zookeeper]}]
 
   - id: zookeeper.watch.serving
-    label: ZooKeeper servers that lose the quorum
     asserts: ZooKeeper stays in its quorum throughout a watch.
-    rate: true
-    effect: true
-    failure: {modes: [zookeeper_member]}
-    needed_for: [changes]
-    redundant: true
     subjects: fleet.watched
     subject: {kind: server}
     where: kind == 'quorum'
@@ -797,7 +829,15 @@ checks:
       - when: "'zookeeper' in alongside"
         text: A ZooKeeper server stopped answering at the same moments. Check it first.
       - Read ZooKeeper's log on {host} and on the leader for those times, to see which server left the quorum first.
-    proof: {run: 'grep -E "LOOKING|LEADING|FOLLOWING" /var/log/zookeeper/zookeeper.log | tail', output: underlay.watch}
+    report:
+      label: ZooKeeper servers that lose the quorum
+      rate: true
+      needed_for: [changes]
+      redundant: true
+      proof: {run: 'grep -E "LOOKING|LEADING|FOLLOWING" /var/log/zookeeper/zookeeper.log | tail', output: underlay.watch}
+    causes:
+      effect: true
+      failure: {modes: [zookeeper_member]}
     explains:
       - checks: [nsdb.watch.session]
         join: all

@@ -1,22 +1,22 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Faults, one file each, for the simulator, the lab and the tests. docs/faults.md describes the format, schema.json validates it.
+"""Faults, one file each, for the simulator, the lab and the tests. docs/faults.md describes the format, schema.py declares it.
 
 The directory that the environment variable FAULTS_DIR names adds files; it wins where both have the same id.
 """
 
 from __future__ import annotations
 
-import json
 import os
 import re
 from collections.abc import Mapping
-from functools import cache
 from pathlib import Path
 from typing import Any, ClassVar
 
 import yaml
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import did_you_mean, problem
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import FileError, convert, did_you_mean
+
+from .schema import FaultFile
 
 OURS = Path(__file__).resolve().parent
 SUFFIXES = (".yml", ".yaml")
@@ -81,16 +81,12 @@ def read(path: Path) -> Mapping[str, Any]:
         raise FaultError(f"{path}: cannot be read: {error}") from error
     except yaml.YAMLError as error:
         raise FaultError(f"{path}: invalid YAML: {' '.join(str(error).split())}") from error
-    wrong = problem(data, _schema())
-    if wrong:
+    try:
+        convert(data, FaultFile, "")
+    except FileError as error:
         # In braces a comma ends the command: what comes after it is taken for a key.
-        in_braces = re.match(r'lab\.(inject|undo|evidence)\[\d+\]: unknown key ".*[ \d]', wrong)
-        raise FaultError(f"{path}: {wrong}{'; in braces, a command with a comma stands in quotes' if in_braces else ''}")
+        in_braces = re.match(r'lab\.(inject|undo|evidence)\[\d+\]: unknown key ".*[ \d]', str(error))
+        raise FaultError(f"{path}: {error}{'; in braces, a command with a comma stands in quotes' if in_braces else ''}") from None
     if data["id"] != path.stem:
         raise FaultError(f"{path}: id: is {data['id']}, and the file is named {path.stem}; both must be the same")
     return dict(data)
-
-
-@cache
-def _schema() -> dict[str, Any]:
-    return dict(json.loads((OURS / "schema.json").read_text("utf-8")))

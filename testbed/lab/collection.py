@@ -6,10 +6,10 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collecto
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.script import compile_script
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.stream import decode
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.commands import load_commands
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import did_you_mean, problem
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import OneOrMore, Strict, convert, did_you_mean
 
 from lab.names import HERE
 
 ROOT = HERE.parent.parent
 
-__all__ = ["ROOT", "Command", "Params", "compile_script", "decode", "did_you_mean", "load_commands", "problem"]
+__all__ = ["ROOT", "Command", "OneOrMore", "Params", "Strict", "compile_script", "convert", "decode", "did_you_mean", "load_commands"]

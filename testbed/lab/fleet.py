@@ -1,6 +1,6 @@
 """A fleet file read: every host with its numbers and addresses, which follow from the file alone.
 
-The file (fleets/*.yml; fleet.schema.json is its form, docs/lab.md tells it to people) says how large the fleet is and what is in it:
+The file (fleets/*.yml; fleet_schema.py is its form, docs/lab.md tells it to people) says how large the fleet is and what is in it:
 
     name: default
     generation: v5              # legacy: MidoNet up to 2015.06; v5: 5.x
@@ -27,18 +27,17 @@ What is left out has the values above, except hosts: a kind that is left out is 
 from __future__ import annotations
 
 import ipaddress
-import json
 import sys
 import uuid
 from dataclasses import dataclass, field
-from functools import cache
 from pathlib import Path
 from typing import Any
 
 import yaml
 
-from lab.collection import did_you_mean, problem
+from lab.collection import convert, did_you_mean
 from lab.commands import LabError
+from lab.fleet_schema import FleetFile
 from lab.names import CONTROLLER, HERE, PREFIX, STATE
 
 # The kinds of hosts in the order of their numbers, the prefix of their names, and their first number. A number is also the
@@ -276,11 +275,6 @@ class Fleet:
         }
 
 
-@cache
-def _schema() -> dict[str, Any]:
-    return dict(json.loads((HERE / "fleet.schema.json").read_text("utf-8")))
-
-
 def _read(path: Path) -> dict[str, Any]:
     """Read a fleet file and fill in defaults. Raises LabError with a one-line message."""
     try:
@@ -291,8 +285,7 @@ def _read(path: Path) -> dict[str, Any]:
         raise LabError(f"{path}: cannot be read: {error}") from None
     except yaml.YAMLError as error:
         raise LabError(f"{path}: invalid YAML: {' '.join(str(error).split())}") from None
-    if wrong := problem(data, _schema()):
-        raise LabError(f"{path}: {wrong}")
+    convert(data, FleetFile, str(path), LabError)
     said = {key: {**default, **data[key]} if isinstance(default, dict) else data[key] for key, default in DEFAULTS.items() if key in data}
     return {**DEFAULTS, **data, **said}
 

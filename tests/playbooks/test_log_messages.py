@@ -213,4 +213,4 @@ def test_regular_events_are_overdue_sooner_than_irregular_ones(ages_s: Iterable[
 
 
 def test_rows_name_only_measurements_that_exist() -> None:
-    assert {row["refuted_by"] for row in known_messages() if "refuted_by" in row} == MEASUREMENTS.keys()
+    assert {row.refuted_by for row in known_messages() if row.refuted_by} == MEASUREMENTS.keys()

@@ -3,7 +3,6 @@ limits:
   site_mtu: 9000
 checks:
   - id: site.mtu
-    label: no jumbo frames
     asserts: The tunnel interface supports jumbo frames.
     subjects: facts.links
     subject: {kind: link, name: name}
@@ -12,14 +11,15 @@ checks:
     fails_when: mtu < limit('site_mtu')
     message: "{name} has an MTU of {mtu}, not {limit('site_mtu')}"
     remedy: Run `ip link set {name} mtu {limit('site_mtu')}` on {host}.
-    proof: {run: "ip link show {name}"}
+    report:
+      label: no jumbo frames
+      proof: {run: "ip link show {name}"}
     explains:
       - checks: [underlay.mtu.consistent, underlay.mtu.path]
         join: pair
         because: The interface cannot carry the jumbo frames that the other hosts send.
 
   - id: site.backup
-    label: no room for backups
     asserts: ZooKeeper's disk has room for the nightly backup.
     groups: [zookeeper]
     subjects: facts.filesystems
@@ -28,6 +28,8 @@ checks:
     none_reason: ZooKeeper has no disk of its own
     fails_when: used_ratio > 0.9
     message: "{mount} is {used_ratio:.0%} full, so the backup will not fit"
+    report:
+      label: no room for backups
     explained_by:
       - checks: [zookeeper.disk]
         join: same

@@ -1,9 +1,8 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A subset of JSON Schema: derive schemas from record types, and validate small files with one-line errors.
+"""Validate files against their declared types, with one-line errors, and derive JSON Schemas from record types.
 
-The controller may not have the jsonschema package. A test ensures that our schemas only use the keywords handled here. PRIVATE to the
-collection: may change without notice.
+PRIVATE to the collection: may change without notice.
 """
 
 from __future__ import annotations
@@ -14,13 +13,12 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import is_dataclass
 from functools import cache
 from types import NoneType, UnionType
-from typing import Annotated, Any, Literal, TypeVar, Union, cast, get_args, get_origin, get_type_hints, is_typeddict
+from typing import Annotated, Any, Literal, TypeVar, Union, get_args, get_origin, get_type_hints, is_typeddict
 
 import msgspec
 
 T = TypeVar("T")
 
-import msgspec
 
 Schema = Mapping[str, Any]
 
@@ -29,25 +27,15 @@ class FileError(ValueError):
     """A file's content is invalid. The message is one line with the file, the position and the problem."""
 
 
-# The keywords that problem() supports. Those on the second line don't affect validation.
-KEYWORDS = frozenset(
-    "$ref anyOf oneOf type enum pattern minLength maxLength minimum maximum properties required additionalProperties items minItems "
-    "uniqueItems $schema $id $defs title description".split()
-)
+class Strict(msgspec.Struct, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
+    """A mapping in a file that people write. An unknown key is an error, so that a misspelt one cannot become a silent default."""
 
+
+NOT_EMPTY = msgspec.Meta(min_length=1)
+Text = Annotated[str, NOT_EMPTY]
+OneOrMore = Annotated[list[T], NOT_EMPTY]
 
 _TYPES = {str: "string", bool: "boolean", int: "integer", float: "number", NoneType: "null"}
-# For values, in the order in which they are tested: a bool is an int, too.
-_TYPES_OF_VALUES = {**_TYPES, list: "array", Mapping: "object"}
-_TYPES_IN_WORDS = {
-    "null": "nothing",
-    "boolean": "true or false",
-    "integer": "a number",
-    "number": "a number",
-    "string": "text",
-    "array": "a list",
-    "object": "a mapping",
-}
 _FEW_WORDS = 12
 
 _MSGSPEC_TYPES_IN_WORDS = {
@@ -236,143 +224,6 @@ def _types_in_words(union: str) -> str:
     return " or ".join(dict.fromkeys(words))
 
 
-def follow(reference: str, document: Schema) -> Schema:
-    """Resolve a reference within the document."""
-    node: Any = document
-    for part in reference.removeprefix("#").strip("/").split("/"):
-        if part:
-            node = node[part]
-    return cast(Schema, node)
-
-
-def problem(value: Any, schema: Schema, document: Schema | None = None, place: str = "") -> str | None:
-    """The first schema violation, as "place: problem"; None if the value is valid."""
-    if document is None:
-        document = schema
-    if "$ref" in schema:
-        return problem(value, follow(schema["$ref"], document), document, place)
-    choices = schema.get("anyOf") or schema.get("oneOf")
-    if choices:
-        return _choice_problem(value, choices, document, place)
-
-    own_problem = _type_problem(value, schema) or _enum_problem(value, schema) or _content_problem(value, schema)
-    if own_problem:
-        return f"{place}: {own_problem}" if place else own_problem
-    if isinstance(value, Mapping):
-        return _field_problem(value, schema, document, place)
-    if isinstance(value, list):
-        return _list_problem(value, schema, document, place)
-    return None
-
-
-def _choice_problem(value: Any, choices: list[Schema], document: Schema, place: str) -> str | None:
-    """If no choice is valid, the problem with the first one of the value's type, or else with the first one."""
-    problems = [problem(value, choice, document, place) for choice in choices]
-    if None in problems:
-        return None
-    for choice, choice_problem in zip(choices, problems, strict=True):
-        if _type_of(value) in types_of(choice):
-            return choice_problem
-    return problems[0]
-
-
-def _type_problem(value: Any, schema: Schema) -> str | None:
-    allowed = types_of(schema)
-    actual = _type_of(value)
-    if not allowed or actual in allowed:
-        return None
-    if actual == "integer" and "number" in allowed:
-        return None
-    expected = " or ".join(map(_in_words, sorted(allowed)))
-    return f"is {_in_words(actual)}, not {expected}"
-
-
-def _enum_problem(value: Any, schema: Schema) -> str | None:
-    if "enum" not in schema or value in schema["enum"]:
-        return None
-    words = list(map(str, schema["enum"]))
-    message = f'"{value}" is not one of {", ".join(words)}'
-    hint = did_you_mean(str(value), words)
-    return message + hint if "did you mean" in hint else message
-
-
-def _content_problem(value: Any, schema: Schema) -> str | None:
-    if isinstance(value, str):
-        return _text_problem(value, schema)
-    if isinstance(value, int | float):
-        return _number_problem(value, schema)
-    if isinstance(value, Mapping):
-        return _key_problem(value, schema)
-    return None
-
-
-def _text_problem(value: str, schema: Schema) -> str | None:
-    if "pattern" in schema and not re.search(schema["pattern"], value):
-        return f'"{value}" does not look like {schema.get("description", schema["pattern"])}'
-    if len(value) < schema.get("minLength", 0):
-        return "is empty"
-    if len(value) > schema.get("maxLength", len(value)):
-        return f"is longer than {schema['maxLength']} characters"
-    return None
-
-
-def _number_problem(value: float, schema: Schema) -> str | None:
-    if value < schema.get("minimum", value):
-        return f"{value} is less than {schema['minimum']}"
-    if value > schema.get("maximum", value):
-        return f"{value} is more than {schema['maximum']}"
-    return None
-
-
-def _key_problem(value: Mapping[Any, Any], schema: Schema) -> str | None:
-    known = schema.get("properties", {})
-    if schema.get("additionalProperties") is False:
-        for key in value:
-            if key not in known:
-                return f'unknown key "{key}"{did_you_mean(str(key), known)}'
-    for key in schema.get("required", ()):
-        if key not in value:
-            return f'"{key}" is missing'
-    return None
-
-
-def _field_problem(value: Mapping[Any, Any], schema: Schema, document: Schema, place: str) -> str | None:
-    known = schema.get("properties", {})
-    for key, field in value.items():
-        field_schema = known.get(key, schema.get("additionalProperties"))
-        if not isinstance(field_schema, Mapping):
-            continue
-        field_place = f"{place}.{key}" if place else str(key)
-        violation = problem(field, field_schema, document, field_place)
-        if violation:
-            return violation
-    return None
-
-
-def _list_problem(value: list[Any], schema: Schema, document: Schema, place: str) -> str | None:
-    name = place or "the list"
-    if len(value) < schema.get("minItems", 0):
-        return f"{name}: is empty"
-    if schema.get("uniqueItems") and _has_duplicates(value):
-        return f"{name}: has duplicate entries"
-    for number, element in enumerate(value, 1):
-        violation = problem(element, schema.get("items", {}), document, f"{place}[{number}]")
-        if violation:
-            return violation
-    return None
-
-
-def _has_duplicates(elements: list[Any]) -> bool:
-    """The elements need not be hashable."""
-    return any(elements.count(element) > 1 for element in elements)
-
-
-def _type_of(value: Any) -> str:
-    for kind, name in _TYPES_OF_VALUES.items():
-        if isinstance(value, kind):
-            return name
-    return type(value).__name__
-
-
-def _in_words(type_name: str) -> str:
-    return _TYPES_IN_WORDS.get(type_name, f"a {type_name}")
+def name_of_entry(entry: Any, fallback: str) -> str:
+    """What an error calls an entry of a list that is not validated yet: its ID, if it has one."""
+    return str(entry.get("id", fallback)) if isinstance(entry, dict) else fallback

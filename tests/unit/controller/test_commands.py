@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import re
 from pathlib import Path
 from typing import get_args
@@ -160,9 +159,7 @@ def test_programs_live_in_files_of_their_own_language():
 
 
 @pytest.mark.parametrize("kind", get_args(Redaction))
-def test_every_kind_of_redaction_is_declared_documented_and_applied(kind):
-    schema = json.loads((ROOT / "plugins/plugin_utils/_controller/schemas/command.schema.json").read_text())
-    assert schema["$defs"]["entry"]["properties"]["redact"]["enum"] == list(get_args(Redaction))
+def test_every_kind_of_redaction_is_documented_and_applied(kind):
     assert f"\n| `{kind}` |" in (ROOT / "docs/redaction.md").read_text()
     command = next(command for command in load_commands(ROOT.glob("roles/*/commands.yml")) if command.redact == kind)
     assert "Canary9x7Q" not in Pseudonymiser(b"k").scrub(Output(command.id, stdout="password=Canary9x7Q\n"), command).stdout

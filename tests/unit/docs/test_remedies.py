@@ -36,7 +36,7 @@ def sentences(remedy: Any) -> Iterator[str]:
 REMEDIES = [text for check in CHECKS for text in sentences(check.get("remedy", []))]
 FIXES = [(fix.command, text) for text in REMEDIES for fix in fixes_in(text)]
 QUOTED = {command for text in REMEDIES for command in re.findall(r"`([^`]+)`", text)}
-READERS = (QUOTED - {command for command, _text in FIXES}) | {check.get("proof", {}).get("run", "") for check in CHECKS}
+READERS = (QUOTED - {command for command, _text in FIXES}) | {check["report"].get("proof", {}).get("run", "") for check in CHECKS}
 
 
 def test_only_fixes_change_anything() -> None:

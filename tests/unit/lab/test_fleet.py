@@ -4,15 +4,14 @@
 
 from __future__ import annotations
 
-import json
 from pathlib import Path
 from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import KEYWORDS
 from lab.commands import LabError
-from lab.fleet import DEFAULTS, HERE, KINDS, known, load
+from lab.fleet import DEFAULTS, KINDS, known, load
+from lab.fleet_schema import FleetFile, Hosts
 
 GOOD: dict[str, Any] = {"name": "x", "generation": "v5", "hosts": {"zookeeper": [1], "compute": [1, 1], "time": [1, 1]}}
 
@@ -106,18 +105,5 @@ def test_a_version_belongs_to_its_generation(tmp_path: Path) -> None:
 
 
 def test_the_schema_knows_the_kinds_and_says_nothing_that_is_not_looked_at() -> None:
-    schema = json.loads((HERE / "fleet.schema.json").read_text("utf-8"))
-    assert set(schema["properties"]["hosts"]["properties"]) == set(KINDS) - {"router", "upstream"}
-    assert set(schema["properties"]) == {"name", "generation", "version", "hosts", *DEFAULTS}
-
-    def keywords(node: Any) -> set[str]:
-        if isinstance(node, list):
-            return set().union(*map(keywords, node))
-        if not isinstance(node, dict):
-            return set()
-        inner = {name for key in ("properties", "$defs") for name in node.get(key, {})}
-        below = [value for key, value in node.items() if key not in ("properties", "$defs")]
-        below += [value for key in ("properties", "$defs") for value in node.get(key, {}).values()]
-        return {key for key in node if key not in inner} | set().union(*map(keywords, below))
-
-    assert keywords(schema) <= KEYWORDS
+    assert set(Hosts.__struct_fields__) == set(KINDS) - {"router", "upstream"}
+    assert set(FleetFile.__struct_fields__) == {"name", "generation", "version", "hosts", *DEFAULTS}

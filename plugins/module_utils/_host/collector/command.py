@@ -6,9 +6,10 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass, field
-from typing import List, Literal, Mapping, Tuple, Union
+from typing import List, Literal, Mapping, Tuple, Union, get_args
 
-GROUPS: tuple[str, ...] = ("compute", "gateway", "zookeeper", "cassandra", "api")
+Group = Literal["compute", "gateway", "zookeeper", "cassandra", "api"]
+GROUPS: tuple[Group, ...] = get_args(Group)
 
 State = Literal["ok", "failed", "timeout", "killed", "abandoned", "not_run"]
 

@@ -232,7 +232,7 @@ def _in_running_order(steps: Sequence[_Step]) -> list[_Step]:
 
 
 def _precondition(step: _Step, numbers: Mapping[str, int]) -> str:
-    """The tests before a command; see `after` and `java` in command.schema.json."""
+    """The tests before a command; see `after` and `java` in record/commands.py."""
     number, command = step
     tests = ""
     if command.after in numbers:

@@ -60,7 +60,7 @@ class ActionModule(FleetAction):
         """The findings of a role that is used alone, and what else decides which hosts fail."""
         checks = pipeline.checks_for(record)
         self._note_checks_of_other_roles(checks, role)
-        needed_for = {check.id: check.needed_for for check in checks}
+        needed_for = {check.id: check.definition.report.needed_for for check in checks}
         how_to_ask = self._how_to_ask(record, role, task_vars)
         entries = [_as_dict(finding, needed_for.get(finding.check, ()), how_to_ask) for finding in findings if finding.status != "skipped"]
         return {

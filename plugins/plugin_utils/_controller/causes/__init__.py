@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from .declarations import EdgeError, read_edges
 from .edges import Edge, Edges, checks_to_know, values_to_know
-from .root_causes import RootCauses, find, name
+from .root_causes import RootCauses, find
 from .twins import Surroundings, with_contrasts
 
 __all__ = [
@@ -21,7 +21,6 @@ __all__ = [
     "Surroundings",
     "checks_to_know",
     "find",
-    "name",
     "read_edges",
     "values_to_know",
     "with_contrasts",

@@ -8,10 +8,11 @@ which becomes part of the join key (joins.py). A missing value fails a condition
 
 from __future__ import annotations
 
-from collections.abc import Container, Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, Literal
 
+from ..check_files.definition import AllowedValues, ConfirmationRule
 from ..model import Certainty, Finding
 from .fleet import FAILED, Fleet
 
@@ -43,7 +44,8 @@ class Test:
             return not _is_among(value, self.operand)
         if self.operator == "contains_any":
             return any(_is_among(element, self.operand) for element in _as_sequence(value))
-        return is_number(value) and value >= self.operand
+        is_number = isinstance(value, (int, float)) and not isinstance(value, bool)
+        return is_number and value >= self.operand
 
 
 @dataclass(frozen=True)
@@ -95,26 +97,11 @@ class Match:
 Condition = Test | AnyOf | HostCondition
 
 
-@dataclass(frozen=True)
-class ConfirmationRule:
-    """A check whose failure is only a cause if others confirm it. A silent host may be unreachable only from the controller.
-
-    witnesses     check → values that its failing finding towards the host must have
-    at_least      how many different observers; one is enough if confirmed_by fails
-    confirmed_by  a check about the host that must not pass; if it is unknown, the cause is inferred
-    """
-
-    witnesses: Mapping[str, Mapping[str, tuple[Any, ...]]]
-    at_least: int
-    confirmed_by: str
-    title: str
-
-
 def all_hold(conditions: Iterable[Condition], finding: Finding, fleet: Fleet) -> bool:
     return all(condition.holds(finding, fleet) for condition in conditions)
 
 
-def observers(rule: ConfirmationRule, fleet: Fleet, probes: Container[str]) -> dict[str, set[str]]:
+def observers(rule: ConfirmationRule, fleet: Fleet) -> dict[str, set[str]]:
     """Map each host to the hosts that failed to reach it, unless one of the probing checks got through. An ARP entry outlives its host."""
     if not any(_has_failures(check, fleet) for check in rule.witnesses):
         return {}
@@ -127,7 +114,7 @@ def observers(rule: ConfirmationRule, fleet: Fleet, probes: Container[str]) -> d
                 continue
             if finding.status in FAILED and agrees(finding, wanted, fleet):
                 missed_by.setdefault(subject.peer, set()).add(subject.host)
-            elif finding.status == "pass" and check in probes:
+            elif finding.status == "pass" and fleet.traits[check].shows_partition:
                 reached.add(subject.peer)
     return {host: names for host, names in missed_by.items() if host not in reached}
 
@@ -136,7 +123,7 @@ def _has_failures(check: str, fleet: Fleet) -> bool:
     return any(finding.status in FAILED for finding in fleet.of_check(check, quiet=False))
 
 
-def agrees(finding: Finding, wanted: Mapping[str, tuple[Any, ...]], fleet: Fleet) -> bool:
+def agrees(finding: Finding, wanted: AllowedValues, fleet: Fleet) -> bool:
     """Whether the finding has an allowed value for each of these names."""
     return all(_is_among(value_of(finding, name, fleet), allowed) for name, allowed in wanted.items())
 
@@ -167,10 +154,6 @@ def is_missing(value: Any) -> bool:
     return value is None or value in ([], "")
 
 
-def is_number(value: Any) -> bool:
-    return isinstance(value, (int, float)) and not isinstance(value, bool)
-
-
 def value_of(finding: Finding, name: str, fleet: Fleet) -> Any:
     """A value by the name that an edge or a trait gives it, None when it is missing."""
     if name in finding.values:
@@ -198,7 +181,7 @@ def _service(finding: Finding) -> dict[str, Any]:
     return {}
 
 
-def _is_among(value: Any, allowed: tuple[Any, ...]) -> bool:
+def _is_among(value: Any, allowed: Sequence[Any]) -> bool:
     """Like `in`, but distinguishes True from 1."""
     if value not in allowed:
         return False

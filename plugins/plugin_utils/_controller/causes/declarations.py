@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Read the edges and traits that checks declare, and reject those that could never apply.
 
-The schema of check files has validated their form. This module validates what they refer to. PRIVATE to the collection.
+check_files has validated their form. This module validates what they refer to. PRIVATE to the collection.
 """
 
 from __future__ import annotations
@@ -10,22 +10,30 @@ from __future__ import annotations
 import graphlib
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
 from dataclasses import replace
 from functools import cache
 from pathlib import Path
 from typing import Any, Protocol, get_args
 
-import yaml
+from msgspec import structs, to_builtins
 
-from ..schema import FileError, did_you_mean
+from ..check_files import ByCheck, read_yaml
+from ..check_files.definition import CheckId, Clause, Definition, EdgeEntry, Join, Traits
+from ..schema import FileError, Strict, convert, did_you_mean
 from .conditions import DERIVED_VALUES, AnyOf, Condition, HostCondition, Match, Operator, Side, Test
 from .edges import Edge, Edges
-from .traits import Traits, checks_named, read_traits, values_named
 
 _SIDES: tuple[Side, ...] = get_args(Side)
 _OPERATORS: tuple[Operator, ...] = get_args(Operator)
 
-Entry = Mapping[str, Any]
+
+class SharedEffects(Strict, frozen=True):
+    """One part of a mechanism in mechanisms.yml."""
+
+    checks: list[CheckId]
+    join: Join
+    when: list[Clause] = []
 
 
 class EdgeError(FileError):
@@ -43,7 +51,7 @@ class DeclaredCheck(Protocol):
         """File and line."""
 
     @property
-    def definition(self) -> Mapping[str, Any]:
+    def definition(self) -> Definition:
         """The check as it stands in its file."""
 
     @property
@@ -60,75 +68,86 @@ def read_edges(checks: Sequence[DeclaredCheck]) -> Edges:
     Raises EdgeError for an unknown check or mechanism, a value that a finding never has, and a cycle.
     """
     by_id = {check.id: check for check in checks}
-    traits = read_traits(check.definition for check in checks)
+    traits = ByCheck({check.id: check.definition.causes for check in checks}, Traits())
     edges: list[Edge] = []
     for check in checks:
-        try:
-            edges += _edges_of(check, by_id)
-            _validate_traits(check.id, traits, by_id)
-        except EdgeError as error:
-            raise EdgeError(f"{check.place}: {check.id}: {error}") from None
-    edges += _inherited_edges(edges, traits)
+        with _errors_at(f"{check.place}: {check.id}"):
+            edges += _edges_of(check.definition, by_id)
+            _validate_traits(check, by_id)
+    edges += _inherited_edges(edges, traits.having("explained_like"))
     _reject_cycle(edges, checks)
-    return Edges(edges, traits)
+    return Edges(tuple(edges), traits)
 
 
 @cache
-def mechanisms() -> dict[str, list[Entry]]:
+def mechanisms() -> dict[str, list[SharedEffects]]:
     """The effects that many causes share, by the name that `through` uses."""
-    text = Path(__file__).with_name("mechanisms.yml").read_text("utf-8")
-    return dict(yaml.load(text, getattr(yaml, "CSafeLoader", yaml.SafeLoader)))
+    path = Path(__file__).with_name("mechanisms.yml")
+    return convert(read_yaml(path), dict[str, list[SharedEffects]], str(path))
 
 
-def _edges_of(check: DeclaredCheck, checks: Checks) -> Iterator[Edge]:
-    for key in ("explains", "explained_by"):
-        for number, entry in enumerate(check.definition.get(key, ()), 1):
-            try:
-                for expanded in _expand_mechanisms(entry):
-                    yield from _edges_of_entry(check.id, expanded, checks, is_cause=key == "explains")
-            except EdgeError as error:
-                raise EdgeError(f"{key}[{number}]: {error}") from None
+@contextmanager
+def _errors_at(place: str) -> Iterator[None]:
+    """Put the place before the message of any EdgeError."""
+    try:
+        yield
+    except EdgeError as error:
+        raise EdgeError(f"{place}: {error}") from None
 
 
-def _inherited_edges(edges: Sequence[Edge], traits: Traits) -> list[Edge]:
+def _edges_of(check: Definition, checks: Checks) -> Iterator[Edge]:
+    for number, entry in enumerate(check.explains, 1):
+        with _errors_at(f"explains[{number}]"):
+            for expanded in _expand_mechanisms(entry):
+                yield from _edges_of_entry(check.id, expanded, checks, is_cause=True)
+    for number, entry in enumerate(check.explained_by, 1):
+        with _errors_at(f"explained_by[{number}]"):
+            if entry.through:
+                raise EdgeError('"through" can only be used in "explains"')
+            yield from _edges_of_entry(check.id, entry, checks, is_cause=False)
+
+
+def _inherited_edges(edges: Sequence[Edge], explained_like: Mapping[str, Sequence[str]]) -> list[Edge]:
     """For each check with `explained_like`, a copy of the edges that lead to the checks that it names.
 
     Edges that look at the values of their effect are not copied, nor those that come from a check with this trait.
     """
-    inheritable = [edge for edge in edges if not (edge.on_effect or edge.matches or edge.cause in traits.explained_like)]
+    inheritable = [edge for edge in edges if not (edge.on_effect or edge.matches or edge.cause in explained_like)]
     inherited: list[Edge] = []
-    for check, models in traits.explained_like.items():
+    for check, models in explained_like.items():
         inherited += [replace(edge, effect=check) for edge in inheritable if edge.effect in models]
     return inherited
 
 
-def _expand_mechanisms(entry: Entry) -> list[Entry]:
+def _expand_mechanisms(entry: EdgeEntry) -> list[EdgeEntry]:
     """The entry itself, or one for each part of the mechanisms that it names."""
-    if "through" not in entry:
-        for key in ("checks", "join"):
-            if key not in entry:
-                raise EdgeError(f'"{key}" is missing')
+    if not entry.through:
         return [entry]
-    if "checks" in entry or "join" in entry:
+    if entry.checks or entry.join:
         raise EdgeError('"through" replaces "checks" and "join"; use one or the other')
-    expanded: list[Entry] = []
-    for name in entry["through"]:
+    from_warning = entry.from_warning is not False
+    expanded = []
+    for name in entry.through:
         if name not in mechanisms():
             raise EdgeError(f'there is no mechanism "{name}"{did_you_mean(name, mechanisms())}')
         for part in mechanisms()[name]:
-            conditions = [*entry.get("when", ()), *part.get("when", ())]
-            expanded.append({"from_warning": True, **entry, **part, "when": conditions})
+            when = entry.when + part.when
+            expanded.append(structs.replace(entry, checks=part.checks, join=part.join, when=when, from_warning=from_warning))
     return expanded
 
 
-def _edges_of_entry(own: str, entry: Entry, checks: Checks, is_cause: bool) -> Iterator[Edge]:
+def _edges_of_entry(own: str, entry: EdgeEntry, checks: Checks, is_cause: bool) -> Iterator[Edge]:
     """One edge between the check that has the entry and each check that the entry lists."""
-    clauses = [_clause(clause, checks) for clause in entry.get("when", ())]
+    if not entry.checks:
+        raise EdgeError('"checks" is missing')
+    if not entry.join:
+        raise EdgeError('"join" is missing')
+    clauses = [_clause(to_builtins(clause), checks) for clause in entry.when]
     matches = tuple(clause for clause in clauses if isinstance(clause, Match))
     conditions = [clause for clause in clauses if not isinstance(clause, Match)]
     on_cause = tuple(condition for condition in conditions if condition.side == "cause")
     on_effect = tuple(condition for condition in conditions if condition.side == "effect")
-    for other in entry["checks"]:
+    for other in entry.checks:
         if other == own:
             raise EdgeError("a check cannot explain itself")
         _require_check(other, checks)
@@ -138,18 +157,18 @@ def _edges_of_entry(own: str, entry: Entry, checks: Checks, is_cause: bool) -> I
         yield Edge(
             cause=cause,
             effect=effect,
-            join=entry["join"],
-            because=entry["because"],
+            join=entry.join,
+            because=entry.because,
             on_cause=on_cause,
             on_effect=on_effect,
             matches=matches,
-            always=entry.get("always", False),
-            from_warning=entry.get("from_warning", False),
+            always=entry.always,
+            from_warning=bool(entry.from_warning),
         )
 
 
-def _clause(clause: Entry, checks: Checks) -> Condition | Match:
-    """One element of `when`."""
+def _clause(clause: Mapping[str, Any], checks: Checks) -> Condition | Match:
+    """One element of `when`, given as the keys that its Clause sets. Their combination decides what kind it is."""
     keys = set(clause)
     if keys - {"or_missing"} == {"match"}:
         return Match(clause["match"], clause.get("or_missing", False))
@@ -171,7 +190,7 @@ def _clause(clause: Entry, checks: Checks) -> Condition | Match:
     return _test(clause)
 
 
-def _test(clause: Entry) -> Test:
+def _test(clause: Mapping[str, Any]) -> Test:
     sides = [side for side in _SIDES if side in clause]
     operators = [operator for operator in _OPERATORS if operator in clause]
     other_keys = set(clause) - {*sides, *operators, "or_missing"}
@@ -190,15 +209,37 @@ def _values_needed(clauses: Iterable[Condition | Match]) -> list[str]:
     return [clause.name for clause in clauses if isinstance(clause, Test | Match) and not clause.or_missing]
 
 
-def _validate_traits(check: str, traits: Traits, checks: Checks) -> None:
-    trait = ""
-    try:
-        for trait, other in checks_named(traits, check):  # noqa: B007 (the error names it)
-            _require_check(other, checks)
-        for trait, owner, name in values_named(traits, check):  # noqa: B007
-            _require_values(checks[owner], [name])
-    except EdgeError as error:
-        raise EdgeError(f"{trait}: {error}") from None
+def _validate_traits(check: DeclaredCheck, checks: Checks) -> None:
+    """Raise EdgeError if a trait names a check that does not exist, or a value that findings lack."""
+    traits = check.definition.causes
+    checks_named = {
+        "ruled_out_by": traits.ruled_out_by,
+        "explained_like": traits.explained_like,
+        "members_from": [traits.members_from],
+        "served_by": [traits.served_by],
+    }
+    for key, others in checks_named.items():
+        with _errors_at(f"causes.{key}"):
+            for other in filter(None, others):
+                _require_check(other, checks)
+
+    values_named: dict[str, Iterable[str]] = {
+        "other_hosts": [traits.other_hosts],
+        "settings": traits.settings,
+        "failure": traits.failure.reasons if traits.failure else (),
+        "per_path": traits.per_path if isinstance(traits.per_path, dict) else (),
+        "shows_partition": traits.shows_partition.values if traits.shows_partition else (),
+    }
+    for key, names in values_named.items():
+        with _errors_at(f"causes.{key}"):
+            _require_values(check, filter(None, names))
+
+    if rule := traits.needs_confirmation:
+        with _errors_at("causes.needs_confirmation"):
+            _require_check(rule.confirmed_by, checks)
+            for witness, names in rule.witnesses.items():
+                _require_check(witness, checks)
+                _require_values(checks[witness], names)
 
 
 def _require_check(check: str, checks: Checks) -> None:

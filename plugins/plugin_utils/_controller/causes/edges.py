@@ -4,14 +4,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterator
 from dataclasses import dataclass
 from functools import cached_property
-from typing import Any
 
+from ..check_files import ByCheck
+from ..check_files.definition import Traits
 from .conditions import Condition, HostCondition, Match
 from .joins import JOINED_VALUES
-from .traits import Traits
 
 
 @dataclass(frozen=True)
@@ -37,21 +37,15 @@ class Edge:
     from_warning: bool = False
 
 
-class Edges(Sequence[Edge]):
-    """All edges, and the traits of their checks."""
+@dataclass(frozen=True)
+class Edges:
+    """All edges, and the traits of their checks. The edges form no cycle."""
 
-    def __init__(self, edges: Iterable[Edge], traits: Traits | None = None) -> None:
-        self._edges = tuple(edges)
-        self.traits = traits or Traits()
-
-    def __getitem__(self, index: Any) -> Any:
-        return self._edges[index]
-
-    def __len__(self) -> int:
-        return len(self._edges)
+    edges: tuple[Edge, ...]
+    traits: ByCheck[Traits]
 
     def __iter__(self) -> Iterator[Edge]:
-        return iter(self._edges)
+        return iter(self.edges)
 
     @cached_property
     def host_conditions(self) -> list[HostCondition]:
@@ -66,21 +60,22 @@ def checks_to_know(edges: Edges, unevaluated: Collection[str]) -> set[str]:
     They identify voters, agents and interfaces, and rule out failures of checks that could not be evaluated.
     """
     traits = edges.traits
-    needed = {*traits.members_from.values(), *traits.lists_interfaces}
-    consulted = set(traits.shows_partition)
+    needed = {*traits.having("members_from").values(), *traits.having("lists_interfaces")}
+    consulted = set(traits.having("shows_partition"))
     for condition in edges.host_conditions:
         consulted.add(condition.check)
         if condition.asks == "member":
             needed.add(condition.check)
-    for rule in traits.needs_confirmation.values():
+    for rule in traits.having("needs_confirmation").values():
         needed.add(rule.confirmed_by)
         consulted.update(rule.witnesses)
     for check in unevaluated:
-        needed.update(traits.ruled_out_by.get(check, ()))
+        needed.update(traits[check].ruled_out_by)
     return needed | consulted.intersection(unevaluated)
 
 
 def values_to_know(edges: Edges, check: str) -> frozenset[str]:
     """The values to keep from passing findings."""
-    uses = ["used_for"] if check in edges.traits.lists_interfaces else []
-    return frozenset((*JOINED_VALUES, *uses, edges.traits.other_hosts.get(check, ""), *edges.traits.settings.get(check, ())))
+    traits = edges.traits[check]
+    uses = ["used_for"] if traits.lists_interfaces else []
+    return frozenset((*JOINED_VALUES, *uses, traits.other_hosts, *traits.settings))

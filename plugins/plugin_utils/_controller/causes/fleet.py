@@ -8,14 +8,19 @@ It is built once, so that each lookup only touches one host. PRIVATE to the coll
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
+from operator import attrgetter
 
+from ..check_files import ByCheck
+from ..check_files.definition import Traits
 from ..model import Finding
+from .groups import group_by, hosts_of
+from .labels import Labels
 
 FAILED = frozenset({"fail", "warn"})
 PASSED = frozenset({"pass", "info"})
-EVALUATED = FAILED | PASSED
+_NO_TRAITS = ByCheck({}, Traits())
 
 QuietOf = Callable[[str], Iterable[Finding]]
 
@@ -27,10 +32,7 @@ def is_historic(finding: Finding) -> bool:
 
 def by_check(findings: Iterable[Finding]) -> dict[str, list[Finding]]:
     """The findings of each check, in their order."""
-    grouped: dict[str, list[Finding]] = defaultdict(list)
-    for finding in findings:
-        grouped[finding.check].append(finding)
-    return grouped
+    return group_by(findings, attrgetter("check"))
 
 
 @dataclass(slots=True)
@@ -38,49 +40,33 @@ class Tally:
     """The results of one check on one host."""
 
     passed: int = 0
-    warned: int = 0
-    failed: int = 0
-
-    @property
-    def total(self) -> int:
-        return self.passed + self.warned + self.failed
+    failed: int = 0  # or warned
 
 
 class Fleet:
-    """An index of all findings of a run.
+    """An index of all findings of a run, with what is known about their checks and hosts.
 
     findings            all of them, in any order, including passed and unknown ones; a check that passed everywhere may be left
                         out, unless edges ask who its hosts are
-    member_checks       check of the whole fleet → the check whose hosts it is about (`members_from`)
-    host_list_fields    check → the value of its findings that lists several hosts (`other_hosts`)
-    all_hosts           with or without findings
-    served_by           check of connections → the check that fails if a reachable server is not serving
+    labels              host → label → value; also of hosts without findings
     passed_findings_of  check → more findings that passed or were skipped; read only when needed, because there are so many
     """
 
     def __init__(
         self,
-        findings: Iterable[Finding],
-        member_checks: Mapping[str, str],
-        host_list_fields: Mapping[str, str],
-        all_hosts: Iterable[str] = (),
-        served_by: Mapping[str, str] | None = None,
+        findings: Sequence[Finding],
+        traits: ByCheck[Traits] = _NO_TRAITS,
+        labels: Labels | None = None,
         passed_findings_of: QuietOf | None = None,
     ) -> None:
+        self.traits = traits
+        self.labels = labels or {}
+        self.hosts = tuple(sorted(hosts_of(findings).union(self.labels) - {""}))
         self._passed_findings_of = passed_findings_of
-        self._served_by = served_by or {}
-        self._member_checks = member_checks
-        self._host_list_fields = host_list_fields
+        self._by_check = by_check(findings)
         self._tallies: dict[str, dict[str, Tally]] = {}
         self._failed: dict[str, set[str]] = {}
         self._shares: dict[str, float] = {}
-        self._by_check: dict[str, list[Finding]] = defaultdict(list)
-        hosts: set[str] = set(all_hosts)
-        for finding in findings:
-            hosts.add(finding.subject.host)
-            self._by_check[finding.check].append(finding)
-        hosts.discard("")
-        self.hosts: tuple[str, ...] = tuple(sorted(hosts))
         self._on_host: dict[str, dict[str, list[Finding]]] = {}
         self._partners: dict[tuple[str, str], dict[str, set[str]]] = {}
         self._member_cache: dict[str, tuple[str, ...]] = {}
@@ -94,9 +80,7 @@ class Fleet:
     def on_host(self, check: str, host: str) -> Sequence[Finding]:
         """The findings of one check on one host."""
         if check not in self._on_host:
-            by_host = self._on_host[check] = defaultdict(list)
-            for finding in self.of_check(check):
-                by_host[finding.subject.host].append(finding)
+            self._on_host[check] = group_by(self.of_check(check), attrgetter("subject.host"))
         return self._on_host[check].get(host, ())
 
     def failed(self, check: str, host: str) -> bool:
@@ -109,12 +93,12 @@ class Fleet:
     def unanimous(self, check: str, host: str) -> bool:
         """Whether the check has no passing finding on the host. Unknown findings and servers that are not serving are ignored."""
         tally = self._tally_on(check, host)
-        if tally is None or tally.failed + tally.warned == 0:
+        if tally is None or tally.failed == 0:
             return False
         if tally.passed == 0:
             return True
-        serving_check = self._served_by.get(check)
-        if serving_check is None:
+        serving_check = self.traits[check].served_by
+        if not serving_check:
             return False
         reached = (finding.subject.peer for finding in self.on_host(check, host) if finding.status in PASSED)
         return all(self.failed(serving_check, server) for server in reached)
@@ -129,7 +113,7 @@ class Fleet:
 
     def evaluated_hosts(self, check: str) -> list[str]:
         """The hosts on which the check has a result, in order."""
-        return sorted(host for host, tally in self._tally(check).items() if host and tally.total)
+        return sorted(host for host, tally in self._tally(check).items() if host and (tally.passed or tally.failed))
 
     def share(self, check: str) -> float:
         """The fraction of checked hosts on which the check failed (0 to 1)."""
@@ -162,8 +146,8 @@ class Fleet:
 
     def members(self, check: str) -> tuple[str, ...]:
         """The hosts to which a finding of the whole fleet belongs."""
-        member_check = self._member_checks.get(check)
-        if member_check is None:
+        member_check = self.traits[check].members_from
+        if not member_check:
             return self.hosts
         if check not in self._member_cache:
             self._member_cache[check] = tuple(sorted(self._tally(member_check).keys() - {""}))
@@ -172,9 +156,9 @@ class Fleet:
     def hosts_of(self, finding: Finding) -> tuple[str, ...]:
         """The hosts that a finding is about: its own, those it lists, or, for one of the whole fleet, its members."""
         subject = finding.subject
-        if finding.check in self._host_list_fields:
+        if field := self.traits[finding.check].other_hosts:
             hosts = {subject.host, subject.peer} - {""}
-            listed = finding.values.get(self._host_list_fields[finding.check])
+            listed = finding.values.get(field)
             if isinstance(listed, (list, tuple)):
                 hosts.update(host for host in listed if isinstance(host, str))
             return tuple(sorted(hosts))
@@ -186,9 +170,9 @@ class Fleet:
 
     def is_shared(self, finding: Finding) -> bool:
         """Whether a finding concerns a group of hosts rather than one host or object."""
-        if finding.subject.host or finding.check in self._host_list_fields:
+        if finding.subject.host or self.traits[finding.check].other_hosts:
             return False
-        return finding.check in self._member_checks or not finding.subject.key
+        return bool(self.traits[finding.check].members_from) or not finding.subject.key
 
     def _tally(self, check: str) -> dict[str, Tally]:
         if check not in self._tallies:
@@ -197,9 +181,8 @@ class Fleet:
                 tally = hosts[finding.subject.host]
                 if finding.status in PASSED:
                     tally.passed += 1
-                elif not is_historic(finding):
-                    tally.failed += finding.status == "fail"
-                    tally.warned += finding.status == "warn"
+                elif finding.status in FAILED and not is_historic(finding):
+                    tally.failed += 1
         return self._tallies[check]
 
     def _tally_on(self, check: str, host: str) -> Tally | None:

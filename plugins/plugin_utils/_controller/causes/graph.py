@@ -8,17 +8,17 @@ instead of 3,000. PRIVATE to the collection.
 
 from __future__ import annotations
 
-import graphlib
 from collections import defaultdict, deque
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from itertools import groupby
 from operator import attrgetter
 from typing import NamedTuple
 
-from ..model import LAYERS, Finding
+from ..model import Finding
 from .conditions import Condition, Match
 from .edges import Edge
 from .fleet import FAILED, Fleet
+from .groups import group_by
 from .joins import Key, cause_keys, effect_keys
 
 KeyFunction = Callable[[Finding, str, Iterable[Match], Fleet], "list[Key]"]
@@ -52,7 +52,7 @@ class Graph:
     explains  whether a finding may explain others (a historic or unconfirmed one may not)
 
     A failure explains failures and warnings. A warning explains warnings and, over a from_warning edge, failures that no other failure
-    explains. Passing findings are not in the graph.
+    explains. Passing findings are not in the graph. The edges must not form a cycle, or its findings would have no root.
     """
 
     def __init__(self, nodes: Sequence[Finding], edges: Iterable[Edge], fleet: Fleet, explains: Callable[[Finding], bool]) -> None:
@@ -63,7 +63,6 @@ class Graph:
         self.work = 0  # key comparisons, counted to test for linear growth
         self._fleet = fleet
         self._keys: dict[tuple[KeyFunction, str], dict[int, list[Key]]] = defaultdict(dict)
-        self._cause_checks: dict[str, set[str]] = defaultdict(set)  # check → the checks that explain some of its findings
 
         explainers = [node for node, finding in enumerate(nodes) if explains(finding)]
         self._apply(edges, explainers, range(len(nodes)))
@@ -71,7 +70,6 @@ class Graph:
         unexplained_failures = self._with_status("fail", self.roots())
         self._apply(warning_edges, self._with_status("warn", explainers), unexplained_failures, from_warning=True)
         self._keys.clear()
-        self._break_cycles()
 
     def roots(self) -> list[int]:
         """The failed findings that nothing explains."""
@@ -79,16 +77,13 @@ class Graph:
 
     def add_fault(self, shown_by: Sequence[int], effects: Sequence[int], because: str) -> None:
         """Add a fault that several findings show together. They become roots unless something other than their symptoms explains them."""
-        cause_check = self.nodes[shown_by[0]].check
-        for effect_check, nodes in self._by_check(effects).items():
-            edge = Edge(cause_check, effect_check, "pair", because)
-            self._add_hub(Hub(edge, tuple(nodes)), shown_by)
+        self._link_directly(shown_by, effects, because)
         inside = {*shown_by, *(step.node for step in self.reach(shown_by))}
         outside_hubs: set[int] = set()
         for node, hubs in enumerate(self.links):
             if node not in inside:
                 outside_hubs.update(hubs)
-        explained_from_outside = set(self._effects_of(outside_hubs))
+        explained_from_outside = {effect for hub in outside_hubs for effect in self.hubs[hub].effects}
         for node in shown_by:
             self.explained[node] = node in explained_from_outside
 
@@ -96,8 +91,13 @@ class Graph:
         """Let findings of one check explain these others, except those that they follow from themselves."""
         own = set(causes)
         independent = [node for node in effects if node not in own and own.isdisjoint(step.node for step in self.reach([node]))]
-        for effect_check, nodes in self._by_check(independent).items():
-            self._add_hub(Hub(Edge(self.nodes[causes[0]].check, effect_check, "pair", because), tuple(nodes)), causes)
+        self._link_directly(causes, independent, because)
+
+    def _link_directly(self, causes: Sequence[int], effects: Iterable[int], because: str) -> None:
+        """Link findings of one check to effects for which no edge is declared."""
+        cause_check = self.nodes[causes[0]].check
+        for effect_check, nodes in self._by_check(effects).items():
+            self._add_hub(Hub(Edge(cause_check, effect_check, "pair", because), tuple(nodes)), causes)
 
     def add_clues(self, clues: Sequence[Finding], roots: Sequence[int], edges: Iterable[Edge]) -> None:
         """Let findings that may be harmless explain these roots. A clue that explains none is neither a root nor a symptom."""
@@ -130,10 +130,7 @@ class Graph:
         return steps
 
     def _by_check(self, nodes: Iterable[int]) -> dict[str, list[int]]:
-        by_check: dict[str, list[int]] = defaultdict(list)
-        for node in nodes:
-            by_check[self.nodes[node].check].append(node)
-        return by_check
+        return group_by(nodes, lambda node: self.nodes[node].check)
 
     def _with_status(self, status: str, nodes: Iterable[int]) -> list[int]:
         return [node for node in nodes if self.nodes[node].status == status]
@@ -148,10 +145,7 @@ class Graph:
         causes_by_check = self._by_check(causes)
         effects_by_check = self._by_check(effects)
         for edge in edges:
-            hubs_before = len(self.hubs)
             self._link(edge, causes_by_check[edge.cause], effects_by_check[edge.effect], from_warning)
-            if len(self.hubs) > hubs_before:
-                self._cause_checks[edge.effect].add(edge.cause)
 
     def _link(self, edge: Edge, causes: Sequence[int], effects: Sequence[int], from_warning: bool) -> None:
         """Add a hub for each key that the edge's causes and effects share."""
@@ -203,43 +197,6 @@ class Graph:
             self.explained[effect] = True
         self.work += len(hub.effects)
 
-    def _effects_of(self, hubs: Iterable[int]) -> Iterator[int]:
-        for hub in hubs:
-            yield from self.hubs[hub].effects
-
-    def _break_cycles(self) -> None:
-        """Choose a root for each cycle that has no outside cause.
-
-        Cycles are first sought among the checks, which is cheap. Findings are only examined if there is one.
-        """
-        if not _has_cycle(self._cause_checks):
-            return
-        successors = [list(self._effects_of(hubs)) for hubs in self.links]
-        cycles = components(successors)
-        cycle_of: dict[int, int] = {}
-        for index, cycle in enumerate(cycles):
-            cycle_of.update(dict.fromkeys(cycle, index))
-        entered: set[int] = set()
-        for node, effects in enumerate(successors):
-            entered |= {cycle_of[effect] for effect in effects} - {cycle_of[node]}
-        for index, cycle in enumerate(cycles):
-            if len(cycle) > 1 and index not in entered:
-                self.explained[min(cycle, key=self._rank)] = False
-
-    def _rank(self, node: int) -> tuple[int, int, int, int]:
-        """Rank the findings in a cycle: failures first, then by lowest layer, most symptoms and position."""
-        finding = self.nodes[node]
-        symptoms = sum(len(self.hubs[hub].effects) for hub in self.links[node])
-        return (finding.status != "fail", LAYERS.index(finding.layer), -symptoms, node)
-
-
-def _has_cycle(predecessors: dict[str, set[str]]) -> bool:
-    try:
-        graphlib.TopologicalSorter(predecessors).prepare()
-    except graphlib.CycleError:
-        return True
-    return False
-
 
 def failed(findings: Iterable[Finding]) -> list[Finding]:
     """The failed findings in a deterministic order, on which this package's results depend."""
@@ -258,45 +215,3 @@ def order(finding: Finding) -> tuple[object, ...]:
     """A sort key that distinguishes any two findings."""
     values = repr(sorted(finding.values.items()))
     return (finding.check, finding.subject, finding.status, finding.message, values)
-
-
-def components(successors: Sequence[Sequence[int]]) -> list[list[int]]:
-    """The strongly connected components of a graph (Tarjan's algorithm, without recursion: a chain may be long)."""
-    index: dict[int, int] = {}
-    low: dict[int, int] = {}
-    stack: list[int] = []
-    on_stack: set[int] = set()
-    path: list[tuple[int, Iterator[int]]] = []
-    finished: list[list[int]] = []
-
-    def enter(node: int) -> None:
-        index[node] = low[node] = len(index)
-        stack.append(node)
-        on_stack.add(node)
-        path.append((node, iter(successors[node])))
-
-    def leave(node: int) -> None:
-        path.pop()
-        if path:
-            parent, _remaining = path[-1]
-            low[parent] = min(low[parent], low[node])
-        if low[node] == index[node]:
-            component = [stack.pop()]
-            while component[-1] != node:
-                component.append(stack.pop())
-            on_stack.difference_update(component)
-            finished.append(component)
-
-    for start in range(len(successors)):
-        if start not in index:
-            enter(start)
-        while path:
-            node, remaining = path[-1]
-            successor = next(remaining, None)
-            if successor is None:
-                leave(node)
-            elif successor not in index:
-                enter(successor)
-            elif successor in on_stack:
-                low[node] = min(low[node], index[successor])
-    return finished

@@ -35,31 +35,28 @@ from ..model import CONSEQUENCE, LAYERS, Finding, PossibleCause
 from ..texts import t
 from .fleet import PASSED, Fleet
 from .groups import SEVERAL, FindingGroup, Grouped, findings_of, group_by, hosts_of, merge, sorted_union, without
-from .labels import Labels, hosts_by_label, label_order
+from .labels import hosts_by_label, label_order
 from .paths import group_connections, group_pairs, server_of
-from .traits import Traits
 
 # The share of all hosts at which independent faults become unlikely.
 HALF = 0.5
 
 
-def group_roots(
-    roots: Sequence[Finding], fleet: Fleet, traits: Traits, labels: Labels, client_checks: frozenset[str]
-) -> list[FindingGroup]:
+def group_roots(roots: Sequence[Finding], fleet: Fleet, client_checks: frozenset[str]) -> list[FindingGroup]:
     """Group the roots of a run.
 
     roots          in their fixed order
     client_checks  the checks in which clients report about servers
     """
     groups: list[FindingGroup] = []
-    for same_kind in group_by(roots, partial(_kind_of_fault, traits)).values():
-        groups += _group_check(same_kind, fleet, traits, labels, client_checks)
+    for same_kind in group_by(roots, partial(_kind_of_fault, fleet)).values():
+        groups += _group_check(same_kind, fleet, client_checks)
     return groups
 
 
-def _kind_of_fault(traits: Traits, root: Finding) -> Hashable:
+def _kind_of_fault(fleet: Fleet, root: Finding) -> Hashable:
     """What roots must have in common to be grouped."""
-    variant = root.values.get(traits.split_by.get(root.check, ""))
+    variant = root.values.get(fleet.traits[root.check].split_by)
     return root.check, root.status, root.waiver is not None, str(variant)
 
 
@@ -87,9 +84,7 @@ def group_by_suspects(groups: Sequence[FindingGroup], suspects_of: Callable[[Fin
         merged.append(replace(whole, findings=tuple(findings)))
 
 
-def _group_check(
-    roots: Sequence[Finding], fleet: Fleet, traits: Traits, labels: Labels, client_checks: frozenset[str]
-) -> list[FindingGroup]:
+def _group_check(roots: Sequence[Finding], fleet: Fleet, client_checks: frozenset[str]) -> list[FindingGroup]:
     """Run the steps on roots of one check and status."""
     consequence = next((root.values[CONSEQUENCE] for root in roots if CONSEQUENCE in root.values), "")
     if consequence:
@@ -97,20 +92,20 @@ def _group_check(
     if len(roots) == 1:
         return [_single(roots[0], fleet)]
     check = roots[0].check
-    if check in traits.from_log:
+    if fleet.traits[check].from_log:
         return _group_by_message(roots)
-    groups, rest = _group_by_datum(roots, fleet, traits, is_client_check=check in client_checks)
-    objects, rest = _group_by_object(rest, fleet, traits)
+    groups, rest = _group_by_datum(roots, fleet, is_client_check=check in client_checks)
+    objects, rest = _group_by_object(rest, fleet)
     groups += objects
     if check in client_checks and any(map(server_of, rest)):
-        connections, rest = group_connections(rest, fleet, labels)
+        connections, rest = group_connections(rest, fleet)
         groups += connections
     elif rest and rest[0].subject.kind == "pair":
-        pairs, rest = group_pairs(rest, fleet, traits, labels)
+        pairs, rest = group_pairs(rest, fleet)
         groups += pairs
     groups += _group_by_host(rest, fleet)
-    groups = _merge_by_label(check, groups, fleet, labels)
-    groups = _merge_by_value(check, groups, fleet, traits)
+    groups = _merge_by_label(check, groups, fleet)
+    groups = _merge_by_value(check, groups, fleet)
     return _merge_fleet_wide(groups, fleet)
 
 
@@ -126,16 +121,13 @@ def _group_by_message(roots: Sequence[Finding]) -> list[FindingGroup]:
     by_hosts: dict[tuple[str, ...], list[Finding]] = defaultdict(list)
     for findings in group_by(roots, attrgetter("subject.name")).values():
         by_hosts[tuple(sorted(hosts_of(findings)))] += findings
-    groups = []
-    for hosts, findings in by_hosts.items():
-        groups.append(FindingGroup(tuple(findings), "message", hosts=hosts))
-    return groups
+    return [FindingGroup(tuple(findings), "message", hosts=hosts) for hosts, findings in by_hosts.items()]
 
 
-def _group_by_datum(roots: Sequence[Finding], fleet: Fleet, traits: Traits, is_client_check: bool) -> Grouped:
+def _group_by_datum(roots: Sequence[Finding], fleet: Fleet, is_client_check: bool) -> Grouped:
     """An address or name with which several hosts fail and none succeeds. That of a known server is left to group_connections()."""
     check = roots[0].check
-    if check not in traits.configured_in:
+    if not fleet.traits[check].configured_in:
         return Grouped([], list(roots))
     working = {finding.subject.name for finding in fleet.of_check(check) if finding.status in PASSED}
     groups = []
@@ -147,9 +139,9 @@ def _group_by_datum(roots: Sequence[Finding], fleet: Fleet, traits: Traits, is_c
     return Grouped(groups, without(roots, findings_of(groups)))
 
 
-def _group_by_object(roots: Sequence[Finding], fleet: Fleet, traits: Traits) -> Grouped:
+def _group_by_object(roots: Sequence[Finding], fleet: Fleet) -> Grouped:
     """The same object on several hosts."""
-    by_object = group_by(roots, lambda root: _object_name(root, traits))
+    by_object = group_by(roots, lambda root: _object_name(root, fleet))
     rest = by_object.pop("", [])
     groups = []
     for name, findings in by_object.items():
@@ -161,14 +153,10 @@ def _group_by_object(roots: Sequence[Finding], fleet: Fleet, traits: Traits) -> 
     return Grouped(groups, rest)
 
 
-def _object_name(root: Finding, traits: Traits) -> str:
+def _object_name(root: Finding, fleet: Fleet) -> str:
     """The name that identifies the root's object on all hosts; empty if its check has none."""
-    part = traits.group_by.get(root.check)
-    if part == "key":
-        return root.subject.key
-    if part == "name":
-        return root.subject.name
-    return ""
+    part = fleet.traits[root.check].group_by
+    return getattr(root.subject, part) if part else ""
 
 
 def _group_by_host(roots: Sequence[Finding], fleet: Fleet) -> list[FindingGroup]:
@@ -182,15 +170,15 @@ def _group_by_host(roots: Sequence[Finding], fleet: Fleet) -> list[FindingGroup]
     return groups
 
 
-def _merge_by_label(check: str, groups: list[FindingGroup], fleet: Fleet, labels: Labels) -> list[FindingGroup]:
+def _merge_by_label(check: str, groups: list[FindingGroup], fleet: Fleet) -> list[FindingGroup]:
     """Exactly the hosts that share a label fail, and others pass."""
     unmerged = {group.hosts[0]: group for group in groups if group.is_on_one_host}
     if len(unmerged) < 2:
         return groups
     merged = without(groups, unmerged.values())
     evaluated = set(fleet.evaluated_hosts(check))
-    for label in label_order(labels):
-        for value, hosts in sorted(hosts_by_label(evaluated, label, labels).items()):
+    for label in label_order(fleet.labels):
+        for value, hosts in sorted(hosts_by_label(evaluated, label, fleet.labels).items()):
             if not value or len(hosts) < 2:
                 continue
             all_fail = hosts <= unmerged.keys()
@@ -200,12 +188,12 @@ def _merge_by_label(check: str, groups: list[FindingGroup], fleet: Fleet, labels
     return merged + list(unmerged.values())
 
 
-def _merge_by_value(check: str, groups: list[FindingGroup], fleet: Fleet, traits: Traits) -> list[FindingGroup]:
+def _merge_by_value(check: str, groups: list[FindingGroup], fleet: Fleet) -> list[FindingGroup]:
     """Exactly the hosts with the same configured value fail, and others pass."""
     merged = groups
-    for name in traits.settings.get(check, ()):
+    for name in fleet.traits[check].settings:
         healthy = _healthy_values(check, name, groups, fleet)
-        if not healthy and check not in traits.circumstantial:
+        if not healthy and not fleet.traits[check].circumstantial:
             continue
         unmerged = [group for group in merged if group.is_on_one_host]
         for value, parts in group_by(unmerged, partial(_common_value, name)).items():

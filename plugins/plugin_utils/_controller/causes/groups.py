@@ -14,6 +14,7 @@ from ..model import Finding
 
 SEVERAL = 3  # with this many hosts, independent faults become unlikely
 
+Pair = frozenset[str]  # two hosts, in either direction
 Key = TypeVar("Key", bound=Hashable)
 Value = TypeVar("Value")
 
@@ -71,6 +72,18 @@ def findings_of(groups: Iterable[FindingGroup]) -> Iterator[Finding]:
 
 def hosts_of(findings: Iterable[Finding]) -> set[str]:
     return {finding.subject.host for finding in findings}
+
+
+def has_peer(finding: Finding) -> bool:
+    return finding.subject.peer not in ("", finding.subject.host)
+
+
+def ends_of(finding: Finding) -> Pair:
+    return frozenset((finding.subject.host, finding.subject.peer))
+
+
+def pairs_of(findings: Iterable[Finding]) -> set[Pair]:
+    return set(map(ends_of, findings))
 
 
 def sorted_union(host_lists: Iterable[Iterable[str]]) -> tuple[str, ...]:

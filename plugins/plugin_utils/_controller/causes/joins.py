@@ -75,27 +75,11 @@ def zones_of(finding: Finding) -> set[Hashable]:
 
 def _same_cause(finding: Finding, fleet: Fleet) -> list[Key]:
     """A cause on a link explains effects on that link or on none. A cause without a link explains those on all links."""
-    links = links_of(finding)
-    keys: list[Key] = []
-    for host in fleet.hosts_of(finding):
-        if links:
-            keys += [(host, "one", link) for link in links]
-        else:
-            keys.append((host, "all"))
-        keys.append((host, "any"))
-    return keys
+    return _combine(_hosts(finding, fleet), _match_cause(links_of(finding), or_missing=True))
 
 
 def _same_effect(finding: Finding, fleet: Fleet) -> list[Key]:
-    links = links_of(finding)
-    keys: list[Key] = []
-    for host in fleet.hosts_of(finding):
-        if links:
-            keys += [(host, "one", link) for link in links]
-            keys.append((host, "all"))
-        else:
-            keys.append((host, "any"))
-    return keys
+    return _combine(_hosts(finding, fleet), _match_effect(links_of(finding), or_missing=True))
 
 
 def _pair_cause(finding: Finding, fleet: Fleet) -> list[Key]:
@@ -118,14 +102,14 @@ def _pair_effect(finding: Finding, fleet: Fleet) -> list[Key]:
     return keys
 
 
-def _server_cause(finding: Finding, fleet: Fleet) -> list[Key]:
+def _hosts(finding: Finding, fleet: Fleet) -> list[Key]:
     return [(host,) for host in fleet.hosts_of(finding)]
 
 
 def _server_effect(finding: Finding, fleet: Fleet) -> list[Key]:
     if finding.subject.peer:
         return [(finding.subject.peer,)]
-    return _server_cause(finding, fleet)
+    return _hosts(finding, fleet)
 
 
 def _centre(finding: Finding, fleet: Fleet) -> list[Key]:
@@ -165,7 +149,7 @@ JOINS = {
     "same": Join(_same_cause, _same_effect),
     "pair": Join(_pair_cause, _pair_effect),
     "centre": Join(_centre, _centre),
-    "server": Join(_server_cause, _server_effect),
+    "server": Join(_hosts, _server_effect),
     "all": Join(_all, _all),
     "port": _by_object(ports_of),
     "peer": _by_object(peers_of),
@@ -177,7 +161,7 @@ def cause_keys(finding: Finding, join: str, matches: Iterable[Match], fleet: Fle
     """The keys under which a cause is found."""
     keys = JOINS[join].cause_keys(finding, fleet)
     for match in matches:
-        keys = _combine(keys, _match_cause(elements(finding, match.name, fleet), match))
+        keys = _combine(keys, _match_cause(elements(finding, match.name, fleet), match.or_missing))
     return keys
 
 
@@ -185,24 +169,24 @@ def effect_keys(finding: Finding, join: str, matches: Iterable[Match], fleet: Fl
     """The keys under which an effect looks for its causes."""
     keys = JOINS[join].effect_keys(finding, fleet)
     for match in matches:
-        keys = _combine(keys, _match_effect(elements(finding, match.name, fleet), match))
+        keys = _combine(keys, _match_effect(elements(finding, match.name, fleet), match.or_missing))
     return keys
 
 
-def _match_cause(values: tuple[Hashable, ...], match: Match) -> list[Key]:
-    if not match.or_missing:
-        return _tagged("one", values)
+def _match_cause(values: tuple[Hashable, ...], or_missing: bool) -> list[Key]:
+    if not or_missing:
+        return _tagged("value", values)
     if not values:
-        return [("all", None), ("any",)]
-    return [*_tagged("one", values), ("any",)]
+        return [("cause without value",), ("effect without value",)]
+    return [*_tagged("value", values), ("effect without value",)]
 
 
-def _match_effect(values: tuple[Hashable, ...], match: Match) -> list[Key]:
-    if not match.or_missing:
-        return _tagged("one", values)
+def _match_effect(values: tuple[Hashable, ...], or_missing: bool) -> list[Key]:
+    if not or_missing:
+        return _tagged("value", values)
     if not values:
-        return [("any",)]
-    return [*_tagged("one", values), ("all", None)]
+        return [("effect without value",)]
+    return [*_tagged("value", values), ("cause without value",)]
 
 
 def _combine(keys: list[Key], suffixes: list[Key]) -> list[Key]:

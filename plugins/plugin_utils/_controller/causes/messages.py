@@ -7,7 +7,6 @@ PRIVATE to the collection.
 
 from __future__ import annotations
 
-from collections import defaultdict
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import replace
 from itertools import chain
@@ -15,16 +14,15 @@ from itertools import chain
 from ..model import Cause, Finding, Message
 from .fleet import Fleet
 from .graph import order
+from .groups import group_by
 
 _MOST_URGENT_FIRST = ("fail", "warn", "info")
 
 
 def by_message(findings: Iterable[Finding]) -> list[Message]:
     """Group findings from logs by message, the most telling first. Those that passed or are waived are left out."""
-    grouped: dict[tuple[str, str], list[Finding]] = defaultdict(list)
     shown = (finding for finding in findings if finding.status in _MOST_URGENT_FIRST and not finding.waiver)
-    for finding in sorted(shown, key=_rank):
-        grouped[finding.check, finding.subject.name].append(finding)
+    grouped = group_by(sorted(shown, key=_rank), lambda finding: (finding.check, finding.subject.name))
     return list(map(tuple, grouped.values()))
 
 

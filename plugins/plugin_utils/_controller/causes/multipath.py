@@ -8,16 +8,15 @@ not one for each pair. PRIVATE to the collection.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from dataclasses import replace
 
 from ..model import Finding
 from ..texts import t
 from .conditions import agrees
 from .fleet import PASSED, Fleet
-from .groups import SEVERAL, FindingGroup, findings_of, merge, without
-from .labels import LOCATION_LABELS, Labels, hosts_by_label, other_side
-from .traits import Traits
+from .groups import SEVERAL, FindingGroup, Pair, findings_of, has_peer, merge, pairs_of, without
+from .labels import LOCATION_LABELS, hosts_by_label, other_side
 
 # The value of a lost probe that says that another one between the same two hosts was answered.
 _OTHER_PATH = "other_path_answered"
@@ -25,16 +24,16 @@ _OTHER_PATH = "other_path_answered"
 _LOSS = "both_ways_loss_ratio"
 
 
-def merge_scattered(groups: list[FindingGroup], fleet: Fleet, traits: Traits, labels: Labels) -> list[FindingGroup]:
+def merge_scattered(groups: list[FindingGroup], fleet: Fleet) -> list[FindingGroup]:
     """The groups, with those that one bad path would explain merged into one."""
-    per_path = [group for group in groups if all(_is_per_path(root, fleet, traits) for root in group.findings)]
-    between_hosts = [group for group in per_path if all(map(_has_peer, group.findings))]
+    per_path = [group for group in groups if all(_is_per_path(root, fleet) for root in group.findings)]
+    between_hosts = [group for group in per_path if all(map(has_peer, group.findings))]
     scattered = [group for group in between_hosts if _has_working_path(group) or not _is_total(group, fleet)]
     if not _is_pattern(scattered):
         return groups
     roots = sorted(findings_of(scattered), key=lambda root: (root.status != "fail", not root.values.get(_OTHER_PATH)))
-    pairs = _pairs(roots)
-    whole = merge(scattered, "multipath", _location(pairs, fleet, labels))
+    pairs = pairs_of(roots)
+    whole = merge(scattered, "multipath", _location(pairs, fleet))
     hosts = frozenset.intersection(*pairs) or frozenset.union(*pairs)
     # What servers report about each other shows no pattern by itself, but belongs to one that involves them.
     reports = [group for group in without(per_path, between_hosts) if hosts.intersection(group.hosts)]
@@ -42,12 +41,11 @@ def merge_scattered(groups: list[FindingGroup], fleet: Fleet, traits: Traits, la
     return [*without(groups, scattered + reports), merged]
 
 
-def _is_per_path(root: Finding, fleet: Fleet, traits: Traits) -> bool:
-    return root.check in traits.per_path and agrees(root, traits.per_path[root.check], fleet)
-
-
-def _has_peer(root: Finding) -> bool:
-    return root.subject.peer not in ("", root.subject.host)
+def _is_per_path(root: Finding, fleet: Fleet) -> bool:
+    per_path = fleet.traits[root.check].per_path
+    if per_path and isinstance(per_path, dict):
+        return agrees(root, per_path, fleet)
+    return bool(per_path)
 
 
 def _has_working_path(group: FindingGroup) -> bool:
@@ -75,25 +73,21 @@ def _is_random_loss(root: Finding) -> bool:
 
 
 def _is_one_pair(group: FindingGroup) -> bool:
-    return len(_pairs(group.findings)) == 1
+    return len(pairs_of(group.findings)) == 1
 
 
 def _is_pattern(groups: Sequence[FindingGroup]) -> bool:
     """Whether a pair answers one probe and not another, or too many pairs fail for independent faults."""
     if any(map(_has_working_path, groups)):
         return True
-    single_pairs = _pairs(findings_of(filter(_is_one_pair, groups)))
+    single_pairs = pairs_of(findings_of(filter(_is_one_pair, groups)))
     if len(single_pairs) >= SEVERAL:
         return True
-    pairs = _pairs(findings_of(groups))
+    pairs = pairs_of(findings_of(groups))
     return len(groups) > 1 and len(pairs) >= SEVERAL and bool(frozenset.intersection(*pairs))
 
 
-def _pairs(findings: Iterable[Finding]) -> set[frozenset[str]]:
-    return {frozenset((finding.subject.host, finding.subject.peer)) for finding in findings}
-
-
-def _location(pairs: set[frozenset[str]], fleet: Fleet, labels: Labels) -> str:
+def _location(pairs: set[Pair], fleet: Fleet) -> str:
     """What all pairs have in common: their hosts, one host, or a boundary that they cross."""
     common = sorted(frozenset.intersection(*pairs))
     if len(common) == 2:
@@ -101,7 +95,7 @@ def _location(pairs: set[frozenset[str]], fleet: Fleet, labels: Labels) -> str:
     if common:
         return t("title.around", host=common[0])
     for label in LOCATION_LABELS:
-        members = hosts_by_label(fleet.hosts, label, labels)
+        members = hosts_by_label(fleet.hosts, label, fleet.labels)
         for value, inside in sorted(members.items()):
             if value and all(len(pair & inside) == 1 for pair in pairs):
                 return t("title.between", one=value, other=other_side(value, members))

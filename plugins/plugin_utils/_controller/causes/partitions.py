@@ -11,13 +11,12 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 
-from ..model import Finding
+from ..model import EVALUATED, Finding
 from ..texts import t
 from .conditions import agrees
-from .fleet import EVALUATED, FAILED, Fleet
-from .groups import without
+from .fleet import FAILED, Fleet
+from .groups import Pair, has_peer, pairs_of, without
 from .labels import LOCATION_LABELS, Labels, hosts_by_label, other_side
-from .traits import Traits
 
 # The minimum number of hosts per side. A single host is more likely to be faulty itself.
 _MIN_HOSTS = 2
@@ -49,23 +48,23 @@ class Isolation:
     both_ways: bool
 
 
-def partitions(fleet: Fleet, traits: Traits, labels: Labels) -> list[Partition]:
+def partitions(fleet: Fleet) -> list[Partition]:
     """The groups that are cut off, the smaller side of each cut."""
-    probes = _probes(fleet, traits, quiet=False)
-    lost_pairs = [{probe.subject.host, probe.subject.peer} for probe in probes if _is_lost(probe, traits, fleet)]
-    if not lost_pairs or set.intersection(*lost_pairs):  # one host alone is no group
+    probes = _probes(fleet, quiet=False)
+    lost_pairs = pairs_of(probe for probe in probes if _is_lost(probe, fleet))
+    if not lost_pairs or frozenset.intersection(*lost_pairs):  # one host alone is no group
         return []
-    neighbours = _neighbours(fleet, traits)
+    neighbours = _neighbours(fleet)
     if not neighbours:
         return []
     # Servers that only report on each other also belong to a side.
-    all_hosts = set(neighbours).union(*lost_pairs, *map(fleet.evaluated_hosts, traits.shows_partition))
+    all_hosts = set(neighbours).union(*lost_pairs, *map(fleet.evaluated_hosts, probing_checks(fleet)))
     cut_off: list[Partition] = []
     attributed: list[Finding] = []
-    for name, hosts in _locations(all_hosts, labels):
+    for name, hosts in _locations(all_hosts, fleet.labels):
         if not _is_cut_off(hosts, neighbours, lost_pairs):
             continue
-        failures = without(_failures_across(hosts, fleet, traits), attributed)
+        failures = without(_failures_across(hosts, fleet), attributed)
         if failures:
             attributed += failures
             shown_by = tuple(failure for failure in failures if failure.check == failures[0].check)
@@ -73,17 +72,17 @@ def partitions(fleet: Fleet, traits: Traits, labels: Labels) -> list[Partition]:
     return cut_off
 
 
-def isolated_hosts(fleet: Fleet, traits: Traits) -> dict[str, Isolation]:
+def isolated_hosts(fleet: Fleet) -> dict[str, Isolation]:
     """The hosts that answered us, but that no probe leaves or reaches while others get through."""
     lost: dict[str, list[Finding]] = {}
-    for probe in _probes(fleet, traits, quiet=False):
-        if _is_lost(probe, traits, fleet):
+    for probe in _probes(fleet, quiet=False):
+        if _is_lost(probe, fleet):
             lost.setdefault(probe.subject.host, []).append(probe)
             lost.setdefault(probe.subject.peer, []).append(probe)
-    neighbours = _neighbours(fleet, traits) if lost else {}
+    neighbours = _neighbours(fleet) if lost else {}
     if not neighbours:
         return {}
-    silent = {host for host in lost for check in traits.needs_confirmation if fleet.failed(check, host)}
+    silent = {host for check in fleet.traits.having("needs_confirmation") for host in lost if fleet.failed(check, host)}
     candidates = {host: probes for host, probes in lost.items() if host not in neighbours and host not in silent}
     return {host: _isolation(host, probes) for host, probes in candidates.items() if _count_hosts(probes) > _MIN_HOSTS}
 
@@ -97,17 +96,17 @@ def _isolation(host: str, probes: list[Finding]) -> Isolation:
     return Isolation(tuple(probe for probe in probes if probe.check == probes[0].check), both_ways=len(directions) == 2)
 
 
-def _neighbours(fleet: Fleet, traits: Traits) -> dict[str, list[str]]:
+def _neighbours(fleet: Fleet) -> dict[str, list[str]]:
     """The hosts that each host reached or was reached by."""
     neighbours: dict[str, list[str]] = {}
-    for probe in _probes(fleet, traits):
-        if not _is_lost(probe, traits, fleet):
+    for probe in _probes(fleet):
+        if not _is_lost(probe, fleet):
             neighbours.setdefault(probe.subject.host, []).append(probe.subject.peer)
             neighbours.setdefault(probe.subject.peer, []).append(probe.subject.host)
     return neighbours
 
 
-def _is_cut_off(hosts: frozenset[str], neighbours: dict[str, list[str]], lost_pairs: Iterable[set[str]]) -> bool:
+def _is_cut_off(hosts: frozenset[str], neighbours: dict[str, list[str]], lost_pairs: Iterable[Pair]) -> bool:
     """Whether no probe crossed the boundary of these hosts, and several hosts on each side tried."""
     if not all(hosts.issuperset(neighbours.get(host, ())) for host in hosts):
         return False
@@ -126,26 +125,32 @@ def _locations(hosts: set[str], labels: Labels) -> Iterator[tuple[str, frozenset
             yield t("title.between", one=value, other=other_side(value, members)), frozenset(members[value])
 
 
-def _probes(fleet: Fleet, traits: Traits, quiet: bool = True) -> Iterator[Finding]:
+def probing_checks(fleet: Fleet) -> list[str]:
+    """The checks that can show a partition, the clearest evidence first."""
+    signs = fleet.traits.having("shows_partition")
+    return sorted(signs, key=lambda check: signs[check].rank)
+
+
+def _probes(fleet: Fleet, quiet: bool = True) -> Iterator[Finding]:
     """Completed probes from one host to another."""
-    for check in traits.shows_partition:
+    for check in probing_checks(fleet):
         for finding in fleet.of_check(check, quiet):
-            has_peer = finding.subject.peer not in ("", finding.subject.host)
-            if has_peer and finding.status in EVALUATED:
+            if has_peer(finding) and finding.status in EVALUATED:
                 yield finding
 
 
-def _is_lost(finding: Finding, traits: Traits, fleet: Fleet) -> bool:
-    return finding.status in FAILED and agrees(finding, traits.shows_partition[finding.check], fleet)
+def _is_lost(finding: Finding, fleet: Fleet) -> bool:
+    sign = fleet.traits[finding.check].shows_partition
+    return sign is not None and finding.status in FAILED and agrees(finding, sign.values, fleet)
 
 
-def _failures_across(hosts: frozenset[str], fleet: Fleet, traits: Traits) -> Iterator[Finding]:
+def _failures_across(hosts: frozenset[str], fleet: Fleet) -> Iterator[Finding]:
     """Failures between the two sides, the clearest first. A server's report counts if its peers are on both sides."""
-    for check in traits.shows_partition:
+    for check in probing_checks(fleet):
         evaluated = fleet.evaluated_hosts(check)
         is_on_both_sides = 0 < len(hosts.intersection(evaluated)) < len(evaluated)
         for finding in fleet.of_check(check, quiet=False):
             subject = finding.subject
             crosses = (subject.host in hosts) != (subject.peer in hosts) if subject.peer else is_on_both_sides
-            if crosses and _is_lost(finding, traits, fleet):
+            if crosses and _is_lost(finding, fleet):
                 yield finding

@@ -9,19 +9,17 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from itertools import chain
 
-from ..model import Finding
+from ..model import EVALUATED, Finding
 from ..texts import t
-from .fleet import EVALUATED, FAILED, PASSED, Fleet
-from .groups import SEVERAL, FindingGroup, Grouped, group_by, hosts_of, sorted_union, without
+from .fleet import FAILED, PASSED, Fleet
+from .groups import SEVERAL, FindingGroup, Grouped, Pair, ends_of, group_by, hosts_of, pairs_of, sorted_union, without
 from .labels import LOCATION_LABELS, Labels, distinguishing_label, hosts_by_label, label_order, other_side
-from .traits import Traits
 
-Pair = frozenset[str]
 # The share of a matrix's failures, or of a host's own measurements, that makes the host the suspect.
 MOST = 0.8
 
 
-def group_connections(roots: Sequence[Finding], fleet: Fleet, labels: Labels) -> Grouped:
+def group_connections(roots: Sequence[Finding], fleet: Fleet) -> Grouped:
     """Attribute failed connections to a client, a server, or the path between a group and a server."""
     tried: dict[str, set[str]] = defaultdict(set)  # client → servers
     reached_by: dict[str, set[str]] = defaultdict(set)  # server → clients
@@ -47,7 +45,7 @@ def group_connections(roots: Sequence[Finding], fleet: Fleet, labels: Labels) ->
         if len(hosts_of(failures)) < 2:
             rest += failures
         else:
-            groups.append(_server_group(server, failures, reached_by[server], labels))
+            groups.append(_server_group(server, failures, reached_by[server], fleet.labels))
     return Grouped(groups, rest)
 
 
@@ -66,20 +64,20 @@ def server_of(finding: Finding) -> str:
     return finding.subject.peer or finding.subject.name
 
 
-def group_pairs(roots: Sequence[Finding], fleet: Fleet, traits: Traits, labels: Labels) -> Grouped:
+def group_pairs(roots: Sequence[Finding], fleet: Fleet) -> Grouped:
     """Attribute failed host pairs to the path between two groups, one host or one pair."""
     check = roots[0].check
     pair_roots = list(filter(_is_pair, roots))
     has_failed = _pair_results(check, fleet)
-    all_pairs_fail = len(has_failed) >= SEVERAL and has_failed.keys() == set(map(_ends, pair_roots))
+    all_pairs_fail = len(has_failed) >= SEVERAL and has_failed.keys() == pairs_of(pair_roots)
     if all_pairs_fail and not _have_common_end(has_failed):
         everywhere = FindingGroup(tuple(pair_roots), "path", t("title.everywhere"), sorted_union(has_failed))
         return Grouped([everywhere], without(roots, pair_roots))
-    paths, rest = _group_by_boundary(pair_roots, has_failed, labels)
-    if check in traits.one_way:
+    paths, rest = _group_by_boundary(pair_roots, has_failed, fleet.labels)
+    if fleet.traits[check].one_way:
         paths = [_with_direction(path, fleet) for path in paths]
     hosts, rest = _group_by_common_end(rest, has_failed)
-    pairs = [_pair_group(pair, findings) for pair, findings in group_by(rest, _ends).items()]
+    pairs = [_pair_group(pair, findings) for pair, findings in group_by(rest, ends_of).items()]
     return Grouped(paths + hosts + pairs, without(roots, pair_roots))
 
 
@@ -88,7 +86,7 @@ def _pair_results(check: str, fleet: Fleet) -> dict[Pair, bool]:
     has_failed: dict[Pair, bool] = {}
     for finding in fleet.of_check(check):
         if finding.status in EVALUATED and _is_pair(finding):
-            pair = _ends(finding)
+            pair = ends_of(finding)
             has_failed[pair] = has_failed.get(pair, False) or finding.status in FAILED
     return has_failed
 
@@ -109,7 +107,7 @@ def _group_by_common_end(roots: list[Finding], has_failed: Mapping[Pair, bool]) 
     groups = []
     rest = roots
     while rest:
-        pairs = set(map(_ends, rest))
+        pairs = pairs_of(rest)
         counts = Counter(chain.from_iterable(pairs))
         host = max(sorted(counts), key=counts.__getitem__)
         results = results_by_host[host]
@@ -117,7 +115,7 @@ def _group_by_common_end(roots: list[Finding], has_failed: Mapping[Pair, bool]) 
         mostly_fails = counts[host] >= SEVERAL and sum(results) / len(results) >= MOST
         if not (is_in_most_failures or mostly_fails):
             break
-        failures = [root for root in rest if host in _ends(root)]
+        failures = [root for root in rest if host in ends_of(root)]
         groups.append(FindingGroup(tuple(failures), "host", host, (host,)))
         rest = without(rest, failures)
     return Grouped(groups, rest)
@@ -132,10 +130,10 @@ def _group_by_boundary(roots: list[Finding], has_failed: Mapping[Pair, bool], la
         members = hosts_by_label(hosts, label, labels)
         for value in _values_cut_off(members, has_failed):
             inside = members[value]
-            crossing = [root for root in rest if len(_ends(root) & inside) == 1]
+            crossing = [root for root in rest if len(ends_of(root) & inside) == 1]
             if len(crossing) < 2:
                 continue
-            if label not in LOCATION_LABELS and _have_common_end(map(_ends, crossing)):
+            if label not in LOCATION_LABELS and _have_common_end(map(ends_of, crossing)):
                 continue  # one host is in all of them, whatever its kernel or version
             far_side = other_side(value, members)
             where = t("title.between", one=value, other=far_side)
@@ -169,22 +167,18 @@ def _with_direction(path: FindingGroup, fleet: Fleet) -> FindingGroup:
     if len(directions) != 1:
         return path
     [fails_outward] = directions
-    failed_pairs = set(map(_ends, path.findings))
+    failed_pairs = pairs_of(path.findings)
     near, far = path.sides
     source, target = (near, far) if fails_outward else (far, near)
     for finding in fleet.of_check(path.findings[0].check):
         is_way_back = (finding.subject.host in inside) != fails_outward
-        if finding.status in PASSED and is_way_back and _ends(finding) in failed_pairs:
+        if finding.status in PASSED and is_way_back and ends_of(finding) in failed_pairs:
             return replace(path, shared=t("title.one_way", one=source, other=target))
     return path
 
 
 def _is_pair(finding: Finding) -> bool:
-    return len(_ends(finding) - {""}) == 2
-
-
-def _ends(finding: Finding) -> Pair:
-    return frozenset((finding.subject.host, finding.subject.peer))
+    return len(ends_of(finding) - {""}) == 2
 
 
 def _have_common_end(pairs: Iterable[Pair]) -> bool:

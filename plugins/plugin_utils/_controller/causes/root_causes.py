@@ -61,22 +61,16 @@ class RootCauses:
     unexplained: tuple[Message, ...] = ()
 
 
-def name(findings: Iterable[Finding], edges: Edges, labels: Labels | None = None) -> list[Cause]:
-    """The causes to show, the most urgent first.
+def find(
+    findings: Iterable[Finding], edges: Edges, labels: Labels | None = None, quiet: QuietOf | None = None, effects: Collection[str] = ()
+) -> RootCauses:
+    """The causes to show, and the failures that are not shown as causes.
 
     findings  all of a run, in any order: passed and unknown ones affect grouping and certainty
     edges     from read_edges()
     labels    host → label → value, for what several hosts share (rack, kernel, role, …)
-    """
-    return list(find(findings, edges, labels).causes)
-
-
-def find(
-    findings: Iterable[Finding], edges: Edges, labels: Labels | None = None, quiet: QuietOf | None = None, effects: Collection[str] = ()
-) -> RootCauses:
-    """Like name(), but also returns waived and unconfirmed findings. For `quiet`, see Fleet.
-
-    effects  the checks that show only an effect
+    quiet     check → its further findings that passed or were skipped
+    effects   the checks that show only an effect
     """
     return _Analysis(tuple(findings), edges, labels or {}, quiet, effects).root_causes()
 
@@ -87,19 +81,19 @@ class _Analysis:
     def __init__(self, findings: Sequence[Finding], edges: Edges, labels: Labels, quiet: QuietOf | None, effects: Collection[str]) -> None:
         self.edges = edges
         self.traits = edges.traits
-        self.labels = labels
-        self.effects = set(effects).difference(self.traits.seen_directly)
-        self.fleet = Fleet(findings, self.traits.members_from, self.traits.other_hosts, labels, self.traits.served_by, quiet)
-        probes = self.traits.shows_partition
-        self.observers = {check: observers(rule, self.fleet, probes) for check, rule in self.traits.needs_confirmation.items()}
+        self.effects = set(effects).difference(self.traits.having("seen_directly"))
+        self.fleet = Fleet(findings, self.traits, labels, quiet)
+        self.confirmation_rules = self.traits.having("needs_confirmation")
+        self.observers = {check: observers(rule, self.fleet) for check, rule in self.confirmation_rules.items()}
         self.graph = Graph(failed(findings), edges, self.fleet, self._may_explain)
         self.nodes = self.graph.nodes
-        self.partitions = partitions(self.fleet, self.traits, labels)
+        self.node_of = {id(finding): node for node, finding in enumerate(self.nodes)}
+        self.partitions = partitions(self.fleet)
         self._add_partitions()
-        self.isolated = isolated_hosts(self.fleet, self.traits)
+        self.isolated = isolated_hosts(self.fleet)
         self._add_isolation()
         self.clue_ids = set(map(id, self._add_clues()))
-        self._add_echoes({*effects, *self.traits.needs_confirmation}.difference(self.traits.from_log))
+        self._add_echoes({*effects, *self.confirmation_rules}.difference(self.traits.having("from_log")))
 
         self.root_nodes = {id(self.nodes[node]): node for node in self.graph.roots()}
         candidates = [self.nodes[node] for node in self.root_nodes.values()]
@@ -118,18 +112,18 @@ class _Analysis:
         groups = self._group_partitions()
         groups += self._group_isolated(without(self.roots, findings_of(groups)))
         other_roots = without(self.roots, findings_of(groups))
-        groups += group_roots(other_roots, self.fleet, self.traits, self.labels, client_checks)
+        groups += group_roots(other_roots, self.fleet, client_checks)
         waived = [group for group in groups if group.findings[0].waiver]
         shown = without(groups, waived)
-        shown = merge_scattered(shown, self.fleet, self.traits, self.labels)
-        for check in self.traits.outage:
+        shown = merge_scattered(shown, self.fleet)
+        for check in self.traits.having("outage"):
             shown = self._merge_set(check, shown)
         shown = group_by_suspects(shown, self._suspects_of)
         return self._with_messages(self._ranked(shown), self._ranked(waived))
 
     def _with_messages(self, shown: Sequence[Cause], waived: tuple[Cause, ...]) -> RootCauses:
         """A waived cause quotes nothing, because that would accept whatever its host logs."""
-        logged = chain.from_iterable(self.fleet.of_check(check, quiet=False) for check in self.traits.from_log)
+        logged = chain.from_iterable(self.fleet.of_check(check, quiet=False) for check in self.traits.having("from_log"))
         causes = with_quotes(shown, by_message(logged), self.fleet)
         quoted = [finding for cause in causes for message in cause.quotes for finding in message]
         return RootCauses(causes, waived, tuple(self.unconfirmed), tuple(by_message(without(self.unexplained, quoted))))
@@ -141,52 +135,46 @@ class _Analysis:
 
     def _is_mere_message(self, root: Finding) -> bool:
         """Whether it is a log message that is not known to mean a loss, and explains nothing that was measured."""
-        if root.check not in self.traits.from_log or root.status == "fail":
+        if not self.traits[root.check].from_log or root.status == "fail":
             return False
         return not self.graph.links[self.root_nodes[id(root)]]
 
     def _is_doubtful(self, finding: Finding) -> bool:
         """Whether the finding may hide a cause."""
         if finding.status in NOT_EVALUATED:
-            return finding.check not in self.traits.circumstantial
+            return not self.traits[finding.check].circumstantial
         return self._is_unconfirmed(finding)
 
     def _is_unconfirmed(self, finding: Finding) -> bool:
         """Whether this is a failure that needs a confirmation and has none."""
-        if finding.check not in self.traits.needs_confirmation or finding.status not in FAILED:
+        if finding.check not in self.confirmation_rules or finding.status not in FAILED:
             return False
         return finding.status == "warn" or self._confirmation(finding) is None
 
     def _confirmation(self, finding: Finding) -> Certainty | None:
-        rule = self.traits.needs_confirmation[finding.check]
+        rule = self.confirmation_rules[finding.check]
         return confirmation(rule, finding.subject.host, self.fleet, self.observers[finding.check])
 
     def _add_partitions(self) -> None:
-        if not self.partitions:
-            return
-        node_of = {id(finding): node for node, finding in enumerate(self.nodes)}
         for partition in self.partitions:
-            shown_by = [node_of[id(finding)] for finding in partition.shown_by]
-            effects = [node_of[id(finding)] for finding in partition.effects]
+            shown_by = [self.node_of[id(finding)] for finding in partition.shown_by]
+            effects = [self.node_of[id(finding)] for finding in partition.effects]
             self.graph.add_fault(shown_by, effects, f"Nothing passes {partition.name}.")
 
     def _add_isolation(self) -> None:
         """A host that is cut off explains whatever it fails to reach, and whatever fails to reach it."""
-        if not self.isolated:
-            return
-        node_of = {id(finding): node for node, finding in enumerate(self.nodes)}
         dependents: dict[str, list[int]] = {}
         for node in self.graph.roots():
             for host in self._isolated_ends(self.nodes[node]):
                 dependents.setdefault(host, []).append(node)
         for host, nodes in dependents.items():
-            probes = [node_of[id(probe)] for probe in self.isolated[host].shown_by]
+            probes = [self.node_of[id(probe)] for probe in self.isolated[host].shown_by]
             unexplained = [node for node in nodes if not self.graph.explained[node]]
             self.graph.add_effects(probes, unexplained, f"Nothing passes between {host} and the other hosts.")
 
     def _isolated_ends(self, finding: Finding) -> list[str]:
         """The hosts that are cut off and without which this finding cannot pass."""
-        if finding.check not in self.traits.needs_network:
+        if not self.traits[finding.check].needs_network:
             return []
         return [host for host in (finding.subject.host, finding.subject.peer) if host in self.isolated]
 
@@ -208,7 +196,7 @@ class _Analysis:
                 self.graph.add_effects([node], echoes.pop(host), f"It is logged while {host} fails.")
 
     def _hosts_echoed_by(self, finding: Finding) -> list[str]:
-        if finding.check not in self.traits.from_log:
+        if not self.traits[finding.check].from_log:
             return []
         other_host = finding.values.get(OTHER_HOST, "")
         return [finding.subject.host, other_host] if finding.status == "fail" else [other_host]
@@ -225,7 +213,7 @@ class _Analysis:
         for finding in self.nodes:
             troubled_hosts.update(self.fleet.centres(finding))
         clues = []
-        for check in self.traits.circumstantial:
+        for check in self.traits.having("circumstantial"):
             clues += self._clues_of(check, troubled_hosts)
         clues.sort(key=order)
         self.graph.add_clues(clues, unexplained, self.edges)
@@ -342,13 +330,13 @@ class _Analysis:
     def _is_inferred(self, root: Finding, symptoms: Sequence[Symptom]) -> bool:
         if self.suspects[id(root)] or root.check in self.effects:
             return True
-        if root.check in self.traits.needs_confirmation:
+        if root.check in self.confirmation_rules:
             return self._confirmation(root) != "direct evidence"
         return id(root) in self.clue_ids or self._is_unproven(root, symptoms)
 
     def _is_unproven(self, root: Finding, symptoms: Sequence[Symptom]) -> bool:
         """Whether the cause is potentially harmful but has no observed effect."""
-        return root.check in self.traits.predicted and not symptoms
+        return self.traits[root.check].predicted and not symptoms
 
     def _urgency(self, cause: Cause) -> tuple[object, ...]:
         """A sort key that puts the most urgent cause first."""

@@ -7,37 +7,38 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Mapping, Sequence
 
+from ..check_files import ByCheck
+from ..check_files.definition import Outage, Traits
 from ..model import Finding
 from ..texts import catalogue, t
-from .groups import FindingGroup
-from .traits import Traits
+from .groups import FindingGroup, hosts_of, pairs_of
 
 # The number of names in a title before the rest are counted.
 _MAX_NAMES = 4
 
 
-def title(group: FindingGroup, traits: Traits, observers: Mapping[str, Mapping[str, Iterable[str]]]) -> str:
+def title(group: FindingGroup, traits: ByCheck[Traits], observers: Mapping[str, Mapping[str, Iterable[str]]]) -> str:
     """One sentence for an operator.
 
-    observers  check that is a gate → host → the hosts that cannot reach it
+    observers  check that needs confirmation → host → the hosts that cannot reach it
     """
     first = group.findings[0]
     message = first.message.rstrip(".")
     other_messages = len({finding.message for finding in group.findings}) - 1
     match group.rule:
-        case "" if first.check in traits.needs_confirmation:
+        case "" if rule := traits[first.check].needs_confirmation:
             witnesses = sorted(observers.get(first.check, {}).get(first.subject.host, ()))
-            return traits.needs_confirmation[first.check].title.format(host=first.subject.host, witnesses=listed(witnesses))
+            return rule.title.format(host=first.subject.host, witnesses=listed(witnesses))
         case "":
             return _with_host(first)
-        case "set":
-            return _title_of_set(group, traits)
+        case "set" if wording := traits[group.shared].outage:
+            return _title_of_set(group, wording)
         case "suspect":
             return t("title.more", title=_with_host(first), n=len(group.findings) - 1)
         case "all" | "datum" | "isolated" | "multipath" | "partition":
             return _title_of_pattern(group)
         case "server":
-            return t("title.server", server=group.shared, clients=_clients(group), message=message)
+            return t("title.server", server=group.shared, clients=listed(sorted(hosts_of(group.findings))), message=message)
         case "path":
             return _path_sentence("path_title", group) or t("title.more", title=f"{group.shared}: {message}", n=other_messages)
         case "host":
@@ -56,16 +57,15 @@ def _title_of_object(group: FindingGroup, message: str) -> str:
     if group.rule == "message":
         other_names = len({finding.subject.name for finding in group.findings}) - 1
         return t("title.more", title=f"{listed(group.hosts)}: {message}", n=other_names)
-    if all(mentions(message, host) for host in group.hosts):
+    if all(_mentions(message, host) for host in group.hosts):
         return message
     return f"{_hosts_and_shared(group)}: {message}"
 
 
 def _title_of_pattern(group: FindingGroup) -> str:
     """What the pattern of the findings means; most wordings quote the first of them."""
-    subjects = [finding.subject for finding in group.findings]
-    pairs = {frozenset((subject.host, subject.peer)) for subject in subjects if subject.peer}
-    counts = {"hosts": len(group.hosts), "pairs": len(pairs), "n": len(subjects) - 1}
+    pairs = pairs_of(finding for finding in group.findings if finding.subject.peer)
+    counts = {"hosts": len(group.hosts), "pairs": len(pairs), "n": len(group.findings) - 1}
     return t(f"title.{group.rule}", shared=group.shared, example=_with_host(group.findings[0]), **counts)
 
 
@@ -91,13 +91,13 @@ def _hosts_and_shared(group: FindingGroup) -> str:
     return f"{hosts} ({group.shared})"
 
 
-def remedy(group: FindingGroup, traits: Traits) -> str:
+def remedy(group: FindingGroup, traits: ByCheck[Traits]) -> str:
     """The cause's remedies. Those that differ only in names are merged, and several are prefixed with their hosts."""
     if group.rule in ("isolated", "multipath", "partition"):
         return t(f"title.fix_{group.rule}", shared=group.shared)
     if group.rule == "datum":
         first = group.findings[0]
-        return t("title.fix_datum", datum=group.shared, place=traits.configured_in[first.check], fix=first.remedy)
+        return t("title.fix_datum", datum=group.shared, place=traits[first.check].configured_in, fix=first.remedy)
     if group.rule == "path":  # one pair is enough to find the fault
         return _path_sentence("path_fix", group) or group.findings[0].remedy
     by_remedy: dict[str, list[Finding]] = {}
@@ -112,13 +112,12 @@ def remedy(group: FindingGroup, traits: Traits) -> str:
 
 
 def _path_sentence(section: str, group: FindingGroup) -> str:
-    """The sentence for a failure of a whole path, if its check has group."""
+    """The sentence for a failure of a whole path, if its check has one."""
     first = group.findings[0]
     if first.status != "fail" or first.check not in catalogue()[section]:
         return ""
     sizes = {name: str(first.values.get(name) or "") for name in ("path_mtu", "full_size_bytes")}
-    pairs = {frozenset((finding.subject.host, finding.subject.peer)) for finding in group.findings}
-    return t(f"{section}.{first.check}", where=group.shared, n=len(pairs), **sizes)
+    return t(f"{section}.{first.check}", where=group.shared, n=len(pairs_of(group.findings)), **sizes)
 
 
 def _shared_remedy(findings: Sequence[Finding], is_one_of_several: bool) -> str:
@@ -127,8 +126,8 @@ def _shared_remedy(findings: Sequence[Finding], is_one_of_several: bool) -> str:
     text = first.remedy.rstrip()
     if is_one_of_several or len(findings) > 1:
         text = re.sub(r"(?<=[\w`)])$", ".", text)  # another sentence may follow
-    hosts = sorted({finding.subject.host for finding in findings} - {""})
-    unmentioned = [host for host in hosts if not mentions(text, host)]
+    hosts = sorted(hosts_of(findings) - {""})
+    unmentioned = [host for host in hosts if not _mentions(text, host)]
     if all(finding.remedy == first.remedy for finding in findings):
         where = listed(unmentioned) if is_one_of_several else ""
         return t("title.fix_on", hosts=where, fix=text)
@@ -168,7 +167,7 @@ def listed(names: Sequence[str]) -> str:
     return "".join(names)
 
 
-def mentions(text: str, word: str) -> bool:
+def _mentions(text: str, word: str) -> bool:
     """Whether `text` contains `word` as a whole word (compute10 does not contain compute1)."""
     return re.search(_whole_word(word), text) is not None
 
@@ -182,16 +181,15 @@ def _with_host(finding: Finding, host: str = "") -> str:
     subject = finding.subject
     message = finding.message.rstrip(".")
     where = host or subject.host
-    if not where or mentions(message, where):
+    if not where or _mentions(message, where):
         return message
     is_pair = not host and subject.peer not in ("", where)
-    if is_pair and not mentions(message, subject.peer):
+    if is_pair and not _mentions(message, subject.peer):
         return t("title.pair", host=where, peer=subject.peer, message=message)
     return f"{where}: {message}"
 
 
-def _title_of_set(group: FindingGroup, traits: Traits) -> str:
-    wording = traits.outage[group.shared]
+def _title_of_set(group: FindingGroup, wording: Outage) -> str:
     example = _with_host(group.findings[0])
     if len(group.findings) == 1:
         return example
@@ -199,7 +197,3 @@ def _title_of_set(group: FindingGroup, traits: Traits) -> str:
         return t("title.more", title=f"{wording.title}: {example}", n=len(group.findings) - 1)
     predicate = wording.member if len(group.hosts) == 1 else wording.members
     return f"{wording.title}: {listed(group.hosts)} {predicate}"
-
-
-def _clients(group: FindingGroup) -> str:
-    return listed(sorted({finding.subject.host for finding in group.findings}))

@@ -31,7 +31,7 @@ def suspects(
     roots_by_check = by_check(roots)
     doubtful_by_check = by_check(doubtful)
     failed_by_check = by_check(failed)
-    passing = _Passing(edges, fleet)
+    passing = _Passing(fleet)
     by_root: dict[int, dict[int, PossibleCause]] = defaultdict(dict)  # by the id() of the root and of the suspect
     for edge in edges:
         effects = roots_by_check.get(edge.effect)
@@ -114,8 +114,7 @@ def _is_unread(condition: Condition | Match, finding: Finding) -> bool:
 class _Passing:
     """Passing findings, loaded only when needed to rule out a suspect."""
 
-    def __init__(self, edges: Edges, fleet: Fleet) -> None:
-        self._ruled_out_by = edges.traits.ruled_out_by
+    def __init__(self, fleet: Fleet) -> None:
         self._fleet = fleet
         self._effects: dict[tuple[str, str], set[Key]] = {}
 
@@ -125,7 +124,7 @@ class _Passing:
         if not host:
             return False
         links = set(links_of(finding))
-        for check in self._ruled_out_by.get(finding.check, ()):
+        for check in self._fleet.traits[finding.check].ruled_out_by:
             for other in self._fleet.on_host(check, host):
                 is_same_link = not links or links.intersection(links_of(other))
                 if other.status in PASSED and is_same_link:

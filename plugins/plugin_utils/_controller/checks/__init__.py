@@ -3,7 +3,7 @@
 """Checks as data: load them, and evaluate them on facts. PRIVATE to the collection: may change without notice.
 
 ``load_checks`` compiles check files, and an ``Evaluator`` makes findings. The language is described in expression.py,
-and the form of a file in check-file.schema.json.
+and the form of a file in check_files/definition.py.
 """
 
 from __future__ import annotations

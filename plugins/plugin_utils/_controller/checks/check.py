@@ -8,8 +8,8 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from ..check_files import Definition
-from ..model import Function, Layer, Status
+from ..check_files.definition import Definition
+from ..model import Layer, Status
 from .expression import Expression
 from .template import Template
 
@@ -37,20 +37,18 @@ class Escalation:
 
 @dataclass(frozen=True)
 class Check:
-    """One check of a check file; the file's schema (check-file.schema.json) tells the fields.
+    """One check, with its expressions and texts compiled.
 
     subjects    path of the subjects, split: ("facts", "links"), ("fleet", "agents"), ("facts",)
     verdicts    status and condition, the worst first
     messages    by status; remedies likewise
-    effect      a failure shows an effect and not what caused it
-    needed_for  the functions of the cloud that are unknown where this check could not be carried out
     log         the service whose log says why the check fails
     proof_fields  the fields of an entry that its proof needs
     keeps       the fields of an entry that a finding keeps among its values, although no condition or text reads them
     paths       every path that its conditions, texts and proof read: "delta.error_ratio", "fleet.agents"
     limits      thresholds with the values that hold when nobody sets another
     place       file and line, for messages to its author
-    definition  the check as it stands in its file, with the keys that other steps read: edges, traits, label and proof
+    definition  the check as it stands in its file, with the keys that other steps read: its edges, `causes` and `report`
     """
 
     id: str
@@ -59,7 +57,7 @@ class Check:
     layer: Layer
     subjects: tuple[str, ...]
     naming: Naming
-    guide: tuple[str, ...] = ()
+    definition: Definition
     groups: tuple[str, ...] = ()
     generations: tuple[str, ...] = ()
     where: Expression | None = None
@@ -70,8 +68,6 @@ class Check:
     remedies: Mapping[str, Template] = field(default_factory=dict)
     none_reason: str = ""
     unknown_reason: str = ""
-    effect: bool = False
-    needed_for: tuple[Function, ...] = ()
     log: str = ""
     escalation: Escalation | None = None
     proof_fields: tuple[Expression, ...] = ()
@@ -79,7 +75,6 @@ class Check:
     paths: frozenset[str] = frozenset()
     limits: Mapping[str, Any] = field(default_factory=dict)
     place: str = ""
-    definition: Definition = field(default_factory=dict)
 
     @property
     def of_fleet(self) -> bool:

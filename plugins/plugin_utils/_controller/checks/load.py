@@ -10,21 +10,22 @@ import re
 from collections.abc import Iterable, Mapping
 from functools import lru_cache
 from pathlib import Path
-from typing import Any, cast
+from typing import Any
+
+from msgspec import to_builtins
 
 from ....module_utils._host.facts import HostFacts
 from .. import COLLECTION
-from ..check_files import LocatedMapping, read_yaml, role_files, with_defaults
+from ..check_files import read_check_file, read_yaml
+from ..check_files.definition import Definition, Sentences, SentencesByStatus, Threshold
 from ..fleet import schema as fleet_schema
 from ..model import EARLIER_GENERATIONS, Layer, Status
-from ..schema import Schema, did_you_mean, problem, schema_of
+from ..schema import Schema, convert, did_you_mean, schema_of
 from .check import Check, Escalation, Naming
 from .errors import CheckError, ExpressionError
 from .expression import Expression, Scope, compile_condition, compile_value
 from .schema import Shape
 from .template import Template, compile_template
-
-_FILE_SCHEMA = Path(__file__).resolve().parent / "check-file.schema.json"
 
 # Checks about the run itself are evaluated by the role that reports.
 _ROLE_OF_WORD = {"meta": "report"}
@@ -52,24 +53,12 @@ def known_schemas() -> dict[str, Schema]:
     return {"facts": schema_of(HostFacts), "fleet": fleet_schema()}
 
 
-@lru_cache(maxsize=1)
-def _file_schema() -> Schema:
-    return cast(Schema, json.loads(_FILE_SCHEMA.read_text()))
-
-
 def load_limits(paths: Iterable[Path | str]) -> dict[str, Any]:
     """Thresholds with their default values from the roles' defaults/main.yml. Raises CheckError."""
-    schema = {"$ref": "#/$defs/limit"}
     limits: dict[str, Any] = {}
     for path in paths:
         data = read_yaml(Path(path), CheckError) or {}
-        if not isinstance(data, dict):
-            raise CheckError(f"{path}: is not a mapping of thresholds")
-        for name, value in data.items():
-            violation = problem(value, schema, _file_schema(), str(name))
-            if violation:
-                raise CheckError(f"{path}: {violation}")
-            limits[str(name)] = value
+        limits |= convert(data, dict[str, Threshold], str(path), CheckError)
     return limits
 
 
@@ -129,7 +118,10 @@ def load_checks(paths: Iterable[Path | str], schemas: Mapping[str, Schema] | Non
     checks = list(loaded)
     places = {check.id: check.place for check in checks}
     for path in files:
-        for check in _load_file(path, shapes, limits):
+        content = read_check_file(path, CheckError)
+        limits = {**limits, **content.limits}
+        for place, definition in content.checks:
+            check = _Compiler(definition, place, shapes, limits).check()
             if check.id in places:
                 raise CheckError(f"{check.place}: {check.id}: this id is already used by {places[check.id]}")
             places[check.id] = check.place
@@ -148,86 +140,61 @@ def _default_limits(check_files: Iterable[Path]) -> dict[str, Any]:
     return {**of_all_roles, **limits}
 
 
-def _load_file(path: Path, shapes: Mapping[str, Shape], limits: dict[str, Any]) -> list[Check]:
-    data = role_files().get(path) or read_yaml(path, CheckError)
-    schema = _file_schema()
-    if not isinstance(data, dict) or not isinstance(data.get("checks"), list):
-        raise CheckError(f'{path}: has no list "checks"')
-    violation = problem({**data, "checks": []}, schema)
-    if violation:
-        raise CheckError(f"{path}: {violation}")
-    limits.update(data.get("limits", {}))
-    checks = []
-    for number, raw in enumerate(data["checks"], 1):
-        place = f"{path}:{raw.line}" if isinstance(raw, LocatedMapping) else str(path)
-        violation = problem(raw, schema["$defs"]["check"], schema)
-        if violation:
-            has_id = isinstance(raw, dict) and "id" in raw
-            name = raw["id"] if has_id else f"check {number}"
-            raise CheckError(f"{place}: {name}: {violation}")
-        checks.append(_Compiler(with_defaults(raw, data), place, shapes, dict(limits)).check())
-    return checks
-
-
 class _Compiler:
-    """Turns the data of one check into a Check; its errors name the file, the check and the key."""
+    """Turns the definition of one check into a Check; its errors name the file, the check and the key."""
 
-    def __init__(self, raw: Mapping[str, Any], place: str, shapes: Mapping[str, Shape], limits: Mapping[str, Any]) -> None:
-        self.raw = raw
+    def __init__(self, definition: Definition, place: str, shapes: Mapping[str, Shape], limits: Mapping[str, Any]) -> None:
+        self.definition = definition
         self.place = place
-        self.path = tuple(str(raw["subjects"]).split("."))
+        self.path = tuple(definition.subjects.split("."))
         self.scope = Scope(self._names(shapes), limits)
 
     def check(self) -> Check:
-        raw = self.raw
-        verdicts = [(status, self._condition(key)) for status, key in _CONDITIONS if key in raw]
+        definition = self.definition
+        verdicts = [(status, condition) for status, key in _CONDITIONS if (condition := self._condition(key, getattr(definition, key)))]
         if not verdicts:
             raise self._error("fails_when", "is missing, and so are warns_when and info_when")
-        if ("skip_when" in raw) != ("skip_reason" in raw):
+        if bool(definition.skip_when) != bool(definition.skip_reason):
             raise self._error("skip_when", "must be used with skip_reason")
         statuses = [status for status, _unused in verdicts]
-        word = str(raw["id"]).split(".", 1)[0]
-        role = raw.get("role", _ROLE_OF_WORD.get(word, word))
+        word = definition.id.partition(".")[0]
+        role = definition.role or _ROLE_OF_WORD.get(word, word)
         return Check(
-            id=raw["id"],
+            id=definition.id,
             role=role,
-            asserts=" ".join(str(raw["asserts"]).split()),
-            layer=raw.get("layer", _LAYER_OF_ROLE.get(role, "underlay")),
+            asserts=" ".join(definition.asserts.split()),
+            layer=definition.layer or _LAYER_OF_ROLE.get(role, "underlay"),
             subjects=self.path,
             naming=self._naming(),
-            guide=tuple(raw.get("guide", ())),
-            groups=tuple(raw.get("groups", ())),
-            generations=tuple(EARLIER_GENERATIONS.get(name, name) for name in raw.get("generations", ())),
-            where=self._optional_condition("where"),
-            skip_when=self._optional_condition("skip_when"),
-            skip_reason=raw.get("skip_reason", ""),
+            groups=tuple(definition.groups),
+            generations=tuple(EARLIER_GENERATIONS.get(name, name) for name in definition.generations),
+            where=self._condition("where", definition.where),
+            skip_when=self._condition("skip_when", definition.skip_when),
+            skip_reason=definition.skip_reason,
             verdicts=tuple(verdicts),
-            messages=self._templates("message", statuses),
-            remedies=self._templates("remedy", statuses) if "remedy" in raw else {},
-            none_reason=raw.get("none_reason", ""),
-            unknown_reason=raw.get("unknown_reason", ""),
-            effect=raw.get("effect", False),
-            needed_for=tuple(raw.get("needed_for", ())),
-            log=raw.get("log", ""),
+            messages=self._templates("message", definition.message, statuses),
+            remedies=self._templates("remedy", definition.remedy, statuses),
+            none_reason=definition.none_reason,
+            unknown_reason=definition.unknown_reason,
+            log=definition.log or "",
             escalation=self._escalation(),
             proof_fields=self._proof_fields(),
             keeps=self._kept_fields(),
             paths=frozenset(self.scope.paths),
             limits=self.scope.limits,
             place=self.place,
-            definition=raw,
+            definition=definition,
         )
 
     def _kept_fields(self) -> tuple[Expression, ...]:
         """Those under keeps and rests_on, and those by which a failure breaks a function."""
-        key_of_field = {name: key for key in ("keeps", "rests_on") for name in self.raw.get(key, ())}
-        breaks = self.raw.get("breaks")
-        for values in breaks.values() if isinstance(breaks, dict) else ():
-            key_of_field.update(dict.fromkeys(values, "breaks"))
+        key_of_field = dict.fromkeys(self.definition.keeps, "keeps") | dict.fromkeys(self.definition.rests_on or (), "rests_on")
+        for values in self.definition.report.broken_functions.values():
+            key_of_field.update(dict.fromkeys(values, "report.breaks"))
         return tuple(self._value(key, name) for name, key in key_of_field.items())
 
     def _error(self, key: str, what: str, column: int = 0, text: str = "") -> CheckError:
-        message = f"{self.place}: {self.raw['id']}: {key}: {what}"
+        message = f"{self.place}: {self.definition.id}: {key}: {what}"
         if not text:
             return CheckError(message)
         if column:
@@ -264,44 +231,37 @@ class _Compiler:
 
     def _proof_fields(self) -> tuple[Expression, ...]:
         """The entry's fields in the proof's command. Raises CheckError if one of its patterns is invalid."""
-        proof = self.raw.get("proof", {})
-        for key in proof.keys() & {"line", "section"}:
+        proof = self.definition.report.proof
+        for key, pattern in (("line", proof.line), ("section", proof.section)):
             try:
-                re.compile(re.sub(r"{[a-z_]+}", "(?:value)", proof[key]))
+                re.compile(re.sub(r"{[a-z_]+}", "(?:value)", pattern))
             except (re.error, OverflowError, RecursionError) as error:
-                raise self._error(f"proof.{key}", f"invalid regular expression: {getattr(error, 'msg', error)}") from None
-        names = re.findall(r"{(\w+)}", proof.get("run", ""))
-        return tuple(self._value("proof.run", name) for name in names if name in self.scope.names)
-
-    def _optional_condition(self, key: str) -> Expression | None:
-        return self._condition(key) if key in self.raw else None
+                raise self._error(f"report.proof.{key}", f"invalid regular expression: {getattr(error, 'msg', error)}") from None
+        names = re.findall(r"{(\w+)}", proof.run)
+        return tuple(self._value("report.proof.run", name) for name in names if name in self.scope.names)
 
     def _escalation(self) -> Escalation | None:
-        raw = self.raw.get("fails_when_all")
-        if raw is None:
+        rule = self.definition.fails_when_all
+        if rule is None:
             return None
-        if "warns_when" not in self.raw:
+        if not self.definition.warns_when:
             raise self._error("fails_when_all", "must be used with warns_when")
-        condition = self._compile_condition("fails_when_all.and", raw["and"]) if "and" in raw else None
-        return Escalation(condition, raw["means"])
+        return Escalation(self._condition("fails_when_all.and", rule.condition), rule.means)
 
-    def _condition(self, key: str) -> Expression:
-        return self._compile_condition(key, str(self.raw[key]))
-
-    def _compile_condition(self, key: str, text: str) -> Expression:
+    def _condition(self, key: str, text: str) -> Expression | None:
         try:
-            return compile_condition(text, self.scope)
+            return compile_condition(text, self.scope) if text else None
         except ExpressionError as error:
             raise self._error(key, str(error), error.column, " ".join(text.split())) from None
 
     def _naming(self) -> Naming:
-        return Naming(self.raw["subject"]["kind"], self._subject_part("name"), self._subject_part("peer"), self._subject_part("key"))
+        return Naming(self.definition.subject.kind, self._subject_part("name"), self._subject_part("peer"), self._subject_part("key"))
 
     def _subject_part(self, part: str) -> Expression | None:
         """The peer and the key default to the entry's fields of these names."""
         has_default = part != "name" and part in self.scope.names
         default = part if has_default else ""
-        text = self.raw["subject"].get(part, default)
+        text = getattr(self.definition.subject, part) or default
         return self._value(f"subject.{part}", text) if text else None
 
     def _value(self, key: str, text: str) -> Expression:
@@ -310,9 +270,8 @@ class _Compiler:
         except ExpressionError as error:
             raise self._error(key, str(error), error.column, text) from None
 
-    def _templates(self, key: str, statuses: list[Status]) -> dict[str, Template]:
+    def _templates(self, key: str, texts: Sentences | SentencesByStatus, statuses: list[Status]) -> dict[str, Template]:
         """By status. The file has either one text for all statuses, or a mapping."""
-        texts = self.raw[key]
         if not isinstance(texts, dict):
             return dict.fromkeys(statuses, self._template(key, texts))
         for status in texts:
@@ -323,8 +282,8 @@ class _Compiler:
             raise self._error(key, f'"{missing[0]}" is missing')
         return {status: self._template(key, text) for status, text in texts.items()}
 
-    def _template(self, key: str, text: Any) -> Template:
+    def _template(self, key: str, text: Sentences) -> Template:
         try:
             return compile_template(text, self.scope, has_commands=key == "remedy")
         except ExpressionError as error:
-            raise self._error(key, str(error), 0, " ".join(str(text).split())) from None
+            raise self._error(key, str(error), 0, " ".join(str(to_builtins(text)).split())) from None

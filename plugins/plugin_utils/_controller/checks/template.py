@@ -16,11 +16,12 @@ from __future__ import annotations
 
 import re
 import shlex
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
 from string import Formatter
 from typing import Any, NamedTuple
 
+from ..check_files.definition import Sentence, Sentences
 from ..model import duration
 from ..texts import t, term
 from .errors import ExpressionError
@@ -86,19 +87,19 @@ def _safe_to_paste(value: str, in_command: bool) -> str:
     return shlex.quote(value) if in_command else value
 
 
-def compile_template(source: str | Sequence[str | Mapping[str, str]], scope: Scope, has_commands: bool = False) -> Template:
+def compile_template(source: Sentences, scope: Scope, has_commands: bool = False) -> Template:
     """Raises ExpressionError for an unknown field, a format that does not fit it, or a list without a fallback."""
     entries = [source] if isinstance(source, str) else source
-    alternatives = [{"when": "", "text": entry} if isinstance(entry, str) else entry for entry in entries]
-    if alternatives[-1]["when"]:
+    alternatives = [Sentence(when="", text=entry) if isinstance(entry, str) else entry for entry in entries]
+    if alternatives[-1].when:
         raise ExpressionError('the last sentence is the fallback and cannot have "when"')
 
     sentences = []
     sources = []
     for alternative in alternatives:
-        when = compile_condition(alternative["when"], scope) if alternative["when"] else None
-        sentences.append(_Sentence(when, _compile_pieces(alternative["text"], scope)))
-        sources += [alternative["when"], alternative["text"]]
+        when = compile_condition(alternative.when, scope) if alternative.when else None
+        sentences.append(_Sentence(when, _compile_pieces(alternative.text, scope)))
+        sources += [alternative.when, alternative.text]
     return Template(" ".join(filter(None, sources)), tuple(sentences), has_commands)
 
 

@@ -9,55 +9,45 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from fnmatch import fnmatchcase
 from pathlib import Path
-from typing import Any
+from typing import Any, Literal, get_args
 
 from ..check_files import read_yaml
-from ..model import Finding, Status, Subject, Waiver
-from ..schema import Schema, problem
+from ..model import Finding, Subject, Waiver
+from ..schema import Strict, Text, convert
 from .errors import CheckError
 
-_WAIVABLE: tuple[Status, ...] = ("fail", "warn", "info")
-
-_PATTERN = {"type": "string", "minLength": 1}
-_SCHEMA: Schema = {
-    "type": "object",
-    "additionalProperties": False,
-    "required": ["check", "reason", "until"],
-    "properties": {
-        "check": _PATTERN,
-        "host": _PATTERN,
-        "subject": _PATTERN,
-        "status": {"enum": list(_WAIVABLE)},
-        "reason": _PATTERN,
-        "until": {"type": "string", "pattern": r"^\d{4}-\d{2}-\d{2}$", "description": "a day, YYYY-MM-DD"},
-    },
-}
+_Waivable = Literal["fail", "warn", "info"]
+_WAIVABLE = get_args(_Waivable)
 
 
-@dataclass(frozen=True)
-class WaiverRule:
-    """Which findings are waived: patterns (* and ?) of the check id, the host, the subject's name or full text, and the status."""
+class WaiverRule(Strict, frozen=True):
+    """An entry of a waiver file. check, host and subject are patterns (* and ?); the last matches a subject's name or full text."""
 
-    check: str
-    host: str
-    subject: str
-    waiver: Waiver
-    status: str = "*"
+    check: Text
+    reason: Text
+    until: datetime.date  # the last day on which it holds
+    host: Text = "*"
+    subject: Text = "*"
+    status: _Waivable | None = None
+
+    @property
+    def waiver(self) -> Waiver:
+        return Waiver(self.reason, self.until.isoformat())
 
     def expired(self, today: datetime.date) -> bool:
-        return datetime.date.fromisoformat(self.waiver.until) < today
+        return self.until < today
 
     @property
     def is_for_whole_hosts(self) -> bool:
         """Whether it waives everything on hosts that it names."""
-        return self.check == self.subject == self.status == "*" and bool(self.host.strip("*?"))
+        return self.check == self.subject == "*" and self.status is None and bool(self.host.strip("*?"))
 
     def covers(self, finding: Finding) -> bool:
         subject = finding.subject
-        if not fnmatchcase(finding.status, self.status):
+        if self.status not in (None, finding.status):
             return False
         if not fnmatchcase(finding.check, self.check) or not fnmatchcase(subject.host, self.host):
             return False
@@ -76,21 +66,7 @@ def load_waivers(source: Path | str | Sequence[Any]) -> list[WaiverRule]:
         data = list(source)
     if not isinstance(data, list):
         raise CheckError(f"{place}: has no list of waivers")
-    return [_parse_rule(entry, f"{place}: waiver {number}") for number, entry in enumerate(data, 1)]
-
-
-def _parse_rule(entry: Any, place: str) -> WaiverRule:
-    if isinstance(entry, dict) and isinstance(entry.get("until"), datetime.date):
-        entry = {**entry, "until": entry["until"].isoformat()[:10]}  # YAML reads an unquoted day as a date
-    violation = problem(entry, _SCHEMA)
-    if violation:
-        raise CheckError(f"{place}: {violation}")
-    try:
-        datetime.date.fromisoformat(entry["until"])
-    except ValueError:
-        raise CheckError(f'{place}: until: "{entry["until"]}" is not a valid date') from None
-    waiver = Waiver(entry["reason"], entry["until"])
-    return WaiverRule(entry["check"], entry.get("host", "*"), entry.get("subject", "*"), waiver, entry.get("status", "*"))
+    return [convert(entry, WaiverRule, f"{place}: waiver {number}", CheckError) for number, entry in enumerate(data, 1)]
 
 
 def with_waivers(findings: Iterable[Finding], waivers: Sequence[WaiverRule], today: datetime.date) -> Iterator[Finding]:

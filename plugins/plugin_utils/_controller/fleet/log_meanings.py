@@ -5,14 +5,17 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
 from fnmatch import fnmatchcase
 from functools import cache, lru_cache
-from typing import Any, NamedTuple
+from typing import Annotated, Literal
+
+from msgspec import Meta
 
 from .. import COLLECTION
 from ..check_files import read_yaml
 from ..network.addresses import host_of
+from ..schema import OneOrMore, Strict, Text, convert
 from .hosts import Host
 from .index import Fleet
 
@@ -21,20 +24,28 @@ _FIRST_ROLES = ("underlay", "zookeeper")
 _FULL_RATIO = 0.95
 
 
-class Defect(NamedTuple):
+class Defect(Strict, frozen=True):
     """A bug in MidoNet. releases: patterns such as 5.4.*; fixed_in: empty if no release has the fix."""
 
-    name: str
-    releases: Sequence[str]
-    fixed_in: str = ""
+    name: Text
+    releases: OneOrMore[Text]
+    fixed_in: Text = ""
 
     def affects(self, release: str) -> bool:
         return any(fnmatchcase(release, pattern) for pattern in self.releases)
 
 
-class Meaning(NamedTuple):
-    """What is known about a message. At most one of the first three is set.
+class Sign(Strict, frozen=True):
+    """How hosts recognise a message (docs/add-a-check.md)."""
 
+    pattern: Text | OneOrMore[Text | OneOrMore[Text]] = ""
+    exception: Text = ""
+
+
+class Meaning(Sign, frozen=True):
+    """What is known about a message: a row of log_messages.yml. At most one of lost, risk and routine is set.
+
+    regex       the remedy applies to any error that matches this
     lost        what does not work while it is logged
     risk        what may stop working
     routine     working services keep logging it, or it has a check of its own
@@ -45,15 +56,22 @@ class Meaning(NamedTuple):
     metadata_request  it is logged once for each metadata request that fails
     """
 
-    lost: str = ""
-    risk: str = ""
+    id: Annotated[str, Meta(pattern="^[a-z][a-z0-9_]*$", description="small letters, digits and _")] = ""
+    regex: Text = ""
+    lost: Text = ""
+    risk: Text = ""
     routine: bool = False
     lasting: bool = False
-    refuted_by: str = ""
-    refuses: str = ""
-    remedy: str = ""
+    refuted_by: Text = ""
+    refuses: Literal["peer", "client"] | None = None
+    remedy: Text = ""
     defect: Defect | None = None
     metadata_request: bool = False
+
+
+class MessageFile(Strict, frozen=True):
+    messages: list[Meaning]
+    harmless: list[Sign] = []
 
 
 def meaning_of(signature: str | None) -> Meaning:
@@ -64,7 +82,7 @@ def meaning_of(signature: str | None) -> Meaning:
 @lru_cache(maxsize=64)
 def meaning_of_error(message: str) -> Meaning:
     """The meaning of an error in any log, by its text; an empty one if there is none."""
-    return next((_meaning(row) for row in known_messages() if "regex" in row and re.search(row["regex"], message)), Meaning())
+    return next((row for row in known_messages() if row.regex and re.search(row.regex, message)), Meaning())
 
 
 def remedy_for(message: str) -> str | None:
@@ -73,30 +91,17 @@ def remedy_for(message: str) -> str | None:
 
 
 @cache
-def known_messages() -> list[dict[str, Any]]:
-    """The rows of all roles. tools/generate_log_signatures.py validates them."""
+def known_messages() -> list[Meaning]:
+    """The rows of all roles. tools/generate_log_signatures.py checks that they agree with each other."""
     paths = {path.parent.name: path for path in sorted(COLLECTION.glob("roles/*/log_messages.yml"))}
     roles = dict.fromkeys([*_FIRST_ROLES, *paths])
-    return [row for role in roles for row in read_yaml(paths[role])["messages"]]
+    files = (convert(read_yaml(paths[role]), MessageFile, str(paths[role])) for role in roles)
+    return [row for file in files for row in file.messages]
 
 
 @cache
 def _meanings() -> dict[str, Meaning]:
-    return {row["id"]: _meaning(row) for row in known_messages() if "id" in row}
-
-
-def _meaning(row: dict[str, Any]) -> Meaning:
-    return Meaning(
-        lost=row.get("lost", ""),
-        risk=row.get("risk", ""),
-        routine=row.get("routine", False),
-        lasting=row.get("lasting", False),
-        refuted_by=row.get("refuted_by", ""),
-        refuses=row.get("refuses", ""),
-        remedy=row.get("remedy", ""),
-        defect=Defect(**row["defect"]) if "defect" in row else None,
-        metadata_request=row.get("metadata_request", False),
-    )
+    return {row.id: row for row in known_messages() if row.id}
 
 
 def _reaches_nova(_fleet: Fleet, host: Host) -> bool:

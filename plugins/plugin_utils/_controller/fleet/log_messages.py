@@ -192,9 +192,9 @@ def _meaning_on(fleet: Fleet, host: Host, service: str, group: MessageGroup) -> 
         return Meaning(routine=not concerns_network(host, group["message"]))
     meaning = meaning_of(group["signature"])
     if meaning.lost and is_refuted(fleet, host, meaning):
-        return meaning._replace(lost="", risk=t("message.refuted"))
+        return replace(meaning, lost="", risk=t("message.refuted"))
     if meaning.defect and not meaning.defect.affects(installed_release(host, service)):
-        return meaning._replace(defect=None)
+        return replace(meaning, defect=None)
     return meaning
 
 

@@ -1,28 +1,30 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Load the commands in roles/<role>/commands.yml, and select the ones that a host runs.
-
-Unknown keys in a file are errors, so that a misspelt key cannot become a silent default on a thousand hosts.
-"""
+"""Load the commands in roles/<role>/commands.yml, and select the ones that a host runs."""
 
 from __future__ import annotations
 
-import json
 import re
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator
 from functools import lru_cache
 from pathlib import Path
-from typing import Any, cast
+from typing import Annotated, Any, Literal
 
-import yaml
+from msgspec import Meta, field
+from msgspec.structs import asdict
 
-from ....module_utils._host.collector.command import GROUPS, Command, Params
+from ....module_utils._host.collector.command import GROUPS, Command, Group, Params, Redaction
 from ....module_utils._host.collector.sources import expand_includes, read_program
 from .. import COLLECTION
-from ..schema import FileError, Schema, problem
+from ..check_files import read_yaml
+from ..schema import NOT_EMPTY, FileError, Strict, Text, convert, name_of_entry
 
-_SCHEMA = Path(__file__).parents[1] / "schemas" / "command.schema.json"
-_Loader: Any = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
+_Words = Annotated[str, Meta(pattern=r"\S", description="a text")]
+_CommandId = Annotated[str, Meta(pattern=r"^[a-z][a-z0-9_]*\.[a-z][a-z0-9_]*$", max_length=80, description="role.name")]
+_ScriptName = Annotated[str, Meta(pattern=r"^[a-z][a-z0-9_]*\.sh$", description="the name of a shell file in roles/<role>/files")]
+_Variable = Annotated[str, Meta(pattern="^[a-z][a-z0-9_]*$", description="the name of a shell variable")]
+_Seconds = Annotated[int, Meta(ge=1, le=600)] | Annotated[float, Meta(ge=1, le=600)]
+_ScrubRule = Literal["quagga_secrets", "ini_secrets", "config_secrets", "xml_secrets", "process_arguments"]
 
 # The field that holds the allowlist of a kind of redaction.
 _ALLOWLISTS = {"config": "settings", "processes": "arguments"}
@@ -34,9 +36,46 @@ class CommandError(FileError):
     """An invalid command file. The message is one line with the file, the command and the problem."""
 
 
-@lru_cache(maxsize=1)
-def _schema() -> Schema:
-    return cast(Schema, json.loads(_SCHEMA.read_text(encoding="utf-8")))
+class _ByGeneration(Strict, frozen=True):
+    legacy: _Words  # up to 2015.06
+    v5: _Words
+
+
+class _Entry(Strict, frozen=True):
+    """One command in commands.yml. Fields that Command has too are passed on by name."""
+
+    id: _CommandId  # unique over all roles
+    describes: _Words  # one sentence for people: what its output shows
+    redact: Redaction  # the kind of output, which decides how it is redacted (docs/redaction.md)
+    label: _Words = ""  # its name in a sentence, in the singular: "the kernel log"
+    example: str = ""  # output of a healthy host, for simulated fleets and the parser tests
+    command: _Words | _ByGeneration = ""  # run by /bin/sh with standard input from /dev/null, as the user that the task became
+    script: _ScriptName = ""
+    groups: Annotated[tuple[Group, ...], NOT_EMPTY] = GROUPS  # of the hosts that run it
+    rounds: Annotated[tuple[Literal[1, 2, 3], ...], NOT_EMPTY] = (1,)
+    timeout_s: _Seconds = field(default=Command.timeout_s, name="timeout")
+    cap_bytes: Annotated[int, Meta(ge=1, le=64 * 1024 * 1024)] = field(default=Command.cap_bytes, name="cap")  # of standard output
+    lane: Literal["serial", "slow"] = "serial"  # slow: in the background, beside the others
+    needs: tuple[_Variable, ...] = ()  # parameters that the controller supplies; without one of them the command is left out
+    scrub: tuple[_ScrubRule, ...] = ()  # rules that take secrets out before the output leaves the host
+    settings: tuple[Text, ...] | None = None  # patterns of the only settings whose values are kept, because facts read them
+    arguments: tuple[Text, ...] | None = None  # the Java properties that are kept, besides the class and the heap
+    after: str = ""  # an earlier command of the same lane, which must have ended with 0
+    java: bool = False  # it starts a Java program, so it is not run on a host that is short of memory
+    priority: Literal["low", "normal"] = "low"  # normal: it measures times, so it does not give way to other programs
+    cost: Literal["light", "heavy"] = "light"  # heavy: only run by a module that asks one host for just this
+    effect: Literal["reads", "changes"] = "reads"  # changes: only run by playbooks that ask for it
+
+    def __post_init__(self) -> None:
+        if bool(self.command) == bool(self.script):
+            raise ValueError('needs either "command" or "script"')
+        for kind, allowlist in _ALLOWLISTS.items():
+            if (self.redact == kind) != (getattr(self, allowlist) is not None):
+                raise ValueError(f'"redact: {kind}" and "{allowlist}" need each other')
+
+
+class _CommandFile(Strict, frozen=True):
+    commands: list[Any]  # validated one by one, so that an error can name the ID
 
 
 def load_commands(paths: Iterable[Path | str]) -> list[Command]:
@@ -47,11 +86,11 @@ def load_commands(paths: Iterable[Path | str]) -> list[Command]:
     commands = []
     origin: dict[str, Path] = {}
     for path in map(Path, paths):
-        for command in _load(path):
-            if command.id in origin:
-                raise CommandError(f"{path}: {command.id}: declared twice, first in {origin[command.id]}")
-            commands.append(command)
-            origin[command.id] = path
+        for entry in _read_entries(path):
+            if entry.id in origin:
+                raise CommandError(f"{path}: {entry.id}: declared twice, first in {origin[entry.id]}")
+            commands.append(_command(entry, path))
+            origin[entry.id] = path
     return commands
 
 
@@ -62,95 +101,35 @@ def with_labels(reason: str) -> str:
 
 @lru_cache(maxsize=1)
 def _labels() -> dict[str, str]:
-    files = [yaml.load(path.read_bytes(), Loader=_Loader) for path in COLLECTION.glob("roles/*/commands.yml")]
-    return {entry["id"]: entry["label"] for file in files for entry in file["commands"] if "label" in entry}
+    return {entry.id: entry.label for path in COLLECTION.glob("roles/*/commands.yml") for entry in _read_entries(path) if entry.label}
 
 
-def _load(path: Path) -> Iterator[Command]:
-    try:
-        # The loader is yaml.CSafeLoader or yaml.SafeLoader: neither makes objects.
-        data = yaml.load(path.read_text(encoding="utf-8"), Loader=_Loader)
-    except (OSError, UnicodeDecodeError) as error:
-        raise CommandError(f"{path}: cannot be read: {error}") from error
-    except yaml.YAMLError as error:
-        raise CommandError(f"{path}: invalid YAML: {' '.join(str(error).split())}") from error
-    if data is None:
+def _read_entries(path: Path) -> Iterator[_Entry]:
+    document = read_yaml(path, CommandError)
+    if document is None:
         raise CommandError(f"{path}: is empty; a role without commands needs 'commands: []'")
-    mistake = _file_problem(data)
-    if mistake:
-        raise CommandError(f"{path}: {mistake}")
+    for number, entry in enumerate(convert(document, _CommandFile, str(path), CommandError).commands, 1):
+        name = name_of_entry(entry, f"command {number}")
+        yield convert(entry, _Entry, f"{path}: {name}", CommandError)
+
+
+def _command(entry: _Entry, path: Path) -> Command:
     role = path.resolve().parent
-    for entry in data["commands"]:
-        try:
-            texts = _shell_texts(entry, role / "files")
-        except (OSError, UnicodeDecodeError) as error:
-            raise CommandError(f"{path}: {entry['id']}: a program cannot be read: {error}") from error
-        yield _command(role.name, entry, texts)
+    try:
+        texts = _shell_texts(entry, role / "files")
+    except (OSError, UnicodeDecodeError) as error:
+        raise CommandError(f"{path}: {entry.id}: a program cannot be read: {error}") from error
+    shared_fields = {name: value for name, value in asdict(entry).items() if name in Command.__dataclass_fields__}
+    shared_fields["describes"] = " ".join(entry.describes.split())
+    return Command(role=role.name, commands=texts, **shared_fields)
 
 
-def _file_problem(data: Any) -> str | None:
-    """The first problem in a command file."""
-    schema = _schema()
-    outline = {**schema, "properties": {"commands": {"type": "array"}}}
-    mistake = problem(data, outline)
-    if mistake:
-        return mistake
-    for position, entry in enumerate(data["commands"], 1):
-        mistake = problem(entry, schema["$defs"]["entry"], schema) or _conflict(entry)
-        if mistake:
-            return f"{_label(entry, position)}: {mistake}"
-    return None
-
-
-def _conflict(entry: Mapping[str, Any]) -> str | None:
-    """The first problem between two fields of an entry, which the schema cannot express."""
-    if ("command" in entry) == ("script" in entry):
-        return 'needs either "command" or "script"'
-    for kind, allowlist in _ALLOWLISTS.items():
-        if (entry["redact"] == kind) != (allowlist in entry):
-            return f'"redact: {kind}" and "{allowlist}" need each other'
-    return None
-
-
-def _label(entry: Any, position: int) -> str:
-    """An entry's ID, or else its position."""
-    if isinstance(entry, dict) and isinstance(entry.get("id"), str):
-        return str(entry["id"])
-    return f"command {position}"
-
-
-def _shell_texts(entry: Mapping[str, Any], files: Path) -> dict[str, str]:
+def _shell_texts(entry: _Entry, files: Path) -> dict[str, str]:
     """An entry's shell text by generation. Scripts and included programs are read from the role's files."""
-    if "script" in entry:
-        return {"any": read_program(files / entry["script"])}
-    texts = entry["command"]
-    if isinstance(texts, str):
-        texts = {"any": texts}
+    if entry.script:
+        return {"any": read_program(files / entry.script)}
+    texts = {"any": entry.command} if isinstance(entry.command, str) else asdict(entry.command)
     return {generation: expand_includes(text, files) for generation, text in texts.items()}
-
-
-def _command(role: str, entry: Mapping[str, Any], texts: Mapping[str, str]) -> Command:
-    return Command(
-        id=entry["id"],
-        role=role,
-        describes=" ".join(entry["describes"].split()),
-        commands=texts,
-        groups=tuple(entry.get("groups", GROUPS)),
-        rounds=tuple(entry.get("rounds", (1,))),
-        timeout_s=entry.get("timeout", 5),
-        cap_bytes=entry.get("cap", 65536),
-        lane=entry.get("lane", "serial"),
-        needs=tuple(entry.get("needs", ())),
-        redact=entry["redact"],
-        scrub=tuple(entry.get("scrub", ())),
-        settings=tuple(entry["settings"]) if "settings" in entry else None,
-        arguments=tuple(entry["arguments"]) if "arguments" in entry else None,
-        after=entry.get("after", ""),
-        java=entry.get("java", False),
-        priority=entry.get("priority", "low"),
-        effect=entry.get("effect", "reads"),
-        cost=entry.get("cost", "light"),
-    )
 
 
 def select(

@@ -146,7 +146,7 @@ class Account:
         return next((group for group in self.groups if group.kind == role and finding.subject.host in group.members), None)
 
     def _scope(self, finding: Finding) -> str:
-        return str(self.details.get(finding.check, "impact", "host"))
+        return self.details[finding.check].impact
 
     def _named_by(self, finding: Finding) -> list[Vm] | None:
         """None if the finding is about a whole host."""
@@ -211,7 +211,7 @@ class Account:
         return {vm.port for vm in self.behind(undecided)}
 
     def _is_needed(self, undecided: Finding) -> bool:
-        return undecided.is_unsettled or "connections" in self.details.get(undecided.check, "needed_for", ())
+        return undecided.is_unsettled or "connections" in self.details[undecided.check].needed_for
 
 
 def _keys_in_flux(findings: Iterable[Finding]) -> set[str]:

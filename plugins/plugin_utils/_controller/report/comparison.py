@@ -348,7 +348,7 @@ def _values(pairs: Iterable[_Pair], details: CheckDetails) -> list[dict[str, Any
         old = _stable_values(pair.before)
         new = _stable_values(pair.after)
         for path in {*old} & {*new}:
-            if old[path] != new[path] and path not in details.get(pair.after.check, "volatile", ()):
+            if old[path] != new[path] and path not in details[pair.after.check].volatile:
                 key = pair.after.check, path, json.dumps(old[path]), json.dumps(new[path])
                 hosts_by_change.setdefault(key, {})[pair.after.subject.host or pair.after.subject.name] = None
     return [

@@ -11,7 +11,8 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ....module_utils._host.underlay.probes import PING_HEADERS
-from .check_details import CheckDetails, Proof
+from ..check_files.definition import Proof
+from .check_details import CheckDetails
 
 _MOST = 3  # commands per cause, and hosts per command
 # These values come from hosts and will be pasted into a shell.
@@ -105,7 +106,7 @@ def prove(
     by_check: dict[str, list[Mapping[str, Any]]] = {}
     for finding in cause["findings"]:
         by_check.setdefault(finding["check"], []).append(finding)
-    commands = dict.fromkeys(_proof(details.proof(check), findings, login, members, generations) for check, findings in by_check.items())
+    commands = dict.fromkeys(_proof(details[check].proof, findings, login, members, generations) for check, findings in by_check.items())
     return list(filter(None, commands))[:_MOST]
 
 
@@ -147,7 +148,7 @@ def _for_generation(proof: Proof, generation: str | None) -> str:
 def look_for(cause: Mapping[str, Any], details: CheckDetails) -> str:
     """What the first proof shows while the fault lasts; may be empty."""
     finding = cause["findings"][0]
-    return _filled_in(details.proof(finding["check"]).look_for, finding)
+    return _filled_in(details[finding["check"]].proof.look_for, finding)
 
 
 def _filled_in(command: str, finding: Mapping[str, Any]) -> str:

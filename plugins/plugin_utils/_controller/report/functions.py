@@ -107,7 +107,7 @@ class Functions:
 
         def has_victim(failure: Finding) -> bool:
             subject = failure.subject
-            if not subject.host or self._details.get(failure.check, "impact") == "server":  # its clients cannot avoid it
+            if not subject.host or self._details[failure.check].impact == "server":  # its clients cannot avoid it
                 return True
             ends = (subject.host, subject.peer) if subject.kind == "pair" and subject.peer else (subject.host,)
             return subject.kind == "port" or all(self._account.provides(host, function) for host in ends)
@@ -133,18 +133,18 @@ class Functions:
 
     def _conditions_for_breaking(self, function: Function) -> dict[str, Mapping[str, Sequence[Any]]]:
         """For each check that can break the function, the values that its failure must have."""
-        conditions = {}
+        conditions: dict[str, Mapping[str, Sequence[Any]]] = {}
         for check, counts in self._counts.items():
-            breaks = self._details.get(check, "breaks", self._details.get(check, "needed_for", ()))
-            may_have_stand_in = self._details.get(check, "redundant") and any(map(counts.get, ("pass", "warn", "unknown")))
+            breaks = self._details[check].broken_functions
+            may_have_stand_in = self._details[check].redundant and any(map(counts.get, ("pass", "warn", "unknown")))
             if function in breaks and not may_have_stand_in:
-                conditions[check] = breaks[function] if isinstance(breaks, Mapping) else {}
+                conditions[check] = breaks[function]
         return conditions
 
     def _concerns(self, function: Function, finding: Finding) -> bool:
         """A check of a host speaks only for the functions that this host provides."""
         host = finding.subject.host
-        return not host or host in self._hosts[function] or self._details.get(finding.check, "impact", "host") != "host"
+        return not host or host in self._hosts[function] or self._details[finding.check].impact != "host"
 
     # Unknown
 
@@ -179,12 +179,12 @@ class Functions:
         return _Assessment("unknown", detail, {vm.host for vm in vms}, t("gap.unaccounted_fix", port=vms[0].port))
 
     def _leaves_open(self, function: Function, undecided: Finding) -> bool:
-        may_break = undecided.is_unsettled and function in self._details.get(undecided.check, "breaks", ())
-        return may_break or function in self._details.get(undecided.check, "needed_for", ())
+        may_break = undecided.is_unsettled and function in self._details[undecided.check].broken_functions
+        return may_break or function in self._details[undecided.check].needed_for
 
     def _needed(self, function: Function) -> dict[str, str]:
         """The role of each check that the function needs."""
-        return {check: role for check, role in self._material.needed.items() if function in self._details.get(check, "needed_for", ())}
+        return {check: role for check, role in self._material.needed.items() if function in self._details[check].needed_for}
 
     # Seen working, configured, or neither offered nor asked for
 
@@ -193,7 +193,7 @@ class Functions:
         if not shown_by:
             return None
         # Traffic through the gateways as a whole does not tell which of them carried it.
-        of_hosts = (check for check in shown_by if self._details.get(check, "impact", "host") == "host")
+        of_hosts = (check for check in shown_by if self._details[check].impact == "host")
         seen_on = self._hosts[function].intersection(host for check in of_hosts for host in self._material.passed_on[check])
         pairs = self._material.tested_pairs if function == "tunnels" else 0
         detail = t("function_detail.seen", means=listed(sorted(set(shown_by.values()))), where=self._share(function, seen_on), pairs=pairs)

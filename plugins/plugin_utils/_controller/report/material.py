@@ -102,7 +102,7 @@ class Material:
     @property
     def tested_pairs(self) -> int:
         """Between how many pairs of hosts the connectivity test sent packets. Each direction has a finding of its own."""
-        checks = [check for check, states in self.details.having("tunnel_map").items() if states["pass"] == "tested"]
+        checks = [check for check, states in self.details.having("tunnel_map").items() if states.passed == "tested"]
         all_counts = [counts for (_layer, check), counts in self.counts.items() if check in checks]
         directions = (sum(counts.get(status, 0) for status in EVALUATED) for counts in all_counts)
         return math.ceil(max(directions, default=0) / 2)

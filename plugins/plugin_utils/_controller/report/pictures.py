@@ -92,14 +92,14 @@ def draw(diagnosis: Mapping[str, Any], findings: Iterable[Finding], labels: Labe
     """All pictures of the fleet by name. `findings` are those of checks_drawn(), including passes; they are read once."""
     details = CheckDetails.of(diagnosis)
     tunnel_checks = details.having("tunnel_map")
-    by_picture: dict[str, list[Finding]] = defaultdict(list)
+    by_picture: dict[str | None, list[Finding]] = defaultdict(list)
 
     def probes() -> Iterable[Finding]:
         for finding in findings:
             if finding.check in tunnel_checks:
                 yield finding
             elif finding.status != "skipped":
-                by_picture[details.get(finding.check, "picture")].append(finding)
+                by_picture[details[finding.check].picture].append(finding)
 
     measured = tunnels(probes(), details, passed)
     states = host_states(diagnosis)
@@ -197,11 +197,11 @@ def tunnels(findings: Iterable[Finding], details: CheckDetails, passed: Passed =
         if finding.status == "pass":
             further_passes.append((finding.check, *ends))
         elif finding.status in ("fail", "warn"):
-            state = states_of[finding.check]["fail"] if finding.status == "fail" else "slow"
+            state = states_of[finding.check].failed if finding.status == "fail" else "slow"
             failures[ends] = min(state, failures.get(ends, state), key=TUNNEL_STATES.index)
     working: dict[tuple[str, str], str] = {}
     for check, host, peer in chain(passed, further_passes):
-        state = states_of[check]["pass"]
+        state = states_of[check].passed
         working[host, peer] = max(state, working.get((host, peer), state), key=TUNNEL_STATES.index)
     return {ends: state for ends, state in (working | failures).items() if all(ends)}
 

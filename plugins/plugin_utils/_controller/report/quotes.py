@@ -9,7 +9,8 @@ from collections.abc import Callable, Mapping
 from itertools import islice
 from typing import Any
 
-from .check_details import CheckDetails, Proof
+from ..check_files.definition import Proof
+from .check_details import CheckDetails
 from .plain import plain, shorten
 
 # (host, command) → (file in the record, output); both empty if there is no output
@@ -57,7 +58,7 @@ def _where_to_look(finding: Mapping[str, Any], details: CheckDetails) -> tuple[P
     sources = [(evidence["host"], evidence["item"]) for evidence in finding["evidence"]]
     if finding["values"].get("log"):  # the service's own log gave the reason
         return Proof(line="{log}"), [(host, command_id) for host, command_id in reversed(sources) if command_id.endswith("log")]
-    proof = details.proof(finding["check"])
+    proof = details[finding["check"]].proof
     if not proof.output:
         return proof, sources
     own = (finding["subject"]["host"], proof.output)

@@ -40,7 +40,7 @@ def hosts_to_ask(diagnosis: Mapping[str, Any]) -> set[str]:
     hosts = set()
     for finding in failures(diagnosis):
         hosts.add(finding["subject"]["host"])
-        if details.get(finding["check"], "rate"):  # the far end's counters may hold the reason
+        if details[finding["check"]].rate:  # the far end's counters may hold the reason
             hosts.add(finding["subject"]["peer"])
         hosts.update(source["host"] for source in finding["evidence"])
     for gap in diagnosis["verdict"]["not_checked"]:
@@ -55,7 +55,7 @@ def seconds_to_watch(diagnosis: Mapping[str, Any]) -> int:
 
 
 def _is_rate(cause: Mapping[str, Any], details: CheckDetails) -> bool:
-    return any(details.get(finding["check"], "rate") for finding in cause["findings"])
+    return any(details[finding["check"]].rate for finding in cause["findings"])
 
 
 def _seconds_for(cause: Mapping[str, Any], timeline: Iterable[Mapping[str, Any]]) -> int:

@@ -38,15 +38,15 @@ def with_differences(
     findings_of  all findings of a check, also those that passed
     """
     traits = rules.edges.traits
-    interfaces = cache(lambda: _interfaces_by_host(map(findings_of, traits.lists_interfaces)))
+    interfaces = cache(lambda: _interfaces_by_host(map(findings_of, traits.having("lists_interfaces"))))
     surroundings = causes.Surroundings(
         groups,
         interfaces=lambda host: interfaces().get(host, {}),
         read=_settings_reader(record),
         read_healthy=_settings_reader(_last_healthy(record)),
     )
-    result = causes.with_contrasts(root_causes, traits.failure, surroundings)
-    effects = {check.id for check in rules.checks if check.effect}
+    result = causes.with_contrasts(root_causes, traits.having("failure"), surroundings)
+    effects = traits.having("effect")
     firewall_facts = partial(facts_of, record, skip=SUBSYSTEMS.keys() - firewall_rules.SUBSYSTEMS)
     for position, cause in enumerate(result[:_COMPARED_CAUSES]):
         suspects = [host for host in firewall_rules.suspected_hosts(cause, effects) if host in groups]

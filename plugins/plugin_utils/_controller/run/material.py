@@ -88,7 +88,7 @@ def gather_material(record: Record, rules: Rules, by_role: Mapping[str, CheckRes
     errors = [*_collection_errors(record), *results.tool_errors]
     errors += _not_yet_reported(overview.crashes, errors)
     try:
-        effects = {check.id for check in rules.checks if check.effect}
+        effects = rules.edges.traits.having("effect")
         roots = causes.find(results.findings, rules.edges, overview.labels, results.quiet_of, effects)
     except Exception as error:  # then each failure stands for itself
         roots = causes.RootCauses(())
@@ -164,7 +164,7 @@ def _with_run_details(material: Material, record: Record, rules: Rules) -> Mater
 
     return replace(
         material,
-        needed={check.id: check.role for check in rules.checks if check.needed_for},
+        needed={check.id: check.role for check in rules.checks if check.definition.report.needed_for},
         required=[name for name in FUNCTIONS if name in as_list(manifest.get("require"))],
         threshold=threshold,
         accept_incomplete=bool(manifest.get("accept_incomplete")),

@@ -35,7 +35,7 @@ class OutOfService:
         self._planned = set(filter(rules.is_in_maintenance, overview.known)) - self._waived
         self._answering = {host for host in self._planned if overview.known[host]["state"] in ANSWERED}
         self._excused = {*filter(self._account.is_spare, self._planned), *filter(self._account.has_handed_over, self._waived)}
-        self._against_topology = {check.id for check in rules.checks if "rests_on" in check.definition}
+        self._against_topology = {check.id for check in rules.checks if check.definition.rests_on is not None}
 
     def entries(self) -> Iterator[OutOfServiceEntry]:
         last_members = self._account.members_short_of(self._planned | self._waived)
@@ -91,14 +91,15 @@ class OutOfService:
             return True
         if subject.host in self._answering:
             return self._account.only_cost_capacity([finding])
-        is_side_note = finding.status == "unknown" and not finding.is_unsettled and not self._rules.details.get(finding.check, "needed_for")
+        is_side_note = finding.status == "unknown" and not finding.is_unsettled and not self._rules.details[finding.check].needed_for
         return is_side_note and not self._excused.isdisjoint(_WORD.findall(finding.reason))
 
     def _is_mere_echo(self, symptom: Finding) -> bool:
         """Whether another host only notices the absence, and loses no function by it."""
-        if symptom.status == "warn" or symptom.check in self._rules.edges.traits.from_log:
+        if symptom.status == "warn" or self._rules.edges.traits[symptom.check].from_log:
             return True
-        return not any(self._rules.details.get(symptom.check, key) for key in ("needed_for", "breaks"))
+        details = self._rules.details[symptom.check]
+        return not (details.needed_for or details.breaks)
 
 
 def with_excuses(by_role: dict[str, CheckResults], record: Record, rules: Rules) -> dict[str, CheckResults]:

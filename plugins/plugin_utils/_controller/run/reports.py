@@ -72,7 +72,7 @@ def _findings_to_draw(results: Iterable[CheckResults], details: CheckDetails) ->
     for role_results in results:
         for check in checks_drawn(details):
             yield from role_results.not_quiet(check)
-            if not details.get(check, "tunnel_map"):
+            if not details[check].tunnel_map:
                 yield from role_results.quiet_of(check)
 
 

@@ -104,14 +104,15 @@ def checks_needing_quiet_subjects(statuses_by_check: Mapping[str, Collection[str
     with_problems = {check for check, statuses in statuses_by_check.items() if set(statuses).difference(QUIET, _UNDECIDED)}
     edges = rules.edges
     # One probe that gets through shows that a host is not cut off.
-    probes = edges.traits.shows_partition if with_problems.intersection(edges.traits.shows_partition) else ()
+    probing_checks = edges.traits.having("shows_partition")
+    probes = probing_checks if with_problems.intersection(probing_checks) else ()
     return with_problems.union(rules.details.having("probes_peer"), probes, causes.checks_to_know(edges, undecided))
 
 
 def certain_causes(checks: Sequence[Check], facts: LoadedFacts, rules: Rules) -> list[str]:
     """Titles of the conclusive causes. Only the conclusive checks are evaluated, and those that could explain them."""
     edges = rules.edges
-    conclusive = edges.traits.conclusive
+    conclusive = edges.traits.having("conclusive")
     needed = {edge.cause for edge in edges if edge.effect in conclusive}.union(conclusive)
     findings = _findings_of([check for check in checks if check.id in needed], facts, rules)
 

@@ -196,7 +196,7 @@ def _for_its_kind(checks: Sequence[Check], record: Record) -> Sequence[Check]:
 
 def checks_of_trace(checks: Sequence[Check]) -> Sequence[Check]:
     """The checks without those that simulate the whole cloud."""
-    return [check for check in checks if not check.definition.get("not_in_trace")]
+    return [check for check in checks if not check.definition.not_in_trace]
 
 
 def _assigned_to_roles(checks: Sequence[Check], record: Record) -> Sequence[Check]:

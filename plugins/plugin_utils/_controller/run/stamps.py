@@ -23,6 +23,7 @@ _PACKAGES_OF_FACTS = (
 )
 _PACKAGES_OF_FINDINGS = (
     "plugin_utils/_controller/run",
+    "plugin_utils/_controller/check_files",
     "plugin_utils/_controller/checks",
     "plugin_utils/_controller/record",
 )

@@ -4,21 +4,20 @@
 
 from __future__ import annotations
 
-import json
 import re
-from dataclasses import fields
 from pathlib import Path
+from typing import get_args
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import COLLECTION
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes import Edges
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.declarations import mechanisms
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.fleet import Fleet
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.joins import JOINS
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.traits import Traits
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.partitions import probing_checks
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.check_files.definition import Join, Traits
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import FileError, problem
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import FileError
 
-SCHEMA = json.loads((COLLECTION / "plugins/plugin_utils/_controller/checks/check-file.schema.json").read_text())
 OWN_CHECK = """\
 checks:
   - id: site.mtu
@@ -46,23 +45,20 @@ def when(condition: str) -> str:
 
 
 def test_the_roles_declare_each_edge_at_its_cause_with_a_whole_sentence() -> None:
-    assert [check.id for check in pipeline.collection_checks() if "explained_by" in check.definition] == []
+    assert [check.id for check in pipeline.collection_checks() if check.definition.explained_by] == []
     assert [edge.because for edge in pipeline.collection_edges() if not re.fullmatch(r"[A-Z].*\.", edge.because)] == []
 
 
 def test_mechanisms_are_valid_and_shared() -> None:
-    entries = [entry for check in pipeline.collection_checks() for entry in check.definition.get("explains", ())]
-    for name, parts in mechanisms().items():
-        assert sum(name in entry.get("through", ()) for entry in entries) > 1, name
-        for part in parts:
-            assert problem({**part, "because": "Given by the check."}, SCHEMA["$defs"]["effects"], SCHEMA) is None
+    entries = [entry for check in pipeline.collection_checks() for entry in check.definition.explains]
+    for name in mechanisms():
+        assert sum(name in entry.through for entry in entries) > 1, name
 
 
 def test_the_schema_and_the_guide_have_every_join_and_trait() -> None:
     guide = (Path(__file__).parents[4] / "docs/add-an-edge.md").read_text()
-    traits = {field.name for field in fields(Traits)} - {"logged_faults"}
-    assert SCHEMA["$defs"]["join"]["enum"] == list(JOINS)
-    assert traits <= SCHEMA["$defs"]["check"]["properties"].keys()
+    traits = Traits.__struct_fields__
+    assert get_args(Join) == tuple(JOINS)
     assert [word for word in (*JOINS, *traits) if not re.search(f"`{word}[`:]", guide)] == []
 
 
@@ -71,14 +67,13 @@ def test_an_operator_s_check_has_edges_in_both_directions_and_traits(tmp_path: P
         tmp_path,
         "explains: [{checks: [underlay.mtu.path], join: pair, because: Too small., when: [{cause: mtu, in: [1500]}]}]",
         "explained_by: [{checks: [underlay.link.bond], join: same, because: A member is missing., from_warning: true}]",
-        "ruled_out_by: [underlay.mtu.path]",
-        "shows_partition: {rank: 1.5}",
+        "causes: {ruled_out_by: [underlay.mtu.path], shows_partition: {rank: 1.5}}",
     )
     own = [(edge.cause, edge.effect, len(edge.on_cause), edge.from_warning) for edge in edges if "site.mtu" in (edge.cause, edge.effect)]
     assert own == [("site.mtu", "underlay.mtu.path", 1, False), ("underlay.link.bond", "site.mtu", 0, True)]
-    assert edges.traits.ruled_out_by["site.mtu"] == ["underlay.mtu.path"]
-    assert list(edges.traits.shows_partition)[:2] == ["underlay.ping.peer", "site.mtu"]
-    assert "site.mtu" not in pipeline.collection_edges().traits.ruled_out_by
+    assert edges.traits["site.mtu"].ruled_out_by == ["underlay.mtu.path"]
+    assert probing_checks(Fleet([], edges.traits))[:2] == ["underlay.ping.peer", "site.mtu"]
+    assert "site.mtu" not in pipeline.collection_edges().traits.having("ruled_out_by")
 
 
 @pytest.mark.parametrize(
@@ -105,6 +100,9 @@ def test_an_operator_s_check_has_edges_in_both_directions_and_traits(tmp_path: P
         ("explained_by: [{checks: [no.such], join: same, because: So.}]", 'explained_by[1]: there is no check "no.such"'),
         ("ruled_out_by: [no.such]", 'ruled_out_by: there is no check "no.such"'),
         ("settings: [speed]", 'settings: findings of site.mtu have no value "speed"'),
+        ("explained_by: [{through: [timeouts], because: So.}]", '"through" can only be used in "explains"'),
+        ("causes: {conclusiv: true}", 'causes: unknown key "conclusiv" (did you mean "conclusive"?)'),
+        ("report: [label]", "report: is a list, not a mapping"),
         ("conclusive: sometimes", "conclusive: is text, not true or false"),
         ("needs_confirmation: {witnesses: {}, at_least: 1, confirmed_by: api.http, title: '{0.a}'}", "only {host} and {witnesses}"),
     ],

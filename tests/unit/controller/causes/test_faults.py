@@ -12,7 +12,7 @@ import pytest
 import yaml
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes import find
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Finding
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.pipeline import collection_checks, collection_edges
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.pipeline import collection_edges
 from broken_fleet import healthy, ruin, selected
 
 FAULTS: dict[str, dict[str, Any]] = yaml.safe_load(Path(__file__).with_name("faults.yml").read_text(encoding="utf-8"))
@@ -55,7 +55,7 @@ def cards(causes: Any, status: str) -> list[frozenset[tuple[str, str]]]:
 def test_a_fault_is_named_and_nothing_else(name: str) -> None:
     fault = FAULTS[name]
     findings = broken(fault)
-    naming = find(findings, EDGES, fault.get("labels"), effects={check.id for check in collection_checks() if check.effect})
+    naming = find(findings, EDGES, fault.get("labels"), effects=EDGES.traits.having("effect"))
     assert cards(naming.causes, "fail") == sorted((wanted(entry, findings) for entry in fault["causes"]), key=sorted)
     assert cards(naming.causes, "warn") == sorted((wanted(entry, findings) for entry in fault.get("warnings", ())), key=sorted)
     assert naming.unconfirmed == ()

@@ -12,7 +12,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes import name
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes import find
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause, Finding
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.pipeline import collection_edges
 from answers import Answered, fleet_facts
@@ -119,7 +119,7 @@ LABELS = {host: {"role": healthy.host(host)["groups"][0]} for host in healthy.NA
 
 
 def causes(broken: Broken) -> list[Cause]:
-    return name(broken.findings(), EDGES, LABELS)
+    return list(find(broken.findings(), EDGES, LABELS).causes)
 
 
 def cards(found: list[Cause], status: str = "fail") -> list[list[str]]:

@@ -9,14 +9,18 @@ from collections.abc import Iterable
 from dataclasses import replace
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes import Edge, Edges, find, name
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes import Edges, find
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.fleet import Fleet
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.graph import Graph, components, failed
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.graph import Graph, failed
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause, Finding, Waiver
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.pipeline import collection_edges
 from broken_fleet import finding, healthy, names, ruin
 
 EDGES = collection_edges()
+
+
+def name(findings: Iterable[Finding], edges: Edges, labels: dict[str, dict[str, str]] | None = None) -> list[Cause]:
+    return list(find(findings, edges, labels).causes)
 
 
 def roots(findings: list[Finding], edges: Edges = EDGES, labels: dict[str, dict[str, str]] | None = None) -> list[list[str]]:
@@ -525,47 +529,6 @@ def test_remedies_are_told_once_with_their_hosts() -> None:
     assert cause.remedy == "On z1: Free space. On z2: Start ZooKeeper."
 
 
-# --- circles
-
-
-def circle() -> Edges:
-    return Edges(
-        [
-            Edge("agent.a", "zookeeper.b", "same", "First."),
-            Edge("zookeeper.b", "underlay.c", "same", "Second."),
-            Edge("underlay.c", "agent.a", "same", "Third."),
-            Edge("underlay.outside", "agent.a", "same", "From outside."),
-        ]
-    )
-
-
-def test_checks_that_explain_each_other_keep_one_root_the_lowest() -> None:
-    findings = [finding(check, "fail", host="x") for check in ("agent.a", "zookeeper.b", "underlay.c")]
-    assert roots(findings, circle()) == [["underlay.c@x"]]
-    [cause] = name(findings, circle())
-    assert [one.finding.check for one in cause.symptoms] == ["agent.a", "zookeeper.b"]
-
-
-def test_a_circle_with_a_cause_outside_has_none_of_its_own() -> None:
-    findings = [finding(check, "fail", host="x") for check in ("agent.a", "zookeeper.b", "underlay.c", "underlay.outside")]
-    assert roots(findings, circle()) == [["underlay.outside@x"]]
-
-
-def test_a_circle_of_checks_that_is_none_of_findings() -> None:
-    findings = [finding("agent.a", "fail", host="x"), finding("zookeeper.b", "fail", host="x"), finding("underlay.c", "fail", host="y")]
-    assert roots(findings, circle()) == [["agent.a@x"], ["underlay.c@y"]]
-
-
-def test_a_fail_in_a_circle_with_warnings() -> None:
-    findings = [finding("agent.a", "fail", host="x"), finding("zookeeper.b", "warn", host="x"), finding("underlay.c", "warn", host="x")]
-    assert roots(findings, circle()) == [["agent.a@x"]]
-
-
-def test_components_of_a_long_chain() -> None:
-    chain = [[number + 1] for number in range(50_000)] + [[49_990]]
-    assert sorted(map(len, components(chain)))[-2:] == [1, 11]
-
-
 # --- scale
 
 
@@ -581,7 +544,7 @@ def work(computes: int) -> tuple[int, int]:
         ],
         warn=["underlay.link.errors", "overlay.tunnel.dropped"],
     )
-    fleet = Fleet(findings, EDGES.traits.members_from, EDGES.traits.other_hosts)
+    fleet = Fleet(findings, EDGES.traits)
     return Graph(failed(findings), EDGES, fleet, lambda _: True).work, len(findings)
 
 
@@ -603,7 +566,7 @@ def test_a_hundred_thousand_findings_take_seconds() -> None:
 
 def test_everything_failing_at_once_is_no_worse() -> None:
     findings = [replace(one, status="fail") for one in healthy(200, 10, taps=5)]
-    fleet = Fleet(findings, EDGES.traits.members_from, EDGES.traits.other_hosts)
+    fleet = Fleet(findings, EDGES.traits)
     graph = Graph(failed(findings), EDGES, fleet, lambda _: True)
     assert graph.work < 30 * len(findings)
     assert sum(map(len, graph.links)) < 30 * len(findings)

@@ -60,7 +60,7 @@ def test_a_root_has_failed_is_told_once_and_is_nobodys_symptom(findings: list[Fi
     named = [id(one) for cause in naming.causes for one in cause.findings]
     assert len(named) == len(set(named))
     failures = [one for one in findings if one.status in ("fail", "warn")]
-    demoted = [replace(one, status="warn") for one in failures if one.check in EDGES.traits.from_log]
+    demoted = [replace(one, status="warn") for one in failures if EDGES.traits[one.check].from_log]
     assert all(root in failures or root in demoted for cause in naming.causes for root in cause.findings)
     assert not set(named) & {id(symptom.finding) for cause in naming.causes for symptom in cause.symptoms}
 

@@ -10,10 +10,10 @@ from typing import Any
 import pytest
 import yaml
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes import Surroundings, with_contrasts
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.traits import FailureMode
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.twins import link_states
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.twins.factors import all_factors
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.twins.settings import READERS
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.check_files.definition import FailureMode
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
@@ -102,6 +102,6 @@ def test_a_name_from_a_host_is_one_word_of_a_command() -> None:
 
 
 def test_factors_and_checks_name_the_same_modes() -> None:
-    of_checks = {mode for check in pipeline.collection_checks() for mode in check.definition.get("failure", {}).get("modes", ())}
+    of_checks = {mode for failure in pipeline.collection_edges().traits.having("failure").values() for mode in failure.modes}
     assert {mode for factor in all_factors() for mode in factor.causes} == of_checks
     assert {source for factor in all_factors() for source in factor.sources} <= {*READERS, link_states.SOURCE}

@@ -19,7 +19,6 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ch
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.schema import Shape
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.template import compile_template
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Evidence, Subject, Waiver
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import problem
 
 NUMBER = {"type": ["number", "null"]}
 TEXT = {"type": ["string", "null"]}
@@ -234,7 +233,18 @@ def test_a_wrong_file_gives_one_line(tmp_path: Path, old: str, new: str, says: s
 
 
 @pytest.mark.parametrize(
-    "content", [b"\xff\xfe\x00", b"", b"[]", b"checks: {}", b"- a\n b: c", b"{" * 3000, b"? [a]\n: b\n", b"!!python/object:os.system {}"]
+    "content",
+    [
+        b"\xff\xfe\x00",
+        b"",
+        b"[]",
+        b"checks: 2026-02-31",
+        b"checks: {}",
+        b"- a\n b: c",
+        b"{" * 3000,
+        b"? [a]\n: b\n",
+        b"!!python/object:os.system {}",
+    ],
 )
 def test_nonsense_gives_one_line(tmp_path: Path, content: bytes) -> None:
     path = tmp_path / "checks.yml"
@@ -437,20 +447,6 @@ def test_a_wrong_waiver_gives_one_line(entry: Any, says: str) -> None:
     with pytest.raises(checks.CheckError) as caught:
         checks.load_waivers([entry])
     assert says in str(caught.value)
-
-
-@pytest.mark.parametrize(
-    ("value", "schema", "says"),
-    [
-        ({"a": [1, "x"]}, {"properties": {"a": {"items": {"type": "integer"}}}}, "a[2]: is text, not a number"),
-        (True, {"type": "integer"}, "is true or false, not a number"),
-        (1, {"type": ["number", "null"]}, None),
-        ([], {"type": "array", "minItems": 1}, "the list: is empty"),
-        ("", {"type": "string", "minLength": 1}, "is empty"),
-    ],
-)
-def test_problem(value: Any, schema: dict[str, Any], says: str | None) -> None:
-    assert problem(value, schema) == says
 
 
 @pytest.mark.parametrize(

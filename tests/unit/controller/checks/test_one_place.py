@@ -4,12 +4,18 @@
 
 from __future__ import annotations
 
-import json
 import re
 from pathlib import Path
 
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.services import signatures
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay import kernel_log
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.check_files import role_files
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.check_files.definition import (
+    CheckFile,
+    Definition,
+    Reporting,
+    Traits,
+)
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.log_meanings import known_messages
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 
@@ -36,15 +42,21 @@ def test_python_names_only_the_checks_of_the_run_itself() -> None:
 
 
 def test_the_guides_explain_every_key_of_a_check() -> None:
-    schema = json.loads((CONTROLLER / "checks" / "check-file.schema.json").read_text())
+    keys = (*Definition.__struct_fields__, *Traits.__struct_fields__, *Reporting.__struct_fields__)
     guides = (ROOT / "docs" / "add-a-check.md").read_text() + (ROOT / "docs" / "add-an-edge.md").read_text()
-    assert [key for key in schema["$defs"]["check"]["properties"] if not re.search(f"`{key}[`:]", guides)] == []
+    assert [key for key in keys if not re.search(f"`{key}[`:]", guides)] == []
+
+
+def test_the_roles_keep_each_key_in_its_section() -> None:
+    for file in role_files().values():
+        assert file.keys() <= set(CheckFile.__struct_fields__)
+        assert [(check["id"], key) for check in file["checks"] for key in check if key not in Definition.__struct_fields__] == []
 
 
 def test_every_known_message_can_be_recognised() -> None:
     assert signatures.SIGNATURES.keys() == {"agent", "api", "bgp", "cassandra", "zookeeper", "underlay"}  # those that logs.py reads
     kernel_parser = Path(kernel_log.__file__).read_text()
-    without_pattern = [row["id"] for row in known_messages() if "id" in row and not row.keys() & {"pattern", "exception"}]
+    without_pattern = [row.id for row in known_messages() if row.id and not (row.pattern or row.exception)]
     assert [signature for signature in without_pattern if f'("{signature}", r"' not in kernel_parser] == []
 
 
@@ -52,6 +64,6 @@ def test_edges_and_traits_name_only_known_messages() -> None:
     edges = pipeline.collection_edges()
     tests = [test for edge in edges for test in (*edge.on_cause, *edge.on_effect) if getattr(test, "name", "") == "signature"]
     named = {signature for test in tests for signature in test.operand}
-    named.update(*(values.get("signature", ()) for values in edges.traits.shows_partition.values()))
+    named.update(*(sign.values.get("signature", ()) for sign in edges.traits.having("shows_partition").values()))
     assert named
-    assert named - {row.get("id") for row in known_messages()} == set()
+    assert named - {row.id for row in known_messages()} == set()

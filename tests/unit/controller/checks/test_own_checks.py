@@ -11,7 +11,7 @@ from typing import Any
 import jsonschema
 import pytest
 import yaml
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks import CheckError
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks import CheckError, load_checks
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report import recheck
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.types import Diagnosis
@@ -19,7 +19,9 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of
 
 DEMO = Path(__file__).parents[4] / "inventories" / "demo-record"
+# In the form that older records keep: without the sections `report` and `causes`, and with `depends_on`.
 SITE = """
+depends_on: [resources]
 proof: {output: underlay.filesystems}
 checks:
   - id: site.quota
@@ -31,6 +33,8 @@ checks:
     fails_when: used_ratio > 0.9
     message: "{mount} is over its quota"
     rate: true
+    conclusive: true
+    depends_on: [network]
     impact: server
     proof: {run: "df {name} | awk '{print $5}'", look_for: more than 90%, line: "{name}"}
     explains: [{checks: [zookeeper.disk], join: same, because: Nothing limits the snapshots.}]
@@ -91,8 +95,8 @@ def test_a_copy_of_the_record_gives_the_same_diagnosis(record: Record, diagnosis
 @pytest.mark.parametrize(
     ("old", "new", "expected"),
     [
-        ('line: "{name}"', 'line: "({name}"', "site.quota: proof.line: invalid regular expression: missing )"),
-        ("look_for: more than 90%", "module: 'x; reboot'", 'site.quota: proof.module: "x; reboot" does not look like'),
+        ('line: "{name}"', 'line: "({name}"', "site.quota: report.proof.line: invalid regular expression: missing )"),
+        ("look_for: more than 90%", "module: 'x; reboot'", 'site.quota: report.proof.module: "x; reboot" does not look like'),
     ],
 )
 def test_a_wrong_proof_is_refused(old: str, new: str, expected: str, tmp_path: Path) -> None:
@@ -101,3 +105,15 @@ def test_a_wrong_proof_is_refused(old: str, new: str, expected: str, tmp_path: P
     with pytest.raises(CheckError) as caught:
         pipeline.with_own_checks([path])
     assert expected in str(caught.value)
+
+
+def test_the_older_form_of_a_file_means_the_same(tmp_path: Path) -> None:
+    quota = yaml.safe_load(SITE)["checks"][0]
+    del quota["depends_on"]
+    quota["report"] = {key: quota.pop(key) for key in ("label", "rate", "impact", "proof")}
+    quota["causes"] = {"conclusive": quota.pop("conclusive")}
+    (tmp_path / "new.yml").write_text(yaml.safe_dump({"report": {"proof": {"output": "underlay.filesystems"}}, "checks": [quota]}))
+    (tmp_path / "old.yml").write_text(SITE)
+    old, new = (load_checks([tmp_path / name])[0].definition for name in ("old.yml", "new.yml"))
+    assert old == new
+    assert (new.causes.conclusive, new.report.proof.output, new.report.proof.line) == (True, "underlay.filesystems", "{name}")

@@ -19,7 +19,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fl
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.overlay import tunnels
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay import reachability, routing
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network import addresses
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import problem, types_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import types_of
 from answers import Answered, fleet_facts, topology_of
 from simulator import healthy
 
@@ -87,7 +87,7 @@ def test_any_value_may_be_missing(every: list[dict[str, Any]], name: str) -> Non
     for container, key in list(_holes(mine, known_schemas()["facts"])):
         kept, container[key] = container[key], None
         for part, value in fleet.build([*others, mine], topology).items():
-            assert value == valid[part] or problem(value, SCHEMA["properties"][part]) is None, key
+            assert value == valid[part] or jsonschema.Draft202012Validator(SCHEMA["properties"][part]).is_valid(value), key
         container[key] = kept
 
 

@@ -44,7 +44,7 @@ def test_marked_lines(check: str, more: dict, marked: list[str]) -> None:
 def test_proofs_name_commands_and_modules_that_exist() -> None:
     commands = "".join(path.read_text() for path in COLLECTION.glob("roles/*/commands.yml"))
     for check in pipeline.collection_checks():
-        proof = CheckDetails().proof(check.id)
+        proof = CheckDetails()[check.id].proof
         assert not proof.output or f"id: {proof.output}\n" in commands, check.id
         assert (COLLECTION / "plugins" / "modules" / f"{proof.module.split()[0]}.py").exists(), check.id
         assert quotes_of(finding_dict(finding(check.id, "a")), lambda _host, _item: ("", ""), CheckDetails()) == []

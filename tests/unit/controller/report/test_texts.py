@@ -6,6 +6,7 @@ import re
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import COLLECTION, texts
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.check_files.definition import Sentence
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.expression import Frame, Scope
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.schema import Shape
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.template import compile_template
@@ -46,5 +47,5 @@ def test_every_text_that_is_used_exists() -> None:
     ],
 )
 def test_a_remedy_is_a_whole_sentence_and_values_cannot_add_commands(name: str | None, remedy: str) -> None:
-    sentences = [{"when": "name == 'lo'", "text": "Leave it."}, "Run `ifup {name}` for {name}.", "Find the interface."]
+    sentences = [Sentence(when="name == 'lo'", text="Leave it."), "Run `ifup {name}` for {name}.", "Find the interface."]
     assert compile_template(sentences, SCOPE, has_commands=True).render(Frame({"name": name}, {})) == remedy

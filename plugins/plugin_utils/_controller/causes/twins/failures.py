@@ -9,9 +9,9 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import NamedTuple
 
+from ...check_files.definition import FailureMode
 from ...model import Finding
 from ..fleet import Fleet
-from ..traits import FailureMode
 from .factors import Factor
 from .settings import Sections
 
@@ -87,7 +87,7 @@ class Failure:
 
     @cached_property
     def _sites(self) -> list[_Site]:
-        fleet = Fleet(self.findings, {}, {})
+        fleet = Fleet(self.findings)
         sites = (_Site(fleet.centres(finding), self._part_name(finding)) for finding in self.findings)
         return list(dict.fromkeys(sites))
 

@@ -9,11 +9,11 @@ from collections import Counter, defaultdict
 from collections.abc import Hashable, Mapping, Sequence
 from dataclasses import replace
 
+from ...check_files.definition import FailureMode
 from ...model import LAST_ERROR, LAYERS, OBSTACLE, Cause, Difference, Finding, Symptom
 from ...texts import t
 from ..fleet import Fleet
 from ..titles import listed
-from ..traits import FailureMode
 from .contrast import Contrast, contrasts
 from .failures import Failure, Surroundings
 from .settings import PRESENT
@@ -63,7 +63,7 @@ def _lowest(cause: Cause) -> Finding:
 
 def _blamed_hosts(causes: Sequence[Cause]) -> set[str]:
     roots = [finding for cause in causes if cause.fails for finding in cause.findings if finding.subject.host]
-    fleet = Fleet(roots, {}, {})
+    fleet = Fleet(roots)
     return {host for root in roots for host in fleet.centres(root)}
 
 

@@ -90,7 +90,7 @@ class Review:
     def begin(cls, record: Record, rules: Rules, results: dict[str, CheckResults]) -> Review:
         """Find the suspicions among the first results."""
         comparing = [check for check in rules.checks_of(*results) if compares_readings(check, record)]
-        review = cls(results, {check.id: check.definition.get("rests_on", ()) for check in comparing}, is_sliced(record))
+        review = cls(results, {check.id: check.definition.rests_on or () for check in comparing}, is_sliced(record))
         suspected = find_suspected(record, rules, results, review._first_findings())
         if not suspected:
             return review
@@ -236,7 +236,7 @@ def _gone(finding: Finding, how: str) -> Finding:
 def _unconfirmed(finding: Finding, obstacle: str, rules: Rules) -> Finding:
     """Lost packets between two hosts were measured, so that finding stands. It is only older than we would like."""
     is_pair = finding.subject.kind == "pair"
-    is_uncompared = is_pair and finding.status == "unknown" and bool(rules.details.get(finding.check, "shows"))
+    is_uncompared = is_pair and finding.status == "unknown" and bool(rules.details[finding.check].shows)
     if is_uncompared:
         return replace(finding, remedy=t("look.tunnel_fix"), values={SECOND_LOOK: "unsettled"})
     if is_pair or not is_problem(finding):

@@ -55,14 +55,14 @@ def server_hosts(record: Record) -> set[str]:
 
 def compares_readings(check: Check, record: Record) -> bool:
     """Slices may be hours apart, so there it is true of every check that reads more than one host's own answer."""
-    return "rests_on" in check.definition or (is_sliced(record) and check.reads_fleet)
+    return check.definition.rests_on is not None or (is_sliced(record) and check.reads_fleet)
 
 
 def find_suspected(record: Record, rules: Rules, results: Mapping[str, CheckResults], comparisons: Iterable[Finding]) -> list[Finding]:
     """Those findings of comparing checks that need a second look. results: of all checks, by role."""
     topology = topology_of(record)
     is_snapshot = _is_snapshot(topology)
-    declared = {check.id for check in rules.checks if "rests_on" in check.definition}
+    declared = {check.id for check in rules.checks if check.definition.rests_on is not None}
     servers = server_hosts(record)
 
     def spans_readings(finding: Finding) -> bool:

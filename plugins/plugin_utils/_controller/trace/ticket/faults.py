@@ -63,7 +63,7 @@ class Faults:
         """The first reason why a check that the function needs could not be made on those hosts, if there is any."""
         for gap in self._diagnosis["unknown"]:
             hosts = sorted(self._providers(function).intersection(gap["hosts"]))
-            needed = [check for check in gap["checks"] if function in self._details.get(check, "needed_for", ())]
+            needed = [check for check in gap["checks"] if function in self._details[check].needed_for]
             if hosts and needed:
                 text = t("stage_text.unchecked", check=needed[0], hosts=", ".join(hosts), reason=gap["reason"])
                 return [Stage(name, Status.UNKNOWN, text, fix=t("stage_fix.troubleshoot"))]
@@ -74,7 +74,7 @@ class Faults:
         hosts = self._providers(function)
         stages = []
         for group in self._diagnosis["warnings"]:
-            functions = {*self._details.get(group["check"], "breaks", ()), *self._details.get(group["check"], "needed_for", ())}
+            functions = {*self._details[group["check"]].broken_functions, *self._details[group["check"]].needed_for}
             finding = next((finding for finding in group["findings"] if self._is_on(hosts, function, finding)), None)
             if finding and function in functions:
                 stages.append(Stage(name, Status.WARNING, finding["message"], "operator", finding["remedy"]))
@@ -141,7 +141,7 @@ class Faults:
     def _is_on(self, hosts: set[str], function: Function, finding: Entry) -> bool:
         """Whether a finding is about one of these hosts as a whole, or about the fleet."""
         subject = finding["subject"]
-        if self._details.get(finding["check"], "impact") == "gateway":
+        if self._details[finding["check"]].impact == "gateway":
             return function == "outside"
         if subject["kind"] == "object" or (subject["kind"] == "port" and subject["key"]):
             return False
