@@ -69,7 +69,7 @@ offload:
   source: https://github.com/projectcalico/calico/issues/7040
   says: 'udp.tnl|offload'
   first_try: host
-  now: listed
+  now: host
   hosts: {A: compute}
   simulator:
     - {host: A, set: missing_tools, to: []}
@@ -302,7 +302,7 @@ gc-pauses:
   source: https://www.netdata.cloud/guides/cassandra/cassandra-gc-death-spiral/
   says: '\bGC'
   first_try: listed
-  now: listed
+  now: host
   hosts: {A: cassandra, B: cassandra, C: cassandra}
   simulator:
     - {host: A, set: cassandra.log, to: [[30, "WARN", "GCInspector.java (line 282)", "G1 Old Generation GC in 24310ms.  G1 Old Gen: 8321499136 -> 8210350080"]]}
