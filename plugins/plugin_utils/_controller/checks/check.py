@@ -42,13 +42,12 @@ class Check:
     subjects    path of the subjects, split: ("facts", "links"), ("fleet", "agents"), ("facts",)
     verdicts    status and condition, the worst first
     messages    by status; remedies likewise
-    log         the service whose log says why the check fails
     proof_fields  the fields of an entry that its proof needs
     keeps       the fields of an entry that a finding keeps among its values, although no condition or text reads them
     paths       every path that its conditions, texts and proof read: "delta.error_ratio", "fleet.agents"
     limits      thresholds with the values that hold when nobody sets another
     place       file and line, for messages to its author
-    definition  the check as it stands in its file, with the keys that other steps read: its edges, `causes` and `report`
+    definition  the check as it stands in its file, for all keys that need no compiling
     """
 
     id: str
@@ -58,17 +57,12 @@ class Check:
     subjects: tuple[str, ...]
     naming: Naming
     definition: Definition
-    groups: tuple[str, ...] = ()
     generations: tuple[str, ...] = ()
     where: Expression | None = None
     skip_when: Expression | None = None
-    skip_reason: str = ""
     verdicts: tuple[tuple[Status, Expression], ...] = ()
     messages: Mapping[str, Template] = field(default_factory=dict)
     remedies: Mapping[str, Template] = field(default_factory=dict)
-    none_reason: str = ""
-    unknown_reason: str = ""
-    log: str = ""
     escalation: Escalation | None = None
     proof_fields: tuple[Expression, ...] = ()
     keeps: tuple[Expression, ...] = ()
@@ -84,8 +78,8 @@ class Check:
     @property
     def reads_fleet(self) -> bool:
         """Whether it reads anything that combines several hosts."""
-        return self.of_fleet or bool(self.log) or any(path.startswith("fleet.") for path in self.paths)
+        return self.of_fleet or bool(self.definition.log) or any(path.startswith("fleet.") for path in self.paths)
 
     def applies_to(self, groups: Iterable[str]) -> bool:
         """Whether it is evaluated on a host in these groups."""
-        return not self.groups or not set(self.groups).isdisjoint(groups)
+        return not self.definition.groups or not set(self.definition.groups).isdisjoint(groups)

@@ -161,7 +161,8 @@ class Evaluator:
                 outcome = "error", _crashed(error)
             if outcome:
                 verdicts.append(Verdict(check, context, frame, *outcome))
-        return verdicts or [Verdict(check, context, Frame(context.names, self._limits), "skipped", check.none_reason or NOTHING_TO_CHECK)]
+        reason = check.definition.none_reason or NOTHING_TO_CHECK
+        return verdicts or [Verdict(check, context, Frame(context.names, self._limits), "skipped", reason)]
 
 
 def evaluate(
@@ -234,7 +235,7 @@ def _decide(check: Check, context: Context, frame: Frame) -> tuple[Status, str] 
         return None
     is_skipped = check.skip_when.run(frame) if check.skip_when and is_subject else False
     if is_skipped:
-        return "skipped", check.skip_reason
+        return "skipped", check.definition.skip_reason
     if is_subject is None or is_skipped is None:
         return "unknown", _why_unknown(check, context, frame)
     undecided = False
@@ -261,8 +262,8 @@ def _why_unknown(check: Check, context: Context, frame: Frame) -> str:
         if about.get("reason") and about.get("state") != "known":
             return str(about["reason"])
 
-    if check.unknown_reason:
-        return check.unknown_reason
+    if check.definition.unknown_reason:
+        return check.definition.unknown_reason
     missing_fields = ", ".join(missing[:3]) or "enough data"
     return f"the evidence does not show {missing_fields}"
 
@@ -305,7 +306,7 @@ def _finding(verdict: Verdict) -> Finding:
             proof_field.run(frame)
     finding.values = verdict.values()
     finding.evidence = _evidence(verdict)
-    if check.log and finding.status == "fail":
+    if check.definition.log and finding.status == "fail":
         return _with_obstacle(verdict, _with_last_error(verdict, finding))
     return finding
 
@@ -390,7 +391,7 @@ def _entry_of_service(verdict: Verdict, fact: str) -> Any:
     entries = verdict.context.names["fleet"].get(fact) or ()
     start = bisect_left(entries, verdict.host, key=attrgetter("host"))
     end = bisect_right(entries, verdict.host, key=attrgetter("host"))
-    return next((entry for entry in entries[start:end] if entry.service == verdict.check.log), None)
+    return next((entry for entry in entries[start:end] if entry.service == verdict.check.definition.log), None)
 
 
 @lru_cache(maxsize=1024)

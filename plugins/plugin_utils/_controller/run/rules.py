@@ -104,7 +104,7 @@ class Rules:
     def checks_with_quiet_subjects(self) -> set[str]:
         """The checks whose quiet subjects causes, functions or pictures need, even if all of them passed."""
         traits = self.edges.traits
-        for_causes = causes.checks_to_know(self.edges, ()).union(*traits.ruled_out_by.values(), traits.shows_partition)
+        for_causes = causes.checks_to_know(self.edges, ()).union(*traits.having("ruled_out_by").values(), traits.having("shows_partition"))
         return for_causes.union(checks_drawn(self.details), self.details.having("probes_peer"), self.details.having("shows"))
 
     def checks_of(self, *wanted_roles: str) -> list[Check]:
