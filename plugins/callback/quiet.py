@@ -42,6 +42,7 @@ from ansible.plugins.callback import CallbackBase
 from ansible.plugins.loader import callback_loader
 
 from ..plugin_utils._controller.actions.progress import Progress
+from ..plugin_utils._controller.record.playbooks import playbook_named
 from ..plugin_utils._controller.report import tables
 from ..plugin_utils._controller.report.plain import plain
 from ..plugin_utils._controller.texts import count, t
@@ -159,7 +160,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
 
     def _follow_run(self, result: Any) -> None:
         data, host, task = self._receive(result)
-        if _runs(task, "record") and data.get("kind") in ("troubleshoot", "smoke", "recheck", "gather", "watch"):
+        if _runs(task, "record") and playbook_named(data.get("kind", "")).shows_progress:
             self._begin_run(dict(data))
         if _runs(task, "collect") and data.get("state") in _STATES and data.get("asked") and not _asks_again(task):
             self._states[data["state"]] += 1
@@ -200,7 +201,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
 
     def _begin_run(self, run: dict[str, Any]) -> None:
         self._run = run
-        if run["kind"] != "gather" and self._ansible_sigint_handler is None:
+        if playbook_named(run["kind"]).diagnoses and self._ansible_sigint_handler is None:
             self._ansible_sigint_handler = signal.signal(signal.SIGINT, self._interrupted)
         deadline = t("progress.deadline", seconds=round(run["deadline"]))
         self._say(_progress_line(t("progress.asking"), run["hosts"], deadline))

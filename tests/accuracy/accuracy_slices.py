@@ -25,8 +25,8 @@ WAYS = {
 
 def merged(world: World, whole: Record, way: str, count: int, with_plan: bool = True) -> tuple[dict[str, Any], list[str]]:
     """The diagnosis of the merged slices, and the notes of the merge."""
-    directory, hosts = whole.path.with_name(f"{way}-{count}"), whole.manifest["hosts"]
-    server_names = [name for name in hosts if SERVERS.intersection(hosts[name]["groups"])]
+    directory, hosts = whole.path.with_name(f"{way}-{count}"), whole.run.hosts
+    server_names = [name for name in hosts if SERVERS.intersection(hosts[name].groups)]
     slices = {"plan": _round_one(whole, server_names, directory / "plan")}
     for index in range(count):
         names = [name for name in WAYS[way](hosts, index, count) if name not in server_names]
@@ -39,7 +39,7 @@ def merged(world: World, whole: Record, way: str, count: int, with_plan: bool = 
             if second and "tunnel_payload" in asked:
                 second += pings(world, name, asked["tunnel_address"], asked["tunnel_peers"], int(asked["tunnel_payload"]) + 28)
             if second:
-                record.write_answer(name, hosts[name]["groups"], 2, "complete", "", second)
+                record.write_answer(name, hosts[name].groups, 2, "complete", "", second)
     record, notes = merge(slices, directory / "merged")
     return pipeline.diagnose(record), notes
 

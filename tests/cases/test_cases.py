@@ -130,7 +130,7 @@ def write_record(directory: Path, case: dict[str, Any], record: Path, fleets: Fl
     for host in edited_hosts:
         _redact(record, host)
     for host in case.get("down", ()):
-        groups = Record.open(record).planned_groups(host)
+        groups = Record.open(record).planned(host).groups
         shutil.rmtree(record / "hosts" / host)
         Record.open(record).write_answer(host, groups, 1, "not_reached", "ssh: connect to host: Connection timed out", ())
     if "vars" in case:

@@ -29,6 +29,7 @@ NO_GROUPS = "all: {children: {web: {hosts: {w1: }}}}"
         ("midonet_minutes", "-1", "midonet_minutes=-1 is not a number of minutes from 0.05 to 120"),
         ("midonet_wait", "soon", "midonet_wait=soon is not a number of seconds from 0 to 7200"),
         ("midonet_wait", "60", "midonet_wait only works with smoke"),
+        ("midonet_probe", "true", "midonet_probe only works with locate and trace"),
         ("midonet_external_address", "203.0.113.250", "needs the playbook connectivity"),
         ("overlay_tunnel_drop_fail_rati", "1", "did you mean overlay_tunnel_drop_fail_ratio?"),
         ("overlay_tunnel_drop_fail_ratio", "much", "overlay_tunnel_drop_fail_ratio"),

@@ -10,9 +10,9 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory.nova import ServerState
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory.servers import ServerState
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.manifest import Lookup
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import LOOKS, Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.server_names import Lookup
 from real_records import real_records
 from simulator import nsdb_edits
 
@@ -73,13 +73,14 @@ def no_tap(*rounds: int) -> Edit:
 
 
 def in_nova(status: str, task: str = "", fault: str = "", unchanged_s: int = 5, server: str = SERVER) -> Edit:
-    return Lookup(states={server: ServerState(status, task, fault, "compute1", unchanged_s)}).save
+    lookup = Lookup(states={server: ServerState(status, task, fault, "compute1", unchanged_s)})
+    return lambda record: record.update_manifest({"lookup": lookup})
 
 
 def silent(host: str) -> Edit:
     def edit(record: Record) -> None:
         record.forget_answer(host)
-        record.write_answer(host, record.planned_groups(host), 1, "not_reached", "timed out", ())
+        record.write_answer(host, record.planned(host).groups, 1, "not_reached", "timed out", ())
 
     return edit
 

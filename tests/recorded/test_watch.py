@@ -9,6 +9,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.diagnose import RunResult, after_recheck
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.manifest import Criteria
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report import recheck
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
@@ -92,7 +93,7 @@ def test_a_cause_that_could_not_be_checked_does_not_end_with_0(
     records: dict[str, Record], watched_s: int, outcome: str, exceeded: bool
 ) -> None:
     changed = recheck.changes(pipeline.compare(records["outage"], records["healthy"]), watched_s)
-    assert after_recheck(RunResult("healthy", False, "healthy"), changed, {})[:2] == (outcome, exceeded)
+    assert after_recheck(RunResult("healthy", False, "healthy"), changed, Criteria())[:2] == (outcome, exceeded)
 
 
 def test_each_outage_is_a_line(records: dict[str, Record]) -> None:

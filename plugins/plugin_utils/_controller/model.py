@@ -17,6 +17,9 @@ from typing import Any, Literal, NamedTuple, get_args
 
 Status = Literal["pass", "info", "warn", "fail", "unknown", "skipped", "error"]
 
+# The lowest status that makes a run end with exit code 2.
+Threshold = Literal["fail", "warn", "never"]
+
 # Most urgent first, which is also the display order.
 STATUSES: tuple[Status, ...] = ("error", "fail", "warn", "unknown", "info", "skipped", "pass")
 # Statuses that need no action.

@@ -13,10 +13,10 @@ import pytest
 import recorded_cloud
 import recorded_nsdb
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import collect, common, lookup, neutron
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.options import HostOptions
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory import login, nova
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory.client import ApiError
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.server_names import Lookup
 from nova_stand_in import TOKEN, openstack
 
 SERVERS = [("s1", "a", "Shop-1"), ("s2", "b", "shop-1"), ("s3", "a", "shop-10"), ("s4", "a", "büro (c++/x")]
@@ -53,7 +53,7 @@ def test_the_states_of_real_servers_are_kept_without_secrets(cloud, tmp_path):
     cloud.failing["/v2.1/servers/deleted"] = 404
     record = Record.create(tmp_path / "record", {})
     lookup.ask_for_states(record, ["deleted", *(server["id"] for server in cloud.servers)], pytest.fail)
-    states = Lookup.of(record).states.values()
+    states = record.run.lookup.states.values()
     assert [(state.status, state.host) for state in states] == [("ACTIVE", "gw1"), ("ERROR", ""), ("SHELVED_OFFLOADED", "")]
     kept = (record.path / "manifest.json").read_text()
     assert "cannot reach" in kept and "invented-secret" not in kept and "traceback" not in kept
@@ -86,7 +86,7 @@ def test_the_controller_lists_neutron_or_says_why_not(cloud, port, failing, word
     cloud.ports, cloud.failing = [port], {failing: 500}
     output = neutron.list_on_controller(next(command for command in common.commands() if command.id == "topology.neutron"))
     answer = collect.HostAnswer("complete", outputs=(output,))
-    [redacted] = collect.redact(answer, common.commands(), {"pseudonym_key": "", "host_deadline": 600}).outputs
+    [redacted] = collect.redact(answer, common.commands(), HostOptions(host_deadline=600)).outputs
     assert words in (redacted.stdout or redacted.stderr)
     assert TOKEN not in repr(output)
     reading = recorded_nsdb.output_of(recorded_nsdb.recording("5.6.0-neutron-tree"))

@@ -17,6 +17,8 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
 
+from msgspec import structs
+
 from ....module_utils._host.api.rest import RETIRED, RULES
 from ....module_utils._host.collector import script, sources
 from ....module_utils._host.collector.command import Command, Output
@@ -25,27 +27,29 @@ from ....module_utils._host.redaction.outputs import TOO_MUCH, Pseudonymiser
 from ....module_utils._host.underlay.watch_facts import COMMAND as WATCH_COMMAND
 from ....module_utils._host.underlay.watch_facts import TUNNEL_COMMAND
 from .. import trace
-from ..record.commands import CommandError, select
+from ..record.commands import select
 from ..record.names import safe_name
+from ..record.playbooks import Playbook
 from ..record.record import ANSWERED, LOOKS, AnswerState, Record, RecordError
 from ..report.plain import plain
 from ..run import pipeline
 from ..run.garbage import freeze_before_forking
 from ..run.host_facts import topology_of
-from ..run.server_names import LIBVIRT_COMMAND, Lookup
+from ..run.server_names import LIBVIRT_COMMAND, directory_of_lookup
 from ..texts import t
-from . import common, display, layers, lookup, neutron, nsdb_call, nsdb_part, readers, watch
+from . import common, display, lookup, neutron, nsdb_call, nsdb_part, readers, watch
 from . import options as public
 from .base import BaseAction, HostAction
 from .current_run import current_run
 from .errors import UserError, one_line
+from .options import HostOptions
 from .transport import HostSlow, NotReached, Transport
 
 # Made in the parent process, so that all workers of a run give the same secret the same pseudonym.
 _RUN_KEY = secrets.token_bytes(32)
 
 # Also loaded in the parent process. Errors surface when the record is opened.
-with contextlib.suppress(CommandError):
+with contextlib.suppress(UserError):
     for _command in common.commands():
         for _pattern in (*(_command.settings or ()), *(_command.arguments or ())):
             fnmatch.fnmatchcase("", _pattern)  # compiled here once, not in every worker
@@ -59,27 +63,6 @@ _SAMPLE_GAP_S = 2
 # The states of a command that ran to its end.
 _FINISHED = ("ok", "failed")
 _COMMANDS_NAMED = 3  # in the reason for a partial answer
-
-# By playbook, the commands that it changes or (None) leaves out. On a host that is cut off, each would run into its timeout.
-_ADAPTED: dict[str, dict[str, dict[str, Any] | None]] = {
-    "locate": {"underlay.names": None},
-    "trace": {
-        "underlay.names": None,
-        "underlay.ping_servers": None,
-        "agent.settings": {"timeout_s": 4},
-        "underlay.ping_full_size": {"lane": "serial"},
-        "overlay.path": {"priority": "normal"},
-    },
-}
-OPTIONS = (
-    "midonet_host_deadline",
-    "midonet_replay",
-    "midonet_pseudonym_key",
-    "midonet_skip_evidence",
-    "midonet_api_bytes",
-    *public.OF_COMMANDS,
-    *(f"midonet_{group}_group" for group in layers.GROUPS),
-)
 
 
 @dataclass(frozen=True)
@@ -97,8 +80,46 @@ class HostAnswer:
         return sum(output.state in _FINISHED for output in self.outputs)
 
 
+@dataclass(frozen=True)
+class TaskHost:
+    """The host that a task runs on. groups: which of the five it is in."""
+
+    action: BaseAction
+    variables: Mapping[str, Any]
+    options: HostOptions
+    name: str
+    groups: list[str]
+
+    @classmethod
+    def of(cls, action: BaseAction, task_vars: Mapping[str, Any], default_groups: Sequence[str] = ()) -> TaskHost:
+        """Raises UserError for an invalid option."""
+        options = public.read(HostOptions, task_vars, action.template)
+        groups = [group for group, name in options.group_names.items() if name in task_vars.get("group_names", ())]
+        return cls(action, task_vars, options, str(task_vars["inventory_hostname"]), groups or list(default_groups))
+
+    def with_options(self, **changes: Any) -> TaskHost:
+        return replace(self, options=structs.replace(self.options, **changes))
+
+    def as_reader(self) -> TaskHost:
+        """With twice the deadline, because reading NSDB or Neutron is one call for the whole cloud."""
+        return self.with_options(host_deadline=2 * self.options.host_deadline)
+
+    def commands(self, *command_ids: str) -> list[Command]:
+        """These commands with the host's limits, unless midonet_skip_evidence names them."""
+        return [command for command in common.commands_of_run(self.options) if command.id in command_ids]
+
+    def run(self, commands: list[Command], round_number: int = 1, params: Mapping[str, Any] | None = None) -> HostAnswer:
+        """The host's redacted answer. Without commands, it is not contacted."""
+        if not commands:
+            return HostAnswer("complete")
+        answer = ask(self.action, self.variables, self.name, commands, round_number, params or {}, self.options)
+        return redact(answer, commands, self.options)
+
+
 class ActionModule(HostAction):
     """Runs the commands of one round and records what they print."""
+
+    _record: Record
 
     def is_in_users_playbook(self) -> bool:
         return bool(self._task.args.get("role"))
@@ -111,81 +132,72 @@ class ActionModule(HostAction):
         round_number = int(arguments.get("round") or 1)
         if not self.record_path():
             raise UserError("collect: record is empty: open one with midonet.diagnostics.record first")
-        options = public.read(task_vars, self.template, OPTIONS)
-        host = str(task_vars["inventory_hostname"])
-        groups = common.groups_of_host(task_vars, options) or common.groups_without_inventory(arguments)
-        record = Record.for_writing(self.record_path())
+        host = TaskHost.of(self, task_vars, common.groups_without_inventory(arguments))
+        self._record = Record.for_writing(self.record_path())
         if arguments.get("look"):
-            record = Record.for_writing(record.path / LOOKS / str(arguments["look"]))
-            options = {**options, "replay": _replayed_look(options["replay"], int(arguments["look"]))}
+            self._record = Record.for_writing(self._record.path / LOOKS / str(arguments["look"]))
+            host = host.with_options(replay=_replayed_look(host.options.replay, int(arguments["look"])))
 
         if arguments.get("topology"):
-            return self._read_topology(record, groups, options, arguments["topology"], task_vars)
+            return self._read_topology(host, arguments["topology"])
         if arguments.get("guests"):
-            return self._list_guests(record, host, options, task_vars)
+            return self._list_guests(host)
         is_watch = arguments.get("watch")
         if round_number > 1 or is_watch:
-            earlier = record.host(host)
+            earlier = self._record.host(host.name)
             if not earlier.rounds:
                 # It did not answer in round 1: don't wait for its deadline a second time.
                 return _task_result(earlier.state, earlier.reason)
         if is_watch:
-            return self._watch(record, groups, options, task_vars)
-        return self._run_round(record, groups, options, arguments, task_vars)
+            return self._watch(host)
+        return self._run_round(host, round_number, arguments)
 
-    def _run_round(
-        self, record: Record, groups: list[str], options: Mapping[str, Any], arguments: Mapping[str, Any], task_vars: Mapping[str, Any]
-    ) -> dict[str, Any]:
+    def _run_round(self, host: TaskHost, round_number: int, arguments: Mapping[str, Any]) -> dict[str, Any]:
         """Run the commands of one round, and save their output."""
-        host = str(task_vars["inventory_hostname"])
-        round_number = int(arguments.get("round") or 1)
-        params = arguments.get("params") or _planned_params(record, host, round_number)
-        commands = self._choose_commands(arguments, options, groups, round_number, params)
+        params = arguments.get("params") or _planned_params(self._record, host.name, round_number)
+        commands = self._choose_commands(host, round_number, arguments, params)
+        if round_number == 2 and not host.options.replay:
+            time.sleep(sample_pause_s(commands, time.time() - self._record.answered_at(host.name)))
 
-        if round_number == 2 and not options["replay"]:
-            time.sleep(sample_pause_s(commands, time.time() - record.answered_at(host)))
-
-        answer = HostAnswer("complete")
+        answer = host.run(commands, round_number, params)
         if commands:
-            answer = ask(self, task_vars, host, commands, round_number, params, options)
-        redacted = redact(answer, commands, options)
-        if commands:
-            outputs = redacted.outputs
             try:
                 if arguments.get("again"):
-                    record.forget_answer(host, keep=readers.READING)
-                record.write_answer(host, groups, round_number, redacted.state, redacted.reason, outputs, answer.clock, answer.generation)
+                    self._record.forget_answer(host.name, keep=readers.READING)
+                self._save(host, round_number, answer)
             except RecordError as error:
                 return _task_result("failed", one_line(f"its output could not be saved: {error}"), asked=len(commands))
-        return _task_result(redacted.state, redacted.reason, asked=len(commands), answered=answer.count_finished())
+        return _task_result(answer.state, answer.reason, asked=len(commands), answered=answer.count_finished())
 
-    def _list_guests(self, record: Record, host: str, options: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
+    def _save(self, host: TaskHost, round_number: int, answer: HostAnswer) -> None:
+        self._record.write_answer(host.name, host.groups, round_number, **vars(answer))
+
+    def _list_guests(self, host: TaskHost) -> dict[str, Any]:
         """Return the servers that the run's question may mean. Nothing is saved, because most hosts have no part in the answer."""
-        commands = _commands_named([LIBVIRT_COMMAND], options)
-        answer = redact(ask(self, task_vars, host, commands, 1, {}, options), commands, options)
-        found = lookup.answer_of(record, host, answer.outputs)
+        commands = host.commands(LIBVIRT_COMMAND)
+        answer = host.run(commands)
+        found = lookup.answer_of(self._record, host.name, answer.outputs)
         return {**found, "listed": found["listed"] and bool(commands) and answer.state in ANSWERED}
 
-    def _read_topology(
-        self, record: Record, groups: list[str], options: Mapping[str, Any], source: readers.Source, task_vars: Mapping[str, Any]
-    ) -> dict[str, Any]:
+    def _read_topology(self, host: TaskHost, source: readers.Source) -> dict[str, Any]:
         """Make this host's attempt to read the topology, unless it is no longer needed. The first attempt asks Neutron."""
-        host = str(task_vars["inventory_hostname"])
+        record = self._record
+        replayed = host.options.replay
         progress = readers.Progress.of(record)
         listing = neutron.Listing(record)
-        if progress.wants_neutron and not options["replay"]:
+        if progress.wants_neutron and not replayed:
             progress.wants_neutron = False
-            self._list_neutron(record, groups, readers.with_time_to_read(options), task_vars)
+            self._list_neutron(host.as_reader())
 
-        if progress.wants(source) and not record.failed_to_answer(host):
+        if progress.wants(source) and not record.failed_to_answer(host.name):
             if source == "nsdb":
-                outputs = self._read_nsdb(record, groups, readers.with_time_to_read(options), listing.has_succeeded(), task_vars)
-                progress.add(host, source, outputs, succeeded=readers.has_read_nsdb(outputs))
+                outputs = self._read_nsdb(host.as_reader(), with_copies=listing.has_succeeded())
+                progress.add(host.name, source, outputs, succeeded=readers.has_read_nsdb(outputs))
             else:
-                self._read_api(record, groups, options, progress, task_vars)
-            progress.is_final = bool(options["replay"]) and not common.open_record(options["replay"]).looks()
-            if options["replay"]:
-                _replay_neutron(record, host, options)
+                self._read_api(host, progress)
+            progress.is_final = bool(replayed) and not common.open_record(replayed).looks()
+            if replayed and not record.has_output(host.name, readers.NEUTRON_COMMAND):  # the lists are kept with the reader
+                record.add_evidence(host.name, host.run(host.commands(readers.NEUTRON_COMMAND)).outputs)
 
         if progress.reader and (lists := listing.take()):
             record.add_evidence(progress.reader, [lists])
@@ -193,79 +205,68 @@ class ActionModule(HostAction):
         progress.save(record)
         return {"done": not progress.wants(source)}
 
-    def _list_neutron(self, record: Record, groups: list[str], options: Mapping[str, Any], task_vars: Mapping[str, Any]) -> None:
-        host = str(task_vars["inventory_hostname"])
-        commands = _commands_named([readers.NEUTRON_COMMAND], options)
+    def _list_neutron(self, host: TaskHost) -> None:
+        commands = host.commands(readers.NEUTRON_COMMAND)
         if not commands:
             return
 
         def on_host() -> Output:
-            answer = redact(ask(self, task_vars, host, commands, 1, {}, options), commands, options)
-            if answer.state not in ANSWERED and not record.host(host).rounds:  # so that nothing waits for it again
-                record.write_answer(host, groups, 1, answer.state, answer.reason, ())
-            return next(iter(answer.outputs), Output(readers.NEUTRON_COMMAND, state="not_run", reason=f"{host}: {answer.reason}"))
+            answer = host.run(commands)
+            if answer.state not in ANSWERED and not self._record.host(host.name).rounds:  # so that nothing waits for it again
+                self._save(host, 1, answer)
+            return next(iter(answer.outputs), Output(readers.NEUTRON_COMMAND, state="not_run", reason=f"{host.name}: {answer.reason}"))
 
-        on_controller = partial(list_neutron_on_controller, commands[0], options)
-        neutron.Listing(record).make(on_controller, on_host if "api" in groups else None)
+        on_controller = partial(list_neutron_on_controller, commands[0], host.options)
+        neutron.Listing(self._record).make(on_controller, on_host if "api" in host.groups else None)
 
-    def _read_api(
-        self, record: Record, groups: list[str], options: Mapping[str, Any], progress: readers.Progress, task_vars: Mapping[str, Any]
-    ) -> None:
+    def _read_api(self, host: TaskHost, progress: readers.Progress) -> None:
         """Read and save what round 1 has left out. An API that failed then is not asked again."""
-        host = str(task_vars["inventory_hostname"])
-        earlier = _usable_outputs(record, host, is_outdated=host in progress.outdated)
-        listing = earlier.get(readers.LISTING_COMMAND)
-        if listing and listing.state != "ok":
+        earlier = {} if host.name in progress.outdated else self._record.outputs(host.name)
+        brief_listing = earlier.pop((readers.LISTING_COMMAND, 1), None)
+        if brief_listing and brief_listing.state != "ok":
             return
-        in_full = earlier.keys() - {readers.LISTING_COMMAND}
-        missing = [command_id for command_id in (*readers.API_LISTS, *readers.API_DETAILS) if command_id not in in_full]
-        outputs = self._add_to_round_1(record, groups, options, _commands_named(missing, options), task_vars)
+        missing = [command_id for command_id in (*readers.API_LISTS, *readers.API_DETAILS) if (command_id, 1) not in earlier]
+        outputs = self._add_to_round_1(host, host.commands(*missing))
         has_listed = any(output.item == readers.LISTING_COMMAND and output.state == "ok" for output in outputs)
-        progress.add(host, "api", outputs, succeeded=has_listed)
+        progress.add(host.name, "api", outputs, succeeded=has_listed)
         if has_listed and progress.nsdb_failure:
             self.note(plain(t("progress.api_stands_in", why=progress.nsdb_failure)))
 
-    def _read_nsdb(
-        self, record: Record, groups: list[str], options: Mapping[str, Any], with_copies: bool, task_vars: Mapping[str, Any]
-    ) -> tuple[Output, ...]:
+    def _read_nsdb(self, host: TaskHost, with_copies: bool) -> tuple[Output, ...]:
         """Read and save the part that the run's question needs, and the whole if there is no question or that is not enough."""
-        whole = _commands_named([readers.NSDB_COMMAND], options)
-        kind = current_run().kind
-        if kind in ("locate", "trace"):
-            inquiry = nsdb_part.inquiry_of(kind, public.read(task_vars, self.template, nsdb_part.OPTIONS))
-            inquiries = [inquiry.with_servers(Lookup.of(record).directory())]
-            part = [nsdb_part.narrowed(command, inquiries, with_copies) for command in whole]
-            outputs = self._add_to_round_1(record, groups, options, part, task_vars)
-            if not nsdb_part.has_part(outputs) or not trace.needs_whole(topology_of(Record.open(record.path)), inquiries):
+        whole = host.commands(readers.NSDB_COMMAND)
+        playbook = current_run().playbook
+        if playbook.question:
+            options = public.read(public.Options, host.variables, self.template)
+            inquiry = trace.Inquiry(options.question(playbook), options.service)
+            inquiries = [inquiry.with_servers(directory_of_lookup(self._record.run.lookup))]
+            outputs = self._add_to_round_1(host, [nsdb_part.narrowed(command, inquiries, with_copies) for command in whole])
+            if not nsdb_part.has_part(outputs) or not trace.needs_whole(topology_of(Record.open(self._record.path)), inquiries):
                 return outputs
-        return self._add_to_round_1(record, groups, options, whole, task_vars)
+        return self._add_to_round_1(host, whole)
 
-    def _add_to_round_1(
-        self, record: Record, groups: list[str], options: Mapping[str, Any], commands: list[Command], task_vars: Mapping[str, Any]
-    ) -> tuple[Output, ...]:
+    def _add_to_round_1(self, host: TaskHost, commands: list[Command]) -> tuple[Output, ...]:
         """Run commands and save their output. A host that has answered before keeps its state, because another may stand in for it."""
-        host = str(task_vars["inventory_hostname"])
         if not commands:
             return ()
-        answer = redact(ask(self, task_vars, host, commands, 1, {}, options), commands, options)
-        if record.host(host).rounds:
-            record.forget_outputs(host, [output.item for output in answer.outputs])
-            record.add_evidence(host, answer.outputs)
+        answer = host.run(commands)
+        if self._record.host(host.name).rounds:
+            self._record.forget_outputs(host.name, [output.item for output in answer.outputs])
+            self._record.add_evidence(host.name, answer.outputs)
         else:
-            record.write_answer(host, groups, 1, answer.state, answer.reason, answer.outputs, answer.clock, answer.generation)
+            self._save(host, 1, answer)
         return answer.outputs
 
-    def _watch(self, record: Record, groups: list[str], options: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
+    def _watch(self, host: TaskHost) -> dict[str, Any]:
         """Watch the host for the planned time, and save each call's answer as soon as it is in."""
-        host = str(task_vars["inventory_hostname"])
-        plan = record.read_json(watch.PLAN_FILE) or {}
-        params = plan.get("hosts", {}).get(host)
-        commands = [command for command in common.commands_of_run(options) if command.id == WATCH_COMMAND]
+        plan = self._record.read_json(watch.PLAN_FILE) or {}
+        params = plan.get("hosts", {}).get(host.name)
+        commands = host.commands(WATCH_COMMAND)
         if not params or not commands:
             return _task_result("complete", "")
-        params = {**params, **(record.read_json(watch.test_params_file(host)) or {})}
+        params = {**params, **(self._record.read_json(watch.test_params_file(host.name)) or {})}
         commands += _tunnel_watch(params)
-        patient = {**options, "host_deadline": options["host_deadline"] + watch.CALL_S}
+        host = host.with_options(host_deadline=host.options.host_deadline + watch.CALL_S)
         end = time.monotonic() + plan["seconds"]
         shown: set[str] = set()
         for round_number in range(watch.FIRST_ROUND, watch.FIRST_ROUND + math.ceil(plan["seconds"] / watch.CALL_S)):
@@ -273,49 +274,42 @@ class ActionModule(HostAction):
             seconds = min(watch.CALL_S, math.ceil(end - started))
             if seconds < 1:
                 break
-            answer = ask(self, task_vars, host, commands, round_number, {**params, "watch_seconds": seconds}, patient)
-            redacted = redact(answer, commands, options)
-            outputs = redacted.outputs or (Output(WATCH_COMMAND, round_number, "not_run", reason=redacted.reason or "no answer"),)
+            answer = host.run(commands, round_number, {**params, "watch_seconds": seconds})
+            outputs = answer.outputs or (Output(WATCH_COMMAND, round_number, "not_run", reason=answer.reason or "no answer"),)
             try:
-                record.write_answer(host, groups, round_number, redacted.state, redacted.reason, outputs)
+                self._save(host, round_number, HostAnswer(answer.state, answer.reason, outputs))
             except RecordError as error:
                 return _task_result("failed", one_line(f"its output could not be saved: {error}"), asked=1)
-            self._show_new_outages(record, host, shown)
-            if not options["replay"]:  # after a call that failed at once, try again when it would have ended
+            self._show_new_outages(host.name, shown)
+            if not host.options.replay:  # after a call that failed at once, try again when it would have ended
                 time.sleep(max(0, started + seconds - time.monotonic()))
-        entry = record.host(host)
+        entry = self._record.host(host.name)
         return _task_result(entry.state, entry.reason, asked=1, answered=int(entry.state == "complete"))
 
-    def _show_new_outages(self, record: Record, host: str, shown: set[str]) -> None:
+    def _show_new_outages(self, host: str, shown: set[str]) -> None:
         """Print the host's outages that are not in `shown`, and add them to it."""
         with contextlib.suppress(Exception):  # the diagnosis will meet the same error and report it; the watch must go on
-            for outage in pipeline.outages_so_far(record, host):
+            for outage in pipeline.outages_so_far(self._record, host):
                 if outage not in shown:
                     shown.add(outage)
                     self.say(f"{display.erase_line()}{t('word.watch'):<7} {plain(outage)}")
 
-    def _choose_commands(
-        self, arguments: Mapping[str, Any], options: Mapping[str, Any], groups: list[str], round_number: int, params: Mapping[str, Any]
-    ) -> list[Command]:
+    def _choose_commands(self, host: TaskHost, round_number: int, arguments: Mapping[str, Any], params: Mapping[str, Any]) -> list[Command]:
         """The commands that the task names, or else those of the round. In check mode, only commands that read."""
-        commands = common.commands_of_run(options)
+        commands = common.commands_of_run(host.options)
         if self._task.check_mode:
             commands = [command for command in commands if command.effect == "reads"]
         named_ids = arguments.get("commands")
         if named_ids:
-            return [command for command in commands if command.id in named_ids and common.runs_on(command, groups)]
-        kind = "" if "record" in arguments and not arguments.get("look") else current_run().kind
-        commands = select(commands, groups, round_number, params=params)
-        if not options["replay"]:  # which costs the API nothing, and older records have these on every API host
+            return [command for command in commands if command.id in named_ids and common.runs_on(command, host.groups)]
+        commands = select(commands, host.groups, round_number, params=params)
+        if not host.options.replay:  # which costs the API nothing, and older records have these on every API host
             commands = readers.without_api_details(commands)
-        return adapt_to_playbook(commands, kind)
+        is_of_current_run = "record" not in arguments or arguments.get("look")
+        return adapt_to_playbook(commands, current_run().playbook) if is_of_current_run else commands
 
 
-def _commands_named(command_ids: list[str], options: Mapping[str, Any]) -> list[Command]:
-    return [command for command in common.commands_of_run(options) if command.id in command_ids]
-
-
-def list_neutron_on_controller(command: Command, options: Mapping[str, Any]) -> Output:
+def list_neutron_on_controller(command: Command, options: HostOptions) -> Output:
     """The redacted output of the command that lists Neutron, with the controller's login."""
     output = neutron.list_on_controller(command)
     if not output.stdout:  # the reason is our own text, and redaction would garble what it says about a login
@@ -327,20 +321,6 @@ def _replayed_look(source: str, number: int) -> str:
     """The part of a replayed record that answers at this look: that look, or else the last thing that it has."""
     looks = common.open_record(source).looks()[:number] if source else []
     return str(looks[-1].path) if looks else source
-
-
-def _replay_neutron(record: Record, host: str, options: Mapping[str, Any]) -> None:
-    """Copy Neutron's lists if the replayed record has them with this host."""
-    commands = _commands_named([readers.NEUTRON_COMMAND], options)
-    if not record.has_output(host, readers.NEUTRON_COMMAND):
-        record.add_evidence(host, redact(replay(options["replay"], host, commands, 1), commands, options).outputs)
-
-
-def _usable_outputs(record: Record, host: str, is_outdated: bool) -> dict[str, Output]:
-    """By command, the host's outputs of round 1 that need not be collected again."""
-    if is_outdated:
-        return {}
-    return {command_id: output for (command_id, round_number), output in record.outputs(host).items() if round_number == 1}
 
 
 def _tunnel_watch(params: Mapping[str, Any]) -> list[Command]:
@@ -368,28 +348,24 @@ def _planned_params(record: Record, host: str, round_number: int) -> Mapping[str
     return record.read_json(f"plan/params/{safe_name(host)}.json") or {}
 
 
-def redact(answer: HostAnswer, commands: list[Command], options: Mapping[str, Any]) -> HostAnswer:
+def redact(answer: HostAnswer, commands: list[Command], options: HostOptions) -> HostAnswer:
     """The answer without secrets. It becomes partial if there was too much output to redact."""
-    pseudonymiser = Pseudonymiser(key_of(options["pseudonym_key"]))
+    pseudonymiser = Pseudonymiser(key_of(options.pseudonym_key))
     reason = pseudonymiser.scrub_text(answer.reason)
-    allowed_s = nsdb_call.time_to_redact_s(answer.outputs, options["host_deadline"])
+    allowed_s = nsdb_call.time_to_redact_s(answer.outputs, options.host_deadline)
     outputs = tuple(pseudonymiser.scrub_all(answer.outputs, commands, allowed_s))
     if any(output.reason == TOO_MUCH for output in outputs):
         return replace(answer, state="partial", reason=unanswered(outputs), outputs=outputs)
     return replace(answer, reason=reason, outputs=outputs)
 
 
-def adapt_to_playbook(commands: list[Command], kind: str) -> list[Command]:
+def adapt_to_playbook(commands: list[Command], playbook: Playbook) -> list[Command]:
     """The commands as this kind of run needs them. A trace's flows come first, so that all hosts sample them at the same time."""
-    changes_by_id = _ADAPTED.get(kind)
-    if not changes_by_id:
-        return commands
-    adapted = []
-    for command in commands:
-        changes = changes_by_id.get(command.id, {})
-        if changes is not None:
-            adapted.append(replace(command, **changes))
-    return sorted(adapted, key=lambda command: command.id != "overlay.path")
+    kept = [command for command in commands if command.id not in playbook.skipped_commands]
+    adapted = [replace(command, **playbook.changed_commands.get(command.id, {})) for command in kept]
+    if playbook.question:
+        adapted.sort(key=lambda command: command.id != "overlay.path")
+    return adapted
 
 
 def key_of(user_key: str) -> bytes:
@@ -404,20 +380,20 @@ def ask(
     commands: list[Command],
     round_number: int,
     params: Mapping[str, Any],
-    options: Mapping[str, Any],
+    options: HostOptions,
 ) -> HostAnswer:
     """The host's answer, over its connection or from the record that midonet_replay names."""
-    if options["replay"]:
-        return replay(options["replay"], host, commands, round_number)
-    optional_params = {name: options[name] for name in script.OPTIONAL if options[name] is not None}
-    token_key = Pseudonymiser(key_of(options["pseudonym_key"])).host_key
+    if options.replay:
+        return replay(options.replay, host, commands, round_number)
+    optional_params = {name: getattr(options, name) for name in script.OPTIONAL if getattr(options, name) is not None}
+    token_key = Pseudonymiser(key_of(options.pseudonym_key)).host_key
     transport = Transport(action, task_vars)
 
     def call(chosen: Sequence[Command], deadline_s: float) -> Answer:
         return transport.run(chosen, {**params, **optional_params}, deadline_s, round_number, token_key)
 
     try:
-        answer = nsdb_call.run(call, commands, options["host_deadline"], action.say)
+        answer = nsdb_call.run(call, commands, options.host_deadline, action.say)
     except NotReached as error:
         return HostAnswer("not_reached", one_line(error))
     except HostSlow as error:

@@ -4,12 +4,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
 from dataclasses import replace
 from fnmatch import fnmatchcase
 from functools import lru_cache
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 
 from ....module_utils._host.collector.command import Command
 from ..record.commands import load_commands
@@ -17,31 +18,31 @@ from ..record.record import Record
 from ..schema import FileError
 from . import layers
 from .errors import UserError
-from .options import did_you_mean
-
-T = TypeVar("T")
+from .options import CommandOptions, did_you_mean
 
 
-def as_user_error(call: Callable[[], T]) -> T:
-    """Return the result of a call, converting errors in input files to UserError."""
+@contextmanager
+def as_user_error() -> Iterator[None]:
+    """In this block or function, an invalid or unwritable file is the user's to fix, and no crash."""
     try:
-        return call()
+        yield
     except FileError as error:
         raise UserError(str(error)) from error
 
 
 @lru_cache(maxsize=1)
+@as_user_error()
 def commands() -> tuple[Command, ...]:
-    """All commands of our roles, read once per process. Raises CommandError when a file is wrong."""
+    """All commands of our roles, read once per process. Raises UserError when a file is wrong."""
     return tuple(load_commands(layers.role_files("commands.yml")))
 
 
-def commands_of_run(options: Mapping[str, Any]) -> list[Command]:
+def commands_of_run(options: CommandOptions) -> list[Command]:
     """All commands except those in midonet_skip_evidence. Raises UserError if a pattern matches nothing."""
-    all_commands = as_user_error(commands)
+    all_commands = commands()
     known_ids = [command.id for command in all_commands]
     skipped_ids: set[str] = set()
-    for pattern in options["skip_evidence"]:
+    for pattern in options.skip_evidence:
         matching = {command_id for command_id in known_ids if fnmatchcase(command_id, pattern)}
         if not matching:
             raise UserError(f"midonet_skip_evidence={pattern}: there is no such command{did_you_mean(pattern, known_ids)}")
@@ -57,30 +58,20 @@ def runs_on(command: Command, groups: Iterable[str]) -> bool:
 _LONG_LISTINGS = ("topology.nsdb", "topology.rest", "topology.subnets", "topology.neutron", "topology.neutron_copy", "topology.rules")
 
 
-def with_limits(command: Command, options: Mapping[str, Any]) -> Command:
+def with_limits(command: Command, options: CommandOptions) -> Command:
     """Apply the user's limits to the commands that read the API's lists: midonet_api_bytes, and two thirds of a longer host deadline."""
     if command.id not in _LONG_LISTINGS:
         return command
-    timeout_s = max(command.timeout_s, options["host_deadline"] * 2 // 3)
-    return replace(command, cap_bytes=options["api_bytes"] or command.cap_bytes, timeout_s=timeout_s)
+    timeout_s = max(command.timeout_s, options.host_deadline * 2 // 3)
+    return replace(command, cap_bytes=options.api_bytes or command.cap_bytes, timeout_s=timeout_s)
 
 
+@as_user_error()
 def open_record(path: object) -> Record:
     """The record at `path`. Raises UserError when there is none."""
     if not path:
         raise UserError("no record specified: use -e midonet_record=PATH")
-    return as_user_error(lambda: Record.open(str(path)))
-
-
-def group_names(options: Mapping[str, Any]) -> dict[str, str]:
-    """The inventory's name of each of the five groups."""
-    return {group: str(options[f"{group}_group"]) for group in layers.GROUPS}
-
-
-def groups_of_host(task_vars: Mapping[str, Any], options: Mapping[str, Any]) -> list[str]:
-    """Map the inventory groups of the task's host to the five standard groups."""
-    inventory_groups = set(task_vars.get("group_names", ()))
-    return [group for group, name in group_names(options).items() if name in inventory_groups]
+    return Record.open(str(path))
 
 
 def play_hosts(task_vars: Mapping[str, Any]) -> Sequence[str]:

@@ -20,20 +20,18 @@ from .settings import Settings
 class ActionModule(BaseAction):
     """Evaluates any remaining checks in both records and prints the differences."""
 
+    @common.as_user_error()
     def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         settings = Settings(self, task_vars)
         options = settings.options
-        before = _open_side("before", arguments, options)
-        after = _open_side("after", arguments, options)
+        before = _open_side("before", arguments.get("before") or options.before)
+        after = _open_side("after", arguments.get("after") or options.after)
         if before.path.resolve() == after.path.resolve():
             raise errors.UserError(f"midonet_before and midonet_after are both {before.path}")
         for record in (before, after):
-            rules, note = settings.rules_for(record)
-            record.manifest["judged_by"] = rules
-            if note:
-                self.note(f"{display.short_path(record.path)}: {note}")
-        comparison = common.as_user_error(lambda: pipeline.compare(before, after, options["fail_on"], options["accept_neutron_changes"]))
-        text = comparison_screen(comparison, display.width(), display.coloured(options["color"]))
+            record.assume({"judged_by": settings.criteria_for(record, f"{display.short_path(record.path)}: ")})
+        comparison = pipeline.compare(before, after, options.fail_on, options.accept_neutron_changes)
+        text = comparison_screen(comparison, display.width(), display.coloured(options.color))
         report_line = f"{t('word.report'):<7} {display.short_path(after.path / 'comparison.html')}\n"
         self.say(f"\n{text}\n{report_line}")
         causes = comparison["causes"]
@@ -61,9 +59,8 @@ def _why_failed(comparison: Mapping[str, Any]) -> str:
     return t("compare.verdict", n=len(new_causes), when=when)
 
 
-def _open_side(name: str, arguments: Mapping[str, Any], options: Mapping[str, Any]) -> Record:
-    """Open the record "before" or "after". The task's argument takes precedence over the option."""
-    path = arguments.get(name) or options[name]
+def _open_side(name: str, path: str) -> Record:
+    """Open the record "before" or "after"."""
     if not path:
         example = "-e midonet_before=PATH -e midonet_after=PATH"
         raise errors.UserError(f"midonet_{name} is missing: specify two records with {example}")

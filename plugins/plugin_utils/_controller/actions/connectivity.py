@@ -31,7 +31,6 @@ from ..report import plain
 from ..run import pipeline
 from ..texts import t
 from . import collect, common, layers, watch
-from . import options as public
 from .api_access import open_api
 from .base import FleetAction
 from .current_run import current_run
@@ -55,8 +54,7 @@ _API_SECONDS_PER_HOST = 2
 class ActionModule(FleetAction):
     """plan and pair run on the controller, create and remove on an API host, and the others on each agent's host."""
 
-    _variables: Mapping[str, Any]
-    _options: Mapping[str, Any]
+    _host: collect.TaskHost
     _record: Record
 
     def record_path(self) -> str:
@@ -76,8 +74,8 @@ class ActionModule(FleetAction):
             raise UserError(f"connectivity: state must be one of {', '.join(steps)}")
         if not self.record_path():
             raise UserError("connectivity: no record is open: use the role or the playbook midonet.diagnostics.connectivity")
-        self._variables = self.switch_to_delegate(arguments["host"], task_vars) if arguments.get("host") else task_vars
-        self._options = public.read(self._variables, self.template, (*collect.OPTIONS, *public.OF_EXTERNAL_TEST))
+        variables = self.switch_to_delegate(arguments["host"], task_vars) if arguments.get("host") else task_vars
+        self._host = collect.TaskHost.of(self, variables)
         self._record = Record.for_writing(self.record_path())
         return steps[arguments["state"]]()
 
@@ -85,18 +83,17 @@ class ActionModule(FleetAction):
 
     def _plan(self) -> dict[str, Any]:
         record = common.open_record(self.record_path())
-        agent_hosts = [host for host in record.hosts() if {"compute", "gateway"}.intersection(record.planned_groups(host))]
         try:
-            plan, obstacles = pipeline.plan_connectivity(record, self._options["external_address"])
+            plan, obstacles = pipeline.plan_connectivity(record, self._host.options.external_address)
         except CannotTest as problem:
-            return self._give_up(agent_hosts, str(problem))
+            return self._give_up(record.hosts_in("compute", "gateway"), str(problem))
         self._announce(plan)
         if self._task.check_mode:
             return {}
         for host, obstacle in obstacles.items():
             self._leave_out(host, obstacle)
-        turn_s = 2 * self._command_timeout_s + record.manifest.get("watch_s", 0)
-        lifetime_s = self._api_timeout_s(plan) + watch.turns(len(record.hosts()), self._variables) * turn_s
+        turn_s = 2 * self._command_timeout_s + record.run.watch_s
+        lifetime_s = self._api_timeout_s(plan) + watch.turns(len(record.hosts()), self._host.variables) * turn_s
         record.write_json(_PLAN_FILE, {"plan": plan.as_json(), "lifetime_s": lifetime_s})
         self._tell(t("connectivity.expiry", seconds=lifetime_s))
         return {"api_host": plan.api_host}
@@ -156,7 +153,7 @@ class ActionModule(FleetAction):
             match words:
                 case ["member", host_id, zone, address] if host_id in names:
                     host = names[host_id]
-                    yield Member(host, zone, record.labels(host).get("rack") or plan.agents[host].subnets.get(address, ""))
+                    yield Member(host, zone, record.planned(host).labels.get("rack") or plan.agents[host].subnets.get(address, ""))
 
     def _pair(self) -> dict[str, Any]:
         """Only hosts whose agent answers are paired, so that a dead one costs no other host its test."""
@@ -205,10 +202,10 @@ class ActionModule(FleetAction):
         return self._run_on_agent(STOP, "test_run")
 
     def _run_on_agent(self, command_id: str, planned_parameter: str) -> dict[str, Any]:
-        params = self._record.read_json(watch.test_params_file(self._variables["inventory_hostname"])) or {}
+        params = self._record.read_json(watch.test_params_file(self._host.name)) or {}
         if planned_parameter not in params:
             return {}
-        params.update(test_patience=self._patience_s, test_target=self._options["external_target"] or NONE)
+        params.update(test_patience=self._patience_s, test_target=self._host.options.external_target or NONE)
         params["test_lifetime"] = max(1, int(params["expires_s"] - time.time()) - _EXPIRY_MARGIN_S)
         output = self._run(command_id, params, self._command_timeout_s + _SECONDS_PER_PEER * len(params.get("test_peers", ())))
         return {"changed": output.state != "not_run"}
@@ -217,32 +214,30 @@ class ActionModule(FleetAction):
 
     @property
     def _patience_s(self) -> int:
-        return max(_SHORTEST_PATIENCE_S, math.ceil(float(self._options["host_deadline"]) / 3))
+        return max(_SHORTEST_PATIENCE_S, math.ceil(self._host.options.host_deadline / 3))
 
     @property
     def _command_timeout_s(self) -> int:
         return _WAITS_PER_COMMAND * self._patience_s
 
     def _api_timeout_s(self, plan: Plan) -> int:
-        return int(self._options["host_deadline"]) + _API_SECONDS_PER_HOST * len(plan.agents)
+        return int(self._host.options.host_deadline) + _API_SECONDS_PER_HOST * len(plan.agents)
 
     def _run(self, command_id: str, params: Mapping[str, Any], timeout_s: int) -> Output:
         """Run one command on the task's host, and add its output to the record."""
-        host = str(self._variables["inventory_hostname"])
         commands = [replace(command, timeout_s=timeout_s) for command in common.commands() if command.id == command_id]
-        options = {**self._options, "host_deadline": timeout_s + 5}
         try:
-            answer = collect.redact(collect.ask(self, self._variables, host, commands, 1, params, options), commands, options)
+            answer = self._host.with_options(host_deadline=timeout_s + 5).run(commands, params=params)
         except TooLong:
             return Output(command_id, state="not_run", exit_code=_UNAVAILABLE, reason=t("connectivity.too_long"))
         output = answer.outputs[0] if answer.outputs else Output(command_id, state="not_run", reason=answer.reason or "no answer")
-        self._record.add_evidence(host, [output])
+        self._record.add_evidence(self._host.name, [output])
         return output
 
     def _run_on_controller(self, plan: Plan, action: str, *arguments: str) -> Output:
         """Run objects.py here, with the inventory plugin's credentials. Only the next test removes what a killed run leaves this way."""
         command_id = f"connectivity.{action}"
-        if self._options["replay"]:
+        if self._host.options.replay:
             return Output(command_id, state="not_run", reason=t("connectivity.replay"))
         plugin = inventory_loader.get("midonet.diagnostics.midonet")
         plugin.set_options(direct={"plugin": plugin.NAME})

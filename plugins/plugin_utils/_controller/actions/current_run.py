@@ -15,25 +15,28 @@ from typing import NamedTuple
 
 from ansible import constants
 
+from ..record.playbooks import Playbook, playbook_named
+
 
 class CurrentRun(NamedTuple):
-    """Both fields are empty before a record is opened. kind: the playbook that opened it."""
+    """The record's path, which is empty before one is opened, and the playbook that opened it."""
 
-    record: str = ""
-    kind: str = ""
+    record: str
+    playbook: Playbook
 
 
-def begin(record: Path, kind: str) -> None:
+def begin(record: Path, playbook: Playbook) -> None:
     """Make this the current run."""
-    private_file("run.json").write_text(json.dumps([str(record), kind]), encoding="utf-8")
+    private_file("run.json").write_text(json.dumps([str(record), playbook.name]), encoding="utf-8")
 
 
 def current_run() -> CurrentRun:
     """The run that was begun last."""
     try:
-        return CurrentRun(*json.loads(private_file("run.json").read_text(encoding="utf-8")))
+        record, kind = json.loads(private_file("run.json").read_text(encoding="utf-8"))
     except FileNotFoundError:
-        return CurrentRun()
+        record = kind = ""
+    return CurrentRun(record, playbook_named(kind))
 
 
 def choose_cloud(name: str) -> None:

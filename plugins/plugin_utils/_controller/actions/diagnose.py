@@ -7,6 +7,9 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping
 from typing import Any, NamedTuple
 
+from ..record.manifest import (
+    Criteria,
+)
 from ..record.record import Record, RecordError
 from ..report.pictures import hosts_at_fault
 from ..report.recheck import Changes, changes
@@ -19,10 +22,9 @@ from . import options as public
 from .base import FleetAction
 from .errors import UserError, one_line
 from .makers import with_makers
+from .options import Options
 from .record_dir import prune
 from .settings import is_in_worker
-
-_OPTIONS = ("midonet_color", "midonet_keep_records", "midonet_record", "midonet_record_dir", "midonet_handover")
 
 
 class RunResult(NamedTuple):
@@ -36,22 +38,23 @@ class RunResult(NamedTuple):
 class ActionModule(FleetAction):
     """Evaluates any remaining checks, finds the causes and writes the reports."""
 
+    @common.as_user_error()
     def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
-        options = public.read(task_vars, self.template, _OPTIONS)
+        options = public.read(Options, task_vars, self.template)
         record = common.open_record(arguments.get("record"))
-        diagnosis, note = with_makers(common.as_user_error(lambda: pipeline.diagnose(record)))
-        stored_report = f"{options['handover']}/report.html" if options["handover"] else ""
-        is_short_lived = is_in_worker() and not options["record_dir"]
+        diagnosis, note = with_makers(pipeline.diagnose(record))
+        stored_report = f"{options.handover}/report.html" if options.handover else ""
+        is_short_lived = is_in_worker() and not options.record_dir
         own_report = "" if is_short_lived else display.short_path(record.path / "report.html")
         report = stored_report or own_report
-        text = screen(diagnosis, display.width(), display.coloured(options["color"]), report)
+        text = screen(diagnosis, display.width(), display.coloured(options.color), report)
         self.say("\n" + text.rstrip("\n") + "\n")
         if note:
             self.note(note)
         verdict = RunResult(diagnosis["verdict"]["outcome"], diagnosis["verdict"]["exceeded"], summary(diagnosis))
-        if record.manifest.get("recheck"):
+        if record.run.recheck.record:
             try:
-                verdict = after_recheck(verdict, self._report_fixes(record), record.manifest["judged_by"])
+                verdict = after_recheck(verdict, self._report_fixes(record), record.run)
             except UserError as error:
                 self.note(f"not compared with the earlier run: {one_line(error)}")
 
@@ -62,8 +65,8 @@ class ActionModule(FleetAction):
         except RecordError as error:
             self.note(f"there is no report: {error}")
         # Going back to a record must not delete its neighbours: other slices, or the one that is being rechecked.
-        if not options["record"] and record.path.parent == public.record_dir(options["record_dir"]):
-            prune(record.path, options["keep_records"])
+        if not options.record and record.path.parent == public.record_dir(options.record_dir):
+            prune(record.path, options.keep_records)
 
         result = {
             "record": str(record.path),
@@ -85,21 +88,22 @@ class ActionModule(FleetAction):
             "ansible_stats": {"data": _artifacts(record, diagnosis, verdict, stored_report), "per_host": False, "aggregate": False},
         }
 
+    @common.as_user_error()
     def _report_fixes(self, record: Record) -> Changes:
         """Print the causes that are gone since the rechecked record."""
-        before = common.open_record(record.manifest["recheck"]["record"])
-        before.manifest["judged_by"] = record.manifest["judged_by"]
-        compared = common.as_user_error(lambda: pipeline.compare(before, record))
-        changed = changes(compared, pipeline.seconds_watched(record, record.manifest["recheck"]["hosts"]))
+        before = common.open_record(record.run.recheck.record)
+        before.assume({"judged_by": record.run.judged_by})
+        compared = pipeline.compare(before, record)
+        changed = changes(compared, pipeline.seconds_watched(record, record.run.recheck.hosts))
         self.say("".join(f"{line}\n" for line in changed.lines))
         return changed
 
 
-def after_recheck(verdict: RunResult, changed: Changes, rules: Mapping[str, Any]) -> RunResult:
+def after_recheck(verdict: RunResult, changed: Changes, criteria: Criteria) -> RunResult:
     """A recheck that could not check a cause is incomplete, however healthy the rest is."""
     if verdict.outcome in (HEALTHY, UNEXPLAINED) and changed.has_unchecked:
         has_unexplained = verdict.outcome == UNEXPLAINED
-        is_exceeded = exceeded(INCOMPLETE, rules.get("threshold", "fail"), bool(rules.get("accept_incomplete")), has_unexplained)
+        is_exceeded = exceeded(INCOMPLETE, criteria.threshold, criteria.accept_incomplete, has_unexplained)
         verdict = RunResult(INCOMPLETE, is_exceeded, t("outcome.incomplete"))
     return verdict._replace(line=f"{changed.summary} ({verdict.line})")
 

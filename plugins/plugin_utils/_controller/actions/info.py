@@ -22,7 +22,6 @@ from ....module_utils._host import facts as host_facts
 from ....module_utils._host.collector.command import Command, Output
 from ....module_utils._host.evidence import DECLARED_SUBSYSTEMS
 from ....module_utils._host.facts import About, HostFacts
-from ....module_utils._host.redaction.outputs import Pseudonymiser
 from ....module_utils._host.underlay.probes import PING_HEADERS
 from ..record.record import ANSWERED
 from ..run.garbage import without_garbage_collection
@@ -30,20 +29,12 @@ from ..topology import sources
 from ..topology.model import Host, Topology, ZoneMember
 from ..topology.model.export import as_data
 from ..trace import Inquiry
-from . import collect, common, layers, neutron, nsdb_part, readers
+from . import collect, common, neutron, nsdb_part, readers
 from . import options as public
 from .base import BaseAction, InfoAction
 from .errors import UserError, internal_error_result, one_line
+from .options import HostOptions
 from .query import Query, documented
-
-_OPTIONS = (
-    "midonet_host_deadline",
-    "midonet_replay",
-    "midonet_pseudonym_key",
-    "midonet_api_bytes",
-    *public.OF_COMMANDS,
-    *(f"midonet_{group}_group" for group in layers.GROUPS),
-)
 
 # Commands that a subsystem reads in addition to its COMMANDS.
 ALSO: dict[str, tuple[str, ...]] = {
@@ -354,22 +345,17 @@ class QueryRun:
     """Runs a query's commands on the task's host, and keeps their redacted output."""
 
     def __init__(self, action: BaseAction, task_vars: Mapping[str, Any], query: InfoQuery, named: bool) -> None:
-        self._action = action
-        self._task_vars = task_vars
-        self._options = public.read(task_vars, action.template, _OPTIONS)
-        self._host = str(task_vars["inventory_hostname"])
-        self._host_groups = common.groups_of_host(task_vars, self._options)
+        self._host = collect.TaskHost.of(action, task_vars)
         self._address = str(action.template(task_vars.get("ansible_host") or "")) or None
-        self._pseudonymiser = Pseudonymiser(collect.key_of(self._options["pseudonym_key"]))
         self._outputs: dict[tuple[str, int], Output] = {}
         self._instead_of_nsdb = _commands_instead_of_nsdb(query)
-        commands = [nsdb_part.narrowed(command, query.inquiries) for command in _read_only_commands(query, self._options)]
+        commands = [nsdb_part.narrowed(command, query.inquiries) for command in _read_only_commands(query, self._host.options)]
         if named:
-            self._groups = _groups_asked(self._host_groups, commands)
+            self._groups = _groups_asked(self._host.groups, commands)
             self._commands = commands
         else:
-            self._groups = self._host_groups
-            self._commands = [command for command in commands if _runs_by_default(command, self._host_groups)]
+            self._groups = self._host.groups
+            self._commands = [command for command in commands if _runs_by_default(command, self._host.groups)]
 
     def ask_first_round(self) -> collect.HostAnswer:
         """Run all commands that need no parameters. The API only stands in for NSDB."""
@@ -379,7 +365,7 @@ class QueryRun:
         answer = self._run([command for command in commands if command not in fallback], 1, {})
         if answer.state in ANSWERED and not readers.has_read_nsdb(answer.outputs):
             self._run(fallback, 1, {})
-        return replace(answer, reason=self._pseudonymiser.scrub_text(answer.reason))
+        return answer
 
     def ask_second_round(self, params: Mapping[str, Any]) -> None:
         """Run the commands that were waiting for these parameters."""
@@ -388,19 +374,17 @@ class QueryRun:
 
     def _answer_on_controller(self, command: Command) -> bool:
         """If the command lists Neutron, try that here. Returns whether the host is spared it."""
-        if command.id != readers.NEUTRON_COMMAND or self._options["replay"]:
+        if command.id != readers.NEUTRON_COMMAND or self._host.options.replay:
             return False
-        output = collect.list_neutron_on_controller(command, self._options)
+        output = collect.list_neutron_on_controller(command, self._host.options)
         self._outputs[output.item, output.round] = output
         return neutron.has_lists(output)
 
     def _run(self, commands: list[Command], round_number: int, params: Mapping[str, Any]) -> collect.HostAnswer:
-        if not commands:
-            return collect.HostAnswer("complete")
         reads_nsdb = any(command.id == readers.NSDB_COMMAND for command in commands)
-        options = readers.with_time_to_read(self._options) if reads_nsdb else self._options
-        answer = collect.ask(self._action, self._task_vars, self._host, commands, round_number, params, options)
-        for output in collect.redact(answer, commands, options).outputs:
+        host = self._host.as_reader() if reads_nsdb else self._host
+        answer = host.run(commands, round_number, params)
+        for output in answer.outputs:
             self._outputs[output.item, output.round] = output
         return answer
 
@@ -408,7 +392,7 @@ class QueryRun:
     def build_facts(self, first_answer: collect.HostAnswer) -> QueryFacts:
         """The facts from all output so far."""
         host = {
-            "name": self._host,
+            "name": self._host.name,
             "groups": self._groups,
             "address": self._address,
             "state": first_answer.state,
@@ -419,15 +403,15 @@ class QueryRun:
         facts = host_facts.build(self._outputs, host)
         if facts["host"]:
             # Report only the host's real groups, not those that were added for the query.
-            facts["host"]["groups"] = [group for group in facts["host"]["groups"] if group in self._host_groups]
+            facts["host"]["groups"] = [group for group in facts["host"]["groups"] if group in self._host.groups]
         topology, facts["about"]["topology"] = host_facts.build_subsystem(sources.SUBSYSTEM, self._outputs, host)
         started = min((output.started for output in self._outputs.values() if output.started), default="")
         return {**facts, "topology": topology, "started": started}
 
 
-def _read_only_commands(query: InfoQuery, options: Mapping[str, Any]) -> list[Command]:
+def _read_only_commands(query: InfoQuery, options: HostOptions) -> list[Command]:
     command_ids = commands_of(query)
-    all_commands = common.as_user_error(common.commands)
+    all_commands = common.commands()
     return [common.with_limits(command, options) for command in all_commands if command.id in command_ids and command.effect == "reads"]
 
 

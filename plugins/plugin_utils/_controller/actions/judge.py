@@ -23,7 +23,7 @@ from . import common, display, layers
 from . import options as public
 from .base import FleetAction
 from .errors import UserError
-from .inventory import members_left_out, servers_left_out
+from .inventory import Inventory
 
 # Compile once in the parent process. Errors surface when the record is opened.
 with contextlib.suppress(FileError):
@@ -35,13 +35,14 @@ _STATUSES_SHOWN = ("fail", "warn", "unknown", "error", "pass")
 class ActionModule(FleetAction):
     """Keeps the findings in the record and prints one line."""
 
+    @common.as_user_error()
     def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         role = str(arguments.get("role") or "")
         if role not in layers.ROLES:
             raise UserError(f"judge: {role!r} is not a role of this collection{public.did_you_mean(role, layers.ROLES)}")
         record = common.open_record(arguments.get("record"))
         number_secrets(record)
-        evaluation = common.as_user_error(lambda: pipeline.evaluate(record, role))
+        evaluation = pipeline.evaluate(record, role)
         counts: Counter[str] = Counter()
         for counts_of_check in evaluation.counts.values():
             counts.update(counts_of_check)
@@ -51,7 +52,7 @@ class ActionModule(FleetAction):
         result: dict[str, Any] = {"role": role, "counts": {status: counts[status] for status in STATUSES if counts[status]}}
         if arguments.get("findings"):
             # The role is used alone, so no later task prints the causes.
-            diagnosis = common.as_user_error(lambda: pipeline.diagnose(record))
+            diagnosis = pipeline.diagnose(record)
             self._print_causes(diagnosis, task_vars)
             result |= self._for_verdict(record, role, _causes_first(evaluation.not_quiet(), diagnosis), task_vars)
         return result
@@ -61,31 +62,24 @@ class ActionModule(FleetAction):
         checks = pipeline.checks_for(record)
         self._note_checks_of_other_roles(checks, role)
         needed_for = {check.id: check.definition.report.needed_for for check in checks}
-        how_to_ask = self._how_to_ask(record, role, task_vars)
+        inventory = Inventory(task_vars, public.read(public.GroupOptions, task_vars, self.template))
+        groups = sorted(layers.REDUNDANT_GROUPS.intersection(layers.ROLES[role]))
+        how_to_ask = _how_to_ask(inventory, record.hosts(), groups)
         entries = [_as_dict(finding, needed_for.get(finding.check, ()), how_to_ask) for finding in findings if finding.status != "skipped"]
+
+        asked = {group: record.hosts_in(group) for group in groups}
+        left_out = {group: inventory.left_out(hosts, [group]) for group, hosts in asked.items() if hosts}
+        unvouched = pipeline.unvouched_members(record, left_out)
+        rules = Rules.of(record, same_run=True)
         return {
             "findings": entries,
-            "members": _members(record, role),
-            "accept_incomplete": bool(record.manifest.get("accept_incomplete")),
-            "unasked": self._unasked(record, role, task_vars),
-            "out_of_service": self._out_of_service(record, role, task_vars),
+            "members": asked,
+            "accept_incomplete": record.run.accept_incomplete,
+            # The refusal for each group that has members of unknown state.
+            "unasked": {group: t("guard.unasked", group=group, hosts=plain.hosts(hosts)) for group, hosts in unvouched.items()},
+            # The members that must not be counted on, whether they were asked or not.
+            "out_of_service": {group: list(filter(rules.is_out_of_service, asked[group] + others)) for group, others in left_out.items()},
         }
-
-    def _unasked(self, record: Record, role: str, task_vars: Mapping[str, Any]) -> dict[str, str]:
-        """The refusal for each group that has members of unknown state."""
-        left_out = members_left_out(task_vars, self._group_options(task_vars), _members(record, role))
-        unvouched = pipeline.unvouched_members(record, left_out)
-        return {group: t("guard.unasked", group=group, hosts=plain.hosts(hosts)) for group, hosts in unvouched.items()}
-
-    def _out_of_service(self, record: Record, role: str, task_vars: Mapping[str, Any]) -> dict[str, list[str]]:
-        """By redundant group, the members that must not be counted on, whether they were asked or not."""
-        asked = _members(record, role)
-        left_out = members_left_out(task_vars, self._group_options(task_vars), asked)
-        rules = Rules.of(record, same_run=True)
-        return {group: list(filter(rules.is_out_of_service, [*asked[group], *others])) for group, others in left_out.items()}
-
-    def _group_options(self, task_vars: Mapping[str, Any]) -> Mapping[str, Any]:
-        return public.read(task_vars, self.template, [f"midonet_{group}_group" for group in layers.GROUPS])
 
     def _note_checks_of_other_roles(self, checks: Iterable[Check], role: str) -> None:
         """An operator's check is never left out silently."""
@@ -94,16 +88,9 @@ class ActionModule(FleetAction):
             if check.id not in ours and check.role != role:
                 self.note(t("guard.other_check", check=check.id, role=check.role))
 
-    def _how_to_ask(self, record: Record, role: str, task_vars: Mapping[str, Any]) -> str:
-        """The remedy for unknown findings if servers or gateways were not asked; otherwise empty."""
-        left_out = servers_left_out(task_vars, self._group_options(task_vars), record.hosts(), role)
-        if not left_out:
-            return ""
-        return t("guard.add_to_limit" if task_vars.get("ansible_limit") else "guard.add_to_play", hosts=plain.hosts(left_out))
-
     def _print_causes(self, diagnosis: Mapping[str, Any], task_vars: Mapping[str, Any]) -> None:
         if diagnosis["causes"]:
-            color = public.read(task_vars, self.template, ("midonet_color",))["color"]
+            color = public.read_one("midonet_color", task_vars, self.template) or "auto"
             self.say("\n" + screen(diagnosis, display.width(), display.coloured(color)))
 
 
@@ -123,11 +110,12 @@ def _count_phrases(counts: Mapping[str, int]) -> list[str]:
     return [t(f"progress.{status}", n=counts[status]) for status in _STATUSES_SHOWN if counts.get(status)]
 
 
-def _members(record: Record, role: str) -> dict[str, list[str]]:
-    """The hosts of each redundant group that the role checks."""
-    hosts = record.manifest.get("hosts", {})
-    groups = sorted(layers.REDUNDANT_GROUPS.intersection(layers.ROLES[role]))
-    return {group: [name for name, entry in hosts.items() if group in entry["groups"]] for group in groups}
+def _how_to_ask(inventory: Inventory, asked: Sequence[str], groups: Sequence[str]) -> str:
+    """The remedy for unknown findings if members of these groups were not asked, or else API hosts, which most roles read too."""
+    left_out = inventory.left_out(asked, groups) or inventory.left_out(asked, ["api"])
+    if not left_out:
+        return ""
+    return t("guard.add_to_limit" if inventory.limit else "guard.add_to_play", hosts=plain.hosts(left_out))
 
 
 def _as_dict(finding: Finding, needed_for: Sequence[str], how_to_ask: str) -> dict[str, Any]:

@@ -11,17 +11,25 @@ import secrets
 from collections.abc import Callable, Collection, Iterable, Mapping
 from typing import Any
 
+from msgspec import structs
+
 from ....module_utils._host.collector.command import Output
 from ....module_utils._host.redaction.outputs import Pseudonymiser
 from ..inventory import nova
 from ..inventory.client import ApiError
 from ..inventory.login import has_openstack_settings
+from ..inventory.servers import Server
 from ..network.endpoint import free_name
+from ..record.manifest import (
+    Lookup,
+    NovaHosts,
+    SoughtName,
+)
 from ..record.record import Record
 from ..record.untrusted import as_dict
 from ..report import plain
 from ..run.rules import Rules
-from ..run.server_names import Lookup, directory_of, owner_of, servers_on
+from ..run.server_names import directory_of, owner_of, resolve_names, servers_on
 from ..texts import t
 from ..topology.model import Directory, Topology, group_by
 from ..trace.endpoints.resolve import ResolvedEndpoint, inventory_names, short_name
@@ -40,14 +48,14 @@ _SECONDS_PER_STATE = 0.5
 
 def begin(record: Record, asked: Iterable[str], is_replay: bool, note: Note) -> list[str]:
     """Ask Nova, and save its answer. Returns the hosts that must list their guests. Raises RecordError."""
-    lookup = Lookup({name: [] for name in _free_names(asked)})
+    lookup = Lookup([SoughtName(name) for name in _free_names(asked)])
     if not lookup.unknown:
         return []
     if not is_replay:
         servers, lookup.gaps = _ask_nova(lookup.unknown, note)
         in_inventory = {short_name(host): host for host in record.hosts()}
-        lookup.choose_among([{**server, "host": in_inventory.get(short_name(server["host"]))} for server in servers])
-    lookup.save(record)
+        resolve_names(lookup, [{**server, "host": in_inventory.get(short_name(server["host"]))} for server in servers])
+    record.update_manifest({"lookup": lookup})
     return _seek(record, lookup.unknown) if lookup.unknown else []
 
 
@@ -56,7 +64,7 @@ def answer_of(record: Record, host: str, outputs: Iterable[Output]) -> dict[str,
     servers, is_complete = servers_on(host, {(output.item, output.round): output for output in outputs})
     sought = " ".join(record.read_json(_SOUGHT_FILE) or ())
 
-    def may_fit(server: nova.Server) -> bool:
+    def may_fit(server: Server) -> bool:
         return any(word.lower() in sought for word in (server["id"], server["name"], server["project"]) if word)
 
     return {"servers": list(filter(may_fit, servers)), "listed": is_complete}
@@ -64,18 +72,18 @@ def answer_of(record: Record, host: str, outputs: Iterable[Output]) -> dict[str,
 
 def finish(record: Record, task_vars: Mapping[str, Any], note: Note) -> None:
     """Save what the compute hosts have answered, if they were asked. Raises RecordError."""
-    lookup = Lookup.of(record)
+    lookup = record.run.lookup
     if not lookup.unknown:
         return
     answers = _answers(record, task_vars)
-    lookup.choose_among([server for answer in answers.values() for server in answer.get("servers", ())])
+    resolve_names(lookup, [server for answer in answers.values() for server in answer.get("servers", ())])
     silent = [host for host, answer in answers.items() if not answer.get("listed")]
     if silent:
         lookup.gaps.append(t("lookup.unlisted", n=len(silent)))
         note(t("lookup.silent", hosts=plain.hosts(silent)))
-    if record.manifest.get("left_out"):
+    if record.run.left_out:
         lookup.gaps.append(t("lookup.limited"))
-    lookup.save(record)
+    record.update_manifest({"lookup": lookup})
 
 
 def seek_unplugged(record: Record, ports: Iterable[ResolvedEndpoint]) -> list[str]:
@@ -90,10 +98,11 @@ def finish_unplugged(record: Record, topology: Topology, server_id: str, task_va
     found = [server for answer in answers.values() for server in answer.get("servers", ()) if server["id"] == server_id]
     without_it = {host for host, answer in answers.items() if answer.get("listed")} - {server["host"] for server in found}
     hosts_by_id = inventory_names(topology, {host: record.host(host).address for host in record.hosts()})
-    lookup = Lookup.of(record)
-    lookup.resolved[server_id] = found
+    lookup = record.run.lookup
+    lookup.names = [sought for sought in lookup.names if sought.name != server_id]
+    lookup.names.append(SoughtName(server_id, found))
     lookup.absent[server_id] = sorted(host_id for host_id, host in hosts_by_id.items() if host in without_it)
-    lookup.save(record)
+    record.update_manifest({"lookup": lookup})
 
 
 def ask_for_states(record: Record, servers: Iterable[str | None], note: Note) -> None:
@@ -109,15 +118,15 @@ def ask_for_states(record: Record, servers: Iterable[str | None], note: Note) ->
         return
     # A fault may quote a command line, or the URL of a database.
     redact = Pseudonymiser(secrets.token_bytes(32)).scrub_text
-    lookup = Lookup.of(record)
-    lookup.states = {uuid: state._replace(fault=state.fault and one_line(redact(state.fault))) for uuid, state in states.items()}
-    lookup.save(record)
+    lookup = record.run.lookup
+    lookup.states = {uuid: structs.replace(state, fault=state.fault and one_line(redact(state.fault))) for uuid, state in states.items()}
+    record.update_manifest({"lookup": lookup})
 
 
 def ask_for_maintenance(record: Record, note: Note) -> None:
     """Save which compute hosts Nova has as disabled or idle, if there are credentials. Raises RecordError."""
     cloud = chosen_cloud()
-    hosts = _compute_hosts(record)
+    hosts = record.hosts_in("compute")
     if not hosts or not has_openstack_settings(cloud):
         return
     by_short_name = group_by(hosts, short_name)
@@ -133,13 +142,13 @@ def ask_for_maintenance(record: Record, note: Note) -> None:
         note(plain.plain(t("service.no_nova", why=error)))
         return
     # A gateway or a server is not out of service because it takes no more VMs.
-    disabled = [host for host in map(in_inventory, in_nova.disabled) if record.planned_groups(host) == ["compute"]]
-    record.update_manifest({"nova": {"disabled": disabled, "idle": list(filter(None, map(in_inventory, in_nova.idle)))}})
+    disabled = [host for host in map(in_inventory, in_nova.disabled) if record.planned(host).groups == ["compute"]]
+    record.update_manifest({"nova": NovaHosts(disabled, idle=list(filter(None, map(in_inventory, in_nova.idle))))})
 
 
 def hosts_with_servers(record: Record) -> set[str]:
     """The hosts on which the lookup has found a server of the question, wherever its ports are bound."""
-    found = {server["host"] for server in Lookup.of(record).servers}
+    found = {server["host"] for server in record.run.lookup.servers}
     return {host for host in record.hosts() if host in found}
 
 
@@ -158,7 +167,7 @@ def directory_for_module(record_path: str, asked: Iterable[str] | None, note: No
     return directory
 
 
-def _ask_nova(names: Collection[str] | None, note: Note) -> tuple[list[nova.Server], list[str]]:
+def _ask_nova(names: Collection[str] | None, note: Note) -> tuple[list[Server], list[str]]:
     """The servers, and the gaps as in Lookup."""
     cloud = chosen_cloud()
     if not has_openstack_settings(cloud):
@@ -173,17 +182,13 @@ def _ask_nova(names: Collection[str] | None, note: Note) -> tuple[list[nova.Serv
 def _seek(record: Record, names: list[str]) -> list[str]:
     """Tell answer_of() what to look for. Returns the hosts to ask."""
     record.write_json(_SOUGHT_FILE, names)
-    return _compute_hosts(record)
+    return record.hosts_in("compute")
 
 
 def _answers(record: Record, task_vars: Mapping[str, Any]) -> dict[str, dict[str, Any]]:
     """By compute host, the result of answer_of(). It is not templated, because the names are a tenant's text."""
-    return {host: as_dict(task_vars["hostvars"].raw_get(host).get("midonet_guests")) for host in _compute_hosts(record)}
+    return {host: as_dict(task_vars["hostvars"].raw_get(host).get("midonet_guests")) for host in record.hosts_in("compute")}
 
 
 def _free_names(asked: Iterable[str]) -> list[str]:
     return sorted(set(filter(None, map(free_name, asked))))
-
-
-def _compute_hosts(record: Record) -> list[str]:
-    return [host for host in record.hosts() if "compute" in record.planned_groups(host)]

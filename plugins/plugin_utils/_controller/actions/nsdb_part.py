@@ -4,24 +4,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable
 from dataclasses import replace
-from typing import Any
 
 from ....module_utils._host.collector import nsdb_journal
 from ....module_utils._host.collector.command import Command, Output
 from ..trace import Inquiry
 from .readers import NSDB_COMMAND
 
-OPTIONS = ("midonet_vm", "midonet_from", "midonet_to", "midonet_service")
 # The names must fit into a command line. The part for more would be much of the cloud anyway.
 _LONGEST_QUESTION = 4000
-
-
-def inquiry_of(kind: str, options: Mapping[str, Any]) -> Inquiry:
-    """The question of a run of locate or trace."""
-    names = (options["vm"],) if kind == "locate" else (options["from"], options["to"])
-    return Inquiry(names, options["service"])
 
 
 def narrowed(command: Command, inquiries: Iterable[Inquiry], with_copies: bool = False) -> Command:

@@ -2,291 +2,219 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Define and validate the public options (the midonet_* variables).
 
-All actions read the same table. Unknown names passed with -e are errors, to catch typos. Unknown names in an inventory are ignored, because
-deployment tools may use the same prefix.
+Each option is a field of a Struct. Its type is annotated with a function that parses what the user wrote, since -e passes everything as
+text, and with a description that completes the error "NAME=VALUE is not …". msgspec then validates the parsed value.
+
+Unknown names passed with -e are errors, to catch typos. Unknown names in an inventory are ignored, because deployment tools may use the
+same prefix.
 """
 
 from __future__ import annotations
 
 import difflib
-import math
 import os
 import re
-from collections.abc import Callable, Iterable, Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from inspect import isfunction
+from ipaddress import IPv4Address
 from pathlib import Path
-from typing import Any
+from typing import Annotated, Any, Literal, TypeVar, get_args, get_type_hints
+
+import msgspec
+from msgspec import Meta, Struct
 
 from ..inventory.last_seen import state_directory
-from ..model import FUNCTIONS
-from ..network.addresses import is_ipv4
+from ..model import Function, Threshold
 from ..network.service import ANY, Service, parse_service
+from ..record.playbooks import Playbook
 from .errors import UserError
 from .layers import GROUPS, LAYERS, ROLES
 
 PREFIX = "midonet_"
+SECRET = "midonet_pseudonym_key"  # its value is never shown
+
+# Our own artifacts, which AWX passes to the next job as extra variables.
+_ARTIFACTS = ("midonet_outcome", "midonet_summary", "midonet_functions", "midonet_causes", "midonet_unexplained", "midonet_report")
+_SWITCH_WORDS = {"always": True, "true": True, "yes": True, "never": False, "false": False, "no": False}
+
+Template = Callable[[Any], Any]
+SomeOptions = TypeVar("SomeOptions", bound=Struct)
 
 
-class _InvalidValue(ValueError):
-    """An invalid value. The message completes the sentence "… is not …"."""
-
-
-@dataclass(frozen=True)
-class Option:
-    """One public variable. `read` turns a value from anywhere (YAML, -e key=value) into its type or raises _InvalidValue."""
-
-    name: str
-    read: Callable[[Any], Any]
-    default: Any
-    describes: str
-
-
-def _text(value: Any) -> str:
+def _verbatim(value: Any) -> str:
     if isinstance(value, bool) or not isinstance(value, str | int | float):
-        raise _InvalidValue("a text")
+        raise ValueError
     return str(value)
 
 
-def _group_name(value: Any) -> str:
-    text = _text(value).strip()
-    if not text or any(char in text for char in ":,&!*[]~ "):
-        raise _InvalidValue("the name of one inventory group")
-    return text
-
-
-def _path(value: Any) -> str:
-    text = _text(value).strip()
-    if "\0" in text or "\n" in text:
-        raise _InvalidValue("a path")
-    return str(Path(text).expanduser()) if text else ""
-
-
-def _list(value: Any) -> list[str]:
-    if value is None or value == "":
-        return []
-    if isinstance(value, str):
-        value = [part.strip() for part in value.split(",")]
-    if not isinstance(value, list | tuple):
-        raise _InvalidValue("a list, or names separated by commas")
-    return [_text(entry) for entry in value if entry != ""]
-
-
-def _paths(value: Any) -> list[str]:
-    return [_path(entry) for entry in _list(value)]
-
-
-def _list_of(what: str, known: Sequence[str]) -> Callable[[Any], list[str]]:
-    """A reader for a list of these names."""
-
-    def read(value: Any) -> list[str]:
-        names = _list(value)
-        for name in names:
-            if name not in known:
-                raise _InvalidValue(f"a list of {what}: {name!r} is not one of {', '.join(known)}{did_you_mean(name, known)}")
-        return names
-
-    return read
-
-
-def _seconds(value: Any) -> float:
-    try:
-        number = float(_text(value))
-    except ValueError:
-        number = math.nan
-    if not 1 <= number <= 3600:
-        raise _InvalidValue("a number of seconds from 1 to 3600")
-    return number
-
-
-def _minutes(value: Any) -> float:
-    try:
-        number = float(_text(value))
-    except ValueError:
-        number = math.nan
-    if not 0.05 <= number <= 120:
-        raise _InvalidValue("a number of minutes from 0.05 to 120")
-    return number
-
-
-def _optional_integer(low: int, high: int, what: str) -> Callable[[Any], int | None]:
-    """A reader for a whole number from `low` to `high`; an empty value becomes None."""
-
-    def read(value: Any) -> int | None:
-        text = _text(value).strip() if value is not None else ""
-        if not text:
-            return None
-        if not (text.isascii() and text.isdigit() and low <= int(text) <= high):
-            raise _InvalidValue(f"{what} from {low} to {high}")
-        return int(text)
-
-    return read
-
-
-def _one_of(*words: str, **aliases: str) -> Callable[[Any], str]:
-    """A reader for one of these words, or an alias of one."""
-
-    def read(value: Any) -> str:
-        word = _word(value)
-        word = aliases.get(word, word)
-        if word not in words:
-            raise _InvalidValue(f"one of {', '.join(words)}{did_you_mean(word, words)}")
-        return word
-
-    return read
+def _text(value: Any) -> str:
+    return _verbatim(value).strip()
 
 
 def _word(value: Any) -> str:
     if isinstance(value, bool):  # YAML reads the bare words on/off/yes/no as booleans
         return "always" if value else "never"
-    return _text(value).strip().lower()
+    word = _text(value).lower()
+    return "never" if word == "none" else word
+
+
+def _switch(value: Any) -> bool | None:
+    return _SWITCH_WORDS.get(_word(value))
+
+
+def _number(value: Any) -> float | None:
+    return float(value) if _text(value) else None
+
+
+def _list(value: Any) -> list[str]:
+    entries = value if isinstance(value, list | tuple) else _text(value).split(",")
+    return list(filter(None, map(_text, entries)))
+
+
+def _path(value: Any) -> str:
+    return _text(value) and str(Path(_text(value)).expanduser())
+
+
+def _paths(value: Any) -> list[str]:
+    return list(map(_path, _list(value)))
 
 
 def _service(value: Any) -> Service:
-    text = _text(value).strip().lower()
-    try:
-        return parse_service(text) if text else ANY
-    except ValueError:
-        raise _InvalidValue("a protocol such as icmp, or a port such as tcp/22") from None
-
-
-def service(text: str) -> Service:
-    """A module's option in the form of midonet_service. Raises UserError."""
-    try:
-        return _service(text.strip() or "icmp")
-    except _InvalidValue as error:
-        raise UserError(f"service must be {error}, not {text!r}") from None
-
-
-def _is_port(text: str) -> bool:
-    return text.isdigit() and 0 < int(text) < 65536
+    return parse_service(_word(value)) if _text(value) else ANY
 
 
 def _address(value: Any) -> str:
-    text = _text(value).strip()
-    if text and not is_ipv4(text):
-        raise _InvalidValue("an IPv4 address")
-    return text
+    return _text(value) and str(IPv4Address(_text(value)))
 
 
 def _target(value: Any) -> str:
-    text = _text(value).strip()
-    address, has_port, port = text.partition(":")
-    if (text and not is_ipv4(address)) or (has_port and not _is_port(port)):
-        raise _InvalidValue("an IPv4 address, or one with a TCP port such as 203.0.113.9:443")
-    return text
+    address, colon, port = _text(value).partition(":")
+    if colon and not (address and port.isdigit() and 0 < int(port) < 65536):
+        raise ValueError
+    return _address(address) + colon + port
 
 
 def _slice(value: Any) -> tuple[int, int]:
-    """ "2/7" is the second of seven slices."""
-    match = re.fullmatch(r"([0-9]{1,4})/([0-9]{1,4})", _text(value).strip())
-    if match:
-        number, total = map(int, match.groups())
-        if 1 <= number <= total:
-            return number, total
-    raise _InvalidValue("a slice such as 2/7, the second of seven")
+    number, total = map(int, _text(value).split("/"))
+    if not 1 <= number <= total:
+        raise ValueError
+    return number, total
 
 
-def _place(value: Any) -> str:
-    # sftp and scp would expand other characters.
-    text = _text(value)
-    if text and not re.fullmatch(r"\w[\w.-]*:(/[\w.+-]+)+/?", text):
-        raise _InvalidValue("a host and a plain, absolute directory, such as bastion:/srv/midonet/nightly")
-    return text.rstrip("/")
+def _between(low: float, high: float, unit: str) -> Meta:
+    return Meta(ge=low, le=high, description=f"a number of {unit} from {low} to {high}")
 
 
-def _switch(value: Any) -> bool:
-    read_word = _one_of("always", "never", true="always", yes="always", false="never", no="never")
-    return read_word(value) == "always"
+_Text = Annotated[str, _verbatim, Meta(description="a text")]
+_Switch = Annotated[bool, _switch, Meta(description="true or false")]
+_Names = Annotated[list[str], _list, Meta(description="a list, or names separated by commas")]
+_Group = Annotated[str, _text, Meta(pattern=r"^[^:,&!*\[\]~ ]+$", description="the name of one inventory group")]
+_OneLine = Annotated[str, Meta(pattern=r"^[^\0\n]*$")]
+_Path = Annotated[_OneLine, _path, Meta(description="a path")]
+_Paths = Annotated[list[_OneLine], _paths, Meta(description="a list of paths")]
+_Target = Annotated[str, _target, Meta(description="an IPv4 address, or one with a TCP port such as 203.0.113.9:443")]
+# sftp and scp would expand other characters.
+_Handover = Annotated[
+    str,
+    _path,
+    Meta(
+        pattern=r"^(\w[\w.-]*:(/[\w.+-]+)+)?$", description="a host and a plain, absolute directory, such as bastion:/srv/midonet/nightly"
+    ),
+]
+_Layer = Literal[LAYERS]  # type: ignore[valid-type]
 
 
-# Options whose values are never shown.
-SECRET = "midonet_pseudonym_key"
+class GroupOptions(Struct, frozen=True):
+    """The inventory's names of the five groups. They must be passed with -e."""
 
-# Optional command parameters, by option name.
-OF_COMMANDS = ("midonet_log_bytes", "midonet_log_age_s")
+    compute_group: _Group = "compute"
+    gateway_group: _Group = "gateway"
+    zookeeper_group: _Group = "zookeeper"
+    cassandra_group: _Group = "cassandra"
+    api_group: _Group = "api"
 
-OF_EXTERNAL_TEST = ("midonet_external_address", "midonet_external_target")
+    @property
+    def group_names(self) -> dict[str, str]:
+        return {group: getattr(self, f"{group}_group") for group in GROUPS}
 
-# Per-host options.
-OF_HOST = "midonet_replay"
 
-# Our own artifacts, which AWX passes to the next job as extra variables.
-_ARTIFACTS = ("midonet_outcome", "midonet_summary", "midonet_functions", "midonet_causes", "midonet_unexplained", "midonet_report")
+class CommandOptions(GroupOptions, frozen=True):
+    """The options that shape the commands for a host."""
 
-OPTIONS: dict[str, Option] = {
-    option.name: option
-    for option in (
-        *(
-            Option(f"midonet_{group}_group", _group_name, group, f"The inventory group of the {group} hosts. Pass it with -e.")
-            for group in GROUPS
-        ),
-        Option("midonet_record_dir", _path, "", "Where records are written, one directory per run."),
-        Option(
-            "midonet_keep_records", _optional_integer(1, 100_000, "a number of records"), None, "How many records to keep; all when empty."
-        ),
-        Option("midonet_slice", _slice, None, "The slice of the fleet to gather, such as 2/7."),
-        Option("midonet_handover", _place, "", "HOST:/DIRECTORY, through which split, gather and merge pass their records."),
-        Option("midonet_record", _path, "", "The record to analyse or recheck."),
-        Option("midonet_records", _paths, [], "The records to merge, as directories or tar archives."),
-        Option("midonet_before", _path, "", "The earlier record to compare."),
-        Option("midonet_after", _path, "", "The later record to compare."),
-        Option("midonet_accept_neutron_changes", _switch, False, "Let compare pass changed connections that Neutron accounts for."),
-        Option("midonet_minutes", _minutes, None, "How long to watch; 10 for watch, and for recheck as long as its causes need."),
-        Option(
-            "midonet_wait", _optional_integer(0, 7200, "a number of seconds"), None, "How long smoke waits for the cloud to be healthy."
-        ),
-        Option("midonet_connectivity", _switch, False, "Add the connectivity test to smoke, troubleshoot, watch or recheck."),
-        Option("midonet_external_address", _address, "", "An unused address of the external network, from which to test the gateways."),
-        Option("midonet_external_target", _target, "", "What that test reaches: an address to ping, or ADDRESS:PORT for TCP."),
-        Option("midonet_vm", _text, "", "The VM to locate, by PROJECT/NAME, name, UUID of server or port, address, MAC address or tap."),
-        Option("midonet_from", _text, "", "The source VM of a trace, or external."),
-        Option("midonet_to", _text, "", "The destination VM of a trace (see midonet_vm), external, dhcp or metadata."),
-        Option("midonet_service", _service, ANY, "The protocol or port that trace follows, such as tcp/22; all when empty."),
-        Option("midonet_probe", _switch, False, "Let trace send test packets between two VMs and their hosts, and locate ask the guest."),
-        Option("midonet_capture", _switch, False, "Let trace run tcpdump along the path."),
-        Option("midonet_mm_trace", _switch, False, "Let trace add a tracer to the sender's agent, and explain its log."),
-        Option(
-            "midonet_debug_minutes", _optional_integer(1, 60, "a number of minutes"), None, "Minutes of DEBUG logging on the VM's agent."
-        ),
-        Option(OF_HOST, _path, "", "Read this host's evidence from a record instead of connecting to it."),
-        Option(
-            "midonet_fail_on",
-            _one_of("fail", "warn", "never", none="never"),
-            "fail",
-            "The lowest severity that makes the run exit with 2.",
-        ),
-        Option(
-            "midonet_accept_incomplete",
-            _switch,
-            False,
-            "Exit with 0 if no fault was found, even if the run is incomplete.",
-        ),
-        Option("midonet_require", _list_of("functions", FUNCTIONS), [], "Exit with 2 unless these functions are seen working."),
-        Option("midonet_layers", _list_of("layers", LAYERS), [], "Check only these layers; all by default."),
-        Option("midonet_maintenance", _list, [], "Hosts that are out of service on purpose: names, groups, or patterns such as rack3-*."),
-        Option("midonet_waivers", _path, "", "A file of accepted findings, each with a reason and an expiry date."),
-        Option(
-            "midonet_rules",
-            _one_of("ours", "record"),
-            "ours",
-            "Whether an existing record is checked with the current thresholds, waivers, checks and layers, or its own.",
-        ),
-        Option("midonet_anonymise", _switch, False, "Analyse a copy without names and addresses, for sharing."),
-        Option("midonet_check_paths", _paths, [], "Files or directories with your own checks."),
-        Option("midonet_host_deadline", _seconds, 30.0, "Seconds to wait for a host in each round."),
-        Option("midonet_skip_evidence", _list, [], "Commands to skip: IDs, or patterns such as cassandra.*."),
-        Option(
-            "midonet_api_bytes", _optional_integer(100_000, 200_000_000, "a number of bytes"), None, "Bytes to keep of the API's lists."
-        ),
-        Option("midonet_log_bytes", _optional_integer(1000, 100_000_000, "a number of bytes"), None, "Bytes to read from each log."),
-        Option("midonet_log_age_s", _optional_integer(1, 31_536_000, "a number of seconds"), None, "Ignore older log entries."),
-        Option("midonet_color", _one_of("auto", "always", "never"), "auto", "Whether to use colours."),
-        Option(SECRET, _text, "", "Keeps pseudonyms stable across runs; random by default."),
-    )
-}
+    host_deadline: Annotated[float, _number, _between(1, 3600, "seconds")] = 30.0  # for each round
+    skip_evidence: _Names = []  # IDs of commands, or patterns such as cassandra.*
+    api_bytes: Annotated[int, _number, _between(100_000, 200_000_000, "bytes")] | None = None  # to keep of the API's lists
+    log_bytes: Annotated[int, _number, _between(1000, 100_000_000, "bytes")] | None = None  # to read from each log
+    log_age_s: Annotated[int, _number, _between(1, 31_536_000, "seconds")] | None = None  # older log entries are ignored
+    pseudonym_key: _Text = ""  # keeps pseudonyms stable across runs; random by default
+    external_address: Annotated[str, _address, Meta(description="an IPv4 address")] = ""  # unused; gateways are tested from it
+    external_target: _Target = ""  # what that test reaches
 
+
+class HostOptions(CommandOptions, frozen=True):
+    """The options of a task that asks one host."""
+
+    replay: _Path = ""  # read its evidence from this record instead of connecting to it
+
+
+class Options(CommandOptions, frozen=True):
+    """The options of a whole run."""
+
+    record_dir: _Path = ""  # where records are written, one directory per run
+    keep_records: Annotated[int, _number, _between(1, 100_000, "records")] | None = None  # all by default
+    slice: Annotated[tuple[int, int], _slice, Meta(description="a slice such as 2/7, the second of seven")] | None = None
+    handover: _Handover = ""  # where split, gather and merge pass their records
+    record: _Path = ""  # to analyse or recheck
+    records: _Paths = []  # to merge, as directories or tar archives
+    before: _Path = ""  # the earlier record to compare
+    after: _Path = ""  # the later one
+    anonymise: _Switch = False  # analyse a copy without names and addresses, for sharing
+    color: Annotated[Literal["auto", "always", "never"], _word, Meta(description="one of")] = "auto"
+
+    minutes: Annotated[float, _number, _between(0.05, 120, "minutes")] | None = None  # to watch
+    wait: Annotated[int, _number, _between(0, 7200, "seconds")] | None = None  # for the cloud to be healthy
+    connectivity: _Switch = False  # add the connectivity test
+
+    vm: _Text = ""  # to locate, by PROJECT/NAME, name, UUID of server or port, address, MAC address or tap
+    from_: _Text = ""  # the source VM of a trace, or external
+    to: _Text = ""  # the destination VM of a trace, external, dhcp or metadata
+    service: Annotated[Service, _service, Meta(description="a protocol such as icmp, or a port such as tcp/22")] = ANY
+    probe: _Switch = False  # trace sends test packets between two VMs and their hosts, and locate asks the guest
+    capture: _Switch = False  # run tcpdump along the path
+    mm_trace: _Switch = False  # add a tracer to the sender's agent, and explain its log
+    debug_minutes: Annotated[int, _number, _between(1, 60, "minutes")] | None = None  # of DEBUG logging on the VM's agent
+
+    fail_on: Annotated[Threshold, _word, Meta(description="one of")] = "fail"
+    accept_incomplete: _Switch = False  # exit with 0 if no fault was found, even if the run is incomplete
+    accept_neutron_changes: _Switch = False  # compare passes changed connections that Neutron accounts for
+    require: Annotated[list[Function], _list, Meta(description="a list of the functions")] = []  # these must be seen working
+    layers: Annotated[list[_Layer], _list, Meta(description="a list of the layers")] = []  # check only these; all by default
+    maintenance: _Names = []  # hosts that are out of service on purpose: names, groups, or patterns such as rack3-*
+    waivers: _Path = ""  # a file of accepted findings, each with a reason and an expiry date
+    check_paths: _Paths = []  # files or directories with the operator's own checks
+    rules: Annotated[Literal["ours", "record"], _word, Meta(description="one of")] = "ours"  # for an existing record
+
+    def question(self, playbook: Playbook) -> tuple[str, ...]:
+        """The VMs that the user has named: one for locate, two for trace, else none. Raises UserError if one is missing."""
+        missing = [f"-e {variable_of(field)}=…" for field in playbook.question if not getattr(self, field)]
+        if missing:
+            raise UserError(f"{' '.join(missing)} is missing: name a VM by PROJECT/NAME, name, UUID, address, MAC address or tap")
+        names = tuple(getattr(self, field) for field in playbook.question)
+        if len(set(names)) < len(names):
+            raise UserError(f"midonet_from and midonet_to are both {self.to}")
+        return names
+
+
+def variable_of(field: str) -> str:
+    """The name under which users set an option."""
+    return PREFIX + field.rstrip("_")
+
+
+_TYPES = get_type_hints(Options, include_extras=True) | get_type_hints(HostOptions, include_extras=True)
+# The type of each option, by variable.
+OPTIONS = {variable_of(field): kind for field, kind in _TYPES.items()}
 # Options that name files on the controller.
-OF_FILES = tuple(name for name, option in OPTIONS.items() if option.read in (_path, _paths))
+OF_FILES = tuple(name for name, kind in OPTIONS.items() if kind in (_Path, _Paths))
 
 
 def did_you_mean(name: str, known: Iterable[str]) -> str:
@@ -295,29 +223,52 @@ def did_you_mean(name: str, known: Iterable[str]) -> str:
     return f"; did you mean {close[0]}?" if close else ""
 
 
-def read(task_vars: Mapping[str, Any], template: Callable[[Any], Any], names: Iterable[str] = ()) -> dict[str, Any]:
-    """Typed option values, keyed by name without the prefix. Defaults to all run-wide options.
-
-    Raises UserError for an invalid value.
-    """
-    wanted = list(names) or [name for name in OPTIONS if name != OF_HOST]
-    return {name.removeprefix(PREFIX): _value(OPTIONS[name], task_vars, template) for name in wanted}
+def read(kind: type[SomeOptions], task_vars: Mapping[str, Any], template: Template) -> SomeOptions:
+    """These options, from the task's variables. Raises UserError for an invalid value."""
+    values = {field: read_one(variable_of(field), task_vars, template) for field in kind.__struct_fields__}
+    return kind(**{field: value for field, value in values.items() if value is not None})
 
 
-def _value(option: Option, task_vars: Mapping[str, Any], template: Callable[[Any], Any]) -> Any:
-    if option.name not in task_vars:
-        return option.default
-    value = _evaluate(option.name, task_vars, template)
-    if value is None:
-        return option.default
+def read_one(name: str, task_vars: Mapping[str, Any], template: Template, like: str = "") -> Any:
+    """The value of one option; None if it is not set. like: the option whose type another variable has. Raises UserError."""
+    value = _evaluate(name, task_vars, template) if name in task_vars else None
+    return None if value is None else _convert(name, value, OPTIONS[like or name])
+
+
+def service(text: str) -> Service:
+    """A module's option in the form of midonet_service. Raises UserError."""
+    parsed: Service = _convert("service", text.strip() or "icmp", OPTIONS["midonet_service"])
+    return parsed
+
+
+def _convert(name: str, value: Any, kind: Any) -> Any:
+    parse = next(filter(isfunction, _parts_of(kind)))
     try:
-        return option.read(value)
-    except _InvalidValue as error:
-        shown = "…" if option.name == SECRET else value
-        raise UserError(f"{option.name}={shown} is not {error}") from None
+        return msgspec.convert(parse(value), kind, strict=False)  # not strict, so that 600.0 is a whole number
+    except (ValueError, OverflowError, msgspec.ValidationError):
+        shown = "…" if name == SECRET else value
+        raise UserError(f"{name}={shown} is not {_expected(kind, value)}") from None
 
 
-def _evaluate(name: str, task_vars: Mapping[str, Any], template: Callable[[Any], Any]) -> Any:
+def _expected(kind: Any, value: Any) -> str:
+    """The description of a type. If it allows only certain words, these follow, and the one that the value may have meant."""
+    parts = list(_parts_of(kind))
+    description = next(part.description for part in parts if isinstance(part, Meta) and part.description)
+    words = [part for part in parts if isinstance(part, str)]
+    if not words:
+        return description
+    unknown = next((word for word in re.findall(r"\w+", str(value)) if word not in words), "")
+    return f"{description} {', '.join(words)}{did_you_mean(unknown.lower(), words)}"
+
+
+def _parts_of(kind: Any) -> Iterator[Any]:
+    """Everything between the brackets of a type, at any depth."""
+    for part in get_args(kind):
+        yield part
+        yield from _parts_of(part)
+
+
+def _evaluate(name: str, task_vars: Mapping[str, Any], template: Template) -> Any:
     try:
         return template(task_vars[name])
     except Exception as error:  # the exception for undefined variables varies
@@ -337,7 +288,7 @@ def refuse_unknown(extra_vars: Iterable[str], limits: Iterable[str]) -> None:
                 raise UserError(f"{name} is not a threshold of role {role}; did you mean {close_matches[0]}?")
 
 
-def given(task_vars: Mapping[str, Any], template: Callable[[Any], Any], names: Iterable[str]) -> dict[str, Any]:
+def given(task_vars: Mapping[str, Any], template: Template, names: Iterable[str]) -> dict[str, Any]:
     """The templated values of the variables that are set. Raises UserError if templating fails."""
     return {name: _evaluate(name, task_vars, template) for name in names if name in task_vars}
 
@@ -347,13 +298,13 @@ def fail_on_of(role: str) -> str:
     return f"{role}_fail_on"
 
 
-def validate_fail_on(task_vars: Mapping[str, Any], template: Callable[[Any], Any], roles: Iterable[str]) -> None:
+def validate_fail_on(task_vars: Mapping[str, Any], template: Template, roles: Iterable[str]) -> None:
     """Raise UserError if a role's fail_on value is invalid.
 
     argument_specs cannot do this: its errors exit with 2, which means that faults were found.
     """
     for name in map(fail_on_of, roles):
-        _value(Option(name, OPTIONS["midonet_fail_on"].read, "never", ""), task_vars, template)
+        read_one(name, task_vars, template, like="midonet_fail_on")
 
 
 def record_dir(configured: str) -> Path:

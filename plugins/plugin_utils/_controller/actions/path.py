@@ -5,20 +5,24 @@
 from __future__ import annotations
 
 import secrets
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from itertools import chain
 from typing import Any
+
+from msgspec import structs
 
 from ....module_utils._host.collector.command import is_word
 from .. import trace
 from ..fleet.underlay.packet_filter import host_rule, link_rule
 from ..model import UUID
-from ..record.record import Record, RecordError, evidence_file_of
+from ..record.playbooks import playbook_named
+from ..record.record import ANSWERED, Record, RecordError, evidence_file_of
 from ..report.html import path_html
 from ..report.path_screen import path_screen, server_screen
 from ..report.plain import plain
 from ..report.server_page import server_page
+from ..report.verdict import exceeded
 from ..run import pipeline
 from ..run.garbage import without_garbage_collection
 from ..run.host_facts import facts_of, topology_of
@@ -30,13 +34,10 @@ from . import common, display, lookup, readers
 from . import options as public
 from .base import FleetAction
 from .errors import UserError
+from .options import Options
 
-_OPTIONS = ("midonet_vm", "midonet_from", "midonet_to", "midonet_service", "midonet_color", "midonet_fail_on", "midonet_accept_incomplete")
-# The opt-in tools, each with the playbooks that run it.
-_TOOLS = {"probe": ("locate", "trace"), "capture": ("trace",), "mm_trace": ("trace",), "debug_minutes": ("locate", "trace")}
 _TOPOLOGY_FILE = evidence_file_of(readers.NSDB_COMMAND)
 _FIREWALL_CHECK = "underlay.firewall.ports"
-_ANSWERED = ("complete", "partial")
 _OUTCOME_OF_PATH = {"works": "healthy", "broken": "faults", "unknown": "incomplete"}
 
 _Ports = Sequence[trace.ResolvedEndpoint]
@@ -46,22 +47,22 @@ class ActionModule(FleetAction):
     """Two steps: find after the topology was read, and show after the hosts of the VMs were asked."""
 
     @without_garbage_collection()
+    @common.as_user_error()
     def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
-        options = public.read(task_vars, self.template, (*_OPTIONS, *(public.PREFIX + name for name in _TOOLS)))
+        options = public.read(Options, task_vars, self.template)
         record = common.open_record(arguments.get("record"))
-        kind = "locate" if options["vm"] else "trace"
-        names = vm_names(kind, options)
+        names = options.question(playbook_named("locate" if options.vm else "trace"))
         topology = _topology(record)
         is_first_step = arguments.get("state", "find") == "find" and not arguments.get("searched")
         if is_first_step and not readers.Progress.of(record).is_final:
-            common.as_user_error(lambda: lookup.ask_for_states(record, _servers_meant(topology, names), self.note))
+            lookup.ask_for_states(record, _servers_meant(topology, names), self.note)
             topology = _topology(record)
         endpoints, choices = _resolve_endpoints(topology, names)
         addresses = {host: record.host(host).address for host in record.hosts()}
         if arguments.get("state", "find") == "find":
             if arguments.get("searched"):
-                common.as_user_error(lambda: lookup.finish_unplugged(record, topology, str(endpoints[0]["server"]), task_vars))
-            elif kind == "locate" and (searched := common.as_user_error(lambda: lookup.seek_unplugged(record, endpoints))):
+                lookup.finish_unplugged(record, topology, str(endpoints[0]["server"]), task_vars)
+            elif options.vm and (searched := lookup.seek_unplugged(record, endpoints)):
                 return _pass_on(record, searched=searched)
             # Traffic is only followed between taps and uplinks.
             followed = list(filter(trace.has_attachment, endpoints))
@@ -70,7 +71,7 @@ class ActionModule(FleetAction):
         hosts = [trace.find_inventory_name(endpoint, topology, addresses) for endpoint in endpoints]
         for choice in choices:
             self.note(plain(choice))
-        if kind == "locate":
+        if options.vm:
             return self._locate(record, topology, list(zip(endpoints, hosts, strict=True)), options)
         return self._trace(record, topology, list(zip(endpoints, hosts, strict=True)), options)
 
@@ -79,26 +80,26 @@ class ActionModule(FleetAction):
         record: Record,
         endpoints: Sequence[trace.ResolvedEndpoint],
         attachments: Sequence[Sequence[trace.Attachment]],
-        options: Mapping[str, Any],
+        options: Options,
     ) -> dict[str, Any]:
         """Choose the hosts to query next and the opt-in tools to run on them. `attachments` has a list for each endpoint."""
         everywhere = list(chain.from_iterable(attachments))
-        if options["vm"]:
+        if options.vm:
             # The far end of a server is the outside. Its host and the gateways ping each other, as in troubleshoot.
             hosts = _narrow_run(record, [endpoints, []], everywhere, with_gateways=True)
             record.update_manifest({"probe": True})
-            steps = trace.plan_tools([everywhere], options["service"], options)
-            if options["probe"]:
-                steps += trace.plan_guest_probes(topology_of(record), everywhere, options["service"])
+            steps = trace.plan_tools([everywhere], options.service, structs.asdict(options))
+            if options.probe:
+                steps += trace.plan_guest_probes(topology_of(record), everywhere, options.service)
             return {"hosts": hosts, "tools": self._announce_tools(steps)}
 
         with_gateways = any(endpoint["outside"] for endpoint in endpoints)
         hosts = _narrow_run(record, [[endpoint] for endpoint in endpoints], everywhere, with_gateways)
-        if options["probe"] and len(endpoints) == 2:
+        if options.probe and len(endpoints) == 2:
             self._announce(", ".join(hosts), t("tool.ping"))
             record.update_manifest({"probe": not self._task.check_mode})
         try:
-            steps = trace.plan_tools(attachments, options["service"], options)
+            steps = trace.plan_tools(attachments, options.service, structs.asdict(options))
         except ValueError as error:
             raise UserError(str(error)) from None
         return {"hosts": hosts, "tools": self._announce_tools(steps)}
@@ -121,21 +122,21 @@ class ActionModule(FleetAction):
         record: Record,
         topology: Topology,
         ports_with_hosts: Sequence[tuple[trace.ResolvedEndpoint, str | None]],
-        options: Mapping[str, Any],
+        options: Options,
     ) -> dict[str, Any]:
         """Show where a server is, whether it works, and whose move it is."""
-        diagnosis = common.as_user_error(lambda: pipeline.diagnose(record))
+        diagnosis = pipeline.diagnose(record)
         evidence = port_evidence(record, ports_with_hosts)
-        ticket = answer_ticket(topology, diagnosis, evidence, options["service"])
+        ticket = answer_ticket(topology, diagnosis, evidence, options.service)
         ports = [{**port.vm, "stages": [stage.as_dict() for stage in stages]} for port, stages in zip(evidence, ticket.stages, strict=True)]
         verdict = ticket.verdict.as_dict()
 
         tool_results = {port.host: trace.read_tool_results(record.outputs(port.host), [port.vm], {}) for port in evidence if port.host}
         notes = _notes(tool_results, diagnosis)
-        self.say("\n" + server_screen(ports, verdict, notes, display.width(), display.coloured(options["color"])))
-        self._write_report(record, "locate.html", server_page(topology, ports, verdict, str(record.manifest.get("started"))))
+        self.say("\n" + server_screen(ports, verdict, notes, display.width(), display.coloured(options.color)))
+        self._write_report(record, "locate.html", server_page(topology, ports, verdict, str(record.run.started)))
 
-        outcome = "faults" if ticket.has_warning and options["fail_on"] == "warn" else ticket.verdict.outcome
+        outcome = "faults" if ticket.has_warning and options.fail_on == "warn" else ticket.verdict.outcome
         return _result(record, diagnosis, outcome, ticket.verdict.summary, options, ports=ports, answer=verdict)
 
     def _write_report(self, record: Record, name: str, html: str) -> None:
@@ -150,21 +151,21 @@ class ActionModule(FleetAction):
         record: Record,
         topology: Topology,
         endpoints_with_hosts: Sequence[tuple[trace.ResolvedEndpoint, str | None]],
-        options: Mapping[str, Any],
+        options: Options,
     ) -> dict[str, Any]:
         """Show each hop, where packets end, and the causes on the hosts where they do."""
         facts = {host: facts_of(record, host) for host in record.hosts() if _has_told_of_itself(record, host)}
         start, goal = endpoints_with_hosts
         endpoints = [endpoint for endpoint, _host in endpoints_with_hosts]
         source, destination = endpoints
-        service = options["service"]
+        service = options.service
         names = trace.labels_by_id(topology)
         tool_results = {host: trace.read_tool_results(record.outputs(host), endpoints, names) for host in facts}
 
         verdict = trace.diagnose_trace(topology, facts, start, goal, service, tool_results, link_rule)
-        if record.manifest.get("probe") and not trace.can_probe(source, destination, service):
+        if record.run.probe and not trace.can_probe(source, destination, service):
             verdict = trace.downgrade_silence_without_probes(verdict)
-        diagnosis, underlay = common.as_user_error(lambda: pipeline.diagnose_for_trace(record))
+        diagnosis, underlay = pipeline.diagnose_for_trace(record)
         verdict = trace.unless_in_flux(verdict, endpoints, diagnosis["in_flux"])
         verdict, causes = trace.match_causes(verdict, endpoints, diagnosis["causes"])
         firewall_is_a_cause = any(finding["check"] == _FIREWALL_CHECK for finding in _findings_of(causes))
@@ -175,28 +176,10 @@ class ActionModule(FleetAction):
         path = trace.render_result(verdict)
         notes = _notes(tool_results, diagnosis)
 
-        self.say("\n" + path_screen(endpoints, path, causes, notes, display.width(), display.coloured(options["color"])))
+        self.say("\n" + path_screen(endpoints, path, causes, notes, display.width(), display.coloured(options.color)))
         self._write_report(record, "trace.html", path_html(endpoints, path, causes, notes))
         summary = t("trace_answer.summary", answer=path["answer"], cause=causes and causes[0]["title"])
         return _result(record, diagnosis, _OUTCOME_OF_PATH[path["outcome"]], summary, options, path=path)
-
-
-def vm_names(kind: str, options: Mapping[str, Any]) -> list[str]:
-    """The VM names given by the user: one for locate, two for trace. Raises UserError if one is missing."""
-    required = ["vm"] if kind == "locate" else ["from", "to"]
-    missing = [f"-e midonet_{name}=…" for name in required if not options[name]]
-    if missing:
-        raise UserError(f"{' '.join(missing)} is missing: name a VM by PROJECT/NAME, name, UUID, address, MAC address or tap")
-    if kind != "locate" and options["from"] == options["to"]:
-        raise UserError(f"midonet_from and midonet_to are both {options['to']}")
-    return [options[name] for name in required]
-
-
-def refuse_unused_tools(kind: str, options: Mapping[str, Any], extra_vars: Collection[str]) -> None:
-    """Raise UserError for an opt-in tool that was asked for with -e and that this kind of run would ignore."""
-    for name, kinds in _TOOLS.items():
-        if options[name] and public.PREFIX + name in extra_vars and kind not in kinds:
-            raise UserError(f"{public.PREFIX}{name} works only with {' or '.join(kinds)}, and not on a record")
 
 
 def _servers_meant(topology: Topology, names: Sequence[str]) -> Iterator[str | None]:
@@ -263,14 +246,10 @@ def _notes(tool_results: Mapping[str, trace.ToolResults], diagnosis: Mapping[str
     return notes
 
 
-def _was_asked(record: Record, host: str) -> bool:
-    return "host.json" in record.files.names("hosts", record.directory(host))
-
-
 def _has_told_of_itself(record: Record, host: str) -> bool:
     """Whether a host has answered, and with more than the topology."""
     files = set(record.evidence_files(record.directory(host)))
-    return record.host(host).state in _ANSWERED and bool(files - {_TOPOLOGY_FILE})
+    return record.host(host).state in ANSWERED and bool(files - {_TOPOLOGY_FILE})
 
 
 def _topology(record: Record) -> Topology:
@@ -278,7 +257,7 @@ def _topology(record: Record) -> Topology:
     topology = topology_of(record)
     if topology.ports.was_read:
         return topology
-    reasons = [f"{host}: {about['reason']}" for host, about in topology.origin.readers.items() if _was_asked(record, host)]
+    reasons = [f"{host}: {about['reason']}" for host, about in topology.origin.readers.items() if record.was_asked(host)]
     why = "; ".join(reasons[:3]) or "no host that could read them is in the inventory and within --limit"
     raise UserError(f"neither NSDB nor the API returned the virtual ports ({why})")
 
@@ -288,16 +267,10 @@ def _narrow_run(record: Record, ends: Sequence[_Ports], attachments: Sequence[tr
     hosts_to_ask = {attachment.host for attachment in attachments if attachment.host} | lookup.hosts_with_servers(record)
     if with_gateways:
         hosts_to_ask |= {host for host in record.hosts() if "gateway" in record.host(host).groups}
-    kept = hosts_to_ask | {host for host in record.hosts() if _was_asked(record, host)}
-    planned = record.manifest.get("hosts", {})
-    left_out_before = int(record.manifest.get("left_out") or 0)
-    record.update_manifest(
-        {
-            "hosts": {host: planned[host] for host in sorted(kept) if host in planned},
-            "left_out": left_out_before + len(record.hosts()) - len(kept),
-            "path": _flow_search_params(ends, attachments),
-        }
-    )
+    kept = hosts_to_ask | {host for host in record.hosts() if record.was_asked(host)}
+    hosts = {name: host for name, host in record.run.hosts.items() if name in kept}
+    left_out = record.run.left_out + len(record.hosts()) - len(kept)
+    record.update_manifest({"hosts": hosts, "left_out": left_out, "path": _flow_search_params(ends, attachments)})
     return sorted(hosts_to_ask)
 
 
@@ -326,15 +299,12 @@ def _findings_of(groups: Iterable[Mapping[str, Any]]) -> list[dict[str, Any]]:
     return [finding for group in groups for finding in group["findings"]]
 
 
-def _result(
-    record: Record, diagnosis: Mapping[str, Any], outcome: str, summary: str, options: Mapping[str, Any], **more: Any
-) -> dict[str, Any]:
+def _result(record: Record, diagnosis: Mapping[str, Any], outcome: str, summary: str, options: Options, **more: Any) -> dict[str, Any]:
     """As diagnose returns it, for the task that sets the exit code."""
-    is_failure = outcome == "faults" or (outcome == "incomplete" and not options["accept_incomplete"])
     return {
         "record": str(record.path),
         "outcome": outcome,
-        "exceeded": is_failure and options["fail_on"] != "never",
+        "exceeded": exceeded(outcome, options.fail_on, options.accept_incomplete, has_unexplained=False),
         "summary": summary,
         "tool_errors": diagnosis["tool_errors"],
         **more,

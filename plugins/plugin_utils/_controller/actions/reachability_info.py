@@ -105,9 +105,9 @@ def _read_topology(action: BaseAction, arguments: Mapping[str, Any], task_vars: 
 
 def _server_names(action: BaseAction, task_vars: Mapping[str, Any], inquiries: Sequence[trace.Inquiry] | None) -> Directory:
     """Of the servers in these questions, or with None of all servers. Raises UserError."""
-    options = public.read(task_vars, action.template, ("midonet_replay", "midonet_record"))
+    replay, record = (public.read_one(name, task_vars, action.template) for name in ("midonet_replay", "midonet_record"))
     asked = None if inquiries is None else [name for inquiry in inquiries for name in inquiry.names]
-    return lookup.directory_for_module(options["replay"] or options["record"], asked, Display().warning)
+    return lookup.directory_for_module(replay or record or "", asked, Display().warning)
 
 
 @without_garbage_collection()

@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import asdict, dataclass, field, replace
 from itertools import islice
-from typing import Any, Literal, TypedDict
+from typing import Literal, TypedDict
 
 from ....module_utils._host.collector.command import Command, Output
 from ..record.record import Record
@@ -108,11 +108,11 @@ def attempts_again(record: Record, available: Collection[str]) -> list[Attempt]:
 
 
 def wants_neutron(record: Record) -> bool:
-    return not _ROLES_WITH_NEUTRON.isdisjoint(record.rules.get("roles") or ["topology"])
+    return not _ROLES_WITH_NEUTRON.isdisjoint(record.run.roles or ["topology"])
 
 
 def _attempts(record: Record, available: Collection[str]) -> list[Attempt]:
-    if _ROLES_WITHOUT_TOPOLOGY.issuperset(record.rules.get("roles") or ["topology"]):
+    if _ROLES_WITHOUT_TOPOLOGY.issuperset(record.run.roles or ["topology"]):
         return []
     candidates = {group: _candidates(record, available, group) for group in _GROUPS_IN_TURN}
     nsdb_readers = _in_turn(candidates)[:_NSDB_READERS]
@@ -130,11 +130,6 @@ def _brief(listing: Command) -> Command:
     return replace(listing, commands={generation: f"brief=yes\n{text}" for generation, text in listing.commands.items()})
 
 
-def with_time_to_read(options: Mapping[str, Any]) -> dict[str, Any]:
-    """The options for the call that reads NSDB. It gets twice the host's deadline, because it is one call for the whole cloud."""
-    return {**options, "host_deadline": 2 * options["host_deadline"]}
-
-
 def has_read_nsdb(outputs: Iterable[Output]) -> bool:
     """Whether the outputs include all of NSDB's topology."""
     return any(output.item == NSDB_COMMAND and output.state == "ok" and not output.truncated for output in outputs)
@@ -142,7 +137,7 @@ def has_read_nsdb(outputs: Iterable[Output]) -> bool:
 
 def _candidates(record: Record, available: Collection[str], group: str) -> list[str]:
     """The first few hosts of a group, without those that failed to answer."""
-    members = (host for host in record.hosts() if host in available and group in record.planned_groups(host))
+    members = (host for host in record.hosts_in(group) if host in available)
     return list(islice((host for host in members if not record.failed_to_answer(host)), _NSDB_READERS))
 
 

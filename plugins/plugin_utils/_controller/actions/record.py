@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import contextlib
 import json
+import re
 import secrets
 import subprocess
 import tempfile
@@ -21,6 +22,7 @@ from pathlib import Path
 from typing import Any
 
 import yaml
+from msgspec import structs
 
 from ....module_utils._host.collector.command import Command
 from ....module_utils._host.collector.script import compile_script
@@ -29,21 +31,29 @@ from .. import COLLECTION
 from ..record import merge
 from ..record.commands import select
 from ..record.files import Directory
+from ..record.manifest import (
+    Criteria,
+    PlannedHost,
+    Recheck,
+    Tool,
+    Wait,
+)
 from ..record.names import records_in, safe_name
+from ..record.playbooks import Playbook, playbook_named
 from ..record.record import Record, RecordError
-from ..record.untrusted import as_dict, as_list
+from ..record.untrusted import as_dict
 from ..report import plain, recheck
 from ..run import pipeline
 from ..run.host_facts import facts_of
 from ..schema import FileError
 from ..texts import count, t
-from . import common, current_run, display, layers, lookup, readers, second_look, slices, waiting, watch
+from . import common, current_run, display, lookup, readers, second_look, slices, waiting, watch
 from . import options as public
 from .base import FleetAction
 from .errors import NAME, UserError, one_line
 from .handover import Handover
-from .inventory import agents_left_out, batch_of, hosts_in_groups, hosts_left_out, hosts_of_batch, hosts_of_run
-from .path import refuse_unused_tools, vm_names
+from .inventory import Hosts
+from .options import Options
 from .record_dir import free_path, has_room, last_healthy, prune, unused_path
 from .settings import Settings, command_line_options, is_in_worker
 
@@ -56,10 +66,15 @@ _MAX_FLOWS = 200_000  # that a host is asked to print for a trace
 _SLOW_HOSTS = 200  # print a progress message above this size
 _MAX_NOTES = 5  # lines to print about a merge, or about causes found in round 1
 
+# Options that only some playbooks take.
+_TOOLS = ("probe", "capture", "mm_trace", "debug_minutes")
+_TIMES = ("minutes", "wait")
+
 
 class ActionModule(FleetAction):
     """One method for each state of the module."""
 
+    @common.as_user_error()
     def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         state = arguments.get("state", "open")
         states = {
@@ -84,82 +99,84 @@ class ActionModule(FleetAction):
         play_size = len(common.play_hosts(task_vars))
         if play_size > _SLOW_HOSTS:
             self.say(t("progress.inventory", n=play_size))
-        kind = str(arguments.get("kind", "troubleshoot"))
+        playbook = playbook_named(str(arguments.get("kind", "troubleshoot")))
         settings = Settings(self, task_vars)
         options = settings.options
-        slices.validate_options(kind, options, settings.extra_vars)
-        hosts = _hosts_to_ask(kind, settings, task_vars, arguments)
-        left_out = len(hosts_left_out(task_vars, options, hosts))
-        of_slices: dict[str, Any] = {}
-        if options["handover"]:
-            hosts, of_slices["plan"] = slices.share_of(kind, hosts)
-            kind = "gather"
+        slices.validate_options(playbook, options, settings.extra_vars)
+        hosts = _hosts_to_ask(playbook, settings, task_vars, arguments)
+        manifest: dict[str, Any] = {"left_out": len(settings.inventory.left_out(hosts))}
+        if options.handover:
+            hosts, manifest["plan"] = slices.share_of(playbook, hosts)
+            playbook = playbook_named("gather")  # from here on, split only gathers its share
         commands = common.commands_of_run(options)
-        rules = settings.rules()
-        rules["options"]["host_deadline"] = options["host_deadline"]
-        rules["roles"] = list(arguments.get("roles") or rules["roles"])
-        if kind == "role":
-            public.validate_fail_on(task_vars, self.template, rules["roles"])
-        refuse_unused_tools(kind, options, settings.extra_vars)
-        if kind in ("locate", "trace"):
-            self.say(t("progress.looking_up", names=plain.plain(", ".join(vm_names(kind, options)))))
-        timing = _timing(kind, settings, len(hosts), task_vars)
-        is_tested = _wants_connectivity(kind, settings, rules)
-        if "wait" in timing:
-            # Hosts are asked at different times on purpose.
-            rules["limits"]["report_evidence_apart_s"] = _FOR_EVER_S
+        criteria = settings.criteria()
+        criteria.roles = list(arguments.get("roles") or criteria.roles)
+        if playbook.is_role:
+            public.validate_fail_on(task_vars, self.template, criteria.roles)
+        settings.refuse_unused(playbook, (*_TOOLS, *_TIMES))
+        if playbook.question:
+            self.say(t("progress.looking_up", names=plain.plain(", ".join(options.question(playbook)))))
+        if playbook.watches:
+            total_s = round(options.minutes * 60) if options.minutes else watch.DEFAULT_S
+            manifest["watch_s"] = watch.seconds_per_host(total_s, len(hosts), task_vars)
+        if options.wait and "wait" in playbook.options:
+            manifest["wait"] = Wait(since_s=time.time(), limit_s=options.wait)
+            criteria.limits["report_evidence_apart_s"] = _FOR_EVER_S  # hosts are asked at different times on purpose
+        is_tested = _wants_connectivity(playbook, settings, criteria)
 
-        now = datetime.now(timezone.utc)
-        record_dir = public.record_dir(options["record_dir"])
-        directory = self._with_room(record_dir, len(hosts))
-        manifest = {
-            "tool": {"name": NAME, "version": version()},
-            "kind": kind,
-            "started": _timestamp(now),
-            "finished": None,
-            **rules,
-            **timing,
+        manifest |= {
+            **structs.asdict(criteria),
             **self._how_started(settings, is_tested),
-            "last_healthy": last_healthy(record_dir),
-            "left_out": left_out,
-            **of_slices,
+            "tool": Tool(NAME, version()),
+            "kind": playbook.name,
+            "started": _now(),
+            "finished": None,
+            "options": {"layers": options.layers, "host_deadline": options.host_deadline},
+            "last_healthy": last_healthy(public.record_dir(options.record_dir)),
             "hosts": hosts,
         }
-        record = common.as_user_error(lambda: Record.create(free_path(directory, now), manifest))
-        script_lines = common.as_user_error(lambda: write_scripts(record, commands, hosts.values(), options["host_deadline"]))
-        if kind == "plan":
+        record = Record.create(self._new_path(options, len(hosts)), manifest)
+        script_lines = write_scripts(record, commands, hosts.values(), options.host_deadline)
+        if playbook.is_dry_run:
             self.say("\n".join([*script_lines, t("progress.planned")]))
+        return self._begin(record, playbook, settings, is_tested, task_vars)
 
-        current_run.begin(record.path, kind)
+    def _begin(
+        self, record: Record, playbook: Playbook, settings: Settings, is_tested: bool, task_vars: Mapping[str, Any]
+    ) -> dict[str, Any]:
+        """Make a new record the current run. Returns the task's result, whose fact names the hosts of the next plays."""
+        current_run.begin(record.path, playbook)
         self._find_maintenance(record, task_vars)
-        result = _result(record.path, len(hosts), tested=list(hosts) if is_tested else ())
-        if kind == "role":
-            del result["ansible_facts"]
-            result["others"] = sorted(hosts.keys() - batch_of(task_vars))
-        elif kind == "gather":
-            host_patterns = hosts if options["handover"] else common.group_names(options).values()
-            result["ansible_facts"]["midonet_run"]["hosts"] = list(host_patterns)
-        elif kind in ("locate", "trace"):
-            result["ansible_facts"]["midonet_run"]["searched"] = self._look_up(record, vm_names(kind, options), task_vars)
-        elif kind == "watch":
-            result["ansible_facts"]["midonet_run"]["watched"] = list(hosts)
-        elif "wait" in timing:
-            result["ansible_facts"]["midonet_run"].update(awaited=list(hosts), attempts=waiting.ATTEMPTS + 1)
-        return {**result, "kind": kind, "deadline": options["host_deadline"], "watch_s": timing.get("watch_s", 0)}
+        run = record.run
+        options = settings.options
+        hosts = run.recheck.hosts or list(run.hosts)
+        facts: dict[str, Any] = {"record": str(record.path)}
+        result = {**facts, "hosts": len(hosts), "kind": playbook.name, "deadline": options.host_deadline, "watch_s": run.watch_s}
+        if playbook.is_role:
+            return {**result, "others": sorted(set(hosts) - settings.inventory.batch)}
+
+        if run.recheck.hosts or run.plan:
+            facts["hosts"] = hosts
+        elif not playbook.diagnoses:
+            facts["hosts"] = list(options.group_names.values())
+        if is_tested:
+            facts["tested"] = hosts
+        if run.watch_s:
+            facts["watched"] = hosts
+        if run.wait.limit_s and "wait" in playbook.options:
+            facts.update(awaited=hosts, attempts=waiting.ATTEMPTS + 1)
+        if playbook.question:
+            facts["searched"] = lookup.begin(record, options.question(playbook), _is_replay(task_vars), self.note)
+        return {**result, "ansible_facts": {"midonet_run": facts}}
 
     def _find_maintenance(self, record: Record, task_vars: Mapping[str, Any]) -> None:
-        """Ask Nova, and tell of names that mean no host. They are no error, because a slice has only a part of the inventory."""
+        """Ask Nova, and note names that match no host. They are no error, because a slice has only a part of the inventory."""
         known = task_vars.get("groups", {}).get("all", ())
-        for pattern in record.rules.get("maintenance", ()):
+        for pattern in record.run.maintenance:
             if not fnfilter(known, pattern):
                 self.note(t("service.no_host", pattern=pattern) + public.did_you_mean(pattern, known))
-        if not task_vars.get(public.OF_HOST) and record.manifest.get("kind") not in ("plan", "locate", "trace"):
-            common.as_user_error(lambda: lookup.ask_for_maintenance(record, self.note))
-
-    def _look_up(self, record: Record, names: list[str], task_vars: Mapping[str, Any]) -> list[str]:
-        """Begin to look up the names of servers. Returns the hosts that must list their guests."""
-        is_replay = bool(task_vars.get(public.OF_HOST))  # not evaluated: it may use variables that the implicit localhost lacks
-        return common.as_user_error(lambda: lookup.begin(record, names, is_replay, self.note))
+        if not (_is_replay(task_vars) or record.run.playbook.is_dry_run or record.run.playbook.question):
+            lookup.ask_for_maintenance(record, self.note)
 
     def _how_started(self, settings: Settings, is_tested: bool) -> dict[str, Any]:
         """Entries of the manifest. The recheck command that the report suggests must repeat a connectivity test."""
@@ -172,78 +189,63 @@ class ActionModule(FleetAction):
     def _reopen(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Open an existing record for analysis. Uses a copy if it is read-only or must be anonymised."""
         settings = Settings(self, task_vars)
-        refuse_unused_tools("analyse", settings.options, settings.extra_vars)
+        settings.refuse_unused(playbook_named("analyse"), _TOOLS, ", and not on a record")
         record = record_named(settings.options)
         if len(record.hosts()) > _SLOW_HOSTS:
             self.say(t("progress.analysing", n=len(record.hosts())))
-        rules = self._rules_for(settings, record)
+        criteria = settings.criteria_for(record)
         directory = self._with_room(record.path, len(record.hosts()))
-        if settings.options["anonymise"]:
+        if settings.options.anonymise:
             parent = directory.parent if directory == record.path else directory
-            record, rules = self._anonymise(record, rules, parent)
-        elif directory != record.path:
-            manifest = record.manifest
-            path = free_path(directory, datetime.now(timezone.utc))
-            record, _notes = common.as_user_error(lambda: merge.merge({str(record.path): record}, path))
-            record.update_manifest(manifest)
-        if not settings.options["anonymise"] and not _is_in_default_directory(record):
+            return _result(self._anonymise(record, criteria, parent))
+        if directory != record.path:
+            record = merge.copied(record, free_path(directory))
+        judged_by = structs.asdict(criteria)
+        if record.path.parent.resolve() != public.record_dir("").resolve():
             # The suggested recheck command must find the record where it is now.
-            rules["record_dir"] = display.short_path(record.path.parent)
-        record.update_manifest({"judged_by": rules})
-        return _result(record.path, len(record.hosts()))
+            judged_by["record_dir"] = display.short_path(record.path.parent)
+        record.update_manifest({"judged_by": judged_by})
+        return _result(record)
 
     def _recheck(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Copy a record without the affected hosts' answers, so that they are queried again."""
         settings = Settings(self, task_vars)
-        _refuse_unused_times("recheck", settings)
-        before = record_named(settings.options)
-        rules = self._rules_for(settings, before)
-        before.manifest["judged_by"] = rules
-        diagnosis = common.as_user_error(lambda: pipeline.diagnose(before))
-        is_tested = _wants_connectivity("recheck", settings, rules)
-        if before.manifest.get("connectivity") and (not is_tested or self._task.check_mode):
+        options = settings.options
+        playbook = playbook_named("recheck")
+        settings.refuse_unused(playbook, _TIMES)
+        before = record_named(options)
+        criteria = settings.criteria_for(before)
+        before.assume({"judged_by": criteria})
+        diagnosis = pipeline.diagnose(before)
+        is_tested = _wants_connectivity(playbook, settings, criteria)
+        if before.run.connectivity and (not is_tested or self._task.check_mode):
             raise UserError(f"{before.path} has a connectivity test: repeat it with -e midonet_connectivity=true, and without --check")
-        available = hosts_of_run(task_vars, settings.options, settings.extra_vars, arguments)
+        available = settings.inventory.hosts_of_run(settings.extra_vars, common.groups_without_inventory(arguments))
         hosts, left_out = _hosts_to_recheck(before, diagnosis, set(available), is_tested)
-        minutes = settings.options["minutes"]
-        watch_s = round(minutes * 60) if minutes else recheck.seconds_to_watch(diagnosis)
-        now = datetime.now(timezone.utc)
-        directory = self._with_room(public.record_dir(settings.options["record_dir"]), len(before.hosts()))
-        path = free_path(directory, now)
-        record, _notes = common.as_user_error(lambda: merge.merge({str(before.path): before}, path, without=hosts))
-        # A recheck mixes old and new evidence on purpose.
-        rules["limits"]["report_evidence_apart_s"] = _FOR_EVER_S
-        record.update_manifest(
-            {
-                **before.manifest,
-                "started": _timestamp(now),
-                "finished": None,
-                "judged_by": rules,
-                "lookup": {**as_dict(before.manifest.get("lookup")), "states": {}},  # Nova has moved on
-                "nova": {},
-                "secrets": None,  # new secrets are not numbered yet
-                **self._how_started(settings, is_tested),
-                "recheck": {"record": str(before.path.resolve()), "hosts": hosts},
-                "watch_s": watch_s,
-            }
-        )
-        if record.manifest.get("kind") == "watch":  # a recheck decides for itself whether to watch
-            record.update_manifest({"kind": "troubleshoot"})
-        commands = common.commands_of_run(settings.options)
-        planned = [record.manifest["hosts"][host] for host in hosts]
-        common.as_user_error(lambda: write_scripts(record, commands, planned, settings.options["host_deadline"]))
+        criteria.limits["report_evidence_apart_s"] = _FOR_EVER_S  # a recheck mixes old and new evidence on purpose
+        changes = {
+            **self._how_started(settings, is_tested),
+            "started": _now(),
+            "finished": None,
+            "judged_by": criteria,
+            "lookup": {**as_dict(before.manifest.get("lookup")), "states": {}},  # Nova has moved on
+            "nova": {},
+            "secrets": None,  # new secrets are not numbered yet
+            "recheck": Recheck(str(before.path.resolve()), hosts),
+            "watch_s": round(options.minutes * 60) if options.minutes else recheck.seconds_to_watch(diagnosis),
+        }
+        if before.run.playbook.watches:  # a recheck decides for itself whether to watch
+            changes["kind"] = "troubleshoot"
+        record = merge.copied(before, self._new_path(options, len(before.hosts())), without=hosts)
+        record.update_manifest(changes)
+        write_scripts(record, common.commands_of_run(options), map(record.planned, hosts), options.host_deadline)
         self.say(t("recheck.hosts", n=len(hosts), total=len(before.hosts()), hosts=plain.hosts(hosts), left=plain.hosts(left_out)))
-        current_run.begin(path, "recheck")
-        self._find_maintenance(record, task_vars)
-        result = _result(path, len(hosts), tested=hosts if is_tested else ())
-        result["ansible_facts"]["midonet_run"]["hosts"] = hosts
-        result["ansible_facts"]["midonet_run"]["watched"] = hosts if watch_s else []
-        return {**result, "kind": "recheck", "deadline": settings.options["host_deadline"], "watch_s": watch_s}
+        return self._begin(record, playbook, settings, is_tested, task_vars)
 
-    def _anonymise(self, record: Record, rules: dict[str, Any], directory: Path) -> tuple[Record, dict[str, Any]]:
-        """Return an anonymised copy and its rules. The aliases are saved next to it."""
+    def _anonymise(self, record: Record, criteria: Criteria, directory: Path) -> Record:
+        """Return an anonymised copy, to be analysed by these criteria. The aliases are saved next to it."""
         target = unused_path(directory, f"{record.path.name}-anonymised")
-        copy, aliases = common.as_user_error(lambda: merge.anonymised(record, target))
+        copy, aliases = merge.anonymised(record, target)
         aliases_file = f"{target.name}.aliases.json"
         with contextlib.suppress(OSError):
             Directory(directory).write(aliases_file, data=json.dumps(aliases.given, indent=1, sort_keys=True).encode())
@@ -251,18 +253,17 @@ class ActionModule(FleetAction):
         self.note(f"{display.short_path(directory / aliases_file)} maps the aliases back: keep it private")
         # Host name patterns would not match the aliases.
         waivers = []
-        for waiver in rules.get("waivers") or record.manifest.get("waivers") or ():
+        for waiver in criteria.waivers or record.original_run.waivers:
             hosts = fnfilter(record.hosts(), waiver["host"]) if "host" in waiver else ["*"]
             waivers += [{**waiver, "host": host} for host in hosts]
-        patterns = as_list(rules.get("maintenance", record.manifest.get("maintenance")))
-        maintenance = [host for pattern in patterns for host in fnfilter(record.hosts(), str(pattern))]
-        return copy, json.loads(aliases.rewrite(json.dumps({**rules, "waivers": waivers, "maintenance": maintenance})))
+        maintenance = [host for pattern in criteria.maintenance for host in fnfilter(record.hosts(), pattern)]
+        criteria = structs.replace(criteria, waivers=waivers, maintenance=maintenance)
+        copy.update_manifest({"judged_by": merge.rewrite_json(criteria, aliases.rewrite)})
+        return copy
 
-    def _rules_for(self, settings: Settings, record: Record) -> dict[str, Any]:
-        rules, note = settings.rules_for(record)
-        if note:
-            self.note(note)
-        return rules
+    def _new_path(self, options: Options, hosts: int) -> Path:
+        """Reserve the directory for a new record of that many hosts."""
+        return free_path(self._with_room(public.record_dir(options.record_dir), hosts))
 
     def _with_room(self, directory: Path, hosts: int) -> Path:
         """The directory, or a fallback if its disk is full or read-only."""
@@ -277,56 +278,41 @@ class ActionModule(FleetAction):
         return directory
 
     def _merge(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
-        """Merge records given as directories, tar archives or directories of records."""
+        """Merge what was handed over, or records given as directories, tar archives or directories of records."""
         settings = Settings(self, task_vars)
-        slices.validate_options("merge", settings.options, settings.extra_vars)
-        if settings.options["handover"]:
-            return self._merge_slices(settings)
-        paths = _expand_record_paths(arguments.get("records") or settings.options["records"])
-        directory = self._with_room(public.record_dir(settings.options["record_dir"]), 0)
+        options = settings.options
+        playbook = playbook_named("merge")
+        slices.validate_options(playbook, options, settings.extra_vars)
+        if options.handover and options.records:
+            raise UserError("merge takes either midonet_records or midonet_handover")
+        if options.handover:
+            record, notes = slices.merge_fetched(self._new_path(options, 0), _now(), self.note)
+            record.update_manifest(self._how_started(settings, is_tested=False))
+            current_run.begin(record.path, playbook)
+        else:
+            with merge.opened(_expand_record_paths(arguments.get("records") or options.records)) as records:
+                record, notes = merge.merge(records, self._new_path(options, 0))
 
-        def merge_records() -> tuple[Record, list[str]]:
-            with merge.opened(paths) as records:
-                return merge.merge(records, free_path(directory, datetime.now(timezone.utc)))
-
-        record, notes = common.as_user_error(merge_records)
-        self._tell_of_merge(record, notes)
-        record.update_manifest({"judged_by": self._rules_for(settings, record)})
-        return _result(record.path, len(record.hosts()))
-
-    def _tell_of_merge(self, record: Record, notes: Sequence[str]) -> None:
         for note in notes[:_MAX_NOTES]:
             self.note(one_line(note))
         if len(notes) > _MAX_NOTES:
             self.note(f"… and {len(notes) - _MAX_NOTES} more")
         self.note(display.short_path(record.path), "record")
-
-    def _merge_slices(self, settings: Settings) -> dict[str, Any]:
-        """Merge what was handed over."""
-        options = settings.options
-        if options["records"]:
-            raise UserError("merge takes either midonet_records or midonet_handover")
-        directory = self._with_room(public.record_dir(options["record_dir"]), 0)
-        now = datetime.now(timezone.utc)
-        record, notes = slices.merge_fetched(free_path(directory, now), _timestamp(now), self.note)
-        self._tell_of_merge(record, notes)
-        rules = self._rules_for(settings, record)
-        record.update_manifest({"judged_by": rules, **self._how_started(settings, is_tested=False)})
-        current_run.begin(record.path, "merge")
-        return _result(record.path, len(record.hosts()))
+        record.update_manifest({"judged_by": settings.criteria_for(record)})
+        return _result(record)
 
     def _fetch(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Fetch what earlier jobs have handed over."""
-        kind = str(arguments.get("kind"))
+        playbook = playbook_named(str(arguments.get("kind")))
         settings = Settings(self, task_vars)
-        slices.validate_options(kind, settings.options, settings.extra_vars)
-        Handover(self, settings.options["handover"]).fetch(slices.NEEDED_FILES[kind])
+        slices.validate_options(playbook, settings.options, settings.extra_vars)
+        Handover(self, settings.options.handover).fetch(re.compile(playbook.fetches))
         return {"record": ""}
 
     def _store(self, _arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Hand over the run's record."""
         record = common.open_record(current_run.current_run().record)
-        place = public.read(task_vars, self.template, ("midonet_handover",))["handover"]
+        place = public.read_one("midonet_handover", task_vars, self.template)
         for file in slices.files_to_store(record):
             Handover(self, place).store(file)
             self.note(f"{place}/{file.name}", "stored")
@@ -336,14 +322,13 @@ class ActionModule(FleetAction):
         """Choose the hosts that try to read the topology."""
         record = common.open_record(arguments.get("record"))
         record_ansible_errors(record, task_vars)
-        if current_run.current_run().kind in ("locate", "trace"):  # the readers start from the UUIDs of servers
-            common.as_user_error(lambda: lookup.finish(record, task_vars, self.note))
+        if current_run.current_run().playbook.question:  # the readers start from the UUIDs of servers
+            lookup.finish(record, task_vars, self.note)
         attempts = []
-        if not slices.is_slice(record):
-            asked_again = record.manifest.get("recheck", {}).get("hosts")
-            attempts = common.as_user_error(lambda: readers.plan(record, set(common.play_hosts(task_vars)), asked_again))
+        if not record.run.is_slice:
+            attempts = readers.plan(record, set(common.play_hosts(task_vars)), asked_again=record.run.recheck.hosts or None)
         result = {"record": str(record.path), "readers": attempts}
-        if record.manifest.get("kind") == "role":
+        if record.run.playbook.is_role:
             return result
         by_source = {source: [attempt["host"] for attempt in attempts if attempt["source"] == source] for source in ("nsdb", "api")}
         return {**result, "ansible_facts": {"midonet_readers": by_source}}
@@ -353,14 +338,14 @@ class ActionModule(FleetAction):
         record = common.open_record(arguments.get("record"))
         record_ansible_errors(record, task_vars)
         self._refuse_test_of_a_slice(record, task_vars)
-        servers = slices.fetched_plan() if slices.is_slice(record) else None
+        servers = slices.fetched_plan()[0] if record.run.is_slice else None
         plan = pipeline.plan(record, servers)
         for title in plan.certain[:_MAX_NOTES]:
             self.say(f"{t('progress.found'):<10} {plain.plain(one_line(title))}")
         if plan.watch:
             self._plan_watch(record, plan.watch, task_vars)
         # A trace only watches, unless probes were asked for.
-        only_watches = "path" in record.manifest and not record.manifest.get("probe")
+        only_watches = record.run.path is not None and not record.run.probe
         probes = {} if only_watches else plan.params
         hosts_with_params = 0
         for host in record.hosts():
@@ -373,47 +358,46 @@ class ActionModule(FleetAction):
 
     def _refuse_test_of_a_slice(self, record: Record, task_vars: Mapping[str, Any]) -> None:
         """Raise UserError for a connectivity test in a sliced job. AWX does not say that a job is one: it only cuts the inventory."""
-        is_tested = record.manifest.get("connectivity") and record.manifest.get("kind") != "role"
-        if not is_tested or not is_in_worker():
+        if not record.run.connectivity or record.run.playbook.is_role or not is_in_worker():
             return
         absent = pipeline.absent_agents(record)
         # Hosts that were not asked cannot be matched with NSDB's, whose names may differ, so they are only counted.
-        excluded = agents_left_out(task_vars, Settings(self, task_vars).options, record.hosts())
+        excluded = Settings(self, task_vars).inventory.left_out(record.hosts(), ("compute", "gateway"))
         if len(absent) > len(excluded):
             why = "which is more than its limit excludes" if excluded else "as a slice does"
             raise UserError(f"this job lacks {plain.hosts(absent)}, {why}; {slices.NO_CONNECTIVITY}")
 
     def _plan_watch(self, record: Record, params: Mapping[str, Mapping[str, Any]], task_vars: Mapping[str, Any]) -> None:
         """Keep the parameters of the watch, and say how long it will take."""
-        seconds = record.manifest["watch_s"]
-        hosts = len(record.manifest.get("recheck", {}).get("hosts") or record.hosts())
-        common.as_user_error(lambda: record.write_json(watch.PLAN_FILE, {"seconds": seconds, "hosts": params}))
+        seconds = record.run.watch_s
+        hosts = len(record.run.recheck.hosts or record.hosts())
+        record.write_json(watch.PLAN_FILE, {"seconds": seconds, "hosts": params})
         turns = watch.turns(hosts, task_vars)
         self.note(t("watch.turns" if turns > 1 else "watch.plan", n=hosts, seconds=seconds, turns=turns), "watch")
 
     def _wait(self, arguments: Mapping[str, Any], _task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Diagnose the answers so far. Returns the hosts to ask again after a pause: none when all is healthy or the time is up."""
         record = common.open_record(arguments.get("record"))
-        state = record.manifest["wait"]
-        elapsed_s = round(time.time() - state["since_s"])
+        state = record.run.wait
+        elapsed_s = round(time.time() - state.since_s)
         diagnosis = _diagnosis_so_far(record)
         hosts = waiting.hosts_to_ask(record, diagnosis)
-        up_s = waiting.times_up(record, diagnosis, state["up_s"], elapsed_s)
-        common.as_user_error(lambda: record.update_manifest({"wait": {**state, "up_s": up_s, "attempts": state["attempts"] + 1}}))
+        up_s = waiting.times_up(record, diagnosis, state.up_s, elapsed_s)
+        record.update_manifest({"wait": structs.replace(state, up_s=up_s, attempts=state.attempts + 1)})
 
-        left_s = state["limit_s"] - elapsed_s
+        left_s = state.limit_s - elapsed_s
         # What broke in the topology while the run waited for something else must not end as healthy.
-        if not hosts and state.get("asked_without_topology"):
-            return self._ask_again(record, state["asked_without_topology"], reads_topology=True)
+        if not hosts and state.asked_without_topology:
+            return self._ask_again(record, state.asked_without_topology, reads_topology=True)
         if not hosts or left_s <= 0:
             ending = "time_up" if hosts else diagnosis["verdict"]["outcome"]
             self.note(t(f"wait.{ending}", elapsed=elapsed_s, parts=waiting.summary(up_s)), "wait")
             return {"record": str(record.path), "ask": []}
-        line = t("wait.line", elapsed=elapsed_s, limit=state["limit_s"], hosts=plain.hosts(hosts), reason=waiting.reason(diagnosis))
+        line = t("wait.line", elapsed=elapsed_s, limit=state.limit_s, hosts=plain.hosts(hosts), reason=waiting.reason(diagnosis))
         self.note(line, "wait")
         progress = readers.Progress.of(record)
         needs_reading = progress.source != "nsdb" or waiting.waits_for_topology(record, diagnosis)
-        pause_s = waiting.pause_s(left_s, state["attempts"], progress.reading_s if needs_reading else 0)
+        pause_s = waiting.pause_s(left_s, state.attempts, progress.reading_s if needs_reading else 0)
         time.sleep(pause_s)
         # The last attempt decides the verdict, so it must not compare new answers with an old topology.
         is_last = pause_s >= left_s
@@ -421,9 +405,9 @@ class ActionModule(FleetAction):
 
     @staticmethod
     def _ask_again(record: Record, hosts: list[str], reads_topology: bool) -> dict[str, Any]:
-        state = {**record.manifest["wait"], "asked_without_topology": [] if reads_topology else hosts}
-        common.as_user_error(lambda: record.update_manifest({"wait": state}))
-        attempts = common.as_user_error(lambda: readers.plan(record, set(record.hosts()), hosts)) if reads_topology else []
+        state = structs.replace(record.run.wait, asked_without_topology=[] if reads_topology else hosts)
+        record.update_manifest({"wait": state})
+        attempts = readers.plan(record, set(record.hosts()), hosts) if reads_topology else []
         return {"record": str(record.path), "ask": hosts, "readers": attempts}
 
     def _look(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
@@ -447,27 +431,28 @@ class ActionModule(FleetAction):
         record_ansible_errors(record, task_vars)
         raise_if_collector_is_broken(record)
         with contextlib.suppress(RecordError):
-            record.update_manifest({"finished": _timestamp(datetime.now(timezone.utc))})
+            record.update_manifest({"finished": _now()})
         # The parts of a fleet must not delete each other.
-        is_part = record.manifest.get("left_out") or slices.plan_of(record)
-        if record.manifest.get("kind") == "gather" and not is_part:
-            prune(record.path, public.read(task_vars, self.template, ("midonet_keep_records",))["keep_records"])
+        is_part = record.run.left_out or record.run.plan
+        if not record.run.playbook.diagnoses and not is_part:
+            prune(record.path, public.read_one("midonet_keep_records", task_vars, self.template))
         if arguments.get("tell"):
             self.note(display.short_path(record.path), "record")
         return {"record": str(record.path)}
 
 
-def _hosts_to_ask(kind: str, settings: Settings, task_vars: Mapping[str, Any], arguments: Mapping[str, Any]) -> dict[str, dict[str, Any]]:
+def _hosts_to_ask(playbook: Playbook, settings: Settings, task_vars: Mapping[str, Any], arguments: Mapping[str, Any]) -> Hosts:
     """The manifest entries of a new record's hosts: the play's, or a slice or a role's batch of them."""
     options = settings.options
-    if kind == "gather" and options["handover"]:
+    inventory = settings.inventory
+    if options.handover and not playbook.splits:
         # AWX cuts the inventory without regard to groups, so any of them may be empty.
-        number, total = options["slice"] or (1, 1)
-        return slices.slice_of(hosts_in_groups(task_vars, options), number, total)
-    hosts = hosts_of_run(task_vars, options, settings.extra_vars, arguments)
-    if arguments.get("roles") == ["connectivity"] and set(task_vars["ansible_play_hosts"]) - batch_of(task_vars):
+        number, total = options.slice or (1, 1)
+        return slices.slice_of(inventory.hosts_of_play(), number, total)
+    hosts = inventory.hosts_of_run(settings.extra_vars, common.groups_without_inventory(arguments))
+    if arguments.get("roles") == ["connectivity"] and set(task_vars["ansible_play_hosts"]) - inventory.batch:
         raise UserError("the role connectivity needs all of its hosts at once: use it in a play without serial")
-    return hosts_of_batch(hosts, batch_of(task_vars)) if kind == "role" else hosts
+    return inventory.hosts_of_batch(hosts) if playbook.is_role else hosts
 
 
 def _hosts_to_recheck(before: Record, diagnosis: Mapping[str, Any], available: set[str], is_tested: bool) -> tuple[list[str], set[str]]:
@@ -485,19 +470,18 @@ def _hosts_to_recheck(before: Record, diagnosis: Mapping[str, Any], available: s
     return hosts, left_out
 
 
-def _wants_connectivity(kind: str, settings: Settings, rules: Mapping[str, Any]) -> bool:
+def _wants_connectivity(playbook: Playbook, settings: Settings, criteria: Criteria) -> bool:
     """Whether the run includes a connectivity test. Raises UserError if its options do not fit together or would be ignored."""
     options = settings.options
-    can_test = kind in ("troubleshoot", "smoke", "watch", "recheck")
-    is_wanted = (can_test and options["connectivity"]) or (kind == "role" and rules["roles"] == ["connectivity"])
+    is_wanted = (playbook.can_test and options.connectivity) or (playbook.is_role and criteria.roles == ["connectivity"])
     for name in ("connectivity", "external_address", "external_target"):
-        if options[name] and public.PREFIX + name in settings.extra_vars and not is_wanted and kind != "role":
+        if settings.is_asked_for(name) and not is_wanted and not playbook.is_role:
             raise UserError(f"midonet_{name} needs the playbook connectivity, or midonet_connectivity=true in smoke, troubleshoot or watch")
     if not is_wanted:
         return False
-    if bool(options["external_address"]) != bool(options["external_target"]):
+    if bool(options.external_address) != bool(options.external_target):
         raise UserError("the test of the gateways needs both midonet_external_address and midonet_external_target")
-    if "connectivity" not in rules.get("roles", layers.ROLES):
+    if criteria.roles and "connectivity" not in criteria.roles:
         raise UserError("the connectivity test would not be evaluated: add connectivity to the layers or tags")
     return True
 
@@ -505,33 +489,14 @@ def _wants_connectivity(kind: str, settings: Settings, rules: Mapping[str, Any])
 def _diagnosis_so_far(record: Record) -> dict[str, Any]:
     """The diagnosis that the run would have if it finished now. The manifest on disk still shows it as unfinished."""
     finished = common.open_record(record.path)
-    finished.manifest["finished"] = _timestamp(datetime.now(timezone.utc))
     # The connectivity test comes after the wait, so nothing that only it can show is waited for.
-    finished.manifest.update(connectivity=False, require=[])
-    return common.as_user_error(lambda: pipeline.diagnose(finished))
+    finished.assume({"finished": _now(), "connectivity": False, "require": []})
+    return pipeline.diagnose(finished)
 
 
-def _refuse_unused_times(kind: str, settings: Settings) -> None:
-    """Raise UserError if -e gives a playbook a time that it would ignore."""
-    for name, playbooks in (("midonet_minutes", ("watch", "recheck")), ("midonet_wait", ("smoke",))):
-        if name in settings.extra_vars and kind not in playbooks:
-            raise UserError(f"{name} only works with {' and '.join(playbooks)}")
-
-
-def _timing(kind: str, settings: Settings, hosts: int, task_vars: Mapping[str, Any]) -> dict[str, Any]:
-    """The manifest's entries for a run that watches or waits. Raises UserError if such an option is given to another playbook."""
-    _refuse_unused_times(kind, settings)
-    options = settings.options
-    if kind == "watch":
-        total_s = round(options["minutes"] * 60) if options["minutes"] else watch.DEFAULT_S
-        return {"watch_s": watch.seconds_per_host(total_s, hosts, task_vars)}
-    if kind == "smoke" and options["wait"]:
-        return {"wait": {"since_s": time.time(), "limit_s": options["wait"], "attempts": 0, "up_s": {}}}
-    return {}
-
-
-def _is_in_default_directory(record: Record) -> bool:
-    return record.path.parent.resolve() == public.record_dir("").resolve()
+def _is_replay(task_vars: Mapping[str, Any]) -> bool:
+    """The option is not evaluated, because it may use variables that the implicit localhost lacks."""
+    return bool(task_vars.get("midonet_replay"))
 
 
 def _expand_record_paths(paths: Iterable[str]) -> list[str]:
@@ -550,18 +515,17 @@ def _expand_record_paths(paths: Iterable[str]) -> list[str]:
 
 def flows_to_follow(record: Record, host: str) -> dict[str, Any]:
     """The addresses to search a host's flows for, and whether it has few enough to print them."""
-    search_params = record.manifest.get("path")
-    if not search_params:
+    if not record.run.path:
         return {}
     datapath = facts_of(record, host)["datapath"]
     can_dump = datapath and (datapath["flows"] or 0) <= _MAX_FLOWS
-    return {**search_params, "path_dump": "yes" if can_dump else "no"}
+    return {**record.run.path, "path_dump": "yes" if can_dump else "no"}
 
 
-def record_named(options: Mapping[str, Any]) -> Record:
+def record_named(options: Options) -> Record:
     """Resolve midonet_record as a path, or as a name in the record directory."""
-    path = options["record"]
-    in_record_dir = public.record_dir(options["record_dir"]) / path
+    path = options.record
+    in_record_dir = public.record_dir(options.record_dir) / path
     if path and not Path(path).exists() and in_record_dir.is_dir():
         return common.open_record(in_record_dir)
     return common.open_record(path)
@@ -572,28 +536,21 @@ def record_ansible_errors(record: Record, task_vars: Mapping[str, Any]) -> None:
 
     Raises UserError if all hosts failed, which points to an option, the inventory or Ansible itself.
     """
-    hosts = record.manifest.get("hosts", {})
-    reasons: dict[str, str] = {}
-    for host in hosts:
-        if "host.json" in record.files.names("hosts", record.directory(host)):
-            continue
-        reason = _ansible_error(task_vars, host)
-        if reason is not None:
-            reasons[host] = reason
+    hosts = record.run.hosts
+    unasked = (host for host in hosts if not record.was_asked(host))
+    reasons = {host: reason for host in unasked if (reason := _ansible_error(task_vars, host)) is not None}
     if reasons and len(reasons) == len(hosts):
         raise UserError(f"Ansible could not query any host: {next(iter(reasons.values()))}")
     for host, reason in reasons.items():
         with contextlib.suppress(RecordError):
-            record.write_answer(host, hosts[host].get("groups", ()), 1, "not_reached", f"Ansible could not query it: {reason}", ())
+            record.write_answer(host, hosts[host].groups, 1, "not_reached", f"Ansible could not query it: {reason}", ())
 
 
 def _ansible_error(task_vars: Mapping[str, Any], host: str) -> str | None:
     """Ansible's message if the collect task failed for this host."""
-    task_result: Any = None
+    task_result = {}
     with contextlib.suppress(Exception):  # this host's variables are invalid
-        task_result = task_vars["hostvars"].raw_get(host).get("midonet_collected")
-    if not isinstance(task_result, dict):
-        return None
+        task_result = as_dict(task_vars["hostvars"].raw_get(host).get("midonet_collected"))
     if task_result.get("failed") or task_result.get("unreachable"):
         return one_line(task_result.get("msg") or "Ansible gave no reason")
     return None
@@ -625,11 +582,11 @@ def try_collector() -> str:
     return one_line(process.stderr.decode("utf-8", "replace")) or f"exit code {process.returncode} and no output"
 
 
-def _timestamp(utc: datetime) -> str:
-    return utc.strftime("%Y-%m-%dT%H:%M:%S+00:00")
+def _now() -> str:
+    return datetime.now(timezone.utc).strftime("%Y-%m-%dT%H:%M:%S+00:00")
 
 
-def write_scripts(record: Record, commands: Sequence[Command], hosts: Iterable[Mapping[str, Any]], deadline_s: float) -> list[str]:
+def write_scripts(record: Record, commands: Sequence[Command], hosts: Iterable[PlannedHost], deadline_s: float) -> list[str]:
     """Save the script of each round and group combination, and those that read the topology, for auditing.
 
     Returns one line per script. Per-host values, such as ping targets, appear as upper-case placeholders.
@@ -643,7 +600,7 @@ def write_scripts(record: Record, commands: Sequence[Command], hosts: Iterable[M
         counts = f"{count(host_count, 'host'):>10}  {count(len(selected), 'command'):>12}"
         lines.append(f"{counts}  {display.short_path(record.path / file)}")
 
-    hosts_per_combination = Counter(tuple(sorted(host["groups"])) for host in hosts)
+    hosts_per_combination = Counter(tuple(sorted(host.groups)) for host in hosts)
     for groups, host_count in sorted(hosts_per_combination.items()):
         for round_number in (1, 2):
             selected = readers.without_api_details(select(commands, groups, round_number, params=placeholders))
@@ -667,7 +624,6 @@ def version() -> str:
     return ""
 
 
-def _result(path: Path, hosts: int, tested: Sequence[str] = ()) -> dict[str, Any]:
-    """The task result, with the fact that tells the next plays where the record is, and the hosts of a connectivity test."""
-    run = {"record": str(path), "tested": tested} if tested else {"record": str(path)}
-    return {"record": str(path), "hosts": hosts, "ansible_facts": {"midonet_run": run}}
+def _result(record: Record) -> dict[str, Any]:
+    """The task result for a record that already has its answers, with the fact that tells the next plays where it is."""
+    return {"record": str(record.path), "hosts": len(record.hosts()), "ansible_facts": {"midonet_run": {"record": str(record.path)}}}

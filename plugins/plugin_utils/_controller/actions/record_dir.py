@@ -45,17 +45,16 @@ def last_healthy(directory: Path) -> str:
             if verdict["outcome"] in ("healthy", "unexplained") and verdict["scope"] == "":
                 return str(file.parent)
     # After a long outage, an earlier run still knows it.
-    with contextlib.suppress(RecordError, OSError, LookupError, TypeError):
-        manifest = Record.open(newest[0].parent).manifest
-        remembered = directory / Path(manifest["last_healthy"]).name
+    with contextlib.suppress(RecordError, OSError, IndexError):
+        remembered = directory / Path(Record.open(newest[0].parent).run.last_healthy).name
         if remembered in records_in(directory):
             return str(remembered)
     return ""
 
 
-def free_path(directory: Path, now: datetime) -> Path:
-    """An unused path for a record with this timestamp."""
-    return unused_path(directory, now.astimezone().strftime("%Y-%m-%dT%H-%M-%S"))
+def free_path(directory: Path) -> Path:
+    """An unused path for a record that is named after the local time."""
+    return unused_path(directory, datetime.now().astimezone().strftime("%Y-%m-%dT%H-%M-%S"))
 
 
 def unused_path(directory: Path, name: str) -> Path:
@@ -80,17 +79,14 @@ def prune(latest: Path, keep: int | None) -> None:
     up_to_latest = records[: records.index(latest) + 1]
     healthy = Path(last_healthy(latest.parent))
     for path in up_to_latest[:-keep]:
-        with contextlib.suppress(RecordError, OSError, KeyError, TypeError):
+        with contextlib.suppress(RecordError, OSError):
             if path != healthy and _may_delete(path, latest):
                 shutil.rmtree(path)
 
 
 def _may_delete(path: Path, latest: Path) -> bool:
     """Whether this collection wrote the record, and has finished or abandoned it."""
-    manifest = Record.open(path).manifest
-    if manifest["tool"]["name"] != NAME:
-        return False
-    if manifest["finished"]:
-        return True
+    run = Record.open(path).run
     age_s = latest.stat().st_mtime - path.stat().st_mtime
-    return age_s > _ABANDONED_S
+    is_abandoned = run.finished is None and age_s > _ABANDONED_S
+    return run.tool.name == NAME and (bool(run.finished) or is_abandoned)

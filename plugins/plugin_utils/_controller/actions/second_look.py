@@ -6,17 +6,17 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Collection
-from dataclasses import replace
 from typing import Any
+
+from msgspec import structs
 
 from ..record.names import safe_name
 from ..record.numbers import number_secrets
 from ..record.record import LOOKS, Record
 from ..report import plain
 from ..run import pipeline
-from ..run.server_names import Lookup
 from ..texts import t
-from . import lookup, readers, slices
+from . import lookup, readers
 from .current_run import private_file
 
 # A real agent took up to 2.2 s to activate a port. Two looks within that time would confirm that it is inactive.
@@ -25,7 +25,7 @@ _LEAST_APART_S = 3
 
 def prepare(record: Record, available: Collection[str], note: Callable[[str], None]) -> dict[str, Any]:
     """The look's "number", "hosts", "rounds" and "readers"; {} if the run needs no further one. Raises FileError."""
-    if slices.plan_of(record) or readers.Progress.of(record).is_final:  # merge looks for all slices
+    if record.run.plan or readers.Progress.of(record).is_final:  # merge looks for all slices
         return {}
     earliest = time.monotonic() + _LEAST_APART_S
     looks = record.looks()
@@ -36,12 +36,11 @@ def prepare(record: Record, available: Collection[str], note: Callable[[str], No
     note(t("progress.looking", n=questions.suspicions, hosts=plain.hosts(questions.hosts)))
 
     attempts = readers.attempts_again(record, available)
-    hosts = {host: record.manifest["hosts"][host] for host in (*questions.hosts, *(attempt["host"] for attempt in attempts))}
+    hosts = {host: record.planned(host) for host in (*questions.hosts, *(attempt["host"] for attempt in attempts))}
     number = len(looks) + 1
-    look = Record.create(record.path / LOOKS / str(number), {"hosts": hosts})
+    look = Record.create(record.path / LOOKS / str(number), {"hosts": hosts, "lookup": structs.replace(record.run.lookup, states={})})
     readers.Progress(wants_neutron=readers.wants_neutron(record)).save(look)
-    replace(Lookup.of(record), states={}).save(look)
-    if record.manifest.get("slices"):
+    if record.run.slices:
         params = pipeline.plan(record).params
         for host in questions.hosts:
             look.write_json(f"plan/params/{safe_name(host)}.json", {name: value for name, value in params.get(host, {}).items() if value})

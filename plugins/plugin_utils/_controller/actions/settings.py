@@ -15,7 +15,12 @@ from ansible import constants as C
 from ansible import context
 from ansible.utils.vars import load_extra_vars
 
-from ..checks import Check, load_limits, load_waivers, with_given
+from ..checks import load_limits, load_waivers, with_given
+from ..record.manifest import (
+    Criteria,
+    RecordedOptions,
+)
+from ..record.playbooks import PLAYBOOKS, Playbook
 from ..record.record import Record
 from ..report.confirm import ANSIBLE_OPTIONS
 from ..run import pipeline
@@ -25,11 +30,13 @@ from . import common, display, layers
 from . import options as public
 from .base import BaseAction
 from .errors import UserError
+from .inventory import Inventory
+from .options import Options
 
 _BUILTIN_TAGS = {"all", "always", "never", "tagged", "untagged"}
 
 
-def layers_of_run(task_vars: Mapping[str, Any], options: Mapping[str, Any]) -> list[str]:
+def layers_of_run(task_vars: Mapping[str, Any], options: Options) -> list[str]:
     """The roles selected by midonet_layers, --tags and --skip-tags. The report role is always included."""
     tags = set(task_vars.get("ansible_run_tags") or ())
     for tag in sorted(tags - set(layers.LAYERS) - _BUILTIN_TAGS):
@@ -37,7 +44,7 @@ def layers_of_run(task_vars: Mapping[str, Any], options: Mapping[str, Any]) -> l
         suggestion = public.did_you_mean(tag, layers.LAYERS)
         if suggestion:
             raise UserError(f"--tags {tag}: there is no such layer{suggestion}")
-    chosen = set(options["layers"] or layers.LAYERS)
+    chosen = set(options.layers or layers.LAYERS)
     tagged_layers = tags & set(layers.LAYERS)
     if tagged_layers:
         chosen &= tagged_layers
@@ -74,32 +81,38 @@ def _inventory_sources(sources: Sequence[str] | None) -> list[str]:
 
 
 class Settings:
-    """A run's options and the files they refer to."""
+    """A run's options and the files they refer to. Methods raise UserError, or FileError for an invalid file."""
 
     def __init__(self, action: BaseAction, task_vars: Mapping[str, Any]) -> None:
         self._action = action
         self._vars = task_vars
         self.extra_vars: dict[str, Any] = load_extra_vars(action.loader)
-        public.refuse_unknown(self.extra_vars, self.default_limits())
-        self.options = public.read(task_vars, action.template)
+        self._default_limits = load_limits(layers.role_files("defaults", "main.yml"))
+        public.refuse_unknown(self.extra_vars, self._default_limits)
+        self.options = public.read(Options, task_vars, action.template)
+        self.inventory = Inventory(task_vars, self.options)
 
-    def default_limits(self) -> dict[str, Any]:
-        """The roles' default thresholds."""
-        return common.as_user_error(lambda: load_limits(layers.role_files("defaults", "main.yml")))
+    def is_asked_for(self, field: str) -> bool:
+        """Whether -e sets this option to something other than its default. An inventory's value may be meant for other playbooks."""
+        return public.variable_of(field) in self.extra_vars and getattr(self.options, field) != getattr(Options(), field)
 
-    def given_limits(self) -> dict[str, Any]:
-        """The thresholds set by variables."""
-        return public.given(self._vars, self._action.template, self.default_limits())
+    def refuse_unused(self, playbook: Playbook, fields: Sequence[str], ending: str = "") -> None:
+        """Raise UserError if one of these options is asked for, and the playbook would ignore it. ending: of that message."""
+        for field in fields:
+            if self.is_asked_for(field) and field not in playbook.options:
+                takers = " and ".join(other.name for other in PLAYBOOKS if field in other.options)
+                raise UserError(f"{public.variable_of(field)} only works with {takers}{ending}")
 
-    def limits(self) -> dict[str, Any]:
-        """The effective thresholds."""
-        return common.as_user_error(lambda: with_given(self.default_limits(), self.given_limits()))
+    def _limits(self, recorded: Mapping[str, Any]) -> dict[str, Any]:
+        """The thresholds: from variables, else from a record, else the roles' defaults."""
+        given = public.given(self._vars, self._action.template, self._default_limits)
+        return with_given(self._default_limits, {**recorded, **given})
 
     def waivers(self) -> list[dict[str, Any]]:
         """The waivers as written, validated before the run."""
-        if not self.options["waivers"]:
+        if not self.options.waivers:
             return []
-        path = common.file_option("midonet_waivers", self.options["waivers"])
+        path = common.file_option("midonet_waivers", self.options.waivers)
         self._validate_waivers(path)
         document: Any = yaml.safe_load(path.read_text("utf-8"))
         waivers: list[dict[str, Any]] = document["waivers"] if isinstance(document, dict) else document
@@ -107,8 +120,9 @@ class Settings:
 
     def _validate_waivers(self, path: Path) -> None:
         """Raise UserError if the file is invalid, or if a waiver matches no check."""
-        check_ids = [check.id for check in self._load_checks(self._custom_check_files())] + list(WAIVABLE.values())
-        waivers = common.as_user_error(lambda: load_waivers(path))
+        checks, _edges = pipeline.with_own_checks(self._custom_check_files())
+        check_ids = [check.id for check in checks] + list(WAIVABLE.values())
+        waivers = load_waivers(path)
         for number, waiver in enumerate(waivers, 1):
             if not any(fnmatchcase(check_id, waiver.check) for check_id in check_ids):
                 suggestion = public.did_you_mean(waiver.check, check_ids)
@@ -117,12 +131,12 @@ class Settings:
     def maintenance(self) -> list[str]:
         """The names and patterns of midonet_maintenance, with the hosts of each inventory group in its place."""
         groups = self._vars.get("groups", {})
-        return [str(pattern) for name in self.options["maintenance"] for pattern in groups.get(name, [name])]
+        return [str(pattern) for name in self.options.maintenance for pattern in groups.get(name, [name])]
 
     def checks(self) -> list[dict[str, Any]]:
         """The custom checks as written, validated before the run."""
         files = self._custom_check_files()
-        self._load_checks(files)
+        pipeline.with_own_checks(files)
         documents: list[dict[str, Any]] = []
         for file in files:
             document = yaml.safe_load(file.read_text("utf-8"))
@@ -133,7 +147,7 @@ class Settings:
 
     def _custom_check_files(self) -> list[Path]:
         files: list[Path] = []
-        for name in self.options["check_paths"]:
+        for name in self.options.check_paths:
             path = common.file_option("midonet_check_paths", name)
             if path.is_dir():
                 files += sorted([*path.glob("*.yml"), *path.glob("*.yaml")])
@@ -141,77 +155,50 @@ class Settings:
                 files.append(path)
         return files
 
-    def _load_checks(self, custom_files: Sequence[Path]) -> Sequence[Check]:
-        """Load the roles' checks and the given files. Raises UserError at the first error."""
-        checks, _edges = common.as_user_error(lambda: pipeline.with_own_checks(custom_files))
-        return checks
+    def criteria(self) -> Criteria:
+        """This run's own."""
+        return Criteria(
+            limits=self._limits({}),
+            waivers=self.waivers(),
+            maintenance=self.maintenance(),
+            checks=self.checks(),
+            roles=layers_of_run(self._vars, self.options),
+            options=RecordedOptions(self.options.layers),
+            threshold=self.options.fail_on,
+            accept_incomplete=self.options.accept_incomplete,
+            require=self.options.require,
+        )
 
-    def rules(self) -> dict[str, Any]:
-        """This run's rules, in manifest format."""
-        return {
-            "limits": self.limits(),
-            "waivers": self.waivers(),
-            "maintenance": self.maintenance(),
-            "checks": self.checks(),
-            "roles": layers_of_run(self._vars, self.options),
-            "options": {"layers": self.options["layers"]},
-            **self._exit_code_rules(),
-        }
+    def criteria_for(self, record: Record, note_prefix: str = "") -> Criteria:
+        """The criteria for an existing record. Prints a note if its own differ from ours.
 
-    def rules_for(self, record: Record) -> tuple[dict[str, Any], str]:
-        """The rules for an existing record, and a note if its own rules differ from ours.
-
-        A record's own waivers could hide findings, so its rules only apply with midonet_rules=record. Explicit options still override them.
+        A record's waivers could hide findings, so its criteria only apply with midonet_rules=record. What the user has set for this run
+        still overrides them, and the options for the exit code are never taken from a record.
         """
-        current = self.rules()
-        differences = _describe_differences(record.manifest, current)
-        if self.options["rules"] == "record":
-            rules = self._overrides(record.manifest, current)
+        criteria = self.criteria()
+        recorded = record.original_run
+        differences = _describe_differences(recorded, criteria)
+        note = f"not used: {differences} that came with the record; -e midonet_rules=record uses them"
+        if self.options.rules == "record":
             note = f"used: {differences} that came with the record"
-        else:
-            rules = current
-            note = f"not used: {differences} that came with the record; -e midonet_rules=record uses them"
-        return rules, note if differences else ""
-
-    def _overrides(self, manifest: Mapping[str, Any], current: Mapping[str, Any]) -> dict[str, Any]:
-        """The rules to apply on top of a record's own: only what the user has set for this run."""
-        limits = {**_recorded_limits(manifest), **self.given_limits()}
-        rules = {"limits": common.as_user_error(lambda: with_given(self.default_limits(), limits)), **self._exit_code_rules()}
-        for name in ("waivers", "maintenance", "checks"):
-            if current[name]:
-                rules[name] = current[name]
-        layers_were_chosen = current["roles"] != list(layers.ROLES)
-        if layers_were_chosen:
-            rules["roles"] = current["roles"]
-            rules["options"] = current["options"]
-        return rules
-
-    def _exit_code_rules(self) -> dict[str, Any]:
-        """Exit code options, which are never taken from a record."""
-        options = self.options
-        return {"threshold": options["fail_on"], "accept_incomplete": options["accept_incomplete"], "require": options["require"]}
+            criteria.limits = self._limits(recorded.limits)
+            criteria.waivers = criteria.waivers or recorded.waivers
+            criteria.maintenance = criteria.maintenance or recorded.maintenance
+            criteria.checks = criteria.checks or recorded.checks
+            if criteria.roles == list(layers.ROLES):
+                criteria.roles = recorded.roles
+                criteria.options = recorded.options
+        if differences:
+            self._action.note(note_prefix + note)
+        return criteria
 
 
-def _recorded_limits(manifest: Mapping[str, Any]) -> dict[str, Any]:
-    limits = manifest.get("limits")
-    return limits if isinstance(limits, dict) else {}
-
-
-def _count_only_recorded(recorded: Any, current: list[Any]) -> int:
-    """How many of a record's waivers or checks this run does not have."""
-    if not isinstance(recorded, list):
-        return 0
-    return sum(entry not in current for entry in recorded)
-
-
-def _describe_differences(manifest: Mapping[str, Any], current: Mapping[str, Any]) -> str:
-    """The record's rules that differ from the current ones, such as "2 waivers, 1 threshold"; empty if none do."""
-    limits = current["limits"]
-    changed_limits = [name for name, value in _recorded_limits(manifest).items() if name in limits and value != limits[name]]
+def _describe_differences(recorded: Criteria, current: Criteria) -> str:
+    """The record's criteria that differ from the current ones, such as "2 waivers, 1 threshold"; empty if none do."""
     differences = {
-        "waiver": _count_only_recorded(manifest.get("waivers"), current["waivers"]),
-        "maintenance declaration": _count_only_recorded(manifest.get("maintenance"), current["maintenance"]),
-        "check": _count_only_recorded(manifest.get("checks"), current["checks"]),
-        "threshold": len(changed_limits),
+        "waiver": sum(waiver not in current.waivers for waiver in recorded.waivers),
+        "maintenance declaration": sum(pattern not in current.maintenance for pattern in recorded.maintenance),
+        "check": sum(file not in current.checks for file in recorded.checks),
+        "threshold": sum(current.limits.get(name, value) != value for name, value in recorded.limits.items()),
     }
     return ", ".join(count(number, noun) for noun, number in differences.items() if number)

@@ -6,14 +6,13 @@
     gather  asks some of those
     merge   diagnoses what has been handed over
 
-Functions raise UserError.
+Functions raise UserError, and RecordError if a record cannot be written.
 """
 
 from __future__ import annotations
 
 import hashlib
 import json
-import re
 import secrets
 from collections.abc import Callable, Mapping
 from contextlib import ExitStack
@@ -22,17 +21,18 @@ from typing import Any
 
 from ..model import SERVERS
 from ..record import archive, merge
+from ..record.manifest import (
+    MergedSlices,
+    SlicePlan,
+)
+from ..record.playbooks import Playbook
 from ..record.record import Record, RecordError
-from ..record.untrusted import as_dict
-from . import common
 from .errors import UserError, one_line
 from .handover import inbox, outbox
-
-Hosts = dict[str, dict[str, Any]]  # manifest entries, by name
+from .inventory import Hosts
+from .options import Options
 
 _PLAN = "plan.tar.gz"
-# By playbook, the files that it fetches.
-NEEDED_FILES = {"gather": re.compile(re.escape(_PLAN)), "merge": re.compile(r"(plan|slice-[0-9a-f]+)\.tar\.gz")}
 
 NO_CONNECTIVITY = (
     "the connectivity test needs all hosts in one job: run midonet.diagnostics.connectivity with job slicing 1, "
@@ -40,23 +40,24 @@ NO_CONNECTIVITY = (
 )
 
 
-def validate_options(kind: str, options: Mapping[str, Any], extra_vars: Mapping[str, Any]) -> None:
+def validate_options(playbook: Playbook, options: Options, extra_vars: Mapping[str, Any]) -> None:
     """Refuse the options of slices where they would be ignored, or are not enough."""
-    if options["connectivity"] and (options["handover"] or options["slice"]):
+    if options.connectivity and (options.handover or options.slice):
         raise UserError(NO_CONNECTIVITY)
-    if options["slice"] and kind != "gather":
+    if options.slice and "slice" not in playbook.options:
         raise UserError("midonet_slice only works with midonet.diagnostics.gather: run split, gather every slice, then merge")
-    if options["handover"] and kind not in ("split", "gather", "merge"):
+    if options.handover and "handover" not in playbook.options:
         raise UserError("midonet_handover only works with split, gather and merge")
-    is_sliced = kind == "split" or options["slice"] or options["handover"]
+    is_sliced = playbook.splits or options.slice or options.handover
     if is_sliced and not extra_vars.get("midonet_handover"):
         raise UserError("slices need a place for their records: use -e midonet_handover=HOST:/DIRECTORY in split, gather and merge")
 
 
-def share_of(kind: str, hosts: Hosts) -> tuple[Hosts, dict[str, Any]]:
+def share_of(playbook: Playbook, hosts: Hosts) -> tuple[Hosts, dict[str, Any]]:
     """Those of its hosts that split or gather asks, and the "plan" of its manifest."""
-    if kind == "gather":
-        return hosts, {"id": plan_of(fetched_plan()).get("id")}
+    if not playbook.splits:
+        _servers, plan = fetched_plan()
+        return hosts, {"id": plan.id}
     others = slice_of(hosts, 1, 1)
     servers = {name: entry for name, entry in hosts.items() if name not in others}
     if not servers:
@@ -66,12 +67,12 @@ def share_of(kind: str, hosts: Hosts) -> tuple[Hosts, dict[str, Any]]:
 
 def slice_of(hosts: Hosts, number: int, count: int) -> Hosts:
     """Of the hosts that are no servers, every `count`th from the `number`th on."""
-    others = [name for name, entry in hosts.items() if SERVERS.isdisjoint(entry["groups"])]
+    others = [name for name, entry in hosts.items() if SERVERS.isdisjoint(entry.groups)]
     return {name: hosts[name] for name in others[number - 1 :: count]}
 
 
-def fetched_plan() -> Record:
-    """The record that split has handed over."""
+def fetched_plan() -> tuple[Record, SlicePlan]:
+    """The record of the servers that split has handed over, and its plan."""
     if not (inbox() / _PLAN).exists():
         raise UserError(f"midonet_handover has no {_PLAN}: run midonet.diagnostics.split first")
     directory = inbox() / "plan"
@@ -79,27 +80,18 @@ def fetched_plan() -> Record:
         if not directory.exists():
             directory.mkdir()
             archive.unpack(inbox() / _PLAN, directory)
-        plan = Record.open(directory)
+        servers = Record.open(directory)
     except RecordError as error:
         raise UserError(f"{_without_inbox(error)}; run midonet.diagnostics.split again") from error
-    if not isinstance(plan_of(plan).get("hosts"), list):
+    if servers.run.plan is None or servers.run.is_slice:
         raise UserError(f"{_PLAN} is no plan: run midonet.diagnostics.split again")
-    return plan
-
-
-def plan_of(record: Record) -> dict[str, Any]:
-    """{"id"} for a slice, {"id", "hosts"} for the plan itself, and {} for any other record."""
-    return as_dict(record.manifest.get("plan"))
-
-
-def is_slice(record: Record) -> bool:
-    return plan_of(record).keys() == {"id"}
+    return servers, servers.run.plan
 
 
 def merge_fetched(target: Path, now: str, note: Callable[[str], None]) -> tuple[Record, list[str]]:
     """Merge the plan with its slices, as merge.merge(). now: a timestamp, for the manifest's "slices"."""
-    plan = fetched_plan()
-    records = {_PLAN: plan}
+    servers, plan = fetched_plan()
+    records = {_PLAN: servers}
     with ExitStack() as stack:
         for file in sorted(inbox().glob("slice-*")):
             try:
@@ -107,30 +99,30 @@ def merge_fetched(target: Path, now: str, note: Callable[[str], None]) -> tuple[
             except RecordError as error:
                 note(f"not used: {_without_inbox(error)}")
                 continue
-            if plan_of(record).get("id") == plan_of(plan).get("id"):
+            if record.run.plan and record.run.plan.id == plan.id:
                 records[file.name] = record
             else:
                 note(f"not used: {file.name} belongs to another plan")
-        merged, notes = common.as_user_error(lambda: merge.merge(records, target))
-    missing = set(map(str, plan_of(plan)["hosts"])).difference(merged.hosts())
-    slices = {"missing": sorted(missing), "started": plan.manifest.get("started"), "finished": now}
-    merged.update_manifest({"kind": "merge", "left_out": plan.manifest.get("left_out", 0), "slices": slices})
+        merged, notes = merge.merge(records, target)
+    missing = set(plan.hosts or ()).difference(merged.hosts())
+    slices = MergedSlices(sorted(missing), started=servers.run.started, finished=now)
+    merged.update_manifest({"kind": "merge", "left_out": servers.run.left_out, "slices": slices})
     return merged, notes
 
 
 def files_to_store(record: Record) -> list[Path]:
     """The record as an archive, and its report if it has one."""
     packed = outbox() / _archive_name(record)
-    common.as_user_error(lambda: archive.pack(record.path, packed))
+    archive.pack(record.path, packed)
     return [file for file in (packed, record.path / "report.html") if file.exists()]
 
 
 def _archive_name(record: Record) -> str:
     """AWX does not tell a slice its number. It is named after its hosts, so that running it again replaces it."""
-    if is_slice(record):
+    if record.run.is_slice:
         digest = hashlib.sha256(json.dumps(record.hosts()).encode()).hexdigest()
         return f"slice-{digest[:12]}.tar.gz"
-    return _PLAN if plan_of(record) else "record.tar.gz"
+    return _PLAN if record.run.plan else "record.tar.gz"
 
 
 def _without_inbox(error: RecordError) -> str:

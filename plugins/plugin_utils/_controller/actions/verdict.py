@@ -11,6 +11,7 @@ from collections.abc import Mapping, Sized
 from pathlib import Path
 from typing import Any
 
+from ..record.playbooks import playbook_named
 from . import errors
 from .base import BaseAction
 
@@ -34,7 +35,7 @@ class ActionModule(BaseAction):
         log = Path(record) / errors.ERRORS
         if "findings" in arguments:
             return _role_verdict(arguments, crashes, str(task_vars.get("inventory_hostname", "")))
-        if arguments.get("kind") == "gather":
+        if not playbook_named(arguments.get("kind", "")).diagnoses:
             return _gather_verdict(crashes, log)
         return _run_verdict(arguments.get("diagnosed") or {}, crashes, log)
 

@@ -28,7 +28,7 @@ def hosts_to_ask(record: Record, diagnosis: Mapping[str, Any]) -> list[str]:
         return []
     hosts = recheck.hosts_to_ask(diagnosis)
     hosts.update(entry["host"] for entry in diagnosis["coverage"]["hosts"]["incomplete"])
-    if record.rules.get("threshold") == "warn":
+    if record.run.threshold == "warn":
         hosts.update(host for warning in diagnosis["warnings"] for host in warning["hosts"])
     return sorted(hosts.intersection(record.hosts())) or record.hosts()
 
@@ -36,7 +36,7 @@ def hosts_to_ask(record: Record, diagnosis: Mapping[str, Any]) -> list[str]:
 def waits_for_topology(record: Record, diagnosis: Mapping[str, Any]) -> bool:
     """Whether something that the run is waiting for rests on its reading of NSDB and Neutron."""
     findings = recheck.failures(diagnosis)
-    if record.rules.get("threshold") == "warn":
+    if record.run.threshold == "warn":
         findings += [finding for warning in diagnosis["warnings"] for finding in warning["findings"]]
     has_gap_of_fleet = any(not gap["hosts"] for gap in diagnosis["verdict"]["not_checked"])
     return has_gap_of_fleet or any(source["item"] in READING for finding in findings for source in finding["evidence"])
@@ -48,7 +48,7 @@ def times_up(record: Record, diagnosis: Mapping[str, Any], earlier: Mapping[str,
     failing.update(host for gap in diagnosis["verdict"]["not_checked"] for host in gap["hosts"])
     times: dict[str, int | None] = {}
     for group in GROUPS:
-        members = {host for host in record.hosts() if group in record.planned_groups(host)}
+        members = set(record.hosts_in(group))
         if members & failing:
             times[group] = None
         elif members:

@@ -9,30 +9,11 @@ from collections.abc import Callable, Collection, Iterator, Mapping
 from datetime import datetime
 from email.utils import parsedate_to_datetime
 from http import HTTPStatus
-from typing import Any, NamedTuple, TypedDict
+from typing import Any, NamedTuple
 from urllib.parse import quote
 
 from .login import ask_openstack
-
-
-class Server(TypedDict):
-    """A server as a record keeps it. The anonymiser knows names by these keys."""
-
-    id: str | None
-    name: str | None
-    project_id: str | None
-    project: str | None
-    host: str | None
-
-
-class ServerState(NamedTuple):
-    """What Nova is doing with a server. Texts are empty where Nova has none."""
-
-    status: str  # such as ACTIVE or SHELVED_OFFLOADED
-    task: str = ""  # such as spawning or migrating
-    fault: str = ""  # why it is in ERROR: free text
-    host: str = ""  # Nova's name for it; the old one until a migration ends
-    unchanged_s: int | None = None  # since Nova last updated it, by Nova's clock
+from .servers import Server, ServerState
 
 
 class ComputeHosts(NamedTuple):

@@ -17,10 +17,10 @@ from typing import Any, NamedTuple
 
 from .anonymous import Aliases
 from .archive import unpack
+from .manifest import NovaHosts, PlannedHost
 from .names import safe_name
 from .numbers import Numbers
-from .record import ANSWER_STATES, ERROR_LOG, EVIDENCE_CAP, JSON_CAP, LOOKS, HostEntry, Record, RecordError, is_answer_file
-from .untrusted import as_text
+from .record import ANSWER_STATES, ERROR_LOG, EVIDENCE_CAP, JSON_CAP, LOOKS, HostEntry, Record, RecordError, is_answer_file, to_json
 
 # Settings that must match for all slices to be checked consistently.
 _RULES = ("kind", "limits", "waivers", "maintenance", "checks", "roles", "threshold", "accept_incomplete", "require")
@@ -77,7 +77,7 @@ def merge(named: Mapping[str, Record], target: Path, rewrite: Rewrite = str, wit
     if isolated:
         notes.append(f"hosts of {', '.join(isolated)} did not probe the other slices: run split first, and gather with midonet_handover")
 
-    merged = Record.create(target, _rewrite_json(_merged_manifest(records, answers), rewrite))
+    merged = Record.create(target, rewrite_json(_merged_manifest(records, answers), rewrite))
     try:
         numbers = Numbers()
         for host in sorted(answers):
@@ -98,6 +98,13 @@ def merge(named: Mapping[str, Record], target: Path, rewrite: Rewrite = str, wit
     return merged, list(dict.fromkeys(notes))
 
 
+def copied(record: Record, target: Path, without: Collection[str] = ()) -> Record:
+    """A copy with the whole manifest, and without the answers of these hosts. Raises RecordError."""
+    copy, _notes = merge({str(record.path): record}, target, without=without)
+    copy.update_manifest(record.manifest)
+    return copy
+
+
 def anonymised(record: Record, target: Path) -> tuple[Record, Aliases]:
     """Write an anonymised copy to `target`, and return it with its aliases. Raises RecordError on failure."""
     hosts = [record.host(name) for name in record.hosts()]
@@ -113,7 +120,7 @@ def anonymised(record: Record, target: Path) -> tuple[Record, Aliases]:
                 aliases.look(part.read_text(f"hosts/{directory}/{file}"))
 
     copy, _notes = merge({str(record.path): record}, target, aliases.rewrite)
-    manifest = _rewrite_json(record.manifest, aliases.rewrite)
+    manifest = rewrite_json(record.manifest, aliases.rewrite)
     for key in _LOCAL_KEYS:
         manifest[key] = {}
     manifest["maintenance"] = []  # a pattern is part of a name, and gets no alias
@@ -151,13 +158,13 @@ def _isolated_slices(named: Mapping[str, Record], answers: Mapping[str, _Answer]
         return []
 
     def is_isolated(record: Record) -> bool:
-        return not agents.isdisjoint(record.hosts()) and not record.manifest.get("fleet_probes")
+        return not agents.isdisjoint(record.hosts()) and not record.run.fleet_probes
 
     return [name for name, record in named.items() if is_isolated(record)]
 
 
 def _start_time(record: Record) -> str:
-    return as_text(record.manifest.get("started"))
+    return record.run.started or ""
 
 
 def _merged_manifest(records: Sequence[Record], answers: Mapping[str, _Answer]) -> dict[str, Any]:
@@ -165,29 +172,32 @@ def _merged_manifest(records: Sequence[Record], answers: Mapping[str, _Answer]) 
     manifest = {key: first[key] for key in ("tool", "options", "given", *_RULES) if key in first}
     if len(records) == 1:  # such as the archive of a sliced run, which must keep its diagnosis
         manifest |= {key: first[key] for key in ("left_out", "slices", "lookup") if key in first}
-    manifest["nova"] = {state: _hosts_in_nova(state, records, answers) for state in ("disabled", "idle")}
-    if any(record.manifest.get("fleet_probes") for record in records):
+    manifest["nova"] = _hosts_in_nova(answers)
+    if any(record.run.fleet_probes for record in records):
         manifest["fleet_probes"] = True
     manifest["started"] = min(filter(None, map(_start_time, records)), default=None)
 
     # If any slice was interrupted, so is the merged run.
-    end_times = [as_text(record.manifest.get("finished")) for record in records]
+    end_times = [record.run.finished or "" for record in records]
     manifest["finished"] = max(end_times) if all(end_times) else None
 
     manifest["hosts"] = {
-        host: {"groups": list(entry.groups), "address": entry.address or None, "labels": dict(entry.labels)}
-        for host, (_record, entry) in answers.items()
+        host: PlannedHost(list(entry.groups), entry.address or None, dict(entry.labels)) for host, (_record, entry) in answers.items()
     }
     return manifest
 
 
-def _hosts_in_nova(state: str, records: Iterable[Record], answers: Mapping[str, _Answer]) -> list[str]:
-    """As it was when the host gave the answer that is kept."""
-    return sorted(host for record in records for host in record.hosts_in_nova(state) if answers[host].record is record)
+def _hosts_in_nova(answers: Mapping[str, _Answer]) -> NovaHosts:
+    """As it was when each host gave the answer that is kept."""
+    return NovaHosts(
+        disabled=sorted(host for host, answer in answers.items() if host in answer.record.run.nova.disabled),
+        idle=sorted(host for host, answer in answers.items() if host in answer.record.run.nova.idle),
+    )
 
 
-def _rewrite_json(data: Mapping[str, Any], rewrite: Rewrite) -> dict[str, Any]:
-    rewritten: dict[str, Any] = json.loads(rewrite(json.dumps(data)))
+def rewrite_json(data: object, rewrite: Rewrite) -> dict[str, Any]:
+    """A mapping or Struct as plain data, with all its texts rewritten."""
+    rewritten: dict[str, Any] = json.loads(rewrite(to_json(data)))
     return rewritten
 
 

@@ -13,8 +13,6 @@ from ....module_utils._host.redaction.pseudonyms import MARK
 from .record import Record, RecordError, is_answer_file
 
 _NUMBERED = re.compile(rf"{re.escape(MARK)}\((?:len=[0-9]+,sha8=)?([0-9a-f]+)\)\*\*\*")
-# The slices of a fleet, whose secrets are compared when they are merged.
-_SLICE = "gather"
 
 
 class Numbers:
@@ -36,8 +34,8 @@ class Numbers:
 
 
 def number_secrets(record: Record) -> None:
-    """Number the secrets in a record's evidence, once. Slices are left for merge, and unwritable files are skipped."""
-    if record.manifest.get("kind") == _SLICE or record.manifest.get("secrets") == "numbered":
+    """Number the secrets in a record's evidence, once. Slices are left for merge, which compares them. Skips unwritable files."""
+    if not record.run.playbook.diagnoses or record.run.secrets == "numbered":
         return
     numbers = Numbers()
     with contextlib.suppress(RecordError), record.files.holding("hosts"):

@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The record: a directory with the hosts' output and the results of one run.
 
-    manifest.json                    what run this is: schemas/manifest.schema.json
+    manifest.json                    what run this is: see manifest.py
     plan/                            the scripts that were run on the hosts
-    hosts/<safe name>/host.json      how one host answered: schemas/host.schema.json
+    hosts/<safe name>/host.json      how one host answered: see _HostFile
     hosts/<safe name>/<role>.evidence    its output: see text.py
     looks/<number>/                  what was asked again to confirm a suspicion: a record of its own
     hosts.json findings/ diagnosis.json report.html report.md affected.csv junit.xml screen.txt    derived
@@ -21,19 +21,21 @@ import os
 from collections.abc import Collection, Iterable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
+from functools import cached_property
 from itertools import takewhile
 from pathlib import Path
-from typing import Any, Literal, NamedTuple, cast
+from typing import Any, Literal, get_args
+
+from msgspec import Struct, structs
 
 from ....module_utils._host.collector.command import Output
 from ..model import EARLIER_GENERATIONS
 from ..schema import FileError
 from . import text
 from .files import Directory
+from .manifest import FORMAT, Criteria, PlannedHost, Run
 from .names import is_safe, name_of, safe_name
-from .untrusted import as_dict, as_list, as_text
-
-FORMAT = 1
+from .untrusted import as_dict, salvage
 
 # The maximum number of bytes to read from one file.
 EVIDENCE_CAP = 1024 * 1024 * 1024  # NSDB takes about 5 kB for each port
@@ -41,7 +43,7 @@ JSON_CAP = 512 * 1024 * 1024
 MOST_PROBLEMS = 200
 
 AnswerState = Literal["complete", "partial", "not_reached", "failed"]
-ANSWER_STATES: tuple[AnswerState, ...] = ("complete", "partial", "not_reached", "failed")
+ANSWER_STATES: tuple[AnswerState, ...] = get_args(AnswerState)
 ANSWERED: tuple[AnswerState, ...] = ("complete", "partial")
 
 # Where crashes of our own code are logged while hosts are queried; see actions/errors.py.
@@ -49,6 +51,9 @@ ERROR_LOG = "errors.log"
 EVIDENCE_SUFFIX = ".evidence"
 LOOKS = "looks"
 LOOK_NUMBERS = ("1", "2", "3")
+
+# Keys of the manifest for which {} means "none", as in anonymised records.
+_UNSET_IF_EMPTY = ("last_healthy", "plan", "slices")
 
 _DECODER = json.JSONDecoder(parse_constant=lambda _word: None)
 
@@ -83,12 +88,25 @@ class HostEntry:
     generation: str | None = None
 
 
-class _Round(NamedTuple):
-    """How a host answered in one round: an entry of "rounds" in host.json."""
+class _Round(Struct):
+    """How a host answered in one round."""
 
     round: int
     state: AnswerState
-    reason: str
+    reason: str = ""
+
+
+class _HostFile(Struct):
+    """The content of host.json. HostEntry explains the fields."""
+
+    format: int = FORMAT
+    name: str = ""
+    groups: list[str] = []
+    state: AnswerState | None = None
+    reason: str = ""
+    rounds: list[_Round] = []  # all in which it was asked
+    clock: dict[str, int | float | None] | None = None
+    generation: Literal["legacy", "v5", "A", "B"] | None = None
 
 
 class Record:
@@ -98,8 +116,6 @@ class Record:
         self.path = path
         self.files = Directory(path)
         self._for_one_host = False
-        self._manifest: dict[str, Any] | None = None
-        self._directories: dict[str, str] | None = None
         self._problems: dict[str, None] = {}
 
     # ---- making one
@@ -108,7 +124,7 @@ class Record:
     def create(cls, path: str | Path, manifest: Mapping[str, Any]) -> Record:
         """Make the directory `path` a new record. It may exist only if it is empty.
 
-        `manifest` follows manifest.schema.json; the format and the hosts' directories are filled in here.
+        `manifest` has the fields of Run; the format and the hosts' directories are filled in here.
         """
         path = Path(path)
         try:
@@ -121,7 +137,7 @@ class Record:
         except OSError as error:
             raise RecordError(f"{path} cannot be used for a record: {_describe_error(error)}") from error
         record = cls(path)
-        record._manifest = {}
+        record.manifest = {"hosts": {}}
         record.update_manifest(manifest)
         return record
 
@@ -136,9 +152,8 @@ class Record:
         if not _looks_like_record(path):
             raise RecordError(f"{path} is not a record: it has neither manifest.json nor hosts/")
         record = cls(path)
-        version = record.manifest.get("format", FORMAT)
-        if isinstance(version, int) and version > FORMAT:
-            raise RecordError(f"{path} is a record of format {version}; this version reads up to {FORMAT}")
+        if record.run.format > FORMAT:
+            raise RecordError(f"{path} is a record of format {record.run.format}; this version reads up to {FORMAT}")
         return record
 
     @classmethod
@@ -153,29 +168,41 @@ class Record:
 
     # ---- the run
 
-    @property
+    @cached_property
     def manifest(self) -> dict[str, Any]:
-        """The manifest as far as it can be read; {} when it cannot."""
-        if self._manifest is None:
-            manifest = self.read_json("manifest.json")
-            if not isinstance(manifest, dict):
-                self._add_problem("manifest.json: cannot be read; the hosts are taken from hosts/")
-            self._manifest = as_dict(manifest)
-        return self._manifest
+        """manifest.json as it is, with unknown keys and invalid values; {} if it cannot be read. This is for copying: read `run`."""
+        manifest = self.read_json("manifest.json")
+        if not isinstance(manifest, dict):
+            self._add_problem("manifest.json: cannot be read; the hosts are taken from hosts/")
+        return as_dict(manifest)
 
-    @property
-    def rules(self) -> dict[str, Any]:
-        """The manifest, with the current rules in place of the original run's."""
-        return {**self.manifest, **as_dict(self.manifest.get("judged_by"))}
+    @cached_property
+    def original_run(self) -> Run:
+        """The run with its own criteria."""
+        return self._as_run(self.manifest)
+
+    @cached_property
+    def run(self) -> Run:
+        """The run with the criteria of the current analysis. An invalid field has its default, and is listed in `problems`."""
+        criteria = {name: value for name, value in self.original_run.judged_by.items() if name in Criteria.__struct_fields__}
+        return self._as_run(self.manifest | criteria) if criteria else self.original_run
+
+    def _as_run(self, manifest: Mapping[str, Any]) -> Run:
+        content = {key: value for key, value in manifest.items() if value != {} or key not in _UNSET_IF_EMPTY}
+        return salvage(content, Run, lambda problem: self._add_problem(f"manifest.json: {problem}"))
+
+    def assume(self, changes: Mapping[str, Any]) -> None:
+        """Set fields of the run in memory only. Values may be plain data or Structs."""
+        self.manifest = self.manifest | json.loads(to_json(changes))
+        for cached in ("original_run", "run", "_directories"):
+            vars(self).pop(cached, None)
 
     def update_manifest(self, changes: Mapping[str, Any]) -> None:
-        """Set top-level keys of the manifest, for instance "finished"."""
-        manifest = {**self.manifest, **changes}
-        manifest["format"] = FORMAT
-        manifest["hosts"] = {name: {**entry, "directory": safe_name(name)} for name, entry in _host_entries(manifest).items()}
-        self.write_json("manifest.json", manifest)
-        self._manifest = manifest
-        self._directories = None
+        """As assume(), and write the manifest. Its other keys stay as they are. Raises RecordError."""
+        self.assume({**changes, "format": FORMAT})
+        for name, entry in as_dict(self.manifest.get("hosts")).items():
+            as_dict(entry)["directory"] = safe_name(name)
+        self.write_json("manifest.json", self.manifest)
 
     @property
     def problems(self) -> list[str]:
@@ -196,56 +223,52 @@ class Record:
 
     def hosts(self) -> list[str]:
         """The inventory names of all hosts of the run, those without an answer included, sorted."""
-        return sorted(self._index())
+        return sorted(self._directories)
+
+    def hosts_in(self, *groups: str) -> list[str]:
+        """The hosts that the manifest has in any of these groups, sorted."""
+        return sorted(name for name, host in self.run.hosts.items() if not set(groups).isdisjoint(host.groups))
+
+    def planned(self, name: str) -> PlannedHost:
+        """A host's entry in the manifest; empty if it has none. Unlike host(), this reads no file."""
+        return self.run.hosts.get(name) or PlannedHost()
 
     def host(self, name: str) -> HostEntry:
         """How `name` answered. KeyError for a name that is not in hosts()."""
         directory = self.directory(name)
-        planned = {} if self._for_one_host else self._manifest_entry(name)
-        content = self.read_json(f"hosts/{directory}/host.json")
-        state, reason = _stated_state(content) if isinstance(content, dict) else self._guess_state(directory)
-        answer = as_dict(content)
-        groups = answer.get("groups") or planned.get("groups") or _groups_from_files(self.evidence_files(directory))
+        planned = PlannedHost() if self._for_one_host else self.planned(name)
+        answer = self._host_file(directory)
+        unstated = "" if answer.state else "host.json does not say how the host answered"
         return HostEntry(
             name=name,
-            groups=tuple(sorted(group for group in as_list(groups) if isinstance(group, str))),
-            state=state,
-            reason=reason,
-            rounds={entry.round: entry.reason for entry in _rounds(answer) if entry.state in ANSWERED},
-            clock=_clock(answer.get("clock")),
-            labels=_labels(planned),
-            address=as_text(planned.get("address")),
+            groups=tuple(sorted(answer.groups or planned.groups or _groups_from_files(self.evidence_files(directory)))),
+            state=answer.state or "partial",
+            reason=answer.reason or unstated,
+            rounds={entry.round: entry.reason for entry in answer.rounds if entry.state in ANSWERED},
+            clock={key: seconds for key, seconds in (answer.clock or {}).items() if seconds is not None},
+            labels=planned.labels,
+            address=planned.address or "",
             directory=directory,
-            generation=_generation(answer.get("generation")),
+            generation=EARLIER_GENERATIONS.get(answer.generation or "", answer.generation),
         )
+
+    def was_asked(self, name: str) -> bool:
+        return "host.json" in self.files.names("hosts", self.directory(name))
 
     def failed_to_answer(self, name: str) -> bool:
         """Whether the host was asked, and gave no answer in any round."""
-        rounds = _rounds(as_dict(self._read_host_file(self.directory(name))))
+        rounds = self._host_file(self.directory(name)).rounds
         return bool(rounds) and not any(entry.state in ANSWERED for entry in rounds)
 
-    def _guess_state(self, directory: str) -> tuple[AnswerState, str]:
-        """The state of a host without a readable host.json, and the reason for it."""
+    def _host_file(self, directory: str) -> _HostFile:
+        """If it cannot be read, the host's state is guessed from its evidence."""
+        path = f"hosts/{directory}/host.json"
+        content = self.read_json(path)
+        if isinstance(content, dict):
+            return salvage(content, _HostFile, lambda problem: self._add_problem(f"{path}: {problem}"))
         if self.evidence_files(directory):
-            return "partial", "host.json is missing or cannot be read, so the host's status is unknown"
-        return "not_reached", "the record has no answer from it: the run was interrupted, or the disk was full"
-
-    def hosts_in_nova(self, state: str) -> set[str]:
-        """state: "disabled" by an operator, or "idle": with all its servers stopped."""
-        return set(map(as_text, as_list(as_dict(self.manifest.get("nova")).get(state)))) & self._index().keys()
-
-    def labels(self, name: str) -> dict[str, str]:
-        """A host's inventory labels, such as its rack and role."""
-        return _labels(self._manifest_entry(name))
-
-    def planned_groups(self, name: str) -> list[Any]:
-        """A host's groups in the manifest. Unlike host(), this reads no file."""
-        return as_list(self._manifest_entry(name).get("groups"))
-
-    def _manifest_entry(self, name: str) -> dict[str, Any]:
-        """A host's manifest entry, or {}."""
-        hosts = as_dict(self.manifest.get("hosts"))
-        return as_dict(hosts.get(name))
+            return _HostFile(state="partial", reason="host.json is missing or cannot be read, so the host's status is unknown")
+        return _HostFile(state="not_reached", reason="the record has no answer from it: the run was interrupted, or the disk was full")
 
     def outputs(self, name: str) -> dict[tuple[str, int], Output]:
         """A host's outputs by command and round. The last of any duplicates wins."""
@@ -290,21 +313,14 @@ class Record:
         directory = safe_name(host)
         self._append_evidence(host, outputs)
 
-        earlier = as_dict(self._read_host_file(directory))
-        rounds = [entry for entry in _rounds(earlier) if entry.round != round]
+        earlier = self._host_file(directory)
+        rounds = [entry for entry in earlier.rounds if entry.round != round]
         rounds.append(_Round(round, state, reason))
         rounds.sort(key=lambda entry: entry.round)
-        overall_state, overall_reason = _overall_state(rounds)
-        answer = {
-            "format": FORMAT,
-            "name": host,
-            "groups": sorted(groups),
-            "state": overall_state,
-            "reason": overall_reason,
-            "rounds": [entry._asdict() for entry in rounds],
-            "clock": dict(clock) if clock else earlier.get("clock"),
-            "generation": generation or earlier.get("generation"),
-        }
+        answer = structs.replace(earlier, name=host, groups=sorted(groups), rounds=rounds, generation=generation or earlier.generation)
+        answer.state, answer.reason = _overall_state(rounds)
+        if clock:
+            answer.clock = dict(clock)
         self.write_json(f"hosts/{directory}/host.json", answer)
         with suppress(OSError):  # for stamp_of_run()
             os.utime(self.path / "hosts", follow_symlinks=False)
@@ -346,12 +362,6 @@ class Record:
             existing = self.read_text(path) if file in existing_files else ""
             self.write_text(path, text.append(existing, new_outputs, host))
 
-    def _read_host_file(self, directory: str) -> Any:
-        """The content of host.json; None, without a read error, if the directory lists none."""
-        if "host.json" not in self.files.names("hosts", directory):
-            return None
-        return self.read_json(f"hosts/{directory}/host.json")
-
     def answered_at(self, host: str) -> float:
         """When the host's last answer was written, in seconds since 1970. Raises OSError if there is none."""
         return (self.path / "hosts" / self.directory(host) / "host.json").stat().st_mtime
@@ -385,7 +395,7 @@ class Record:
         derived: the file is only read by programs, so it is written on one line, which is several times faster.
         """
         indent = None if derived else 1
-        self.write_text(name, json.dumps(data, sort_keys=True, indent=indent, allow_nan=False) + "\n")
+        self.write_text(name, to_json(data, sort_keys=True, indent=indent, allow_nan=False) + "\n")
 
     def read_text(self, name: str) -> str:
         """The content of a text file; "" with an entry in problems when it cannot be read."""
@@ -418,18 +428,17 @@ class Record:
 
     def directory(self, name: str) -> str:
         """The name of a host's directory under hosts/."""
-        return safe_name(name) if self._for_one_host else self._index()[name]
+        return safe_name(name) if self._for_one_host else self._directories[name]
 
-    def _index(self) -> dict[str, str]:
-        """Map host names to directories, from the manifest and then from hosts/."""
-        if self._directories is None:
-            directories = {name: _planned_directory(name, entry) for name, entry in _host_entries(self.manifest).items()}
-            planned = set(directories.values())
-            for directory in self.files.names("hosts"):
-                if directory not in planned:
-                    self._add_unplanned(directory, directories)
-            self._directories = directories
-        return self._directories
+    @cached_property
+    def _directories(self) -> dict[str, str]:
+        """By host name, from the manifest and then from hosts/."""
+        directories = {name: host.directory if is_safe(host.directory) else safe_name(name) for name, host in self.run.hosts.items()}
+        planned = set(directories.values())
+        for directory in self.files.names("hosts"):
+            if directory not in planned:
+                self._add_unplanned(directory, directories)
+        return directories
 
     def _add_unplanned(self, directory: str, directories: dict[str, str]) -> None:
         """Add a directory that the manifest does not mention to the index."""
@@ -444,8 +453,7 @@ class Record:
 
     def _name_in(self, directory: str) -> str:
         """The name of a directory's host: from host.json, from the evidence, or else from the directory's own name."""
-        name = as_dict(self._read_host_file(directory)).get("name")
-        if isinstance(name, str) and name:
+        if name := self._host_file(directory).name:
             return name
         for file in self.evidence_files(directory):
             start, _truncated = self.files.read("hosts", directory, file, cap=4096)
@@ -463,6 +471,11 @@ class Record:
             self._problems[problem] = None
         else:
             self._problems["… and more that could not be read"] = None
+
+
+def to_json(data: Any, **layout: Any) -> str:
+    """As json.dumps(), also for Structs. msgspec's own encoder refuses Ansible's strings, and names that are not UTF-8."""
+    return json.dumps(data, default=structs.asdict, **layout)
 
 
 def evidence_file_of(command_id: str) -> str:
@@ -487,31 +500,6 @@ def _encode(content: str) -> bytes:
         return content.encode("utf-8", "surrogatepass")
 
 
-def _host_entries(manifest: Mapping[str, Any]) -> dict[str, dict[str, Any]]:
-    return {name: entry for name, entry in as_dict(manifest.get("hosts")).items() if isinstance(entry, dict)}
-
-
-def _planned_directory(name: str, entry: Mapping[str, Any]) -> str:
-    directory = entry.get("directory")
-    if isinstance(directory, str) and is_safe(directory):
-        return directory
-    return safe_name(name)
-
-
-def _labels(entry: Mapping[str, Any]) -> dict[str, str]:
-    return {key: str(value) for key, value in as_dict(entry.get("labels")).items()}
-
-
-def _rounds(answer: Mapping[str, Any]) -> list[_Round]:
-    """The well-formed rounds in the content of host.json."""
-    rounds = []
-    for entry in map(as_dict, as_list(answer.get("rounds"))):
-        number = entry.get("round")
-        if isinstance(number, int) and entry.get("state") in ANSWER_STATES:
-            rounds.append(_Round(number, entry["state"], as_text(entry.get("reason"))))
-    return rounds
-
-
 def _overall_state(rounds: list[_Round]) -> tuple[AnswerState, str]:
     """One state and reason for a host from those of its rounds, of which there is at least one."""
     incomplete = [entry for entry in rounds if entry.state != "complete"]
@@ -522,26 +510,6 @@ def _overall_state(rounds: list[_Round]) -> tuple[AnswerState, str]:
         return "partial", "; ".join(dict.fromkeys(reasons))
     reasons = [entry.reason for entry in incomplete]
     return incomplete[0].state, "; ".join(dict.fromkeys(reasons))
-
-
-def _stated_state(answer: Mapping[str, Any]) -> tuple[AnswerState, str]:
-    """The state and reason in the content of host.json."""
-    state = answer.get("state")
-    reason = as_text(answer.get("reason"))
-    if state in ANSWER_STATES:
-        return cast(AnswerState, state), reason
-    return "partial", reason or "host.json does not say how the host answered"
-
-
-def _clock(value: Any) -> dict[str, Any]:
-    return {key: number for key, number in as_dict(value).items() if type(number) in (int, float)}
-
-
-def _generation(value: Any) -> str | None:
-    if not isinstance(value, str):
-        return None
-    name = EARLIER_GENERATIONS.get(value, value)
-    return name if name in EARLIER_GENERATIONS.values() else None
 
 
 def _groups_from_files(evidence_files: Iterable[str]) -> list[str]:

@@ -14,13 +14,13 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from ..model import EVALUATED, Finding, Subject
+from ..model import EVALUATED, Finding, Subject, Threshold
 from ..texts import t
 from .check_details import CheckDetails
 from .diagnosis import finding_dict
 from .entries import FindingKey, entry_key, finding_key, findings_of
 from .plain import natural
-from .types import ConnectionChanges, Threshold
+from .types import ConnectionChanges
 from .verdict import unmet_requirements
 
 FORMAT = 2

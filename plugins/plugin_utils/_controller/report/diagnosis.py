@@ -39,7 +39,6 @@ from .types import (
     NumberedCause,
     PossibleCause,
     SymptomGroup,
-    Threshold,
     UnknownGroup,
     Verdict,
     WarningGroup,
@@ -48,7 +47,6 @@ from .waiver import waiver_for
 
 FORMAT = 2
 
-THRESHOLDS: tuple[Threshold, ...] = ("fail", "warn", "never")
 _LESSER: tuple[Status, ...] = ("warn", "unknown", "info")
 
 _MOST_EVIDENCE = 20  # places named per finding
@@ -68,14 +66,15 @@ def diagnosis(material: Material, reordered: Sequence[NumberedCause] = ()) -> Di
         failed_causes = [{**cause, "number": number} for number, cause in enumerate(reordered, start=1)]
     crashes = [f"{finding.check} on {finding.subject}: {finding.reason}" for finding in index.of("error")]
     tool_errors = sorted({*material.tool_errors, *crashes})
-    hosts = _host_coverage([host for host in material.hosts if not material.asked or host.name in material.asked], index)
+    rechecked = set(material.run.recheck.hosts)
+    hosts = _host_coverage([host for host in material.hosts if not rechecked or host.name in rechecked], index)
     silent = {host.name for host in material.hosts if not host.answered} - excused_hosts(material.out_of_service)
     vms = _vms_by_state(material, index, failed_causes)
     functions = Functions(material, index.kept, index.by_check, index.waived, failed_causes, vms.get("unknown", [])).statuses()
     result: Diagnosis = {
         "format": FORMAT,
-        "tool": {"name": "midonet.diagnostics", "version": material.version},
-        "kind": material.kind,
+        "tool": {"name": "midonet.diagnostics", "version": material.run.tool.version},
+        "kind": material.run.kind,
         "times": material.times,
         "timeline": list(material.timeline),
         "changes": sorted(material.changes, key=lambda change: (change["writer"] != "api", change["age_s"])),
@@ -556,8 +555,8 @@ def _verdict(index: _FindingIndex, material: Material, functions: Sequence[Funct
     worst = _worst_status(index, material.unconfirmed)
     unmet = verdict.unmet_requirements(functions)
     gaps = _gaps(index, material, functions, silent) + unmet
-    accept_incomplete = material.accept_incomplete and not unmet
-    outcome = verdict.outcome(worst, material.threshold, gaps, bool(material.unexplained))
+    accept_incomplete = material.run.accept_incomplete and not unmet
+    outcome = verdict.outcome(worst, material.run.threshold, gaps, bool(material.unexplained))
     if material.unexplained and worst != "fail":
         worst = "warn"
     return {
@@ -566,8 +565,8 @@ def _verdict(index: _FindingIndex, material: Material, functions: Sequence[Funct
         "scope": material.scope,
         "not_checked": gaps,
         "worst": worst,
-        "threshold": material.threshold,
-        "exceeded": verdict.exceeded(outcome, material.threshold, accept_incomplete, bool(material.unexplained)),
+        "threshold": material.run.threshold,
+        "exceeded": verdict.exceeded(outcome, material.run.threshold, accept_incomplete, bool(material.unexplained)),
         "tool_failed": tool_failed,
     }
 
@@ -581,9 +580,9 @@ def _worst_status(index: _FindingIndex, unconfirmed: Iterable[Finding]) -> Statu
 def _gaps(index: _FindingIndex, material: Material, functions: Sequence[FunctionStatus], silent: set[str]) -> list[NotChecked]:
     """The reasons why the run is incomplete."""
     gaps = verdict.gaps(index.of("unknown"), material.needed, silent, material.uids)
-    if material.not_handed_over:
-        gaps.insert(0, verdict.missing_slices(material.not_handed_over))
-    if material.interrupted:
+    if material.run.not_handed_over:
+        gaps.insert(0, verdict.missing_slices(material.run.not_handed_over))
+    if material.run.is_interrupted:
         gaps.insert(0, verdict.interrupted())
     for finding in _in_order(material.unconfirmed):
         if finding.status == "fail" and not finding.waiver and silent.isdisjoint((finding.subject.host, finding.subject.peer)):
@@ -602,7 +601,7 @@ def _next_steps(
     steps: list[NextStep] = []
     if tool_failed:
         steps.append({"why": t("next.bug"), "do": t("next.bug_do")})
-    if has_causes and material.kind != "role":
+    if has_causes and not material.run.playbook.is_role:
         steps.append({"why": t("next.recheck"), "do": rerun(material.login, material.options, material.record)})
     for name in natural_order(silent):
         command = on_hosts("uptime", [name], material.login)

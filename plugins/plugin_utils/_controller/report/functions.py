@@ -81,7 +81,7 @@ class Functions:
             hosts=natural_order(assessment.hosts),
             host_count=len(self._hosts[function]),
             causes=list(assessment.causes),
-            required=function in self._material.required,
+            required=function in self._material.run.require,
         )
 
     # Broken
@@ -102,7 +102,7 @@ class Functions:
 
     def _with_victims(self, function: Function, failures: list[Finding]) -> list[Finding]:
         """Those by which a VM has lost the function; all of them if no host is left to provide it."""
-        if blamed_hosts(failures) >= self._hosts[function] and not self._material.is_limited:
+        if blamed_hosts(failures) >= self._hosts[function] and not self._material.run.is_limited:
             return failures
 
         def has_victim(failure: Finding) -> bool:
@@ -157,11 +157,11 @@ class Functions:
             return _unknown_from(verdict.gaps(unchecked, needed, silent, material.uids)[0])
         if material.providers[function] is None:
             return None
-        if material.not_handed_over:
-            return _unknown_from(verdict.missing_slices(material.not_handed_over))
-        if material.interrupted:
+        if material.run.not_handed_over:
+            return _unknown_from(verdict.missing_slices(material.run.not_handed_over))
+        if material.run.is_interrupted:
             return _unknown_from(verdict.interrupted())
-        if function == "tunnels" and material.has_test and not material.tested_pairs:
+        if function == "tunnels" and material.run.connectivity and not material.tested_pairs:
             return _Assessment("unknown", t("gap.no_pair"), fix=t("gap.no_pair_fix"))
         return self._unaccounted() if function == "connections" else None
 
@@ -218,7 +218,7 @@ class Functions:
         missing = [group for group in _SERVER_GROUPS.get(function, ()) if group not in groups]
         if not missing:
             return None
-        state: FunctionState = "left_out" if material.is_limited else "unknown"
+        state: FunctionState = "left_out" if material.run.is_limited else "unknown"
         return _Assessment(state, t("function_detail.no_servers", group=missing[0]), fix=t("function_fix.no_servers", group=missing[0]))
 
     def _configured(self, function: Function) -> _Assessment:

@@ -10,9 +10,10 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 
 from ..model import EVALUATED, Cause, Finding, Function, Message
+from ..record.manifest import Run
 from .account import Account
 from .check_details import CheckDetails
-from .types import OutOfServiceEntry, RecentChange, Threshold, TimelineRow, Times
+from .types import OutOfServiceEntry, RecentChange, TimelineRow, Times
 
 
 @dataclass(frozen=True)
@@ -47,23 +48,18 @@ class Material:
     tool_errors  internal errors, one line each
     unread       unreadable parts of the record
     needed       the role of each check that a function of the cloud needs, by ID, whether it was evaluated or not
-    required     the functions that must be seen working
     uids         by host, the user that ran the commands there
     scope        what the run left out on purpose, in a few words
     providers    by function, its hosts in this run; None if the cloud does not offer it
     passed_on    for each check that can show a function working, the hosts on which it passed; "" is the fleet
-    has_test     a connectivity test was asked for
-    is_limited   the operator chose a part of the inventory
-    not_handed_over  the hosts of missing slices
-    interrupted  the run was stopped before everything was collected
     login        Ansible's connection options: inventory, user, privileges
     options      playbook options to repeat in a recheck
     record       name of the record
-    asked        the hosts that a recheck queried; empty for other runs, which query all
     """
 
     hosts: Sequence[HostSummary]
     findings: Iterable[Finding]
+    run: Run = field(default_factory=Run)
     counts: Mapping[tuple[str, str], Mapping[str, int]] = field(default_factory=dict)
     causes: Sequence[Cause] = ()
     account: Account = field(default_factory=Account)
@@ -78,24 +74,14 @@ class Material:
     tool_errors: Sequence[str] = ()
     unread: Sequence[str] = ()
     needed: Mapping[str, str] = field(default_factory=dict)
-    required: Collection[Function] = ()
     uids: Mapping[str, int] = field(default_factory=dict)
-    threshold: Threshold = "fail"
-    accept_incomplete: bool = False
     scope: str = ""
     providers: Mapping[Function, Sequence[str] | None] = field(default_factory=dict)
     passed_on: Mapping[str, Collection[str]] = field(default_factory=dict)
-    has_test: bool = False
-    is_limited: bool = False
-    interrupted: bool = False
-    not_handed_over: Sequence[str] = ()
     login: str = "-i INVENTORY"
     options: str = ""
     record: str = ""
-    kind: str = ""
-    version: str = ""
     times: Times = field(default_factory=Times)
-    asked: Collection[str] = ()
     timeline: Sequence[TimelineRow] = ()
     changes: Sequence[RecentChange] = ()
 

@@ -11,6 +11,7 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple
 
+from ..record.playbooks import playbook_named
 from ..texts import t
 from .changes import changes_touching
 from .check_details import CheckDetails
@@ -86,7 +87,7 @@ class _Screen(Page):
             self.blank()
             self.put(" … ", t("screen.more_causes", n=len(rest), failures=failures), "red")
         self._changes(changes_touching(causes[:_SHORT_CAUSES], diagnosis.get("changes", ())))
-        if diagnosis["kind"] != "role":  # one role leaves nearly all of them out
+        if not playbook_named(diagnosis["kind"]).is_role:  # one role leaves nearly all of them out
             self._functions(diagnosis["functions"], most_lines=1 if causes else 2)
         self.blank()
         self._marks(diagnosis)

@@ -6,9 +6,8 @@ from __future__ import annotations
 
 from typing import Annotated, Any, Literal, TypedDict
 
-from ..model import Function, Layer, Status
+from ..model import Function, Layer, Status, Threshold
 
-Threshold = Literal["fail", "warn", "never"]
 Outcome = Literal["faults", "incomplete", "unexplained", "healthy"]
 VmState = Literal["fine", "on_its_way", "not_running", "hurt", "waived", "unknown"]
 FunctionState = Literal["seen_working", "configured", "broken", "unknown", "not_offered", "left_out"]

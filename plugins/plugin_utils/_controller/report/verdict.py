@@ -9,9 +9,11 @@ Other gaps are reported but do not change the verdict.
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping, Sequence
+from datetime import datetime
 from typing import Any, Final
 
 from ..model import Finding, duration
+from ..record.manifest import Run
 from ..texts import count, t
 from .plain import hosts, listed, natural, not_checked, plain
 from .types import FunctionStatus, NotChecked, Outcome, Times
@@ -122,20 +124,28 @@ def described(function: FunctionStatus) -> str:
     return f"{t('function.' + function['name'])}: {t('function_state.' + function['state'])} ({function['detail']})"
 
 
-def scope(kind: str, layers: Sequence[str], hosts_left_out: int, slices: Times | None = None) -> str:
-    """Describe what the run skipped on purpose; empty for a full run. slices: from split to merge, if it was sliced."""
+def scope(run: Run) -> str:
+    """Describe what the run skipped on purpose; empty for a full run."""
     parts = []
-    if kind == "smoke":
+    if run.playbook.is_brief:
         parts.append(t("gap.smoke"))
-    if slices:
-        age = duration(slices["seconds"]) if slices["seconds"] else ""
-        parts.append(t("gap.sliced", age=age))
-    if layers:
-        parts.append(t("gap.layers", layers=", ".join(layers)))
-    if hosts_left_out:
-        key = "gap.path" if kind in ("locate", "trace") else "gap.limit"
-        parts.append(t(key, n=hosts_left_out))
+    if run.slices:
+        seconds = times(run.slices.started, run.slices.finished)["seconds"]
+        parts.append(t("gap.sliced", age=duration(seconds) if seconds else ""))
+    if run.options.layers:
+        parts.append(t("gap.layers", layers=", ".join(run.options.layers)))
+    if run.left_out:
+        parts.append(t("gap.path" if run.playbook.question else "gap.limit", n=run.left_out))
     return "; ".join(parts)
+
+
+def times(started: str | None, finished: str | None) -> Times:
+    """Two times of a manifest, and the seconds between them if both are valid."""
+    try:
+        seconds = (datetime.fromisoformat(finished or "") - datetime.fromisoformat(started or "")).total_seconds()
+    except (ValueError, TypeError):
+        seconds = None
+    return {"started": started or None, "finished": finished or None, "seconds": seconds}
 
 
 def extent(diagnosis: Mapping[str, Any]) -> str:

@@ -82,8 +82,8 @@ def _read_settings(record: Record, hosts: Collection[str], host: str, source: st
 
 def _last_healthy(record: Record) -> Record | None:
     """The record of the last healthy run, if it is still beside this one: a manifest may name any path."""
-    path = record.manifest.get("last_healthy")
-    if not isinstance(path, str) or not path:
+    path = record.run.last_healthy
+    if not path:
         return None
     try:
         return Record.open(record.path.parent / Path(path).name)

@@ -123,7 +123,7 @@ class LoadedFacts:
         infos = {host.name: host.info for host in self.hosts}
         known = {name: _describe_host(record, name, infos.get(name, {})) for name in record.hosts()}
         indexed = cache(self.indexed)
-        idle = record.hosts_in_nova("idle")
+        idle = set(record.run.nova.idle).intersection(record.hosts())
         unknown_hosts = self._guarded("placing the VMs", lambda: sorted(set(hosts_with_unknown_vms(indexed())) - idle))
         vms = self._guarded("listing the VMs", lambda: all_vms(indexed(), idle))
         groups = self._guarded("counting the servers", lambda: list(redundancy_groups(indexed())))
@@ -181,7 +181,7 @@ def _describe_host(record: Record, name: str, info: Mapping[str, Any]) -> dict[s
 
     labels = {label: str(info[label]) for label in _LABELS if info.get(label)}
     labels["role"] = "+".join(groups)
-    labels.update(record.labels(name))
+    labels.update(record.planned(name).labels)
 
     description = {"groups": groups, "state": state, "reason": reason, "labels": labels, "uid": info.get("uid")}
     if state == "partial":

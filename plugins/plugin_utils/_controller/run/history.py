@@ -23,10 +23,9 @@ from ..texts import t
 from .rules import roles, roles_of
 
 _RECORDS_SEARCHED = 20
-_OF_ONE_QUESTION = ("locate", "trace", "role")
 
 
-class Run:
+class DiagnosedRun:
     """What a run has seen. Raises LookupError, TypeError, ValueError or AttributeError for a damaged diagnosis."""
 
     def __init__(self, record: Record, diagnosis: Mapping[str, Any]) -> None:
@@ -48,13 +47,13 @@ class Run:
         self._extent = diagnosis["kind"], diagnosis["verdict"]["scope"], bool(diagnosis["verdict"]["tested_pairs"])
         self._evaluated = {check for check, counts in diagnosis["counts"]["by_check"].items() if any(map(counts.get, EVALUATED))}
 
-    def is_of_same_cloud(self, other: Run) -> bool:
+    def is_of_same_cloud(self, other: DiagnosedRun) -> bool:
         """Two clouds may call their hosts the same."""
         if self.zones and other.zones:
             return not self.zones.isdisjoint(other.zones)
         return not self.hosts.isdisjoint(other.hosts)
 
-    def rules_out(self, key: FindingKey, other: Run) -> bool:
+    def rules_out(self, key: FindingKey, other: DiagnosedRun) -> bool:
         """Whether this run would have had the other's failure, and does not."""
         check, _kind, host, _name, peer, _key = key
         has_looked = check in self._evaluated or self._extent == other._extent
@@ -66,20 +65,20 @@ def diagnose_with_history(material: Material, record: Record) -> dict[str, Any]:
     """The diagnosis with the age of each cause, the newest first. Ages never change the verdict."""
     ageless = build_diagnosis(material)
     records = records_in(record.path.parent)
-    if record.path not in records[1:] or material.kind in _OF_ONE_QUESTION or material.times["seconds"] is None:
+    if record.path not in records[1:] or not record.run.playbook.has_history or material.times["seconds"] is None:
         return dict(ageless)
-    now = Run(record, ageless)
+    now = DiagnosedRun(record, ageless)
     before, notes = _run_before(now, records[: records.index(record.path)], material.scope)
     if before is None:
         return {**ageless, "history": notes}
     gone = [title for title, roots in before.roots if all(now.rules_out(root, before) for root in roots)]
-    if gone and not material.asked:  # a recheck tells what was fixed in its own words
+    if gone and not record.run.recheck.hosts:  # a recheck tells what was fixed in its own words
         notes.insert(0, t("history.gone", title=gone[0], more=len(gone) - 1))
     causes = _newest_first([_with_age(cause, before, now) for cause in ageless["causes"]])
     return {**(build_diagnosis(material, causes) if causes else ageless), "history": notes}
 
 
-def _run_before(now: Run, earlier: Sequence[Path], scope: str) -> tuple[Run | None, list[str]]:
+def _run_before(now: DiagnosedRun, earlier: Sequence[Path], scope: str) -> tuple[DiagnosedRun | None, list[str]]:
     """The last diagnosed run on the same cloud that was not narrower, and a note if a later record was unusable."""
     notes = []
     for path in reversed(earlier[-_RECORDS_SEARCHED:]):
@@ -95,16 +94,18 @@ def _run_before(now: Run, earlier: Sequence[Path], scope: str) -> tuple[Run | No
     return None, notes[:1]
 
 
-def _read_unless_narrower(record: Record, scope: str) -> Run | None:
-    if "diagnosis.json" not in record.files.names() or record.manifest["kind"] in _OF_ONE_QUESTION or not record.manifest["finished"]:
+def _read_unless_narrower(record: Record, scope: str) -> DiagnosedRun | None:
+    if "diagnosis.json" not in record.files.names() or not record.run.playbook.has_history or record.run.finished is None:
         return None
+    if not record.run.kind or not record.run.finished:
+        raise RecordError(f"{record.path} has a damaged manifest")
     diagnosis = record.read_json("diagnosis.json")
-    is_partial = record.manifest.get("left_out") or set(roles_of(record)) != set(roles())
+    is_partial = record.run.left_out or set(roles_of(record)) != set(roles())
     is_as_partial = bool(scope) and diagnosis["verdict"]["scope"] == scope
-    return None if is_partial and not is_as_partial else Run(record, diagnosis)
+    return None if is_partial and not is_as_partial else DiagnosedRun(record, diagnosis)
 
 
-def _with_age(cause: NumberedCause, before: Run, now: Run) -> NumberedCause:
+def _with_age(cause: NumberedCause, before: DiagnosedRun, now: DiagnosedRun) -> NumberedCause:
     """A cause that the run before could not have seen is neither new nor old."""
     roots = set(map(entry_key, cause["findings"]))
     if any(before.rules_out(root, now) for root in roots):

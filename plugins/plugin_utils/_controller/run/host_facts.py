@@ -47,7 +47,7 @@ def topology_of(record: Record) -> Topology:
 
 
 def _may_have_read_topology(record: Record, host: str) -> bool:
-    return "api" in record.planned_groups(host) or evidence_file_of("topology.nsdb") in record.evidence_files(record.directory(host))
+    return "api" in record.planned(host).groups or evidence_file_of("topology.nsdb") in record.evidence_files(record.directory(host))
 
 
 def facts_of_hosts(record: Record, errors: list[str]) -> Iterator[facts.HostFacts]:

@@ -4,24 +4,19 @@
 
 from __future__ import annotations
 
-import datetime
 import os
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import replace
 from itertools import chain
 from pathlib import Path
 from typing import Any
 
 from .. import causes
-from ..model import FUNCTIONS, Finding, crash_text
+from ..model import Finding, crash_text
 from ..record.findings import CheckResults
 from ..record.record import ANSWERED, ERROR_LOG, Record
-from ..record.untrusted import as_dict, as_list, as_text
 from ..report.confirm import as_given
-from ..report.diagnosis import THRESHOLDS
 from ..report.material import HostSummary, Material
-from ..report.types import Threshold, Times
-from ..report.verdict import scope
+from ..report.verdict import scope, times
 from .differences import with_differences
 from .facts import HostOverview
 from .out_of_service import OutOfService
@@ -30,7 +25,6 @@ from .rules import Rules
 
 # In the error log, each entry begins with this, the time and a one-line summary.
 _ERROR_HEADER = "==== "
-_KINDS_THAT_COLLECT = ("troubleshoot", "smoke", "gather", "merge", "watch")
 
 
 class _AllResults:
@@ -99,7 +93,11 @@ def gather_material(record: Record, rules: Rules, by_role: Mapping[str, CheckRes
         root_causes = roots.causes
         errors.append(f"comparing hosts: {crash_text(error)}")
 
-    material = Material(
+    run = record.run
+    login, options = as_given(_command_line(record))
+    can_be_rechecked = not run.playbook.is_role and not run.in_worker
+    return Material(
+        run=run,
         hosts=hosts,
         findings=[*results.findings, *results.sightings_of(silent)],
         counts=results.counts_by_layer(rules),
@@ -120,8 +118,13 @@ def gather_material(record: Record, rules: Rules, by_role: Mapping[str, CheckRes
         providers=overview.providers,
         passed_on={check: results.hosts_that_passed(check) for check in rules.details.having("shows")},
         uids={name: host["uid"] for name, host in overview.known.items() if isinstance(host.get("uid"), int)},
+        needed={check.id: check.role for check in rules.checks if check.definition.report.needed_for},
+        scope=scope(run),
+        login=login,
+        options=options,
+        record=record.path.name if can_be_rechecked else "",
+        times=times(run.started, run.finished),
     )
-    return _with_run_details(material, record, rules)
 
 
 def _host_summary(name: str, host: Mapping[str, Any]) -> HostSummary:
@@ -151,38 +154,6 @@ def _not_yet_reported(crashes: Iterable[str], errors: Sequence[str]) -> list[str
     return unreported
 
 
-def _with_run_details(material: Material, record: Record, rules: Rules) -> Material:
-    """Add what the manifest says about the run."""
-    manifest = record.rules
-    kind = as_text(manifest.get("kind"))
-    left_out = int(manifest.get("left_out") or 0)
-    layers = as_list(as_dict(manifest.get("options")).get("layers"))
-    threshold: Threshold = manifest["threshold"] if manifest.get("threshold") in THRESHOLDS else "fail"
-    login, options = as_given(_command_line(record))
-    slices = as_dict(manifest.get("slices"))
-    can_be_rechecked = kind != "role" and not manifest.get("in_worker")
-
-    return replace(
-        material,
-        needed={check.id: check.role for check in rules.checks if check.definition.report.needed_for},
-        required=[name for name in FUNCTIONS if name in as_list(manifest.get("require"))],
-        threshold=threshold,
-        accept_incomplete=bool(manifest.get("accept_incomplete")),
-        scope=scope(kind, layers, left_out, _times(slices) if slices else None),
-        not_handed_over=list(map(as_text, as_list(slices.get("missing")))),
-        has_test=bool(manifest.get("connectivity")),
-        is_limited=bool(left_out) or kind == "role",
-        interrupted=kind in _KINDS_THAT_COLLECT and manifest.get("finished", "") is None,
-        login=login,
-        options=options,
-        record=record.path.name if can_be_rechecked else "",
-        kind=kind,
-        version=as_text(as_dict(manifest.get("tool")).get("version")),
-        times=_times(manifest),
-        asked=set(map(as_text, as_list(as_dict(manifest.get("recheck")).get("hosts")))),
-    )
-
-
 def _command_line(record: Record) -> dict[str, Any]:
     """How the run was started, without inventories that came inside the record: an inventory can be a program."""
     record_directory = record.path.resolve()
@@ -192,18 +163,9 @@ def _command_line(record: Record) -> dict[str, Any]:
             return False
         return not Path(os.path.realpath(inventory)).is_relative_to(record_directory)
 
-    given = dict(as_dict(record.manifest.get("given")))
-    if "record_dir" in record.rules:
-        given["midonet_record_dir"] = record.rules["record_dir"]
-    given["inventory"] = list(filter(is_trusted, as_list(given.get("inventory"))))
+    given = dict(record.run.given)
+    if "record_dir" in record.run.judged_by:
+        given["midonet_record_dir"] = record.run.judged_by["record_dir"]
+    inventories = given.get("inventory")
+    given["inventory"] = list(filter(is_trusted, inventories)) if isinstance(inventories, list) else []
     return given
-
-
-def _times(manifest: Mapping[str, Any]) -> Times:
-    started = as_text(manifest.get("started"))
-    finished = as_text(manifest.get("finished"))
-    try:
-        seconds = (datetime.datetime.fromisoformat(finished) - datetime.datetime.fromisoformat(started)).total_seconds()
-    except (ValueError, TypeError):
-        seconds = None
-    return {"started": started or None, "finished": finished or None, "seconds": seconds}

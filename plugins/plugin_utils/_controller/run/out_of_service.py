@@ -107,7 +107,7 @@ def with_excuses(by_role: dict[str, CheckResults], record: Record, rules: Rules)
     if not any(map(rules.is_out_of_service, record.hosts())):
         return by_role
     findings = [finding for results in by_role.values() for finding in results.not_quiet()]
-    out_of_service = OutOfService(HostOverview.of(record, rules), rules, is_guard=record.manifest.get("kind") == "role")
+    out_of_service = OutOfService(HostOverview.of(record, rules), rules, is_guard=record.run.playbook.is_role)
     by_check = group_by(out_of_service.revised(findings), lambda finding: finding.check)
     for results in by_role.values():
         results.findings = {check: by_check.get(check, []) for check in results.findings}

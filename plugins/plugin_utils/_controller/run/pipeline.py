@@ -31,13 +31,12 @@ from .. import fleet
 from ..checks import Check
 from ..connectivity import plan as connectivity
 from ..fleet import coverage, unasked, watch
-from ..model import Finding
+from ..model import Finding, Threshold
 from ..record.findings import CheckResults
 from ..record.record import Record, RecordError
 from ..report.comparison import Side, comparison
 from ..report.diagnosis import diagnosis
 from ..report.html import comparison_html
-from ..report.types import Threshold
 from .connections import connection_changes
 from .facts import LoadedFacts
 from .garbage import without_garbage_collection
@@ -90,19 +89,18 @@ def plan(record: Record, servers: Record | None = None) -> Plan:
 
     servers   for a slice: the record of the servers, with the topology
     """
-    kind = record.manifest.get("kind")
-    if kind == "gather":
+    if not record.run.playbook.diagnoses:
         return _plan_slice(record, servers)
 
     rules = Rules.of(record)
-    checks = rules.checks_of(*roles_of(record)) if kind == "troubleshoot" else []
+    checks = rules.checks_of(*roles_of(record)) if record.run.playbook.shows_early_causes else []
     facts = LoadedFacts(record)
     params = {}
     certain = []
     to_watch = None
     with contextlib.suppress(Exception):  # the diagnosis will meet the same error and report it; round 2 must not be lost
-        params = fleet.plan_whole(facts.hosts, facts.topology, bool(record.manifest.get("fleet_probes")))
-        if record.manifest.get("watch_s"):
+        params = fleet.plan_whole(facts.hosts, facts.topology, record.run.fleet_probes)
+        if record.run.watch_s:
             to_watch = fleet.plan_watch(facts.hosts, facts.topology)
         if checks:
             certain = certain_causes(checks, facts, rules)
@@ -213,7 +211,7 @@ def diagnose_for_trace(record: Record) -> tuple[dict[str, Any], CheckResults]:
     rules = Rules.of(record)
     own_roles = roles_of(record)
     needed_roles = list(dict.fromkeys([*own_roles, "underlay"]))
-    if record.manifest.get("kind") == "trace" and not (record.path / "diagnosis.json").exists():
+    if not record.run.playbook.simulates_cloud and not (record.path / "diagnosis.json").exists():
         results = results_by_role(record, needed_roles, rules)
         return diagnose(record), results["underlay"]
     results = results_for_trace(record, needed_roles, rules)
@@ -246,7 +244,7 @@ def compare(before: Record, after: Record, threshold: Threshold = "fail", accept
     """
     sides = _comparison_side(before), _comparison_side(after)
     connections = connection_changes(before, after, accepts_neutron_changes)
-    changes = comparison(*sides, threshold, connections, bool(after.rules.get("accept_incomplete")))
+    changes = comparison(*sides, threshold, connections, after.run.accept_incomplete)
     result: dict[str, Any] = json.loads(json.dumps(changes))
     with contextlib.suppress(RecordError):
         after.write_json("comparison.json", result)

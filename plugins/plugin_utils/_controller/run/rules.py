@@ -21,7 +21,6 @@ from ..checks import Check, WaiverRule, load_checks, load_waivers
 from ..fleet.log_meanings import known_messages
 from ..record.names import safe_name
 from ..record.record import Record
-from ..record.untrusted import as_dict, as_list
 from ..report.check_details import CheckDetails
 from ..report.pictures import checks_drawn
 from . import stamps
@@ -54,20 +53,20 @@ class Rules:
     @classmethod
     def of(cls, record: Record, same_run: bool = False) -> Rules:
         """same_run: trust the stamp of the evidence that this run has already taken."""
-        manifest = record.rules
+        run = record.run
         limits = limits_of(record)
         today = day_of(record)
         stamp_of_facts = stamps.stamp_of_facts(record, same_run)
-        maintenance = [*map(str, as_list(manifest.get("maintenance"))), *sorted(record.hosts_in_nova("disabled"))]
+        maintenance = [*run.maintenance, *sorted(set(run.nova.disabled).intersection(record.hosts()))]
         inputs = (
             stamp_of_facts,
-            manifest.get("lookup"),
-            [(stamps.stamp_of_facts(look, same_run), look.manifest.get("lookup")) for look in record.looks()],
+            run.lookup,
+            [(stamps.stamp_of_facts(look, same_run), look.run.lookup) for look in record.looks()],
             [path.read_text("utf-8") for path in _check_files()],
             known_messages(),
             str(texts.catalogue()),
-            manifest.get("checks"),
-            manifest.get("waivers"),
+            run.checks,
+            run.waivers,
             maintenance,
             limits,
             str(today),
@@ -78,7 +77,7 @@ class Rules:
             edges=edges,
             details=CheckDetails.with_own(check.definition for check in checks[len(collection_checks()) :]),
             limits=limits,
-            waivers=load_waivers(as_list(manifest.get("waivers"))),
+            waivers=load_waivers(run.waivers),
             maintenance=maintenance,
             today=today,
             stamp=stamps.stamp_of_findings(inputs),
@@ -122,7 +121,7 @@ def roles() -> list[str]:
 
 def roles_of(record: Record) -> list[str]:
     """The roles that the record's manifest names, in its order; all roles if it names none."""
-    named = dict.fromkeys(as_list(record.rules.get("roles")))
+    named = dict.fromkeys(record.run.roles)
     return [role for role in named if role in _roles()] or roles()
 
 
@@ -157,26 +156,25 @@ def with_own_checks(files: Sequence[Path]) -> tuple[Sequence[Check], causes.Edge
 def limits_of(record: Record) -> dict[str, Any]:
     """The thresholds: the defaults of the roles, overridden by the manifest."""
     defaults = collection_checks()[-1].limits  # a check knows those of all files before it
-    return {**defaults, **as_dict(record.rules.get("limits"))}
+    return {**defaults, **record.run.limits}
 
 
 def day_of(record: Record) -> datetime.date:
     """The day of the run. It decides which waivers still hold, so that an old record keeps its diagnosis."""
     try:
-        return datetime.date.fromisoformat(str(record.manifest.get("started"))[:10])
+        return datetime.date.fromisoformat(str(record.run.started)[:10])
     except ValueError:
         return datetime.datetime.now(datetime.timezone.utc).date()
 
 
 def _checks_for(record: Record) -> tuple[Sequence[Check], causes.Edges]:
     """The collection's checks, and the operator's own that the manifest keeps."""
-    own_files = [entry for entry in as_list(record.rules.get("checks")) if isinstance(entry, dict)]
-    if not own_files:
+    if not record.run.checks:
         return with_own_checks([])
 
     with tempfile.TemporaryDirectory() as directory:
         paths = []
-        for number, entry in enumerate(own_files, start=1):
+        for number, entry in enumerate(record.run.checks, start=1):
             content = dict(entry)
             name = str(content.pop("file", None) or "checks.yml")
             path = Path(directory) / f"{number}-{safe_name(name)}"
@@ -186,12 +184,11 @@ def _checks_for(record: Record) -> tuple[Sequence[Check], causes.Edges]:
 
 
 def _for_its_kind(checks: Sequence[Check], record: Record) -> Sequence[Check]:
-    slices = as_dict(record.manifest.get("slices"))
-    if slices:  # they may start at any time
+    if record.run.slices:  # they may start at any time
         checks = [check for check in checks if check.id != "meta.evidence.age"]
-    if record.manifest.get("left_out") or slices.get("missing"):  # those hosts cannot be told from agents outside the inventory
+    if record.run.left_out or record.run.not_handed_over:  # those hosts cannot be told from agents outside the inventory
         checks = [check for check in checks if check.id != "meta.inventory.matches"]
-    return checks_of_trace(checks) if record.manifest.get("kind") == "trace" else checks
+    return checks if record.run.playbook.simulates_cloud else checks_of_trace(checks)
 
 
 def checks_of_trace(checks: Sequence[Check]) -> Sequence[Check]:
@@ -201,7 +198,7 @@ def checks_of_trace(checks: Sequence[Check]) -> Sequence[Check]:
 
 def _assigned_to_roles(checks: Sequence[Check], record: Record) -> Sequence[Check]:
     """A role that is used alone has no report after it, so it takes the checks that no role claims, and whether its hosts answered."""
-    if record.manifest.get("kind") != "role":
+    if not record.run.playbook.is_role:
         return checks
     role = roles_of(record)[0]
     return [replace(check, role=role) if check.role not in _roles() or check.id == _HOST_ANSWERED else check for check in checks]

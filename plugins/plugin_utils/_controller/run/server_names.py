@@ -5,80 +5,42 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass, field
 from typing import Any
 
 from ....module_utils._host.evidence import Outputs
 from ....module_utils._host.facts import SUBSYSTEMS, build_subsystem
-from ..inventory.nova import Server, ServerState
+from ..inventory.servers import Server
+from ..record.manifest import Lookup
 from ..record.record import Record
-from ..record.untrusted import as_dict, as_list, as_text
 from ..topology.model import Directory, Owner
 
 (LIBVIRT_COMMAND,) = SUBSYSTEMS["libvirt"].commands
 
 
-@dataclass
-class Lookup:
-    """What a run has found out about the names in its question. It is kept in the manifest.
+def resolve_names(lookup: Lookup, servers: list[Server]) -> None:
+    """Give each unknown name those of the servers that it means."""
+    directory = Directory()
+    directory.add(map(owner_of, servers))
+    for sought in lookup.names:
+        meant = set(directory.servers_named(sought.name))
+        # The project's name may be known only from another of its servers.
+        sought.servers = sought.servers or [
+            {**server, "project": server["project"] or directory.owner(server["id"]).project_name}
+            for server in servers
+            if server["id"] in meant
+        ]
 
-    resolved  by name or UUID in lower case, its servers. A server that several hosts have is listed once for each
-    gaps      why a server may have been missed, as phrases without names
-    absent, states  as in Directory
-    """
 
-    resolved: dict[str, list[Server]] = field(default_factory=dict)
-    gaps: list[str] = field(default_factory=list)
-    absent: dict[str, list[str]] = field(default_factory=dict)
-    states: dict[str, ServerState] = field(default_factory=dict)
-
-    @classmethod
-    def of(cls, record: Record) -> Lookup:
-        saved = as_dict(record.manifest.get("lookup"))
-        entries = map(as_dict, as_list(saved.get("names")))
-        resolved = {as_text(entry.get("name")): list(map(_as_server, as_list(entry.get("servers")))) for entry in entries}
-        absent = {server: _as_texts(hosts) for server, hosts in as_dict(saved.get("absent")).items()}
-        states = {server: _as_state(as_dict(state)) for server, state in as_dict(saved.get("states")).items()}
-        return cls(resolved, _as_texts(saved.get("gaps")), absent, states)
-
-    def save(self, record: Record) -> None:
-        """Raises RecordError."""
-        names = [{"name": name, "servers": servers} for name, servers in self.resolved.items()]
-        states = {server: state._asdict() for server, state in self.states.items()}
-        record.update_manifest({"lookup": {"names": names, "gaps": self.gaps, "absent": self.absent, "states": states}})
-
-    @property
-    def unknown(self) -> list[str]:
-        """The names that no server is known to have."""
-        return [name for name, servers in self.resolved.items() if not servers]
-
-    @property
-    def servers(self) -> list[Server]:
-        return [server for servers in self.resolved.values() for server in servers]
-
-    def choose_among(self, servers: list[Server]) -> None:
-        """Give each unknown name those of the servers that it means."""
-        directory = Directory()
-        directory.add(map(owner_of, servers))
-        for name in self.unknown:
-            meant = set(directory.servers_named(name))
-            # The project's name may be known only from another of its servers.
-            self.resolved[name] = [
-                {**server, "project": server["project"] or directory.owner(server["id"]).project_name}
-                for server in servers
-                if server["id"] in meant
-            ]
-
-    def directory(self) -> Directory:
-        uuids = {name: sorted({str(server["id"]) for server in servers}) for name, servers in self.resolved.items()}
-        directory = Directory(resolved=uuids, gaps=self.gaps, absent=self.absent, states=self.states)
-        directory.add(map(owner_of, self.servers))
-        return directory
+def directory_of_lookup(lookup: Lookup) -> Directory:
+    uuids = {sought.name: sorted({str(server["id"]) for server in sought.servers}) for sought in lookup.names}
+    directory = Directory(resolved=uuids, gaps=list(lookup.gaps), absent=dict(lookup.absent), states=dict(lookup.states))
+    directory.add(map(owner_of, lookup.servers))
+    return directory
 
 
 def directory_of(record: Record) -> Directory:
     """All names in a record. What was looked up comes first, because Nova's names are newer than libvirt's."""
-    directory = Lookup.of(record).directory()
+    directory = directory_of_lookup(record.run.lookup)
     with record.files.holding("hosts"):
         for host in record.hosts():
             if outputs := record.outputs_beside(host, LIBVIRT_COMMAND):
@@ -100,20 +62,3 @@ def servers_on(host: str, outputs: Outputs) -> tuple[list[Server], bool]:
 
 def owner_of(server: Server) -> Owner:
     return Owner(server["id"], server["name"], server["project_id"], server["project"])
-
-
-def _as_texts(saved: Any) -> list[str]:
-    return list(map(as_text, as_list(saved)))
-
-
-def _as_state(saved: Mapping[str, Any]) -> ServerState:
-    status, task, fault, host = (as_text(saved.get(key)) for key in ("status", "task", "fault", "host"))
-    seconds = saved.get("unchanged_s")
-    return ServerState(status, task, fault, host, seconds if isinstance(seconds, int) else None)
-
-
-def _as_server(saved: Any) -> Server:
-    def text(key: str) -> str | None:
-        return as_text(as_dict(saved).get(key)) or None
-
-    return Server(id=text("id"), name=text("name"), project_id=text("project_id"), project=text("project"), host=text("host"))

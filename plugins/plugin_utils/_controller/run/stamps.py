@@ -12,7 +12,7 @@ from functools import lru_cache
 from typing import NamedTuple
 
 from .. import COLLECTION
-from ..record.record import Record, RecordError
+from ..record.record import Record, RecordError, to_json
 from ..record.untrusted import as_dict
 
 _STAMP_FILE = "findings/stamp"
@@ -50,7 +50,9 @@ def stamp_of_facts(record: Record, same_run: bool) -> str:
             return str(stored)
 
     digest = hashlib.sha256(code_versions().facts.encode())
-    digest.update(json.dumps([record.manifest.get("hosts"), record.manifest.get("nova")]).encode())
+    digest.update(to_json([record.run.hosts, record.run.nova]).encode())
+    # Problems are kept with the facts, and must go when the manifest is fixed.
+    digest.update(to_json([problem for problem in record.problems if problem.startswith("manifest.json")]).encode())
     with record.files.holding("hosts"):
         for host in record.hosts():
             digest.update(f"\n{host!r} {record.stamp(host)}".encode("utf-8", "surrogatepass"))

@@ -19,7 +19,7 @@ def port_evidence(record: Record, ports: Sequence[tuple[trace.ResolvedEndpoint, 
     fleet = LoadedFacts(record).indexed()
     guests = Guests(fleet)
     bindings = {binding.port: binding for binding in fleet.bindings if binding.host in fleet.by_name}
-    gateways = [host for host in record.hosts() if "gateway" in record.planned_groups(host)]
+    gateways = record.hosts_in("gateway")
     evidence = []
     for vm, host in ports:
         if host is None or host not in fleet.by_name or fleet.by_name[host].links is None:

@@ -6,15 +6,16 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.script import compile_script
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import collect, common
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.commands import select
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.playbooks import playbook_named
 
 
 def test_a_trace_samples_flows_before_anything_that_may_hang() -> None:
     params = {name: "1" for command in common.commands() for name in command.needs}
     wanted = select(common.commands(), ["compute"], 2, params=params)
-    asked = collect.adapt_to_playbook(wanted, "trace")
+    asked = collect.adapt_to_playbook(wanted, playbook_named("trace"))
     number = [one.id for one in asked].index("overlay.path")
     assert f"c_slow() {{\nc_run {number} " in compile_script(asked, "f" * 16, 30, params)
-    assert collect.adapt_to_playbook(wanted, "troubleshoot") == wanted
+    assert collect.adapt_to_playbook(wanted, playbook_named("troubleshoot")) == wanted
 
 
 @pytest.mark.parametrize(

@@ -5,6 +5,17 @@ from __future__ import annotations
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import options
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.errors import UserError
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
+
+
+class UnsafeText(str):
+    """Like Ansible's, it survives str() and strip()."""
+
+    def __str__(self):
+        return self
+
+    def strip(self):
+        return self
 
 
 def plain(value):
@@ -12,11 +23,11 @@ def plain(value):
 
 
 def test_defaults():
-    found = options.read({}, plain)
-    assert found["compute_group"] == "compute"
-    assert found["host_deadline"] == 30.0
-    assert found["fail_on"] == "fail"
-    assert "replay" not in found
+    found = options.read(options.Options, {}, plain)
+    assert found.compute_group == "compute"
+    assert found.host_deadline == 30.0
+    assert found.fail_on == "fail"
+    assert not hasattr(found, "replay")
 
 
 @pytest.mark.parametrize(
@@ -34,10 +45,20 @@ def test_defaults():
         ("midonet_log_bytes", "20000", 20000),
         ("midonet_log_age_s", 600, 600),
         ("midonet_log_age_s", "", None),
+        ("midonet_minutes", ".5", 0.5),
+        ("midonet_probe", "Yes", True),
+        ("midonet_probe", False, False),
+        ("midonet_slice", "2/7", (2, 7)),
+        ("midonet_handover", "bastion:/srv/midonet/", "bastion:/srv/midonet"),
+        ("midonet_external_target", "203.0.113.9:443", "203.0.113.9:443"),
+        ("midonet_service", "TCP/22", Service(6, 22)),
+        ("midonet_vm", 7, "7"),
+        ("midonet_vm", UnsafeText("web1"), "web1"),
+        ("midonet_layers", [UnsafeText("vm")], ["vm"]),
     ],
 )
 def test_values(name, value, read):
-    assert options.read({name: value}, plain)[name[len("midonet_") :]] == read
+    assert getattr(options.read(options.Options, {name: value}, plain), name.removeprefix("midonet_")) == read
 
 
 @pytest.mark.parametrize(
@@ -54,11 +75,25 @@ def test_values(name, value, read):
         ("midonet_log_bytes", "10"),
         ("midonet_log_age_s", "1h"),
         ("midonet_log_age_s", True),
+        ("midonet_log_age_s", "1.5"),
+        ("midonet_wait", "inf"),
+        ("midonet_probe", "maybe"),
+        ("midonet_slice", "8/7"),
+        ("midonet_slice", ""),
+        ("midonet_handover", "bastion:/srv/*"),
+        ("midonet_external_address", "203.0.113"),
+        ("midonet_external_target", ":443"),
     ],
 )
 def test_wrong_values(name, value):
     with pytest.raises(UserError, match=name):
-        options.read({name: value}, plain)
+        options.read(options.Options, {name: value}, plain)
+
+
+@pytest.mark.parametrize("name", options.OPTIONS)
+def test_every_option_says_what_it_expects(name):
+    with pytest.raises(UserError, match=rf"^{name}=.+ is not \w+ \w+"):
+        options.read_one(name, {name: {"a": 1}}, plain)
 
 
 def test_a_variable_that_cannot_be_worked_out():
@@ -66,7 +101,7 @@ def test_a_variable_that_cannot_be_worked_out():
         raise KeyError(value)
 
     with pytest.raises(UserError, match="midonet_waivers cannot be evaluated"):
-        options.read({"midonet_waivers": "{{ nothing }}"}, template)
+        options.read(options.Options, {"midonet_waivers": "{{ nothing }}"}, template)
 
 
 def test_unknown_names():
@@ -88,5 +123,5 @@ def test_where_records_go(tmp_path, monkeypatch):
 
 def test_the_key_of_pseudonyms_is_never_shown():
     with pytest.raises(UserError) as told:
-        options.read({"midonet_pseudonym_key": ["tweety"]}, plain)
+        options.read(options.Options, {"midonet_pseudonym_key": ["tweety"]}, plain)
     assert "tweety" not in str(told.value) and "midonet_pseudonym_key" in str(told.value)

@@ -8,7 +8,6 @@ import os
 import stat
 from pathlib import Path
 
-import jsonschema
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import names
@@ -16,8 +15,6 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record, RecordError
 from hypothesis import given
 from hypothesis import strategies as st
-
-SCHEMAS = Path(module.__file__).parent / "schemas"
 
 HOSTILE_NAMES = [
     "compute1",
@@ -120,11 +117,27 @@ def test_hostile_names_round_trip(tmp_path: Path) -> None:
     assert sorted(path.name for path in tmp_path.iterdir()) == ["record"]
 
 
-def test_files_follow_their_schemas(record: Record) -> None:
-    for name, path in (("manifest", "manifest.json"), ("host", "hosts/compute1/host.json")):
-        schema = json.loads((SCHEMAS / f"{name}.schema.json").read_text())
-        jsonschema.Draft202012Validator.check_schema(schema)
-        jsonschema.validate(json.loads((record.path / path).read_text()), schema)
+def test_the_files_have_their_format(record: Record) -> None:
+    planned = {name: {"groups": ["compute"], "address": "192.0.2.1", "directory": name} for name in ("compute1", "compute2")}
+    assert record.read_json("manifest.json") == {**manifest(), "format": 1, "hosts": planned}
+    assert record.read_json("hosts/compute1/host.json") == {
+        "format": 1,
+        "name": "compute1",
+        "groups": ["compute"],
+        "state": "complete",
+        "reason": "",
+        "rounds": [{"round": 1, "state": "complete", "reason": ""}],
+        "clock": {"skew_s": 0.5, "skew_error_s": 0.1},
+        "generation": None,
+    }
+
+
+def test_an_invalid_field_of_a_host_costs_only_itself(record: Record) -> None:
+    path = "hosts/compute1/host.json"
+    record.write_json(path, {**record.read_json(path), "state": 1, "clock": {"skew_s": "x", "skew_error_s": 0.1}})
+    entry = record.host("compute1")
+    assert (entry.state, entry.rounds, entry.clock) == ("partial", {1: ""}, {"skew_error_s": 0.1})
+    assert record.problems == [f"{path}: clock.skew_s: is text, not a number", f"{path}: state: is a number, not text"]
 
 
 def test_modes(record: Record) -> None:

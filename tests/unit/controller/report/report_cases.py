@@ -10,6 +10,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.mo
     Symptom,
     Waiver,
 )
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.manifest import Run, Tool
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.diagnosis import HostSummary, Material
 
 COMPUTES = tuple(f"compute{number}" for number in range(1, 9))
@@ -121,8 +122,7 @@ def broken_fleet() -> Material:
         causes=causes,
         unconfirmed=[down, *pings[:2]],
         asserts=ASSERTS,
-        kind="troubleshoot",
-        version="0.1.0",
+        run=Run(kind="troubleshoot", tool=Tool(version="0.1.0")),
         times=TIMES,
     )
 
@@ -132,5 +132,9 @@ def healthy_fleet(hosts=HOSTS) -> Material:
     found = [one for check in ASSERTS if check != "api.http" for one in passes(check, hosts)]
     found += [finding("api.http", hosts[0], "skipped", reason="not in the group api", layer="topology")]
     return Material(
-        hosts=[HostSummary(host) for host in hosts], findings=found, asserts=ASSERTS, kind="troubleshoot", version="0.1.0", times=TIMES
+        hosts=[HostSummary(host) for host in hosts],
+        findings=found,
+        asserts=ASSERTS,
+        run=Run(kind="troubleshoot", tool=Tool(version="0.1.0")),
+        times=TIMES,
     )

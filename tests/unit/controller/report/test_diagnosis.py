@@ -9,6 +9,7 @@ from dataclasses import replace
 import jsonschema
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause, Waiver
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.manifest import Run
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.diagnosis import (
     HostSummary,
     Material,
@@ -107,7 +108,7 @@ def test_no_failure_is_lost() -> None:
     ],
 )  # fmt: skip
 def test_threshold(status: str, threshold: str, exceeded: bool) -> None:
-    made = valid(Material(hosts=[], findings=[finding("a.b", "h", status), finding("a.c", "h", "pass")], threshold=threshold))
+    made = valid(Material(hosts=[], findings=[finding("a.b", "h", status), finding("a.c", "h", "pass")], run=Run(threshold=threshold)))
     assert (made["verdict"]["worst"], made["verdict"]["exceeded"]) == (status, exceeded)
 
 

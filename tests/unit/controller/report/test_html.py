@@ -9,6 +9,7 @@ from html.parser import HTMLParser
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.manifest import Run, Tool
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.comparison import Side, comparison
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.diagnosis import (
     HostSummary,
@@ -76,15 +77,16 @@ def evil() -> Material:
         asserts={"underlay.link.carrier": EVIL},
         tool_errors=[EVIL],
         unread=[EVIL],
-        kind=EVIL,
-        version=EVIL,
+        run=Run(kind=EVIL, tool=Tool(version=EVIL)),
         times={"started": EVIL, "finished": None, "seconds": 48},
     )
 
 
 @pytest.mark.parametrize("material", [broken_fleet(), healthy_fleet(), evil(), Material(hosts=[], findings=[])])
 def test_one_file_without_a_way_out(material: Material) -> None:
-    text = html(diagnosis(material), lambda host, item: (EVIL, EVIL * 3) if material.kind == EVIL else quote(host, item), LABELS, PROBES)
+    text = html(
+        diagnosis(material), lambda host, item: (EVIL, EVIL * 3) if material.run.kind == EVIL else quote(host, item), LABELS, PROBES
+    )
     text.encode("utf-8")
     page = Page(text)
     assert [tag for tag, _ in page.tags].count("script") == 1

@@ -54,7 +54,11 @@ def test_a_lost_rule_is_named(ask):
 
 @pytest.mark.parametrize(
     ("question", "message"),
-    [(("web9", "db1", "icmp"), "web9"), (("web1", "db1", "http"), "service must be"), (("web1", "db1", "tcp"), "needs a port")],
+    [
+        (("web9", "db1", "icmp"), "web9"),
+        (("web1", "db1", "http"), "service=http is not a protocol"),
+        (("web1", "db1", "tcp"), "needs a port"),
+    ],
 )
 def test_a_bad_question_gets_one_line(ask, question, message):
     with pytest.raises(UserError, match=message):

@@ -46,11 +46,11 @@ class Suspicion:
 
 
 def is_sliced(record: Record) -> bool:
-    return bool(record.manifest.get("slices"))
+    return record.run.slices is not None
 
 
 def server_hosts(record: Record) -> set[str]:
-    return {host for host in record.hosts() if not SERVERS.isdisjoint(record.planned_groups(host))}
+    return set(record.hosts_in(*SERVERS))
 
 
 def compares_readings(check: Check, record: Record) -> bool:

@@ -8,7 +8,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
-from ...inventory.nova import ServerState
+from ...inventory.servers import ServerState
 
 
 class Owner(NamedTuple):

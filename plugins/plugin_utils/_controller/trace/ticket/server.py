@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from ...fleet.agent.transits import PLUG_LIMIT_S, activity_of
-from ...inventory.nova import ServerState
+from ...inventory.servers import ServerState
 from ...model import duration
 from ...texts import t
 from ...topology.explain.remedies import remedy

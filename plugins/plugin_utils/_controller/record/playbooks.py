@@ -1,0 +1,74 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What each playbook does. Code asks this table, and never compares a playbook's name."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from typing import Any
+
+
+@dataclass(frozen=True)
+class Playbook:
+    """One kind of run. Its name is the `kind` of manifests, diagnoses and tasks."""
+
+    name: str
+    options: tuple[str, ...] = ()  # the ones that it takes, of those that only some playbooks do
+    question: tuple[str, ...] = ()  # the options that name the VMs which it is about
+    collects: bool = False  # it asks the whole fleet, so it is incomplete unless it finishes
+    diagnoses: bool = True  # otherwise that is left to a later run
+    shows_progress: bool = False
+    shows_early_causes: bool = False  # after round 1
+    simulates_cloud: bool = True
+    splits: bool = False  # it asks the servers, and leaves the other hosts to slices
+    watches: bool = False
+    is_brief: bool = False  # it leaves out round 2
+    is_dry_run: bool = False  # it only writes the scripts
+    is_role: bool = False  # one role in the user's own playbook, without a report
+    fetches: str = ""  # a pattern for the files that it needs from midonet_handover
+    # On a host that is cut off, each of these commands would run into its timeout.
+    skipped_commands: tuple[str, ...] = ()
+    changed_commands: Mapping[str, Mapping[str, Any]] = field(default_factory=dict)
+
+    @property
+    def can_test(self) -> bool:
+        """Whether a connectivity test can be added to it."""
+        return "connectivity" in self.options
+
+    @property
+    def has_history(self) -> bool:
+        """Whether it sees enough of the cloud to be compared with the runs before and after it."""
+        return not self.question and not self.is_role
+
+
+PLAYBOOKS = (
+    Playbook("troubleshoot", options=("connectivity",), collects=True, shows_progress=True, shows_early_causes=True),
+    Playbook("smoke", options=("connectivity", "wait"), collects=True, shows_progress=True, is_brief=True),
+    Playbook("watch", options=("connectivity", "minutes"), collects=True, shows_progress=True, watches=True),
+    Playbook("recheck", options=("connectivity", "minutes"), shows_progress=True),
+    Playbook("analyse"),
+    Playbook("plan", is_dry_run=True),
+    Playbook("role", is_role=True),
+    Playbook("split", options=("handover",), diagnoses=False, splits=True),
+    Playbook("gather", options=("handover", "slice"), collects=True, diagnoses=False, shows_progress=True, fetches=r"plan\.tar\.gz"),
+    Playbook("merge", options=("handover",), collects=True, fetches=r"(plan|slice-[0-9a-f]+)\.tar\.gz"),
+    Playbook("locate", options=("probe", "debug_minutes"), question=("vm",), skipped_commands=("underlay.names",)),
+    Playbook(
+        "trace",
+        options=("probe", "debug_minutes", "capture", "mm_trace"),
+        question=("from_", "to"),
+        simulates_cloud=False,
+        skipped_commands=("underlay.names", "underlay.ping_servers"),
+        changed_commands={
+            "agent.settings": {"timeout_s": 4},
+            "underlay.ping_full_size": {"lane": "serial"},
+            "overlay.path": {"priority": "normal"},
+        },
+    ),
+)
+
+
+def playbook_named(kind: str) -> Playbook:
+    """Its row of the table. An unknown kind, as in a foreign record, gets the defaults."""
+    return next((playbook for playbook in PLAYBOOKS if playbook.name == kind), Playbook(kind))

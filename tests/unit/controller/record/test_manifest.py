@@ -1,0 +1,67 @@
+"""Manifests that are old, foreign or edited by hand."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+from typing import Any
+
+import pytest
+import yaml
+from ansible_collections.midonet.diagnostics.plugins.modules.record import DOCUMENTATION
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.manifest import PlannedHost, Run
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.playbooks import PLAYBOOKS
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+
+ODD_VALUES = [None, True, 10**30, 1.5, "x\ny", "\udcff", [], {}, [None, [1], {"\udcff": 1}], {"\udcff": {"\udcff": []}, "hosts": 1}]
+
+
+def opened(path: Path, /, **manifest: Any) -> Record:
+    (path / "manifest.json").write_text(json.dumps(manifest))
+    return Record.open(path)
+
+
+def test_an_invalid_value_costs_only_itself(tmp_path):
+    record = opened(tmp_path, threshold="wran", left_out=2, hosts={"gw1": {"groups": ["gateway", 3], "address": "gw"}, "gw2": 1})
+    assert record.run == Run(left_out=2, hosts={"gw1": PlannedHost(["gateway"], "gw")})
+    assert record.problems == [
+        'manifest.json: threshold: "wran" is not one of fail, warn, never (did you mean "warn"?)',
+        "manifest.json: hosts.gw1.groups[2]: is a number, not text",
+        "manifest.json: hosts.gw2: is a number, not a mapping",
+    ]
+
+
+@pytest.mark.parametrize("field", sorted(set(Run.__struct_fields__) - {"format"}))
+def test_no_value_harms_another_field(tmp_path, field):
+    for value in ODD_VALUES:
+        record = opened(tmp_path, **{"kind": "smoke", field: value})
+        assert field == "kind" or record.run.kind == "smoke"
+        assert all(problem.startswith(f"manifest.json: {field}") and "\n" not in problem for problem in record.problems)
+
+
+def test_rewriting_keeps_what_is_unknown_or_invalid(tmp_path):
+    foreign = {"ticket": 7, "left_out": "two", "hosts": {"gw1": {"owner": "ops", "directory": "gw1"}, "gw2": 1}}
+    opened(tmp_path, **foreign).update_manifest({"secrets": "numbered"})
+    assert Record.open(tmp_path).manifest == {**foreign, "format": 1, "secrets": "numbered"}
+
+
+def test_an_invalid_value_does_not_lower_the_demands(tmp_path):
+    record = opened(tmp_path, connectivity="yes", slices={"missing": [7]}, waivers=[{"check": "*"}], judged_by={"waivers": "none"})
+    assert (record.run.connectivity, record.run.not_handed_over, record.run.waivers) == (True, ["7"], [])
+    assert len(record.problems) == 3
+
+
+def test_the_blanks_of_an_anonymised_record_are_no_problem(tmp_path):
+    record = opened(tmp_path, given={}, last_healthy={}, recheck={})
+    assert (record.run, record.problems) == (Run(), [])
+
+
+def test_the_diagnosis_lists_a_problem_until_it_is_fixed(tmp_path):
+    assert pipeline.diagnose(opened(tmp_path, left_out="two"))["coverage"]["unread"] == ["manifest.json: left_out: is text, not a number"]
+    assert pipeline.diagnose(opened(tmp_path, left_out=2))["coverage"]["unread"] == []
+
+
+def test_every_kind_of_run_is_in_the_table():
+    kinds = yaml.safe_load(DOCUMENTATION)["options"]["kind"]["choices"]
+    assert {playbook.name for playbook in PLAYBOOKS} == {*kinds, "analyse", "recheck"}
