@@ -64,18 +64,18 @@ def test_fields_and_defaults(write):
 
 
 def test_select(write):
-    items = load_commands([write(GOOD)])
+    reading, changing = load_commands([write(GOOD)])
+    assert select([reading, changing], ["gateway"], params={"servers": ["a"]}) == [reading]
+    items = load_commands([write(GOOD.replace("effect: changes", "effect: reads"))])
 
     def names(*arguments, **more):
         return [item.id for item in select(items, *arguments, **more)]
 
     assert names(["gateway"]) == ["underlay.one"]
-    assert names(["gateway"], changes=True) == ["underlay.one"]
-    assert names(["gateway"], changes=True, params={"servers": ["a"]}) == ["underlay.one", "underlay.two"]
-    assert names(["gateway"], 2, changes=True, params={"servers": ["a"]}) == ["underlay.two"]
-    assert names(["gateway"], 2, changes=True, params={"servers": []}) == []
-    assert names(["compute"], changes=True, params={"servers": ["a"]}) == ["underlay.one"]
-    assert names(["compute"], roles=["overlay"]) == []
+    assert names(["gateway"], params={"servers": ["a"]}) == ["underlay.one", "underlay.two"]
+    assert names(["gateway"], 2, params={"servers": ["a"]}) == ["underlay.two"]
+    assert names(["gateway"], 2, params={"servers": []}) == []
+    assert names(["compute"], params={"servers": ["a"]}) == ["underlay.one"]
     assert names([]) == []
 
 

@@ -13,8 +13,9 @@ import os
 import subprocess
 import sys
 import time
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import replace
+from functools import partial
 from typing import Any
 
 from ansible.plugins.loader import inventory_loader
@@ -61,13 +62,13 @@ class ActionModule(FleetAction):
         return current_run().record
 
     def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
-        steps = {
+        steps: dict[str, Callable[[], dict[str, Any]]] = {
             "plan": self._plan,
             "create": self._create,
-            "start": self._start,
+            "start": partial(self._run_on_agent, START, "test_endpoints"),
             "pair": self._pair,
-            "probe": self._probe,
-            "stop": self._stop,
+            "probe": partial(self._run_on_agent, PROBE, "test_peers"),
+            "stop": partial(self._run_on_agent, STOP, "test_run"),
             "remove": self._remove,
         }
         if arguments.get("state") not in steps:
@@ -192,16 +193,8 @@ class ActionModule(FleetAction):
 
     # --- on each agent's host
 
-    def _start(self) -> dict[str, Any]:
-        return self._run_on_agent(START, "test_endpoints")
-
-    def _probe(self) -> dict[str, Any]:
-        return self._run_on_agent(PROBE, "test_peers")
-
-    def _stop(self) -> dict[str, Any]:
-        return self._run_on_agent(STOP, "test_run")
-
     def _run_on_agent(self, command_id: str, planned_parameter: str) -> dict[str, Any]:
+        """Run the command if an earlier step has planned this parameter for the host."""
         params = self._record.read_json(watch.test_params_file(self._host.name)) or {}
         if planned_parameter not in params:
             return {}

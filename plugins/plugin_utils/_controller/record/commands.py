@@ -132,32 +132,12 @@ def _shell_texts(entry: _Entry, files: Path) -> dict[str, str]:
     return {generation: expand_includes(text, files) for generation, text in texts.items()}
 
 
-def select(
-    commands: Iterable[Command],
-    groups: Iterable[str],
-    round: int = 1,
-    roles: Iterable[str] | None = None,
-    params: Params | None = None,
-    changes: bool = False,
-) -> list[Command]:
-    """The commands that a host in these groups runs in one round of a fleet run. Heavy commands are excluded.
+def select(commands: Iterable[Command], groups: Iterable[str], round: int = 1, params: Params | None = None) -> list[Command]:
+    """The commands that a host in these groups runs in one round of a fleet run: none that is heavy or changes the host.
 
-    roles    only commands of these roles; None for all
-    params   what the controller can supply; a command that needs something empty or absent is left out
-    changes  also commands that change something on the host; never in a fleet playbook
+    params  what the controller can supply; a command that needs something empty or absent is left out
     """
     host_groups = set(groups)
-    wanted_roles = None if roles is None else set(roles)
     supplied = {name for name, value in (params or {}).items() if value not in ("", [], (), None)}
-
-    def applies(command: Command) -> bool:
-        if wanted_roles is not None and command.role not in wanted_roles:
-            return False
-        return round in command.rounds and not host_groups.isdisjoint(command.groups)
-
-    def may_run(command: Command) -> bool:
-        if command.effect != "reads" and not changes:
-            return False
-        return command.cost == "light" and supplied.issuperset(command.needs)
-
-    return [command for command in commands if applies(command) and may_run(command)]
+    of_round = [command for command in commands if round in command.rounds and not host_groups.isdisjoint(command.groups)]
+    return [command for command in of_round if command.effect == "reads" and command.cost == "light" and supplied.issuperset(command.needs)]

@@ -15,9 +15,11 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any, NamedTuple
 
+from msgspec import structs
+
 from .anonymous import Aliases
 from .archive import unpack
-from .manifest import NovaHosts, PlannedHost
+from .manifest import NovaHosts
 from .names import safe_name
 from .numbers import Numbers
 from .record import ANSWER_STATES, ERROR_LOG, EVIDENCE_CAP, JSON_CAP, LOOKS, HostEntry, Record, RecordError, is_answer_file, to_json
@@ -107,10 +109,9 @@ def copied(record: Record, target: Path, without: Collection[str] = ()) -> Recor
 
 def anonymised(record: Record, target: Path) -> tuple[Record, Aliases]:
     """Write an anonymised copy to `target`, and return it with its aliases. Raises RecordError on failure."""
-    hosts = [record.host(name) for name in record.hosts()]
     places: list[str] = []
-    for host in hosts:
-        places += [host.address, *host.labels.values()]
+    for host in record.run.hosts.values():
+        places += [host.address or "", *host.labels.values()]
     aliases = Aliases(record.hosts(), places)
 
     for part in (record, *record.looks()):
@@ -181,9 +182,7 @@ def _merged_manifest(records: Sequence[Record], answers: Mapping[str, _Answer]) 
     end_times = [record.run.finished or "" for record in records]
     manifest["finished"] = max(end_times) if all(end_times) else None
 
-    manifest["hosts"] = {
-        host: PlannedHost(list(entry.groups), entry.address or None, dict(entry.labels)) for host, (_record, entry) in answers.items()
-    }
+    manifest["hosts"] = {host: structs.replace(record.planned(host), groups=entry.groups) for host, (record, entry) in answers.items()}
     return manifest
 
 

@@ -72,7 +72,6 @@ class HostEntry:
     state    complete: all rounds; partial: something is missing, see reason; not_reached, failed: no data
     rounds   the rounds in which it answered at least something, each with why something is missing there (empty: nothing is)
     clock    {"skew_s": host minus controller, "skew_error_s": how wrong that may be}, empty when not measured
-    labels   what the inventory says about its place: rack, role, …
     generation  of MidoNet, "legacy" or "v5", as the collector saw it on the host; None when it did not
     """
 
@@ -82,7 +81,6 @@ class HostEntry:
     reason: str = ""
     rounds: Mapping[int, str] = field(default_factory=dict)
     clock: Mapping[str, Any] = field(default_factory=dict)
-    labels: Mapping[str, str] = field(default_factory=dict)
     address: str = ""
     directory: str = ""
     generation: str | None = None
@@ -160,7 +158,7 @@ class Record:
     def for_writing(cls, path: str | Path) -> Record:
         """A record that is known to exist, for a worker that adds the answers of one host.
 
-        It finds hosts by directory and never reads the manifest, which can be large. Host entries therefore lack addresses and labels.
+        It finds hosts by directory and never reads the manifest, which can be large. Host entries therefore lack addresses.
         """
         record = cls(Path(path))
         record._for_one_host = True
@@ -246,7 +244,6 @@ class Record:
             reason=answer.reason or unstated,
             rounds={entry.round: entry.reason for entry in answer.rounds if entry.state in ANSWERED},
             clock={key: seconds for key, seconds in (answer.clock or {}).items() if seconds is not None},
-            labels=planned.labels,
             address=planned.address or "",
             directory=directory,
             generation=EARLIER_GENERATIONS.get(answer.generation or "", answer.generation),
