@@ -3,7 +3,7 @@
 """Compare the flow reducer's time and memory with other readers: `make bench-parse`.
 
 Every figure is the median of processes that take turns in one run; only ratios within a run mean anything. Before anything is
-timed, the reducer's sums must be those of a plain reader on the same flows, and its flows in full those of the plain reader of them.
+timed, the reducer's sums must be those of a plain reader on the same flows.
 
 What each computes:
 
@@ -62,21 +62,11 @@ json.dump(result, sys.stdout)
 TYPED = """
 import sys
 sys.path.insert(0, {build!r})
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows import chunks, fast_reader
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows import chunks, full_reader
 with open(sys.argv[1], "rb") as stream:
-    print(sum(1 for kind, data, start, end in chunks.Regions(stream, 1 << 16) for flow in fast_reader.flows(data[start:end])))
+    print(sum(1 for kind, data, start, end in chunks.Regions(stream, 1 << 16) for flow in full_reader.flows(data[start:end].decode())))
 {peak}
 """.format(build=str(ROOT / ".build"), peak=PEAK)
-
-SAME = """
-import sys
-sys.path.insert(0, {build!r})
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows import chunks, fast_reader, full_reader
-with open(sys.argv[1], "rb") as stream:
-    for kind, data, start, end in chunks.Regions(stream, 1 << 16):
-        if list(fast_reader.flows(data[start:end])) != full_reader.flows(data[start:end].decode()):
-            sys.exit(3)
-""".format(build=str(ROOT / ".build"))
 
 
 # Flows by input port, output port, peer and EtherType; packets and bytes of all.
@@ -201,7 +191,6 @@ def compare(source: Path, scratch: Path, count: int, part: int, rounds: int) -> 
     with dump.open("rb") as stream:
         layout = "new" if b"  Flow\n" in stream.read(100) else "old"
     agreed(slice_, "every")
-    measured([sys.executable, "-c", SAME, str(small)])
     agreed(dump, "needed")
     python, naive = sys.executable, str(ROOT / "benchmarks/naive.py")
     fast = {

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Parse mm-dpctl flows into typed dictionaries.
 
-For a few flows out of a million, on any Python from 2.7 on. A flow has
+Runs on any Python from 2.7 on. A flow has
 
 keys, masks_per_key   the match as the kernel's keys, and for each its mask (None where none is printed); None in 5.x
 match, mask           the match as FlowMatch's fields, and the keys of its FlowMask; None before 5.x

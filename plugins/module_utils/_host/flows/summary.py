@@ -10,7 +10,7 @@ from __future__ import absolute_import, division, print_function
 
 from collections import defaultdict
 
-from . import chunks, fast_reader, layouts
+from . import chunks, full_reader, layouts
 from .flow_fields import View
 from .flow_fields import row as typed_row
 from .line_reader import Reader, Unknown
@@ -142,7 +142,7 @@ class _Run:
             self._add_matching(text)
 
     def _add_matching(self, text):
-        for flow in fast_reader.flows(text):
+        for flow in _parse(text):
             view = View(flow)
             if self.match.accepts(view):
                 self.tally.add(typed_row(flow, view))
@@ -277,7 +277,7 @@ class _Run:
             flows=seen,
             complete=complete,
             note=note,
-            top=[flow for text in self.top.records() if text for flow in list(fast_reader.flows(text))[:1]],
+            top=[flow for text in self.top.records() if text for flow in _parse(text)[:1]],
             matched=self.tally.flows if self.match else None,
             matched_by_wildcard=self.by_wildcard if self.match else None,
             matches=(self.matches + self.wildcard_matches)[: self.limit],
@@ -286,6 +286,11 @@ class _Run:
             unknown=self.unknown.quotes,
         )
         return result
+
+
+def _parse(data):
+    """The whole flows in these bytes, in full."""
+    return full_reader.flows(data.decode("utf-8", "replace"))
 
 
 def _ethertype(digits):

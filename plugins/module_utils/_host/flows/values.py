@@ -21,10 +21,6 @@ _IPV4 = re.compile(_BYTE + r"(?:\." + _BYTE + r"){3}\Z")
 _IPV6 = re.compile(r"[0-9a-fA-F]{1,4}(?::[0-9a-fA-F]{1,4}){7}\Z")
 _MAC = re.compile(r"[0-9a-fA-F]{2}(?::[0-9a-fA-F]{2}){5}\Z")
 
-# For readers that take a text for its value: narrower than what the functions below accept.
-IPV4_TEXT = "(" + r"\.".join([r"(?:1?[0-9]{1,2}|2[0-4][0-9]|25[0-5])"] * 4) + ")"
-MAC_TEXT = "(" + ":".join(["[0-9a-f][0-9a-f]"] * 6) + ")"
-
 FLAG_NAMES = ("FIN", "SYN", "RST", "PSH", "ACK", "URG", "ECE", "CWR", "NS")
 _FLAG_BITS = {name: 1 << bit for bit, name in enumerate(FLAG_NAMES)}
 
@@ -46,12 +42,12 @@ def _ranged(text, low, high):
 
 
 # unsigned8() as a table: there are few of them, and they are most of what is read.
-BYTES = {str(value): value & 0xFF for value in range(-0x80, 0x100)}
+_BYTES = {str(value): value & 0xFF for value in range(-0x80, 0x100)}
 
 
 def unsigned8(text):
     """-1 is 255."""
-    return BYTES[text] if text in BYTES else _ranged(text, -0x80, 0xFF) & 0xFF
+    return _BYTES[text] if text in _BYTES else _ranged(text, -0x80, 0xFF) & 0xFF
 
 
 def unsigned16(text):

@@ -12,7 +12,7 @@ import sys
 from pathlib import Path
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows import fast_reader, full_reader, layouts, summary
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows import full_reader, layouts, summary
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -115,11 +115,10 @@ def test_the_reference_agrees(path, change, size):
 
 
 @pytest.mark.parametrize("path", DUMPS, ids=lambda path: str(path.relative_to(GOLDEN)))
-def test_both_readers_give_the_same_flows(path):
+def test_every_line_of_a_flow_is_understood(path):
     data = path.read_bytes()
     for version in (data, without_masks(data), data.replace(b"\n", b"\r\n")):
         flows = full_reader.flows(version.decode())
-        assert list(fast_reader.flows(version)) == flows
         assert all(flow["unknown"] == [] for flow in flows)
 
 
@@ -149,19 +148,6 @@ def test_sums_are_exact_however_large(name):
     assert result["complete"] and result["flows"] == len(numbers)
     assert result["bytes"] == result["packets"] == sum(numbers)
     assert [one["bytes"] for one in result["in_ports"]] == [sum(numbers)]
-
-
-def test_usual_flows_in_full_take_the_fast_path(monkeypatch):
-    taken = []
-    monkeypatch.setattr(full_reader, "flows", lambda text: taken.append(text) or [])
-    for name in ("2015.06/dump-06.txt", "v5/dump-06.txt"):
-        data = (ROOT / "tests" / "golden" / "data" / name).read_bytes()
-        for version in (data, without_masks(data)) if name.startswith("2015") else (data,):
-            del taken[:]
-            list(fast_reader.flows(version))
-            # 2014.11 leaves lines out, which is unusual enough.
-            counted = version.count(b"tats: FlowStats{")
-            assert sum("  Flow" in text for text in taken) - version.count(b"\n  Flow") + counted < 0.1 * counted, name
 
 
 def test_layouts_are_told_apart():
@@ -239,9 +225,8 @@ def test_damaged_dumps_are_read_as_the_reference_reads_them(data, damage, size):
 
 
 @given(st.sampled_from(TEXTS), st.lists(DAMAGE, max_size=6))
-def test_the_fast_reader_of_flows_in_full_is_the_plain_one(data, damage):
-    data = damaged(data, damage)
-    assert list(fast_reader.flows(data)) == full_reader.flows(data.decode("utf-8", "replace"))
+def test_damaged_flows_are_read_in_full_without_an_error(data, damage):
+    full_reader.flows(damaged(data, damage).decode("utf-8", "replace"))
 
 
 @given(st.lists(st.one_of(st.sampled_from(LINES), st.binary(max_size=30)), max_size=60), st.sampled_from([64, 1 << 18]))
