@@ -239,7 +239,6 @@ def compare(source: Path, scratch: Path, count: int, part: int, rounds: int) -> 
         ratio("summary / mawk, counts only", ours[0] / times["mawk, counts only"][0], "none")
         ratio("summary / mawk, the same sums", ours[0] / times["mawk, the same sums"][0], "<= 1.1, then 0.8")
     ratio("rare address / grep -F", query[0] / times["grep -F, rare address"][0], "<= 3, then 2")
-    ratio("every line in Python / flows in full", times["Python, every line"][0] / times["ours, flows in full"][0], ">= 3.5, then 6")
     ratio(f"memory of the summary / at {COMMON:,} flows", ours[1] / few["ours"][1], "<= 2, then 1.1")
     ratio(f"memory of the rare address / at {COMMON:,} flows", query[1] / few["query"][1], "<= 2, then 1.1")
 

@@ -13,7 +13,7 @@ from typing import Any
 
 import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.prefixes import contains
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.ip import contains
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import PROTOCOL_NAMES, Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 

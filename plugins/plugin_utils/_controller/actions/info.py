@@ -13,7 +13,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field, replace
-from ipaddress import IPv4Address, IPv4Network
 from typing import Any
 
 from ansible.errors import AnsibleError
@@ -23,6 +22,8 @@ from ....module_utils._host.collector.command import Command, Output
 from ....module_utils._host.evidence import DECLARED_SUBSYSTEMS
 from ....module_utils._host.facts import About, HostFacts
 from ....module_utils._host.underlay.probes import PING_HEADERS
+from ..fleet.underlay.routing import PrefixTable
+from ..network import ip
 from ..record.record import ANSWERED
 from ..run.garbage import without_garbage_collection
 from ..topology import sources
@@ -32,7 +33,7 @@ from ..trace import Inquiry
 from . import collect, common, neutron, nsdb_part, readers
 from . import options as public
 from .base import BaseAction, InfoAction
-from .errors import UserError, internal_error_result, one_line
+from .errors import UserError, internal_error_result
 from .options import HostOptions
 from .query import Query, documented
 
@@ -144,11 +145,12 @@ def _prefix_params(_facts: HostFacts, arguments: Mapping[str, Any]) -> dict[str,
     text = str(arguments.get("prefix") or "").strip()
     if not text:
         return {}
-    try:
-        network = IPv4Network(text)
-    except ValueError as error:
-        raise UserError(f"bgp_info: prefix: {one_line(error)}") from None
-    return {"bgp_prefix": [str(network.network_address), str(network.prefixlen)]}
+    if not ip.is_ipv4(text):
+        raise UserError(f"bgp_info: prefix: {text!r} is not an IPv4 network")
+    network = ip.parse_network(text)
+    if str(network.network) != text.partition("/")[0]:
+        raise UserError(f"bgp_info: prefix: {text} has host bits set")
+    return {"bgp_prefix": [str(network.network), str(network.prefixlen)]}
 
 
 def _server_params(facts: HostFacts, _arguments: Mapping[str, Any]) -> dict[str, Any]:
@@ -174,42 +176,32 @@ def _ping_params(facts: HostFacts, arguments: Mapping[str, Any]) -> dict[str, An
     if source is None:
         raise host_facts.Missing(f"this host has no usable route to {peers[0]}, or no source address for it")
     payload_bytes = arguments.get("payload_bytes") or _full_size_payload(facts, source)
-    params: dict[str, Any] = {"tunnel_address": str(source), "tunnel_peers": [str(peer) for peer in peers]}
+    params: dict[str, Any] = {"tunnel_address": source, "tunnel_peers": peers}
     if payload_bytes:
         params["tunnel_payload"] = str(payload_bytes)
     return params
 
 
-def _parse_address(option: str, text: str) -> IPv4Address:
-    try:
-        return IPv4Address(str(text).strip())
-    except ValueError:
-        raise UserError(f"ping_info: {option}: {text!r} is not an IPv4 address") from None
+def _parse_address(option: str, text: str) -> str:
+    address = str(text).strip()
+    if not ip.is_ipv4_address(address):
+        raise UserError(f"ping_info: {option}: {text!r} is not an IPv4 address")
+    return address
 
 
-def _source_address(facts: HostFacts, peer: IPv4Address) -> IPv4Address | None:
+def _source_address(facts: HostFacts, peer: str) -> str | None:
     """The source address of the route to the peer."""
     usable = [route for route in facts["routes"] or () if route["type"] == "unicast" and not route["linkdown"]]
-    matching = [route for route in usable if peer in _network(route["destination"])]
-    if not matching:
+    route = PrefixTable(usable).lookup(peer)
+    if route is None:
         return None
-    # The longest prefix wins, then the lowest metric.
-    best = max(matching, key=lambda route: (_network(route["destination"]).prefixlen, -route["metric"]))
-    if best["source"]:
-        return IPv4Address(best["source"])
-    for address in facts["addresses"] or ():
-        if address["link"] == best["link"] and address["family"] == "inet" and address["address"]:
-            return IPv4Address(address["address"])
-    return None
+    on_link = [address["address"] for address in facts["addresses"] or () if address["link"] == route["link"]]
+    return next((address for address in (route["source"], *on_link) if ip.is_ipv4(address)), None)
 
 
-def _network(destination: str) -> IPv4Network:
-    return IPv4Network("0.0.0.0/0" if destination == "default" else destination, strict=False)
-
-
-def _full_size_payload(facts: HostFacts, source: IPv4Address) -> int | None:
+def _full_size_payload(facts: HostFacts, source: str) -> int | None:
     """The ping payload, in bytes, that fills the MTU of the interface with this address."""
-    link_names = {address["link"] for address in facts["addresses"] or () if address["address"] == str(source)}
+    link_names = {address["link"] for address in facts["addresses"] or () if address["address"] == source}
     mtus = [link["mtu"] for link in facts["links"] or () if link["name"] in link_names and link["mtu"]]
     payload_bytes = min(mtus, default=0) - PING_HEADERS
     return payload_bytes if payload_bytes > 0 else None

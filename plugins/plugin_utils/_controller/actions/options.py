@@ -16,7 +16,6 @@ import os
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from inspect import isfunction
-from ipaddress import IPv4Address
 from pathlib import Path
 from typing import Annotated, Any, Literal, TypeVar, get_args, get_type_hints
 
@@ -25,6 +24,7 @@ from msgspec import Meta, Struct
 
 from ..inventory.last_seen import state_directory
 from ..model import Function, Threshold
+from ..network.ip import is_ipv4_address
 from ..network.service import ANY, Service, parse_service
 from ..record.playbooks import Playbook
 from .errors import UserError
@@ -84,7 +84,10 @@ def _service(value: Any) -> Service:
 
 
 def _address(value: Any) -> str:
-    return _text(value) and str(IPv4Address(_text(value)))
+    text = _text(value)
+    if text and not is_ipv4_address(text):
+        raise ValueError
+    return text
 
 
 def _target(value: Any) -> str:

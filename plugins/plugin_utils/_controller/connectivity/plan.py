@@ -7,18 +7,18 @@ from __future__ import annotations
 import secrets
 from collections.abc import Container, Mapping
 from dataclasses import asdict, dataclass
-from ipaddress import IPv4Address, IPv4Interface, IPv4Network
 from typing import Any
 from uuid import UUID
 
 from ..fleet.hosts import Host
 from ..fleet.index import Fleet
+from ..network import ip
 from ..record.record import ANSWERED
 from ..texts import t
 from ..topology.model import Port
 
 # As in roles/connectivity/files/objects.py.
-_GATEWAYS = {"a": IPv4Address("198.18.0.1"), "b": IPv4Address("198.19.0.1")}
+_GATEWAYS = {"a": ip.parse_address("198.18.0.1"), "b": ip.parse_address("198.19.0.1")}
 _PREFIX_LENGTH = 16
 NONE = "none"  # the collector takes no empty parameter
 
@@ -132,7 +132,7 @@ def _is_uuid(text: str) -> bool:
 
 
 def _subnets(host: Host) -> dict[str, str]:
-    return {source.address: str(IPv4Interface((source.number, source.prefix_length)).network) for source in host.sources}
+    return {source.address: ip.subnet(source.address, source.prefix_length) for source in host.sources}
 
 
 def _external_port(fleet: Fleet, usable: list[Host], address: str) -> ExternalPort:
@@ -144,7 +144,7 @@ def _external_port(fleet: Fleet, usable: list[Host], address: str) -> ExternalPo
         raise CannotTest(t("connectivity.address_of_router", address=address))
     # From a gateway, the packets would not cross a tunnel as those of VMs do.
     host = min(usable, key=lambda host: (not host.agent["running"], host.is_in("gateway")))
-    prefix_length = int(str(gateway.network).partition("/")[2])
+    prefix_length = ip.parse_network(str(gateway.network)).prefixlen
     return ExternalPort(host.name, str(bridge), gateway.device_id, address, prefix_length, str(gateway.address))
 
 
@@ -162,8 +162,8 @@ def _is_uplink(port: Port) -> bool:
 
 
 def _is_gateway_of(port: Port, address: str) -> bool:
-    try:
-        network = IPv4Network(port.network, strict=False)
-        return IPv4Address(port.address) in network and network[0] < IPv4Address(address) < network[-1]
-    except ValueError:
+    subnet, number = ip.ipv4_range(port.network or ""), ip.ipv4(address)
+    if subnet is None or number is None:
         return False
+    host_addresses = subnet[1:-1]
+    return ip.is_in_network(port.network, port.address) and number in host_addresses

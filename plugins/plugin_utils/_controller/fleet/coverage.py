@@ -11,7 +11,7 @@ from typing import Annotated
 
 from msgspec import Struct
 
-from ..network.addresses import short_name
+from ..network.ip import short_name
 from ..topology.model import Host as NsdbHost
 from ..topology.model import group_by
 from .builders import fleet_fact

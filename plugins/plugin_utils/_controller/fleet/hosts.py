@@ -28,7 +28,6 @@ from ....module_utils._host.underlay.stack import Stack
 from ....module_utils._host.zookeeper.facts import Config as ZookeeperConfig
 from ....module_utils._host.zookeeper.facts import Zookeeper
 from ..network import ip
-from ..network.addresses import host_of, is_everywhere
 
 # Interface types that lead to local VMs and containers.
 _GUEST_KINDS = ("veth", "tun", "dummy", "macvtap")
@@ -225,7 +224,7 @@ class Host:
         settings = self.agent["settings"]
         central = (settings["cassandra_servers"] or []) if settings and self.is_agent else []
         # Where nobody has set the servers, mn-conf gives a loopback address.
-        return self.agent_config["cassandra_servers"] or [server for server in central if not ip.is_loopback(host_of(server))]
+        return self.agent_config["cassandra_servers"] or [server for server in central if not ip.is_loopback(ip.host_of(server))]
 
     # --- what is missing, and why
 
@@ -292,7 +291,7 @@ def is_shared(host: Host, address: str, link_name: str) -> bool:
     That applies to interfaces without ARP (service addresses on dummies), bridges without an uplink (containers), and interfaces that
     disappeared during collection.
     """
-    if is_everywhere(address, link_name):
+    if ip.is_everywhere(address, link_name):
         return True
     links = host.links
     if links is None:

@@ -11,7 +11,6 @@ from sys import intern
 from typing import NamedTuple
 
 from ..network import ip
-from ..network.addresses import is_address, is_everywhere, is_local, short_name
 from ..topology.model import Host as NsdbHost
 from ..topology.model import Topology
 from .entry import Entry
@@ -133,14 +132,13 @@ class Fleet:
 
         Each prefix length gets an index on first use, because scanning the fleet for every host would be quadratic.
         """
-        address, _slash, digits = network.partition("/")
-        number = ip.ipv4(address)
-        if number is None or not digits.isdecimal() or int(digits) > ip.IPV4_BITS:
+        if "/" not in network or not ip.is_ipv4(network):
             return []
-        length = int(digits)
+        subnet = ip.parse_network(network)
+        length = subnet.prefixlen
         if length not in self._by_prefix:
             self._by_prefix[length] = self._group_by_prefix(length)
-        return self._by_prefix[length].get(ip.prefix(number, length), [])
+        return self._by_prefix[length].get(ip.prefix(subnet.first, length), [])
 
     def _group_by_prefix(self, length: int) -> dict[int, list[FleetAddress]]:
         by_prefix: dict[int, list[FleetAddress]] = {}
@@ -160,14 +158,14 @@ class Fleet:
 
         says   the host that uses the name; loopback and wildcard addresses refer to it
         """
-        if says and (address == "localhost" or is_local(address)):
+        if says and (address == "localhost" or ip.is_local(address)):
             return says
         owner = self.named(address)
         if owner:
             return owner
-        if is_address(address):
+        if ip.is_address(address):
             return address
-        return self.named(short_name(address)) or None
+        return self.named(ip.short_name(address)) or None
 
     def is_dead(self, host_id: str) -> bool:
         """Whether NSDB shows that the agent with this identity has no session."""
@@ -223,7 +221,7 @@ def _add_unreachable_host(fleet: Fleet, registered: NsdbHost) -> None:
     """Fill in a host's ID and addresses from NSDB, if it did not report them itself."""
     name = registered.name or ""
     host_id = registered.id
-    host = fleet.by_name.get(fleet.named(name) or fleet.named(short_name(name)))
+    host = fleet.by_name.get(fleet.named(name) or fleet.named(ip.short_name(name)))
     if host is None or not host_id or host.host_id:
         return
     if host_id in fleet.by_id:
@@ -235,7 +233,7 @@ def _add_unreachable_host(fleet: Fleet, registered: NsdbHost) -> None:
     if host.facts["addresses"] is not None:
         return
     for address in registered.addresses:
-        if not is_everywhere(address, ""):
+        if not ip.is_everywhere(address, ""):
             fleet.by_address.setdefault(address, []).append(host.name)
 
 

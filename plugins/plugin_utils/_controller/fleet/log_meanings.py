@@ -14,7 +14,7 @@ from msgspec import Meta
 
 from .. import COLLECTION
 from ..check_files import read_yaml
-from ..network.addresses import host_of
+from ..network.ip import host_of
 from ..schema import OneOrMore, Strict, Text, convert
 from .hosts import Host
 from .index import Fleet

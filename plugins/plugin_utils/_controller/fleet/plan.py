@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any, cast
 
 from ....module_utils._host.collector.command import is_word
-from ..network.addresses import host_of, is_everywhere
+from ..network.ip import host_of, is_everywhere
 from .agent import metadata
 from .builders import fleet_fact
 from .entry import Built, about

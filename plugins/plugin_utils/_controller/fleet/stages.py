@@ -148,7 +148,7 @@ def listens_elsewhere(host: Host, service: Service, address: str, port: str) -> 
     if not sockets:
         return None
     for socket in sockets:
-        may_be_its_name = ip.address(address) is None and not ip.is_loopback(socket["address"])
+        may_be_its_name = ip.address_or_none(address) is None and not ip.is_loopback(socket["address"])
         if str(socket["port"]) == port and (may_be_its_name or socket["address"] in (address, *_ANY_ADDRESS)):
             return ""
     return ", ".join(f"{socket['address']}:{socket['port']}" for socket in sockets)

@@ -4,12 +4,11 @@
 
 from __future__ import annotations
 
-import ipaddress
 import re
 from collections.abc import Callable, Iterable, Mapping
-from contextlib import suppress
 from typing import Any, TypedDict
 
+from ..network import ip
 from .client import ApiError, Client
 
 # The addresses of a name; empty if it has none.
@@ -73,18 +72,18 @@ def _usable(listed: object) -> list[str]:
     """IPv4 addresses that another host could connect to. Up to 2015.06 they begin with a slash."""
     usable = []
     for text in listed if isinstance(listed, list) else ():
-        with suppress(ValueError):
-            address = ipaddress.IPv4Address(str(text).lstrip("/"))
-            if not address.is_loopback and not address.is_link_local:
-                usable.append(str(address))
+        address = ip.address_or_none(str(text).lstrip("/"))
+        if address is not None and address.version == 4 and not address.is_loopback() and not address.is_link_local():
+            usable.append(str(address))
     return usable
 
 
 def _shared_bits(address: str, other: str | None) -> int:
     """The address that is most like the API's is most likely on the management network."""
-    with suppress(ValueError):
-        return 32 - (int(ipaddress.IPv4Address(address)) ^ int(ipaddress.IPv4Address(other))).bit_length()
-    return 0
+    number, other_number = ip.ipv4(address), ip.ipv4(other or "")
+    if number is None or other_number is None:
+        return 0
+    return ip.IPV4_BITS - (number ^ other_number).bit_length()
 
 
 def _configured_servers(client: Client, hosts: list[Host]) -> dict[str, list[str]]:

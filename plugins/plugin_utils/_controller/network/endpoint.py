@@ -8,8 +8,7 @@ import re
 from dataclasses import dataclass
 from typing import Literal
 
-from .addresses import is_ipv4
-from .ip import is_in_network
+from .ip import is_address, is_ipv4_address
 from .packet import METADATA_ADDRESS
 
 # Stands for any address outside. It is reserved for documentation, so no cloud should have a route or rule for it.
@@ -62,7 +61,7 @@ def address(ip: str) -> Endpoint:
 def split_place(name: str) -> tuple[str, str]:
     """The two parts of ADDRESS@PLACE. Any other name is a place without an address."""
     ip, _at, place = name.partition("@")
-    return (ip, place) if place and is_ipv4(ip) else ("", name)
+    return (ip, place) if place and is_ipv4_address(ip) else ("", name)
 
 
 def free_name(asked: str) -> str:
@@ -72,5 +71,4 @@ def free_name(asked: str) -> str:
     """
     ip, place = split_place(asked.strip().lower())
     is_keyword = place in KEYWORDS or (bool(ip) and place == ANYWHERE)
-    is_address = is_ipv4(place) or is_in_network("::/0", place)
-    return "" if is_keyword or is_address or _IDENTIFIER.fullmatch(place) else place
+    return "" if is_keyword or is_address(place) or _IDENTIFIER.fullmatch(place) else place

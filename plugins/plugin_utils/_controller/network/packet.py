@@ -7,7 +7,7 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Literal, NamedTuple
 
-from .prefixes import MalformedAddress
+from .ip import MalformedAddress
 
 if TYPE_CHECKING:
     from .service import Service

@@ -13,7 +13,7 @@ Special addresses (loopback, link-local, multicast, netmasks) are kept. PRIVATE 
 from __future__ import annotations
 
 import hashlib
-import ipaddress
+import ipaddress  # not netaddr, which would write some IPv6 pseudonyms with an IPv4 address at their end
 import random
 import re
 import secrets

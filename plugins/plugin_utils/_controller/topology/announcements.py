@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from ..network.prefixes import contains, is_ipv4
+from ..network.ip import contains, is_ipv4
 from .links import subnet_of
 from .model import BgpNetwork, Listing, Topology
 

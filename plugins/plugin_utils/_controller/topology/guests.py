@@ -9,7 +9,7 @@ from functools import cached_property
 from typing import NamedTuple
 
 from ..network.endpoint import Endpoint
-from ..network.prefixes import is_ipv4
+from ..network.ip import is_ipv4
 from .explain import names
 from .model import MacEntry, Port, Topology, group_by, is_neutrons_own
 

@@ -9,7 +9,7 @@ from collections.abc import Iterable
 from contextlib import suppress
 
 from ..network.endpoint import Endpoint
-from ..network.prefixes import MalformedAddress, contains, network
+from ..network.ip import MalformedAddress, contains, parse_network
 from .model import FloatingAddress, NeutronRoute, NeutronSubnet, Port, Route, Rule, Topology
 
 
@@ -64,7 +64,7 @@ def translated_prefixes(topology: Topology, rule: Rule) -> list[str]:
 
 def is_default_route(route: Route | NeutronRoute) -> bool:
     """Also one of the two halves that are used to outrank it. Raises MalformedAddress."""
-    return network(route.destination).prefixlen <= 1
+    return bool(parse_network(route.destination).prefixlen <= 1)
 
 
 def distances_from(topology: Topology, starts: Iterable[str]) -> dict[str, int]:

@@ -8,8 +8,8 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import NamedTuple
 
+from ..network.ip import is_ipv4
 from ..network.packet import ICMP, TCP, UDP
-from ..network.prefixes import is_ipv4
 from ..network.service import Service
 from ..topology import reachability
 from ..topology.model import Topology

@@ -7,8 +7,8 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable
 from typing import NamedTuple
 
-from ..network.addresses import is_ipv4
 from ..network.endpoint import free_name
+from ..network.ip import is_ipv4_address
 from ..network.service import Service
 from ..topology import audit, intent
 from ..topology.model import Directory, Topology
@@ -75,8 +75,8 @@ def _may_be_further_address(part: Topology, name: str) -> bool:
     except AmbiguousName:
         return False
     except EndpointNotFound:
-        return is_ipv4(name.strip())
-    may_be_elastic = ends[0]["outside"] and is_ipv4(name.strip()) and not part.neutron.ports
+        return is_ipv4_address(name.strip())
+    may_be_elastic = ends[0]["outside"] and is_ipv4_address(name.strip()) and not part.neutron.ports
     return may_be_elastic or any(has_further_address(part, end) for end in ends)
 
 

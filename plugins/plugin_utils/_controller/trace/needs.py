@@ -8,8 +8,8 @@ from collections.abc import Iterable
 from contextlib import suppress
 from typing import NamedTuple
 
+from ..network.ip import MalformedAddress, is_ipv4
 from ..network.packet import ICMP, TCP, UDP
-from ..network.prefixes import MalformedAddress, is_ipv4
 from ..network.service import ANY, PING, Service
 from ..topology.explain import security_groups
 from ..topology.model import GroupRule, NotSimulated, Topology, is_neutrons_own

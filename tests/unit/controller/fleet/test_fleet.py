@@ -18,7 +18,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ch
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet import values
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.overlay import tunnels
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay import reachability, routing
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network import addresses
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network import ip
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import types_of
 from answers import Answered, fleet_facts, topology_of
 from simulator import healthy
@@ -216,7 +216,7 @@ def test_a_machine_that_the_inventory_names_twice_is_no_conflict(every: list[dic
     ],
 )
 def test_addresses_that_every_host_may_have(address: str, link: str, shared: bool) -> None:
-    assert addresses.is_everywhere(address, link) is shared
+    assert ip.is_everywhere(address, link) is shared
 
 
 # --- scale

@@ -6,7 +6,7 @@ import ipaddress
 
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.hosts import Host
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.index import Fleet
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.routing import Networks
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.ip import Networks
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 from hypothesis import given
 from hypothesis import strategies as st

@@ -1,11 +1,15 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Addresses and networks: ip forgives a malformed one, and prefixes raises."""
+"""Addresses and networks, well formed and malformed."""
 
 from __future__ import annotations
 
+import ipaddress
+
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network import addresses, ip, prefixes
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network import ip
+from hypothesis import given
+from hypothesis import strategies as st
 
 
 @pytest.mark.parametrize(
@@ -13,8 +17,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ne
     [("10.0.0.1", 4), ("fd00::1", 6), ("zk1", None), ("10.0.1", None), ("10.0.0.1/24", None), ("zk1:2181", None), ("", None)],
 )
 def test_only_a_whole_address_is_an_address(text, version):
-    assert getattr(ip.address(text), "version", None) == version
-    assert (addresses.is_address(text), addresses.is_ipv4(text)) == (version is not None, version == 4)
+    assert getattr(ip.address_or_none(text), "version", None) == version
+    assert (ip.is_address(text), ip.is_ipv4_address(text)) == (version is not None, version == 4)
 
 
 @pytest.mark.parametrize(("text", "number"), [("10.0.1.2", 0x0A000102), ("0.0.0.0", 0), ("fd00::1", None), (None, None), ("1\0", None)])
@@ -23,12 +27,11 @@ def test_an_ipv4_address_is_a_number(text, number):
 
 
 def test_the_unspecified_address_is_an_ipv4_address():
-    assert addresses.is_ipv4("0.0.0.0")
+    assert ip.is_ipv4_address("0.0.0.0")
 
 
 def test_a_prefix_drops_the_host_bits():
-    assert ip.prefix(0x0A0001FF, 25) == ip.prefix(0x0A0001FF, 25, bits=32) == 0x0A000180
-    assert ip.prefix(2**128 - 1, 64, bits=128) == 2**128 - 2**64
+    assert ip.prefix(0x0A0001FF, 25) == ip.prefix(0x0A000180, 25) != ip.prefix(0x0A00017F, 25)
 
 
 @pytest.mark.parametrize(("text", "length", "subnet"), [("10.0.1.9", 24, "10.0.1.0/24"), ("10.0.1.9", None, ""), ("zk1", 24, "")])
@@ -47,24 +50,60 @@ def test_a_subnet_needs_an_address_and_a_length(text, length, subnet):
 )
 def test_a_network_contains_addresses_of_its_own_family(network, address, expected):
     assert ip.is_in_network(network, address) is expected
-    assert prefixes.contains(network, address) is expected
+    assert ip.contains(network, address) is expected
 
 
 @pytest.mark.parametrize(("network", "address"), [("None", "10.0.0.1"), ("10.0.0.0/33", "10.0.0.1"), ("0.0.0.0/0", "zk1")])
 def test_a_malformed_address_matches_nothing_on_hosts_and_raises_in_the_topology(network, address):
     assert not ip.is_in_network(network, address)
-    with pytest.raises(prefixes.MalformedAddress):
-        prefixes.contains(network, address)
+    with pytest.raises(ip.MalformedAddress):
+        ip.contains(network, address)
 
 
 def test_asking_for_the_family_of_a_prefix_never_raises():
-    assert [prefixes.is_ipv4(text) for text in ("10.0.0.0/8", "10.0.0.1", "fd00::/64", "zk1", None)] == [True, True, False, False, False]
+    assert [ip.is_ipv4(text) for text in ("10.0.0.0/8", "10.0.0.1", "fd00::/64", "zk1", None)] == [True, True, False, False, False]
 
 
-def test_the_membership_test_knows_ipv4_networks_of_every_length():
-    is_member = ip.membership_test(["10.0.1.0/24", "172.16.0.9/12", "fd00::/64", "junk", None])
-    candidates = ["10.0.1.7", "10.0.2.7", "172.31.255.1", "172.32.0.1", "fd00::1", "zk1"]
-    assert list(filter(is_member, candidates)) == ["10.0.1.7", "172.31.255.1"]
+def test_the_narrowest_network_of_the_same_version_is_found():
+    networks = ip.Networks(["10.0.0.0/23", "10.0.1.0/24", "172.16.0.9/12", "fd00::/64", "junk", None])
+    inside = {"10.0.1.7": "10.0.1.0/24", "10.0.0.7": "10.0.0.0/23", "172.31.255.1": "172.16.0.0/12", "fd00::1": "fd00::/64"}
+    assert {address: networks.of(address) for address in inside} == inside
+    assert not any(address in networks for address in ("10.0.2.7", "172.32.0.1", "::10.0.1.7", "zk1"))
+
+
+@pytest.mark.parametrize(
+    "text",
+    ["10.1", "10.1/16", "1", 1, "010.0.0.1", "10.0.0.1 ", "10.0.0.1%eth0", "10.0.0.0/", "10.0.0.0/ 8", "10.0.0.0/-0", "::/2_4", "1\0"],
+)
+def test_nothing_is_guessed(text):
+    assert (ip.address_or_none(text), ip.network_or_none(text)) == (None, None)
+
+
+def test_zones_and_dotted_masks_are_read():
+    assert ip.is_in_network("fe80::%eth0/64", "fe80::1%eth0")
+    assert str(ip.parse_network("10.0.1.9/255.255.255.0")) == "10.0.1.0/24"
+
+
+NETWORKS = st.builds("10.0.0.{}/{}".format, st.integers(0, 7), st.integers(28, 32)) | st.sampled_from(["0.0.0.0/0", "::/0", "::a00:1"])
+
+
+@given(NETWORKS, NETWORKS)
+def test_networks_relate_as_in_the_standard_library(one, other):
+    first, second = (ipaddress.ip_network(text, strict=False) for text in (one, other))
+    assert ip.contains(one, other) == (second.network_address in first)
+    assert ip.overlap(one, other) == first.overlaps(second)
+    assert ip.is_within(one, [other]) == (first.version == second.version and first.subnet_of(second))
+
+
+@given(st.sampled_from([4, 6]).flatmap(lambda version: st.lists(st.ip_addresses(v=version), min_size=2, max_size=2)))
+def test_a_range_is_split_as_in_the_standard_library(ends):
+    networks = ip.networks_between(str(min(ends)), str(max(ends)))
+    assert list(map(ipaddress.ip_network, networks)) == list(ipaddress.summarize_address_range(min(ends), max(ends)))
+
+
+def test_a_range_that_cannot_be_read_decides_nothing():
+    ranges = ["10.0.0.0/29", "10.0.0.1-10.0.0.7", "10.0.0.8-10.0.0.9", "10.0.0.9-10.0.0.1", "::/0", "@trusted", "10.0.0.1-"]
+    assert [ip.is_in_range("10.0.0.7", text) for text in ranges] == [True, True, False, False, False, None, None]
 
 
 def test_loopback_is_known_as_configurations_and_java_write_it():
@@ -73,8 +112,8 @@ def test_loopback_is_known_as_configurations_and_java_write_it():
 
 
 def test_loopback_and_the_wildcard_mean_the_host_itself():
-    assert all(map(addresses.is_local, ["127.0.0.1", "::1", "0.0.0.0", "::"]))
-    assert not any(map(addresses.is_local, ["10.0.0.1", "zk1"]))
+    assert all(map(ip.is_local, ["127.0.0.1", "::1", "0.0.0.0", "::"]))
+    assert not any(map(ip.is_local, ["10.0.0.1", "zk1"]))
 
 
 @pytest.mark.parametrize(
@@ -94,7 +133,7 @@ def test_loopback_and_the_wildcard_mean_the_host_itself():
     ],
 )
 def test_an_address_that_any_host_may_have_identifies_none(address, link):
-    assert addresses.is_everywhere(address, link)
+    assert ip.is_everywhere(address, link)
 
 
 @pytest.mark.parametrize(
@@ -102,15 +141,15 @@ def test_an_address_that_any_host_may_have_identifies_none(address, link):
     [("10.0.0.1", "eth0"), ("172.23.0.1", "eth0"), ("203.0.113.1", "mbgp1"), ("169.1.0.1", "eth0"), ("fd00::1", "eth0")],
 )
 def test_any_other_address_identifies_its_host(address, link):
-    assert not addresses.is_everywhere(address, link)
+    assert not ip.is_everywhere(address, link)
 
 
 @pytest.mark.parametrize(
     ("server", "host"), [("10.0.0.1:2181", "10.0.0.1"), ("zk1", "zk1"), ("[fd00::1]:2181", "fd00::1"), ("fd00::1", "fd00::1")]
 )
 def test_the_host_of_a_server_has_no_port(server, host):
-    assert addresses.host_of(server) == host
+    assert ip.host_of(server) == host
 
 
 def test_a_short_name_has_no_domain():
-    assert addresses.short_name("zk1.example.org") == addresses.short_name("zk1") == "zk1"
+    assert ip.short_name("zk1.example.org") == ip.short_name("zk1") == "zk1"

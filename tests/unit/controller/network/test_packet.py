@@ -8,8 +8,8 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network import endpoint
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.ip import MalformedAddress
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import Packet, is_multicast_mac, mac_number
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.prefixes import MalformedAddress
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service, parse_service
 
 A, B = "fa:16:3e:00:00:0a", "fa:16:3e:00:00:0b"

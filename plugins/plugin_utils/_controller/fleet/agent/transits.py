@@ -14,7 +14,7 @@ from typing import Annotated, Literal
 
 from msgspec.structs import replace
 
-from ...network.addresses import short_name
+from ...network.ip import short_name
 from ...topology.explain import names
 from ...topology.model import Port, Topology
 from ..builders import fleet_fact, intermediate

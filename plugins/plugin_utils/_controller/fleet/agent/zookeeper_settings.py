@@ -8,7 +8,7 @@ from collections import Counter
 from collections.abc import Iterable
 from typing import Annotated, TypedDict
 
-from ...network.addresses import host_of, is_local
+from ...network.ip import host_of, is_local
 from ..hosts import Host
 from ..index import Fleet
 from ..values import most_common

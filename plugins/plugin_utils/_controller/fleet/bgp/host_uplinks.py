@@ -18,7 +18,7 @@ from ..entry import Built, HostEntry, about
 from ..hosts import Host, is_shared
 from ..index import Fleet
 from ..underlay.packet_filter import verdict_of
-from ..underlay.packet_matches import FirstPacket, is_within
+from ..underlay.packet_matches import FirstPacket
 from ..underlay.routing import egress
 
 
@@ -89,7 +89,7 @@ def _ends_on_host(host: Host, interface: str, port: Port, is_next_hop: bool) -> 
     if bridge and len(bridge_ports) > 1:
         return False
     host_side = bridge or far_end["name"]
-    return any(own.link == host_side and is_within(own.address, port.network or "") for own in host.sources)
+    return any(own.link == host_side and ip.is_in_range(own.address, port.network or "") for own in host.sources)
 
 
 def _host_uplink(host: Host, binding: Binding, address: str, routes: list[Route], floating_ips: list[str]) -> HostUplink:
@@ -100,7 +100,7 @@ def _host_uplink(host: Host, binding: Binding, address: str, routes: list[Route]
         key=binding.key,
         address=address,
         networks=[route["destination"] for route in routes],
-        has_floating_ips=any(is_within(floating_ip, route["destination"]) for route in routes for floating_ip in floating_ips),
+        has_floating_ips=any(ip.is_in_range(floating_ip, route["destination"]) for route in routes for floating_ip in floating_ips),
         forwards=host.stack["ip_forward"],
         unanswered=unanswered.target,
         unanswered_on=unanswered.link,
@@ -145,20 +145,20 @@ def _unanswered(host: Host, route: Route, floating_ips: list[str]) -> _Unanswere
 
 def _links_around(host: Host, route: Route) -> list[str]:
     """The host's interfaces towards other machines whose subnet contains the routed network."""
-    network = ip.network(route["destination"])
+    network = ip.network_or_none(route["destination"])
     if network is None:
         return []
     wider = [own for own in host.sources if own.prefix_length < network.prefixlen and own.link != route["link"]]
-    around = [own for own in wider if ip.is_in_network(f"{own.address}/{own.prefix_length}", str(network.network_address))]
+    around = [own for own in wider if ip.is_in_network(f"{own.address}/{own.prefix_length}", str(network.network))]
     return [own.link for own in around if not is_shared(host, own.address, own.link)]
 
 
 def _stopping_rules(host: Host, routes: list[Route]) -> tuple[str, str]:
     """The rules that stop traffic from and to the first routed network."""
-    network = ip.network(routes[0]["destination"]) if routes else None
+    network = ip.network_or_none(routes[0]["destination"]) if routes else None
     if network is None:
         return "", ""
-    vm_address = str(network[network.num_addresses // 2])
+    vm_address = str(network[network.size // 2])
     inner_link = routes[0]["link"] or ""
     outer_link = egress(host, "").link
     outbound = FirstPacket("", source=vm_address, link=inner_link, forwarded_by=outer_link)

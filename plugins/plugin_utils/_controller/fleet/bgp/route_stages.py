@@ -68,10 +68,10 @@ def _stop_towards(daemon: Daemon, routes: Routes, peer: Peer, network: str) -> S
 
 def _sends_aggregate(daemon: Daemon, routes: Routes, peer: Peer, network: str) -> bool:
     """Whether a larger network that contains this one may be announced in its place."""
-    inner = ip.network(network)
+    inner = ip.network_or_none(network)
     for path in routes["own"]:
-        outer = ip.network(path["network"])
-        contains = inner and outer and outer.prefixlen < inner.prefixlen and inner.network_address in outer
+        outer = ip.network_or_none(path["network"])
+        contains = inner and outer and inner != outer and inner in outer
         if contains and path["best"] and not denier(daemon, peer, "out", str(outer)):
             return True
     return False
@@ -116,4 +116,4 @@ def configured_networks(daemon: Daemon) -> list[str]:
 
 def normalise(network: str) -> str:
     """A network in its canonical form. Invalid text is returned unchanged."""
-    return str(ip.network(network) or network)
+    return str(ip.network_or_none(network) or network)

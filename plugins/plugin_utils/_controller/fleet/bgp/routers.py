@@ -10,12 +10,10 @@ from typing import Annotated, Literal
 from .....module_utils._host.bgp.facts import ConfiguredNeighbour, Peer, RouterLink
 from .....module_utils._host.bgp.facts import Router as Daemon
 from ...network import ip
-from ...network.addresses import TERMINAL_LINKS, TERMINALS
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet, NsdbBinding
-from ..underlay.packet_matches import is_within
 from . import announcements, session_ends
 from .daemons import (
     WORKING_STATES,
@@ -187,7 +185,7 @@ def _addresses(daemon: Daemon) -> list[str] | None:
 
 def _is_in_use(link: RouterLink) -> bool:
     """Whether the agent made this interface, or somebody gave it an address. Those that the kernel adds by itself have none."""
-    if link["name"].startswith(TERMINAL_LINKS):
+    if link["name"].startswith(ip.TERMINAL_LINKS):
         return True
     return link["name"] != "lo" and bool(link["addresses"])
 
@@ -209,11 +207,11 @@ def _is_cut_off(links: list[RouterLink]) -> bool | None:
 
 
 def _can_carry_session(address_with_length: str) -> bool:
-    address = ip.address(without_prefix_length(address_with_length))
-    if address is None or address.is_link_local:
+    address = ip.address_or_none(without_prefix_length(address_with_length))
+    if address is None or address.is_link_local():
         return False
     # The vty link only lets the agent configure the daemon.
-    return address not in TERMINALS
+    return address not in ip.TERMINALS
 
 
 # --- AS numbers
@@ -260,7 +258,7 @@ def _lost_peers(fleet: Fleet, host: Host, daemon: Daemon) -> list[str]:
     if configured is None or configured["neighbours"] or daemon["peers"] or not host.is_complete("bgp", "bgp.config"):
         return []
     peers = {peer.address for peer in fleet.topology.bgp_peers.known}
-    return sorted(peer for peer in peers if any(is_within(peer, network) for network in daemon["addresses"] or ()))
+    return sorted(peer for peer in peers if any(ip.is_in_range(peer, network) for network in daemon["addresses"] or ()))
 
 
 def _remote_as_numbers(peers: Iterable[Peer | ConfiguredNeighbour] | None) -> _AsNumbers | None:

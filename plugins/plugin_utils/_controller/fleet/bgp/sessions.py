@@ -10,11 +10,11 @@ from typing import Annotated
 from .....module_utils._host.bgp.facts import Peer, SessionState
 from .....module_utils._host.bgp.facts import Router as Daemon
 from ...model import duration
+from ...network import ip
 from ..builders import fleet_fact
 from ..entry import Built, PairEntry, about
 from ..hosts import Host
 from ..index import Fleet
-from ..underlay.packet_matches import is_within
 from ..values import lower
 from . import session_ends
 from .daemons import bgp_hosts, daemons_of, namespace_label, peers_of, received_prefixes, session_details
@@ -107,7 +107,7 @@ def _session(fleet: Fleet, host: Host, daemon: Daemon, peer: Peer) -> BgpPeer:
         uptime_s=peer["uptime_s"],
         neighbour_state=lower(_neighbour_state(host, peer)),
         own_networks=own_networks,
-        is_on_link=any(is_within(peer["address"], network) for network in own_networks) if own_networks else None,
+        is_on_link=any(ip.is_in_range(peer["address"], network) for network in own_networks) if own_networks else None,
         shutdown_configured=_is_shutdown_configured(daemon, peer),
         agent_uptime_s=_service_uptime_s(host),
         drops=details["connections_dropped"],

@@ -13,7 +13,6 @@ from msgspec.structs import replace
 from .....module_utils._host.cassandra.facts import Cassandra, RingMember
 from .....module_utils._host.parsing.parsed import blank
 from ...network import ip
-from ...network.addresses import is_address
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
@@ -235,14 +234,14 @@ def _config(fleet: Fleet, host: Host, common_name: str | None, is_only_node: boo
 def _may_be_in_inventory(fleet: Fleet, seed: str, is_only_node: bool) -> bool:
     if is_only_node and ip.is_loopback(seed):
         return True
-    return bool(fleet.named(seed)) or not is_address(seed)
+    return bool(fleet.named(seed)) or not ip.is_address(seed)
 
 
 def _has_address(fleet: Fleet, host: Host, listen_address: str | None) -> bool | None:
     """Whether the host has the address. An empty address means the host's own name."""
     if not listen_address or listen_address == "localhost":
         return True
-    if not is_address(listen_address):
+    if not ip.is_address(listen_address):
         return True if fleet.named(listen_address) == host.name else None
     addresses = host.facts["addresses"]
     if addresses is None:

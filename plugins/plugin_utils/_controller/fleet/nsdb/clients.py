@@ -10,7 +10,7 @@ from typing import Annotated, Literal, cast
 
 from msgspec.structs import replace
 
-from ...network.addresses import host_of
+from ...network.ip import host_of
 from ..builders import fleet_fact
 from ..entry import Built, PairEntry, about
 from ..hosts import Host

@@ -22,14 +22,13 @@ from .....module_utils._host.underlay.addresses import Address
 from .....module_utils._host.underlay.links import Growth as LinkGrowth
 from .....module_utils._host.underlay.probes import PING_HEADERS, FullSizePing, Path, Ping
 from ...network import ip
-from ...network.addresses import host_of, is_ipv4
 from ...topology.model import ZoneMember
 from ..builders import fleet_fact, intermediate
 from ..entry import UNMEASURED, Built, Entry, HostEntry, Measured, PairEntry, about
 from ..hosts import Host
 from ..index import Fleet
 from ..underlay.packet_filter import Stopped, stopped_pings
-from ..underlay.routing import Networks, RouteTable
+from ..underlay.routing import RouteTable
 from ..values import most_common
 
 
@@ -306,8 +305,8 @@ def _tunnel_interface(host: Host, address: Address) -> str | None:
 def _interface_towards_zookeeper(host: Host) -> str | None:
     """The first interface that leads to the agent's ZooKeeper servers."""
     table = RouteTable.of(host)
-    addresses = map(host_of, host.servers("zookeeper"))
-    for address in filter(is_ipv4, addresses):
+    addresses = map(ip.host_of, host.servers("zookeeper"))
+    for address in filter(ip.is_ipv4_address, addresses):
         route = table.lookup(address)
         if route and route["link"]:
             return str(route["link"])
@@ -326,8 +325,8 @@ def _compare_members(members: list[_Member]) -> None:
     common_mtu = most_common(mtu for mtu in mtus if mtu is not None)
     subnets = Counter(member.subnet for member in members if member.subnet)
     common_subnet = most_common(subnets.elements())
-    shared_subnets = Networks(subnet for subnet, count in subnets.items() if count > 1)
-    all_subnets = Networks(subnets)
+    shared_subnets = ip.Networks(subnet for subnet, count in subnets.items() if count > 1)
+    all_subnets = ip.Networks(subnets)
     address_uses = Counter(member.endpoint.address for member in members)
     for member in members:
         endpoint = member.endpoint
@@ -342,7 +341,7 @@ def _compare_members(members: list[_Member]) -> None:
             endpoint.in_common_subnet = _is_in_expected_subnet(address, member.other_addresses, shared_subnets)
 
 
-def _is_in_expected_subnet(address: str, other_addresses: Sequence[str], shared_subnets: Networks) -> bool:
+def _is_in_expected_subnet(address: str, other_addresses: Sequence[str], shared_subnets: ip.Networks) -> bool:
     """Whether the address lies in a subnet of several members, or the host has no address that does.
 
     A zone may span racks, and a rack may have only one agent. An address is only suspicious if the host shares a different network with

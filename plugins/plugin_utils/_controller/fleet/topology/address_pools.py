@@ -10,7 +10,6 @@ from typing import Annotated
 from msgspec import Struct
 
 from ...network import ip
-from ...network.prefixes import is_ipv4
 from ...topology.explain import names
 from ...topology.model import NeutronObjects, group_by
 from ..builders import fleet_fact
@@ -58,7 +57,7 @@ def _full_networks(neutron: NeutronObjects) -> list[FullNetworks]:
 
 def _is_full(neutron: NeutronObjects, network_id: str, taken: list[str]) -> bool:
     """Neutron takes an address from any subnet of the network."""
-    subnets = [subnet for subnet in neutron.subnets_by_network.get(network_id, ()) if is_ipv4(subnet.prefix)]
+    subnets = [subnet for subnet in neutron.subnets_by_network.get(network_id, ()) if ip.is_ipv4(subnet.prefix)]
     if not subnets or not all(subnet.pools for subnet in subnets):
         return False
     numbers = set(map(ip.ipv4, taken))
@@ -66,11 +65,8 @@ def _is_full(neutron: NeutronObjects, network_id: str, taken: list[str]) -> bool
 
 
 def _is_used_up(pool: str, taken: set[int | None]) -> bool:
-    start, _dash, end = pool.partition("-")
-    first, last = ip.ipv4(start), ip.ipv4(end)
-    if first is None or last is None or first > last:
-        return False
-    return all(number in taken for number in range(first, last + 1))
+    numbers = ip.ipv4_range(pool) or ()
+    return bool(numbers) and all(number in taken for number in numbers)
 
 
 def _entry(neutron: NeutronObjects, kind: str, network_ids: list[str]) -> FullNetworks:

@@ -14,7 +14,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from ...model import UUID
-from ...network.prefixes import is_ipv4
+from ...network.ip import is_ipv4
 from ...topology.explain import names, security_groups
 from ...topology.explain.remedies import remedy
 from ...topology.model import NeutronAnswer, NeutronObjects, NeutronPort, NeutronRouter, Topology, group_by

@@ -8,7 +8,7 @@ from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import replace
 
-from ...network.prefixes import contains, is_ipv4
+from ...network.ip import contains, is_ipv4
 from ...topology.audit.groups import restore_rule
 from ...topology.audit.networks import after_subnet_update
 from ...topology.explain import api_repairs, security_groups

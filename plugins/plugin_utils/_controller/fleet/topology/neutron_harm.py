@@ -10,7 +10,7 @@ from dataclasses import replace
 from functools import cached_property
 from typing import NamedTuple
 
-from ...network.prefixes import is_ipv4
+from ...network.ip import is_ipv4
 from ...topology import intent
 from ...topology.audit import Kind, Problem
 from ...topology.audit.cloud import Cloud

@@ -125,7 +125,5 @@ def _spelled(value: object) -> str:
     if isinstance(value, NeutronRoute):
         return f"{_spelled(value.destination)} via {_spelled(value.gateway)}"
     text = str(value).lower()
-    network = ip.network(text) if "." in text or text.count(":") > 1 else None
-    if network is None:
-        return text
-    return str(network.network_address if network.num_addresses == 1 else network)
+    network = ip.network_or_none(text) if "." in text or text.count(":") > 1 else None
+    return ip.compact(network) if network else text

@@ -11,6 +11,7 @@ from typing import Annotated, Literal, NamedTuple
 from msgspec.structs import replace
 
 from .....module_utils._host.underlay.firewall import Firewall
+from ...network import ip
 from ..builders import fleet_fact
 from ..entry import UNMEASURED, Built, HostEntry, Measured, about
 from ..hosts import Host
@@ -19,7 +20,7 @@ from ..overlay.tunnels import Endpoint
 from .accept_rules import accept_command, networks_with
 from .observed_traffic import Traffic
 from .packet_filter import FilterResult, chain_of, is_aimed_at, is_unfiltered, source_networks, thins_out_everything, verdict_of
-from .packet_matches import FirstPacket, is_within
+from .packet_matches import FirstPacket
 from .required_traffic import RequiredTraffic, client_services, networks_of, server_services, tunnel_services
 
 
@@ -237,7 +238,7 @@ def _sender_classes(firewall: Firewall, senders: Mapping[str, str]) -> list[list
     networks = dict.fromkeys(source_networks(firewall))
     classes: dict[tuple[bool | None, ...], list[str]] = {}
     for client, address in senders.items():
-        memberships = tuple(is_within(address, network) for network in networks)
+        memberships = tuple(ip.is_in_range(address, network) for network in networks)
         classes.setdefault(memberships, []).append(client)
     return list(classes.values())
 

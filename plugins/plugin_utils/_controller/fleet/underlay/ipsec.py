@@ -8,12 +8,13 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Annotated
 
 from .....module_utils._host.underlay.ipsec import Policy
+from ...network import ip
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
 from ..overlay.tunnels import Endpoint
-from .packet_matches import FirstPacket, is_within
+from .packet_matches import FirstPacket
 from .required_traffic import tunnel_packet
 
 
@@ -75,4 +76,4 @@ def _action(policies: list[Policy], direction: str, packet: FirstPacket) -> str:
 def _selects(policy: Policy, packet: FirstPacket) -> bool:
     if policy["narrowed"] or policy["protocol"] not in (None, packet.protocol) or policy["port"] not in (None, packet.port):
         return False
-    return bool(is_within(packet.source, policy["source"]) and is_within(packet.destination, policy["destination"]))
+    return bool(ip.is_in_range(packet.source, policy["source"]) and ip.is_in_range(packet.destination, policy["destination"]))

@@ -10,7 +10,7 @@ from typing import Annotated, NamedTuple
 
 from .....module_utils._host.underlay.links import Growth as LinkGrowth
 from .....module_utils._host.underlay.links import Link
-from ...network.addresses import host_of
+from ...network.ip import host_of
 from ..builders import fleet_fact, intermediate
 from ..entry import Built, Entry, HostEntry, about
 from ..hosts import Host

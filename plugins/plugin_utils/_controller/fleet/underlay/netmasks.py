@@ -115,12 +115,11 @@ class _Survey:
         return odd
 
     def _leads_into_fleet(self, route: Route) -> bool:
-        destination = "0.0.0.0/0" if route["destination"] == "default" else route["destination"]
-        network = ip.network(destination)
+        network = ip.route_network(route["destination"])
         if network is None:
             return False
-        start = bisect_left(self._numbers, int(network.network_address))
-        end = bisect_right(self._numbers, int(network.broadcast_address))
+        start = bisect_left(self._numbers, network.first)
+        end = bisect_right(self._numbers, network.last)
         return start < end
 
 

@@ -18,7 +18,7 @@ from itertools import chain
 from sys import intern
 
 from .....module_utils._host.underlay.links import Growth as LinkGrowth
-from ...network.addresses import host_of
+from ...network.ip import host_of
 from ..agent import agents
 from ..builders import intermediate
 from ..connectivity.paths import ProbedPath

@@ -15,9 +15,10 @@ from typing import Literal, NamedTuple, cast
 
 from .....module_utils._host.underlay.firewall import Firewall, Nftables
 from .....module_utils._host.underlay.packet_filter import Chain, Match, Rule
+from ...network import ip
 from ..entry import Facts
 from ..hosts import Host
-from .packet_matches import CONCATENATION, FirstPacket, fields_of, is_within, rule_matches, set_mark
+from .packet_matches import CONCATENATION, FirstPacket, fields_of, rule_matches, set_mark
 
 Outcome = Literal["accept", "drop", "reject", "undecidable"]
 # Of the packets of one kind; some are above a limit.
@@ -332,7 +333,7 @@ class _Traversal:
             return packet
         if packet.outgoing:
             return packet._replace(destination=address)
-        link = next((link for network, link in self._networks if is_within(address, network)), "")
+        link = next((link for network, link in self._networks if ip.is_in_range(address, network)), "")
         return packet._replace(destination=address, forwarded_by=link)
 
 

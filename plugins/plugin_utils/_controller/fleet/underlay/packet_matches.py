@@ -4,9 +4,7 @@
 
 from __future__ import annotations
 
-import ipaddress
 from collections.abc import Callable
-from functools import lru_cache
 from typing import NamedTuple
 
 from .....module_utils._host.underlay.packet_filter import Match, Rule
@@ -47,14 +45,13 @@ class FirstPacket(NamedTuple):
 
 
 class _Range(NamedTuple):
-    """Ports or IPv4 addresses, including both ends."""
+    """Ports, including both ends."""
 
     first: int
     last: int
 
 
 _EPHEMERAL_PORTS = _Range(32768, 60999)
-_EMPTY_RANGE = _Range(1, 0)
 
 
 def rule_matches(rule: Rule, packet: FirstPacket) -> bool | None:
@@ -86,35 +83,11 @@ def _match_concatenation(fields: list[str], value: str, packet: FirstPacket) -> 
 # --- addresses
 
 
-def is_within(address: str, network: str) -> bool | None:
-    """Whether an address is in a network or range; None if either cannot be read."""
-    addresses = _address_range(network)
-    number = ip.ipv4(address)
-    if addresses is None or number is None:
-        return None
-    return addresses.first <= number <= addresses.last
-
-
-@lru_cache(maxsize=20000)
-def _address_range(value: str) -> _Range | None:
-    """The addresses of a network or range. IPv6 gives an empty range."""
-    if ":" in value:
-        return _EMPTY_RANGE
-    first, _dash, last = value.partition("-")
-    try:
-        if last:
-            return _Range(int(ipaddress.IPv4Address(first)), int(ipaddress.IPv4Address(last)))
-        network = ipaddress.IPv4Network(value, strict=False)
-    except ValueError:
-        return None
-    return _Range(int(network.network_address), int(network.broadcast_address))
-
-
 def _match_address(value: str, address: str) -> bool | None:
     if value in ("0.0.0.0/0", "anywhere"):
         return True
     if address:
-        return is_within(address, value)
+        return ip.is_in_range(address, value)
     # A packet between two hosts has no loopback address.
     return False if value.startswith("127.") else None
 

@@ -14,7 +14,6 @@ from .....module_utils._host.parsing.parsed import blank
 from .....module_utils._host.underlay.probes import PING_HEADERS
 from .....module_utils._host.underlay.server_pings import ServerPing
 from ...network import ip
-from ...network.addresses import host_of
 from ..builders import fleet_fact
 from ..entry import Built, PairEntry, about
 from ..hosts import Host
@@ -23,7 +22,7 @@ from ..overlay.tunnels import TunnelPair
 from ..round_two import NO_SECOND_ROUND, RoundTwo
 from .observed_traffic import Traffic
 from .packet_filter import Stopped, stopped_pings
-from .routing import Networks, egress
+from .routing import egress
 
 
 class ServerPath(PairEntry, kw_only=True):
@@ -89,7 +88,7 @@ def _used_servers(fleet: Fleet, host: Host, parameters: RoundTwo, api_addresses:
         configured += host.cassandra_config["seeds"] or ()
     if host.is_agent:
         configured += api_addresses
-    addresses = dict.fromkeys(map(host_of, configured))
+    addresses = dict.fromkeys(map(ip.host_of, configured))
     return [address for address in addresses if fleet.named(address) != host.name and not ip.is_loopback(address)]
 
 
@@ -208,7 +207,7 @@ class _PingFilters:
 
     def __init__(self, fleet: Fleet, pairs: Iterable[TunnelPair], paths: Iterable[ServerPath], traffic: Traffic) -> None:
         self._fleet = fleet
-        self._networks = Networks({ip.subnet(own.address, own.prefix_length) for host in fleet.hosts for own in host.sources})
+        self._networks = ip.Networks({ip.subnet(own.address, own.prefix_length) for host in fleet.hosts for own in host.sources})
         tcp_only = {self._networks_of_path(path) for path in paths if _answers_only_tcp(path, traffic)}
         self._everywhere = bool(tcp_only)
         self._between = {networks for networks in tcp_only if len(networks) == 2}

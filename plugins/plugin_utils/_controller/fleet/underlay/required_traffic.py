@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from functools import lru_cache
 
 from .....module_utils._host.overlay.datapath import Port
-from ...network.addresses import host_of, is_address
+from ...network.ip import host_of, is_address
 from ..agent import agents, metadata
 from ..hosts import Host
 from ..index import Fleet, FleetAddress

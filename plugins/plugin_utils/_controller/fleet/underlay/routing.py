@@ -50,18 +50,18 @@ class RouteTable:
     """Routes a host's outgoing packets: policy rules, then longest prefix match in the selected table."""
 
     def __init__(self, routes: Iterable[Route], rules: Iterable[RoutingRule] = ()) -> None:
-        self._main = _PrefixTable(routes)
+        self._main = PrefixTable(routes)
         self._rules = [(rule, self._table_of(rule)) for rule in rules if not rule["usual"]]
 
     @classmethod
     def of(cls, host: Host) -> RouteTable:
         return cls(host.routes, host.routing_rules)
 
-    def _table_of(self, rule: RoutingRule) -> _PrefixTable | None:
+    def _table_of(self, rule: RoutingRule) -> PrefixTable | None:
         """The table that a rule consults; None if it was not collected."""
         if rule["table"] == "main":
             return self._main
-        return None if rule["routes"] is None else _PrefixTable(rule["routes"])
+        return None if rule["routes"] is None else PrefixTable(rule["routes"])
 
     def lookup(self, address: str, source: str = "", link: str = "") -> Route | None:
         """The route to an address; of several next hops the one by `link`, if there is one. None without a route."""
@@ -108,9 +108,9 @@ def _rule_matches(rule: RoutingRule, address: str, source: str) -> bool | None:
         mark.strip("0x") == "",
     ]
     if rule["destination"]:
-        conditions.append(address in Networks([rule["destination"]]))
+        conditions.append(ip.is_in_network(rule["destination"], address))
     if rule["source"]:
-        conditions.append(source in Networks([rule["source"]]) if source else None)
+        conditions.append(ip.is_in_network(rule["source"], source) if source else None)
     has_unknown_selector = any(not word.startswith(_NO_SELECTORS) for word in rule["other"])
     if has_unknown_selector:
         conditions.append(None)
@@ -121,14 +121,14 @@ def _rule_matches(rule: RoutingRule, address: str, source: str) -> bool | None:
 @lru_cache(maxsize=1024)
 def _mask_and_start(destination: str) -> tuple[int, int] | None:
     """The mask and the first address of an IPv4 destination."""
-    network = ip.network(destination.replace("default", "0.0.0.0/0"))
+    network = ip.route_network(destination)
     if network is None or network.version != 4:
         return None
-    return int(network.netmask), int(network.network_address)
+    return int(network.netmask), network.first
 
 
-class _PrefixTable:
-    """Longest prefix match; of equal prefixes the lowest metric wins."""
+class PrefixTable:
+    """Longest prefix match among IPv4 routes; of equal prefixes the lowest metric wins."""
 
     def __init__(self, routes: Iterable[Route]) -> None:
         by_mask: dict[int, dict[int, list[Route]]] = {}
@@ -165,37 +165,3 @@ def _prefer_link(next_hops: list[Route], link: str) -> Route:
         if link and route["link"] == link:
             return route
     return next_hops[0]
-
-
-class Networks:
-    """A set of networks whose lookup time does not depend on their number."""
-
-    def __init__(self, networks: Iterable[str]) -> None:
-        """`networks` are in CIDR notation. Invalid ones are ignored."""
-        valid = {network for network in map(ip.network, networks) if network}
-        # By address size and prefix length, narrowest first, and then by prefix.
-        self._by_length: dict[tuple[int, int], dict[int, str]] = {}
-        for network in sorted(valid, key=lambda network: -network.prefixlen):
-            prefix = ip.prefix(int(network.network_address), network.prefixlen, network.max_prefixlen)
-            self._by_length.setdefault((network.max_prefixlen, network.prefixlen), {})[prefix] = str(network)
-
-    def __contains__(self, address: str) -> bool:
-        return bool(self.of(address))
-
-    def of(self, address: str) -> str:
-        """The narrowest of the networks that holds an address; empty when none does."""
-        number = ip.ipv4(address)
-        if number is not None:
-            return self._narrowest(number, ip.IPV4_BITS)
-        parsed = ip.address(address)
-        if parsed is None:
-            return ""
-        return self._narrowest(int(parsed), parsed.max_prefixlen)
-
-    def _narrowest(self, number: int, address_bits: int) -> str:
-        for (bits, length), by_prefix in self._by_length.items():
-            if bits == address_bits:
-                network = by_prefix.get(ip.prefix(number, length, bits))
-                if network:
-                    return network
-        return ""

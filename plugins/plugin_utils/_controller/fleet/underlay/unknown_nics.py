@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable
 
 from .....module_utils._host.underlay.neighbours import Neighbour
-from ...network.addresses import is_everywhere
+from ...network.ip import is_everywhere
 from ..hosts import is_shared
 from ..index import Fleet
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Annotated
 
-from ...network.addresses import TERMINAL_LINKS
+from ...network.ip import TERMINAL_LINKS
 from ..agent.bound_interfaces import Purposes, leads_off_host
 from ..builders import fleet_fact, intermediate
 from ..entry import Built, HostEntry, about

@@ -11,7 +11,6 @@ from msgspec import Struct
 
 from .....module_utils._host.zookeeper.facts import Server
 from ...network import ip
-from ...network.addresses import host_of
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
@@ -177,7 +176,7 @@ def _servers_with_sessions(fleet: Fleet) -> set[str]:
     servers = set()
     for host in fleet.hosts:
         for session in host.nsdb["sessions"] or ():
-            servers.add(fleet.named(host_of(session["server"])))
+            servers.add(fleet.named(ip.host_of(session["server"])))
     return servers
 
 
@@ -313,7 +312,7 @@ def _election_port_results(fleet: Fleet, witnesses: list[Host]) -> dict[str, dic
 
 def _attempts_by_voter(fleet: Fleet, witness: Host) -> dict[str, str]:
     by_server = {attempt["server"]: attempt["result"] for attempt in witness.zookeeper["peers"] or ()}
-    return {fleet.named(host_of(server)): str(result) for server, result in by_server.items() if result not in _NOT_ATTEMPTED}
+    return {fleet.named(ip.host_of(server)): str(result) for server, result in by_server.items() if result not in _NOT_ATTEMPTED}
 
 
 def _is_voter(fleet: Fleet, host: Host) -> bool:

@@ -14,7 +14,7 @@ from contextlib import suppress
 from functools import cache
 from typing import NamedTuple
 
-from ...network.prefixes import MalformedAddress
+from ...network.ip import MalformedAddress
 from ..model import Rule
 from ..progress import tracked
 from ..simulation.conditions import port_range

@@ -66,7 +66,7 @@ class _FilterComparison:
         came_or_went = frozenset(_addresses(before) ^ _addresses(after))
         self._remotes = ~space.remote_ipv6.within(came_or_went)
         subnets = (subnet.prefix for subnet in after.topology.neutron.subnets.values())
-        inside = frozenset(filter(_is_ipv6, subnets)) | _addresses(after)
+        inside = frozenset(filter(ip.is_ipv6, subnets)) | _addresses(after)
         self._outside = space.remote_ipv6.within(_GLOBAL_UNICAST) - space.remote_ipv6.within(inside)
 
     def changes(self) -> list[Change]:
@@ -152,15 +152,10 @@ def _examine(versions: Versions, one: _Filter, packet: Packet) -> Found:
 def _filters(snapshot: Snapshot) -> Iterator[_Filter]:
     for port in snapshot.topology.neutron.ports.values():
         if port.mac and port.id in snapshot.guests.by_port:
-            for address in filter(_is_ipv6, port.addresses or ()):
+            for address in filter(ip.is_ipv6, port.addresses or ()):
                 yield _Filter(port.id, port.mac, address, is_inbound=True)
                 yield _Filter(port.id, port.mac, address, is_inbound=False)
 
 
 def _addresses(snapshot: Snapshot) -> set[str]:
-    return {address for port in snapshot.topology.neutron.ports.values() for address in filter(_is_ipv6, port.addresses or ())}
-
-
-def _is_ipv6(address: str) -> bool:
-    parsed = ip.network(address)
-    return parsed is not None and parsed.version == 6
+    return {address for port in snapshot.topology.neutron.ports.values() for address in filter(ip.is_ipv6, port.addresses or ())}

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from functools import cache, cached_property
 
-from ...network.prefixes import is_ipv4, is_within
+from ...network.ip import is_ipv4, is_within
 from ..guests import Guest, Guests
 from ..model import Topology
 from ..reachability import Undecided

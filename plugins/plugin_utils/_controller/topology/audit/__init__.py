@@ -13,7 +13,7 @@ from dataclasses import replace
 from typing import Any
 
 from ...model import Function
-from ...network.prefixes import MalformedAddress
+from ...network.ip import MalformedAddress
 from ..model import NotSimulated, Topology
 from . import groups, leftovers, networks, routers, tables
 from .cloud import Cloud, Kind, Problem

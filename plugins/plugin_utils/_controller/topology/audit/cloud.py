@@ -10,7 +10,7 @@ from enum import Enum
 from functools import cached_property
 
 from ...model import Function
-from ...network.prefixes import contains
+from ...network.ip import contains
 from ..explain.drops import Decision
 from ..explain.names import Named
 from ..guests import has_running_vm

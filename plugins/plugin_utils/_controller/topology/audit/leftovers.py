@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping
 
-from ...network.prefixes import is_ipv4
+from ...network.ip import is_ipv4
 from ..explain import admin_state, api_repairs, names
 from ..explain.names import Named
 from ..explain.remedies import delete_rules, midonet_cli, remedy, rules_query

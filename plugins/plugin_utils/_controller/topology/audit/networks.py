@@ -6,8 +6,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from ...network.ip import contains, is_ipv4, parse_network
 from ...network.packet import METADATA_ADDRESS
-from ...network.prefixes import contains, is_ipv4, network
 from ..explain import api_repairs, drops, names
 from ..explain.api_repairs import Request, rebuild, repair
 from ..explain.names import Named
@@ -54,7 +54,11 @@ def dhcp(cloud: Cloud, wanted: NeutronSubnet) -> Iterator[Problem]:
     if cloud.topology.bridges.resolve(bridge).ipv6_subnets():
         yield Problem.of(drops.dhcp_beside_ipv6(cloud.topology, bridge), _ids(vms))
         return
-    made = [subnet for subnet in cloud.topology.bridges.resolve(bridge).subnets.all() if network(subnet.network) == network(wanted.prefix)]
+    made = [
+        subnet
+        for subnet in cloud.topology.bridges.resolve(bridge).subnets.all()
+        if parse_network(subnet.network) == parse_network(wanted.prefix)
+    ]
     if not made or made[0].enabled is False:
         text = f"{subject} has DHCP in Neutron, but not in MidoNet, so VMs lose their addresses when their leases end"
         fix = resend("subnet", [subject.id]) if made else _restore_subnet(cloud, wanted)
@@ -73,7 +77,7 @@ def dhcp(cloud: Cloud, wanted: NeutronSubnet) -> Iterator[Problem]:
 def _wrong_host_routes(cloud: Cloud, subject: Named, wanted: NeutronSubnet, made: Subnet, vms: list[str]) -> Iterator[Problem]:
     """MidoNet adds the route to the metadata service by itself."""
     asked, given = (
-        {f"{network(route.destination)} via {route.gateway}" for route in routes if route.destination != _METADATA}
+        {f"{parse_network(route.destination)} via {route.gateway}" for route in routes if route.destination != _METADATA}
         for routes in (wanted.routes, made.routes)
     )
     if asked != given:

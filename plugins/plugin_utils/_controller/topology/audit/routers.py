@@ -8,8 +8,8 @@ from collections.abc import Iterator, Sequence
 from functools import partial
 from typing import NamedTuple
 
+from ...network.ip import contains, is_ipv4, parse_network
 from ...network.packet import METADATA_ADDRESS
-from ...network.prefixes import contains, is_ipv4, network
 from ..explain import api_repairs, drops, names
 from ..explain.api_repairs import rebuild
 from ..explain.changes import listed_in
@@ -63,7 +63,7 @@ def _router_side(topology: Topology, neutron_port: str | None, router: str) -> P
 
 
 def _has_route(routes: Sequence[Route], destination: str | None, gateway: str | None = None) -> bool:
-    fitting = [route for route in routes if route.type == "normal" and network(route.destination) == network(str(destination))]
+    fitting = [route for route in routes if route.type == "normal" and parse_network(route.destination) == parse_network(str(destination))]
     return any(gateway in (None, route.gateway) for route in fitting)
 
 
@@ -368,7 +368,7 @@ def _revive(cloud: Cloud, route: Route) -> str:
     if wanted and any(extra.gateway == route.gateway for extra in wanted.routes or ()):
         return remedy("Bring the next hop back, or correct the route: `openstack router show -c routes {}`.", wanted.id)
     port = cloud.topology.port(route.port_id)
-    if port.network and network(port.network) == network(route.destination):
+    if port.network and parse_network(port.network) == parse_network(route.destination):
         return replace_route(route, port, None)
     upstream = cloud.upstream_address(port)
     if is_default_route(route) and upstream not in (None, route.gateway, port.address):

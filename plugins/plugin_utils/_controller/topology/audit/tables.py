@@ -7,8 +7,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from itertools import takewhile
 
+from ...network.ip import contains
 from ...network.packet import IPV6
-from ...network.prefixes import contains
 from ..explain import api_repairs, names
 from ..explain.remedies import rules_query
 from ..model import Bridge, Lease, Port, Topology

@@ -7,8 +7,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 
+from ...network.ip import parse_network
 from ...network.packet import ARP
-from ...network.prefixes import network as ip_network
 from ..links import external_network, has_static_uplinks, sharing_ports
 from ..model import NeutronPort, Port, Rule, Topology
 from ..simulation import DropReason, Ending, Step, StepKind
@@ -170,7 +170,7 @@ def disabled_port(topology: Topology, port_id: str) -> Decision:
 def dhcp_beside_ipv6(topology: Topology, bridge: str) -> Decision:
     """Why a network with an IPv6 subnet gets no DHCP answer. Raises NotSimulated or MalformedAddress."""
     network = names.device(topology, bridge)
-    prefixes = names.listing(str(ip_network(subnet.network)) for subnet in topology.bridges.resolve(bridge).ipv6_subnets())
+    prefixes = names.listing(str(parse_network(subnet.network)) for subnet in topology.bridges.resolve(bridge).ipv6_subnets())
     text = f"agents answer no DHCP request on {network}, because it has an IPv6 subnet ({prefixes})"
     fix = "Configure its VMs' IPv4 addresses statically, or move the IPv6 subnet to a network of its own, which interrupts its traffic."
     return Decision(network, text, fix, is_fault=True, cli_query=("bridge", bridge, "list", "dhcp"))

@@ -8,8 +8,8 @@ from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from typing import Any, NamedTuple
 
+from ...network.ip import MalformedAddress, parse_network
 from ...network.packet import ARP, ECHO_REPLY, ECHO_REQUEST, ICMP, IPV4, IPV6, TCP, UDP, Packet
-from ...network.prefixes import MalformedAddress, network
 from ..model import NeutronPort, Owner, Route, Rule, Topology
 from ..simulation.conditions import set_fields
 
@@ -166,7 +166,7 @@ def of_route(listed: Route) -> Named:
 def _without_host_bits(prefix: str) -> str:
     """Neutron's translation writes a subnet's route with the router's own address: 10.0.1.1/24."""
     with suppress(MalformedAddress):
-        return str(network(prefix))
+        return str(parse_network(prefix))
     return prefix
 
 

@@ -4,8 +4,8 @@
 
 from __future__ import annotations
 
+from ...network.ip import contains
 from ...network.packet import ICMP, SCTP, TCP, UDP, Packet, first_packet
-from ...network.prefixes import contains
 from ...network.service import Service
 from ..model import GroupRule, Topology
 from . import names

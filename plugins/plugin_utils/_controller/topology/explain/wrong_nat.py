@@ -8,8 +8,8 @@ from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from ...network.endpoint import Endpoint
+from ...network.ip import contains, is_private
 from ...network.packet import ARP, TCP, UDP, Packet
-from ...network.prefixes import contains, is_private
 from ..links import device_of, nat_rules, neighbours, shared_filters, translated_prefixes
 from ..model import Rule, Topology
 from ..simulation import Outcome, Step, StepKind, nat

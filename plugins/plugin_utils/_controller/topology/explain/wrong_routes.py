@@ -9,7 +9,7 @@ from functools import lru_cache, partial
 from math import inf
 
 from ...network.endpoint import Endpoint
-from ...network.prefixes import contains, is_private, network
+from ...network.ip import contains, is_private, parse_network
 from ..links import device_of, distances_from, is_default_route
 from ..model import Port, Route, Topology
 from ..simulation import DropReason, Outcome, Step, StepKind
@@ -48,7 +48,7 @@ class WrongRoutes:
 
 def replace_route(route: Route, port: Port, next_hop: str | None) -> str:
     """The fix for a route with a wrong port or next hop."""
-    addition = route_addition(route.router_id, str(network(route.destination)), port.id, next_hop, route.source)
+    addition = route_addition(route.router_id, str(parse_network(route.destination)), port.id, next_hop, route.source)
     command = midonet_cli(addition, ("router", route.router_id, "delete", "route", route.id))
     return remedy("Replace the route: `{}` on an API host.", command)
 
@@ -182,5 +182,5 @@ class _Leg:
         bridge = self._topology.bridges.get(device_of(self._topology, self._goal) or "")
         for candidate in (port, *(bridge.router_ports.all() if bridge else ())):
             if self._is_on_link(candidate):
-                return str(network(str(candidate.network)))
+                return str(parse_network(str(candidate.network)))
         return f"{self._destination}/32"

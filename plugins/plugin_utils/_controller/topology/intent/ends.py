@@ -11,8 +11,8 @@ from dataclasses import replace
 from itertools import product
 
 from ...network.endpoint import outside
+from ...network.ip import MalformedAddress, contains, is_ipv4
 from ...network.packet import REMOTE_MAC, TCP, first_packet
-from ...network.prefixes import MalformedAddress, contains, is_ipv4
 from ...network.service import Service
 from ..audit import Kind, Problem
 from ..audit.cloud import Cloud

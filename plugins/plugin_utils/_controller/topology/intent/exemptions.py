@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from ...network.endpoint import Endpoint
-from ...network.prefixes import contains, is_private
+from ...network.ip import contains, is_private
 from ..explain import drops, wrong_nat
 from ..links import device_of, has_static_uplinks, is_default_route, subnet_of
 from ..model import Port, Route, Topology

@@ -13,7 +13,7 @@ from dataclasses import replace
 from functools import cache, partial
 from typing import NamedTuple
 
-from ...network.prefixes import contains
+from ...network.ip import contains
 from ..explain import drops, names
 from ..explain.remedies import delete_rules, midonet_cli, remedy, routes_query, rules_query
 from ..links import nat_rules, translated_prefixes

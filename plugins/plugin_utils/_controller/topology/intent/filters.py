@@ -11,8 +11,8 @@ from functools import cached_property
 from typing import NamedTuple
 
 from ...network.endpoint import Endpoint, address, outside
+from ...network.ip import MalformedAddress, is_ipv4, parse_network
 from ...network.packet import ARP, ARP_REQUEST, REMOTE_MAC, Packet, first_packet
-from ...network.prefixes import MalformedAddress, is_ipv4, network
 from ..audit import Kind, Problem
 from ..audit.groups import correct_rule
 from ..explain import drops, names, security_groups
@@ -231,7 +231,7 @@ class Filters:
     def _check_own_addresses(self, guest: Guest, port: Port) -> Iterator[Violation]:
         """A VM may answer ARP for its own address and its allowed pairs."""
         topology = self._topology
-        pairs = [str(network(prefix).network_address) for prefix in topology.neutron.ports[port.id].address_pairs or () if is_ipv4(prefix)]
+        pairs = [str(parse_network(prefix).network) for prefix in topology.neutron.ports[port.id].address_pairs or () if is_ipv4(prefix)]
         for own in (guest.address, *pairs):
             packet = Packet(guest.mac, guest.mac, own, own, ARP_REQUEST, ether_type=ARP)
             rule = deciding_rule(topology, port, packet, is_inbound=True)

@@ -7,8 +7,8 @@ from __future__ import annotations
 from functools import cache
 from typing import Literal, NamedTuple
 
+from ...network.ip import is_ipv4
 from ...network.packet import ICMP
-from ...network.prefixes import is_ipv4
 from ..explain import security_groups
 from ..guests import Guests
 from ..model import GroupRule, Topology

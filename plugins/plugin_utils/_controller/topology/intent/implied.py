@@ -8,8 +8,8 @@ from collections.abc import Iterator
 from functools import cache, cached_property
 
 from ...network.endpoint import METADATA, Endpoint, address, outside
+from ...network.ip import is_ipv4, is_private, parse_network
 from ...network.packet import METADATA_ADDRESS, TCP, UDP
-from ...network.prefixes import is_ipv4, is_private, network
 from ...network.service import Service
 from ..audit import Kind
 from ..explain import names
@@ -125,9 +125,9 @@ class ImpliedPromises:
         guest = next(filter(None, holders), None)
         if guest is None or (nat.is_static(rule) and floating_ips(self._topology, guest.port_id)):
             return
-        for prefix in map(network, filter(is_ipv4, translated_prefixes(self._topology, rule))):
-            public = str(prefix.network_address)
-            if prefix.num_addresses == 1 and not is_private(public) and public not in self._floating:
+        for prefix in map(parse_network, filter(is_ipv4, translated_prefixes(self._topology, rule))):
+            public = str(prefix.network)
+            if prefix.size == 1 and not is_private(public) and public not in self._floating:
                 yield self._from_internet(self._forwarded(rule, guest), public, guest.endpoint(public), router_id)
 
     def _forwarded(self, rule: Rule, guest: Guest) -> Connections:

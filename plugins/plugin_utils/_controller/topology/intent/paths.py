@@ -12,7 +12,7 @@ from itertools import chain
 
 from ...model import Function
 from ...network.endpoint import Endpoint, outside
-from ...network.prefixes import MalformedAddress
+from ...network.ip import MalformedAddress
 from ..audit import Kind, Problem
 from ..audit.cloud import Cloud
 from ..guests import Guest, Guests

@@ -12,8 +12,8 @@ from operator import and_
 from typing import Protocol
 
 from ...network.endpoint import Endpoint
+from ...network.ip import PRIVATE_NETWORKS, contains, is_ipv4
 from ...network.packet import UDP
-from ...network.prefixes import PRIVATE_NETWORKS, contains, is_ipv4
 from ..audit import Kind
 from ..guests import Guest, Guests
 from ..links import is_default_route

@@ -9,7 +9,7 @@ from collections.abc import Iterable, Sequence, Set
 from dataclasses import replace
 from typing import NamedTuple
 
-from ...network.prefixes import MalformedAddress
+from ...network.ip import MalformedAddress
 from ..audit import Kind, Problem
 from ..explain.names import Named
 from ..model import NotSimulated

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from functools import cached_property
 from typing import Annotated, Any
 
-from ...network.prefixes import is_ipv4
+from ...network.ip import is_ipv4
 from .fields import PROJECT, InvertedBy, Keys, ip_address, ip_prefix, lower, named, positive
 from .listing import Listing, unread
 

@@ -9,7 +9,7 @@ from functools import cached_property
 from typing import Annotated
 
 from .....module_utils._host.bgp import vtysh_neighbors
-from ...network.prefixes import network
+from ...network.ip import parse_network
 from .fields import ADMIN_STATE, PROJECT, Keys, ip_address, ip_prefix, lower, mac_address, named, positive
 from .listing import Listing, group_by, unread
 
@@ -288,7 +288,7 @@ class Bridge(Device):
 
     def ipv6_subnets(self) -> list[Subnet]:
         """Those that 5.x keeps among the DHCP subnets. Raises NotRead."""
-        return [subnet for subnet in self.subnets.all() if network(subnet.network).version == 6]
+        return [subnet for subnet in self.subnets.all() if parse_network(subnet.network).version == 6]
 
     def port_of_mac(self, mac: str) -> str | None:
         """The UUID of the port that the MAC table has for untagged frames. Raises NotRead."""

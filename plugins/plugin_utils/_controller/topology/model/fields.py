@@ -10,14 +10,13 @@ The functions here normalise a value, and raise ValueError or TypeError if it is
 
 from __future__ import annotations
 
-import ipaddress
 import re
 import socket
 from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any, Literal
 
-from ...network.prefixes import network
+from ...network.ip import parse_address, parse_network
 
 Dialect = Literal["v5", "legacy", "api"]
 
@@ -68,7 +67,7 @@ def mac_address(text: str) -> str:
 
 
 def ip_address(text: str) -> str:
-    """One address of either version, unchanged. A cloud has so many that the module ipaddress would take seconds."""
+    """One address of either version, unchanged. A cloud has so many that netaddr would take seconds."""
     try:
         socket.inet_pton(socket.AF_INET6 if ":" in text else socket.AF_INET, text)
     except OSError:
@@ -81,10 +80,10 @@ def ip_prefix(text: str) -> str:
     address, _slash, length = str.partition(text, "/")
     in_full = "0:0:0:0:0:0:0:0" if address == "::" else address
     prefix = f"{in_full}/{length or 0}"
-    network(prefix)  # which raises if it is malformed
+    parse_network(prefix)  # which raises if it is malformed
     return prefix
 
 
 def shortest_address(text: str) -> str:
     """As Neutron writes it. MidoNet's copy has IPv6 addresses in full."""
-    return str(ipaddress.IPv6Address(text)) if ":" in text else ip_address(text)
+    return str(parse_address(text)) if ":" in text else ip_address(text)

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ...network.prefixes import is_ipv4
+from ...network.ip import is_ipv4
 from .topology import Topology
 
 

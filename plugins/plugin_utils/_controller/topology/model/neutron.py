@@ -8,8 +8,7 @@ from dataclasses import dataclass, field
 from functools import cached_property
 from typing import Annotated, Any
 
-from ...network.ip import is_in_network
-from ...network.prefixes import contains
+from ...network.ip import contains, is_in_network
 from .fields import Keys, lower, named, shortest_address
 from .listing import Catalog, catalog, group_by
 

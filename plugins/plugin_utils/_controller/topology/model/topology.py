@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 from functools import cached_property
 from typing import Annotated
 
-from ...network.prefixes import PRIVATE_NETWORKS, is_ipv4, is_within
+from ...network.ip import PRIVATE_NETWORKS, is_ipv4, is_within
 from .chains import Chain, Group, Rule
 from .devices import ArpEntry, BgpPeer, Bridge, Device, Lease, MacEntry, Port, Route, Router, Subnet
 from .hosts import Binding, Host, Vtep, Zone, ZoneMember

@@ -9,7 +9,7 @@ from contextlib import suppress
 from functools import cached_property
 
 from ...network.endpoint import Endpoint
-from ...network.prefixes import MalformedAddress, contains
+from ...network.ip import MalformedAddress, contains
 from .. import audit
 from ..announcements import Announcements
 from ..audit import Kind, Problem

@@ -8,7 +8,7 @@ from collections.abc import Iterable
 from contextlib import suppress
 
 from ...network.endpoint import Endpoint
-from ...network.prefixes import contains, network
+from ...network.ip import contains, parse_network
 from ..links import device_of
 from ..model import NotSimulated, Topology
 from ..simulation.dhcp import settings_for
@@ -29,7 +29,7 @@ def routes_of(topology: Topology, vm: Endpoint) -> list[tuple[str, str]]:
     tables = (source(topology, bridge, vm) for source in (_from_lease, _from_dhcp_subnet, _from_neutron, _from_routers))
     table = next(filter(None, tables), None) or [("0.0.0.0/0", ON_LINK)]
     routes = [(str(prefix), gateway) for prefix, gateway in table if gateway]
-    return sorted(routes, key=lambda route: -network(route[0]).prefixlen)
+    return sorted(routes, key=lambda route: -parse_network(route[0]).prefixlen)
 
 
 def _table(prefix: str | None, gateway: str | None, others: Iterable[tuple[str | None, str | None]] = ()) -> _Routes:

@@ -7,7 +7,7 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from ...network.endpoint import Endpoint
-from ...network.prefixes import is_ipv4
+from ...network.ip import is_ipv4
 from ...network.service import PING, Service
 from ..explain import names
 from ..links import device_of, floating_ips, neighbours

@@ -10,8 +10,8 @@ from enum import Enum
 from functools import cached_property
 
 from ...network.endpoint import Endpoint
+from ...network.ip import MalformedAddress, contains
 from ...network.packet import ARP, ARP_REQUEST, BROADCAST_ADDRESS, BROADCAST_MAC, ICMP, REMOTE_MAC, TCP, UDP, Packet, first_packet
-from ...network.prefixes import MalformedAddress, contains
 from ...network.service import Service
 from ..audit.networks import after_subnet_update, restore_leases
 from ..explain import changes, names

@@ -4,8 +4,8 @@
 
 from __future__ import annotations
 
+from ...network.ip import contains
 from ...network.packet import ARP, ARP_REQUEST, BROADCAST_MAC, Packet, is_multicast_mac
-from ...network.prefixes import contains
 from ..model import Bridge, Device, NotSimulated, Port, Topology
 from .chains import run_filters
 from .outcome import DropReason, StepKind

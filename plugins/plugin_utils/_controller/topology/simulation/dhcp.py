@@ -6,8 +6,8 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from ...network.ip import parse_network
 from ...network.packet import ARP, BROADCAST_ADDRESS, IPV4, METADATA_ADDRESS, TCP, UDP, DhcpAnswer, Packet
-from ...network.prefixes import network
 from ..model import Lease, Port, Subnet
 from .outcome import Disposition, DropReason
 from .walk import Stop, Walk
@@ -63,7 +63,7 @@ def settings_for(subnet: Subnet, lease: Lease) -> DhcpAnswer:
         routes.append(("0.0.0.0/0", subnet.gateway))
     answer = DhcpAnswer(
         address=str(lease.address),
-        prefix_length=network(subnet.network).prefixlen,
+        prefix_length=parse_network(subnet.network).prefixlen,
         server=subnet.server or "0.0.0.0",
         router=subnet.gateway,
         dns_servers=tuple(subnet.dns_servers),

@@ -9,8 +9,8 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from ...network.ip import contains
 from ...network.packet import ECHO_REPLY, ECHO_REQUEST, Packet
-from ...network.prefixes import contains
 from ..model import NatTarget, NotSimulated, Rule
 from .outcome import Binding, NatKey
 from .walk import Walk

@@ -7,8 +7,8 @@ from __future__ import annotations
 from collections.abc import Callable
 from functools import partial
 
+from ...network.ip import MalformedAddress
 from ...network.packet import IPV6, PROHIBITED
-from ...network.prefixes import MalformedAddress
 from ..model import Bridge, NotSimulated, Port, Router, Topology
 from . import bridge, router
 from .chains import run_filters

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from ...network.ip import contains, parse_network
 from ...network.packet import (
     ARP,
     ARP_REQUEST,
@@ -18,7 +19,6 @@ from ...network.packet import (
     TCP,
     TIME_EXCEEDED,
 )
-from ...network.prefixes import contains, network
 from ..model import NotSimulated, Port, Route, Router, Rule, Topology
 from . import balancer, bridge
 from .chains import run_filters
@@ -135,7 +135,7 @@ def _look_up(walk: Walk, router: Router) -> Route:
 
 
 def _rank(route: Route) -> tuple[int, int]:
-    return -network(route.destination).prefixlen, route.weight
+    return -parse_network(route.destination).prefixlen, route.weight
 
 
 def is_plugged(port: Port) -> bool:

@@ -6,8 +6,8 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+from ...network.ip import contains
 from ...network.packet import mac_number
-from ...network.prefixes import contains
 
 
 @dataclass(frozen=True, slots=True)

@@ -8,8 +8,8 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any, NamedTuple, NoReturn, TypeVar
 
+from ...network.ip import parse_network
 from ...network.packet import BROADCAST_ADDRESS, ICMP, IPV4, IcmpError, Packet, is_multicast_mac
-from ...network.prefixes import network
 from ..model import Condition, Port, Route, Rule, Topology
 from .outcome import Disposition, DropReason, Ending, State, Step, StepKind
 
@@ -177,7 +177,7 @@ def _may_get_error(packet: Packet, port: Port) -> bool:
     """No error is sent about an error, a later fragment, a broadcast or a multicast (Icmp.IPv4Icmp)."""
     if packet.ether_type != IPV4 or packet.is_icmp_error or packet.fragment == "later":
         return False
-    if is_multicast_mac(packet.destination_mac) or network(packet.destination).is_multicast:
+    if is_multicast_mac(packet.destination_mac) or parse_network(packet.destination).is_multicast():
         return False
-    subnet_broadcast = str(network(port.network or BROADCAST_ADDRESS).broadcast_address)
+    subnet_broadcast = str(parse_network(port.network or BROADCAST_ADDRESS)[-1])  # netaddr's `broadcast` is None for /31 and /32
     return packet.source != BROADCAST_ADDRESS and packet.destination not in (BROADCAST_ADDRESS, subnet_broadcast)

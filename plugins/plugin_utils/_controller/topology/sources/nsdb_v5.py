@@ -14,7 +14,7 @@ from typing import TypeVar
 
 from .....module_utils._host.parsing.json_text import get_str, get_strings
 from .....module_utils._host.topology.nsdb_nodes import Node, Tree
-from ...network.prefixes import is_ipv4, network
+from ...network.ip import is_ipv4, parse_network
 from ..model import (
     BgpNetwork,
     BgpPeer,
@@ -297,7 +297,7 @@ def _port_kind(node: Node) -> str:
 
 def _port_network(node: Node) -> str | None:
     """The first of a router port's IPv4 subnets, which holds its address."""
-    return next((str(network(subnet)) for subnet in list_in(node, "port_subnet", str) if is_ipv4(subnet)), None)
+    return next((str(parse_network(subnet)) for subnet in list_in(node, "port_subnet", str) if is_ipv4(subnet)), None)
 
 
 def _configured_route(router_id: str, node: Node) -> Route:

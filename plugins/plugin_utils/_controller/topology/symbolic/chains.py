@@ -6,8 +6,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from ...network.ip import MalformedAddress
 from ...network.packet import ARP
-from ...network.prefixes import MalformedAddress
 from ..model import NotSimulated, Rule
 from ..simulation import conditions
 from ..simulation.chains import PLAIN_TYPES, jump_target, nat_action

@@ -7,8 +7,8 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from functools import cache, cached_property, partial
 
+from ...network.ip import contains, is_ipv4, parse_network
 from ...network.packet import IPV6, REMOTE_MAC
-from ...network.prefixes import contains, is_ipv4, network
 from ..guests import Guest
 from ..model import Bridge, Port, Router, Topology
 from ..simulation.ports import MOST_DEVICES
@@ -117,7 +117,7 @@ def _addresses_behind(edge: Router, translated: set[str]) -> Iterator[str | None
     yield from links.values()
     for route in edge.routes.known:
         prefix = route.destination
-        may_be_public = route.port_id in links and is_ipv4(prefix) and network(prefix).prefixlen >= _SHORTEST_PUBLIC_PREFIX
+        may_be_public = route.port_id in links and is_ipv4(prefix) and parse_network(prefix).prefixlen >= _SHORTEST_PUBLIC_PREFIX
         if prefix.removesuffix("/32") in translated or (may_be_public and any(contains(prefix, address) for address in translated)):
             yield prefix
 

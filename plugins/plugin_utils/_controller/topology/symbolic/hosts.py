@@ -8,8 +8,8 @@ from collections.abc import Iterator
 from functools import partial
 
 from ...network.endpoint import Endpoint
+from ...network.ip import parse_network
 from ...network.packet import ARP, ARP_REQUEST, BROADCAST_MAC, REMOTE_MAC
-from ...network.prefixes import network
 from ..guests import Guest
 from ..model import Port, Topology
 from ..reachability.next_hop import ON_LINK, routes_of
@@ -119,5 +119,5 @@ def _split_by_subnet(leg: Leg, port: Port, reply: Flow) -> list[tuple[str, Flow]
     if isinstance(source, str):
         return [(source, reply)]
     router_ports = leg.topology.bridges.resolve(port.device_id).router_ports.all()
-    subnets = dict.fromkeys(network(router_port.network) for router_port in router_ports if router_port.network)
-    return [(str(subnet.network_address), reply.only(source.within(Prefix(str(subnet))))) for subnet in subnets]
+    subnets = dict.fromkeys(parse_network(router_port.network) for router_port in router_ports if router_port.network)
+    return [(str(subnet.network), reply.only(source.within(Prefix(str(subnet))))) for subnet in subnets]

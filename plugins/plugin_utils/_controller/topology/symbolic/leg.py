@@ -8,7 +8,7 @@ from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterable
 from typing import TypeVar
 
-from ...network.prefixes import MalformedAddress
+from ...network.ip import MalformedAddress
 from ..model import Bridge, NotSimulated, Port, Router
 from ..simulation.bridge import accepted_destinations
 from ..simulation.ports import MOST_DEVICES, listed_device, require_modelled, why_not_simulated

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from functools import cached_property
 from typing import NamedTuple
 
-from ...network.prefixes import contains, is_ipv4, network
+from ...network.ip import contains, is_ipv4, overlap, parse_network
 from ..model import Bridge, NotSimulated, Port, Topology
 from ..simulation.bridge import accepted_destinations, arp_listeners, claimed_addresses, fixed_addresses
 from ..simulation.values import Prefix, Values
@@ -56,7 +56,7 @@ class NeighbourTable:
     def _add_claim(self, prefix: str, neighbour: Neighbour) -> None:
         if not is_ipv4(prefix):
             return
-        if network(prefix).num_addresses > 1:
+        if parse_network(prefix).size > 1:
             self._by_prefix.setdefault(prefix, neighbour)
             return
         address = prefix.removesuffix("/32")
@@ -86,7 +86,7 @@ class NeighbourTable:
         """Whether a VM answers for addresses that another VM may use too, and would answer for if the first one asked."""
         own = self._shared_prefixes.get(port, [])
         others = (prefixes for other, prefixes in self._shared_prefixes.items() if other is not port)
-        return bool(own) and any(network(one).overlaps(network(theirs)) for prefixes in others for theirs in prefixes for one in own)
+        return bool(own) and any(overlap(one, theirs) for prefixes in others for theirs in prefixes for one in own)
 
     @cached_property
     def _shared_prefixes(self) -> dict[Port, list[str]]:

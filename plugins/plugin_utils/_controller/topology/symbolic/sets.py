@@ -6,10 +6,11 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
-from ipaddress import IPv4Address, IPv6Address
 from typing import TYPE_CHECKING, Any
 
-from ...network.prefixes import network
+from netaddr import IPAddress
+
+from ...network.ip import IPV4_BITS, parse_network
 from ..simulation.values import Prefix, Values
 
 if TYPE_CHECKING:
@@ -181,20 +182,24 @@ class Variable(Expression):
 class AddressVariable(Variable):
     """An IP address. Its values are given as text; a prefix of the other IP version holds none of them."""
 
+    @property
+    def version(self) -> int:
+        return 4 if len(self.levels) == IPV4_BITS else 6
+
     def equal_to(self, value: Any) -> Connections:
         return self.within(Prefix(value))
 
     def text(self, number: int) -> str:
-        return str(IPv4Address(number) if len(self.levels) == 32 else IPv6Address(number))
+        return str(IPAddress(number, self.version))
 
     def _build(self, values: Values) -> Connections:
         if not isinstance(values, Prefix):
             return super()._build(values)
-        prefix = network(values.text)
-        if prefix.max_prefixlen != len(self.levels):
+        prefix = parse_network(values.text)
+        if prefix.version != self.version:
             return Connections(self._manager.false())
-        host_bits = prefix.max_prefixlen - prefix.prefixlen
-        return self._starting_with(int(prefix.network_address) >> host_bits, prefix.prefixlen)
+        host_bits = len(self.levels) - prefix.prefixlen
+        return self._starting_with(prefix.first >> host_bits, prefix.prefixlen)
 
 
 class NameVariable(Variable):

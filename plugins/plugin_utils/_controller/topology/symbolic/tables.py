@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections import defaultdict
 from typing import NamedTuple
 
-from ...network.prefixes import is_ipv4, network
+from ...network.ip import is_ipv4, parse_network
 from ..model import Route, Router, Rule, Topology
 from ..simulation.chains import rules_to_run
 from ..simulation.conditions import Match, Test, compile_condition
@@ -84,7 +84,7 @@ def _translated_prefix(rule: Rule) -> str | None:
     if not (is_plain and rule.nat_targets and is_static(rule) and rule.action in _ENDING_TYPES):
         return None
     prefix: str = getattr(rule.condition, TRANSLATED_FIELD[rule.type])
-    return prefix if is_ipv4(prefix) and network(prefix).num_addresses == 1 else None
+    return prefix if is_ipv4(prefix) and parse_network(prefix).size == 1 else None
 
 
 class NextHop(NamedTuple):
@@ -116,11 +116,11 @@ class RoutingTable:
     def __init__(self, topology: Topology, router: Router) -> None:
         by_rank: dict[tuple[int, int, int], EqualRoutes] = {}
         for route in router.routes.all():
-            destination = network(route.destination)
+            destination = parse_network(route.destination)
             candidate = _candidate(topology, route)
             if candidate and destination.version == 4:
                 host_bits = 32 - destination.prefixlen
-                rank = host_bits, int(destination.network_address) >> host_bits, route.weight
+                rank = host_bits, destination.first >> host_bits, route.weight
                 by_rank.setdefault(rank, EqualRoutes(Prefix(route.destination), [])).candidates.append(candidate)
         self._best_first = [by_rank[rank] for rank in sorted(by_rank)]
         self._by_host_bits: dict[int, dict[int, list[EqualRoutes]]] = defaultdict(dict)
@@ -131,7 +131,7 @@ class RoutingTable:
         """Those that may fit, the best first. An edge can have a route for each floating IP, so a constant is looked up."""
         if not isinstance(destination, str):
             return self._best_first
-        number = int(network(destination).network_address)
+        number = parse_network(destination).first
         return [routes for host_bits, networks in self._by_host_bits.items() for routes in networks.get(number >> host_bits, ())]
 
 

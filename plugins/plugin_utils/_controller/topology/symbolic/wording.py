@@ -5,9 +5,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
-from ipaddress import ip_address, summarize_address_range
 from typing import NamedTuple
 
+from ...network.ip import networks_between
 from ...network.packet import ICMP, PROTOCOLS_WITH_PORTS, SCTP, TCP, UDP
 from ...network.service import PROTOCOL_NAMES
 from ..simulation import dhcp
@@ -203,10 +203,9 @@ def _supernet(ranges: Sequence[range]) -> range:
 
 
 def _prefixes(variable: AddressVariable, ranges: Iterable[range]) -> tuple[str, ...]:
-    prefixes = []
+    prefixes: list[str] = []
     for values in ranges:
         if values == range(variable.size):
             return (ALL,)
-        networks = summarize_address_range(ip_address(variable.text(values[0])), ip_address(variable.text(values[-1])))
-        prefixes += [str(network).removesuffix(f"/{network.max_prefixlen}") for network in networks]
+        prefixes += networks_between(variable.text(values[0]), variable.text(values[-1]))
     return tuple(prefixes)

@@ -9,7 +9,6 @@ from contextlib import suppress
 from typing import NamedTuple
 
 from ...network import ip
-from ...network.addresses import is_ipv4
 from ...topology.links import subnet_of
 from ...topology.model import Bridge, NotSimulated, Port, Router, Rule, Topology
 from ...topology.simulation.nat import is_static
@@ -59,7 +58,7 @@ def _pair_lengths(topology: Topology, port: Port, address: str) -> list[int]:
     neutron_port = topology.neutron.ports.get(port.id)
     if neutron_port is None:
         return []
-    pairs = (ip.network(pair) for pair in neutron_port.address_pairs or () if ip.is_in_network(pair, address))
+    pairs = (ip.network_or_none(pair) for pair in neutron_port.address_pairs or () if ip.is_in_network(pair, address))
     return [pair.prefixlen for pair in pairs if pair]
 
 
@@ -70,7 +69,7 @@ def translations(topology: Topology, router: Router) -> Iterator[Translation]:
         if rule.type != "dnat" or not rule.nat_targets:
             continue
         is_one_to_one = is_static(rule) and not rule.condition.protocol and not rule.condition.destination_ports
-        for public in filter(is_ipv4, _destinations(topology, rule)):
+        for public in filter(ip.is_ipv4_address, _destinations(topology, rule)):
             yield Translation(public, rule.nat_targets[0].first_address, is_one_to_one)
 
 

@@ -4,16 +4,14 @@
 
 from __future__ import annotations
 
-import ipaddress
 import shlex
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 from itertools import chain, product
 from typing import Any, TypedDict
 
-from ...network.addresses import is_ipv4
 from ...network.endpoint import ANYWHERE, EXTERNAL, KEYWORDS, EndpointKind, free_name, split_place
-from ...network.ip import is_in_network
+from ...network.ip import is_in_network, is_ipv4_address, parse_address
 from ...texts import t
 from ...topology.explain import names as object_names
 from ...topology.links import sharing_ports
@@ -166,7 +164,7 @@ def _resolve_name(topology: Topology, asked: str) -> list[ResolvedEndpoint]:
     vms = _VmIndex(topology)
     role = _describe_cloud_address(topology, text)
     found = vms.named(text)
-    if not found and not role and is_ipv4(text):
+    if not found and not role and is_ipv4_address(text):
         found = list(vms.holding(text))
     candidates = _describe_candidates(topology, found, _Name(topology, text).servers)
     if len(candidates) > 1:
@@ -181,7 +179,7 @@ def _resolve_name(topology: Topology, asked: str) -> list[ResolvedEndpoint]:
         raise EndpointNotFound(reason)
     for server in _Name(topology, text).servers:
         raise PortlessServer(topology, asked, server)
-    if is_ipv4(text) and (role := _describe_translated(topology, text)):
+    if is_ipv4_address(text) and (role := _describe_translated(topology, text)):
         return [_cloud_address(text, role)]
     return [_endpoint_without_port(asked, "outside", [_parse_outside_address(topology, asked, knows_vms=bool(vms.ports))])]
 
@@ -291,7 +289,7 @@ def _should_exist_in_midonet(topology: Topology, port: NeutronPort) -> bool:
 def _parse_outside_address(topology: Topology, asked: str, knows_vms: bool) -> str:
     """The normalised address, if it is known not to be one of the cloud's. Raises EndpointNotFound."""
     try:
-        address = str(ipaddress.ip_address(asked.strip()))
+        address = str(parse_address(asked.strip()))
     except ValueError:
         advice = t("locate.ask_for_uuid", gaps="; ".join(topology.directory.gaps)) if free_name(asked) else ""
         raise EndpointNotFound(t("locate.no_port", vm=asked) + _describe_unread_sources(topology) + advice) from None
@@ -435,7 +433,7 @@ class _VmIndex:
     def _after_failover(self, reserving: ResolvedEndpoint, text: str) -> ResolvedEndpoint:
         """The VM that has taken over the address of an unbound port, with that port's floating IPs; else the port itself."""
         addresses = reserving["addresses"]
-        is_asked_as_server = bool(reserving["server"]) and not is_ipv4(text)
+        is_asked_as_server = bool(reserving["server"]) and not is_ipv4_address(text)
         if reserving["host_id"] or reserving["role"] or is_asked_as_server or not addresses:
             return reserving
         address = text if text in addresses else addresses[0]
@@ -628,4 +626,4 @@ def _describe_unread_sources(topology: Topology) -> str:
 
 def ipv4_addresses(endpoint: ResolvedEndpoint) -> list[str]:
     """Its fixed IPv4 addresses, then its floating ones."""
-    return list(filter(is_ipv4, (*endpoint["addresses"], *endpoint["floating"])))
+    return list(filter(is_ipv4_address, (*endpoint["addresses"], *endpoint["floating"])))

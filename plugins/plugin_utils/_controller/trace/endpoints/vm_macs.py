@@ -8,10 +8,10 @@ stays, and libvirt gives its tap the same MAC address apart from the first byte.
 
 from __future__ import annotations
 
-import ipaddress
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping
 
+from ...network import ip
 from ...topology.model import Port, Topology
 
 _TAP_NAME_LENGTH = 11  # characters of a port's UUID in the name that Nova gives its tap
@@ -82,11 +82,10 @@ def _mac_suffix(mac: str) -> str:
 
 def _mac_suffix_from_link_local(text: str) -> str | None:
     """The suffix of the MAC address from which a link-local IPv6 address was made (RFC 4291, appendix A); None for other addresses."""
-    try:
-        address = ipaddress.IPv6Address(text)
-    except ValueError:
+    address = ip.address_or_none(text)
+    if address is None or not address.is_link_local():
         return None
-    identifier = address.packed[8:]
-    if not address.is_link_local or identifier[3:5] != b"\xff\xfe":
+    identifier: bytes = address.packed[8:]
+    if identifier[3:5] != b"\xff\xfe":
         return None
     return (identifier[1:3] + identifier[5:]).hex()

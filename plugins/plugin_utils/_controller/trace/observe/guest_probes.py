@@ -8,7 +8,7 @@ import re
 from typing import NamedTuple
 
 from ...network.endpoint import outside
-from ...network.prefixes import is_ipv4
+from ...network.ip import is_ipv4
 from ...network.service import PING
 from ..endpoints.resolve import ResolvedEndpoint
 from ..needs import Needs

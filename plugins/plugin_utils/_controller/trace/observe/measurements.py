@@ -11,7 +11,7 @@ from operator import itemgetter
 from typing import Any, Literal
 
 from .....module_utils._host.overlay.path_flows import PathFlow
-from ...network.ip import is_in_network, membership_test
+from ...network.ip import Networks, is_in_network, is_ipv4
 from ...network.packet import ICMP
 from ...network.service import ANY, Service
 from ...topology.model import Port, Topology
@@ -74,9 +74,9 @@ class TraceContext:
         return subnets_of(self.topology)
 
     @cached_property
-    def is_inside(self) -> Callable[[str], bool]:
-        """A test whether an address is one of the cloud's own."""
-        return membership_test([*_LOCAL_NETWORKS, *(subnet.network for subnet in self.subnets)])
+    def own_networks(self) -> Networks:
+        """The IPv4 networks whose addresses are the cloud's own."""
+        return Networks(filter(is_ipv4, [*_LOCAL_NETWORKS, *(subnet.network for subnet in self.subnets)]))
 
     @cached_property
     def gateway_addresses(self) -> set[str | None]:
@@ -148,7 +148,7 @@ class Measurements:
             return True
         # "The outside" has every address that is not the cloud's.
         floating = {*self.sender.endpoint["floating"], *self.receiver.endpoint["floating"]}
-        return floating.isdisjoint(addresses) and not any(map(self.context.is_inside, addresses))
+        return floating.isdisjoint(addresses) and not any(address in self.context.own_networks for address in addresses)
 
     def _is_traced_flow(self, flow: PathFlow) -> bool:
         is_between = self.may_be_addresses_of(flow["sources"], self.sender) and self.may_be_addresses_of(

@@ -8,8 +8,9 @@ travels the real path.
 
 from __future__ import annotations
 
-import ipaddress
 import struct
+
+from netaddr import IPAddress
 
 from ...network.packet import ARP, ARP_REQUEST, ECHO_REQUEST, ICMP, IPV4, TCP
 from ...network.service import Service
@@ -36,7 +37,7 @@ def can_probe(source: ResolvedEndpoint, destination: ResolvedEndpoint, service: 
 
 def build_probe_frame(to_mac: str, source: str, destination: str, tcp_ports: tuple[int, int] | None) -> str:
     """An Ethernet frame in hexadecimal: a TCP SYN from one port to the other, or without ports an echo request. `to_mac` has no colons."""
-    addresses = ipaddress.IPv4Address(source).packed + ipaddress.IPv4Address(destination).packed
+    addresses = IPAddress(source, version=4).packed + IPAddress(destination, version=4).packed
     if tcp_ports:
         packet = _build_ipv4(TCP, addresses, _build_syn(addresses, tcp_ports))
     else:
@@ -48,7 +49,7 @@ def build_arp_probe(address: str) -> str:
     """An ARP request from 0.0.0.0 (RFC 5227) in hexadecimal. It leaves no entry in the ARP table of whoever answers."""
     ethernet, mac_bytes, address_bytes = 1, 6, 4
     header = struct.pack("!HHBBH", ethernet, IPV4, mac_bytes, address_bytes, ARP_REQUEST)
-    addresses = struct.pack("!6s4x6x4s", bytes.fromhex(_SOURCE_MAC), ipaddress.IPv4Address(address).packed)
+    addresses = struct.pack("!6s4x6x4s", bytes.fromhex(_SOURCE_MAC), IPAddress(address, version=4).packed)
     return f"{'ff' * mac_bytes}{_SOURCE_MAC}{ARP:04x}{header.hex()}{addresses.hex()}"
 
 

@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from .....module_utils._host.underlay.links import Link
 from ...model import duration
-from ...network.prefixes import is_ipv4
+from ...network.ip import is_ipv4
 from ...texts import t
 from .. import GuestProbe
 from .attachment import Attachment

@@ -8,7 +8,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 
 from ...model import Function
-from ...network.prefixes import is_ipv4
+from ...network.ip import is_ipv4
 from ...network.service import ANY, Service
 from ...texts import t
 from ...topology.explain import drops, names, security_groups

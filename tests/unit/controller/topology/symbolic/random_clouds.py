@@ -6,8 +6,8 @@ from __future__ import annotations
 
 from random import Random
 
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.ip import is_ipv4
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import ARP, IPV4
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.prefixes import is_ipv4
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import (
     Chain,

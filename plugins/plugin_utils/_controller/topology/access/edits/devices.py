@@ -7,8 +7,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from dataclasses import asdict, replace
 
+from ....network.ip import contains
 from ....network.packet import Packet
-from ....network.prefixes import contains
 from ...announcements import Announcements
 from ...explain import names
 from ...links import subnet_of

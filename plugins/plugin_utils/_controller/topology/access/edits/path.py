@@ -13,8 +13,8 @@ from dataclasses import dataclass, field
 from itertools import chain, pairwise
 from typing import NamedTuple
 
+from ....network.ip import MalformedAddress
 from ....network.packet import ARP, Packet
-from ....network.prefixes import MalformedAddress
 from ...model import NotRead, Rule
 from ...simulation import Outcome, Step, StepKind
 from . import devices, rules
