@@ -328,8 +328,8 @@ farm: FORCE
 	python=$$(tools/find_python.sh "$(PYTHON)") || exit 1; \
 	[ "$$(cat $@ 2>/dev/null)" = "$$python" ] || echo "$$python" >$@
 
-.venv/.run: .cache/python requirements/run.txt requirements/base.txt requirements/optional.txt | farm
-	@tools/venv.sh .venv "$$(cat .cache/python)" requirements/run.txt requirements/optional.txt
+.venv/.run: .cache/python requirements/run.txt requirements/base.txt | farm
+	@tools/venv.sh .venv "$$(cat .cache/python)" requirements/run.txt
 	@touch $@
 
 .venv/.lint: .venv/.run requirements/test.txt requirements/lint.txt

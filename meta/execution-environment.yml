@@ -2,5 +2,5 @@
 # What ansible-builder puts into an execution environment for this collection.
 version: 1
 dependencies:
-  python: meta/ee-requirements.txt
+  python: meta/requirements.txt
   system: meta/ee-bindep.txt

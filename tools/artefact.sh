@@ -2,7 +2,7 @@
 # Build the release twice, which must give the same bytes; install the tarball as a user would, keep only what every installation has, and judge the demo's
 # record with it: what is shipped must work without this working tree.
 #
-# The environment holds ansible-core, oxidd and nothing else, so that a package which only the tests bring is missed here.
+# The environment holds only ansible-core and meta/requirements.txt, so that a package which only the tests bring is missed here.
 #
 # usage: artefact.sh INTERPRETER REQUIREMENTS_FILE
 set -eu
@@ -30,6 +30,9 @@ ansible-galaxy collection install --offline "$tarball" --collections-path "$work
 installed=$work/collections/ansible_collections/midonet/diagnostics
 find "$installed" -mindepth 1 -maxdepth 1 \
     ! -name meta ! -name plugins ! -name roles ! -name playbooks ! -name MANIFEST.json ! -name FILES.json -exec rm -rf {} +
+
+# The README's command must find nothing left to install.
+"$environment/bin/python" -m pip install --quiet --disable-pip-version-check --no-index --requirement "$installed/meta/requirements.txt"
 
 cp -R inventories "$work/elsewhere/inventories"
 cd "$work/elsewhere"

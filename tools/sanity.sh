@@ -34,4 +34,6 @@ export PATH="$environment/bin:$PATH"
 unset ANSIBLE_COLLECTIONS_PATH ANSIBLE_CONFIG
 python=$("$environment/bin/python" -c 'import sys; print("%d.%d" % sys.version_info[:2])')
 cd "$collection"
-exec ansible-test sanity --python "$python" --requirements --color no "$@"
+ansible-test sanity --python "$python" --requirements --color no --skip-test import "$@"
+# This test has none of meta/requirements.txt. Every plugin must import without them, but the private code behind the plugins need not.
+ansible-test sanity --python "$python" --requirements --color no --test import --exclude plugins/plugin_utils/

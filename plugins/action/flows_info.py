@@ -9,8 +9,11 @@ from typing import Any
 
 from ansible.plugins.action.normal import ActionModule as OrdinaryModule
 
-from ..plugin_utils._controller.actions.errors import UserError
-from ..plugin_utils._controller.actions.query import Query, documented
+from ..plugin_utils._controller.actions.errors import UserError, lacks_packages
+from ..plugin_utils._controller.actions.requirements import missing_packages
+
+if not missing_packages():
+    from ..plugin_utils._controller.actions.query import Query, documented
 
 # The error of a shell, sudo or busybox for a program that is missing or not executable.
 _NO_PROGRAM = re.compile(
@@ -23,6 +26,8 @@ class ActionModule(OrdinaryModule):  # type: ignore[misc]  # Ansible has no type
     """flows_info."""
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        if missing_packages():
+            return lacks_packages(missing_packages())
         arguments = dict(self._task.args)
         expression = arguments.pop("query", None)
         try:

@@ -41,11 +41,16 @@ from ansible import constants
 from ansible.plugins.callback import CallbackBase
 from ansible.plugins.loader import callback_loader
 
-from ..plugin_utils._controller.actions.progress import Progress
-from ..plugin_utils._controller.record.playbooks import playbook_named
-from ..plugin_utils._controller.report import tables
-from ..plugin_utils._controller.report.plain import plain
-from ..plugin_utils._controller.texts import count, t
+from ..plugin_utils._controller.actions.bytecode import cached_bytecode
+from ..plugin_utils._controller.actions.requirements import exit_if_packages_are_missing, missing_packages
+
+if not missing_packages():
+    with cached_bytecode():
+        from ..plugin_utils._controller.actions.progress import Progress
+        from ..plugin_utils._controller.record.playbooks import playbook_named
+        from ..plugin_utils._controller.report import tables
+        from ..plugin_utils._controller.report.plain import plain
+        from ..plugin_utils._controller.texts import count, t
 
 _STATES = ("complete", "partial", "failed", "not_reached")
 
@@ -78,6 +83,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
     CALLBACK_NAME = "midonet.diagnostics.quiet"
 
     def __init__(self) -> None:
+        exit_if_packages_are_missing()
         super().__init__()
         self._play = ""
         self._states: Counter[str] = Counter()

@@ -82,7 +82,7 @@ options:
     description:
       - A JMESPath expression, for instance V(datapath.ports[].name). The task then returns its value as C(result) instead of the facts,
         and C(about) for any incomplete subsystem.
-      - It is evaluated on the controller, which needs the Python package jmespath. See U(https://jmespath.org).
+      - It is evaluated on the controller. See U(https://jmespath.org).
     type: str
 """
 

@@ -16,7 +16,7 @@ description:
   - Each host gets the variables C(nsdb_host_id), C(nsdb_alive) and C(nsdb_addresses). The first two are null for a server
     without an agent.
   - It logs in with the first of these that the API accepts. O(token); O(username) and O(password); the OpenStack settings in C(OS_*) or
-    C(clouds.yaml), which need the Python package C(openstacksdk); no login.
+    C(clouds.yaml); no login.
   - The file's name must end in C(midonet.yml) or C(midonet.yaml).
   - The hosts are saved in C(~/.local/state/midonet/inventory), or below E(XDG_STATE_HOME). While the API or Keystone is down, those are
     used, with a warning that gives their age, and C(nsdb_alive) is null.
@@ -98,15 +98,19 @@ from ansible.errors import AnsibleParserError
 from ansible.plugins.inventory import BaseInventoryPlugin, Cacheable, Constructable
 from ansible.utils.display import Display
 
-from ..plugin_utils._controller.actions.api_access import open_api
-from ..plugin_utils._controller.actions.current_run import choose_cloud
-from ..plugin_utils._controller.inventory import last_seen
-from ..plugin_utils._controller.inventory.client import ApiError, Outage
-from ..plugin_utils._controller.inventory.hosts import Host, discover
-from ..plugin_utils._controller.inventory.login import read_as_administrator
-from ..plugin_utils._controller.model import duration
+from ..plugin_utils._controller.actions.bytecode import cached_bytecode
+from ..plugin_utils._controller.actions.errors import RUN_FAILED
+from ..plugin_utils._controller.actions.requirements import exit_if_packages_are_missing, missing_packages
 
-_RUN_FAILED = 4  # the exit code
+if not missing_packages():
+    with cached_bytecode():
+        from ..plugin_utils._controller.actions.api_access import open_api
+        from ..plugin_utils._controller.actions.current_run import choose_cloud
+        from ..plugin_utils._controller.inventory import last_seen
+        from ..plugin_utils._controller.inventory.client import ApiError, Outage
+        from ..plugin_utils._controller.inventory.hosts import Host, discover
+        from ..plugin_utils._controller.inventory.login import read_as_administrator
+        from ..plugin_utils._controller.model import duration
 
 
 class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):  # type: ignore[misc]  # Ansible has no types
@@ -118,6 +122,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):  # type: i
         return bool(super().verify_file(path)) and path.endswith(("midonet.yml", "midonet.yaml"))
 
     def parse(self, inventory: Any, loader: Any, path: str, cache: bool = True) -> None:
+        exit_if_packages_are_missing()
         super().parse(inventory, loader, path, cache)
         self._read_config_data(path)
         if self.get_option("cloud"):
@@ -174,7 +179,7 @@ def _give_up(reason: str) -> NoReturn:
     if not constants.INVENTORY_ANY_UNPARSED_IS_FAILED:
         raise AnsibleParserError(reason) from None
     _say(reason)
-    raise SystemExit(_RUN_FAILED)
+    raise SystemExit(RUN_FAILED)
 
 
 def _say(line: str) -> None:

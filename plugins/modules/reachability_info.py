@@ -14,7 +14,7 @@ description:
   - Simulates each request and its reply through ports, networks, routers, security groups, firewalls, NAT and load balancers, and names
     the object that stops it. No traffic is sent, so tunnels and the VMs themselves are not tested.
   - Without O(questions) it returns the whole matrix for IPv4, which is each address that answers, with who reaches it and on which
-    services. That needs the Python package C(oxidd) on the controller.
+    services.
   - Run it on one host that has Python and reaches ZooKeeper, such as an agent's. On an API host, the API stands in if that fails.
 options:
   questions:

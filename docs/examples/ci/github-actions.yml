@@ -13,6 +13,7 @@ jobs:
           python3 -m venv .venv
           .venv/bin/pip install ansible-core
           .venv/bin/ansible-galaxy collection install --offline midonet-diagnostics-*.tar.gz
+          .venv/bin/pip install -r ~/.ansible/collections/ansible_collections/midonet/diagnostics/meta/requirements.txt
       - run: >-
           .venv/bin/ansible-playbook midonet.diagnostics.smoke -i inventory --become --private-key "$SSH_KEY"
           -e midonet_record_dir=records -e midonet_wait=300 -e midonet_connectivity=true

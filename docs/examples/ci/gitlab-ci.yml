@@ -6,6 +6,7 @@ midonet:
   before_script:
     - pip install ansible-core
     - ansible-galaxy collection install --offline midonet-diagnostics-*.tar.gz
+    - pip install -r ~/.ansible/collections/ansible_collections/midonet/diagnostics/meta/requirements.txt
     - chmod 600 "$SSH_KEY"
     - install -D -m 600 "$SSH_KNOWN_HOSTS" ~/.ssh/known_hosts
   script:

@@ -24,6 +24,7 @@ from . import display as terminal
 from . import errors
 from .bytecode import cached_bytecode
 from .current_run import current_run
+from .requirements import missing_packages
 
 _HERE = __name__.rpartition(".")[0]
 _RECORD_MODULE = f"{_HERE.rpartition('.')[0]}.record.record"
@@ -45,6 +46,8 @@ class BaseAction(ActionBase):  # type: ignore[misc]  # Ansible has no types
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Called by Ansible."""
+        if missing_packages():
+            return self._ending(errors.lacks_packages(missing_packages()))
         variables = task_vars or {}
         try:
             if C.DEFAULT_DEBUG:
@@ -172,6 +175,8 @@ def load_action(name: str, base: type[BaseAction] = FleetAction, **attributes: A
     base        the base class that handles the import error
     attributes  set on the class
     """
+    if missing_packages():
+        return type("ActionModule", (BaseAction,), attributes)  # its run() names them
     try:
         with cached_bytecode():
             action_class: type[BaseAction] = importlib.import_module(f"{_HERE}.{name}").ActionModule

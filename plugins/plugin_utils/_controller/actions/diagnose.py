@@ -42,15 +42,13 @@ class ActionModule(FleetAction):
     def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         options = public.read(Options, task_vars, self.template)
         record = common.open_record(arguments.get("record"))
-        diagnosis, note = with_makers(pipeline.diagnose(record))
+        diagnosis = with_makers(pipeline.diagnose(record))
         stored_report = f"{options.handover}/report.html" if options.handover else ""
         is_short_lived = is_in_worker() and not options.record_dir
         own_report = "" if is_short_lived else display.short_path(record.path / "report.html")
         report = stored_report or own_report
         text = screen(diagnosis, display.width(), display.coloured(options.color), report)
         self.say("\n" + text.rstrip("\n") + "\n")
-        if note:
-            self.note(note)
         verdict = RunResult(diagnosis["verdict"]["outcome"], diagnosis["verdict"]["exceeded"], summary(diagnosis))
         if record.run.recheck.record:
             try:

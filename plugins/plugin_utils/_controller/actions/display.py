@@ -16,7 +16,7 @@ from typing import Any
 
 from ansible.utils import color
 
-from .progress import ERASE_LINE
+ERASE_LINE = "\r\x1b[K"
 
 _WIDTH = shutil.get_terminal_size((100, 24)).columns
 _IS_TERMINAL = os.isatty(1) and os.environ.get("TERM") != "dumb"

@@ -15,6 +15,7 @@ from pathlib import Path
 from typing import Any
 
 NAME = "midonet.diagnostics"
+RUN_FAILED = 4  # the exit code
 
 # The file in a record that holds tracebacks of internal errors.
 ERRORS = "errors.log"
@@ -83,6 +84,11 @@ def as_failure(result: dict[str, Any]) -> dict[str, Any]:
 def refused(error: UserError) -> dict[str, Any]:
     """Task result for a user error."""
     return internal_error_result(one_line(without_secrets(str(error)), _MAX_REFUSAL_LENGTH), midonet_error="refused")
+
+
+def lacks_packages(line: str) -> dict[str, Any]:
+    """Task result for missing packages. The line quotes no evidence, and redaction might change the paths in its command."""
+    return internal_error_result(line, midonet_error="refused")
 
 
 def crashed(error: BaseException) -> dict[str, Any]:

@@ -1,25 +1,20 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Makers of the unknown network cards in a diagnosis. Needs the Python package netaddr."""
+"""Makers of the unknown network cards in a diagnosis."""
 
 from __future__ import annotations
 
 import json
 from typing import Any
 
-_NETADDR_MISSING = "install the Python package netaddr to see who made the network card {}"
+from netaddr import EUI, AddrFormatError, NotRegisteredError
 
 
-def with_makers(diagnosis: dict[str, Any]) -> tuple[dict[str, Any], str]:
-    """The diagnosis with the maker after each unknown card ("00:1b:21:3c:4d:5e (Intel)"), and a note when netaddr is missing."""
+def with_makers(diagnosis: dict[str, Any]) -> dict[str, Any]:
+    """The diagnosis with the maker after each unknown card ("00:1b:21:3c:4d:5e (Intel)")."""
     cards = _unknown_cards(diagnosis)
     if not cards:
-        return diagnosis, ""
-    try:
-        # Imported only when needed: it reads a large list.
-        from netaddr import EUI, AddrFormatError, NotRegisteredError  # noqa: PLC0415
-    except ImportError:
-        return diagnosis, _NETADDR_MISSING.format(cards[0])
+        return diagnosis
     # The address may appear in any text of a cause, so it is replaced in their JSON.
     causes_json = json.dumps(diagnosis["causes"])
     for card in cards:
@@ -29,7 +24,7 @@ def with_makers(diagnosis: dict[str, Any]) -> tuple[dict[str, Any], str]:
             continue
         escaped_maker = json.dumps(maker)[1:-1]
         causes_json = causes_json.replace(card, f"{card} ({escaped_maker})")
-    return {**diagnosis, "causes": json.loads(causes_json)}, ""
+    return {**diagnosis, "causes": json.loads(causes_json)}
 
 
 def _unknown_cards(diagnosis: dict[str, Any]) -> list[str]:

@@ -12,8 +12,8 @@ import time
 
 from ..report.plain import plain
 from ..texts import t
+from .display import ERASE_LINE
 
-ERASE_LINE = "\r\x1b[K"
 _HOSTS_NAMED = 3
 # Seconds between two updates.
 _TERMINAL_S = 0.2

@@ -11,15 +11,11 @@ import importlib
 from collections.abc import Mapping
 from typing import Any
 
+import jmespath
 import yaml
 
 from ..schema import Schema, did_you_mean, types_of
 from .errors import UserError, one_line
-
-try:
-    import jmespath
-except ImportError:
-    jmespath = None
 
 _MODULES = f"{__name__.partition('.plugin_utils.')[0]}.modules"
 # The schema is unknown, so any field is allowed.
@@ -30,8 +26,6 @@ class Query:
     """A parsed expression whose fields exist in the schema. Raises UserError, with one line, when it cannot be used."""
 
     def __init__(self, text: str, schema: Schema) -> None:
-        if jmespath is None:
-            raise UserError("query needs the Python package jmespath on the controller: pip install jmespath")
         try:
             self._expression = jmespath.compile(text)
         except ValueError as error:

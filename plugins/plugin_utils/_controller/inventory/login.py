@@ -104,12 +104,11 @@ def _keystone_token(settings: Settings) -> str:
 
 def log_in_to_keystone(cloud: str, timeout_s: float) -> tuple[Any, str]:
     """openstacksdk's CloudRegion, and its token. cloud: an entry of clouds.yaml, or empty. Raises Refused or Outage."""
-    try:
-        from keystoneauth1.exceptions import ConnectionError as NoConnection  # noqa: PLC0415
-        from keystoneauth1.exceptions import DiscoveryFailure, HttpError, MissingRequiredOptions, SSLError  # noqa: PLC0415
-        from openstack.config import OpenStackConfig  # noqa: PLC0415
-    except ImportError:
-        raise Refused("a login with OS_* or clouds.yaml needs the Python package openstacksdk: pip install openstacksdk") from None
+    # Imported late, because that is slow and most runs never log in.
+    from keystoneauth1.exceptions import ConnectionError as NoConnection  # noqa: PLC0415
+    from keystoneauth1.exceptions import DiscoveryFailure, HttpError, MissingRequiredOptions, SSLError  # noqa: PLC0415
+    from openstack.config import OpenStackConfig  # noqa: PLC0415
+
     # Without a handler its warnings go to standard error, which Ansible reports as a bug of ours.
     logging.getLogger("keystoneauth").addHandler(logging.NullHandler())
     try:

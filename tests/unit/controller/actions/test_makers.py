@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import sys
-
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.makers import with_makers
 
 CARD = "00:1b:21:3c:4d:5e"
@@ -14,19 +12,11 @@ def diagnosis(card):
 
 
 def test_the_maker_stands_after_the_card():
-    named, note = with_makers(diagnosis(CARD))
+    named = with_makers(diagnosis(CARD))
     assert named["causes"][0]["title"] == f"192.0.2.7 is answered by {CARD} (Intel Corporate)"
-    assert (named["kind"], note) == ("smoke", "")
+    assert named["kind"] == "smoke"
 
 
 def test_a_card_without_a_registered_maker():
     made_up = diagnosis("02:00:00:00:00:01")
-    assert with_makers(made_up) == (made_up, "")
-
-
-def test_without_netaddr(monkeypatch):
-    monkeypatch.setitem(sys.modules, "netaddr", None)
-    assert with_makers({"causes": []}) == ({"causes": []}, "")
-    same, note = with_makers(diagnosis(CARD))
-    assert same == diagnosis(CARD)
-    assert note == f"install the Python package netaddr to see who made the network card {CARD}"
+    assert with_makers(made_up) == made_up

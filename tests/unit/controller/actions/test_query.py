@@ -59,12 +59,6 @@ def test_mistakes(text, said):
     assert "\n" not in str(raised.value)
 
 
-def test_without_jmespath(monkeypatch):
-    monkeypatch.setattr(query, "jmespath", None)
-    with pytest.raises(UserError, match="pip install jmespath"):
-        query.Query("a", {})
-
-
 def test_about_stands_beside_what_is_not_fully_known():
     known, partial = {"state": "known"}, {"state": "partial"}
     ask = query.Query("a", {})

@@ -7,9 +7,9 @@ from __future__ import annotations
 import csv
 import io
 import json
-import sys
 from pathlib import Path
 from typing import Any
+from unittest.mock import Mock
 
 import cloud_cases
 import pytest
@@ -19,6 +19,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.matrix import matrix_csv
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import access
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic import space
+from oxidd.util import DDMemoryError
 from recorded_cloud import uuid
 
 POSTGRES = "a43b3343-db98-4e99-ab2b-09df544dfe7d"
@@ -87,12 +89,12 @@ def test_a_topology_that_can_no_longer_be_read_is_not_unchanged(tmp_path):
     assert comparison["verdict"]["exceeded"]
 
 
-def test_without_oxidd_the_comparison_is_incomplete(tmp_path, monkeypatch):
-    monkeypatch.setitem(sys.modules, "oxidd.bcdd", None)
+def test_out_of_memory_the_comparison_is_incomplete(tmp_path, monkeypatch):
+    monkeypatch.setattr(space, "Space", Mock(side_effect=DDMemoryError))
     comparison = compared(tmp_path, {}, {})
     screen = comparison_screen(comparison, 200)
     assert comparison["verdict"]["exceeded"]
-    assert screen.count("package oxidd") == 1 and " ok " not in screen
+    assert screen.count("its sets need more") == 1 and " ok " not in screen
 
 
 def test_a_difference_that_the_simulator_denies_is_a_gap_and_no_change(tmp_path, monkeypatch):

@@ -4,9 +4,9 @@
 
 from __future__ import annotations
 
-import sys
 from pathlib import Path
 from typing import Any
+from unittest.mock import Mock
 
 import cloud_cases
 import edge_cloud
@@ -18,6 +18,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.audit import Kind
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import names
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic import Engine, Row, space
+from oxidd.util import DDMemoryError
 from recorded_cloud import Listings, rules, uuid
 
 EDGE_IN = f"OS_PRE_ROUTING_{uuid('router:edge')}"
@@ -176,12 +177,12 @@ def test_a_whole_unknown_promise_makes_the_run_incomplete(tmp_path):
     assert any("somethingNew" in gap for gap in gaps_of(diagnosis))
 
 
-def test_without_oxidd_the_run_is_incomplete_and_the_audit_works(tmp_path, monkeypatch):
-    monkeypatch.setitem(sys.modules, "oxidd.bcdd", None)
+def test_out_of_memory_the_run_is_incomplete_and_the_audit_works(tmp_path, monkeypatch):
+    monkeypatch.setattr(space, "Space", Mock(side_effect=DDMemoryError))
     diagnosis = pipeline.diagnose(cloud_cases.write_record({"variant": "rule-missing"}, tmp_path))
     [cause] = diagnosis["causes"]
     assert "MidoNet lacks Neutron's rule" in cause["title"]
-    assert sum("oxidd" in gap for gap in gaps_of(diagnosis)) == 1
+    assert sum("its sets need more" in gap for gap in gaps_of(diagnosis)) == 1
 
 
 def test_a_loss_that_the_simulator_does_not_confirm_is_no_finding(monkeypatch):

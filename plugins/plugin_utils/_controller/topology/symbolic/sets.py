@@ -6,15 +6,13 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from netaddr import IPAddress
+from oxidd.bcdd import BCDDFunction, BCDDManager
 
 from ...network.ip import IPV4_BITS, parse_network
 from ..simulation.values import Prefix, Values
-
-if TYPE_CHECKING:
-    from oxidd.bcdd import BCDDFunction, BCDDManager
 
 
 class Connections:

@@ -6,7 +6,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Literal, NamedTuple
+from typing import Literal, NamedTuple
+
+from oxidd.bcdd import BCDDManager
+from oxidd.util import DDMemoryError
 
 from ...network.endpoint import outside
 from ...network.packet import ECHO_REPLY, ECHO_REQUEST, ICMP, SCTP, TCP, UDP
@@ -15,9 +18,6 @@ from ..model import Topology
 from ..simulation import dhcp
 from ..simulation.values import Prefix
 from .sets import AddressVariable, Connections, NameVariable, Variable, unite
-
-if TYPE_CHECKING:
-    from oxidd.bcdd import BCDDManager
 
 FRAGMENTS: Sequence[Literal["first", "later"] | None] = (None, "first", "later")  # by the value of Space.fragment
 _MOST_CHOICES = 8  # on one round trip
@@ -52,13 +52,8 @@ class Example(NamedTuple):
 def header_space(*topologies: Topology) -> Iterator[Space]:
     """A space that is large enough for these topologies. It does not survive a fork.
 
-    Raises NotComputed if oxidd is missing, and if the body of the `with` statement uses up the space's memory.
+    Raises NotComputed if the body of the `with` statement uses up the space's memory.
     """
-    try:
-        from oxidd.bcdd import BCDDManager  # noqa: PLC0415  # all other checks work without it
-        from oxidd.util import DDMemoryError  # noqa: PLC0415
-    except ImportError:
-        raise NotComputed("reachability needs the Python package oxidd on the controller: pip install 'oxidd>=0.13,<0.14'") from None
     ports = sum(len(topology.ports) for topology in topologies)
     routers = sum(len(topology.routers) for topology in topologies)
     capacity = _NODES_FOR_ANY_CLOUD + _NODES_PER_PORT * ports

@@ -1,0 +1,69 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Without the packages of meta/requirements.txt, every way in ends with exit code 4 and one line that says what to install."""
+
+from __future__ import annotations
+
+import os
+import re
+import subprocess
+import sysconfig
+import venv
+from pathlib import Path
+
+import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import requirements
+
+from .shop import COLLECTIONS, ROOT
+
+LINES = re.findall(r"(?m)^[^#\n].*", (ROOT / "meta/requirements.txt").read_text())
+NAMES = tuple(line.partition(">=")[0] for line in LINES)
+PLAYBOOK = ("playbook", "midonet.diagnostics.troubleshoot", "-i", str(ROOT / "inventories/demo"))
+AD_HOC = ("adhoc", "localhost", "-m")
+
+
+@pytest.fixture(scope="module")
+def bare_python(tmp_path_factory):
+    """A Python that has all installed packages but ours."""
+    directory = tmp_path_factory.mktemp("bare")
+    venv.create(directory, symlinks=True)
+    [packages] = directory.glob("lib/*/site-packages")
+    for installed in Path(sysconfig.get_path("purelib")).iterdir():
+        if not installed.name.startswith((*NAMES, "openstack")):
+            (packages / installed.name).symlink_to(installed)
+    return directory / "bin/python"
+
+
+@pytest.mark.parametrize(
+    ("command", "callback"),
+    [
+        (PLAYBOOK, "default"),
+        (PLAYBOOK, "midonet.diagnostics.quiet"),
+        ((*AD_HOC, "midonet.diagnostics.bgp_info"), "default"),
+        ((*AD_HOC, "midonet.diagnostics.flows_info"), "default"),
+        (("inventory", "--list", "-i", str(ROOT / "inventories/cloud.midonet.yml")), "default"),
+    ],
+    ids=["action", "callback", "info", "flows", "inventory"],
+)
+def test_missing_packages_are_one_line(bare_python, tmp_path, command, callback):
+    settings = {"ANSIBLE_COLLECTIONS_PATH": str(COLLECTIONS), "ANSIBLE_STDOUT_CALLBACK": callback, "ANSIBLE_HOME": str(tmp_path)}
+    environment = {"PATH": os.environ["PATH"], "LC_ALL": "C.UTF-8", **settings}
+    ended = subprocess.run(
+        [bare_python, "-m", "ansible", *command], cwd=tmp_path, env=environment, input="", capture_output=True, text=True, check=False
+    )
+    output = ended.stdout + ended.stderr
+    assert ended.returncode == 4, output
+    line = next(line for line in output.splitlines() if f"{bare_python} -m pip install -r {ROOT}/meta/requirements.txt" in line)
+    assert all(name in line for name in NAMES)
+    assert "Traceback" not in output and "internal error" not in output
+    if callback != "default":
+        assert output.strip() == line
+
+
+def test_a_package_that_is_too_old_counts_as_missing(monkeypatch):
+    monkeypatch.setattr(requirements.metadata, "version", lambda name: "0.10.1" if name == "netaddr" else "100.0rc1")
+    assert " needs netaddr>=1.0 on the controller: " in requirements.missing_packages.__wrapped__()
+
+
+def test_every_package_is_locked():
+    assert set(NAMES) <= set(re.findall(r"(?m)^([\w-]+)==", (ROOT / "requirements/base.txt").read_text()))
