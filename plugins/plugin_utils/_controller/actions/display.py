@@ -16,10 +16,16 @@ from typing import Any
 
 from ansible.utils import color
 
+
+def is_terminal(descriptor: int) -> bool:
+    """Whether a line can be redrawn there."""
+    return os.isatty(descriptor) and os.environ.get("TERM") != "dumb"
+
+
 ERASE_LINE = "\r\x1b[K"
 
 _WIDTH = shutil.get_terminal_size((100, 24)).columns
-_IS_TERMINAL = os.isatty(1) and os.environ.get("TERM") != "dumb"
+_IS_TERMINAL = is_terminal(1)
 _COLOURED = bool(color.ANSIBLE_COLOR)
 
 # The range of readable widths.

@@ -10,9 +10,11 @@ import shutil
 import threading
 import time
 
+from rich.cells import set_cell_size
+
 from ..report.plain import plain
 from ..texts import t
-from .display import ERASE_LINE
+from .display import ERASE_LINE, is_terminal
 
 _HOSTS_NAMED = 3
 # Seconds between two updates.
@@ -25,6 +27,7 @@ class Progress:
     """One line that is redrawn in place on a terminal; elsewhere a new line every ten seconds.
 
     Its thread writes to the file descriptor directly: Ansible forks its workers meanwhile, and they must not inherit a held lock.
+    rich's Live writes through a locked stream, and shows nothing in a log until it ends.
     """
 
     def __init__(self, hosts: int, deadline_s: float, output: int = 1, watches: bool = False) -> None:
@@ -33,7 +36,7 @@ class Progress:
         self._watches = watches
         self._deadline_s = deadline_s
         self._output = output
-        self._terminal = os.isatty(output) and os.environ.get("TERM") != "dumb"
+        self._terminal = is_terminal(output)
         self._waiting: dict[str, float] = {}  # by host, when it was asked
         self._answered = 0
         self._done = 0
@@ -85,7 +88,7 @@ class Progress:
             line = self.line(time.monotonic())
             if self._terminal:
                 columns = shutil.get_terminal_size().columns
-                self._write(ERASE_LINE + line[: columns - 1])
+                self._write(ERASE_LINE + set_cell_size(line, columns - 1).rstrip())
             else:
                 self._write(line + "\n")
 

@@ -8,13 +8,13 @@ PRIVATE to the collection: may change without notice.
 
 from __future__ import annotations
 
-import re
+import io
 from collections import Counter, defaultdict
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
-from html import escape
-from itertools import chain
 from typing import Any
+
+from junitparser import Error, Failure, JUnitXml, Skipped, SystemOut, TestCase, TestSuite
 
 from ..model import LAYERS, Finding, QuietCount, Subject
 from ..texts import t
@@ -24,21 +24,18 @@ from .plain import perhaps_from, plain
 from .types import FunctionStatus
 from .verdict import described
 
-# Characters that XML 1.0 does not allow.
-_NOT_XML = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f\ud800-\udfff\ufffe\uffff]")
-
 # The JUnit element for each outcome, in order of precedence.
-_ELEMENTS = {
-    "failed": "failure",
-    "broke": "error",
-    "explained": "skipped",
-    "unexplained": "skipped",
-    "not checked": "skipped",
-    "waived": "skipped",
-    "warned": "system-out",
-    "noted": "system-out",
-    "pass": "",
-    "not applicable": "skipped",
+_ELEMENTS: dict[str, type[Failure | Error | Skipped | SystemOut] | None] = {
+    "failed": Failure,
+    "broke": Error,
+    "explained": Skipped,
+    "unexplained": Skipped,
+    "not checked": Skipped,
+    "waived": Skipped,
+    "warned": SystemOut,
+    "noted": SystemOut,
+    "pass": None,
+    "not applicable": Skipped,
 }
 _KINDS = {"unknown": "not checked", "warn": "warned"}  # outcomes that the status alone decides
 _MOST_LINES = 50  # per case
@@ -65,23 +62,21 @@ class _Case:
         return next(kind for kind in _ELEMENTS if self.counts[kind])
 
 
-def junit(
-    diagnosis: Mapping[str, Any], findings: Iterable[Finding], roles: Mapping[str, str], quiet: Iterable[QuietCount] = ()
-) -> Iterator[str]:
+def junit(diagnosis: Mapping[str, Any], findings: Iterable[Finding], roles: Mapping[str, str], quiet: Iterable[QuietCount] = ()) -> str:
     """Render `findings` and `quiet` as JUnit XML, with causes from the diagnosis. `roles` maps hosts to their roles."""
-    suites = _suites(diagnosis, findings, roles, quiet)
-    started = diagnosis["times"].get("started")
-    timestamp = f" timestamp={_attribute(str(started)[:19])}" if started else ""
-    totals = _totals(chain.from_iterable(cases.values() for cases in suites.values()))
-    yield f'<?xml version="1.0" encoding="UTF-8"?>\n<testsuites name="Diagnosis"{totals}>\n'
-    for layer, cases in suites.items():
+    report = JUnitXml("Diagnosis")
+    for layer, cases in _suites(diagnosis, findings, roles, quiet).items():
         if not cases:
             continue
-        yield f"<testsuite name={_attribute(layer)}{_totals(cases.values())}{timestamp}>\n"
-        for (check, role), case in sorted(cases.items()):
-            yield _element(layer, check, role, case)
-        yield "</testsuite>\n"
-    yield "</testsuites>\n"
+        suite = TestSuite(layer)
+        if started := diagnosis["times"].get("started"):
+            suite.timestamp = plain(started)[:19]  # JUnit's schema allows no time zone
+        suite.add_testcases([_test_case(check, f"midonet.{layer}.{role}", case) for (check, role), case in sorted(cases.items())])
+        report.add_testsuite(suite)
+    report.update_statistics()
+    document = io.BytesIO()
+    report.write(document, pretty=True)
+    return document.getvalue().decode()
 
 
 def _suites(
@@ -171,31 +166,22 @@ def _outcome(finding: Finding, causes: Mapping[FindingKey, str], doubts: Mapping
     return "failed", description
 
 
-def _element(layer: str, check: str, role: str, case: _Case) -> str:
-    attributes = f"classname={_attribute(f'midonet.{layer}.{role}')} name={_attribute(check)}"
+def _test_case(check: str, class_name: str, case: _Case) -> TestCase:
+    """junitparser lets through the characters that XML forbids, so every text goes through plain(), which escapes them."""
+    test_case = TestCase(plain(check), plain(class_name))
     kind = case.kind
     element = _ELEMENTS[kind]
-    if not element:
-        return f"<testcase {attributes}/>\n"
+    if element is None:
+        return test_case
     number = case.counts[kind]
-    lines = case.lines[kind]
     share = t(f"junit.{kind}", n=number, total=case.counts.total()) + ": "
-    body = "\n".join(map(_text, lines))
+    lines = list(map(plain, case.lines[kind]))
     if case.is_full(kind) and number > len(lines):
-        body += "\n" + t("word.more", n=number - len(lines))
-    if element == "system-out":
-        return f"<testcase {attributes}><system-out>{_text(share)}\n{body}</system-out></testcase>\n"
-    return f"<testcase {attributes}><{element} message={_attribute(share + lines[0])}>{body}</{element}></testcase>\n"
-
-
-def _totals(cases: Iterable[_Case]) -> str:
-    counts = Counter(_ELEMENTS[case.kind] for case in cases)
-    return f' tests="{counts.total()}" failures="{counts["failure"]}" errors="{counts["error"]}" skipped="{counts["skipped"]}"'
-
-
-def _attribute(text: str) -> str:
-    return f'"{_text(text)}"'
-
-
-def _text(text: str) -> str:
-    return escape(_NOT_XML.sub("\ufffd", plain(text)))
+        lines.append(t("word.more", n=number - len(lines)))
+    if element is SystemOut:
+        test_case.system_out = "\n".join([share, *lines])
+        return test_case
+    result = element(share + lines[0])
+    result.text = "\n".join(lines)
+    test_case.append(result)
+    return test_case

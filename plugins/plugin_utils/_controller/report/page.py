@@ -6,25 +6,19 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from rich.cells import cell_len
+from rich.style import Style
+
 from ..texts import t
-from .plain import plain, width_of, wrap, wrap_around_commands
+from .plain import plain, wrap, wrap_around_commands
 
 _NARROWEST = 40
 _NARROWEST_TEXT = 30  # a note at the right edge is dropped if it leaves fewer columns
-
-_COLOURS = {
-    "bold": "\x1b[1m",
-    "dim": "\x1b[2m",
-    "red": "\x1b[1;31m",
-    "yellow": "\x1b[33m",
-    "green": "\x1b[1;32m",
-    "magenta": "\x1b[35m",
-    "off": "\x1b[0m",
-}
+_BOLD_COLOURS = ("red", "green")
 
 
 class Page:
-    """Builds terminal output of at most `width` columns."""
+    """Builds terminal output of at most `width` columns. A style is one of rich's, such as "dim" or "red"."""
 
     def __init__(self, width: int, colour: bool) -> None:
         self.width = max(width, _NARROWEST)
@@ -46,7 +40,7 @@ class Page:
         """Add parts side by side, three spaces apart, wrapping as needed."""
         line = ""
         for part in parts:
-            if line and width_of(line) + 3 + width_of(part) > self.width:
+            if line and cell_len(line) + 3 + cell_len(part) > self.width:
                 self.line("", line, style)
                 line = "  "
                 style = ""
@@ -54,11 +48,11 @@ class Page:
         self.line("", line, style)
 
     def put(self, lead: str, text: str, style: str = "", most: int = 0, right: str = "") -> None:
-        """Add wrapped text after `lead`, with a hanging indent."""
+        """Add wrapped text after `lead`, with a hanging indent. most: lines, unless 0. right: a note at the right edge."""
         if lead == " ok ":
             lead = f" {t('word.ok')} "
-        room = self.width - width_of(lead)
-        room_beside_right = room - width_of(right) - 2
+        room = self.width - cell_len(lead)
+        room_beside_right = room - cell_len(right) - 2
         if right and room_beside_right >= _NARROWEST_TEXT:
             room = room_beside_right
         else:
@@ -66,20 +60,20 @@ class Page:
         lines = wrap(text, room, most)
         self.line(lead, lines[0], style, right)
         for line in lines[1:]:
-            self.line(" " * width_of(lead), line, style)
+            self.line(" " * cell_len(lead), line, style)
 
     def fix(self, remedy: str) -> None:
         """A remedy, if there is one. It is never shortened, and its commands may exceed the width."""
         if not remedy:
             return
         lead = f"    {t('word.fix')} "
-        for line in wrap_around_commands(plain(remedy), self.width - width_of(lead)):
+        for line in wrap_around_commands(plain(remedy), self.width - cell_len(lead)):
             self.line(lead, line)
-            lead = " " * width_of(lead)
+            lead = " " * cell_len(lead)
 
     def line(self, lead: str, text: str, style: str = "", right: str = "") -> None:
         """One line, with `right` at its right edge when there is room."""
-        gap = self.width - width_of(lead) - width_of(text) - width_of(right)
+        gap = self.width - cell_len(lead) - cell_len(text) - cell_len(right)
         if right and gap < 2:
             right = ""
         line = self._styled(lead + text, style)
@@ -90,4 +84,4 @@ class Page:
     def _styled(self, text: str, style: str) -> str:
         if not self.colour or not style or not text.strip():
             return text
-        return f"{_COLOURS[style]}{text}{_COLOURS['off']}"
+        return Style.parse(f"bold {style}" if style in _BOLD_COLOURS else style).render(text)

@@ -7,11 +7,16 @@ Text from hosts is untrusted: it can contain escape sequences, bidirectional ove
 
 from __future__ import annotations
 
+import io
 import re
 import unicodedata
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from functools import lru_cache
 from typing import Any
+
+from rich.cells import cell_len, set_cell_size
+from rich.console import Console
+from rich.text import Text
 
 from ..record.commands import with_labels
 from ..texts import count, t, term
@@ -23,6 +28,9 @@ _PLAIN_NAMES = ("Cassandra", "Neutron", "Nova")  # the names whose only capital 
 _LONGEST_NAME = 60  # columns of one name in a list
 _MOST_MARKS = 3  # combining marks that may follow each other
 _WORD = re.compile(r"\(?`[^`\n]+`\S*|\S+")
+_GLUE = "\ue000"  # stands for a space at which no line may end; plain() escapes it, so no text has one
+_WIDEST_CHARACTER = 2  # columns
+_CONSOLE = Console(file=io.StringIO())  # rich wants one to wrap, but Ansible does the printing
 
 
 def plain(value: object) -> str:
@@ -53,57 +61,20 @@ def _cleaned(text: str) -> str:
 def _escape(code: int) -> str:
     if 0xDC80 <= code <= 0xDCFF:  # a byte that is not UTF-8
         return f"\\x{code - 0xDC00:02x}"
-    if code <= 0xFF:
-        return f"\\x{code:02x}"
-    if code <= 0xFFFF:
-        return f"\\u{code:04x}"
-    return f"\\U{code:08x}"
-
-
-def width_of(text: str) -> int:
-    """Columns that `text` takes on a terminal."""
-    if text.isascii():
-        return len(text)
-    return sum(map(_char_width, text))
-
-
-def _char_width(char: str) -> int:
-    if unicodedata.combining(char):
-        return 0
-    is_wide = unicodedata.east_asian_width(char) in "WF"
-    return 2 if is_wide else 1
+    return chr(code).encode("unicode_escape").decode()
 
 
 def shorten(text: str, width: int) -> str:
     """Truncate `text` to `width` columns, with an ellipsis."""
-    if width_of(text) <= width:
-        return text
-    out = ""
-    used = 0
-    for char in text:
-        used += width_of(char)
-        if used > width - 1:
-            break
-        out += char
-    return out.rstrip() + "…"
+    return text if cell_len(text) <= width else set_cell_size(text, width - 1).rstrip() + "…"
 
 
 def wrap(text: str, width: int, most: int = 0) -> list[str]:
     """`text` in lines of at most `width` columns; at most `most` lines when that is not 0. A `command` stays on one line if it fits."""
-    lines: list[str] = []
-    line = ""
-    for word in _words(text, width):
-        if line and width_of(line) + 1 + width_of(word) > width:
-            lines.append(line)
-            line = word
-        else:
-            line = f"{line} {word}" if line else word
-        while width_of(line) > width:
-            head = _head(line, width)
-            lines.append(head)
-            line = line[len(head) :]
-    if line or not lines:
-        lines.append(line)
+    words = " ".join(word.replace(" ", _GLUE) if cell_len(word) <= width else word for word in _WORD.findall(text))
+    # Unlike a string, a Text is never read as markup.
+    wrapped = Text(" ".join(words.split())).wrap(_CONSOLE, max(width, _WIDEST_CHARACTER))
+    lines = [line.plain.rstrip().replace(_GLUE, " ") for line in wrapped]
     if most and len(lines) > most:
         lines = [*lines[: most - 1], shorten(" ".join(lines[most - 1 :]), width)]
     return lines
@@ -114,29 +85,11 @@ def wrap_around_commands(text: str, width: int) -> list[str]:
     lines: list[str] = []
     position = 0
     for word in _WORD.finditer(text):
-        if word[0].count("`") > 1 and width_of(word[0]) > width:
+        if word[0].count("`") > 1 and cell_len(word[0]) > width:
             lines += [*wrap(text[position : word.start()], width), word[0]]
             position = word.end()
     lines += wrap(text[position:], width)
     return list(filter(None, lines))
-
-
-def _words(text: str, width: int) -> Iterator[str]:
-    """The words of a text. A `command` counts as one word if it fits on a line."""
-    for word in _WORD.findall(text):
-        if width_of(word) <= width:
-            yield word
-        else:
-            yield from word.split()
-
-
-def _head(text: str, width: int) -> str:
-    used = 0
-    for position, char in enumerate(text):
-        used += width_of(char)
-        if used > width:
-            return text[: max(position, 1)]
-    return text
 
 
 @lru_cache(maxsize=1 << 16)

@@ -11,13 +11,15 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple
 
+from rich.cells import cell_len
+
 from ..record.playbooks import playbook_named
 from ..texts import t
 from .changes import changes_touching
 from .check_details import CheckDetails
 from .entries import age_of, context_lines, impact_of, silent_hosts
 from .page import Page
-from .plain import hosts, label, not_checked, perhaps_from, plain, shorten, width_of, wrap
+from .plain import hosts, label, not_checked, perhaps_from, plain, shorten, wrap
 from .verdict import coverage, headline, witnesses
 
 _FULL_CAUSES = 3  # causes with all their lines
@@ -206,10 +208,10 @@ class _Screen(Page):
         self.blank()
         certainty = t(f"certainty.{cause['certainty']}")
         room = self.width - 4
-        room_beside_certainty = room - width_of(certainty) - 2
+        room_beside_certainty = room - cell_len(certainty) - 2
         title, changed = _title_and_change(cause)
         lines = wrap(title, room, most=most_lines)
-        if keep_certainty and width_of(lines[0]) > room_beside_certainty:
+        if keep_certainty and cell_len(lines[0]) > room_beside_certainty:
             lines = wrap(title, room_beside_certainty, most=most_lines)
         style = "yellow" if cause["certainty"] == "possible" else "red"
         self.line(f" {cause['number']:<2} ", lines[0], style, right=certainty)
@@ -237,7 +239,7 @@ class _Screen(Page):
         if len(names) > 1:
             for most in (4, 3, 2):
                 text = hosts(names, most)
-                if width_of(text) <= self.width // 2:
+                if cell_len(text) <= self.width // 2:
                     return text
             return hosts(names, 1)
         where = self._where(subjects[0])
@@ -259,15 +261,15 @@ class _Screen(Page):
         lead = "      "
         if fact.where:
             lead += f"{shorten(fact.where, self.width // 2)}  "
-        room = self.width - width_of(lead)
+        room = self.width - cell_len(lead)
         room_beside_check = room - len(fact.check) - 2
         # The check's ID is shown if the message still fits on one line, or keeps a quarter of the width.
-        shows_check = room_beside_check >= min(max(width_of(fact.message), 1), self.width // 4)
+        shows_check = room_beside_check >= min(max(cell_len(fact.message), 1), self.width // 4)
         check = fact.check if shows_check else ""
         lines = wrap(fact.message, room_beside_check if check else room, most=2)
         self.line(lead, lines[0], right=check)
         for line in lines[1:]:
-            self.line(" " * width_of(lead), line)
+            self.line(" " * cell_len(lead), line)
 
     def _explains(self, cause: Mapping[str, Any]) -> None:
         text = _symptom_count(cause)
@@ -279,7 +281,7 @@ class _Screen(Page):
                 text += f" ({names})"
             self.put("    ", text, most=2)
             return
-        if names and width_of(f"    {text}: {names}") <= self.width:
+        if names and cell_len(f"    {text}: {names}") <= self.width:
             text += f": {names}"
         self.put("    ", text, most=1)
         kinds = [(label(group["check"], self._details), group["count"]) for group in groups]
@@ -340,7 +342,7 @@ class _Screen(Page):
     def _warnings(self, warnings: Sequence[Mapping[str, Any]], most_lines: int) -> None:
         for warning in warnings[:_WARNINGS]:
             text = plain(warning["title"])
-            right = warning["check"] if width_of(text) + len(warning["check"]) + 6 <= self.width else ""
+            right = warning["check"] if cell_len(text) + len(warning["check"]) + 6 <= self.width else ""
             self.put(" ~  ", text, most=most_lines, right=right)
         if len(warnings) > _WARNINGS:
             self.put(" ~  ", t("screen.more_warnings", n=len(warnings) - _WARNINGS), "dim")
@@ -385,7 +387,7 @@ def _enumerated(kinds: Sequence[tuple[str, int]], width: int) -> str:
         if rest:
             words.append(t("screen.others", n=rest))
         line = " · ".join(words)
-        if width_of(line) <= width:
+        if cell_len(line) <= width:
             break
     return line
 

@@ -8,9 +8,11 @@ from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
+from rich.cells import cell_len, set_cell_size
+
 from ..model import duration
 from ..texts import t
-from .plain import hosts, natural_order, plain, width_of
+from .plain import hosts, natural_order, plain, value_text
 
 Result = Mapping[str, Any]
 
@@ -93,17 +95,17 @@ def _cell(value: Any, column: str) -> str:
     if value is None or value == "":
         return "-"
     if isinstance(value, bool):
-        return t("word.yes" if value else "word.no")
+        return value_text(value)
     if isinstance(value, list):
         return str(len(value))
     return duration(value) if column.endswith("_s") else plain(value)
 
 
 def _aligned(rows: Sequence[Sequence[str]]) -> Iterator[str]:
-    widths = [max(map(width_of, column)) for column in zip(*rows, strict=True)]
+    """rich's Table takes over a millisecond for a row, and the ports of a fleet make tens of thousands."""
+    widths = [max(map(cell_len, column)) for column in zip(*rows, strict=True)]
     for row in rows:
-        cells = (cell + " " * (width - width_of(cell)) for cell, width in zip(row, widths, strict=True))
-        yield "  ".join(cells).rstrip()
+        yield "  ".join(map(set_cell_size, row, widths)).rstrip()
 
 
 def _gaps(results: Mapping[str, Result]) -> Iterator[str]:

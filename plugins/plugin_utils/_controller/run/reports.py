@@ -43,17 +43,17 @@ def write_reports(record: Record, diagnosis: Mapping[str, Any], width: int) -> l
         projects = hurt_projects(topology_of(record), hurting) if hurting else None
         return html(diagnosis, quote, hosts.labels, to_draw, working_tunnels, meanings(rules.checks), projects)
 
-    renderers: dict[str, Callable[[], Iterable[str]]] = {
-        "screen.txt": lambda: [screen(diagnosis, width, report="report.html")],
+    renderers: dict[str, Callable[[], str]] = {
+        "screen.txt": lambda: screen(diagnosis, width, report="report.html"),
         "junit.xml": lambda: _junit_report(diagnosis, results, hosts),
-        "affected.csv": lambda: [affected_csv(diagnosis["causes"], (Vm(*fields) for fields in hosts.vms))],
-        "report.md": lambda: [markdown(diagnosis, quote)],
-        "report.html": lambda: [page()],
+        "affected.csv": lambda: affected_csv(diagnosis["causes"], (Vm(*fields) for fields in hosts.vms)),
+        "report.md": lambda: markdown(diagnosis, quote),
+        "report.html": page,
     }
     errors = []
     for name, render in renderers.items():
         try:
-            record.write_stream(name, render())
+            record.write_stream(name, [render()])
         except RecordError:
             raise
         except Exception as error:
@@ -61,7 +61,7 @@ def write_reports(record: Record, diagnosis: Mapping[str, Any], width: int) -> l
     return errors
 
 
-def _junit_report(diagnosis: Mapping[str, Any], results: Collection[CheckResults], hosts: HostOverview) -> Iterable[str]:
+def _junit_report(diagnosis: Mapping[str, Any], results: Collection[CheckResults], hosts: HostOverview) -> str:
     findings = chain.from_iterable(role_results.not_quiet() for role_results in results)
     quiet_counts = chain.from_iterable(role_results.quiet_counts for role_results in results)
     return junit(diagnosis, findings, hosts.roles, quiet_counts)

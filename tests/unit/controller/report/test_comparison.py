@@ -18,12 +18,12 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
     Material,
     diagnosis,
 )
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.plain import width_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.types import Comparison
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of
 from hypothesis import given, settings
 from hypothesis import strategies as st
 from report_cases import HOSTS, broken_fleet, finding, healthy_fleet
+from rich.cells import cell_len
 
 GOLDEN = Path(__file__).parent / "golden"
 SCHEMA = schema_of(Comparison)
@@ -214,5 +214,5 @@ def test_the_screen_fits_and_is_plain_whatever_hosts_say() -> None:
     drawn = comparison_screen(comparison(of(good), after), 80)
     assert "\x1b" not in drawn
     assert "\u202e" not in drawn
-    assert max(width_of(line) for line in drawn.splitlines()) <= 80
+    assert max(cell_len(line) for line in drawn.splitlines()) <= 80
     assert "\x1b[1;31m" in comparison_screen(comparison(of(good), after), 80, colour=True)

@@ -15,7 +15,7 @@ ROLES = {host: host.rstrip("0123456789") for host in HOSTS}
 
 
 def parsed(material: Material) -> ET.Element:
-    return ET.fromstring("".join(junit(diagnosis(material), material.findings, ROLES)).encode("utf-8"))
+    return ET.fromstring(junit(diagnosis(material), material.findings, ROLES).encode("utf-8"))
 
 
 def test_a_case_for_each_check_and_role() -> None:

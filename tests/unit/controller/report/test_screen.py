@@ -23,13 +23,13 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
     natural,
     plain,
     shorten,
-    width_of,
     wrap,
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.screen import screen
 from hypothesis import given
 from hypothesis import strategies as st
 from report_cases import broken_fleet, finding, healthy_fleet, symptoms
+from rich.cells import cell_len
 
 GOLDEN = Path(__file__).parent / "golden"
 REPORT = "records/2026-11-22T03-14-07/report.html"
@@ -111,7 +111,7 @@ def test_it_stays_a_screen(number: int, causes: int) -> None:
     for width in (60, 80, 120):
         lines = screen(made, width, report=REPORT).splitlines()
         assert len(lines) <= (45 if causes <= 3 else 60)
-        assert max(map(width_of, without_paths("\n".join(lines)))) <= width
+        assert max(map(cell_len, without_paths("\n".join(lines)))) <= width
 
 
 @pytest.mark.parametrize("causes", [1, 3, 5])
@@ -138,7 +138,7 @@ def test_hostile_words_do_nothing(colour: bool, width: int) -> None:
     assert all(char == "\n" or char.isprintable() for char in without_colours)
     assert "rm -rf" in drawn.replace("\n", " ")
     assert not [line for line in drawn.splitlines() if line.startswith("do  rm")]
-    assert max(map(width_of, without_paths(without_colours))) <= max(width, 40)
+    assert max(map(cell_len, without_paths(without_colours))) <= max(width, 40)
     drawn.encode("utf-8")
 
 
@@ -153,8 +153,15 @@ def test_wrap_fits_and_keeps_everything(text: str, width: int) -> None:
     clean = plain(text)
     lines = wrap(clean, width)
     assert "".join("".join(lines).split()) == "".join(clean.split())
-    assert all(width_of(line) <= max(width, 2) for line in lines)
-    assert width_of(shorten(clean, width)) <= max(width, 1)
+    assert all(cell_len(line) <= max(width, 2) for line in lines)
+    assert cell_len(shorten(clean, width)) <= max(width, 1)
+
+
+def test_text_is_never_read_as_markup() -> None:
+    text = r"[red]a[/] [/b] \[c] :smile: [link=https://example.org]d"
+    page = Page(100, colour=True)
+    page.put("", text, "yellow")
+    assert page.text() == f"\x1b[33m{text}\x1b[0m\n"
 
 
 def test_a_command_is_not_broken_across_lines() -> None:
