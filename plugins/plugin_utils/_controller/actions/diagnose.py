@@ -11,7 +11,7 @@ from ..record.manifest import (
     Criteria,
 )
 from ..record.record import Record, RecordError
-from ..report.pictures import hosts_at_fault
+from ..report.account import hosts_at_fault
 from ..report.recheck import Changes, changes
 from ..report.screen import screen
 from ..report.verdict import HEALTHY, INCOMPLETE, UNEXPLAINED, exceeded, extent, unmet_requirements

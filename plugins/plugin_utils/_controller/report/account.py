@@ -11,18 +11,21 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
-from typing import Any
+from typing import Any, cast
 
-from ..model import HURT_PORTS, Cause, Finding, Function, RedundancyGroup, Vm
+from ..model import HURT_PORTS, Cause, Finding, Function, RedundancyGroup, Subject, Vm
 from ..texts import t
 from ..topology.model import group_by
 from .check_details import CheckDetails
+from .entries import subject_of
 from .plain import natural, plain
 from .spreadsheet import as_csv
 from .types import HurtProject, HurtVm, Impact, VmState
 
 _MOST_LISTED = 1000
 _BETWEEN_HOSTS = ("pair", "neighbour")  # kinds of subject
+# Causes that are grouped by these rules lie in a switch or router.
+_FAULTS_BETWEEN_HOSTS = ("partition", "path")
 _COLUMNS = ("project", "project_id", "server", "server_id", "port_id", "vm", "floating_ips", "network", "host", "cause", "title")
 
 
@@ -119,7 +122,7 @@ class Account:
             elif (named := self._named_by(failure)) is not None:
                 hurt += named
             else:
-                of_hosts.append(failure)
+                of_hosts.append(failure.subject)
         for host in blamed_hosts(of_hosts):
             hurt += self.on_host(host)
             gateways.add(host)
@@ -135,7 +138,7 @@ class Account:
         for failure in failures:
             group = self._service_group(failure)
             if group is None:
-                of_hosts.append(failure)
+                of_hosts.append(failure.subject)
             elif not _does_without(group, failure.subject.host):
                 return False
         return all(self._knows_vms_of(host) and self.has_handed_over(host) for host in blamed_hosts(of_hosts))
@@ -166,7 +169,7 @@ class Account:
         symptoms = [symptom.finding for symptom in cause.symptoms]
         failures = [*cause.findings, *(finding for finding in symptoms if finding.status == "fail" and not finding.subject.peer)]
         vms = sorted(self.behind(failures), key=lambda vm: (natural(vm.host), natural(vm.name)))
-        hosts = blamed_hosts(cause.findings)
+        hosts = blamed_hosts(root.subject for root in cause.findings)
         # A server that goes on serving may do harm in ways that no check follows, and so may a port that is no VM's.
         is_contained = self.what_is_left(hosts) or all(self._is_about_agent(root) for root in cause.findings)
         return {
@@ -222,11 +225,16 @@ def _does_without(group: RedundancyGroup, *hosts: str) -> bool:
     return len(set(group.serving).difference(hosts)) >= group.needed
 
 
-def blamed_hosts(findings: Collection[Finding]) -> set[str]:
+def hosts_at_fault(cause: Mapping[str, Any]) -> set[str]:
+    """The hosts that a cause of the diagnosis blames."""
+    return set() if cause["folded"] in _FAULTS_BETWEEN_HOSTS else blamed_hosts(map(subject_of, cause["findings"]))
+
+
+def blamed_hosts(subjects: Iterable[Subject]) -> set[str]:
     """Every host fails towards one that is cut off. So of a pair, only the end with more failures is blamed, or both in a tie."""
     pairs = set()
     blamed = set()
-    for subject in (finding.subject for finding in findings):
+    for subject in subjects:
         if subject.kind in _BETWEEN_HOSTS and subject.peer:
             pairs.add(frozenset((subject.host, subject.peer)))
         else:
@@ -267,13 +275,6 @@ def _projects(vms: Iterable[Vm]) -> list[HurtProject]:
 
 
 def _listed(vm: Vm) -> HurtVm:
-    return HurtVm(
-        name=vm.name,
-        port=vm.port,
-        server=vm.server,
-        server_name=vm.server_name,
-        project=vm.project,
-        host=vm.host,
-        network=vm.network,
-        floating_ips=list(vm.floating_ips),
-    )
+    """The fields of a VM that the diagnosis shows."""
+    shown = {name: getattr(vm, name) for name in HurtVm.__annotations__}
+    return cast("HurtVm", {**shown, "floating_ips": list(vm.floating_ips)})

@@ -18,7 +18,7 @@ from ..model import EVALUATED, Finding, Subject, Threshold
 from ..texts import t
 from .check_details import CheckDetails
 from .diagnosis import finding_dict
-from .entries import FindingKey, entry_key, finding_key, findings_of
+from .entries import FindingKey, cause_titles, entry_key, finding_key
 from .plain import natural
 from .types import ConnectionChanges
 from .verdict import unmet_requirements
@@ -120,8 +120,8 @@ def _functions_out_of_sight(before: Side, after: Side) -> Iterator[str]:
 def _finding_changes(before: Side, after: Side, pairs: Mapping[FindingKey, _Pair]) -> dict[str, list[dict[str, Any]]]:
     """The problems that changed, by kind of change, each with the title of its cause."""
     by_kind: dict[str, list[dict[str, Any]]] = {kind: [] for kind in ("appeared", "worse", "better", "cleared", "untold")}
-    earlier_titles = _cause_titles(before.diagnosis)
-    later_titles = _cause_titles(after.diagnosis)
+    earlier_titles = cause_titles(before.diagnosis)
+    later_titles = cause_titles(after.diagnosis)
     for key, pair in pairs.items():
         kind = _kind(pair)
         if kind:
@@ -255,7 +255,7 @@ def _subject_order(change: Mapping[str, Any]) -> tuple[Any, ...]:
 def _cause_changes(before: Side, after: Side, pairs: Mapping[FindingKey, _Pair]) -> dict[str, list[dict[str, Any]]]:
     earlier = [_cause_change(cause, pairs, is_later=False) for cause in before.diagnosis["causes"]]
     later = [_cause_change(cause, pairs, is_later=True) for cause in after.diagnosis["causes"]]
-    still_named = _cause_titles(after.diagnosis)
+    still_named = cause_titles(after.diagnosis)
     for change, cause in zip(earlier, before.diagnosis["causes"], strict=True):
         if _has_become_warning(change) and still_named.keys().isdisjoint(map(entry_key, cause["findings"])):
             change["known"] = False
@@ -286,15 +286,6 @@ def _cause_change(cause: Mapping[str, Any], pairs: Mapping[FindingKey, _Pair], i
         "judged": all_checked,
         "findings": list(map(_change, roots)),
     }
-
-
-def _cause_titles(diagnosis: Mapping[str, Any]) -> dict[FindingKey, str]:
-    """Map each finding to the title of its cause."""
-    titles: dict[FindingKey, str] = {}
-    for cause in diagnosis["causes"]:
-        for finding in findings_of(cause):
-            titles.setdefault(entry_key(finding), cause["title"])
-    return titles
 
 
 # ---- the rest

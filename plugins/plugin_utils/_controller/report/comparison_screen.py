@@ -63,8 +63,7 @@ class _Comparison(Page):
                 self.blank()
             for change in of_kind[:_CAUSES]:
                 self._connection(lead, change, style, is_first=change is of_kind[0])
-            if len(of_kind) > _CAUSES:
-                self.put(lead, t("word.more", n=len(of_kind) - _CAUSES), style)
+            self.more(lead, of_kind[_CAUSES:], style)
 
     def _connection(self, lead: str, change: Mapping[str, Any], style: str, is_first: bool) -> None:
         """The commands are long, so only the page has them all."""
@@ -109,14 +108,12 @@ class _Comparison(Page):
             self.put(lead, t(f"compare.{kind}", title=plain(cause["title"])), style, most=2)
             if kind == "new":
                 self._details(cause)
-        if len(causes) > _CAUSES:
-            self.put(lead, t("word.more", n=len(causes) - _CAUSES), style)
+        self.more(lead, causes[_CAUSES:], style)
 
     def _details(self, cause: Mapping[str, Any]) -> None:
         for finding in cause["findings"][:_FACTS]:
             self._previous_state(finding)
-        if len(cause["findings"]) > _FACTS:
-            self.put("      ", t("word.more", n=len(cause["findings"]) - _FACTS), "dim")
+        self.more("      ", cause["findings"][_FACTS:])
         if cause["explains"]:
             self.put("    ", t("cause.explains", n=cause["explains"], hosts=0), "dim")
         self.fix(cause["remedy"])
@@ -165,8 +162,7 @@ class _Comparison(Page):
             where = hosts(change["hosts"], 3) if all_are_named else count(change["count"], "host")
             text = t("compare.value", change=_change(change["value"], change), hosts=where)
             self.put(" ~  ", text, "dim", most=1, right=change["check"])
-        if len(changes) > _OTHERS:
-            self.put(" ~  ", t("compare.more_values", n=len(changes) - _OTHERS), "dim")
+        self.more(" ~  ", changes[_OTHERS:], text_key="compare.more_values")
 
     def _hosts_now_in(self, state: str, changed_hosts: Sequence[Mapping[str, Any]]) -> None:
         changes = [change for change in changed_hosts if change["after"] == state]

@@ -12,7 +12,9 @@ from typing import Any
 
 from ....module_utils._host.underlay.probes import PING_HEADERS
 from ..check_files.definition import Proof
+from ..topology.model import group_by
 from .check_details import CheckDetails
+from .entries import proof_values
 
 _MOST = 3  # commands per cause, and hosts per command
 # These values come from hosts and will be pasted into a shell.
@@ -103,9 +105,7 @@ def prove(
     members      one host of each group that answered
     generations  of MidoNet, by host
     """
-    by_check: dict[str, list[Mapping[str, Any]]] = {}
-    for finding in cause["findings"]:
-        by_check.setdefault(finding["check"], []).append(finding)
+    by_check = group_by(cause["findings"], lambda finding: finding["check"])
     commands = dict.fromkeys(_proof(details[check].proof, findings, login, members, generations) for check, findings in by_check.items())
     return list(filter(None, commands))[:_MOST]
 
@@ -153,7 +153,7 @@ def look_for(cause: Mapping[str, Any], details: CheckDetails) -> str:
 
 def _filled_in(command: str, finding: Mapping[str, Any]) -> str:
     """Empty if a value is missing, or is neither a plain word nor a list of such."""
-    values = {**finding["values"], "name": finding["subject"]["name"], "key": finding["subject"]["key"]}
+    values = proof_values(finding)
     if isinstance(values.get("full_size_bytes"), int):
         values["payload"] = values["full_size_bytes"] - PING_HEADERS
     needed = {name: _plain_words(values.get(name)) for name in _FIELD.findall(command)}

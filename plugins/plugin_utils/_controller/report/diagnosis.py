@@ -11,14 +11,16 @@ from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from itertools import chain
+from typing import cast
 
 from ..model import EVALUATED, LAYERS, SECOND_LOOK, STATUSES, TRANSIT, Cause, Finding, Message, Status, Subject, Symptom, Vm
 from ..texts import t
+from ..topology.model import group_by
 from . import verdict
 from .account import hurt_ports
 from .check_details import CheckDetails
 from .confirm import look_for, on_hosts, prove, rerun, trace
-from .entries import excused_hosts
+from .entries import excused_hosts, finding_key
 from .functions import Functions
 from .material import HostSummary, Material
 from .plain import hosts as host_list
@@ -38,6 +40,7 @@ from .types import (
     Note,
     NumberedCause,
     PossibleCause,
+    SubjectEntry,
     SymptomGroup,
     UnknownGroup,
     Verdict,
@@ -68,7 +71,7 @@ def diagnosis(material: Material, reordered: Sequence[NumberedCause] = ()) -> Di
     tool_errors = sorted({*material.tool_errors, *crashes})
     rechecked = set(material.run.recheck.hosts)
     hosts = _host_coverage([host for host in material.hosts if not rechecked or host.name in rechecked], index)
-    silent = {host.name for host in material.hosts if not host.answered} - excused_hosts(material.out_of_service)
+    silent = material.silent - excused_hosts(material.out_of_service)
     vms = _vms_by_state(material, index, failed_causes)
     functions = Functions(material, index.kept, index.by_check, index.waived, failed_causes, vms.get("unknown", [])).statuses()
     result: Diagnosis = {
@@ -95,7 +98,7 @@ def diagnosis(material: Material, reordered: Sequence[NumberedCause] = ()) -> Di
         "waived": list(map(finding_dict, index.waived)),
         "waived_causes": [_cause(cause) for cause in material.waived],
         "unknown": _unknown(index.of("unknown"), silent),
-        "notes": _notes(_in_order(index.of("info")), material.details),
+        "notes": _notes(index.of("info"), material.details),
         "vms": {state: len(vms[state]) for state in sorted(vms)},
         "out_of_service": list(material.out_of_service),
         "history": [],
@@ -112,25 +115,13 @@ def diagnosis(material: Material, reordered: Sequence[NumberedCause] = ()) -> Di
     return result
 
 
-def identity(finding: Finding) -> tuple[str, Subject]:
-    """The key that identifies a finding."""
-    return finding.check, finding.subject
-
-
 def finding_dict(finding: Finding, with_evidence: bool = True) -> FindingEntry:
     """Convert a finding to its entry in diagnosis.json."""
     subject = finding.subject
     evidence = finding.evidence[:_MOST_EVIDENCE] if with_evidence else ()
     return {
         "check": finding.check,
-        "subject": {
-            "kind": subject.kind,
-            "host": subject.host,
-            "name": subject.name,
-            "peer": subject.peer,
-            "key": subject.key,
-            "text": str(subject),
-        },
+        "subject": cast("SubjectEntry", {**subject._asdict(), "text": str(subject)}),
         "status": finding.status,
         "layer": finding.layer,
         "message": finding.message,
@@ -227,20 +218,20 @@ def _index_findings(
 
 def _adopt_warnings(causes: Iterable[Cause], index: _FindingIndex) -> None:
     """Add the clues that explain something, which the analysis has turned into warnings."""
-    clues = set(map(identity, index.of("info")))
+    clues = set(map(finding_key, index.of("info")))
     warnings = index.kept.setdefault("warn", [])
-    warnings += [root for root in _roots_of(causes) if root.status == "warn" and identity(root) in clues]
+    warnings += [root for root in _roots_of(causes) if root.status == "warn" and finding_key(root) in clues]
 
 
 def _drop_waived_symptoms(material: Material, index: _FindingIndex) -> None:
     """Drop the findings that only a waived cause explains."""
-    hidden = set(map(identity, _symptoms_of(material.waived)))
+    hidden = set(map(finding_key, _symptoms_of(material.waived)))
     if not hidden:
         return
     shown = chain(_roots_of(material.causes), _symptoms_of(material.causes))
-    hidden.difference_update(map(identity, shown))
+    hidden.difference_update(map(finding_key, shown))
     for status in ("fail", "warn"):
-        index.kept[status] = [finding for finding in index.of(status) if identity(finding) not in hidden]
+        index.kept[status] = [finding for finding in index.of(status) if finding_key(finding) not in hidden]
 
 
 def _drop_messages(material: Material, index: _FindingIndex) -> None:
@@ -305,19 +296,15 @@ def _host_coverage(hosts: Sequence[HostSummary], index: _FindingIndex) -> HostCo
 
 
 def _incomplete_host(host: HostSummary, index: _FindingIndex) -> IncompleteHost:
-    entry: IncompleteHost = {
+    return {
         "host": host.name,
         "groups": sorted(host.groups),
         "state": host.state,
         "reason": host.reason,
         "missing": sorted(host.missing),
-        "reached_by": [],
-        "missed_by": [],
+        "reached_by": [] if host.answered else natural_order(index.reached_by.get(host.name, ())),
+        "missed_by": [] if host.answered else natural_order(index.missed_by.get(host.name, ())),
     }
-    if not host.answered:
-        entry["reached_by"] = sorted(index.reached_by.get(host.name, ()), key=natural)
-        entry["missed_by"] = sorted(index.missed_by.get(host.name, ()), key=natural)
-    return entry
 
 
 def _check_coverage(asserts: Mapping[str, str], index: _FindingIndex) -> CheckCoverage:
@@ -343,9 +330,9 @@ def _checks_with(statuses: Sequence[str], index: _FindingIndex) -> set[str]:
 
 
 def _without(findings: Sequence[Finding], others: Iterable[Finding]) -> list[Finding]:
-    remaining = set(map(identity, findings))
-    remaining.difference_update(map(identity, others))
-    return [finding for finding in findings if identity(finding) in remaining]
+    remaining = set(map(finding_key, findings))
+    remaining.difference_update(map(finding_key, others))
+    return [finding for finding in findings if finding_key(finding) in remaining]
 
 
 def _causes(material: Material, index: _FindingIndex) -> tuple[list[NumberedCause], list[CauseEntry]]:
@@ -458,9 +445,7 @@ def _suspects(cause: Cause) -> list[PossibleCause]:
 
 
 def _symptoms(symptoms: Sequence[Symptom]) -> list[SymptomGroup]:
-    by_check: dict[str, list[Symptom]] = defaultdict(list)
-    for symptom in symptoms:
-        by_check[symptom.finding.check].append(symptom)
+    by_check = group_by(symptoms, lambda symptom: symptom.finding.check)
     groups = [_symptom_group(check, of_check) for check, of_check in by_check.items()]
     return sorted(groups, key=lambda group: (-group["count"], group["check"]))
 
@@ -492,9 +477,7 @@ def _warnings(index: _FindingIndex, warned: Sequence[CauseEntry], causes: Sequen
     for cause in warned:
         titles[cause["findings"][0]["check"]].append(cause["title"])
     remedies = {cause["findings"][0]["check"]: cause["remedy"] for cause in warned if cause["differences"]}
-    by_check: dict[str, list[Finding]] = defaultdict(list)
-    for finding in _without(index.of("warn"), explained):
-        by_check[finding.check].append(finding)
+    by_check = group_by(_without(index.of("warn"), explained), lambda warning: warning.check)
     groups: list[WarningGroup] = [
         {
             "check": check,
@@ -581,16 +564,16 @@ def _gaps(index: _FindingIndex, material: Material, functions: Sequence[Function
     """The reasons why the run is incomplete."""
     gaps = verdict.gaps(index.of("unknown"), material.needed, silent, material.uids)
     if material.run.not_handed_over:
-        gaps.insert(0, verdict.missing_slices(material.run.not_handed_over))
+        gaps.insert(0, verdict.gap("no_slice", material.run.not_handed_over))
     if material.run.is_interrupted:
-        gaps.insert(0, verdict.interrupted())
+        gaps.insert(0, verdict.gap("interrupted"))
     for finding in _in_order(material.unconfirmed):
         if finding.status == "fail" and not finding.waiver and silent.isdisjoint((finding.subject.host, finding.subject.peer)):
             gaps.append(verdict.unconfirmed(finding))
             break
     gaps = gaps or verdict.unknown_functions(functions)
     if not gaps and not _checks_with(EVALUATED, index):
-        gaps.append({"text": t("gap.nothing"), "hosts": [], "fix": t("gap.nothing_fix")})
+        gaps.append(verdict.gap("nothing"))
     return gaps
 
 
@@ -611,7 +594,6 @@ def _next_steps(
     has_quiet_tunnels = any(function["name"] == "tunnels" and function["state"] == "configured" for function in functions)
     if not has_causes and has_quiet_tunnels:
         steps.append({"why": t("next.connectivity"), "do": f"ansible-playbook midonet.diagnostics.connectivity {material.login}"})
-    groups = set(chain.from_iterable(host.groups for host in material.hosts))
-    if not has_causes and {"api", "compute"} <= groups:
+    if not has_causes and {"api", "compute"} <= material.groups:
         steps.append({"why": t("next.trace"), "do": trace(material.login)})
     return steps

@@ -7,26 +7,35 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
-from ..model import Finding
+from ..model import Finding, Subject
 from ..texts import t
 from ..topology.explain import names
 from ..topology.model import Owner
 from .plain import moment, plain
+from .types import RecentChange
 
 _MOST_PROJECTS = 2
 
-FindingKey = tuple[str, ...]
+FindingKey = tuple[str, Subject]
 
 
 def finding_key(finding: Finding) -> FindingKey:
     """The check and subject, which identify a finding in any record."""
-    return (finding.check, *finding.subject)
+    return finding.check, finding.subject
 
 
 def entry_key(entry: Mapping[str, Any]) -> FindingKey:
     """The same key for a finding's entry in the diagnosis."""
-    subject = entry["subject"]
-    return entry["check"], subject["kind"], subject["host"], subject["name"], subject["peer"], subject["key"]
+    return entry["check"], subject_of(entry)
+
+
+def subject_of(entry: Mapping[str, Any]) -> Subject:
+    return Subject(*map(entry["subject"].get, Subject._fields))
+
+
+def proof_values(entry: Mapping[str, Any]) -> dict[str, Any]:
+    """The values for the {fields} in the proof of a finding's check."""
+    return {**entry["values"], "name": entry["subject"]["name"], "key": entry["subject"]["key"]}
 
 
 def symptoms_of(cause: Mapping[str, Any]) -> Iterator[Mapping[str, Any]]:
@@ -53,6 +62,22 @@ def context_lines(diagnosis: Mapping[str, Any]) -> list[str]:
 def findings_of(cause: Mapping[str, Any]) -> list[Mapping[str, Any]]:
     """A cause's own findings, and those that it explains."""
     return [*cause["findings"], *symptoms_of(cause)]
+
+
+def cause_titles(diagnosis: Mapping[str, Any]) -> dict[FindingKey, str]:
+    """For each finding of a cause, and each symptom, the title of the first cause that has it."""
+    return {entry_key(finding): cause["title"] for cause in reversed(diagnosis["causes"]) for finding in findings_of(cause)}
+
+
+def changes_touching(causes: Iterable[Mapping[str, Any]], changes: Iterable[RecentChange]) -> list[RecentChange]:
+    """The recent changes to objects that a cause is about, or that its fix would change. The VMs that it affects do not count.
+
+    In a cloud that is in use, something has always just changed.
+    """
+    findings = [finding for cause in causes for finding in cause["findings"]]
+    text = "\n".join(f"{finding['subject']['key']} {finding['message']} {finding['remedy']}" for finding in findings)
+    # A name alone would not do: every project has a security group "default".
+    return [change for change in changes if change["id"] in text or change["text"] in text]
 
 
 def age_of(cause: Mapping[str, Any]) -> str:

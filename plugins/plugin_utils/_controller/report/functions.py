@@ -62,8 +62,7 @@ class Functions:
         self._unknown_vms = unknown_vms
         self._account = material.account
         roots = (root["subject"] for cause in causes for root in cause["findings"])
-        silent = {host.name for host in material.hosts if not host.answered}
-        self._lost_spares = set(filter(self._account.is_spare, silent.intersection(subject["host"] for subject in roots)))
+        self._lost_spares = set(filter(self._account.is_spare, material.silent.intersection(subject["host"] for subject in roots)))
         self._hosts = {function: frozenset(providers or ()) for function, providers in material.providers.items()}
 
     def statuses(self) -> list[FunctionStatus]:
@@ -102,7 +101,7 @@ class Functions:
 
     def _with_victims(self, function: Function, failures: list[Finding]) -> list[Finding]:
         """Those by which a VM has lost the function; all of them if no host is left to provide it."""
-        if blamed_hosts(failures) >= self._hosts[function] and not self._material.run.is_limited:
+        if blamed_hosts(failure.subject for failure in failures) >= self._hosts[function] and not self._material.run.is_limited:
             return failures
 
         def has_victim(failure: Finding) -> bool:
@@ -153,14 +152,14 @@ class Functions:
         needed = self._needed(function)
         unchecked = self._unchecked(function)
         if unchecked:
-            silent = {host.name for host in material.hosts if not host.answered} & {finding.subject.host for finding in unchecked}
+            silent = material.silent & {finding.subject.host for finding in unchecked}
             return _unknown_from(verdict.gaps(unchecked, needed, silent, material.uids)[0])
         if material.providers[function] is None:
             return None
         if material.run.not_handed_over:
-            return _unknown_from(verdict.missing_slices(material.run.not_handed_over))
+            return _unknown_from(verdict.gap("no_slice", material.run.not_handed_over))
         if material.run.is_interrupted:
-            return _unknown_from(verdict.interrupted())
+            return _unknown_from(verdict.gap("interrupted"))
         if function == "tunnels" and material.run.connectivity and not material.tested_pairs:
             return _Assessment("unknown", t("gap.no_pair"), fix=t("gap.no_pair_fix"))
         return self._unaccounted() if function == "connections" else None
@@ -214,8 +213,7 @@ class Functions:
             return _Assessment("left_out", t("function_detail.no_hosts"))
         if function == "tunnels" and len(self._hosts[function]) == 1:
             return _Assessment("left_out", t("function_detail.one_host"))
-        groups = {group for host in material.hosts for group in host.groups}
-        missing = [group for group in _SERVER_GROUPS.get(function, ()) if group not in groups]
+        missing = [group for group in _SERVER_GROUPS.get(function, ()) if group not in material.groups]
         if not missing:
             return None
         state: FunctionState = "left_out" if material.run.is_limited else "unknown"

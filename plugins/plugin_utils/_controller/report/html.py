@@ -16,13 +16,16 @@ from functools import cache, partial
 from itertools import groupby
 from operator import itemgetter
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 from urllib.parse import quote as url_quote
+
+import jinja2
 
 from ..model import STATUSES, Finding
 from ..record.names import safe_name
 from ..texts import catalogue, count, t
 from . import pictures, timeline, verdict
+from .account import hosts_at_fault
 from .check_details import CheckDetails
 from .drawing import Drawing
 from .entries import age_of, context_lines, entry_key, impact_of, symptoms_of
@@ -30,9 +33,6 @@ from .hurt_projects import HurtProjects
 from .path_screen import Notes, described, step_state
 from .plain import hosts, label, moment, perhaps_from, plain, value_text, why, with_commands
 from .quotes import Quote, key_lines, quotes_of
-
-if TYPE_CHECKING:
-    import jinja2
 
 _TEMPLATES = Path(__file__).parent / "templates"
 # These limits keep the page small for any fleet. diagnosis.json has everything.
@@ -58,7 +58,6 @@ def html(
     quote: Quote | None = None,
     labels: Mapping[str, Mapping[str, str]] | None = None,
     probes: Iterable[Finding] = (),
-    passed: pictures.Passed = (),
     meanings: Mapping[str, Mapping[str, str]] | None = None,
     projects: HurtProjects | None = None,
 ) -> str:
@@ -67,13 +66,12 @@ def html(
     quote   gives the evidence to show
     labels  by host, its "rack" and "role" as far as they are known; hosts that are missing here are not drawn
     probes  findings of pictures.checks_drawn(), including passes
-    passed  (check, host, peer) of further tunnel checks that passed
     meanings  by check and field, what a finding's value means
     """
     labels = labels or {}
     details = CheckDetails.of(diagnosis)
     causes = diagnosis["causes"][:_CAUSES]
-    drawn = pictures.draw(diagnosis, probes, labels, passed)
+    drawn = pictures.draw(diagnosis, probes, labels)
     sections = _host_sections(diagnosis, drawn["states"], quote)
     lists = len(diagnosis["warnings"]) + sum(1 + len(cause["symptoms"]) for cause in causes)
 
@@ -145,8 +143,6 @@ def render(name: str, details: CheckDetails, scripts: Sequence[str] = (), /, **v
 @cache
 def _environment(own_checks: str) -> jinja2.Environment:
     """It keeps the templates that it has compiled. own_checks: CheckDetails.own as JSON, on which some filters depend."""
-    import jinja2  # noqa: PLC0415 (10 ms that only these reports take)
-
     details = CheckDetails(json.loads(own_checks))
     environment = jinja2.Environment(
         loader=jinja2.FileSystemLoader(_TEMPLATES), autoescape=True, undefined=jinja2.StrictUndefined, trim_blocks=True, lstrip_blocks=True
@@ -154,7 +150,7 @@ def _environment(own_checks: str) -> jinja2.Environment:
     environment.optimized = False  # optimising takes longer than it saves on one page
     environment.filters.update(plain=plain, why=why, words=value_text, moment=moment, url=_url)
     environment.filters.update(perhaps_from=partial(perhaps_from, details=details), label=partial(label, details=details))
-    environment.filters.update(anchor=_anchor, files=_files, with_commands=with_commands, at_fault=pictures.hosts_at_fault)
+    environment.filters.update(anchor=_anchor, files=_files, with_commands=with_commands, at_fault=hosts_at_fault)
     environment.filters.update(age_of=age_of, context_lines=context_lines, impact_of=impact_of)
     environment.filters.update(number=lambda value: f"{value:,}", hosts=lambda names, most=12: hosts(names, most))
     environment.globals.update(t=lambda key, **values: plain(t(key, **values)), count=count, most=_LIST, statuses=STATUSES)

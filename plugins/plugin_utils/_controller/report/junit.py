@@ -19,7 +19,7 @@ from junitparser import Error, Failure, JUnitXml, Skipped, SystemOut, TestCase, 
 from ..model import LAYERS, Finding, QuietCount, Subject
 from ..texts import t
 from .check_details import CheckDetails
-from .entries import FindingKey, entry_key, finding_key, symptoms_of
+from .entries import FindingKey, cause_titles, entry_key, finding_key
 from .plain import perhaps_from, plain
 from .types import FunctionStatus
 from .verdict import described
@@ -83,7 +83,7 @@ def _suites(
     diagnosis: Mapping[str, Any], findings: Iterable[Finding], roles: Mapping[str, str], quiet: Iterable[QuietCount]
 ) -> dict[str, dict[tuple[str, str], _Case]]:
     """The cases by layer, and by check and role."""
-    causes = _cause_titles(diagnosis)
+    causes = _causes_of_symptoms(diagnosis)
     doubts = _doubts(diagnosis)
     unexplained = {entry_key(entry) for message in diagnosis["unexplained"] for entry in message["findings"]}
     suites: dict[str, dict[tuple[str, str], _Case]] = {layer: defaultdict(_Case) for layer in (*LAYERS, "functions", "tool")}
@@ -116,16 +116,10 @@ def _function_outcome(function: FunctionStatus) -> str:
     return {"configured": "noted", "not_offered": "not applicable"}.get(function["state"], "not checked")
 
 
-def _cause_titles(diagnosis: Mapping[str, Any]) -> dict[FindingKey, str]:
+def _causes_of_symptoms(diagnosis: Mapping[str, Any]) -> dict[FindingKey, str]:
     """Map each symptom to the title of its cause."""
-    titles: dict[FindingKey, str] = {}
-    for cause in diagnosis["causes"]:
-        for symptom in symptoms_of(cause):
-            titles.setdefault(entry_key(symptom), cause["title"])
-    for cause in diagnosis["causes"]:
-        for root in cause["findings"]:
-            titles.pop(entry_key(root), None)
-    return titles
+    roots = {entry_key(root) for cause in diagnosis["causes"] for root in cause["findings"]}
+    return {key: title for key, title in cause_titles(diagnosis).items() if key not in roots}
 
 
 def _doubts(diagnosis: Mapping[str, Any]) -> dict[FindingKey, str]:
@@ -139,7 +133,7 @@ def _doubts(diagnosis: Mapping[str, Any]) -> dict[FindingKey, str]:
 
 
 def _outcome(finding: Finding, causes: Mapping[FindingKey, str], doubts: Mapping[FindingKey, str]) -> tuple[str, str]:
-    """Return (key of _ELEMENTS, description)."""
+    """Return (key of _ELEMENTS, description). causes: for each symptom, the title of its cause."""
     if finding.status == "pass":
         return "pass", ""
     where = str(finding.subject)

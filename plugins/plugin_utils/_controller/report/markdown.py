@@ -12,9 +12,9 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from ..texts import count, t
+from .account import hosts_at_fault
 from .check_details import CheckDetails
 from .entries import age_of, context_lines, impact_of
-from .pictures import hosts_at_fault
 from .plain import hosts, moment, plain, with_commands
 from .quotes import Quote, key_lines
 from .verdict import described

@@ -86,6 +86,16 @@ class Material:
     changes: Sequence[RecentChange] = ()
 
     @property
+    def silent(self) -> set[str]:
+        """The hosts that gave no usable answer."""
+        return {host.name for host in self.hosts if not host.answered}
+
+    @property
+    def groups(self) -> set[str]:
+        """The inventory groups that have a host in this run."""
+        return {group for host in self.hosts for group in host.groups}
+
+    @property
     def tested_pairs(self) -> int:
         """Between how many pairs of hosts the connectivity test sent packets. Each direction has a finding of its own."""
         checks = [check for check, states in self.details.having("tunnel_map").items() if states.passed == "tested"]

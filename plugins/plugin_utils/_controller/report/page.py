@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Sequence, Sized
 
 from rich.cells import cell_len
 from rich.style import Style
@@ -61,6 +61,11 @@ class Page:
         self.line(lead, lines[0], style, right)
         for line in lines[1:]:
             self.line(" " * cell_len(lead), line, style)
+
+    def more(self, lead: str, omitted: Sized, style: str = "dim", text_key: str = "word.more") -> None:
+        """Add a line that counts the entries for which there was no room, if there are any."""
+        if len(omitted):
+            self.put(lead, t(text_key, n=len(omitted)), style)
 
     def fix(self, remedy: str) -> None:
         """A remedy, if there is one. It is never shortened, and its commands may exceed the width."""

@@ -13,14 +13,13 @@ from typing import Any, NamedTuple
 
 from ..model import STATUSES, Finding, Status
 from ..texts import t, term
+from .account import hosts_at_fault
 from .check_details import CheckDetails
 from .entries import silent_hosts, symptoms_of
 from .plain import natural
 
 # States of a host and of a tunnel, worst first.
 HOST_STATES = ("cause", "silent", "affected", "warning", "partial", "fine")
-# Causes that are grouped by these rules lie in a switch or router.
-_FAULTS_BETWEEN_HOSTS = ("partition", "path")
 _WORKING_STATES = ("pinged", "fine", "tested")
 TUNNEL_STATES = ("lost", "narrow", "slow", *_WORKING_STATES, "untested")
 # The values that each picture needs from the findings of its checks, including those that pass.
@@ -31,7 +30,6 @@ _CLOCK_LIMITS_S = (0.01, 0.1, 1, 10)
 _CLOCK_BINS = ("< 10 ms", "< 100 ms", "< 1 s", "< 10 s", "≥ 10 s")
 
 Labels = Mapping[str, Mapping[str, str]]
-Passed = Iterable[tuple[str, str, str]]  # check, host and peer of tunnel checks that passed
 
 
 @dataclass(frozen=True)
@@ -88,26 +86,21 @@ def checks_drawn(details: CheckDetails) -> dict[str, tuple[str, ...]]:
     return {**dict.fromkeys(details.having("tunnel_map"), ()), **in_pictures}
 
 
-def draw(diagnosis: Mapping[str, Any], findings: Iterable[Finding], labels: Labels, passed: Passed = ()) -> dict[str, Any]:
+def draw(diagnosis: Mapping[str, Any], findings: Iterable[Finding], labels: Labels) -> dict[str, Any]:
     """All pictures of the fleet by name. `findings` are those of checks_drawn(), including passes; they are read once."""
     details = CheckDetails.of(diagnosis)
     tunnel_checks = details.having("tunnel_map")
     by_picture: dict[str | None, list[Finding]] = defaultdict(list)
-
-    def probes() -> Iterable[Finding]:
-        for finding in findings:
-            if finding.check in tunnel_checks:
-                yield finding
-            elif finding.status != "skipped":
-                by_picture[details[finding.check].picture].append(finding)
-
-    measured = tunnels(probes(), details, passed)
+    for finding in findings:
+        picture = "tunnels" if finding.check in tunnel_checks else details[finding.check].picture
+        if finding.status != "skipped":
+            by_picture[picture].append(finding)
     states = host_states(diagnosis)
     quorum = (finding.status for finding in by_picture["quorum"] if finding.status in ("pass", "warn", "fail"))
     return {
         "states": states,
         "rows": host_rows(labels, states),
-        "tunnels": matrix(measured, labels),
+        "tunnels": matrix(tunnels(by_picture["tunnels"], details), labels),
         "bgp": _bgp(by_picture["bgp_sessions"], by_picture["bgp_prefixes"], labels),
         "zookeeper": _worst_first(_voter(finding) for finding in by_picture["voters"]),
         "quorum": next(quorum, ""),
@@ -149,27 +142,6 @@ def _suffering_hosts(cause: Mapping[str, Any]) -> set[str]:
     return _hosts(own_symptoms).union(cause["impact"]["hosts"])
 
 
-def hosts_at_fault(cause: Mapping[str, Any]) -> set[str]:
-    """The hosts that a cause blames. For pairs, these are the hosts that most of the pairs have in common."""
-    if cause["folded"] in _FAULTS_BETWEEN_HOSTS:
-        return set()
-    findings = cause["findings"]
-    blamed = set()
-    pairs = []
-    for finding in findings:
-        subject = finding["subject"]
-        if subject["kind"] == "pair":
-            pairs.append((subject["host"], subject["peer"]))
-        else:
-            blamed.add(subject["host"])
-    counts = Counter(filter(None, chain.from_iterable(pairs)))
-    highest = max(counts.values(), default=0)
-    for host, peer in pairs:
-        required = max(counts[host], counts[peer], highest / 2)
-        blamed.update(end for end in (host, peer) if counts[end] >= required)
-    return blamed - {""}
-
-
 def host_rows(labels: Labels, states: Mapping[str, str]) -> list[Row]:
     """All hosts by rack, or by role when no rack is known, worst first. Large groups take several rows."""
     by = "rack" if any(known.get("rack") for known in labels.values()) else "role"
@@ -187,22 +159,19 @@ def host_rows(labels: Labels, states: Mapping[str, str]) -> list[Row]:
     return sorted(rows, key=badness)
 
 
-def tunnels(findings: Iterable[Finding], details: CheckDetails, passed: Passed = ()) -> dict[tuple[str, str], str]:
+def tunnels(findings: Iterable[Finding], details: CheckDetails) -> dict[tuple[str, str], str]:
     """The state from one host to another: its worst failure, or else the best evidence that it works."""
     states_of = details.having("tunnel_map")
     failures: dict[tuple[str, str], str] = {}
-    further_passes = []
+    working: dict[tuple[str, str], str] = {}
     for finding in findings:
         ends = (finding.subject.host, finding.subject.peer)
         if finding.status == "pass":
-            further_passes.append((finding.check, *ends))
+            state = states_of[finding.check].passed
+            working[ends] = max(state, working.get(ends, state), key=TUNNEL_STATES.index)
         elif finding.status in ("fail", "warn"):
             state = states_of[finding.check].failed if finding.status == "fail" else "slow"
             failures[ends] = min(state, failures.get(ends, state), key=TUNNEL_STATES.index)
-    working: dict[tuple[str, str], str] = {}
-    for check, host, peer in chain(passed, further_passes):
-        state = states_of[check].passed
-        working[host, peer] = max(state, working.get((host, peer), state), key=TUNNEL_STATES.index)
     return {ends: state for ends, state in (working | failures).items() if all(ends)}
 
 

@@ -71,9 +71,10 @@ def shorten(text: str, width: int) -> str:
 
 def wrap(text: str, width: int, most: int = 0) -> list[str]:
     """`text` in lines of at most `width` columns; at most `most` lines when that is not 0. A `command` stays on one line if it fits."""
-    words = " ".join(word.replace(" ", _GLUE) if cell_len(word) <= width else word for word in _WORD.findall(text))
-    # Unlike a string, a Text is never read as markup.
-    wrapped = Text(" ".join(words.split())).wrap(_CONSOLE, max(width, _WIDEST_CHARACTER))
+    glued = (word.replace(" ", _GLUE) if cell_len(word) <= width else word for word in _WORD.findall(text))
+    words = [part for word in glued for part in word.split()]
+    paragraph = Text(" ".join(words))  # unlike a string, a Text is never read as markup
+    wrapped = paragraph.wrap(_CONSOLE, max(width, _WIDEST_CHARACTER))
     lines = [line.plain.rstrip().replace(_GLUE, " ") for line in wrapped]
     if most and len(lines) > most:
         lines = [*lines[: most - 1], shorten(" ".join(lines[most - 1 :]), width)]

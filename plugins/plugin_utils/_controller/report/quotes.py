@@ -11,6 +11,7 @@ from typing import Any
 
 from ..check_files.definition import Proof
 from .check_details import CheckDetails
+from .entries import proof_values
 from .plain import plain, shorten
 
 # (host, command) → (file in the record, output); both empty if there is no output
@@ -29,7 +30,7 @@ def quotes_of(finding: Mapping[str, Any], quote: Quote, details: CheckDetails) -
 
     Each line is {"text", "marked"}. No line is marked on a guess: without a pattern, the start of the output is quoted.
     """
-    values = {**finding["values"], "name": finding["subject"]["name"], "key": finding["subject"]["key"]}
+    values = proof_values(finding)
     proof, sources = _where_to_look(finding, details)
     line_pattern = _pattern(proof.line, values)
     section_pattern = _pattern(proof.section, values)

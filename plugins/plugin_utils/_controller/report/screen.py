@@ -15,9 +15,8 @@ from rich.cells import cell_len
 
 from ..record.playbooks import playbook_named
 from ..texts import t
-from .changes import changes_touching
 from .check_details import CheckDetails
-from .entries import age_of, context_lines, impact_of, silent_hosts
+from .entries import age_of, changes_touching, context_lines, impact_of, silent_hosts
 from .page import Page
 from .plain import hosts, label, not_checked, perhaps_from, plain, shorten, wrap
 from .verdict import coverage, headline, witnesses
@@ -116,8 +115,7 @@ class _Screen(Page):
         facts = self._facts(cause)
         for fact in facts[:most_facts]:
             self._fact(fact)
-        if len(facts) > most_facts:
-            self.put("      ", t("screen.more_facts", n=len(facts) - most_facts), "dim")
+        self.more("      ", facts[most_facts:], text_key="screen.more_facts")
         for suspect in cause["may_follow_from"][:_SUSPECTS]:
             self.put("    ?   ", perhaps_from(suspect, self._details), "yellow", most=2)
         has_room = most_facts > _FEWEST_FACTS
@@ -157,8 +155,7 @@ class _Screen(Page):
         self.put("    ", t("page.changes"), "bold")
         for change in changes[:_CHANGES]:
             self.put("      ", plain(change["text"]), most=2)
-        if len(changes) > _CHANGES:
-            self.put("      ", t("screen.more_facts", n=len(changes) - _CHANGES), "dim")
+        self.more("      ", changes[_CHANGES:], text_key="screen.more_facts")
 
     def _functions(self, functions: Sequence[Mapping[str, Any]], most_lines: int) -> None:
         self.blank()
@@ -185,8 +182,7 @@ class _Screen(Page):
         for message in shown:
             self.put(f"    {t('word.log')} ", plain(message["title"]))
             self.fix(message["remedy"])
-        if len(messages) > len(shown):
-            self.put("    ", t("screen.more_facts", n=len(messages) - len(shown)), "dim")
+        self.more("    ", messages[len(shown) :], text_key="screen.more_facts")
         self.put("    ", t("message.accept"), "dim")
         for message in shown:
             self.line("", plain(message["waiver"]))  # not indented, so that it fits into an existing list
@@ -290,8 +286,7 @@ class _Screen(Page):
     def _marks(self, diagnosis: Mapping[str, Any]) -> None:
         for error in diagnosis["tool_errors"][:_BROKEN]:
             self.put(" !! ", t("screen.error", error=plain(error)), "magenta", most=2)
-        if len(diagnosis["tool_errors"]) > _BROKEN:
-            self.put(" !! ", t("word.more", n=len(diagnosis["tool_errors"]) - _BROKEN), "magenta")
+        self.more(" !! ", diagnosis["tool_errors"][_BROKEN:], "magenta")
         self._silent(silent_hosts(diagnosis))
         self._unknown(diagnosis)
         unread = diagnosis["coverage"]["unread"]
@@ -344,8 +339,7 @@ class _Screen(Page):
             text = plain(warning["title"])
             right = warning["check"] if cell_len(text) + len(warning["check"]) + 6 <= self.width else ""
             self.put(" ~  ", text, most=most_lines, right=right)
-        if len(warnings) > _WARNINGS:
-            self.put(" ~  ", t("screen.more_warnings", n=len(warnings) - _WARNINGS), "dim")
+        self.more(" ~  ", warnings[_WARNINGS:], text_key="screen.more_warnings")
 
     def _foot(self, diagnosis: Mapping[str, Any], report: str) -> None:
         self.blank()

@@ -124,7 +124,7 @@ class PossibleCause(TypedDict):
     because: Annotated[str, "How it would explain the cause if it had failed."]
 
 
-class Subject(TypedDict):
+class SubjectEntry(TypedDict):
     """The subject of the finding."""
 
     kind: Annotated[str, "The type of subject: host, link, pair, port, peer, ensemble, …"]
@@ -139,7 +139,7 @@ class FindingEntry(TypedDict):
     """The outcome of one check on one subject."""
 
     check: Annotated[str, "ID of the check."]
-    subject: Annotated[Subject, "The subject of the finding."]
+    subject: Annotated[SubjectEntry, "The subject of the finding."]
     status: Annotated[Status, "fail: broken; warn: will break or is suspicious; unknown: evidence is missing; error: the check crashed."]
     layer: Annotated[Layer, "The layer that the check belongs to."]
     message: Annotated[str, "The result in one sentence."]
@@ -425,7 +425,7 @@ class Change(TypedDict):
 
 class FindingChange(TypedDict):
     check: Annotated[str, "ID of the check."]
-    subject: Annotated[Subject, "What the finding is about."]
+    subject: Annotated[SubjectEntry, "What the finding is about."]
     layer: str
     before: Annotated[Status | None, "Status in the earlier record; null when there is no such finding."]
     after: Annotated[Status | None, "Status in the later record."]

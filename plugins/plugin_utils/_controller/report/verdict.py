@@ -64,14 +64,15 @@ def gaps(unknown: Iterable[Finding], needed: Collection[str], silent: Collection
             unprivileged.add(finding.subject.host)
         else:
             by_reason.setdefault((finding.reason, finding.remedy), []).append(finding)
-    entries = [_silent(silent)] if silent else []
+    entries = [gap("silent", silent, n=len(silent))] if silent else []
     if unprivileged:
-        entries.append(_needs_root(unchecked, unprivileged))
+        checks = {finding.check for finding in unchecked if finding.subject.host in unprivileged}
+        entries.append(gap("root", unprivileged, n=len(checks)))
     largest_first = sorted(by_reason, key=lambda key: (-len(by_reason[key]), key))
-    return entries + [_gap(by_reason[key], unchecked) for key in largest_first]
+    return entries + [_gap_of_findings(by_reason[key], unchecked) for key in largest_first]
 
 
-def _gap(findings: Sequence[Finding], unchecked: Iterable[Finding]) -> NotChecked:
+def _gap_of_findings(findings: Sequence[Finding], unchecked: Iterable[Finding]) -> NotChecked:
     """The gap for needed findings with one reason and remedy. Its text counts all checks that have this reason."""
     first = findings[0]
     names = {finding.subject.host for finding in findings} - {""}
@@ -82,30 +83,17 @@ def _gap(findings: Sequence[Finding], unchecked: Iterable[Finding]) -> NotChecke
     return {"text": text, "hosts": sorted(names, key=natural), "fix": first.remedy}
 
 
-def _silent(names: Collection[str]) -> NotChecked:
-    return {"text": t("gap.silent", n=len(names), hosts=hosts(names)), "hosts": sorted(names, key=natural), "fix": t("gap.silent_fix")}
+def gap(kind: str, names: Collection[str] = (), **values: object) -> NotChecked:
+    """A gap on these hosts, with the texts gap.KIND and gap.KIND_fix.
 
-
-def _needs_root(findings: Iterable[Finding], names: Collection[str]) -> NotChecked:
-    checks = {finding.check for finding in findings if finding.subject.host in names}
-    text = t("gap.root", n=len(checks), hosts=hosts(names))
-    return {"text": text, "hosts": sorted(names, key=natural), "fix": t("gap.root_fix")}
+    kind  silent; root: checks need it; unconfirmed; interrupted; no_slice: hosts of the plan are in none; nothing: no check was done
+    """
+    return {"text": t(f"gap.{kind}", hosts=hosts(names), **values), "hosts": sorted(names, key=natural), "fix": t(f"gap.{kind}_fix")}
 
 
 def unconfirmed(finding: Finding) -> NotChecked:
     """The gap for a failure that other findings neither confirm nor refute."""
-    host = finding.subject.host
-    return {"text": t("gap.unconfirmed", message=finding.message), "hosts": [host] if host else [], "fix": t("gap.unconfirmed_fix")}
-
-
-def interrupted() -> NotChecked:
-    """The gap for an interrupted run."""
-    return {"text": t("gap.interrupted"), "hosts": [], "fix": t("gap.interrupted_fix")}
-
-
-def missing_slices(names: Collection[str]) -> NotChecked:
-    """The gap for hosts of the plan that are in no slice."""
-    return {"text": t("gap.no_slice", hosts=hosts(names)), "hosts": sorted(names, key=natural), "fix": t("gap.no_slice_fix")}
+    return gap("unconfirmed", {finding.subject.host} - {""}, message=finding.message)
 
 
 def unknown_functions(functions: Iterable[FunctionStatus]) -> list[NotChecked]:

@@ -55,9 +55,9 @@ class DiagnosedRun:
 
     def rules_out(self, key: FindingKey, other: DiagnosedRun) -> bool:
         """Whether this run would have had the other's failure, and does not."""
-        check, _kind, host, _name, peer, _key = key
+        check, subject = key
         has_looked = check in self._evaluated or self._extent == other._extent
-        could_see = {host, peer} <= self._seen_hosts and (check, host) not in self._blind_spots
+        could_see = {subject.host, subject.peer} <= self._seen_hosts and (check, subject.host) not in self._blind_spots
         return has_looked and could_see and key not in self.since and key not in self._set_aside
 
 

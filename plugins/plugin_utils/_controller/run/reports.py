@@ -35,13 +35,12 @@ def write_reports(record: Record, diagnosis: Mapping[str, Any], width: int) -> l
     hosts = HostOverview.of(record, rules)
     quote = _quotes_from(record)
     to_draw = _findings_to_draw(results, rules.details)
-    working_tunnels = _working_tunnels(results, rules.details)
 
     def page() -> str:
         # A large topology takes seconds to load, so a run that hurts nobody does without it.
         hurting = [cause for cause in diagnosis["causes"] if cause["impact"]["vm_count"]]
         projects = hurt_projects(topology_of(record), hurting) if hurting else None
-        return html(diagnosis, quote, hosts.labels, to_draw, working_tunnels, meanings(rules.checks), projects)
+        return html(diagnosis, quote, hosts.labels, to_draw, meanings(rules.checks), projects)
 
     renderers: dict[str, Callable[[], str]] = {
         "screen.txt": lambda: screen(diagnosis, width, report="report.html"),
@@ -68,18 +67,11 @@ def _junit_report(diagnosis: Mapping[str, Any], results: Collection[CheckResults
 
 
 def _findings_to_draw(results: Iterable[CheckResults], details: CheckDetails) -> Iterator[Finding]:
-    """The findings for the pictures, apart from the tunnels that work."""
+    """The findings for the pictures, including those that passed."""
     for role_results in results:
         for check in checks_drawn(details):
             yield from role_results.not_quiet(check)
-            if not details[check].tunnel_map:
-                yield from role_results.quiet_of(check)
-
-
-def _working_tunnels(results: Iterable[CheckResults], details: CheckDetails) -> Iterator[tuple[str, str, str]]:
-    for role_results in results:
-        for check in details.having("tunnel_map"):
-            yield from ((check, host, peer) for host, peer in role_results.passed_pairs(check))
+            yield from role_results.quiet_of(check)
 
 
 def _quotes_from(record: Record) -> Quote:

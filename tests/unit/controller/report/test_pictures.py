@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.evaluate import evaluate
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.account import hosts_at_fault
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.check_details import CheckDetails
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.confirm import as_given, prove
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.diagnosis import Material, diagnosis
@@ -12,7 +13,6 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
     draw,
     host_rows,
     host_states,
-    hosts_at_fault,
     matrix,
     tree,
     tunnels,
@@ -219,5 +219,5 @@ def test_commands_are_as_the_run_was_started_and_nothing_else() -> None:
 
 
 def test_a_ping_is_not_a_tested_tunnel():
-    passed = [("overlay.tunnel.delivery", "a", "b"), ("underlay.ping.peer", "a", "b"), ("underlay.ping.peer", "b", "a")]
-    assert tunnels([], CheckDetails(), passed) == {("a", "b"): "fine", ("b", "a"): "pinged"}
+    passed = [probe("a", "b", "overlay.tunnel.delivery"), probe("a", "b"), probe("b", "a")]
+    assert tunnels(passed, CheckDetails()) == {("a", "b"): "fine", ("b", "a"): "pinged"}

@@ -14,7 +14,7 @@ from ...checks import Check
 from ...model import SERVERS, STATUSES, Finding
 from ...record.findings import CheckResults
 from ...record.record import Record
-from ...report.diagnosis import identity
+from ...report.entries import finding_key
 from ...topology.model import Topology
 from ..host_facts import topology_of
 from ..rules import Rules
@@ -104,12 +104,12 @@ def _without_symptoms(suspected: list[Finding], results: Mapping[str, CheckResul
         found = causes.find(findings, rules.edges)
     except Exception:  # the diagnosis will meet the same error and report it
         return suspected
-    doubtful = set(map(identity, suspected))
+    doubtful = set(map(finding_key, suspected))
     explained = set()
     for cause in (*found.causes, *found.waived):
-        if all(root.status == "fail" and identity(root) not in doubtful for root in cause.findings):
-            explained |= {identity(symptom.finding) for symptom in cause.symptoms}
-    return [finding for finding in suspected if identity(finding) not in explained]
+        if all(root.status == "fail" and finding_key(root) not in doubtful for root in cause.findings):
+            explained |= {finding_key(symptom.finding) for symptom in cause.symptoms}
+    return [finding for finding in suspected if finding_key(finding) not in explained]
 
 
 def is_problem(finding: Finding) -> bool:
