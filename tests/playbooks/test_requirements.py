@@ -62,7 +62,7 @@ def test_missing_packages_are_one_line(bare_python, tmp_path, command, callback)
 
 def test_a_package_that_is_too_old_counts_as_missing(monkeypatch):
     monkeypatch.setattr(requirements.metadata, "version", lambda name: "0.10.1" if name == "netaddr" else "100.0rc1")
-    assert " needs netaddr>=1.0 on the controller: " in requirements.missing_packages.__wrapped__()
+    assert " needs netaddr>=1.3 on the controller: " in requirements.missing_packages.__wrapped__()
 
 
 def test_every_package_is_locked():
