@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -33,8 +32,8 @@ def test_the_collector_gets_what_the_generator_prints(generation: Generation, tm
     # Hosts of 5.x are told apart by their packages, which this machine has not.
     printers = PRINTERS | ({"topology.host_bindings": printer.host_bindings} if generation == "legacy" else {})
     with served(api, tmp_path):
-        patient = [replace(ITEMS[name], timeout_s=100) for name in printers]
-        got = {one.item: one for one in Run(patient, env={"HOME": str(tmp_path)}, deadline_s=120).answer.outputs}
+        commands = [ITEMS[name] for name in printers]
+        got = {one.item: one for one in Run(commands, env={"HOME": str(tmp_path)}).answer.outputs}
     for name, printed in printers.items():
         assert (got[name].state, got[name].stderr) == ("ok", ""), name
         assert got[name].stdout.split("\n") == printed(api).split("\n"), name

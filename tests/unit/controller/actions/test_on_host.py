@@ -9,6 +9,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collecto
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.script import compile_script
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.subsets import wanted_subsystems
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.commands import load_commands, select
+from support import PATIENCE_S, patient
 
 ROOT = Path(__file__).resolve().parents[4]
 
@@ -81,19 +82,28 @@ def test_an_answer_of_nothing():
     assert all(output.state == "not_run" for output in on_host.read(b"", NONCE).outputs)
 
 
-def test_this_host():
-    facts = on_host.facts(["links", "host"], 30)
+@pytest.fixture
+def patient_script(monkeypatch):
+    """The few commands that these tests read, with time enough on a busy machine."""
+    wanted = ("underlay.ip_link", "underlay.system", "underlay.resources", "agent.processes")
+    commands = [patient(command) for command in load_commands(sorted(ROOT.glob("roles/*/commands.yml"))) if command.id in wanted]
+    monkeypatch.setattr(on_host, "commands", lambda: commands)
+    monkeypatch.setattr(on_host, "script", lambda nonce, timeout_s, key: compile_script(commands, nonce, timeout_s, token_key=key))
+
+
+def test_this_host(patient_script):
+    facts = on_host.facts(["links", "host"], PATIENCE_S)
     assert set(facts) == {"about", "host", "links"}
     assert any(link["name"] == "lo" for link in facts["links"])
 
 
-def test_secrets_are_taken_out_and_nothing_else(tmp_path, monkeypatch):
+def test_secrets_are_taken_out_and_nothing_else(patient_script, tmp_path, monkeypatch):
     """What holds no secret comes through as it is, what holds one without it: both go through a program for sed."""
     ps = tmp_path / "ps"
     ps.write_text("#!/bin/sh\necho ' 4711 1 01:02:03 java -Dpassword=tweety -cp midolman.jar org.midonet.midolman.Midolman'\n")
     ps.chmod(0o755)
     monkeypatch.setenv("PATH", f"{tmp_path}:/usr/bin:/bin")
-    facts = on_host.facts(["agent", "processes"], 30)
+    facts = on_host.facts(["agent", "processes"], PATIENCE_S)
     assert facts["processes"] == [{"program": "agent", "pid": 4711, "parent_pid": 1, "age_s": 3723, "state": "normal"}]
     assert facts["agent"]["running"] is True
 

@@ -25,13 +25,22 @@ SHELLS = {
     "yash": ["yash"],
 }
 
+# Commands run at a low priority, so on a busy machine they take far longer than their own timeouts allow.
+PATIENCE_S = 280
+
 
 def available_shells() -> list[str]:
     return [name for name, command in SHELLS.items() if shutil.which(command[0])]
 
 
-def item(name: str, command: str, **more: object) -> Command:
-    return Command(id=f"test.{name}", role="test", describes=name, commands={"any": command}, **more)  # type: ignore[arg-type]
+def item(name: str, command: str, timeout_s: float = PATIENCE_S, **more: object) -> Command:
+    """A command for a test. Give it a timeout only if the test is about that."""
+    return Command(id=f"test.{name}", role="test", describes=name, commands={"any": command}, timeout_s=timeout_s, **more)  # type: ignore[arg-type]
+
+
+def patient(command: Command) -> Command:
+    """One of the collection's commands, with time enough on any machine. A test's own item() keeps its timeout."""
+    return command if command.role == "test" else replace(command, timeout_s=PATIENCE_S)
 
 
 def with_modules_loaded(command: Command) -> Command:
@@ -54,7 +63,8 @@ def processes_with(word: str) -> list[str]:
 class Run:
     """One run of the collector: what came back, how long it took, what it left behind."""
 
-    def __init__(self, items, shell="dash", deadline_s=30.0, params=None, path=None, env=None, mark=True, prefix="", **more):
+    def __init__(self, items, shell="dash", deadline_s=2 * PATIENCE_S, params=None, path=None, env=None, mark=True, prefix="", **more):
+        items = list(map(patient, items))
         nonce = secrets.token_hex(16)
         self.nonce = nonce
         self.script = prefix + compile_script(items, nonce, deadline_s, params, **more)
@@ -74,7 +84,7 @@ class Run:
                 capture_output=True,
                 cwd=directory,
                 env=environment,
-                timeout=120,
+                timeout=3 * PATIENCE_S,
                 check=False,
             )
             self.seconds = time.monotonic() - began

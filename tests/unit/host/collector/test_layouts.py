@@ -176,7 +176,7 @@ def test_a_password_does_not_leave_the_host(name, newline, tmp_path):
     files = {f"file{number}": file_with(form, layout, "password", newline) for number, layout in enumerate(form.layouts)}
     for file, text in files.items():
         (tmp_path / file).write_bytes(text.encode())
-    run = Run([item(file, f"cat {tmp_path / file}", scrub=COMMANDS[form.command].scrub, timeout_s=60) for file in files], "dash")
+    run = Run([item(file, f"cat {tmp_path / file}", scrub=COMMANDS[form.command].scrub) for file in files], "dash")
     sent = {text: run.outputs[file].stdout for file, text in files.items()}
     assert not [clean for text, clean in sent.items() if not is_masked(text, clean)]
     assert not [clean for text, clean in sent.items() if not is_masked(text, on_controller(form, clean))]

@@ -19,8 +19,8 @@ from test_topology_fallback import cloud
 @pytest.fixture
 def ask(tmp_path, monkeypatch):
     def in_a_local_shell(_action, _task_vars, _host, commands, round_number, params, _options):
-        commands = [replace(command, after="", timeout_s=100) for command in commands if command.id != "api.http"]
-        outputs = Run(commands, env={"HOME": str(tmp_path)}, params=params, deadline_s=120).answer.outputs
+        commands = [replace(command, after="") for command in commands if command.id != "api.http"]
+        outputs = Run(commands, env={"HOME": str(tmp_path)}, params=params).answer.outputs
         return collect.HostAnswer("complete", outputs=tuple(replace(output, round=round_number) for output in outputs))
 
     def ask_module(*questions, variant="healthy"):

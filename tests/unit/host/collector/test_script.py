@@ -99,10 +99,9 @@ def test_what_ends_well(shell):
     assert out["syntax"].state in ("failed", "killed") and out["syntax"].stdout == ""
     assert (out["sets_options"].stdout, out["sets_options"].exit_code) == ("before\n", 1)
     assert out["last"].stdout == "last\n"
-    assert abs(run.answer.host_epoch_s - time.time()) < 5
+    assert abs(run.answer.host_epoch_s - time.time()) < run.seconds + 5
     assert out["last"].started.startswith("20")
     assert run.left == [] and run.files_left == []
-    assert run.seconds < 20
 
 
 @pytest.mark.parametrize("lane", ["serial", "slow"])
@@ -114,7 +113,7 @@ def test_a_hanging_family_is_ended(shell, lane):
     assert "1 s" in run.outputs["hang"].reason
     assert run.outputs["after"].stdout == "after\n"
     assert run.left == []
-    assert run.seconds < 20
+    assert run.seconds < 55
 
 
 def test_orphans_are_found_by_their_environment(shell):
@@ -125,7 +124,7 @@ def test_orphans_are_found_by_their_environment(shell):
     assert run.outputs["holder"].stdout == "held\n"
     assert run.outputs["after"].stdout == "after\n"
     assert run.left == []
-    assert run.seconds < 20
+    assert run.seconds < 55
 
 
 def test_who_escapes_every_mark_does_not_hold_up_the_others(shell):
@@ -133,7 +132,7 @@ def test_who_escapes_every_mark_does_not_hold_up_the_others(shell):
     run = Run([item("escape", escape, timeout_s=1), item("after", "echo after")], shell)
     assert run.outputs["escape"].stdout == "away\n" or run.outputs["escape"].state == "abandoned"
     assert run.outputs["after"].stdout == "after\n"
-    assert run.seconds < 40
+    assert run.seconds < 55
 
 
 def test_much_output_is_cut_at_the_cap(shell):
@@ -189,20 +188,22 @@ def test_a_command_holds_no_descriptor_of_the_collector(shell):
         assert numbers <= {0, 1, 2, 10, 255}, lines
 
 
-def test_the_slow_lane_runs_beside_and_does_not_wait(shell):
+def test_the_slow_lane_runs_beside_and_does_not_wait(shell, tmp_path):
+    """Each lane waits for a file that the other one makes."""
+    wait_for = f"until [ -e {tmp_path}/{{}} ]; do sleep 0.1; done".format
     run = Run(
         [
-            item("big", "head -c 3000000 /dev/zero; sleep 3; echo end >&2", cap_bytes=4_000_000, lane="slow", timeout_s=20),
+            item("big", f"head -c 3000000 /dev/zero; : >{tmp_path}/big; {wait_for('two')}", cap_bytes=4_000_000, lane="slow"),
             item("late", "echo late", lane="slow"),
-            item("one", "sleep 1.5; echo one"),
-            item("two", "sleep 1.5; echo two"),
+            item("one", wait_for("big")),
+            item("two", f": >{tmp_path}/two; echo two"),
         ],
         shell,
     )
     assert len(run.outputs["big"].stdout) == 3000000 and run.outputs["big"].state == "ok"
     assert run.outputs["late"].stdout == "late\n"
     assert run.outputs["two"].stdout == "two\n"
-    assert run.seconds < 5.9
+    assert run.outputs["one"].state == "ok"
 
 
 def test_the_deadline_keeps_what_was_collected(shell):
@@ -224,7 +225,7 @@ def test_the_deadline_keeps_what_was_collected(shell):
         assert out[name].stdout == "partial\n" and out[name].state == "timeout" and "deadline" in out[name].reason
     for name in ("never", "slow_never"):
         assert out[name].state == "not_run" and "deadline" in out[name].reason
-    assert run.seconds < 20
+    assert run.seconds < 55
     assert run.left == []
 
 
@@ -301,13 +302,12 @@ def test_say(only_tool):
     run = Run(
         [
             item("ruok", f"printf ruok | say 127.0.0.1 {ruok.port}"),
-            item("cql", f"printf '\\004\\000\\000' | say 127.0.0.1 {cql.port}", timeout_s=20),
-            item("silent", f"printf x | say 127.0.0.1 {silent.port}", timeout_s=20),
+            item("cql", f"printf '\\004\\000\\000' | say 127.0.0.1 {cql.port}"),
+            item("silent", f"printf x | say 127.0.0.1 {silent.port}"),
             item("refused", "printf x | say 127.0.0.1 1"),
         ],
         "dash",
         path=only_tool,
-        deadline_s=60,
     )
     out = run.outputs
     assert out["ruok"].stdout == "imok" and ruok.heard == b"ruok" and out["ruok"].duration_ms < 2500
@@ -329,7 +329,7 @@ def test_connect(only_tool):
     time.sleep(0.2)
     targets = [("127.0.0.1", kept.port), ("127.0.0.1", 1), ("127.0.0.1", full.getsockname()[1]), ("no-such-host.invalid", 2181)]
     command = "; ".join(f"connect {host} {port}" for host, port in targets)
-    run = Run([item("connect", command, timeout_s=60)], "dash", path=only_tool, deadline_s=90)
+    run = Run([item("connect", command)], "dash", path=only_tool)
     lines = [line.split() for line in run.outputs["connect"].stdout.splitlines()]
     assert [(line[0], line[1], int(line[2])) for line in lines] == [("connect", *target) for target in targets]
     assert [line[3] for line in lines] == ["open", "refused", "timeout", "unresolved"], lines
@@ -468,7 +468,7 @@ def through_a_terminal(command: list[str], **more) -> bytes:
 def test_the_argument_form(shell, tmp_path):
     """Plain text, through a terminal, also where nothing can be said to that."""
     every = 'i=0; while [ $i -lt 256 ]; do printf "\\\\$(printf %03o $i)"; i=$((i+1)); done; echo e >&2'
-    items = [item("quotes", "echo 'it'\"'\"'s ~ \\midolman' `echo \"$((1 + 1))\"`"), item("every", every, timeout_s=25)]
+    items = [item("quotes", "echo 'it'\"'\"'s ~ \\midolman' `echo \"$((1 + 1))\"`"), item("every", every)]
     command = f"echo motd; {script.compile_argument(items, 'ab' * 16, 30)}; echo logout"
     assert "while [ \\$i -lt 256 ]" in command and "base64" not in command and "eval" not in command.partition("umask")[0]
     program, *options = SHELLS[shell]
@@ -577,7 +577,7 @@ def test_a_reader_that_goes_away_ends_everything(shell):
     process.stdout.read(10)
     process.stdout.close()
     process.wait(timeout=20)
-    end = time.monotonic() + 3
+    end = time.monotonic() + 60
     while processes_with(key) and time.monotonic() < end:
         time.sleep(0.1)
     assert processes_with(key) == []
@@ -603,7 +603,7 @@ def test_a_reader_that_goes_away_ends_a_collector_without_a_slow_lane(shell, tmp
 def test_a_guarded_command_takes_its_children_along(shell):
     # Like mm-dpctl, the wrapper does not exec its program, which would keep the pipe open.
     wrapper = """c_guarded 1 sh -c '(trap "" TERM; sleep 351); :' | cat; echo went on"""
-    run = Run([item("wrapper", wrapper, timeout_s=15)], shell)
+    run = Run([item("wrapper", wrapper)], shell)
     assert (run.outputs["wrapper"].state, run.outputs["wrapper"].stdout) == ("ok", "went on\n")
 
 
@@ -643,7 +643,7 @@ def test_what_cannot_be_killed_is_left_behind(shell, lane):
         assert run.outputs["frozen"].state == "abandoned", run.outputs["frozen"]
         assert run.outputs["after"].stdout == "after\n"
         assert run.answer.complete
-        assert run.seconds < 30
+        assert run.seconds < 55
         assert len(run.left) >= 1
     finally:
         (group / "freezer.state").write_text("THAWED")

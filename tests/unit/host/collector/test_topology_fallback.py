@@ -15,7 +15,7 @@ import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit
 from recorded_cloud import uuid
-from support import Run, available_shells, item
+from support import PATIENCE_S, Run, available_shells, item
 
 COMMANDS = {command.id: command for command in recorded_cloud.COMMANDS}
 FALLBACK = ("topology.rest", "topology.neutron_copy", "topology.subnets", "topology.rules")
@@ -35,10 +35,9 @@ def cloud(home, variant: str = "healthy") -> AbstractContextManager[list]:
     return serving(home, recorded_cloud.listings(variant))
 
 
-def run(home, command_ids, timeout_s=100, **options) -> list:
-    """The commands run at a low priority, so on a busy machine they need more time than their own timeouts give."""
-    commands = [replace(COMMANDS[command_id], timeout_s=timeout_s, after="") for command_id in command_ids]
-    outputs = Run(commands, env={"HOME": str(home)}, deadline_s=120, **options).answer.outputs
+def run(home, command_ids, timeout_s=PATIENCE_S, **options) -> list:
+    commands = [replace(COMMANDS[command_id], role="test", timeout_s=timeout_s, after="") for command_id in command_ids]
+    outputs = Run(commands, env={"HOME": str(home)}, **options).answer.outputs
     assert [(output.state, output.stderr) for output in outputs] == [("ok", "")] * len(outputs)
     return list(Pseudonymiser(b"key").scrub_all(outputs, COMMANDS.values(), 30))
 
@@ -79,7 +78,7 @@ def test_the_rest_of_a_list_is_dropped_at_once_when_time_is_up(tmp_path, shell):
     """Skipping it batch by batch made a busy host miss the deadline, and lose all that it had read."""
     command = "c_in_time() { echo late; false; }; rest_login && seq 30000 | rest_each /chains/ID/rules collection.Rule-v2"
     with cloud(tmp_path):
-        [output] = Run([item("late", command, timeout_s=100)], shell, deadline_s=120, env={"HOME": str(tmp_path)}).answer.outputs
+        [output] = Run([item("late", command)], shell, env={"HOME": str(tmp_path)}).answer.outputs
     assert (output.state, output.stderr) == ("ok", "")
     assert output.stdout.splitlines().count("late") == 1
 

@@ -105,7 +105,7 @@ def test_too_many_flows_are_left_alone(shell: str, flows: str, calls: int, tmp_p
     (tmp_path / "mm-dpctl").chmod(0o755)
     (tmp_path / "show").write_text(f"Name: midonet\nIndex: 5\nStats:\n  Flows  {flows}\n  Hits   1\n")
     (tmp_path / "dump").write_bytes((golden / "dump-06.txt").read_bytes())
-    show = with_modules_loaded(item("datapath", command.commands["any"], lane="slow", timeout_s=20))
+    show = with_modules_loaded(item("datapath", command.commands["any"], lane="slow"))
     run = Run([show], shell, path=f"{tmp_path}:{os.environ['PATH']}", env={"DATA": str(tmp_path)})
     output = run.outputs["datapath"]
     assert (output.state, output.stderr) == ("ok", "")
@@ -129,7 +129,7 @@ def test_only_the_overlay_leads_to_peers(generation: str, name: str, tmp_path: P
     (tmp_path / "mm-dpctl").chmod(0o755)
     (tmp_path / "show").write_text("  Flows  200\n" + "".join(f"Port #{port} 'tnvxlan-{name}' VXLan Stats{{}}\n" for port in ports))
     (tmp_path / "dump").write_text(dump)
-    show = with_modules_loaded(item("datapath", command.commands["any"], lane="slow", timeout_s=20))
+    show = with_modules_loaded(item("datapath", command.commands["any"], lane="slow"))
     output = Run([show], available_shells()[0], path=f"{tmp_path}:{os.environ['PATH']}", env={"DATA": str(tmp_path)}).outputs["datapath"]
     peers = tunnel_flows.parse(output.stdout.partition("### tunnels\n")[2]).data["peers"]
     assert {one["direction"] for one in peers} == ({"from", "to"} if name == "overlay" else {"from"})
