@@ -16,7 +16,7 @@ from ..report.plain import natural
 from ..report.types import ConnectionChange, ConnectionChanges, ConnectionEnd
 from ..texts import t
 from ..topology import access
-from ..topology.access import Cause, Edit, End
+from ..topology.access import Cause, Edit, NamedEndpoint
 from ..topology.explain import names
 from ..topology.model import Topology
 from ..topology.symbolic import NotComputed
@@ -84,9 +84,9 @@ def _gaps(earlier: _Reading, later: _Reading, found: access.Changes) -> Iterator
         yield t("connections.contradicted", example=found.contradicted[0])
 
 
-def _stranded(host: str, vms: list[End], rules: Rules, topology: Topology) -> ConnectionChange:
+def _stranded(host: str, vms: list[NamedEndpoint], rules: Rules, topology: Topology) -> ConnectionChange:
     """The VMs of a failed host have not gone: they have lost everything."""
-    anywhere = End.of_addresses(EVERY_ADDRESS, (ALL,), "anywhere")
+    anywhere = NamedEndpoint.of_addresses(EVERY_ADDRESS, (ALL,), "anywhere")
     reason = t("connections.host_failed", host=host)
     entry = _entry(access.Change("lost", vms, [anywhere], (ALL,), Cause(Edit("", reason), example="")), rules, topology)
     return {**entry, "text": t("connections.all_lost", sources=_listed(end["name"] for end in entry["sources"]), reason=reason)}
@@ -126,12 +126,12 @@ def _sentence(change: access.Change) -> str:
     return verb if change.is_uniform else f"{verb}_some"
 
 
-def _sorted(ends: Iterable[End]) -> list[End]:
+def _sorted(ends: Iterable[NamedEndpoint]) -> list[NamedEndpoint]:
     """Networks first, and last the routers and VMs that only answer pings."""
     return sorted(ends, key=lambda end: (bool(end.id), end.services == ("icmp",), natural(end.label), end.id))
 
 
-def _end(end: End) -> ConnectionEnd:
+def _end(end: NamedEndpoint) -> ConnectionEnd:
     return ConnectionEnd(name=end.name, id=end.id, addresses=list(end.addresses.prefixes), excepted=list(end.addresses.excepted))
 
 

@@ -255,7 +255,7 @@ def test_twice_as_many_like_tenants_make_the_matrix_twice_as_large(monkeypatch):
     monkeypatch.setattr(tenants, "_MOST_VMS", 1)
     monkeypatch.setattr(tenants._Cloud, "_happens", lambda _cloud, share: share >= tenants._WITH_FLOATING_IP)
     monkeypatch.setattr(tenants._Cloud, "_draw", lambda _cloud, weights: max(weights, key=weights.get))
-    monkeypatch.setattr(listing, "_MOST_PAIRS_PER_END", 2)
+    monkeypatch.setattr(listing, "_MOST_PAIRS_PER_ENDPOINT", 2)
     small, large = (len(json.dumps(access.matrix(public_cloud(3 + 4 * count)))) for count in (8, 16))
     assert large < 2.1 * small
 

@@ -63,7 +63,7 @@ def test_a_set_is_split_by_client_and_server(space):
 def test_addresses_that_are_not_in_question_are_no_exceptions(space):
     outside = ~space.server.within(Prefix("10.0.0.0/8"))
     half = outside & space.server.within(Prefix("0.0.0.0/1"))
-    assert list(map(str, Wording(space).blocks(half, servers=outside))) == ["all, their fragments to 0.0.0.0/1"]
+    assert list(map(str, Wording(space).blocks(half, all_servers=outside))) == ["all, their fragments to 0.0.0.0/1"]
 
 
 def test_ipv6_addresses(space):

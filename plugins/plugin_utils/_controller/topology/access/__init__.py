@@ -5,9 +5,9 @@
     matrix(topology)            # by destination, as plain data
     changes(earlier, later)     # the connections that were lost or gained, each with the edit that did it
 
-Both raise NotComputed. docs/reachability.md says what they cover.
+Both raise NotComputed. docs/reachability.md says what they cover, and explains "The words of the code".
 
-snapshot, ends   one topology's senders with their rows, and names for the ends of connections
+snapshot         one topology's senders with their reach; receivers: their kinds, names and addresses
 listing          the matrix; description: its shape
 comparison       each sender's difference; ipv6: that of the ports' filters
 witness          one connection of a difference, walked by the simulator in both versions
@@ -18,11 +18,11 @@ change           all that one edit did, in words
 
 from __future__ import annotations
 
-from .change import Change, End
+from .change import Change, NamedEndpoint
 from .comparison import Changes, changes
 from .description import Matrix
 from .edits import Edit
 from .listing import matrix
 from .witness import Cause
 
-__all__ = ["Cause", "Change", "Changes", "Edit", "End", "Matrix", "changes", "matrix"]
+__all__ = ["Cause", "Change", "Changes", "Edit", "Matrix", "NamedEndpoint", "changes", "matrix"]

@@ -29,7 +29,7 @@ _ANYWHERE = (None, "0.0.0.0/0")
 
 
 class Part(NamedTuple):
-    """Labelled connections of each of these senders."""
+    """The labelled connections that one cause has changed for each of these senders."""
 
     cause: Cause
     senders: Sequence[Sender]
@@ -37,7 +37,7 @@ class Part(NamedTuple):
 
 
 class _Scope(NamedTuple):
-    """is_for_any_sender: the edit is at the receiver's end, and does not look at who sends."""
+    """The connections that a cause can account for. is_for_any_sender: the edit is near the receiver, and ignores who sends."""
 
     cause: Cause
     connections: Connections
@@ -45,66 +45,67 @@ class _Scope(NamedTuple):
 
 
 class Attribution:
-    """Of the differences in one direction: all that is lost, or all that is gained."""
+    """Finds the edits behind the differences of one kind: all that is lost, or all that is gained."""
 
     def __init__(self, examiner: Examiner) -> None:
         self._examiner = examiner
         self._snapshot = examiner.passing
         self._topology = examiner.passing.topology
         self._space = examiner.passing.space
-        self._shared: list[_Scope] = []
+        self._for_any_sender: list[_Scope] = []
         self._receivers_on = cache(self._find_receivers)
         self._members_of = cache(self._find_members)
 
     def parts(self, difference: Connections, senders: Sequence[Sender]) -> Iterator[Part]:
-        """Of the senders' common difference. What the simulator contradicts has the edit CONTRADICTED."""
-        for scope in self._shared:
+        """Split the senders' common difference by cause. A part that the simulator contradicts has the edit CONTRADICTED."""
+        for scope in self._for_any_sender:
             if part := difference & scope.connections:
                 yield Part(scope.cause, senders, part)
                 difference -= part
         for index, sender in enumerate(tracked(senders, "explaining the changes of VMs")):
             rest = difference
             while rest:
-                scope = self._explain(sender, pick_witness(self._space, rest))
+                scope = self._scope_of(sender, pick_witness(self._space, rest))
                 part = rest & scope.connections
                 rest -= part
                 yield Part(scope.cause, senders[index:] if scope.is_for_any_sender else [sender], part)
                 if scope.is_for_any_sender:
-                    self._shared.append(scope._replace(connections=part))
+                    self._for_any_sender.append(scope._replace(connections=part))
                     difference -= part
 
-    def _explain(self, sender: Sender, witness: Witness) -> _Scope:
+    def _scope_of(self, sender: Sender, witness: Witness) -> _Scope:
+        """Find the edit behind a witness, and widen the witness to all receivers and headers that this edit can affect."""
         space = self._space
         space.collect_garbage()
         found = self._examiner.examine(sender, witness) or Found(CONTRADICTED)
         cause = self._examiner.cause(found.edit, sender.passing, witness)
         if sender.passing is None:
-            receivers = self._behind(found, witness, ()) or space.everything
+            receivers = self._receivers_behind(found, witness, ()) or space.everything
             return _Scope(cause, receivers & headers_in_scope(space, found, witness.connection, [space.client, space.server]), False)
         home = self._snapshot.home_of(sender.passing.port_id)
-        behind = self._behind(found, witness, home)
-        receivers = behind or self._as_far_as(witness, home)
+        behind = self._receivers_behind(found, witness, home)
+        receivers = behind or self._receivers_as_far_as(witness, home)
         is_for_any_sender = bool(behind) and not _looks_at_sender(found)
         return _Scope(cause, receivers & headers_in_scope(space, found, witness.connection, [space.server]), is_for_any_sender)
 
-    def _behind(self, found: Found, witness: Witness, senders_home: Sequence[str]) -> Connections:
+    def _receivers_behind(self, found: Found, witness: Witness, senders_home: Sequence[str]) -> Connections:
         """The receivers that an edit at the far end bears on; none if it is elsewhere."""
-        place, edit = found.place, found.edit
-        if place is None or witness.receiver == OUTSIDE:
+        stage, edit = found.stage, found.edit
+        if stage is None or witness.receiver == OUTSIDE:
             return self._space.nothing
         receiver = self._space.receiver.equal_to(witness.receiver)
-        if place.port == witness.receiver:
+        if stage.port == witness.receiver:
             return receiver | self._members_of(edit.rule.chain_id if edit.rule else None)
-        if place.device in senders_home:
+        if stage.device in senders_home:
             return self._space.nothing
         if witness.example.server in edit.prefixes:
             return receiver
-        port = self._topology.ports.get(place.port or "")
-        devices = {place.device, port.peer.device_id} if port and port.peer else {place.device}
+        port = self._topology.ports.get(stage.port or "")
+        devices = {stage.device, port.peer.device_id} if port and port.peer else {stage.device}
         home = self._snapshot.home_of(witness.receiver)
         return self._space.nothing if devices.isdisjoint(home) else receiver | self._receivers_on(home[:1])
 
-    def _as_far_as(self, witness: Witness, home: tuple[str, ...]) -> Connections:
+    def _receivers_as_far_as(self, witness: Witness, home: tuple[str, ...]) -> Connections:
         """The receivers at the witness's distance: outside, on the sender's network, behind its routers, or further."""
         outside = self._space.receiver.equal_to(OUTSIDE)
         neighbours = self._receivers_on(home[:1])
@@ -122,8 +123,8 @@ class Attribution:
         _role, group = self._topology.chain_owner(chain)
         return self._receivers(port.id for port in self._topology.neutron.ports_by_group.get(group, ()) if port.id in self._topology.ports)
 
-    def _receivers(self, ends: Iterable[str]) -> Connections:
-        return self._space.union(map(self._space.receiver.equal_to, ends))
+    def _receivers(self, uuids: Iterable[str]) -> Connections:
+        return self._space.union(map(self._space.receiver.equal_to, uuids))
 
 
 def headers_in_scope(space: Space, found: Found, witness: Connections, addresses: Sequence[AddressVariable]) -> Connections:
@@ -142,7 +143,7 @@ def headers_in_scope(space: Space, found: Found, witness: Connections, addresses
 
 
 def _services_of(space: Space, rule: Rule) -> Iterator[Connections]:
-    """Later fragments have no ports, and count with the first ports of their protocol that are explained."""
+    """A set for each protocol or port condition of a rule. Later fragments have no ports, so they meet any port condition."""
     condition = rule.condition
     if condition.protocol is not None:
         yield space.protocol.equal_to(condition.protocol)
@@ -151,9 +152,9 @@ def _services_of(space: Space, rule: Rule) -> Iterator[Connections]:
 
 
 def _looks_at_sender(found: Found) -> bool:
-    if found.edit.rule is None or found.place is None:
+    if found.edit.rule is None or found.stage is None:
         return False
     condition = found.edit.rule.condition
-    if found.place.is_reply:
+    if found.stage.is_reply:
         return bool(condition.destination_group) or condition.destination not in _ANYWHERE
     return bool(condition.source_group) or condition.source not in _ANYWHERE

@@ -15,15 +15,15 @@ from ..model import group_by
 from ..symbolic import OUTSIDE, Connections, Space
 from ..symbolic.wording import EVERY_ADDRESS, Addresses, Wording
 from .attribution import Part
-from .ends import THE_OUTSIDE, each_address, receiver_name
+from .receivers import THE_OUTSIDE, each_address, receiver_name
 from .snapshot import Snapshot
 from .witness import Cause
 
 Kind = Literal["lost", "opened", "gained", "unknown"]
 
 
-class End(NamedTuple):
-    """A source or destination.
+class NamedEndpoint(NamedTuple):
+    """A source or destination of a change, as the operator reads it.
 
     id        UUID of the port or router; empty for addresses outside, or of no known owner
     label     the name, with the address unless that is the VM's only fixed one
@@ -37,11 +37,11 @@ class End(NamedTuple):
     services: tuple[str, ...] = ()
 
     @classmethod
-    def of_guest(cls, guest: Guest) -> End:
+    def of_guest(cls, guest: Guest) -> NamedEndpoint:
         return cls(guest.name, guest.port_id, Addresses((guest.address,)), guest.name)
 
     @classmethod
-    def of_addresses(cls, addresses: Addresses, services: tuple[str, ...] = (), everywhere: str = THE_OUTSIDE) -> End:
+    def of_addresses(cls, addresses: Addresses, services: tuple[str, ...] = (), everywhere: str = THE_OUTSIDE) -> NamedEndpoint:
         name = everywhere if addresses.prefixes == EVERY_ADDRESS.prefixes else names.listing(addresses.prefixes)
         return cls(name, "", addresses, f"{name} but {names.listing(addresses.excepted)}" if addresses.excepted else name, services)
 
@@ -55,8 +55,8 @@ class Change(NamedTuple):
     """
 
     kind: Kind
-    sources: Sequence[End]
-    destinations: Sequence[End]
+    sources: Sequence[NamedEndpoint]
+    destinations: Sequence[NamedEndpoint]
     services: tuple[str, ...]
     cause: Cause
     is_uniform: bool = True
@@ -64,7 +64,7 @@ class Change(NamedTuple):
 
 
 def plain_services(space: Space, wording: Wording, services: Connections) -> tuple[str, ...]:
-    """Fragments are named only if no whole packet is concerned, and ICMP's types only if pings are not."""
+    """Short words for services. Fragments are named only if no whole packet is concerned, and ICMP's types only if pings are not."""
     whole = services & space.unfragmented
     first = services & space.first_fragments
     if not whole and first and services & space.later_fragments:
@@ -85,11 +85,11 @@ class Describer:
         self._wording = Wording(snapshot.space)
         # Each tenant's own networks are missing from its outside. To list them as exceptions would only confuse.
         private = snapshot.routed_inside | other.routed_inside
-        self._clients, self._servers = (
+        self._outside_clients, self._outside_servers = (
             (snapshot.outside(variable) & other.outside(variable)) - variable.within(private)
             for variable in (self._space.client, self._space.server)
         )
-        self._unhidden = self._servers | ~self._space.receiver.equal_to(OUTSIDE)
+        self._not_to_private_outside = self._outside_servers | ~self._space.receiver.equal_to(OUTSIDE)
 
     def changes(self, kind: Kind, parts: Iterable[Part]) -> Iterator[Change]:
         """One for each edit and direction: from the outside, to it, or inside the cloud."""
@@ -97,8 +97,8 @@ class Describer:
         for of_edit in by_edit.values():
             inward = [part for part in of_edit if part.senders[0].passing is None]
             if inward:
-                yield self._change("opened" if kind == "gained" else kind, self._foremost(inward))
-            of_guests = [part for part in self._foremost(of_edit) if part.senders[0].passing]
+                yield self._change("opened" if kind == "gained" else kind, self._most_significant(inward))
+            of_guests = [part for part in self._most_significant(of_edit) if part.senders[0].passing]
             for of_direction in group_by(of_guests, self._direction).values():
                 yield self._change(kind, of_direction)
 
@@ -106,17 +106,17 @@ class Describer:
         return "outward" if part.connections & self._space.receiver.equal_to(OUTSIDE) else "inside"
 
     def unknown(self, cause: Cause, senders: Sequence[Guest | None], connections: Connections) -> Change:
-        """These have no known receiver."""
+        """The change for connections that can no longer be computed. They have no receiver, so addresses are their destinations."""
         space = self._space
         any_client = space.client.forget(connections)
         destinations = [
-            End.of_addresses(self._wording.addresses(space.server, ranges), self._words(services), "any address")
+            NamedEndpoint.of_addresses(self._wording.addresses(space.server, ranges), self._words(services), "any address")
             for services, ranges in space.server.partition(any_client).items()
         ]
-        sources = [End.of_guest(guest) if guest else End.of_addresses(EVERY_ADDRESS) for guest in senders]
+        sources = [NamedEndpoint.of_guest(guest) if guest else NamedEndpoint.of_addresses(EVERY_ADDRESS) for guest in senders]
         return Change("unknown", sources, destinations, self._words(space.server.forget(any_client)), cause, is_uniform=False)
 
-    def _foremost(self, parts: list[Part]) -> list[Part]:
+    def _most_significant(self, parts: list[Part]) -> list[Part]:
         """Without the fragments and ICMP errors that go with a change, unless they are all of it."""
         for kept in (~self._space.one_way, self._space.unfragmented):
             narrowed = [part._replace(connections=part.connections & kept) for part in parts if part.connections & kept]
@@ -136,40 +136,41 @@ class Describer:
         destinations = list(self._destinations(any_client))
         services = self._words(space.receiver.forget(space.server.forget(any_client)))
         sources, have_all = self._outside_sources(united) if None in by_sender else self._guest_sources(by_sender, united)
-        is_uniform = have_all and all(end.services == services for end in destinations)
+        is_uniform = have_all and all(endpoint.services == services for endpoint in destinations)
         return Change(kind, sources, destinations, services, parts[0].cause, is_uniform)
 
-    def _outside_sources(self, connections: Connections) -> tuple[list[End], bool]:
-        """With whether each has all of the connections."""
+    def _outside_sources(self, connections: Connections) -> tuple[list[NamedEndpoint], bool]:
+        """The outside clients as one source, and whether the same connections changed for all of them."""
         client = self._space.client
         classes = client.partition(connections)
         ranges = sorted((values for ranges in classes.values() for values in ranges), key=lambda values: values.start)
-        have_all = len(client.partition((connections & self._clients) or connections)) == 1
-        return [End.of_addresses(self._wording.addresses(client, ranges, self._clients))], have_all
+        have_all = len(client.partition((connections & self._outside_clients) or connections)) == 1
+        return [NamedEndpoint.of_addresses(self._wording.addresses(client, ranges, self._outside_clients))], have_all
 
-    def _guest_sources(self, by_sender: dict[Guest | None, Connections], united: Connections) -> tuple[list[End], bool]:
-        """Likewise."""
+    def _guest_sources(self, by_sender: dict[Guest | None, Connections], united: Connections) -> tuple[list[NamedEndpoint], bool]:
+        """The sending VMs, and whether all of `united` changed for each, apart from its connections to itself."""
         guests = list(filter(None, by_sender))
-        expected = (united & self._unhidden) or united
+        expected = (united & self._not_to_private_outside) or united
         lacking = (expected - by_sender[guest] - self._space.receiver.equal_to(guest.port_id) for guest in guests)
-        return list(map(End.of_guest, guests)), not any(lacking)
+        return list(map(NamedEndpoint.of_guest, guests)), not any(lacking)
 
-    def _destinations(self, connections: Connections) -> Iterator[End]:
+    def _destinations(self, connections: Connections) -> Iterator[NamedEndpoint]:
         space = self._space
         for at_addresses, addresses in space.server.partition(connections).items():
             for services, numbers in space.receiver.partition(at_addresses).items():
                 for number in chain.from_iterable(numbers):
-                    yield from self._ends_of(space.receiver.names[number], addresses, self._words(services))
+                    yield from self._endpoints_of(space.receiver.names[number], addresses, self._words(services))
 
-    def _ends_of(self, receiver: str, ranges: Sequence[range], services: tuple[str, ...]) -> Iterator[End]:
+    def _endpoints_of(self, receiver: str, ranges: Sequence[range], services: tuple[str, ...]) -> Iterator[NamedEndpoint]:
         if receiver == OUTSIDE:
-            yield End.of_addresses(self._wording.addresses(self._space.server, ranges, self._servers), services)
+            yield NamedEndpoint.of_addresses(self._wording.addresses(self._space.server, ranges, self._outside_servers), services)
             return
         name = receiver_name(self._snapshot.topology, receiver)
         fixed = tuple(guest.address for guest in self._snapshot.guests.by_port.get(receiver, ()))
         for addresses in each_address(self._wording, self._space.server, ranges):
             is_implied = addresses.prefixes == fixed or name.endswith(f" {addresses}")
-            yield End(name, receiver, addresses, name if is_implied else f"{name} at {names.listing(addresses.prefixes)}", services)
+            label = name if is_implied else f"{name} at {names.listing(addresses.prefixes)}"
+            yield NamedEndpoint(name, receiver, addresses, label, services)
 
     def _words(self, services: Connections) -> tuple[str, ...]:
         return plain_services(self._space, self._wording, services)

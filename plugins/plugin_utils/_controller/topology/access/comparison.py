@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The connections in which two versions of a cloud differ. Each sender's rows are subtracted, so no pair of VMs is visited."""
+"""The connections in which two versions of a cloud differ. Whole sets are subtracted for each sender, so no pair of VMs is visited."""
 
 from __future__ import annotations
 
@@ -12,11 +12,11 @@ from ..explain import names
 from ..guests import Guest
 from ..model import Topology
 from ..progress import tracked
-from ..symbolic import OUTSIDE, Connections, Fate, Row, header_space
+from ..symbolic import OUTSIDE, Connections, Disposition, Reach, header_space
 from ..symbolic.neighbours import UNKNOWN_ARP_ANSWER
 from ..symbolic.sets import AddressVariable
 from .attribution import CONTRADICTED, Attribution
-from .change import Change, Describer, End, Kind
+from .change import Change, Describer, Kind, NamedEndpoint
 from .ipv6 import filter_changes
 from .snapshot import Snapshot
 from .witness import Examiner, Sender, explain_unknown
@@ -37,7 +37,7 @@ class Changes(NamedTuple):
     contradicted: list[str]
     came: list[str]
     went: list[str]
-    stranded: dict[str, list[End]]
+    stranded: dict[str, list[NamedEndpoint]]
     not_simulated: int
     unaddressed: int
 
@@ -53,14 +53,14 @@ def changes(earlier: Topology, later: Topology) -> Changes:
         changes=[change for change in found if change.cause.edit is not CONTRADICTED],
         contradicted=[change.cause.example for change in found if change.cause.edit is CONTRADICTED],
         came=sorted({guest.name for guest in _only_in(after, before)}),
-        went=sorted({end.name for end in went.pop("", ())}),
+        went=sorted({vm.name for vm in went.pop("", ())}),
         stranded=went,
         not_simulated=comparison.not_simulated,
         unaddressed=len({*before.guests.unaddressed, *after.guests.unaddressed}),
     )
 
 
-class _Direction:
+class _Differences:
     """What passes in one snapshot, and on fewer paths in the other: all that is lost, or all that is gained."""
 
     def __init__(self, kind: Kind, passing: Snapshot, failing: Snapshot, describer: Describer) -> None:
@@ -83,7 +83,7 @@ class _Direction:
         self._partly: dict[Connections, list[Sender]] = defaultdict(list)
 
     def add(self, sender: Sender, better: Connections, worse: Connections) -> None:
-        """better, worse: the sender's labelled connections in the two snapshots."""
+        """Note what a sender has in `better` and lacks in `worse`, on all paths or on some. Both are labelled sets."""
         space = self._space
         absent = self._absent if sender.passing else self._absent_for_outside
         to_anybody = space.receiver.forget(worse)
@@ -110,8 +110,8 @@ class _Comparison:
         self._after = after
         self._space = before.space
         self._describer = Describer(after, before)
-        self._lost = _Direction("lost", before, after, Describer(before, after))
-        self._gained = _Direction("gained", after, before, self._describer)
+        self._lost = _Differences("lost", before, after, Describer(before, after))
+        self._gained = _Differences("gained", after, before, self._describer)
         self._newly_unknown: dict[str, dict[Guest | None, Connections]] = defaultdict(dict)
         self._vacated = frozenset(guest.address for guest in _only_in(before, after))
         self.not_simulated = 0
@@ -123,38 +123,38 @@ class _Comparison:
 
     def _compare(self, old: Guest | None, new: Guest | None) -> None:
         space = self._space
-        old_row, new_row = self._before.row(old), self._after.row(new)
-        unknown = self._note_unknown(new, old_row, new_row)
-        before, after = self._passing(old_row), self._passing(new_row)
+        old_reach, new_reach = self._before.reach(old), self._after.reach(new)
+        unknown = self._note_unknown(new, old_reach, new_reach)
+        before, after = self._passing(old_reach), self._passing(new_reach)
         if before == after:
             return
-        # The rows are large and what differs is small, so all further steps get only that.
+        # The sets are large and what differs is small, so all further steps get only that.
         differing = (space.possibly(space.receiver.forget(before ^ after)) - unknown) & space.valid
         before, after = self._without_own_networks(old, before & differing), self._without_own_networks(old, after & differing)
         self._lost.add(Sender(old, new), before, after)
         self._gained.add(Sender(new, old), after, before)
 
     def _without_own_networks(self, sender: Guest | None, labelled: Connections) -> Connections:
-        """A tenant's new subnet hides the same private addresses outside, which nobody would call a loss."""
+        """Leave out the outside addresses that a tenant's own subnets hide in either version. Nobody would call that a loss."""
         space = self._space
         if sender:
             return labelled & (self._outside_for(sender.port_id, space.server) | ~space.receiver.equal_to(OUTSIDE))
         receivers_by_clients = defaultdict(list)
-        for end in space.receiver.names:
-            if end != OUTSIDE:
-                receivers_by_clients[self._outside_for(end, space.client)].append(end)
-        return labelled & space.union(clients & space.receiver.within(frozenset(ends)) for clients, ends in receivers_by_clients.items())
+        for receiver in space.receiver.names:
+            if receiver != OUTSIDE:
+                receivers_by_clients[self._outside_for(receiver, space.client)].append(receiver)
+        return labelled & space.union(clients & space.receiver.within(frozenset(uuids)) for clients, uuids in receivers_by_clients.items())
 
-    def _outside_for(self, end: str, variable: AddressVariable) -> Connections:
-        return self._before.outside_for(end, variable) & self._after.outside_for(end, variable)
+    def _outside_for(self, receiver: str, variable: AddressVariable) -> Connections:
+        return self._before.outside_for(receiver, variable) & self._after.outside_for(receiver, variable)
 
-    def _passing(self, row: Row) -> Connections:
-        return row.labelled(Fate.ANSWERED) | row.labelled(Fate.ARRIVED, self._space.one_way)
+    def _passing(self, reach: Reach) -> Connections:
+        return reach.labelled(Disposition.ANSWERED) | reach.labelled(Disposition.ARRIVED, self._space.one_way)
 
-    def _note_unknown(self, sender: Guest | None, old_row: Row, new_row: Row) -> Connections:
-        """Returns what is unknown on either side."""
-        before = self._space.union(self._before.unknown(old_row).values())
-        by_reason = self._after.unknown(new_row)
+    def _note_unknown(self, sender: Guest | None, old_reach: Reach, new_reach: Reach) -> Connections:
+        """Note the connections that have become unknown. Returns all that are unknown in either version."""
+        before = self._space.union(self._before.unknown(old_reach).values())
+        by_reason = self._after.unknown(new_reach)
         for reason, connections in by_reason.items():
             if newly := connections - before - self._with_vacated_address(sender, reason):
                 self._newly_unknown[reason][sender] = newly
@@ -162,7 +162,7 @@ class _Comparison:
         return self._space.union([before, *by_reason.values()])
 
     def _with_vacated_address(self, sender: Guest | None, reason: str) -> Connections:
-        """Without Neutron, nothing tells who has the address of a VM that went, as for every unused one."""
+        """The connections that are unknown only because a VM went. Without Neutron, any unused address has an unknown owner."""
         space = self._space
         if reason != UNKNOWN_ARP_ANSWER:
             return space.nothing
@@ -177,7 +177,7 @@ class _Comparison:
 
 
 def _common_guests(before: Snapshot, after: Snapshot) -> Iterator[tuple[Guest, Guest]]:
-    """An address that a port no longer has is compared with its first one."""
+    """The old and new guest for each VM that runs in both versions. An address that is gone is paired with the port's first."""
     for old in before.guests.running:
         successors = after.guests.by_port.get(old.port_id)
         if successors:
@@ -190,19 +190,19 @@ def _moved_floating_ips(earlier: Topology, later: Topology) -> frozenset[str]:
 
 
 def _only_in(own: Snapshot, other: Snapshot) -> list[Guest]:
-    """A port that could not be decoded may well be running."""
+    """The guests that run only in `own`. A port that could not be decoded in `other` may well be running there."""
     elsewhere = other.guests.by_port.keys() | other.topology.ports.malformed
     return [guest for guest in own.guests.running if guest.port_id not in elsewhere]
 
 
-def _by_failed_host(topology: Topology, guests: list[Guest]) -> dict[str, list[End]]:
+def _by_failed_host(topology: Topology, guests: list[Guest]) -> dict[str, list[NamedEndpoint]]:
     """By the name of the host that they are still bound to, if its agent is dead; the others are under ""."""
     dead = {host.id for host in topology.hosts.values() if host.alive is False}
     by_host = defaultdict(list)
     for guest in guests:
         port = topology.ports.get(guest.port_id)
         host = names.host(topology, port.host_id) if port and port.host_id in dead else ""
-        by_host[host].append(End.of_guest(guest))
+        by_host[host].append(NamedEndpoint.of_guest(guest))
     return dict(sorted(by_host.items()))
 
 

@@ -1,12 +1,12 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The shape of the matrix. The module reachability_info documents the fields."""
+"""The shape of the matrix. The module reachability_info documents the fields, in which a crowded fan-out is a "transit"."""
 
 from __future__ import annotations
 
 from typing import Literal, TypedDict
 
-from .ends import ReceiverKind
+from .receivers import ReceiverKind
 
 Result = Literal["answered", "on_some_paths", "without_reply", "one_way"]
 
@@ -42,7 +42,7 @@ class FromVms(TypedDict):
     services: list[str]
 
 
-class FromTransit(Traffic):
+class FromFanOut(Traffic):
     transit: str
 
 
@@ -52,17 +52,17 @@ class Destination(Networks, Home):
     id: str
     from_outside: list[Traffic]
     from_vms: list[FromVms]
-    from_transits: list[FromTransit]
+    from_transits: list[FromFanOut]
 
 
-class ToTransit(Traffic):
+class ToFanOut(Traffic):
     vms: list[str]
     seen_as: list[str]
 
 
-class Transit(TypedDict):
+class CrowdedFanOut(TypedDict):
     id: str
-    senders: list[ToTransit]
+    senders: list[ToFanOut]
 
 
 class Unknown(TypedDict):
@@ -74,7 +74,7 @@ class Unknown(TypedDict):
 class Matrix(TypedDict):
     vms: list[Vm]
     destinations: list[Destination]
-    transits: list[Transit]
+    transits: list[CrowdedFanOut]
     not_outside: list[str]
     private_networks: dict[str, list[str]]
     not_simulated: list[Unknown]

@@ -20,9 +20,9 @@ from ..simulation.values import Prefix
 from ..symbolic import Connections
 from ..symbolic.wording import Addresses, Wording
 from .attribution import CONTRADICTED, headers_in_scope
-from .change import Change, End, Kind, plain_services
+from .change import Change, Kind, NamedEndpoint, plain_services
 from .edits import Edit, Found, Versions, find_edit
-from .ends import each_address
+from .receivers import each_address
 from .snapshot import Snapshot
 from .witness import Cause
 
@@ -50,7 +50,7 @@ class _Difference(NamedTuple):
 
 
 def filter_changes(before: Snapshot, after: Snapshot) -> list[Change]:
-    """Of the addresses that VMs have in both versions."""
+    """The changes in the filters of ports, for the IPv6 addresses that VMs have in both versions."""
     return _FilterComparison(before, after).changes()
 
 
@@ -111,33 +111,32 @@ class _FilterComparison:
         space = self._space
         connections = (difference.connections & space.unfragmented) or difference.connections
         services = plain_services(space, self._wording, space.remote_ipv6.forget(connections))
-        local = [self._end(one.port_id, one.address) for one in filters]
+        local = [self._endpoint(one.port_id, one.address) for one in filters]
         classes = space.remote_ipv6.partition(connections)
         networks = (addresses for ranges in classes.values() for addresses in each_address(self._wording, space.remote_ipv6, ranges))
         neighbours = self._neighbours(filters, connections)
-        named = {end.addresses for end in (*neighbours, *local)}
-        others = [End.of_addresses(addresses, everywhere="any IPv6 address") for addresses in networks if addresses not in named]
+        named = {endpoint.addresses for endpoint in (*neighbours, *local)}
+        others = [NamedEndpoint.of_addresses(addresses, everywhere="any IPv6 address") for addresses in networks if addresses not in named]
         remote = [*others, *neighbours] or local
         sources, destinations = (local, remote) if filters[0].is_inbound else (remote, local)
-        destinations = [end._replace(services=services) for end in destinations]
+        destinations = [endpoint._replace(services=services) for endpoint in destinations]
         is_opened = difference.kind == "gained" and not filters[0].is_inbound and bool(connections & self._outside)
-        return Change(
-            "opened" if is_opened else difference.kind, sources, destinations, services, difference.cause, is_uniform=len(classes) == 1
-        )
+        kind: Kind = "opened" if is_opened else difference.kind
+        return Change(kind, sources, destinations, services, difference.cause, is_uniform=len(classes) == 1)
 
-    def _neighbours(self, filters: list[_Filter], connections: Connections) -> list[End]:
+    def _neighbours(self, filters: list[_Filter], connections: Connections) -> list[NamedEndpoint]:
         """The VMs on the filters' networks that are at the far end. A single VM is not its own neighbour."""
         ports = {one.port_id for one in filters}
         candidates = (one for network in dict.fromkeys(map(self._network_of, filters)) for one in self._by_network[network])
         concerned = (one for one in candidates if connections & self._space.remote_ipv6.equal_to(one.address))
-        return [self._end(one.port_id, one.address) for one in concerned if ports != {one.port_id}]
+        return [self._endpoint(one.port_id, one.address) for one in concerned if ports != {one.port_id}]
 
     def _network_of(self, one: _Filter) -> str:
         return self._after.topology.ports[one.port_id].device_id
 
-    def _end(self, port_id: str, address: str) -> End:
+    def _endpoint(self, port_id: str, address: str) -> NamedEndpoint:
         name = names.port(self._after.topology, port_id).name
-        return End(name, port_id, Addresses((address,)), f"{name} at {address}")
+        return NamedEndpoint(name, port_id, Addresses((address,)), f"{name} at {address}")
 
 
 def _examine(versions: Versions, one: _Filter, packet: Packet) -> Found:

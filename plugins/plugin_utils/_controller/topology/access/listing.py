@@ -2,8 +2,8 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The matrix, listed by destination.
 
-Where many senders meet many receivers, as on a public network, their pairs would be quadratic. Such a place is listed as a transit:
-what each sender gets there, and what each destination takes from there, once each.
+Where many senders meet many receivers, as on a public network, their pairs would be quadratic. Such a crowded fan-out is listed in
+two halves: from each sender to the fan-out, and from there to each destination. The output calls it a "transit".
 """
 
 from __future__ import annotations
@@ -16,20 +16,21 @@ from ..explain import names
 from ..guests import Guest
 from ..model import Topology
 from ..progress import tracked
-from ..symbolic import OUTSIDE, Connections, Fate, Row, Shared, Term, header_space
+from ..symbolic import OUTSIDE, Connections, Disposition, Reach, header_space
+from ..symbolic.reach import Branch, FanOut
 from ..symbolic.wording import EVERY_ADDRESS, Addresses, Wording
-from .description import Destination, FromVms, Home, Matrix, Result, ToTransit, Traffic, Transit, Unknown, Vm
-from .ends import THE_OUTSIDE, each_address, receiver_kind, receiver_name
+from .description import CrowdedFanOut, Destination, FromVms, Home, Matrix, Result, ToFanOut, Traffic, Unknown, Vm
+from .receivers import THE_OUTSIDE, each_address, receiver_kind, receiver_name
 from .snapshot import Snapshot
 
-_MOST_PAIRS_PER_END = 16  # a shared place with more is a transit
+_MOST_PAIRS_PER_ENDPOINT = 16  # a fan-out with more is crowded
 
 
-class _Sending(NamedTuple):
-    """One term of a VM's row."""
+class _VmBranch(NamedTuple):
+    """A branch of a VM's reach, with the VM's name."""
 
     vm: str
-    term: Term
+    branch: Branch
 
 
 def matrix(topology: Topology) -> Matrix:
@@ -51,115 +52,118 @@ class _Listing:
     def matrix(self) -> Matrix:
         guests = self._guests
         self._list_outside()
-        terms = {vm: self._passing_terms(vm, guest) for vm, guest in tracked(guests.items(), "computing the connections of VMs")}
-        crowded = _crowded_places(terms)
-        self._list_pairs(terms, crowded)
-        transits = [self._list_transit(f"t{number}", *place) for number, place in enumerate(crowded.items(), 1)]
+        branches = {vm: self._passing_branches(vm, guest) for vm, guest in tracked(guests.items(), "computing the connections of VMs")}
+        crowded = _crowded_fan_outs(branches)
+        self._list_pairs(branches, crowded)
+        fan_outs = [self._list_fan_out(f"t{number}", fan_out, crowded[fan_out]) for number, fan_out in enumerate(crowded, 1)]
         return Matrix(
             vms=[self._vm(name, guest) for name, guest in guests.items()],
             destinations=sorted(self._destinations.values(), key=_open_ones_first),
-            transits=transits,
+            transits=fan_outs,
             not_outside=sorted(set(self._snapshot.engine.never_outside)),
             private_networks={router: sorted(networks) for router, networks in self._snapshot.private_networks.items()},
             not_simulated=[self._not_simulated(*unknown, sources) for unknown, sources in self._unknown.items()],
             unaddressed=sorted(names.port(self._topology, port).name for port in self._snapshot.guests.unaddressed),
         )
 
-    def _row(self, name: str, sender: Guest | None) -> Row:
-        row = self._snapshot.row(sender)
-        for unknown in self._snapshot.unknown(row).items():
+    def _reach_noting_unknown(self, name: str, sender: Guest | None) -> Reach:
+        reach = self._snapshot.reach(sender)
+        for unknown in self._snapshot.unknown(reach).items():
             self._unknown[unknown].append(name)
-        return row
+        return reach
 
-    def _passing_terms(self, vm: str, guest: Guest) -> list[Term]:
-        terms = self._row(vm, guest).terms
-        answered = [term for term in terms if term.fate is Fate.ANSWERED]
-        one_way = [term._replace(connections=term.connections & self._space.one_way) for term in terms if term.fate is Fate.ARRIVED]
-        return [term for term in (*answered, *one_way) if term.connections]
+    def _passing_branches(self, vm: str, guest: Guest) -> list[Branch]:
+        branches = self._reach_noting_unknown(vm, guest).branches
+        answered = [branch for branch in branches if branch.disposition is Disposition.ANSWERED]
+        arrived = [branch for branch in branches if branch.disposition is Disposition.ARRIVED]
+        one_way = [branch._replace(connections=branch.connections & self._space.one_way) for branch in arrived]
+        return [branch for branch in (*answered, *one_way) if branch.connections]
 
-    def _results(self, fate: Fate, connections: Connections, to_any_receiver: Connections) -> Iterator[tuple[Result, Connections]]:
-        """Without chance. A connection to a VIP is answered on all paths, although chance picks its receiver."""
+    def _results(self, disposition: Disposition, connections: Connections, to_anybody: Connections) -> Iterator[tuple[Result, Connections]]:
+        """Split one receiver's connections by result. to_anybody: those of all receivers, since any member may answer for a VIP."""
         space = self._space
         possible = space.possibly(connections) & space.valid
-        if fate is Fate.ARRIVED:
+        if disposition is Disposition.ARRIVED:
             yield "one_way", possible & space.one_way
             return
-        uncertain = space.possibly(possible - connections - to_any_receiver)
+        uncertain = space.possibly(possible - connections - to_anybody)
         yield "answered", possible - uncertain
         yield "on_some_paths", uncertain
 
-    def _results_by_receiver(self, fate: Fate, by_end: Mapping[str, Connections]) -> Iterator[tuple[str, Result, Connections]]:
+    def _results_by_receiver(self, disposition: Disposition, sets: Mapping[str, Connections]) -> Iterator[tuple[str, Result, Connections]]:
         # Only sets that depend on chance can complete each other, and they are few.
-        united = self._space.union(connections for connections in by_end.values() if connections != self._space.possibly(connections))
-        for receiver, connections in by_end.items():
+        united = self._space.union(connections for connections in sets.values() if connections != self._space.possibly(connections))
+        for receiver, connections in sets.items():
             self._space.collect_garbage()
-            yield from ((receiver, result, part) for result, part in self._results(fate, connections, united) if part)
+            yield from ((receiver, result, part) for result, part in self._results(disposition, connections, united) if part)
 
     # From the outside
 
     def _list_outside(self) -> None:
         space = self._space
-        row = self._row(THE_OUTSIDE, None)
-        answered, arrived = _inside(row.by_end(Fate.ANSWERED)), _inside(row.by_end(Fate.ARRIVED))
-        found = list(self._results_by_receiver(Fate.ANSWERED, answered))
+        reach = self._reach_noting_unknown(THE_OUTSIDE, None)
+        answered = _without_outside(reach.by_location(Disposition.ANSWERED))
+        arrived = _without_outside(reach.by_location(Disposition.ARRIVED))
+        found = list(self._results_by_receiver(Disposition.ANSWERED, answered))
         for receiver, requests in arrived.items():
             unanswered = space.possibly(requests) - space.possibly(answered.get(receiver, space.nothing))
             found.append((receiver, "without_reply", unanswered & (space.valid - space.one_way)))
-        found += self._results_by_receiver(Fate.ARRIVED, arrived)
+        found += self._results_by_receiver(Disposition.ARRIVED, arrived)
         for receiver, result, connections in tracked(found, "listing what the outside reaches"):
             for destination, traffic in self._by_client(receiver, result, connections, self._snapshot.outside_for(receiver, space.client)):
                 destination["from_outside"].append(traffic)
 
     # From VMs
 
-    def _list_pairs(self, terms: Mapping[str, list[Term]], crowded: Mapping[Shared, object]) -> None:
+    def _list_pairs(self, branches: Mapping[str, list[Branch]], crowded: Mapping[FanOut, object]) -> None:
+        """Add to each destination the VMs that reach it, except through a crowded fan-out. VMs with equal sets share an entry."""
         senders: dict[tuple[str, Result, Connections, Connections | None], list[str]] = defaultdict(list)
-        for vm, own_terms in tracked(terms.items(), "listing the connections of VMs"):
-            row = Row(self._space, (self._only_to_outside(term) if term.shared in crowded else term for term in own_terms))
+        for vm, own_branches in tracked(branches.items(), "listing the connections of VMs"):
+            reach = Reach(self._space, (self._only_to_outside(branch) if branch.fan_out in crowded else branch for branch in own_branches))
             outside = self._snapshot.outside_for(self._guests[vm].port_id, self._space.server)
-            for fate in (Fate.ANSWERED, Fate.ARRIVED):
-                for receiver, result, connections in self._results_by_receiver(fate, row.by_end(fate)):
+            for disposition in (Disposition.ANSWERED, Disposition.ARRIVED):
+                for receiver, result, connections in self._results_by_receiver(disposition, reach.by_location(disposition)):
                     senders[receiver, result, connections, outside if receiver == OUTSIDE else None].append(vm)
         for (receiver, result, connections, among), vms in senders.items():
             found = self._by_destination(receiver, connections) if among is None else self._by_network(connections, among)
             for destination, services in found:
                 _add_senders(destination["from_vms"], FromVms(vms=list(vms), result=result, services=services))
 
-    def _only_to_outside(self, term: Term) -> Term:
-        """The outside is a single receiver, so it needs no transit."""
-        return Term(term.fate, Row(self._space, [term]).to(term.fate, OUTSIDE), OUTSIDE)
+    def _only_to_outside(self, branch: Branch) -> Branch:
+        """The part of a branch that leaves the cloud. The outside is a single receiver, so its pairs are always listed."""
+        return Branch(Reach(self._space, [branch]).at(branch.disposition, OUTSIDE), branch.disposition, OUTSIDE)
 
-    def _list_transit(self, transit: str, place: Shared, sendings: Sequence[_Sending]) -> Transit:
-        space = self._space
-        fate = sendings[0].term.fate
-        clients = space.client.within(frozenset(term.client for _vm, term in sendings))
-        found = list(self._results_by_receiver(fate, _inside(place.by_end)))
-        for receiver, result, connections in tracked(found, "listing what shared networks reach"):
-            for destination, traffic in self._by_client(receiver, result, connections, clients):
-                destination["from_transits"].append({"transit": transit, **traffic})
-        served = space.union(self._servers_of(connections) for _receiver, _result, connections in found)
-        return Transit(id=transit, senders=list(self._to_transit(fate, sendings, served)))
+    def _list_fan_out(self, fan_out_id: str, fan_out: FanOut, incoming: Sequence[_VmBranch]) -> CrowdedFanOut:
+        """Add to each destination what it accepts from a crowded fan-out. Returns the other half: what each VM gets to the fan-out."""
+        disposition = incoming[0].branch.disposition  # all branches into one fan-out have the same
+        sender_addresses = self._space.client.within(frozenset(branch.seen_as for _vm, branch in incoming))
+        accepted = list(self._results_by_receiver(disposition, _without_outside(fan_out.by_location)))
+        for receiver, result, connections in tracked(accepted, "listing what shared networks reach"):
+            for destination, traffic in self._by_client(receiver, result, connections, sender_addresses):
+                destination["from_transits"].append({"transit": fan_out_id, **traffic})
+        destination_addresses = self._space.union(self._servers_of(connections) for _receiver, _result, connections in accepted)
+        return CrowdedFanOut(id=fan_out_id, senders=list(self._sender_entries(disposition, incoming, destination_addresses)))
 
-    def _to_transit(self, fate: Fate, sendings: Sequence[_Sending], served: Connections) -> Iterator[ToTransit]:
-        """served: the addresses of the transit's destinations. What is said of others makes no difference."""
-        classes: dict[Connections, list[_Sending]] = defaultdict(list)
-        for sending in sendings:
-            classes[sending.term.connections & served].append(sending)
+    def _sender_entries(self, disposition: Disposition, incoming: Sequence[_VmBranch], served: Connections) -> Iterator[ToFanOut]:
+        """Group the VMs that get the same connections to a fan-out. served: its destinations' addresses, and only these matter."""
+        classes: dict[Connections, list[_VmBranch]] = defaultdict(list)
+        for vm_branch in incoming:
+            classes[vm_branch.branch.connections & served].append(vm_branch)
         for connections, members in classes.items():
-            vms = [vm for vm, _term in members]
-            seen_as = [str(term.client) for _vm, term in members]
-            for result, part in self._results(fate, connections, connections):
-                for block in self._wording.blocks(self._without_gaps(part, served), servers=served):
+            vms = [vm for vm, _branch in members]
+            seen_as = [str(branch.seen_as) for _vm, branch in members]
+            for result, part in self._results(disposition, connections, connections):
+                for block in self._wording.blocks(self._without_gaps(part, served), all_servers=served):
                     yield {"vms": vms, "seen_as": seen_as, **_traffic(block.servers, result, block.services)}
 
     def _without_gaps(self, connections: Connections, served: Connections) -> Connections:
-        """The unused addresses of a network cut it into many ranges, which would be gone through for each sender."""
+        """Add the addresses that are not served, if all servers have the same services. Gaps make many ranges for each sender."""
         services = self._space.server.forget(connections)
         is_same_for_each = connections == services & self._servers_of(connections)
         return connections | (services - served) if is_same_for_each else connections
 
     def _servers_of(self, connections: Connections) -> Connections:
-        """Of a set without chance."""
+        """The server addresses of a set that does not depend on chance, with any client and service."""
         space = self._space
         for variable in (space.client_port, space.server_port, space.protocol, space.fragment, space.client):
             connections = variable.forget(connections)
@@ -170,7 +174,7 @@ class _Listing:
     def _by_client(
         self, receiver: str, result: Result, connections: Connections, among: Connections
     ) -> Iterator[tuple[Destination, Traffic]]:
-        """First what is open to all of these clients, and then what some have in addition."""
+        """A receiver's entries: first what is open to all clients in `among`, then what each class of them has in addition."""
         client = self._space.client
         open_to_all = ~client.forget(among - connections)
         classes = {open_to_all: EVERY_ADDRESS}
@@ -189,8 +193,8 @@ class _Listing:
                 yield self._destination(receiver, addresses), list(self._wording.services(services))
 
     def _by_network(self, connections: Connections, outside: Connections) -> Iterator[tuple[Destination, list[str]]]:
-        """The same for the outside."""
-        for block in self._wording.blocks(connections & outside, servers=outside):
+        """Each group of outside networks with its services."""
+        for block in self._wording.blocks(connections & outside, all_servers=outside):
             yield self._destination(OUTSIDE, block.servers), list(block.services)
 
     def _destination(self, receiver: str, addresses: Addresses) -> Destination:
@@ -212,19 +216,19 @@ class _Listing:
         network = names.device(self._topology, self._topology.ports[guest.port_id].device_id)
         return Vm(name=name, port=guest.port_id, address=guest.address, network=network.name, **self._home(guest.port_id))
 
-    def _home(self, end: str) -> Home:
-        router = self._topology.routers.get(end)
-        owner = self._topology.directory.owner(None, router.project) if router else self._topology.owner(end)
+    def _home(self, receiver: str) -> Home:
+        router = self._topology.routers.get(receiver)
+        owner = self._topology.directory.owner(None, router.project) if router else self._topology.owner(receiver)
         return Home(
             server=owner.server,
             server_name=owner.server_name,
             project=owner.project,
             project_name=owner.project_name,
-            routers=[device for device in self._snapshot.home_of(end) if device in self._snapshot.private_networks],
+            routers=[device for device in self._snapshot.home_of(receiver) if device in self._snapshot.private_networks],
         )
 
     def _not_simulated(self, reason: str, connections: Connections, sources: list[str]) -> Unknown:
-        blocks = self._wording.blocks(connections, clients=self._snapshot.engine.outside_addresses)
+        blocks = self._wording.blocks(connections, all_clients=self._snapshot.engine.outside_addresses)
         return Unknown(sources=sources, connections=list(map(str, blocks)), reason=reason)
 
 
@@ -235,21 +239,21 @@ def _by_unique_name(guests: Sequence[Guest]) -> dict[str, Guest]:
     return dict(sorted(named.items()))
 
 
-def _crowded_places(terms: Mapping[str, list[Term]]) -> dict[Shared, list[_Sending]]:
-    sendings = defaultdict(list)
-    for vm, own_terms in terms.items():
-        for term in own_terms:
-            if term.shared:
-                sendings[term.shared].append(_Sending(vm, term))
-    return {place: found for place, found in sendings.items() if _is_crowded(len(found), len(place.by_end))}
+def _crowded_fan_outs(branches: Mapping[str, list[Branch]]) -> dict[FanOut, list[_VmBranch]]:
+    incoming = defaultdict(list)
+    for vm, own_branches in branches.items():
+        for branch in own_branches:
+            if branch.fan_out:
+                incoming[branch.fan_out].append(_VmBranch(vm, branch))
+    return {fan_out: senders for fan_out, senders in incoming.items() if _is_crowded(len(senders), len(fan_out.by_location))}
 
 
 def _is_crowded(senders: int, receivers: int) -> bool:
-    return senders * receivers > _MOST_PAIRS_PER_END * (senders + receivers)
+    return senders * receivers > _MOST_PAIRS_PER_ENDPOINT * (senders + receivers)
 
 
-def _inside(by_end: Mapping[str, Connections]) -> dict[str, Connections]:
-    return {end: connections for end, connections in by_end.items() if end != OUTSIDE}
+def _without_outside(sets: Mapping[str, Connections]) -> dict[str, Connections]:
+    return {receiver: connections for receiver, connections in sets.items() if receiver != OUTSIDE}
 
 
 def _traffic(addresses: Addresses, result: Result, services: Sequence[str]) -> Traffic:

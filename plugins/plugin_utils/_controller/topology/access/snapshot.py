@@ -10,7 +10,7 @@ from ...network.ip import is_ipv4, is_within
 from ..guests import Guest, Guests
 from ..model import Topology
 from ..reachability import Undecided
-from ..symbolic import Connections, Engine, Fate, Row, Space
+from ..symbolic import Connections, Disposition, Engine, Reach, Space
 from ..symbolic.sets import AddressVariable
 
 _PRIVATE = ("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16")
@@ -28,25 +28,26 @@ class Snapshot:
         self.linked_to = cache(self._linked_to)
         self.outside = cache(self.engine.outside)
 
-    def row(self, sender: Guest | None) -> Row:
-        """None stands for the outside, which enters by any edge router."""
+    def reach(self, sender: Guest | None) -> Reach:
+        """The reach of a VM, or for None that of the outside, which enters by any edge router."""
         if sender:
-            return self.engine.row(sender)
-        return Row(self.space, (term for edge in self.topology.uplinks for term in self.engine.row_from_outside(edge).terms))
+            return self.engine.reach(sender)
+        return Reach(self.space, (branch for edge in self.topology.uplinks for branch in self.engine.reach_from_outside(edge).branches))
 
-    def unknown(self, row: Row) -> dict[str, Connections]:
+    def unknown(self, reach: Reach) -> dict[str, Connections]:
         """The connections that could not be computed on some path, by reason."""
-        return {reason: self.space.possibly(unknown) for reason, unknown in row.by_end(Fate.UNKNOWN, self.space.valid).items()}
+        by_reason = reach.by_location(Disposition.UNKNOWN, self.space.valid)
+        return {reason: self.space.possibly(unknown) for reason, unknown in by_reason.items()}
 
-    def home_of(self, end: str) -> tuple[str, ...]:
+    def home_of(self, receiver: str) -> tuple[str, ...]:
         """A port's network and then its routers; of a router, itself. The routers on an external network are other tenants'."""
-        device = self.topology.ports[end].device_id if end in self.topology.ports else end
+        device = self.topology.ports[receiver].device_id if receiver in self.topology.ports else receiver
         is_private_network = device in self.topology.bridges and device not in self.topology.neutron.external_networks
         return (device, *self.linked_to(device)) if is_private_network else (device,)
 
-    def outside_for(self, end: str, variable: AddressVariable) -> Connections:
+    def outside_for(self, receiver: str, variable: AddressVariable) -> Connections:
         """The addresses outside, without those that the private networks of a port's own routers hide."""
-        own = frozenset(prefix for router in self.home_of(end) for prefix in self.private_networks.get(router, ()))
+        own = frozenset(prefix for router in self.home_of(receiver) for prefix in self.private_networks.get(router, ()))
         return self.outside(variable) - variable.within(own)
 
     @cached_property

@@ -14,7 +14,7 @@ from ..guests import Guest
 from ..reachability import Decider, Question, Reachability, RoundTrip, ask, round_trips, trace_command, vm, worst
 from ..simulation import World
 from ..symbolic import OUTSIDE, Connections, Example, Space
-from .edits import Edit, Found, Place, Versions, find_edit, presence_edits
+from .edits import Edit, Found, Stage, Versions, find_edit, presence_edits
 from .edits.neutron import floating_ip_updates
 from .snapshot import Snapshot
 
@@ -27,7 +27,7 @@ class Sender(NamedTuple):
 
 
 class Witness(NamedTuple):
-    """receiver: as the end of a row. connection: the example as a set."""
+    """One connection that stands for a set. receiver: a UUID, or OUTSIDE. connection: the example as a labelled set."""
 
     example: Example
     receiver: str
@@ -48,7 +48,7 @@ class Cause(NamedTuple):
 
 
 def pick_witness(space: Space, labelled: Connections) -> Witness:
-    """Of a set that is not empty."""
+    """The most ordinary connection of a labelled set that is not empty."""
     example = space.example(labelled)
     connection = space.client.equal_to(example.client) & space.server.equal_to(example.server) & space.of_service(example.service)
     receiver = space.receiver.names[space.receiver.lowest(labelled & connection)]
@@ -104,18 +104,18 @@ class Examiner:
         return found or Found(self._obstacle(_question(self.failing, sender.failing, witness), _world(witness.example)))
 
     def _receiver_edit(self, witness: Witness) -> Found | None:
-        """All on the way to a new VM is new, but the VM is the news. A VM that went matters only for its floating IP."""
+        """The edit if the receiver itself came or went, which outranks all on its path. A VM that went matters for its floating IP."""
         port = self.passing.topology.ports.get(witness.receiver)
         if port is None:
             return None
-        place = Place(port.device_id, port.id, is_reply=False)
+        stage = Stage(port.device_id, port.id, is_reply=False)
         edit = next(presence_edits(self.versions, port.id), None)
         if edit and not self.versions.own_is_later:
             edit = next(floating_ip_updates(self.versions, witness.example.server), edit)
-        return Found(edit, place) if edit else None
+        return Found(edit, stage) if edit else None
 
     def _path_edit(self, passed: Sequence[RoundTrip], failed: Sequence[RoundTrip]) -> Found | None:
-        """Round trips with the same uplink, route and pool member differ in the least."""
+        """The first edit on the paths. Round trips with the same uplink, route and pool member differ least, so they come first."""
         pairs = sorted(product(passed, failed), key=lambda pair: len(set(pair[0].conditions) ^ set(pair[1].conditions)))
         return next(filter(None, (find_edit(self.versions, good.outcomes, bad.outcomes) for good, bad in pairs)), None)
 
@@ -151,7 +151,7 @@ def _walk(snapshot: Snapshot, guest: Guest | None, witness: Witness) -> list[Rou
 
 
 def _reaches(trip: RoundTrip, receiver: str) -> bool:
-    """A router is asked for by its address, for which somebody else may answer."""
+    """Whether a round trip succeeds with this receiver. Somebody else may answer for a router's address."""
     if trip.verdict is not Reachability.REACHES or trip.request is None:
         return False
     if trip.arrival:

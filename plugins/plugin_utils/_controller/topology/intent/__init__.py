@@ -2,14 +2,14 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """What the cloud promises, compared with what it does. PRIVATE to the collection: may change without notice.
 
-Promises detect, and the audit's differences explain. docs/reachability.md lists the promises.
+Promises detect, and the audit's differences explain. docs/reachability.md lists the promises, and explains "The words of the code".
 
 grants       what security groups allow, as sets of connections
 promises     the connections that Neutron's objects promise; implied: those that MidoNet's own objects do
 paths        the violations of these promises; exemptions, deliberate: the losses that are none
 experiments  the route or rule behind such a violation
 filters      the violations of security groups and anti-spoofing
-ends         pool members, failover addresses, service containers and announcements
+dead_ends    pool members, failover addresses, service containers and announcements
 deleted_ports  the addresses that they leave in security groups, and who gets in by them
 violations   their record, and their join with the differences
 """
@@ -23,7 +23,7 @@ from ..guests import Guests
 from ..model import Topology
 from ..reachability import Decider
 from ..symbolic import Engine, NotComputed, header_space
-from . import ends
+from . import dead_ends
 from .deleted_ports import DeletedPorts
 from .filters import Filters
 from .grants import Grants
@@ -42,7 +42,7 @@ def problems(topology: Topology) -> list[Problem]:
         violations, verified = _verify(topology, guests, decider, deleted)
     except NotComputed as error:
         violations, verified = [not_computed(str(error))], set()
-    violations += map(Violation, ends.problems(Cloud(topology), guests, decider))
+    violations += map(Violation, dead_ends.problems(Cloud(topology), guests, decider))
     violations += map(Violation, deleted.warnings())
     return join(violations, decider.problems, verified)
 
@@ -63,7 +63,7 @@ def _verify(topology: Topology, guests: Guests, decider: Decider, deleted: Delet
     if not guests.running:
         return [], set()
     with header_space(topology) as space:
-        engine = Engine(topology, space, routed_upstream=True)  # ends.py checks the announcements
+        engine = Engine(topology, space, routed_upstream=True)  # dead_ends.py checks the announcements
         grants = Grants(topology, space, guests)
         of_filters, verified = Filters(engine, grants, guests).verify()
         of_filters += map(Violation, deleted.faults(engine, guests))

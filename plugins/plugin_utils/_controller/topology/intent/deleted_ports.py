@@ -17,7 +17,7 @@ from ..explain import api_repairs, names
 from ..guests import Guests
 from ..links import floating_ips
 from ..model import Group, Topology, group_by, is_neutrons_own
-from ..symbolic import Engine, Fate
+from ..symbolic import Disposition, Engine
 
 _SUBJECT = names.Named("address lists", "address-lists", "of security groups")
 _PUBLIC = "public"
@@ -32,7 +32,7 @@ class _Heir(NamedTuple):
 
 
 class DeletedPorts:
-    """No method raises for a broken topology."""
+    """Finds leftover addresses in security groups, and the ports that have them now. No method raises for a broken topology."""
 
     def __init__(self, topology: Topology) -> None:
         self._topology = topology
@@ -41,7 +41,7 @@ class DeletedPorts:
         self._unwanted = {group: addresses for group, addresses in unused.items() if addresses}
 
     def warnings(self) -> Iterator[Problem]:
-        """At most one."""
+        """One warning for all leftover addresses, if there are any."""
         topology = self._topology
         if not self._unwanted:
             return
@@ -60,7 +60,7 @@ class DeletedPorts:
         cleaned = Engine(self._cleaned(), space, routed_upstream=True)
         for heir, why in suspects:
             for guest in guests.by_port.get(heir.port, ()):
-                gained = engine.row(guest).labelled(Fate.ANSWERED) - cleaned.row(guest).labelled(Fate.ANSWERED)
+                gained = engine.reach(guest).labelled(Disposition.ANSWERED) - cleaned.reach(guest).labelled(Disposition.ANSWERED)
                 vms = sorted(vm for vm in self._admitting[heir.group] if gained & space.receiver.equal_to(vm) & space.valid)
                 if vms:
                     subject, port = names.group(topology, heir.group), names.port(topology, heir.port)
@@ -77,7 +77,7 @@ class DeletedPorts:
 
     @cached_property
     def _heirs(self) -> list[_Heir]:
-        """Tenants use the same private addresses, so only those count that can arrive untranslated."""
+        """The non-members that have a leftover address. Tenants reuse private addresses, so it must be able to arrive untranslated."""
         ports = self._neutron.ports
         heirs = []
         for group, addresses in self._unwanted.items():
@@ -105,7 +105,7 @@ class DeletedPorts:
 
     @cached_property
     def _realms(self) -> dict[str | None, str]:
-        """By device, a name that it shares with all that are linked to it without SNAT."""
+        """By device, the name of its address realm (RFC 2663): all devices that are linked without SNAT are in the same one."""
         gateways = {router.gateway_port_id for router in self._neutron.routers.values() if router.snat is not False}
         links = (port for port in self._topology.ports.values() if gateways.isdisjoint((port.id, port.peer_id)))
         links_by_device = group_by(links, lambda port: port.device_id)

@@ -14,7 +14,7 @@ from ..audit import Kind
 from ..guests import Guests
 from ..links import shared_filters
 from ..model import Rule, Topology
-from ..symbolic import Connections, Fate, Row, Space
+from ..symbolic import Connections, Disposition, Reach, Space
 from .grants import Direction, Grants
 from .promises import Promise
 
@@ -22,7 +22,7 @@ _EPHEMERAL_PORTS = range(32768, 65536)
 
 
 def _ordinary(space: Space) -> Connections:
-    """A rule against a service also drops the replies to a client that calls from its port, which nobody does."""
+    """Whole packets from ephemeral ports. A rule against a service also drops replies to clients on its port, but there are none."""
     return space.valid & space.unfragmented & (space.client_port.within(_EPHEMERAL_PORTS) | ~space.with_ports)
 
 
@@ -47,54 +47,54 @@ class DeliberateFilters:
         self._guests = guests
         self._ordinary = _ordinary(grants.space)
 
-    def grade(self, promise: Promise, row: Row, filtered: Connections) -> Iterator[tuple[Rule, Kind, Connections]]:
+    def grade(self, promise: Promise, reach: Reach, filtered: Connections) -> Iterator[tuple[Rule, Kind, Connections]]:
         """Each rule that is not a tenant's own, with CHOICE or the promise's kind, and the connections that show it."""
-        for rule_id, dropped in row.by_end(Fate.FILTERED, filtered & self._ordinary).items():
+        for rule_id, dropped in reach.by_location(Disposition.FILTERED, filtered & self._ordinary).items():
             rule = self._topology.rules_by_id[rule_id]
             if self._may_be_firewall(rule):
                 continue
-            replies = row.connections(Fate.ARRIVED, dropped)
+            replies = reach.connections(Disposition.ARRIVED, dropped)
             requests = dropped - replies
             if requests and rule.chain_id not in self._in_filters_of_vms:  # filters.py compares these with Neutron
-                yield rule, *self._grade(promise, row, rule, requests)
+                yield rule, *self._grade(promise, reach, rule, requests)
             if replies:
-                arriving = self._space.possibly(row.connections(Fate.ARRIVED, promise.connections))
-                yield rule, *self._grade(replace(promise, connections=arriving), row, rule, replies)
+                arriving = self._space.possibly(reach.connections(Disposition.ARRIVED, promise.connections))
+                yield rule, *self._grade(replace(promise, connections=arriving), reach, rule, replies)
 
-    def _grade(self, promise: Promise, row: Row, rule: Rule, dropped: Connections) -> tuple[Kind, Connections]:
-        """Of several rules that drop something essential between them, the one with the greater part is at fault."""
+    def _grade(self, promise: Promise, reach: Reach, rule: Rule, dropped: Connections) -> tuple[Kind, Connections]:
+        """A rule is at fault if an essential set fails entirely, and this rule drops more than half of it. Otherwise it is a CHOICE."""
         space = self._space
         is_at_border = promise.is_with_outside and rule.chain_id in self._in_filters_of_edges
         # No security group tells what its tenant needs. But a VM's own filters must pass the replies to what they have passed.
         is_unasked = promise.is_with_outside and promise.is_implied and rule.chain_id not in self._in_filters_of_vms
         for essential in self._all_of_tcp(promise) if is_at_border or is_unasked else self._asked_for(promise, dropped):
-            own_part = space.possibly(row.to(Fate.FILTERED, rule.id) & essential)
-            if own_part.share > essential.share / 2 and not essential - self._not_passing(row, essential):
+            own_part = space.possibly(reach.at(Disposition.FILTERED, rule.id) & essential)
+            if own_part.fraction > essential.fraction / 2 and not essential - self._not_passing(reach, essential):
                 return promise.kind, (dropped & essential) or dropped
         return Kind.CHOICE, dropped
 
-    def _not_passing(self, row: Row, connections: Connections) -> Connections:
-        return self._space.possibly(connections - row.connections(Fate.ANSWERED, connections))
+    def _not_passing(self, reach: Reach, connections: Connections) -> Connections:
+        return self._space.possibly(connections - reach.connections(Disposition.ANSWERED, connections))
 
     def _all_of_tcp(self, promise: Promise) -> list[Connections]:
-        """An operator may close any port or network, even if a tenant has opened nothing else."""
+        """The only essential set at the border. An operator may close any port or network, even if a tenant has opened nothing else."""
         space = self._space
-        public = space.server.within(frozenset(promise.ends)) if promise.ends else space.everything
+        public = space.server.within(frozenset(promise.destinations)) if promise.destinations else space.everything
         return [space.of_service(Service(TCP)) & public]
 
     def _asked_for(self, promise: Promise, dropped: Connections) -> list[Connections]:
-        """Between the two ends of one dropped connection."""
+        """The essential sets between the endpoints of one dropped connection, by their security groups."""
         space, source = self._space, promise.source
-        if source and not promise.ends:
+        if source and not promise.destinations:
             return [one & promise.connections for one in essentials(self._grants, source.port_id, "egress")]
         server = space.example(dropped).server
-        asked = essentials(self._grants, str(promise.ends[server].port), "ingress")
+        asked = essentials(self._grants, str(promise.destinations[server].port), "ingress")
         if source:
             asked = list(map(space.client.forget, asked))
         return [one & space.server.equal_to(server) & promise.connections for one in asked]
 
     def _may_be_firewall(self, rule: Rule) -> bool:
-        """Only its chain's name tells."""
+        """Whether the rule may belong to a tenant's firewall. Only its chain's name shows that, so an unread chain may."""
         return rule.chain_id not in self._topology.chains or self._topology.chain_owner(rule.chain_id)[0].startswith("OS_FW_")
 
     @cached_property

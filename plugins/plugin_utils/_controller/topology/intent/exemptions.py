@@ -12,7 +12,7 @@ from ..model import Port, Route, Topology
 from ..reachability import Decision, Question, RoundTrip
 from ..reachability.next_hop import next_hop
 from ..simulation import DropReason, StepKind
-from .ends import is_at_member
+from .dead_ends import is_at_member
 from .grants import Grants
 from .promises import Promise
 
@@ -55,11 +55,11 @@ class Loss:
             or self._takes_tenants_route()
             or self._is_denied_by_unknown_groups(grants)
             or (promise.is_implied and self._has_routes_to_a_part_only())
-            or (promise.is_implied and not promise.ends and self._is_kept_private())
+            or (promise.is_implied and not promise.destinations and self._is_kept_private())
         )
 
     def _is_disabled_on_a_host(self) -> bool:
-        """topology.port.admin, topology.port.vm_admin and topology.router.state name these."""
+        """Whether a disabled bound port or edge router drops the packet. Their own checks report these, with the host."""
         if self.ending.reason is DropReason.PORT_DOWN:
             return self._topology.port(self.ending.port).is_bound
         return self.ending.reason is DropReason.ROUTER_DOWN and self.ending.device in self._topology.uplinks
@@ -75,7 +75,7 @@ class Loss:
         return routes_a_part_only or not has_static_uplinks(topology, edge)
 
     def _misses_member(self) -> bool:
-        """ends.py names the members that are dead, and the audit a pool whose members are all down."""
+        """dead_ends.py names the members that are dead, and the audit a pool whose members are all down."""
         ending = self.ending
         was_balanced = any(step.kind is StepKind.BALANCE for step in self._request.steps)
         return ending.reason is DropReason.NO_POOL_MEMBER or (
@@ -111,7 +111,7 @@ class Loss:
         return any(not is_private(route.destination) and not is_default_route(route) for route in own)
 
     def _bypasses_gateway(self, sender: Endpoint) -> bool:
-        """The audit compares what DHCP announces with Neutron, and looks for its next hops."""
+        """Whether a VM's own route leads to another next hop than its subnet's gateway. The audit checks such routes."""
         subnet = subnet_of(self._topology, device_of(self._topology, sender), sender.address)
         if subnet is None:
             return False

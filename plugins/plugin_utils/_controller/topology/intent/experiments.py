@@ -36,7 +36,7 @@ class _Experiment(NamedTuple):
 
 
 class Experiments:
-    """For the losses of one topology."""
+    """Finds the culprits of one topology's losses, and remembers the searches that found none."""
 
     def __init__(self, topology: Topology) -> None:
         self._topology = topology

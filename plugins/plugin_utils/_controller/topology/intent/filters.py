@@ -60,7 +60,7 @@ class _Witness(NamedTuple):
 
 
 class Filters:
-    """Compares whole packets. The promises of paths cover fragments."""
+    """Compares the filters of VMs with their security groups, for whole packets. The promises of paths cover fragments."""
 
     def __init__(self, engine: Engine, grants: Grants, guests: Guests) -> None:
         space = self._space = engine.space
@@ -107,7 +107,7 @@ class Filters:
             raise NotSimulated(min(made.unknown))
 
     def _witness(self, part: _Part) -> _Witness:
-        """Raises Disagreement unless the simulator finds the same rule."""
+        """An example of a part. Raises Disagreement unless the simulator finds that the same rule decides it."""
         space, guest = self._space, part.guest
         client, server, service, _snat_port = space.example(part.connections)
         if part.direction == "egress":
@@ -212,10 +212,10 @@ class Filters:
 
         MidoNet writes a port's filters only when the port changes, so older ports may lack it. That excuses only a rule for some addresses.
         """
-        having = self._groups_by_rule.get((rule.type, names.conditions(self._topology, rule)), set())
+        with_rule = self._groups_by_rule.get((rule.type, names.conditions(self._topology, rule)), set())
         in_use = {groups for of_rule in self._groups_by_rule.values() for groups in of_rule if groups}
         is_for_some_addresses = not {rule.condition.source, rule.condition.destination} <= {None, "0.0.0.0/0"}
-        return len(having) > 1 and (is_for_some_addresses or in_use <= having)
+        return len(with_rule) > 1 and (is_for_some_addresses or in_use <= with_rule)
 
     @cached_property
     def _groups_by_rule(self) -> dict[tuple[str, str], set[frozenset[str]]]:
@@ -240,7 +240,7 @@ class Filters:
                 yield Violation(Problem.of(drops.explain(topology, ending, ()), [port.id], Kind.BROKEN))
 
     def _check_spoofing(self, guest: Guest, port: Port) -> Iterator[Violation]:
-        """It may send from no other."""
+        """A VM may send only from its own addresses and its allowed pairs."""
         topology, space = self._topology, self._space
         chain = topology.chain_for("OS_PORT_ANTI_SPOOF", port.id)
         if chain is None or not self._grants.is_filtered(port.id):

@@ -50,7 +50,7 @@ class Grants:
         return self.is_known(port_id) and self._neutron.ports[port_id].port_security is not False
 
     def of_port(self, port_id: str, direction: Direction) -> Grant:
-        """Everything, if Neutron does not tell or does not filter the port."""
+        """The union of a port's rules; everything if its groups are unknown or Neutron does not filter it."""
         return self._of_groups(self._groups_of(port_id), direction) if self.is_filtered(port_id) else self._everything
 
     def rules(self, port_id: str, direction: Direction) -> list[GroupRule]:
@@ -91,7 +91,7 @@ class Grants:
         return Grant(running, far_end.within(frozenset(address for address in addresses if is_ipv4(address))))
 
     def _services(self, rule: GroupRule) -> Grant:
-        """Later fragments have no ports, so they pass with their protocol."""
+        """The protocols and ports of a rule. Later fragments have no ports, so they pass with their protocol."""
         space = self.space
         if rule.protocol in (None, "0"):
             return self._everything

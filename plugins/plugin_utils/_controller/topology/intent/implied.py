@@ -21,13 +21,13 @@ from ..simulation import balancer, dhcp, nat
 from ..simulation.conditions import port_range, set_fields
 from ..symbolic import Connections
 from .grants import Grants
-from .promises import NeutronPromises, Promise, two_way
+from .promises import NeutronPromises, Promise
 
 _FIELDS_OF_FORWARDING = {"ether_type", "destination", "destination_group", "in_ports", "protocol", "destination_ports"}
 
 
 class ImpliedPromises:
-    """Those that Neutron's objects already make are left out."""
+    """The promises of routes, NAT rules and load balancers, without those that Neutron's objects already make."""
 
     def __init__(self, topology: Topology, grants: Grants, guests: Guests, neutron: NeutronPromises) -> None:
         self._topology = topology
@@ -35,7 +35,6 @@ class ImpliedPromises:
         self._grants = grants
         self._neutron = neutron
         self._guests = {(topology.ports[guest.port_id].device_id, guest.address): guest for guest in guests.running}
-        self._two_way = two_way(self._space)
         self._floating = {floating.address for floating in topology.neutron.floating_ips.values()}
         self._balancers = [router for router in topology.routers.values() if router.balancer_id]
         dhcp_ports = (port for port in topology.neutron.ports.values() if port.kind == "network:dhcp")
@@ -51,7 +50,7 @@ class ImpliedPromises:
     def of_guest(self, guest: Guest) -> Iterator[Promise]:
         topology = self._topology
         bridge = topology.ports[guest.port_id].device_id
-        sendable = self._grants.of_port(guest.port_id, "egress").required & self._two_way
+        sendable = self._grants.of_port(guest.port_id, "egress").required & self._space.two_way
         if not self._neutron.decides_way_out(guest) and self._has_way_out(guest, bridge):
             yield Promise(guest, sendable & self._neutron.to_internet, is_implied=True)
         if (bridge, next_hop(topology, guest.endpoint(), METADATA_ADDRESS)) in self._proxies:
@@ -120,7 +119,7 @@ class ImpliedPromises:
         return self._to_edge.get(port.peer.device_id, 0) < self._to_edge.get(port.device_id, 0)
 
     def _to_nat_rule(self, router_id: str, rule: Rule) -> Iterator[Promise]:
-        """Each public address that it sends to a running VM, unless Neutron tells that VM's."""
+        """A promise for each public address that a DNAT rule forwards to a running VM, except for Neutron's floating IPs."""
         holders = (self._guests.get((bridge, rule.targets[0])) for bridge in neighbours(self._topology, router_id))
         guest = next(filter(None, holders), None)
         if guest is None or (nat.is_static(rule) and floating_ips(self._topology, guest.port_id)):
@@ -142,8 +141,8 @@ class ImpliedPromises:
             forwarded &= space.server_port.within(port_range(condition.destination_ports)) & space.with_ports
         # Filters let DHCP's ports in without tracking them.
         dhcp_ports = space.of_service(Service(UDP)) & space.server_port.within(frozenset([dhcp.SERVER_PORT, dhcp.CLIENT_PORT]))
-        return (forwarded & self._two_way) - dhcp_ports
+        return (forwarded & self._space.two_way) - dhcp_ports
 
-    def _from_internet(self, services: Connections, public: str, end: Endpoint, router_id: str) -> Promise:
+    def _from_internet(self, services: Connections, public: str, destination: Endpoint, router_id: str) -> Promise:
         connections = services & self._space.server.equal_to(public) & self._neutron.from_internet
-        return Promise(None, connections, {public: end}, router_id, is_implied=True)
+        return Promise(None, connections, {public: destination}, router_id, is_implied=True)

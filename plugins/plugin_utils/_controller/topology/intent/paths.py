@@ -23,13 +23,13 @@ from ..progress import tracked
 from ..reachability import Decider, Question, Reachability, round_trips, trace_command, worst
 from ..simulation import World
 from ..simulation.values import Prefix
-from ..symbolic import Connections, Engine, Fate, Row
+from ..symbolic import Connections, Disposition, Engine, Reach
 from ..symbolic.neighbours import UNKNOWN_ARP_ANSWER, UNKNOWN_MAC_OWNER
 from .deliberate import DeliberateFilters
 from .exemptions import Loss
 from .experiments import Experiments
 from .grants import Grants
-from .promises import Promise, Promises, two_way, within_any
+from .promises import Promise, Promises, within_any
 from .violations import Disagreement, Violation, not_computed, not_simulated
 
 # With Neutron, these reasons are about hosts that MidoNet does not manage, as on a physical network. No reading settles them.
@@ -50,14 +50,13 @@ class Paths:
         self._decider = decider
         self._filters = DeliberateFilters(self._topology, grants, guests)
         self._experiments = Experiments(self._topology)
-        self._two_way = two_way(space)
         elsewhere = list(_not_beyond_uplinks(self._topology))
         self._to_outside = engine.outside(space.server) - within_any(space, space.server, elsewhere)
         self._from_outside = engine.outside(space.client) - within_any(space, space.client, elsewhere)
-        self._row_from_outside = cache(engine.row_from_outside)
+        self._reach_from_outside = cache(engine.reach_from_outside)
         self._of_rule: dict[tuple[str, Kind], Violation] = {}
         self._witnesses: Counter[tuple[Endpoint, str]] = Counter()  # by destination and culprit
-        self._explained: dict[int, Connections] = defaultdict(lambda: space.nothing)  # destinations, by the identity of Promise.ends
+        self._explained: dict[int, Connections] = defaultdict(lambda: space.nothing)  # broken for all, by id(Promise.destinations)
 
     def verify(self, *sources: Promises) -> list[Violation]:
         """Never raises for a broken topology."""
@@ -75,9 +74,9 @@ class Paths:
                 promises += source.of_guest(guest)
             except (NotSimulated, MalformedAddress) as error:
                 yield not_simulated(error, [guest.port_id])
-        row = self._engine.row(guest, self._space.union(promise.connections for promise in promises))
+        reach = self._engine.reach(guest, self._space.union(promise.connections for promise in promises))
         for promise in promises:
-            yield from self._guarded(self._verify(promise, row), [guest.port_id])
+            yield from self._guarded(self._verify(promise, reach), [guest.port_id])
 
     def _guarded(self, violations: Iterable[Violation], vms: list[str]) -> Iterator[Violation]:
         try:
@@ -88,12 +87,12 @@ class Paths:
             yield error.violation
 
     def _verify_from_outside(self, promise: Promise) -> Iterator[Violation]:
-        """An external network without a link to an edge router is a physical one."""
+        """Verify a promise from the nearest edge router. An external network without a link to one is physical, and is skipped."""
         self._space.collect_garbage()
         is_unlinked = promise.device in self._topology.bridges and promise.device not in self._behind_edges
         if self._topology.uplinks and not is_unlinked:
             edge = nearest_uplinks(self._topology, promise.device)[0].device_id
-            yield from self._guarded(self._verify(promise, self._row_from_outside(edge)), self._vms_of(promise))
+            yield from self._guarded(self._verify(promise, self._reach_from_outside(edge)), self._vms_of(promise))
 
     @cached_property
     def _behind_edges(self) -> dict[str, int]:
@@ -101,41 +100,43 @@ class Paths:
 
     # The sets
 
-    def _verify(self, promise: Promise, row: Row) -> Iterator[Violation]:
+    def _verify(self, promise: Promise, reach: Reach) -> Iterator[Violation]:
         promised = promise.connections & self._space.valid
         if promise.is_with_outside:
             promised &= self._to_outside if promise.source else self._from_outside
         promise = replace(promise, connections=promised)
-        missing = self._missing(promise, row)
+        missing = self._missing(promise, reach)
         if not missing:
             return
-        unknown = row.connections(Fate.UNKNOWN, missing)
-        filtered = row.connections(Fate.FILTERED, missing)
+        unknown = reach.connections(Disposition.UNKNOWN, missing)
+        filtered = reach.connections(Disposition.FILTERED, missing)
         if unknown:
-            yield from self._count_unknown(promise, row, unknown)
+            yield from self._report_unknown(promise, reach, unknown)
         if filtered:
-            yield from self._explain_filtered(promise, row, filtered)
+            yield from self._explain_filtered(promise, reach, filtered)
         # A forwarded port takes the replies for that one port of SNAT, which nobody notices.
         by_every_snat_port = ~self._space.snat_port.forget(~missing)
         yield from self._explain_lost(promise, by_every_snat_port - unknown - filtered)
 
-    def _missing(self, promise: Promise, row: Row) -> Connections:
-        """With the chances by which they fail. A single VM must get them itself."""
+    def _missing(self, promise: Promise, reach: Reach) -> Connections:
+        """The promised connections that fail, with the chances by which they do. If one VM is the destination, no other may answer."""
         missing = self._space.nothing
-        receiver = promise.only_end.port if promise.only_end else None
-        for fate, wanted in ((Fate.ANSWERED, promise.connections & self._two_way), (Fate.ARRIVED, promise.connections - self._two_way)):
+        receiver = promise.only_destination.port if promise.only_destination else None
+        two_way, one_way = promise.connections & self._space.two_way, promise.connections - self._space.two_way
+        for disposition, wanted in ((Disposition.ANSWERED, two_way), (Disposition.ARRIVED, one_way)):
             if wanted:
-                missing |= wanted - (row.to(fate, receiver) if receiver else row.connections(fate, wanted))
+                missing |= wanted - (reach.at(disposition, receiver) if receiver else reach.connections(disposition, wanted))
         return missing
 
-    def _count_unknown(self, promise: Promise, row: Row, unknown: Connections) -> Iterator[Violation]:
-        reasons = row.by_end(Fate.UNKNOWN, unknown)
+    def _report_unknown(self, promise: Promise, reach: Reach, unknown: Connections) -> Iterator[Violation]:
+        """A note for unknown connections. The run is also incomplete if they leave nothing of an essential promise to check."""
+        reasons = reach.by_location(Disposition.UNKNOWN, unknown)
         yield not_simulated(min(reasons), self._vms_of(promise))
         unmodelled = [reason for reason in reasons if reason not in _UNMANAGED or not self._topology.neutron.ports]
-        essential = promise.connections & self._two_way
+        essential = promise.connections & self._space.two_way
         known = essential - unknown
-        is_whole = essential and not known - row.connections(Fate.FILTERED, known)
-        if is_whole and unmodelled and promise.kind is Kind.BROKEN and self._was_read_completely:
+        is_wholly_unchecked = essential and not known - reach.connections(Disposition.FILTERED, known)
+        if is_wholly_unchecked and unmodelled and promise.kind is Kind.BROKEN and self._was_read_completely:
             yield not_computed(f"some promised connections could not be checked at all, because {unmodelled[0]}", _TEST_BY_HAND)
 
     @cached_property
@@ -145,9 +146,9 @@ class Paths:
 
     # The examples
 
-    def _explain_filtered(self, promise: Promise, row: Row, filtered: Connections) -> Iterator[Violation]:
-        """One example serves for all the VMs behind a rule."""
-        for rule, kind, dropped in self._filters.grade(promise, row, filtered):
+    def _explain_filtered(self, promise: Promise, reach: Reach, filtered: Connections) -> Iterator[Violation]:
+        """A violation for each rule that drops promised connections. One example serves for all the VMs behind a rule."""
+        for rule, kind, dropped in self._filters.grade(promise, reach, filtered):
             question, world = self._example(promise, dropped)
             if (rule.id, kind) not in self._of_rule:
                 losses = sorted(self._losses(question, world), key=lambda loss: loss.ending.rule is not rule)
@@ -158,10 +159,10 @@ class Paths:
             yield Violation(replace(problem, vms=self._vms_of(promise, question.destination)), suspects)
 
     def _explain_lost(self, promise: Promise, lost: Connections) -> Iterator[Violation]:
-        """One destination after the other, until a culprit repeats itself: it is then on the sender's side."""
-        is_shared = len(promise.ends) > 1
+        """Simulate an example for each lost destination. Stop when a culprit repeats, because it is then on the sender's side."""
+        is_shared = len(promise.destinations) > 1
         if is_shared:
-            lost -= self._explained[id(promise.ends)]
+            lost -= self._explained[id(promise.destinations)]
         culprits: set[str] = set()
         while lost:
             question, world = self._example(promise, lost)
@@ -183,25 +184,25 @@ class Paths:
             lost -= same_way
             self._witnesses[question.destination, culprit] += 1
             if is_shared and self._witnesses[question.destination, culprit] >= _WITNESSES:
-                self._explained[id(promise.ends)] |= same_way
+                self._explained[id(promise.destinations)] |= same_way
 
     def _same_way(self, promise: Promise, loss: Loss) -> Connections:
         """The connections that an example stands for."""
         if not promise.is_with_outside:
-            end = loss.question.destination
-            return self._space.server.equal_to(end.dialled or end.address)
+            endpoint = loss.question.destination
+            return self._space.server.equal_to(endpoint.dialled or endpoint.address)
         far_end = self._space.server if promise.source else self._space.client
         return far_end.within(Prefix(loss.detour.destination)) if loss.detour else self._space.everything
 
     def _example(self, promise: Promise, connections: Connections) -> tuple[Question, World]:
         example = self._space.example(connections)
         source = promise.source.endpoint() if promise.source else _outside(example.client)
-        destination = promise.ends.get(example.server) or _outside(example.server)
+        destination = promise.destinations.get(example.server) or _outside(example.server)
         world = World(agent_metadata=False, snat_port=example.snat_port, routed_upstream=True)
         return Question(source, destination, example.service), world
 
     def _losses(self, question: Question, world: World) -> list[Loss]:
-        """Empty if nothing can be sent, for lack of a gateway or an active uplink. Raises NotSimulated or Disagreement."""
+        """The blocked round trips; none if nothing is sent, for lack of a gateway or uplink. Raises NotSimulated or Disagreement."""
         possible = round_trips(self._topology, question, self._decider, world)
         shown = worst(possible)
         if shown.decision is None:
@@ -221,10 +222,10 @@ class Paths:
         return Violation(replace(problem, kind=kind, text=text, function=function, example=example), [port.peer_id] if port else [])
 
     def _vms_of(self, promise: Promise, destination: Endpoint | None = None) -> list[str]:
-        """The receiver, or else the sender, or else the VMs behind a load balancer."""
-        end = destination or promise.only_end
-        if end and end.port:
-            return [end.port]
+        """The ports of the affected VMs: the receiver, or else the sender, or else the VMs behind a load balancer."""
+        endpoint = destination or promise.only_destination
+        if endpoint and endpoint.port:
+            return [endpoint.port]
         return [promise.source.port_id] if promise.source else self._cloud.behind(promise.device)
 
     @cached_property

@@ -28,27 +28,27 @@ from .grants import Grants
 class Promise:
     """Connections that must arrive. Whole TCP and UDP packets and pings must also get their replies.
 
-    source      None: the outside
-    ends        by the address that is dialled; empty: the outside
-    device      for the outside as source, UUID of the device from which the nearest edge router is sought
-    is_implied  MidoNet's objects promise it, not Neutron's
-    kind        of the problem if it is broken
+    source        None: the outside
+    destinations  by the address that is dialled; empty: the outside
+    device        for the outside as source, UUID of the device from which the nearest edge router is sought
+    is_implied    MidoNet's objects promise it, not Neutron's
+    kind          of the problem if it is broken
     """
 
     source: Guest | None
     connections: Connections
-    ends: Mapping[str, Endpoint] = field(default_factory=dict)
+    destinations: Mapping[str, Endpoint] = field(default_factory=dict)
     device: str = ""
     is_implied: bool = False
     kind: Kind = Kind.BROKEN
 
     @property
-    def only_end(self) -> Endpoint | None:
-        return next(iter(self.ends.values())) if len(self.ends) == 1 else None
+    def only_destination(self) -> Endpoint | None:
+        return next(iter(self.destinations.values())) if len(self.destinations) == 1 else None
 
     @property
     def is_with_outside(self) -> bool:
-        return self.source is None or not self.ends
+        return self.source is None or not self.destinations
 
 
 class Promises(Protocol):
@@ -60,13 +60,8 @@ class Promises(Protocol):
 
 
 def within_any(space: Space, address: AddressVariable, prefixes: Iterable[str | None]) -> Connections:
-    """Whatever is no IPv4 prefix is left out."""
+    """The connections whose address is in one of the prefixes. Anything but an IPv4 prefix is ignored."""
     return space.union(address.within(Prefix(prefix)) for prefix in sorted(set(map(str, prefixes))) if is_ipv4(prefix))
-
-
-def two_way(space: Space) -> Connections:
-    """What agents track, so that its reply needs no rule. Dynamic NAT carries nothing else."""
-    return space.trackable - space.one_way
 
 
 class _Destinations:
@@ -74,10 +69,10 @@ class _Destinations:
 
     def __init__(self, grants: Grants, guests: Iterable[tuple[str, Guest]]) -> None:
         space = self._space = grants.space
-        self.ends = {address: guest.endpoint(address) for address, guest in sorted(guests)}
-        self.addresses = space.server.within(frozenset(self.ends))
-        granted = (grants.of_port(str(end.port), "ingress").required & space.server.equal_to(address) for address, end in self.ends.items())
-        self._granted = space.union(granted)
+        self.endpoints = {address: guest.endpoint(address) for address, guest in sorted(guests)}
+        self.addresses = space.server.within(frozenset(self.endpoints))
+        ingress = {address: grants.of_port(str(vm.port), "ingress") for address, vm in self.endpoints.items()}
+        self._granted = space.union(grant.required & space.server.equal_to(address) for address, grant in ingress.items())
 
     def granted_to(self, *clients: str) -> Connections:
         """What a sender may open, whichever of these addresses it arrives with."""
@@ -95,7 +90,6 @@ class NeutronPromises:
         inside = [*PRIVATE_NETWORKS, *(subnet.prefix for subnet in neutron.subnets.values())]
         self.to_internet = ~within_any(space, space.server, inside)
         self.from_internet = ~within_any(space, space.client, inside)
-        self._two_way = two_way(space)
         self._carried = space.unfragmented | space.protocol.equal_to(UDP)  # only UDP depends on fragments
         self._ports = {(port.network_id, address): port for port in neutron.ports.values() for address in port.addresses or ()}
         self._on_uplinks = {port.device_id for port in neutron.ports.values() if self._is_uplink(port)}
@@ -148,7 +142,7 @@ class NeutronPromises:
         return [floating for floating in of_port if floating.fixed_address == guest.address and is_ipv4(floating.address)]
 
     def _floating_ips(self, guest: Guest, router: NeutronRouter) -> dict[str, NeutronSubnet]:
-        """With their subnets. One from a network on a router's interface gets its traffic over that network, and is left out."""
+        """A VM's floating IPs on the router's gateway, with their subnets. One on an interface's network gets its traffic there."""
         return self._on_gateway(router, (one.address for one in self._associated(guest) if one.router_id in (None, router.id)))
 
     def _on_gateway(self, router: NeutronRouter, addresses: Iterable[str]) -> dict[str, NeutronSubnet]:
@@ -164,7 +158,7 @@ class NeutronPromises:
         return bool(self._subnets[guest].gateway) and (is_external or is_on_edge) and not self._associated(guest)
 
     def _diverted(self, routes: Sequence[NeutronRoute] | None, address: AddressVariable) -> Connections:
-        """A tenant's own routes lead to its own appliances."""
+        """The connections that a tenant's own routes lead to its appliances. Default routes do not count."""
         specific = (route.destination for route in routes or () if is_ipv4(route.destination) and not is_default_route(route))
         return within_any(self._space, address, specific)
 
@@ -218,22 +212,22 @@ class NeutronPromises:
     def _to_others(self, guest: Guest, destinations: _Destinations, sendable: Connections) -> Promise:
         granted = destinations.granted_to(guest.address) & sendable
         itself = within_any(self._space, self._space.server, self._neutron.ports[guest.port_id].addresses or ())
-        return Promise(guest, granted - itself, destinations.ends)
+        return Promise(guest, granted - itself, destinations.endpoints)
 
     def _through_gateway(self, guest: Guest, router: NeutronRouter, sendable: Connections) -> Iterator[Promise]:
-        """The outside, and the public addresses beside its own."""
+        """The promises to a VM behind NAT: it reaches the outside, and the public addresses in its router's external subnet."""
         own = self._leaves_as(guest, router)
         if not own:
             return
         if not self._associated(guest):
-            sendable &= self._two_way
+            sendable &= self._space.two_way
         external, *_others = own.values()
         if external.gateway:
             yield Promise(guest, sendable & self.to_internet)
-        sendable &= self._two_way
+        sendable &= self._space.two_way
         near, far = self._public_destinations(router.id), self._public_destinations(external.id)
-        yield Promise(guest, (far.granted_to(*own) & sendable) - near.addresses, far.ends)
-        if near.ends:
+        yield Promise(guest, (far.granted_to(*own) & sendable) - near.addresses, far.endpoints)
+        if near.endpoints:
             # Releases differ in the source that they give a packet for a floating IP of the same router.
             sources = (*own, guest.address, str(self._subnets[guest].gateway))
-            yield Promise(guest, near.granted_to(*sources) & sendable, near.ends)
+            yield Promise(guest, near.granted_to(*sources) & sendable, near.endpoints)

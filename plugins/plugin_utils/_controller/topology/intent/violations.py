@@ -82,7 +82,7 @@ def _explains(difference: Problem, violation: Problem) -> bool:
 
 
 def _graded(difference: Problem, example: str | None, verified: Set[str]) -> Problem:
-    """example: of a violation that it explains; None without one."""
+    """A difference with the example of a violation that it explains. Without one, a suspect in verified filters is only drift."""
     if example is not None:
         return replace(difference, example=example)
     is_harmless = difference.suspect and difference.vms and set(difference.vms) <= verified
@@ -90,7 +90,7 @@ def _graded(difference: Problem, example: str | None, verified: Set[str]) -> Pro
 
 
 def _merged(problems: Iterable[Problem]) -> list[Problem]:
-    """In the words of the most severe, with the VMs of all."""
+    """One problem for each object and repair, in the words of the most severe and with the VMs of all."""
     by_repair = defaultdict(list)
     for problem in sorted(problems, key=_severity, reverse=True):
         has_one_fault = problem.subject.kind in ("route", "rule")

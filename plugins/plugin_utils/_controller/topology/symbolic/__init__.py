@@ -3,27 +3,27 @@
 """What MidoNet does with all connections at once. PRIVATE to the collection: may change without notice.
 
     with header_space(topology) as space:
-        row = Engine(topology, space).row(guest)
-        passing = row.connections(Fate.ANSWERED)
+        reach = Engine(topology, space).reach(guest)
+        passing = reach.connections(Disposition.ANSWERED)
 
 This is symbolic execution, with sets of connections as binary decision diagrams. It is a second reading of what the package simulation
-does with one packet, and the tests compare the two. docs/reachability.md has the design.
+does with one packet, and the tests compare the two. Read "The words of the code" in docs/reachability.md first.
 
 sets, space           the diagrams and their variables; wording: a set in words
 expressions, flow     a set with the headers that NAT has given it
 context               the prepared tables of a topology (tables, neighbours)
 chains, nat           filters
-leg, bridge, router   one direction through ports and devices; hosts: what the two ends do
+leg, bridge, router   one direction through ports and devices; hosts: what sender and receiver do
 round_trip            request and reply
-summaries             what many senders share
-engine, rows          one sender's connections
+summaries             the fan-outs, which many senders share
+engine, reach         the dispositions of one sender's connections
 """
 
 from __future__ import annotations
 
 from .engine import Engine
-from .rows import OUTSIDE, Fate, Row, Shared, Term
+from .reach import OUTSIDE, Disposition, Reach
 from .sets import Connections
 from .space import Example, NotComputed, Space, header_space
 
-__all__ = ["OUTSIDE", "Connections", "Engine", "Example", "Fate", "NotComputed", "Row", "Shared", "Space", "Term", "header_space"]
+__all__ = ["OUTSIDE", "Connections", "Disposition", "Engine", "Example", "NotComputed", "Reach", "Space", "header_space"]

@@ -14,7 +14,7 @@ from .neighbours import ResolvedMac
 
 
 def forward(leg: Leg, bridge: Bridge, flow: Flow, learned: Mapping[str | None, Port]) -> None:
-    """learned: by MAC address, the ports that the bridge has learned from this connection."""
+    """Filter a flow, and switch each part to its port. learned: by MAC address, the ports learned from this connection."""
     for accepted in leg.run_filters(bridge.id, [bridge.in_filter], flow):
         for to_neighbour in _split_by_neighbour(accepted):
             leg.attempt(partial(_switch, leg, learned), bridge, to_neighbour)

@@ -20,7 +20,7 @@ from .tables import Instruction
 
 
 class Filter:
-    """What one filter does with a flow. Never raises.
+    """The result of a filter's transfer function for one flow. Never raises.
 
     passed   what goes on, with its new headers
     decided  by accepting, dropping or rejecting rule; under None, what passes without one
@@ -69,7 +69,7 @@ class Filter:
         return returned + remaining
 
     def _execute(self, instruction: Instruction, flow: Flow, returned: list[Flow], depth: int) -> list[Flow]:
-        """What goes on to the next rule. What returns from the chain is added to `returned`."""
+        """Run one instruction. Returns the flows for the next one, and adds to `returned` those that return from the chain."""
         matching, flow = self._match(instruction, flow)
         if not matching:
             return [flow]
@@ -92,7 +92,7 @@ class Filter:
         return nat_action(rule), nat.apply(self._context, self._device, instruction, flow)
 
     def _act(self, rule: Rule, action: str, flows: list[Flow], depth: int) -> list[Flow]:
-        """Those of the flows that stay in the chain. Raises NotSimulated."""
+        """Carry out a rule's action. Returns the flows that go on to the next rule. Raises NotSimulated."""
         if action == "continue":
             return flows
         if action == "jump":

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The rows of senders."""
+"""Follows all connections of one sender through the topology."""
 
 from __future__ import annotations
 
@@ -19,8 +19,8 @@ from .context import Context
 from .expressions import PickedPort, Piecewise
 from .flow import Flow, Socket, State
 from .neighbours import ResolvedMac
+from .reach import OUTSIDE, Branch, Disposition, FanOut, Reach, of_client
 from .round_trip import ReplyLeg, RequestLeg
-from .rows import OUTSIDE, Fate, Row, Shared, Term, share_of
 from .sets import AddressVariable, Connections
 from .space import Space
 from .summaries import Summary, as_reply_to, summarise
@@ -33,7 +33,7 @@ class Engine:
     """Computes the connections of one topology, as the simulator would with World(agent_metadata=False).
 
     routed_upstream  the upstream routers are assumed to have a route to every address, whatever BGP announces
-    No method raises for a broken topology: what cannot be computed has the fate UNKNOWN.
+    No method raises for a broken topology: what cannot be computed has the disposition UNKNOWN.
     """
 
     def __init__(self, topology: Topology, space: Space, routed_upstream: bool = False) -> None:
@@ -42,22 +42,22 @@ class Engine:
         self._context = Context(topology, space, routed_upstream)
         self._summary = cache(partial(summarise, self._context))
 
-    def row(self, guest: Guest, among: Connections | None = None) -> Row:
-        """All that a VM can send from one address, or only some of it. The sets do not mention Space.client."""
+    def reach(self, guest: Guest, among: Connections | None = None) -> Reach:
+        """The dispositions of a VM's connections from one address. among: follow only these. The sets do not mention Space.client."""
         self.space.collect_garbage()
         request = self._context.request(guest.address, self.space.server, source_mac=guest.mac, first_port=guest.port_id)
         requests = _Requests(self._context, request, guest.port_id, self._summary)
         flow = Flow(self.space.everything if among is None else among, request)
         requests.attempt(partial(hosts.send_from_vm, requests), guest, flow)
-        return requests.row()
+        return requests.reach()
 
-    def row_from_outside(self, edge: str) -> Row:
-        """All that enters by the active uplinks of a router, from any of outside_addresses. Chance picks the uplink."""
+    def reach_from_outside(self, edge: str) -> Reach:
+        """The dispositions of connections from outside_addresses into a router's active uplinks. Chance picks the uplink."""
         request = self._context.request(self.space.client, self.space.server)
         requests = _Requests(self._context, request, OUTSIDE, self._summary)
         uplinks = sorted(filter(is_plugged, self.topology.uplinks.get(edge, [])), key=lambda port: port.id)
         requests.attempt(requests.enter_by_one_of, uplinks, Flow(self.outside_addresses, request))
-        return requests.row()
+        return requests.reach()
 
     def port_filter(self, port: Port, is_inbound: bool, local: str | AddressVariable, mac: str) -> Filter:
         """What one filter of a VM's port does with the first packets of connections.
@@ -100,7 +100,7 @@ class Engine:
 
 
 def _nat_addresses(topology: Topology) -> Iterator[str]:
-    """Those that SNAT gives to packets, and those that DNAT takes from them."""
+    """The new sources of SNAT rules, and the original destinations of DNAT rules."""
     for rule in topology.rules.known:
         if rule.type == "snat":
             yield from rule.targets
@@ -129,16 +129,17 @@ class _Requests(RequestLeg):
         super().__init__(context, request)
         self.sender = sender
         self._summary = summary
-        self._terms: dict[tuple[Fate, str, Shared | None, str | None], Connections] = {}
+        self._branches: dict[tuple[Disposition, str, FanOut | None, str | None], Connections] = {}  # by the other fields of Branch
 
-    def row(self) -> Row:
-        terms = (Term(fate, connections, end, shared, client) for (fate, end, shared, client), connections in self._terms.items())
-        return Row(self.space, terms)
+    def reach(self) -> Reach:
+        return Reach(self.space, (Branch(connections, *key) for key, connections in self._branches.items()))
 
-    def record(self, fate: Fate, connections: Connections, end: str, shared: Shared | None = None, client: str | None = None) -> None:
+    def record(
+        self, disposition: Disposition, connections: Connections, location: str, fan_out: FanOut | None = None, seen_as: str | None = None
+    ) -> None:
         if connections:
-            key = fate, end, shared, client
-            self._terms[key] = self._terms.get(key, connections) | connections
+            key = disposition, location, fan_out, seen_as
+            self._branches[key] = self._branches.get(key, connections) | connections
 
     def replies_from(self, receiver: str, request: State) -> ReplyLeg:
         return _Replies(self, receiver)
@@ -164,50 +165,49 @@ class _Requests(RequestLeg):
         return self.topology.bridges.resolve(port.device_id).port_of_mac(str(self.request.source_mac)) not in (None, port.id)
 
     def _cross_by_summary(self, device: Bridge | Router, flow: Flow) -> Flow:
-        """Returns the part of the flow that the summary does not settle."""
+        """Record a flow's dispositions from the device's summary, and follow its replies home. Returns the part left unsettled."""
         state = flow.state
         if isinstance(state.destination_mac, ResolvedMac):
             # A bridge sends nothing back through the port that it came by, which a summary does not know.
             flow = flow.without(state.destination_mac.forwarded_to(self.topology.port(state.in_port)))
-        summary = self._summary(device, self._of_any_client(device, flow))
+        summary = self._summary(device, self._state_of_any_client(device, flow))
         if state.devices_entered + summary.depth >= MOST_DEVICES:
             return flow
-        client = state.source if isinstance(state.source, str) else None
-        unsettled = flow.only(share_of(self.space, client, _seen_by(state, summary.unsettled).united))
+        seen_as = state.source if isinstance(state.source, str) else None
+        unsettled = flow.only(of_client(self.space, seen_as, _after_snat(state, summary.unsettled).united))
         settled = flow.connections - unsettled.connections
-        for fate, shared in summary.fates.items():
-            self.record(fate, settled, "", _seen_by(state, shared), client)
-        for reply, shared in summary.returning.items():
-            returning = _seen_by(state, shared)
-            of_clients = settled & share_of(self.space, client, returning.clients)
-            if of_clients:
-                replies = _Replies(self, "", returning, client)
-                resumed = Flow(of_clients - self.space.one_way, as_reply_to(self.context, state, reply))
+        for disposition, fan_out in summary.by_disposition.items():
+            self.record(disposition, settled, "", _after_snat(state, fan_out), seen_as)
+        for reply, fan_out in summary.returning.items():
+            returning = _after_snat(state, fan_out)
+            with_reply = settled & of_client(self.space, seen_as, returning.clients)
+            if with_reply:
+                replies = _Replies(self, "", returning, seen_as)
+                resumed = Flow(with_reply - self.space.one_way, as_reply_to(self.context, state, reply))
                 replies.attempt(partial(replies.resume, state), device, resumed)
         return unsettled
 
-    def _of_any_client(self, device: Bridge | Router, flow: Flow) -> State:
+    def _state_of_any_client(self, device: Bridge | Router, flow: Flow) -> State:
         any_client = self.context.with_source(flow, Socket(self.space.client, self.space.client_port))
         return self.context.generalise(device, any_client.state._replace(bindings=(), devices_entered=0))
 
 
-def _seen_by(state: State, shared: Shared) -> Shared:
+def _after_snat(state: State, fan_out: FanOut) -> FanOut:
     port = state.source_port.port
-    return shared.behind_snat(port) if isinstance(port, PickedPort) else shared
+    return fan_out.behind_snat(port) if isinstance(port, PickedPort) else fan_out
 
 
 class _Replies(ReplyLeg):
     """The replies of one receiver, or those that a summary has brought back."""
 
-    def __init__(self, requests: _Requests, receiver: str, shared: Shared | None = None, client: str | None = None) -> None:
-        super().__init__(requests)
+    def __init__(self, requests: _Requests, receiver: str, fan_out: FanOut | None = None, seen_as: str | None = None) -> None:
+        super().__init__(requests, receiver)
         self._requests = requests
-        self._receiver = receiver
-        self._shared = shared
-        self._client = client
+        self._fan_out = fan_out
+        self._seen_as = seen_as
 
-    def record(self, fate: Fate, connections: Connections, end: str) -> None:
-        self._requests.record(fate, connections, end, self._shared, self._client)
+    def record(self, disposition: Disposition, connections: Connections, location: str) -> None:
+        self._requests.record(disposition, connections, location, self._fan_out, self._seen_as)
 
     def resume(self, request: State, device: Bridge | Router, flow: Flow) -> None:
         """Fill in the MAC address that the summary had to leave open, and go on."""
@@ -220,4 +220,4 @@ class _Replies(ReplyLeg):
 
     def deliver(self, port: Port, flow: Flow) -> None:
         if hosts.receiver_at(self.topology, port, flow.state) == self._requests.sender:
-            self.record(Fate.ANSWERED, self.expected(flow), self._receiver)
+            self.record(Disposition.ANSWERED, self.expected(flow), self.receiver)

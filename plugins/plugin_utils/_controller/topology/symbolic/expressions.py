@@ -60,7 +60,7 @@ class NatTable:
         return self._results[address]
 
     def _expression_for(self, pieces: Mapping[str, Connections]) -> Address:
-        """A table that undoes another gives the variable back."""
+        """The translated address. If this table only undoes another, that is the original variable."""
         for variable in (self._space.server, self._space.client):
             if all(piece == variable.equal_to(address) for address, piece in pieces.items()):
                 return variable
@@ -81,11 +81,12 @@ class PickedPort(Expression):
 
     @cached_property
     def bits(self) -> list[Connections]:
-        """For Variable.substitute()."""
+        """For each bit of the port, the connections in which it is 1, as Variable.substitute() takes them."""
         digits = f"{self._first:016b}"
         return [self._clamp(Connections(bit), digit == "1") for bit, digit in zip(self._space.snat_port.bits, digits, strict=True)]
 
     def _clamp(self, picked: Connections, holds_for_first: bool) -> Connections:
+        """Correct a set over Space.snat_port: values outside the range are in it exactly if the range's first port is."""
         return picked | ~self._in_range if holds_for_first else picked & self._in_range
 
 

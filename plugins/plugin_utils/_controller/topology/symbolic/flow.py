@@ -88,7 +88,7 @@ class State(NamedTuple):
 
 
 class Flow(NamedTuple):
-    """It is false if it has no connections."""
+    """A packet set on its way: the connections as they were sent, and their present headers. It is false if it is empty."""
 
     connections: Connections
     state: State

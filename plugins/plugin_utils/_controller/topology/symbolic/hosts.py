@@ -18,19 +18,19 @@ from .expressions import having
 from .flow import Flow, State, merge
 from .leg import Leg
 from .neighbours import NeighbourTable
-from .rows import OUTSIDE
+from .reach import OUTSIDE
 from .sets import Connections
 
 
 def send_from_vm(leg: Leg, guest: Guest, flow: Flow) -> None:
-    """Raises NotSimulated or MalformedAddress."""
+    """Send a flow by a VM's own routes, after ARP for each next hop. Raises NotSimulated or MalformedAddress."""
     port = leg.topology.port(guest.port_id)
     for gateway, routed in _route(leg, guest.endpoint(), flow).items():
-        leg.attempt(partial(_send_via, leg, gateway), port, Flow(routed, flow.state))
+        leg.attempt(partial(_send_after_arp, leg, gateway), port, Flow(routed, flow.state))
 
 
 def _route(leg: Leg, vm: Endpoint, flow: Flow) -> dict[str, Connections]:
-    """By gateway, or ON_LINK."""
+    """Split a flow by the gateway that the VM's routes pick, or ON_LINK."""
     unrouted = flow.connections
     by_gateway: dict[str, Connections] = {}
     for prefix, gateway in routes_of(leg.topology, vm):
@@ -40,7 +40,7 @@ def _route(leg: Leg, vm: Endpoint, flow: Flow) -> dict[str, Connections]:
     return by_gateway
 
 
-def _send_via(leg: Leg, gateway: str, port: Port, flow: Flow) -> None:
+def _send_after_arp(leg: Leg, gateway: str, port: Port, flow: Flow) -> None:
     next_hop = flow.state.destination if gateway == ON_LINK else gateway
     no_port = leg.context.transport_field(0, 0)
     arp = flow.rewrite(
@@ -98,13 +98,13 @@ def send_reply(leg: Leg, port: Port, request: Flow) -> None:
         send_from_outside(leg, port, reply)
         return
     reply = reply.rewrite(first_port=port.id, source_mac=request.state.destination_mac, destination_mac=request.state.source_mac)
-    routed = merge(list(_through_routers(leg, port, reply)))
+    routed = merge(list(_replies_via_gateways(leg, port, reply)))
     direct = reply.without(leg.space.union(flow.connections for flow in routed))
     for flow in (*routed, direct):
         leg.attempt(leg.enter, port, flow)
 
 
-def _through_routers(leg: Leg, port: Port, reply: Flow) -> Iterator[Flow]:
+def _replies_via_gateways(leg: Leg, port: Port, reply: Flow) -> Iterator[Flow]:
     bridge = leg.topology.bridges.resolve(port.device_id)
     for address, part in _split_by_subnet(leg, port, reply):
         for gateway, routed in _route(leg, Endpoint("vm", "", address, port.id), part).items():

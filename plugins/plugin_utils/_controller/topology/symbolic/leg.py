@@ -17,14 +17,14 @@ from .context import Context
 from .expressions import Address
 from .flow import Flow, merge
 from .neighbours import UNKNOWN_ARP_ANSWER, NeighbourTable
-from .rows import Fate
+from .reach import Disposition
 from .sets import Connections
 
-Place = TypeVar("Place")
+Target = TypeVar("Target")
 
 
 class Leg(ABC):
-    """Passes flows from port to port. Subclasses say what happens inside devices, and at the end."""
+    """Passes flows from port to port. Subclasses say what happens inside devices, and on delivery."""
 
     def __init__(self, context: Context) -> None:
         self.context = context
@@ -32,7 +32,7 @@ class Leg(ABC):
         self.topology = context.topology
 
     @abstractmethod
-    def record(self, fate: Fate, connections: Connections, end: str) -> None:
+    def record(self, disposition: Disposition, connections: Connections, location: str) -> None:
         """Note what has become of some connections."""
 
     @abstractmethod
@@ -47,13 +47,13 @@ class Leg(ABC):
     def deliver_to_router(self, router: Router, flow: Flow) -> None:
         """Go on with a flow for one of a router's own addresses."""
 
-    def attempt(self, step: Callable[[Place, Flow], None], place: Place, flow: Flow) -> None:
-        """Take a step unless the flow is empty. If the step cannot be computed, the flow's fate is unknown."""
+    def attempt(self, step: Callable[[Target, Flow], None], target: Target, flow: Flow) -> None:
+        """Take a step unless the flow is empty. If the step cannot be computed, the flow is recorded as UNKNOWN."""
         try:
             if flow:
-                step(place, flow)
+                step(target, flow)
         except (NotSimulated, MalformedAddress) as error:
-            self.record(Fate.UNKNOWN, flow.connections, why_not_simulated(error))
+            self.record(Disposition.UNKNOWN, flow.connections, why_not_simulated(error))
 
     def enter(self, port: Port, flow: Flow) -> None:
         """Into a port, and on through its device. Raises NotSimulated or MalformedAddress."""
@@ -69,14 +69,14 @@ class Leg(ABC):
         flow = flow.rewrite(devices_entered=state.devices_entered + 1, in_port=port.id, out_port=None, destination_rewritten=False)
         if self.topology.missing_chains(port.device_id) or self.topology.missing_groups(port.device_id):
             flow = flow.without(self.space.agent_restarted)
-        accepted = self.run_filters(port.device_id, [port.in_filter], self._past(port.id, flow))
-        return [self._past(port.device_id, part) for part in accepted]
+        accepted = self.run_filters(port.device_id, [port.in_filter], self._note_passed(port.id, flow))
+        return [self._note_passed(port.device_id, part) for part in accepted]
 
     def leave(self, port: Port, flow: Flow) -> None:
         """Out of a port: to its host, or into its peer. Raises NotSimulated."""
         if not _can_pass(port, flow):
             return
-        for accepted in self.run_filters(port.device_id, [port.out_filter], self._past(port.id, flow)):
+        for accepted in self.run_filters(port.device_id, [port.out_filter], self._note_passed(port.id, flow)):
             if port.is_bound:
                 self.attempt(self.deliver, port, self._taken_at(port, accepted))
             elif port.peer_id:
@@ -88,7 +88,7 @@ class Leg(ABC):
         return flow if prefixes is None else flow.only(self.context.within_any(flow.state.destination, prefixes))
 
     def run_filters(self, device: str, chains: Iterable[str | None], flow: Flow) -> list[Flow]:
-        """What each of the filters accepts."""
+        """The parts of a flow that pass all the chains in turn. Records the FILTERED and UNKNOWN parts."""
         flows = [flow]
         for chain in filter(None, chains):
             flows = merge([accepted for part in flows for accepted in self._run_filter(device, chain, part)])
@@ -97,10 +97,10 @@ class Leg(ABC):
     def _run_filter(self, device: str, chain: str, flow: Flow) -> list[Flow]:
         result = Filter(self.context, device, chain, flow)
         for reason, connections in result.unknown.items():
-            self.record(Fate.UNKNOWN, connections, reason)
+            self.record(Disposition.UNKNOWN, connections, reason)
         for rule, connections in result.decided.items():
             if rule and rule.type in ("drop", "reject") and not self.context.is_fixed_drop(rule):
-                self.record(Fate.FILTERED, connections, rule.id)
+                self.record(Disposition.FILTERED, connections, rule.id)
         return result.passed
 
     def resolve(self, table: NeighbourTable, next_hop: Address, flow: Flow) -> Flow:
@@ -112,11 +112,11 @@ class Leg(ABC):
             resolved = table.resolve(next_hop)
             answered = flow.only(resolved.answered).rewrite(destination_mac=resolved)
         if not table.is_complete:
-            self.record(Fate.UNKNOWN, flow.connections - answered.connections, UNKNOWN_ARP_ANSWER)
+            self.record(Disposition.UNKNOWN, flow.connections - answered.connections, UNKNOWN_ARP_ANSWER)
         return answered
 
-    def _past(self, place: str, flow: Flow) -> Flow:
-        return flow.rewrite(passed=flow.state.passed | {place}) if place in self.context.named_devices else flow
+    def _note_passed(self, uuid: str, flow: Flow) -> Flow:
+        return flow.rewrite(passed=flow.state.passed | {uuid}) if uuid in self.context.named_devices else flow
 
 
 def _can_pass(port: Port, flow: Flow) -> bool:

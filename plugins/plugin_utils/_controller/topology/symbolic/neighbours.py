@@ -151,7 +151,7 @@ class ResolvedMac(Expression):
         return self.table.space.union(connections for mac, connections in self._by_mac.items() if mac in values)
 
     def forwarded_to(self, port: Port) -> Connections:
-        """Raises NotSimulated."""
+        """The connections that the bridge sends out of a port. Raises NotSimulated."""
         return self.table.space.union(self._by_port.get(port, ()))
 
     @cached_property

@@ -13,12 +13,12 @@ from .context import Context
 from .flow import Flow, State
 from .leg import Leg
 from .neighbours import ResolvedMac
-from .rows import Fate
+from .reach import Disposition
 from .sets import Connections
 
 
 class RequestLeg(Leg):
-    """request: the state in which the requests begin."""
+    """The way from the sender to the receivers. request: the state in which the requests begin."""
 
     def __init__(self, context: Context, request: State) -> None:
         super().__init__(context)
@@ -36,24 +36,25 @@ class RequestLeg(Leg):
 
     def deliver(self, port: Port, flow: Flow) -> None:
         receiver = hosts.receiver_at(self.topology, port, flow.state)
-        self.record(Fate.ARRIVED, flow.connections, receiver)
+        self.record(Disposition.ARRIVED, flow.connections, receiver)
         replies = self.replies_from(receiver, flow.state)
         replies.attempt(partial(hosts.send_reply, replies), port, flow.without(self.space.one_way))
 
     def deliver_to_router(self, router: Router, flow: Flow) -> None:
         """A router answers pings, and its reply counts as return traffic."""
         pings = flow.connections & self.space.pings
-        self.record(Fate.ARRIVED, pings, router.id)
+        self.record(Disposition.ARRIVED, pings, router.id)
         reply = self.context.reply_to(flow.state)._replace(is_made_by_router=True, is_return=self.context.if_trackable)
         replies = self.replies_from(router.id, flow.state)
         replies.attempt(replies.cross, router, Flow(pings - self.space.one_way, reply))
 
 
 class ReplyLeg(Leg):
-    """The replies to the requests of one RequestLeg."""
+    """The replies of a receiver to the requests of one RequestLeg."""
 
-    def __init__(self, requests: RequestLeg) -> None:
+    def __init__(self, requests: RequestLeg, receiver: str) -> None:
         super().__init__(requests.context)
+        self.receiver = receiver
         self.request = requests.request
 
     def expected(self, flow: Flow) -> Connections:
@@ -68,7 +69,7 @@ class ReplyLeg(Leg):
             bridge.forward(self, device, flow, _learned(self.topology, device, self.request))
 
     def deliver_to_router(self, router: Router, flow: Flow) -> None:
-        """It is lost."""
+        """A reply that is addressed to a router is lost."""
 
 
 def _learned(topology: Topology, device: Bridge, request: State) -> dict[str | None, Port]:

@@ -16,7 +16,7 @@ from ..simulation.values import Prefix, Values
 
 
 class Connections:
-    """An immutable set. Equal sets of one Space have the same diagram, so comparing and hashing take constant time."""
+    """An immutable packet set. Equal sets of one Space have the same diagram, so comparing and hashing take constant time."""
 
     __slots__ = ("diagram",)
 
@@ -45,8 +45,8 @@ class Connections:
         return isinstance(other, Connections) and self.diagram == other.diagram
 
     @property
-    def share(self) -> float:
-        """Of all connections, from 0 to 1."""
+    def fraction(self) -> float:
+        """The size of the set relative to the whole header space, from 0 to 1."""
         bits = self.diagram.manager.num_vars()
         return float(self.diagram.sat_count_float(bits) / 2**bits)
 
@@ -55,7 +55,7 @@ class Connections:
 
 
 def unite(manager: BCDDManager, sets: Iterable[Connections]) -> Connections:
-    """In pairs, because adding one set at a time would rebuild the top of a large diagram for each."""
+    """The union, built in pairs: adding one set at a time would rebuild the top of a large diagram for each."""
     diagrams = [connections.diagram for connections in sets] or [manager.false()]
     while len(diagrams) > 1:
         if len(diagrams) % 2:

@@ -69,12 +69,13 @@ class Space:
 
     server        the address that the client dials
     remote_ipv6   the far end, where only a port's filter is computed
-    receiver      where a request arrives; only Row.labelled() sets it
+    receiver      where a request arrives; only Reach.labelled() sets it
     server_port   of ICMP, its two bytes are icmp_type and icmp_code. No set mentions the ports of a packet that has none
     snat_port, uplink, choices, agent_restarted
                   chance: what the client cannot choose. choices[n] decides the n-th pick among routes, members or targets
     valid         leaves out port 0, protocol 0, and DHCP, which agents take before any rule
     one_way       what gets no reply of its own: fragments, and ICMP other than pings. An ICMP error belongs to no known connection
+    two_way       what agents track, so that its reply needs no rule: whole TCP and UDP packets, and pings
     translatable  what dynamic NAT can carry, if it is not a fragment
     """
 
@@ -84,7 +85,7 @@ class Space:
         self.everything = Connections(manager.true())
         self.nothing = Connections(manager.false())
 
-        # With the client on top, one sender's share of a common set is a subtree of it, and costs no memory.
+        # With the client on top, one sender's part of a fan-out is a subtree of it, and costs no memory.
         self.client = AddressVariable(manager, manager.add_vars(32))
         self.server = AddressVariable(manager, manager.add_vars(32))
         self.remote_ipv6 = AddressVariable(manager, manager.add_vars(128))
@@ -111,6 +112,7 @@ class Space:
         self.pings = self.with_icmp_header & self.icmp_type.equal_to(ECHO_REQUEST) & self.icmp_code.equal_to(0)
         self.trackable = self.protocol.within(frozenset([TCP, UDP, ICMP]))
         self.one_way = ~self.unfragmented | (self.icmp - self.pings)
+        self.two_way = self.trackable - self.one_way
         other_than_echo = self.with_icmp_header - self.icmp_type.within(frozenset([ECHO_REQUEST, ECHO_REPLY]))
         self.translatable = self.trackable - other_than_echo
         self.valid = ~self._invalid()
@@ -129,7 +131,7 @@ class Space:
         return unite(self._manager, sets)
 
     def possibly(self, connections: Connections) -> Connections:
-        """Those that are in the set by some chance."""
+        """The connections that are in the set for at least one uplink, route, pool member or other value of chance."""
         return self._chance.forget(connections)
 
     def certainly(self, connections: Connections) -> Connections:
@@ -191,7 +193,7 @@ class Space:
         return variable.text(lowest + 1 if starts_network else lowest)
 
     def _ordinary_service(self, connections: Connections) -> Service:
-        """Of a set with one kind of fragment."""
+        """The most familiar protocol and ports of a set that has only one kind of fragment."""
         fragment = FRAGMENTS[self.fragment.lowest(connections)]
         protocol = self.protocol.lowest(connections)
         connections &= self.protocol.equal_to(protocol)

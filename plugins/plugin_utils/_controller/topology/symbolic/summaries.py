@@ -1,9 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What happens beyond a place where paths fan out, computed once for any client.
+"""What happens beyond a device where paths fan out, computed once for any client.
 
-Walking from each sender to each destination would be quadratic. So requests are followed from such a place with a free client, and
-their replies as far as back to that place. Each sender then only has to get there, and to resume the replies with its own NAT bindings.
+Walking from each sender to each destination would be quadratic. So requests are followed from such a device for any client, and
+their replies back to that device. Each sender then only has to get there, and to resume the replies with its own NAT bindings.
 """
 
 from __future__ import annotations
@@ -15,67 +15,64 @@ from ..model import Bridge, Port, Router
 from .context import Context
 from .flow import Flow, State
 from .neighbours import ResolvedMac
+from .reach import Disposition, FanOut
 from .round_trip import ReplyLeg, RequestLeg
-from .rows import Fate, Shared
 from .sets import Connections
+
+_ByLocation = dict[str, list[Connections]]
 
 
 class Summary(NamedTuple):
     """All connections that enter a device in one state.
 
-    fates      all but ANSWERED
-    returning  by the state in which their replies are back at the device
-    unsettled  those that the sender must follow itself: their replies take another way, or they fan out again at the next device
-    depth      the most devices beyond this one that a delivered request enters
+    by_disposition  all but ANSWERED, which depends on the way back to the sender
+    returning       by the state in which their replies are back at the device
+    unsettled       the sender must follow these itself: their replies take another way, or they fan out again at the next device
+    depth           the most devices beyond this one that a delivered request enters
     """
 
-    fates: dict[Fate, Shared]
-    returning: dict[State, Shared]
-    unsettled: Shared
+    by_disposition: dict[Disposition, FanOut]
+    returning: dict[State, FanOut]
+    unsettled: FanOut
     depth: int
 
 
 def summarise(context: Context, device: Bridge | Router, entry: State) -> Summary:
-    """entry: with Space.client as its source. Never raises."""
+    """Follow all connections that enter a device in the state `entry`, whose source is Space.client. Never raises."""
     space = context.space
     requests = _Requests(context, device, entry)
     requests.attempt(requests.cross, device, Flow(space.everything, entry))
 
-    def shared(found: _ByEnd) -> Shared:
-        return Shared(space, {end: space.union(sets) for end, sets in found.items()})
+    def fan_out(found: _ByLocation) -> FanOut:
+        return FanOut(space, {location: space.union(sets) for location, sets in found.items()})
 
     return Summary(
-        fates={fate: shared(found) for fate, found in requests.fates.items()},
-        returning={state: shared(found) for state, found in requests.returning.items()},
-        unsettled=shared(requests.unsettled),
+        by_disposition={disposition: fan_out(found) for disposition, found in requests.by_disposition.items()},
+        returning={state: fan_out(found) for state, found in requests.returning.items()},
+        unsettled=fan_out(requests.unsettled),
         depth=requests.depth,
     )
-
-
-class _ByEnd(dict[str, list[Connections]]):
-    def add(self, end: str, connections: Connections) -> None:
-        self.setdefault(end, []).append(connections)
 
 
 class _Requests(RequestLeg):
     def __init__(self, context: Context, device: Bridge | Router, entry: State) -> None:
         super().__init__(context, entry)
         self.device = device
-        self.fates: dict[Fate, _ByEnd] = defaultdict(_ByEnd)
-        self.returning: dict[State, _ByEnd] = defaultdict(_ByEnd)
-        self.unsettled = _ByEnd()
+        self.by_disposition: dict[Disposition, _ByLocation] = defaultdict(lambda: defaultdict(list))
+        self.returning: dict[State, _ByLocation] = defaultdict(lambda: defaultdict(list))
+        self.unsettled: _ByLocation = defaultdict(list)
         self.depth = 0
         self.path: list[Bridge | Router] = []  # of the requests whose replies are being followed
 
-    def record(self, fate: Fate, connections: Connections, end: str) -> None:
+    def record(self, disposition: Disposition, connections: Connections, location: str) -> None:
         if connections:
-            self.fates[fate].add(end, connections)
+            self.by_disposition[disposition][location].append(connections)
 
     def cross(self, device: Bridge | Router, flow: Flow) -> None:
         """An edge's external network has a summary of its own, which is as large as the cloud and not worth repeating."""
         is_next_device = flow.state.devices_entered == 1
         if is_next_device and isinstance(flow.state.destination_mac, ResolvedMac):
-            self.unsettled.add(device.id, flow.connections)
+            self.unsettled[device.id].append(flow.connections)
             return
         self.path.append(device)
         self.attempt(super().cross, device, flow)
@@ -89,12 +86,11 @@ class _Requests(RequestLeg):
 
 class _Replies(ReplyLeg):
     def __init__(self, requests: _Requests, receiver: str) -> None:
-        super().__init__(requests)
+        super().__init__(requests, receiver)
         self._requests = requests
-        self._receiver = receiver
 
-    def record(self, fate: Fate, connections: Connections, end: str) -> None:
-        self._requests.record(fate, connections, end)
+    def record(self, disposition: Disposition, connections: Connections, location: str) -> None:
+        self._requests.record(disposition, connections, location)
 
     def cross(self, device: Bridge | Router, flow: Flow) -> None:
         if device is self._requests.device:
@@ -103,7 +99,7 @@ class _Replies(ReplyLeg):
             self._note_astray(flow)
         elif isinstance(device, Router) and device not in self._requests.path:
             # It may be the sender's router, whose NAT bindings are not known here.
-            self._requests.unsettled.add(self._receiver, flow.connections)
+            self._requests.unsettled[self.receiver].append(flow.connections)
             return
         if flow:
             super().cross(device, flow)
@@ -116,13 +112,13 @@ class _Replies(ReplyLeg):
         expected = self.expected(flow)
         if expected:
             state = self.context.generalise(self._requests.device, as_reply_to(self.context, self.request, flow.state))
-            self._requests.returning[state].add(self._receiver, expected)
+            self._requests.returning[state][self.receiver].append(expected)
         return flow.without(expected)
 
     def _note_astray(self, flow: Flow) -> None:
         expected = self.expected(flow)
         if expected:
-            self._requests.unsettled.add(self._receiver, expected)
+            self._requests.unsettled[self.receiver].append(expected)
 
 
 def as_reply_to(context: Context, request: State, reply: State) -> State:

@@ -30,13 +30,13 @@ class Instruction(NamedTuple):
 
     @property
     def asks_for_direction(self) -> bool:
-        """It matters only for whole packets, since fragments get no reply."""
+        """Whether the rule tests for forward or return flow. That matters only for whole packets, since fragments get no reply."""
         condition = self.rule.condition
         return (condition.forward_flow or condition.return_flow) and condition.fragments != "nonheader"
 
 
 def compile_chain(topology: Topology, space: Space, chain: str) -> list[Instruction]:
-    """Without repeats: Neutron adds some rules once for each floating IP, and only the first can match. Raises NotSimulated."""
+    """A chain's instructions, without the repeats that Neutron adds for each floating IP, which never match. Raises NotSimulated."""
     instructions: list[Instruction] = []
     ending_matches: set[Match] = set()
     for rule in rules_to_run(topology, chain):
@@ -79,7 +79,7 @@ def _append(space: Space, instructions: list[Instruction], instruction: Instruct
 
 
 def _translated_prefix(rule: Rule) -> str | None:
-    """Of a plain rule that translates one address and then leaves its chain; None for any other."""
+    """The one address that a plain static NAT rule translates before it leaves its chain; None for any other rule."""
     is_plain = not rule.condition.inverted and not rule.condition.unknown_fields
     if not (is_plain and rule.nat_targets and is_static(rule) and rule.action in _ENDING_TYPES):
         return None

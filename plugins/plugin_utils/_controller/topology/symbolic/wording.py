@@ -60,17 +60,20 @@ class Wording:
         self._ports: dict[tuple[int, Connections], list[str]] = {}
         self._nonzero_ports = space.server_port.within(_PORTS) & space.client_port.within(_PORTS)
 
-    def blocks(self, connections: Connections, clients: Connections | None = None, servers: Connections | None = None) -> list[Block]:
-        """A set as disjoint blocks, by ascending address.
+    def blocks(self, packets: Connections, all_clients: Connections | None = None, all_servers: Connections | None = None) -> list[Block]:
+        """Split a set into disjoint blocks such as "tcp/22 from 10.0.0.0/24 to 10.0.1.5", by ascending address.
 
-        clients, servers  see `among` of addresses()
+        Clients that reach the same form an equivalence class. Within it, the servers with the same services form one block.
+        all_clients, all_servers: the addresses that "all" stands for. They shorten the words, and do not narrow the set.
         """
         space = self._space
+        possible = space.possibly(packets) & space.valid
         blocks = []
-        for of_clients, client_ranges in space.client.partition(space.possibly(connections) & space.valid).items():
-            senders = self.addresses(space.client, client_ranges, clients)
-            for services, server_ranges in space.server.partition(of_clients).items():
-                blocks.append(Block(senders, self.addresses(space.server, server_ranges, servers), self.services(services)))
+        for servers_and_services, client_ranges in space.client.partition(possible).items():
+            clients = self.addresses(space.client, client_ranges, all_clients)
+            for services, server_ranges in space.server.partition(servers_and_services).items():
+                servers = self.addresses(space.server, server_ranges, all_servers)
+                blocks.append(Block(clients, servers, self.services(services)))
         return blocks
 
     # Addresses
@@ -91,7 +94,7 @@ class Wording:
             return Addresses(listed)
         supernet = _supernet(ranges)
         missing = (variable.within(supernet) & among) - self._space.union(map(variable.within, ranges))
-        excepted = _prefixes(variable, _values(variable, missing))
+        excepted = _prefixes(variable, _ranges(variable, missing))
         return Addresses(_prefixes(variable, [supernet]), excepted) if len(excepted) + 1 < len(listed) else Addresses(listed)
 
     # Services
@@ -124,14 +127,14 @@ class Wording:
         yield from (f"later fragments of {word}" for word in self._by_protocol(later))
 
     def _by_protocol(self, connections: Connections) -> list[str]:
-        """Of one kind of fragment, which the set no longer mentions."""
+        """Words for the protocols and ports of a set that no longer mentions the kind of fragment."""
         space = self._space
         if not (space.valid & space.unfragmented) - connections:
             return [ALL]
         words = self._icmp_words(space.protocol.given(connections, ICMP))
         for protocol in (TCP, UDP):
             words += self._port_words(protocol, connections)
-        numbers = {number for values in _values(space.protocol, connections) for number in values}
+        numbers = {number for values in _ranges(space.protocol, connections) for number in values}
         return words + _other_protocols(numbers, self._port_words(SCTP, connections))
 
     def _icmp_words(self, headers: Connections) -> list[str]:
@@ -145,8 +148,8 @@ class Wording:
     def _icmp_types(self, headers: Connections) -> list[str]:
         """Such as ["0-2", "3/4"]."""
         words = []
-        for types, rest in _ascending(self._space.icmp_type, headers):
-            for codes in _values(self._space.icmp_code, rest):
+        for types, cofactor in _ranges_with_cofactors(self._space.icmp_type, headers):
+            for codes in _ranges(self._space.icmp_code, cofactor):
                 words.append(_span(types) if codes == _ICMP_VALUES else f"{_span(types)}/{_span(codes)}")  # noqa: PERF401
         return words
 
@@ -162,9 +165,9 @@ class Wording:
         invalid = space.protocol.given(space.fragment.given(~space.valid, 0), protocol)
         ports |= invalid & space.client_port.given(ports, dhcp.CLIENT_PORT + 1)
         name = PROTOCOL_NAMES[protocol]
-        for server_ports, rest in _ascending(space.server_port, ports & self._nonzero_ports):
+        for server_ports, cofactor in _ranges_with_cofactors(space.server_port, ports & self._nonzero_ports):
             word = name if server_ports == _PORTS else f"{name}/{_span(server_ports)}"
-            client_ports = _values(space.client_port, rest)
+            client_ports = _ranges(space.client_port, cofactor)
             yield word if client_ports == [_PORTS] else f"{word} from port {' or '.join(map(_span, client_ports))}"
 
 
@@ -180,14 +183,14 @@ def _other_protocols(numbers: set[int], sctp_words: list[str]) -> list[str]:
     return [f"other protocols but {' and '.join(exceptions)}" if exceptions else "other protocols"]
 
 
-def _ascending(variable: Variable, connections: Connections) -> list[tuple[range, Connections]]:
-    """Each range of a set's top field, with what the set has for it."""
-    pairs = [(values, rest) for rest, ranges in variable.partition(connections).items() for values in ranges]
+def _ranges_with_cofactors(variable: Variable, connections: Connections) -> list[tuple[range, Connections]]:
+    """The ranges of a set's top field in ascending order, each with the values of the lower fields that go with it."""
+    pairs = [(values, cofactor) for cofactor, ranges in variable.partition(connections).items() for values in ranges]
     return sorted(pairs, key=lambda pair: pair[0].start)
 
 
-def _values(variable: Variable, connections: Connections) -> list[range]:
-    return [values for values, _rest in _ascending(variable, connections)]
+def _ranges(variable: Variable, connections: Connections) -> list[range]:
+    return [values for values, _rest in _ranges_with_cofactors(variable, connections)]
 
 
 def _span(values: range) -> str:

@@ -34,7 +34,12 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
     round_trips,
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation import World
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic import OUTSIDE, Engine, Fate, header_space
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic import (
+    OUTSIDE,
+    Disposition,
+    Engine,
+    header_space,
+)
 
 from ..reachability.support import NeutronCloud
 from .random_clouds import FAR_ADDRESSES, Saboteur, random_service
@@ -60,11 +65,11 @@ CLOUDS = {
 }
 
 
-def computed(space, row, packet, is_one_way):
+def computed(space, reach, packet, is_one_way):
     """Who receives a packet, and whether somebody always does; None if that is unknown."""
-    if row.connections(Fate.UNKNOWN, packet):
+    if reach.connections(Disposition.UNKNOWN, packet):
         return None
-    by_receiver = row.by_end(Fate.ARRIVED if is_one_way else Fate.ANSWERED, packet)
+    by_receiver = reach.by_location(Disposition.ARRIVED if is_one_way else Disposition.ANSWERED, packet)
     return set(by_receiver), space.union(by_receiver.values()) == packet
 
 
@@ -88,14 +93,14 @@ def receiver_of(topology, trip):
     return OUTSIDE if topology.ports[trip.arrival.port].is_uplink else trip.arrival.port
 
 
-def probes(space, row, addresses, random):
+def probes(space, reach, addresses, random):
     """Random packets, most of which are lost, and some that arrive."""
     for _ in range(6):
         yield random.choice(addresses), random_service(random)
     known = space.server.within(frozenset(addresses)) & space.valid
     for _ in range(3):
         service = random_service(random)
-        for arriving in row.by_end(Fate.ARRIVED, known & space.of_service(service)).values():
+        for arriving in reach.by_location(Disposition.ARRIVED, known & space.of_service(service)).values():
             yield random.choice([server for server in addresses if arriving & space.server.equal_to(server)]), service
 
 
@@ -103,16 +108,16 @@ def compare(topology, addresses, random, tally):
     with header_space(topology) as space:
         engine = Engine(topology, space)
         guests = Guests(topology).running
-        rows = [(guest.endpoint(), engine.row(guest)) for guest in random.sample(guests, min(3, len(guests)))]
-        rows += [(outside(random.choice(FAR_ADDRESSES)), engine.row_from_outside(edge)) for edge in topology.uplinks]
-        for source, row in rows:
+        reaches = [(guest.endpoint(), engine.reach(guest)) for guest in random.sample(guests, min(3, len(guests)))]
+        reaches += [(outside(random.choice(FAR_ADDRESSES)), engine.reach_from_outside(edge)) for edge in topology.uplinks]
+        for source, reach in reaches:
             client = space.client.equal_to(source.address)
             if source.kind == "outside" and not client & engine.outside_addresses:
                 continue
-            for server, service in probes(space, row, [other for other in addresses if other != source.address], random):
+            for server, service in probes(space, reach, [other for other in addresses if other != source.address], random):
                 snat_port = random.choice([1025, 45000, 60000])
                 packet = client & space.server.equal_to(server) & space.of_service(service) & space.snat_port.equal_to(snat_port)
-                by_sets = computed(space, row, packet, service.is_one_way)
+                by_sets = computed(space, reach, packet, service.is_one_way)
                 by_simulator = simulated(topology, source, server, service, snat_port)
                 if by_sets is None or by_simulator is None:
                     tally["unknown"] += 1
@@ -173,13 +178,13 @@ def test_the_sets_have_each_real_connection_and_no_other(name, tmp_path):
     assert len(answers) == 390
     with header_space(topology) as space:
         engine = Engine(topology, space)
-        rows = {guest.name: (guest.address, engine.row(guest)) for guest in guests}
-        rows |= {"outside": ("100.64.9.9", engine.row_from_outside(edge)), "office": ("100.64.7.7", engine.row_from_outside(edge))}
+        reaches = {guest.name: (guest.address, engine.reach(guest)) for guest in guests}
+        reaches |= {"outside": ("100.64.9.9", engine.reach_from_outside(edge)), "office": ("100.64.7.7", engine.reach_from_outside(edge))}
         for connection, answer in answers.items():
             sender, server, service = connection.split()
-            client, row = rows[sender]
+            client, reach = reaches[sender]
             packet = space.client.equal_to(client) & space.server.equal_to(server) & space.of_service(parse_service(service)) & space.valid
-            receivers, always = computed(space, row, packet, is_one_way=False)
+            receivers, always = computed(space, reach, packet, is_one_way=False)
             # Another tenant's private address falls to the default route. Outside, only two hosts existed.
             found = [names.get(receiver, receiver) for receiver in receivers if receiver != OUTSIDE or server.startswith("100.64.")]
             assert bool(found) == bool(answer), connection
@@ -195,9 +200,9 @@ def test_hardly_any_packet_between_the_vms_of_a_real_cloud_is_unknown(name, tmp_
     unknown = 0
     with header_space(topology) as space:
         engine = Engine(topology, space)
-        for row in map(engine.row, guests):
+        for reach in map(engine.reach, guests):
             for _ in range(200):
                 packet = space.server.equal_to(random.choice(addresses)) & space.of_service(random_service(random))
-                unknown += bool(row.connections(Fate.UNKNOWN, packet & space.snat_port.equal_to(random.randint(1024, 65535))))
+                unknown += bool(reach.connections(Disposition.UNKNOWN, packet & space.snat_port.equal_to(random.randint(1024, 65535))))
     print(name, unknown, "of", 200 * len(guests))
     assert unknown / (200 * len(guests)) <= 0.02

@@ -8,7 +8,7 @@ from unittest import mock
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.guests import Guests
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic import Engine, Fate, header_space
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic import Disposition, Engine, header_space
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic.leg import Leg
 
 from ..reachability.support import NeutronCloud, nat
@@ -80,9 +80,9 @@ def steps(shape, size):
     topology = cloud.topology()
     with header_space(topology) as space, mock.patch.object(Leg, "attempt", autospec=True, side_effect=Leg.attempt) as attempt:
         engine = Engine(topology, space)
-        rows = {guest.name: engine.row(guest) for guest in Guests(topology).running}
-        engine.row_from_outside("r")
-        assert rows["vm0"].to(Fate.ANSWERED, f"vm{size - 1}")
+        reaches = {guest.name: engine.reach(guest) for guest in Guests(topology).running}
+        engine.reach_from_outside("r")
+        assert reaches["vm0"].at(Disposition.ANSWERED, f"vm{size - 1}")
     return attempt.call_count
 
 

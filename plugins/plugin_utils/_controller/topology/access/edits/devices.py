@@ -58,7 +58,7 @@ def device_edits(versions: Versions, device_id: str) -> Iterator[Edit]:
 
 
 def route_edits(versions: Versions, route: Route) -> Iterator[Edit]:
-    """A route that both versions have is still out of use while its port is."""
+    """The edits of a route and of its port. A route that both versions have is out of use while its port is down."""
     others = [other for other in versions.other.routers.resolve(route.router_id).routes.known if other.destination == route.destination]
     if route.port_id and route.port_id in versions.own.ports:
         yield from _state_edits(versions, route.port_id)
@@ -100,7 +100,7 @@ def dhcp_edits(versions: Versions, bridge_id: str, address: str) -> Iterator[Edi
 
 
 def balancer_edits(versions: Versions, router_id: str, packet: Packet) -> Iterator[Edit]:
-    """packet: as the balancer has sent it to a member."""
+    """The edits of the balancer, pool, VIPs and member that served a packet. packet: as it was sent to the member."""
     own, other = versions.own, versions.other
     for member in own.pool_members.values():
         is_picked = (member.address, member.port) == (packet.destination, packet.destination_port)
@@ -115,7 +115,7 @@ def balancer_edits(versions: Versions, router_id: str, packet: Packet) -> Iterat
 
 
 def announcement_edits(versions: Versions, edge_id: str, address: str) -> Iterator[Edit]:
-    """Raises MalformedAddress."""
+    """The prefixes with this address that an edge announces only in `versions.own`. Raises MalformedAddress."""
     if not Announcements(versions.other).is_missing(edge_id, address):
         return
     edge = names.device(versions.own, edge_id)
@@ -140,7 +140,7 @@ def _setting_edits(versions: Versions, name: str, old: Port | Device, new: Port 
 
 
 def _part_edits(versions: Versions, pool: Pool, name: str, part: _Part, others: Mapping[str, _Part]) -> Iterator[Edit]:
-    """A deleted part leaves no writer, but its pool is written with it."""
+    """The edit of one object of a load balancer. A deleted one has no last writer, so its pool's is used."""
     other = others.get(part.id)
     if other == part:
         return

@@ -27,7 +27,7 @@ def requests_behind(versions: Versions, rule: Rule, prefixes: Sequence[str]) -> 
 
 
 def accounts_for_rule(versions: Versions, rule: Rule) -> bool:
-    """For a rule that the other version lacks."""
+    """Whether a change to a Neutron firewall or security group explains a rule that the other version lacks."""
     role, owner = versions.own.chain_owner(rule.chain_id)
     if role.startswith("OS_FW_") or versions.own.chain_owner(rule.jump_chain)[0].startswith("OS_FW_"):
         return versions.was_written_by_neutron(rule.chain_id)

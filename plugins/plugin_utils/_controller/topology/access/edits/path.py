@@ -21,8 +21,8 @@ from . import devices, rules
 from .versions import Edit, Versions
 
 
-class Place(NamedTuple):
-    """A port's filter in one direction, or the inside of a device, where `port` is None."""
+class Stage(NamedTuple):
+    """A part of a packet's path: a port's filter in one direction, or the inside of a device, where `port` is None."""
 
     device: str
     port: str | None
@@ -32,7 +32,7 @@ class Place(NamedTuple):
 
 @dataclass
 class _Hop:
-    """What happens to a packet at one place. packet: as it arrives. next_hop: the address that it was last routed to."""
+    """What happens to a packet at one stage. packet: as it arrives. next_hop: the address that it was last routed to."""
 
     packet: Packet
     next_hop: str
@@ -44,24 +44,24 @@ class _Hop:
 
 
 class Found(NamedTuple):
-    """place: None if it is not known. applied: the rules that the packet matched at that place, in either version."""
+    """An edit on a path. stage: None if it is not known. applied: the rules that the packet matched there, in either version."""
 
     edit: Edit
-    place: Place | None = None
+    stage: Stage | None = None
     applied: Sequence[Rule] = ()
 
 
-_Path = dict[Place, _Hop]
+_Path = dict[Stage, _Hop]
 
 
 def find_edit(versions: Versions, passing: Sequence[Outcome], failing: Sequence[Outcome]) -> Found | None:
     """passing: the request and its reply in `versions.own`. failing: as far as they get in the other. None if nothing on them differs."""
     good, bad = _path(passing), _path(failing)
-    for place in _suspects(good, bad):
-        # Another place may tell what this one cannot.
+    for stage in _suspects(good, bad):
+        # Another stage may tell what this one cannot.
         with suppress(NotRead, MalformedAddress):
-            for edit in _edits_at(versions, place, good, bad):
-                return Found(edit, place, [*_rules_at(good, place), *_rules_at(bad, place)])
+            for edit in _edits_at(versions, stage, good, bad):
+                return Found(edit, stage, [*_rules_at(good, stage), *_rules_at(bad, stage)])
     unmatched = chain(_unmatched_rule_edits(versions, passing), _unmatched_rule_edits(versions.swapped(), failing))
     return next(map(Found, unmatched), None)
 
@@ -93,53 +93,53 @@ def _hops(outcome: Outcome, is_reply: bool) -> _Path:
         next_hop = gateway or step.packet.destination
         if step.kind in (StepKind.INTO_PORT, StepKind.OUT_OF_PORT):
             is_inbound = step.kind is StepKind.INTO_PORT
-        place = Place(step.device, step.port, is_reply, is_inbound and step.port is not None)
+        stage = Stage(step.device, step.port, is_reply, is_inbound and step.port is not None)
         # A rule has matched the headers as they were before its NAT.
         matched = step._replace(packet=previous.packet) if step.rule else step
-        path.setdefault(place, _Hop(step.packet, next_hop)).steps.append(matched)
+        path.setdefault(stage, _Hop(step.packet, next_hop)).steps.append(matched)
         if step.kind is StepKind.INTO_PORT:  # a bridge without rules notes no step of its own
-            path.setdefault(Place(step.device, None, is_reply), _Hop(step.packet, next_hop))
+            path.setdefault(Stage(step.device, None, is_reply), _Hop(step.packet, next_hop))
     return path
 
 
-def _suspects(good: _Path, bad: _Path) -> list[Place]:
-    """All places, the likeliest first: where the failing packet stops, and then those from where the paths part."""
+def _suspects(good: _Path, bad: _Path) -> list[Stage]:
+    """All stages, the likeliest first: where the failing packet stops, and then those from where the paths part."""
     common = 0
-    for (place, hop), (other_place, other_hop) in zip(good.items(), bad.items(), strict=False):
-        if (place, hop.packet) != (other_place, other_hop.packet):
+    for (stage, hop), (other_stage, other_hop) in zip(good.items(), bad.items(), strict=False):
+        if (stage, hop.packet) != (other_stage, other_hop.packet):
             break
         common += 1
     fork = max(common - 1, 0)
-    places = list(good)
-    return list(dict.fromkeys([*_where_it_stops(places, bad), *places[fork:], *reversed(places[:fork]), *bad]))
+    stages = list(good)
+    return list(dict.fromkeys([*_where_it_stops(stages, bad), *stages[fork:], *reversed(stages[:fork]), *bad]))
 
 
-def _where_it_stops(places: list[Place], bad: _Path) -> list[Place]:
-    """The place of its last step. Unless a rule drops it there, also the next one: a missing route or announcement leaves no step."""
-    last = next((place for place, hop in reversed(bad.items()) if hop.steps), None)
-    if last is None or last not in places:
+def _where_it_stops(stages: list[Stage], bad: _Path) -> list[Stage]:
+    """The stage of its last step. Unless a rule drops it there, also the next one: a missing route or announcement leaves no step."""
+    last = next((stage for stage, hop in reversed(bad.items()) if hop.steps), None)
+    if last is None or last not in stages:
         return []
     if any(rule.type in ("drop", "reject") for rule in bad[last].rules):
         return [last]
-    return places[places.index(last) :][:2]
+    return stages[stages.index(last) :][:2]
 
 
-def _rules_at(path: _Path, place: Place) -> list[Rule]:
-    return path[place].rules if place in path else []
+def _rules_at(path: _Path, stage: Stage) -> list[Rule]:
+    return path[stage].rules if stage in path else []
 
 
-def _edits_at(versions: Versions, place: Place, good: _Path, bad: _Path) -> Iterator[Edit]:
-    """The failing packet's last step comes early: a new rule that drops it matters more than the rule that it no longer gets to."""
-    sides = [(side, path[place]) for side, path in ((versions.swapped(), bad), (versions, good)) if place in path]
+def _edits_at(versions: Versions, stage: Stage, good: _Path, bad: _Path) -> Iterator[Edit]:
+    """The edits at a stage, the likeliest first. A new rule that drops the packet outranks the rule that it no longer gets to."""
+    sides = [(side, path[stage]) for side, path in ((versions.swapped(), bad), (versions, good)) if stage in path]
     for side, _hop in sides:
-        yield from devices.port_edits(side, place.port) if place.port else devices.device_edits(side, place.device)
-    if place in bad:
-        yield from _step_edits(versions.swapped(), _effective(bad[place].steps)[-1:])
+        yield from devices.port_edits(side, stage.port) if stage.port else devices.device_edits(side, stage.device)
+    if stage in bad:
+        yield from _step_edits(versions.swapped(), _effective(bad[stage].steps)[-1:])
     for side, hop in reversed(sides):
         yield from _step_edits(side, _effective(hop.steps))
-        yield from _look_up_edits(side, place, hop)
-    for rule in _rules_at(good, place):
-        yield from rules.order_edits(versions, rule, _rules_at(bad, place))
+        yield from _look_up_edits(side, stage, hop)
+    for rule in _rules_at(good, stage):
+        yield from rules.order_edits(versions, rule, _rules_at(bad, stage))
 
 
 def _effective(steps: Sequence[Step]) -> list[Step]:
@@ -159,14 +159,14 @@ def _step_edits(versions: Versions, steps: Sequence[Step]) -> Iterator[Edit]:
             yield from devices.balancer_edits(versions, step.device, step.packet)
 
 
-def _look_up_edits(versions: Versions, place: Place, hop: _Hop) -> Iterator[Edit]:
-    """Of what decides a packet's way without a step of its own."""
-    if place.port is None and place.device in versions.own.bridges:
-        yield from devices.table_edits(versions, place.device, hop.packet, hop.next_hop)
-    if not place.is_inbound:
+def _look_up_edits(versions: Versions, stage: Stage, hop: _Hop) -> Iterator[Edit]:
+    """The edits of ARP and MAC tables, announcements and DHCP routes, which steer a packet without leaving a step."""
+    if stage.port is None and stage.device in versions.own.bridges:
+        yield from devices.table_edits(versions, stage.device, hop.packet, hop.next_hop)
+    if not stage.is_inbound:
         return
-    port = versions.own.port(place.port)
+    port = versions.own.port(stage.port)
     if port.is_uplink:
-        yield from devices.announcement_edits(versions, place.device, hop.packet.destination)
+        yield from devices.announcement_edits(versions, stage.device, hop.packet.destination)
     elif port.is_bound:
-        yield from devices.dhcp_edits(versions, place.device, hop.packet.source)
+        yield from devices.dhcp_edits(versions, stage.device, hop.packet.source)

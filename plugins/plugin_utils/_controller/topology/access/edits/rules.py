@@ -19,7 +19,7 @@ _CONDITION_FIELDS = attrgetter(*(field.name for field in fields(Condition)))
 
 
 def rule_edits(versions: Versions, rule: Rule) -> Iterator[Edit]:
-    """Nothing if the other version has an equal rule in the same chain."""
+    """The edits that added, deleted or altered a rule; none if the other version has an equal rule in the same chain."""
     if _counterpart(versions.other, rule):
         return
     prefixes = (*filter(None, (rule.condition.source, rule.condition.destination)), *(target.first_address for target in rule.nat_targets))
@@ -49,7 +49,7 @@ def member_edits(versions: Versions, rule: Rule, packet: Packet) -> Iterator[Edi
 
 
 def order_edits(versions: Versions, rule: Rule, rivals: Sequence[Rule]) -> Iterator[Edit]:
-    """rivals: the rules that applied to the packet in the other version."""
+    """An edit for each rival that precedes the rule only in the other version. rivals: the rules that applied to the packet there."""
     moved = _counterpart(versions.other, rule)
     for rival in rivals:
         own_rival = _counterpart(versions.own, rival)
@@ -71,7 +71,7 @@ def _address_edits(versions: Versions, rule: Rule, group: str, address: str) -> 
 
 
 def _counterpart(topology: Topology, rule: Rule) -> Rule | None:
-    """By content, because Neutron makes all rules of a port or firewall again, with new UUIDs, when it updates one."""
+    """The rule with the same content in the same chain. Neutron gives all rules of a port or firewall new UUIDs when it updates one."""
     content = _content(rule)
     return next((other for other in topology.rules_of(rule.chain_id).known if _content(other) == content), None)
 

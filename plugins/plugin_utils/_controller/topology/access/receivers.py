@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Names for the ends of connections."""
+"""The kinds, names and addresses of receivers."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ _LONGEST_RUN = 8  # more consecutive addresses on one port are a network behind 
 
 
 def receiver_kind(topology: Topology, receiver: str) -> ReceiverKind:
-    """service: a port of DHCP, of a load balancer or of a service container."""
+    """Classify a receiver. A "service" is a port of DHCP, of a load balancer or of a service container."""
     if receiver == OUTSIDE:
         return "outside"
     if receiver not in topology.ports:

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What the topology leads to is alive: pool members, failover addresses, service containers, and the way in from upstream."""
+"""Dead ends of the topology: lost pool members, unclaimed failover addresses, stopped containers and unannounced networks."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ _CONTAINERS = {
 
 
 def problems(cloud: Cloud, guests: Guests, decider: Decider) -> list[Problem]:
-    """Never raises."""
+    """All dead ends. Never raises: an inspection stops at what cannot be simulated."""
     topology = cloud.topology
     inspections = [_dead_members(cloud, router) for router in topology.routers.values() if router.balancer_id]
     inspections += [_dead_failover(cloud, port) for port in topology.ports.values() if not port.is_bound and not port.peer_id]
@@ -65,7 +65,7 @@ def _dead_failover(cloud: Cloud, port: Port) -> Iterator[Problem]:
 
 
 def _is_pair_of(port: NeutronPort, address: str) -> bool:
-    """A pair that covers the port's own address is for routing, as is a port without security. Spare ports lie beside such VMs too."""
+    """Whether a port has an allowed pair for failover of this address. A pair that also covers its own address is for routing."""
     covering = (pair for pair in port.address_pairs or () if contains(pair, address))
     return any(not contains(pair, own) for pair in covering for own in filter(is_ipv4, port.addresses or ()))
 
@@ -127,18 +127,13 @@ def _stopped_containers(cloud: Cloud) -> Iterator[Problem]:
         said = f" ({container.message.splitlines()[0]})" if container.message and container.message.strip() else ""
         text = f"the container for {purpose} of {device} {state}{said}, so {effect}"
         fix = f"Search the agent's log on {host} for it." if host else "Check that a host with a container weight above 0 is alive."
+        subject = names.Named("container", container.id, container.id)
         with suppress(NotSimulated):
-            yield Problem(
-                Kind.DEAD_END,
-                names.Named("container", container.id, container.id),
-                text,
-                fix,
-                cloud.behind(port.device_id),
-            )
+            yield Problem(Kind.DEAD_END, subject, text, fix, cloud.behind(port.device_id))
 
 
 def _unannounced(cloud: Cloud, guests: Guests, decider: Decider) -> Iterator[Problem]:
-    """Raises NotSimulated or MalformedAddress."""
+    """The public networks that VMs use and their edge does not announce. Raises NotSimulated or MalformedAddress."""
     topology, announcements = cloud.topology, decider.announcements
     for edge, announced in announcements.networks.items():
         missing: dict[str | None, list[str]] = defaultdict(list)
