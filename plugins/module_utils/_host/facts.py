@@ -34,31 +34,28 @@ from .overlay.datapath import Datapath
 from .overlay.path_flows import PathFlows
 from .overlay.tunnels import Tunnels
 from .overlay.upcalls import Upcalls
-from .underlay.addresses import Address
 from .underlay.bonds import Bond
 from .underlay.clock import Clock
-from .underlay.conntrack_facts import Conntrack
 from .underlay.filesystems import Filesystem
 from .underlay.firewall import Firewall
 from .underlay.host import Host
+from .underlay.ip_addr import Address
+from .underlay.ip_neigh import Neighbour
 from .underlay.ipsec import Policy
 from .underlay.kernel import Kernel
-from .underlay.kernel_log_facts import KernelLog
+from .underlay.kernel_log import KernelLog
 from .underlay.link_settings import LinkSettings
-from .underlay.links import Link
+from .underlay.links import DroppingQueue, Link
+from .underlay.listening import NamespaceSocket
 from .underlay.memory import Memory
 from .underlay.names import Name
-from .underlay.neighbours import Neighbour
-from .underlay.probes import Probes
+from .underlay.probes import Probes, ServerPing
 from .underlay.processors import Processors
-from .underlay.queues import DroppingQueue
 from .underlay.routes import Route
 from .underlay.routing_rules import RoutingRule
 from .underlay.security import Security
-from .underlay.server_pings import ServerPing
-from .underlay.sockets import Socket
-from .underlay.stack import Stack
-from .underlay.watch_facts import Series
+from .underlay.stack import Conntrack, Stack
+from .underlay.watch import Series
 from .vm.facts import Libvirt
 from .zookeeper.facts import Zookeeper
 
@@ -98,7 +95,7 @@ class HostFacts(TypedDict):
     clock: Clock | None
     firewall: Firewall | None
     ipsec: Annotated[list[Policy] | None, "IPsec policies, if any. Keys are never read."]
-    sockets: Annotated[list[Socket] | None, "Listening sockets."]
+    sockets: Annotated[list[NamespaceSocket] | None, "Listening sockets."]
     link_settings: Annotated[list[LinkSettings] | None, "Physical interfaces, if any."]
     bonds: Annotated[list[Bond] | None, "Bonds, if any."]
     memory: Memory | None

@@ -10,7 +10,6 @@ from pathlib import Path
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsing.grep import files
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.services import logs
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay import ip_neigh
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import text
 
 ROOT = Path(__file__).parents[3]
@@ -41,17 +40,6 @@ def test_both_read_the_same(monkeypatch: pytest.MonkeyPatch, module, pattern: st
     quickly = list(map(read, texts))
     monkeypatch.setattr(module, pattern, re.compile("(?!)"))
     assert list(map(read, texts)) == quickly
-
-
-@pytest.mark.parametrize(
-    ("read", "fixture", "ignored"),
-    [
-        (ip_neigh.parse, "ip_neigh/iproute2-6.1.txt", " router"),
-    ],
-)
-def test_usual_lines_read_like_those_with_an_ignored_field(read, fixture: str, ignored: str) -> None:
-    usual = (ROOT / "tests/fixtures" / fixture).read_text()
-    assert read(usual).data == read("".join(f"{line.rstrip()}{ignored}\n" for line in usual.splitlines())).data != []
 
 
 def test_files_from_grep_keep_their_lines_in_order() -> None:

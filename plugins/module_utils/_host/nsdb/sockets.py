@@ -14,13 +14,13 @@ from typing import Any, Dict
 
 from ..parsing.lines import Scan, nonblank
 from ..parsing.parsed import Parsed
-from ..underlay import socket_addresses
+from ..underlay import listening
 
 Connection = Dict[str, Any]
 
 # ss -i prints the keys of TCP MD5 before its heading, without a blank.
 _HEADER = re.compile(
-    r"(?:\S{0,400}(?:State|Netid) +){0,2}Recv-Q +Send-Q +.*|Proto +Recv-Q.*|Active Internet connections.*|" + socket_addresses.TITLE
+    r"(?:\S{0,400}(?:State|Netid) +){0,2}Recv-Q +Send-Q +.*|Proto +Recv-Q.*|Active Internet connections.*|" + listening.TITLE
 )
 _NOTE = re.compile(r"\((?:Not all|No info|servers|only).*|will not be shown.*|you would have to be root.*")
 _NETSTAT = re.compile(r"tcp6?\s+[0-9]+\s+[0-9]+\s+(\S+)\s+(\S+)\s+([A-Z0-9_]+)(?:\s+(.*))?")
@@ -48,7 +48,7 @@ def parse(text: str) -> Parsed[list[Connection]]:
             connections.append(connection)
         elif not line.terminated:
             scan.truncated = True
-        elif connections and socket_addresses.DETAILS.fullmatch(line.text):
+        elif connections and listening.DETAILS.fullmatch(line.text):
             continue
         elif not _NOTE.fullmatch(stripped):
             scan.reject(line)
@@ -61,11 +61,11 @@ def _connection(line: str) -> Connection | None:
         owners = _netstat_owners(program)
     elif ss := _SS.fullmatch(line):
         state, local_column, peer_column, users = ss.groups("")
-        owners = [{"name": name, "pid": int(pid)} for name, pid in socket_addresses.USER.findall(users)]
+        owners = [{"name": name, "pid": int(pid)} for name, pid in listening.USER.findall(users)]
     else:
         return None
-    local = socket_addresses.endpoint(local_column)
-    peer = socket_addresses.endpoint(peer_column)
+    local = listening.endpoint(local_column)
+    peer = listening.endpoint(peer_column)
     if local is None or peer is None:
         return None
     return {

@@ -159,22 +159,10 @@ def get_int(record: dict[str, Any], name: str) -> int | None:
     return value if isinstance(value, int) and not isinstance(value, bool) else None
 
 
-def get_bool(record: dict[str, Any], name: str) -> bool | None:
-    """A boolean field, or None if it is missing or has another type."""
-    value = record.get(name)
-    return value if isinstance(value, bool) else None
-
-
 def get_str(record: dict[str, Any], name: str) -> str | None:
     """A string field, or None if it is missing or has another type."""
     value = record.get(name)
     return value if isinstance(value, str) else None
-
-
-def get_lower(record: dict[str, Any], name: str) -> str | None:
-    """A string field in lower case, or None if it is missing, empty or has another type."""
-    value = get_str(record, name)
-    return value.lower() if value else None
 
 
 def get_object(record: dict[str, Any], name: str) -> dict[str, Any]:

@@ -6,17 +6,12 @@ from __future__ import annotations
 
 from ..agent import midolman_conf, mn_conf
 from ..parsing.memo import memoised
-from ..underlay import ethtool, modinfo, proc_modules, system
 from . import connect, logback_xml, logs, packages, ps
 
 parse_connect = memoised(connect.parse)
-parse_ethtool = memoised(ethtool.parse)
 parse_logback_xml = memoised(logback_xml.parse)
 parse_logs = memoised(logs.parse)
 parse_midolman_conf = memoised(midolman_conf.parse)
 parse_mn_conf = memoised(mn_conf.parse)
-parse_modinfo = memoised(modinfo.parse)
 parse_packages = memoised(packages.parse)
-parse_proc_modules = memoised(proc_modules.parse)
 parse_ps = memoised(ps.parse)
-parse_system = memoised(system.parse)

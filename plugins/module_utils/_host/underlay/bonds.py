@@ -4,13 +4,44 @@
 
 from __future__ import annotations
 
+import re
+from typing import TypedDict
+
 from ..annotated import Annotated
 from ..evidence import Evidence, subsystem
-from . import bonding
+from ..parsing.lines import Scan, nonblank
+from ..parsing.numbers import maybe_integer
+from ..parsing.parsed import Parsed, blank
 from .kernel_files import RESOURCES, read_resources
 
 
-class Bond(bonding.Bond):
+class Member(TypedDict):
+    """One interface of a bond. Missing fields are None."""
+
+    name: Annotated[str, "The interface."]
+    up: Annotated[bool | None, "Link monitoring reports it as up."]
+    speed_mbps: Annotated[int | None, "Its speed, in megabits per second."]
+    duplex: Annotated[str | None, "Full or Half."]
+    failures: Annotated[int | None, "Link failures since it joined the bond (count)."]
+    mac: Annotated[str | None, "Its permanent MAC address."]
+    aggregator: Annotated[int | None, "802.3ad: its aggregator; it carries no traffic if this differs from the bond's (id)."]
+    partner_mac: Annotated[str | None, "802.3ad: the partner's address; zeros if there is no partner."]
+    distributing: Annotated[bool | None, "802.3ad: LACP lets it send traffic."]
+
+
+class BondStatus(TypedDict):
+    """One bond."""
+
+    mode: Annotated[str | None, "The bonding mode, as the kernel prints it."]
+    up: Annotated[bool | None, "Link monitoring reports at least one member as up."]
+    active: Annotated[str | None, "The active member, in modes that have one."]
+    aggregator: Annotated[int | None, "802.3ad: the aggregator in use (id)."]
+    partner_mac: Annotated[str | None, "802.3ad: the switch's MAC address; zeros if there is no partner."]
+    min_links: Annotated[int | None, "802.3ad: the bond is down while fewer members than this have a link (count)."]
+    members: Annotated[list[Member], "Its members."]
+
+
+class Bond(BondStatus):
     name: Annotated[str, "The bond's interface."]
     down_members: Annotated[list[str], "Members without a link."]
     unbundled_members: Annotated[list[str], "802.3ad: members with a link that get no LACP answer, or that their switch does not bundle."]
@@ -19,6 +50,99 @@ class Bond(bonding.Bond):
 
 _SECTION_PREFIX = "bond "
 _NO_PARTNER = "00:00:00:00:00:00"
+_TITLE = re.compile(r"Ethernet Channel Bonding Driver: .*")
+_FIELD = re.compile(r"([A-Za-z0-9][A-Za-z0-9_ ./()-]{1,60}):(?: +(.*))?")
+_HEADINGS = re.compile(
+    r"802\.3ad info|Active Aggregator Info:|details (?:actor|partner) lacp pdu:|(?:ARP|NS IPv6) .*|bond \S{1,64} has no active aggregator"
+)
+_ACTOR_DETAILS = "details actor lacp pdu:"
+_PARTNER_DETAILS = "details partner lacp pdu:"
+_DUPLEX = {"full": "Full", "half": "Half"}
+_SPEED = re.compile(r"([0-9]{1,7}) ?Mbps")
+_NONE = ("None", "")
+_DISTRIBUTING = 0x20  # a bit of the port state (IEEE 802.1AX)
+
+
+def parse_bonding(text: str) -> Parsed[list[BondStatus]]:
+    """/proc/net/bonding/IF: a bond and the interfaces in it; several files one after another are several bonds.
+
+    Ethernet Channel Bonding Driver: v3.7.1 (April 27, 2011)
+
+    Bonding Mode: IEEE 802.3ad Dynamic link aggregation
+    MII Status: up
+    Slave Interface: eth2
+    MII Status: down
+    Aggregator ID: 2
+
+    Returns the bonds in order. Their names are not in the files.
+    """
+    scan = Scan(text)
+    bonds: list[BondStatus] = []
+    heading = ""
+    for line, stripped in nonblank(text):
+        field = _FIELD.fullmatch(stripped)
+        if _TITLE.fullmatch(stripped):
+            bonds.append({**blank(BondStatus), "members": []})
+            heading = ""
+        elif bonds and _HEADINGS.fullmatch(stripped):
+            heading = stripped
+        elif bonds and field and line.terminated:
+            name, value = field.groups("")
+            if name == "Slave Interface":
+                bonds[-1]["members"].append({**blank(Member), "name": value})
+                heading = ""
+            elif bonds[-1]["members"]:
+                _update_member(bonds[-1]["members"][-1], name, value, heading)
+            else:
+                _update_bond(bonds[-1], name, value)
+        else:
+            scan.reject(line)
+    return scan.result(bonds, understood=bool(bonds))
+
+
+def _update_bond(bond: BondStatus, name: str, value: str) -> None:
+    if name == "Bonding Mode":
+        bond["mode"] = value
+    elif name == "MII Status":
+        bond["up"] = value == "up"
+    elif name == "Currently Active Slave":
+        bond["active"] = None if value in _NONE else value
+    elif name == "Aggregator ID":
+        bond["aggregator"] = maybe_integer(value)
+    elif name == "Partner Mac Address":
+        bond["partner_mac"] = value.lower()
+    elif name == "Min links":
+        bond["min_links"] = maybe_integer(value)
+
+
+def _update_member(member: Member, name: str, value: str, heading: str) -> None:
+    if name == "MII Status":
+        # "going down" and "going back" are transitional states.
+        member["up"] = value == "up"
+    elif name == "Speed":
+        member["speed_mbps"] = _speed_mbps(value)
+    elif name == "Duplex":
+        member["duplex"] = _DUPLEX.get(value)
+    elif name == "Link Failure Count":
+        member["failures"] = maybe_integer(value)
+    elif name == "Permanent HW addr":
+        member["mac"] = value.lower() or None
+    elif name == "Aggregator ID":
+        member["aggregator"] = maybe_integer(value)
+    elif name == "system mac address" and heading == _PARTNER_DETAILS:
+        member["partner_mac"] = value.lower() or None
+    elif name == "port state" and heading == _ACTOR_DETAILS:
+        member["distributing"] = _is_distributing(value)
+
+
+def _speed_mbps(text: str) -> int | None:
+    speed = _SPEED.fullmatch(text)
+    return int(speed.group(1)) if speed else None
+
+
+def _is_distributing(port_state: str) -> bool | None:
+    bits = maybe_integer(port_state)
+    return None if bits is None else bool(bits & _DISTRIBUTING)
 
 
 @subsystem("bonds", [RESOURCES])
@@ -29,12 +153,12 @@ def build(evidence: Evidence) -> list[Bond]:
     for header, section in evidence.sections(RESOURCES).items():
         if header.startswith(_SECTION_PREFIX):
             name = header[len(_SECTION_PREFIX) :]
-            statuses = evidence.parse_section_if_any(RESOURCES, section, bonding.parse) or []
+            statuses = evidence.parse_section_if_any(RESOURCES, section, parse_bonding) or []
             bonds.extend(_bond(name, status) for status in statuses)
     return bonds
 
 
-def _bond(name: str, status: bonding.Bond) -> Bond:
+def _bond(name: str, status: BondStatus) -> Bond:
     """The bond with the members that carry nothing, by reason. The kernel shows partners and the active aggregator to root only."""
     up_members = [member for member in status["members"] if member["up"]]
     active_aggregator = status["aggregator"] or next((member["aggregator"] for member in up_members), None)
@@ -55,7 +179,7 @@ def _bond(name: str, status: bonding.Bond) -> Bond:
     )
 
 
-def _is_unbundled(member: bonding.Member, bond_partner: str | None, in_active_aggregator: bool) -> bool:
+def _is_unbundled(member: Member, bond_partner: str | None, in_active_aggregator: bool) -> bool:
     """Whether the member gets no LACP answer, or its switch does not bundle it."""
     partner = member["partner_mac"]
     if (partner or bond_partner) == _NO_PARTNER:

@@ -5,73 +5,127 @@
 from __future__ import annotations
 
 import re
-from typing import (
-    Any,
-    Literal,
-    Mapping,
-    NamedTuple,
-    TypedDict,
-)
+from datetime import datetime
+from typing import Any, Literal, Mapping, TypedDict
 
 from ..annotated import Annotated
 from ..evidence import Evidence, Missing, convert_each, epoch_seconds, sections_by_name, subsystem
+from ..parsing.lines import Scan, nonblank
+from ..parsing.numbers import optional_int, utc_offset_s
 from ..parsing.parsed import TOOL_ERROR, Parsed, blank
 from ..parsing.sections import Section
-from . import chronyc, chronyc_sources, date, ntpq, timedatectl
-
-Daemon = Literal["chrony", "ntpd", "openntpd", "timesyncd"]
-SourceState = Literal["selected", "candidate", "rejected", "falseticker", "unreachable"]
+from .time_daemons import Daemon, ListedSource, SyncStatus, parse_chronyc, parse_chronyc_sources, parse_ntpq, parse_timedatectl
 
 
-class Source(TypedDict):
-    name: Annotated[str, "The source's address or name."]
-    state: Annotated[
-        SourceState,
-        "selected, candidate, rejected (not good enough), falseticker, or unreachable.",
-    ]
-    stratum: Annotated[int | None, "Hops from a reference clock (count); 16 means unsynchronised."]
-    reach: Annotated[int | None, "Bit mask of the last eight polls; 255 if all were answered."]
-    answered: Annotated[int | None, "How many of the last eight polls were answered (count)."]
-    offset_s: Annotated[float | None, "Offset from this source, in seconds; positive if the host is ahead."]
-
-
-class Clock(TypedDict):
-    """The system clock and its synchronisation."""
+class WallClock(TypedDict):
+    """The host's clock when the command ran."""
 
     utc_offset_s: Annotated[int | None, "Local time minus UTC, in seconds."]
     timezone: Annotated[str | None, "The time zone's abbreviation: JST, UTC, +09, …"]
     epoch_s: Annotated[int | None, "The host's time, in seconds since 1970-01-01 UTC."]
-    daemon: Annotated[
-        Daemon | None,
-        "The time daemon that answered; null if none did or it could not be identified.",
-    ]
+
+
+_CLOCK = re.compile(r"([0-9]{1,12})\s+([+-])([0-9]{2}):?([0-9]{2})(?:\s+(\S{1,40}))?")
+# The default format in English locales. Only these zone names are unambiguous.
+_MONTH_FIRST = re.compile(
+    r"[A-Z][a-z]{2} +([A-Z][a-z]{2}) +([0-9]{1,2}) ([0-9]{2}:[0-9]{2}:[0-9]{2})(?: ([AP]M))? +([A-Z]{1,6}|[+-][0-9]{2,4}) ([0-9]{4})"
+)
+# The day before the month, as newer C libraries have it in English, and the standards' forms (date -R, date -Is).
+_DAY_FIRST = re.compile(
+    r"[A-Z][a-z]{2},? +([0-9]{1,2}) +([A-Z][a-z]{2}) +([0-9]{4}) +([0-9]{2}:[0-9]{2}:[0-9]{2})(?: ([AP]M))? +([A-Z]{1,6}|[+-][0-9]{2,4})"
+)
+_ISO = re.compile(r"([0-9]{4}-[0-9]{2}-[0-9]{2})[T ]([0-9]{2}:[0-9]{2}:[0-9]{2})(?:[.,][0-9]{1,9})? ?([+-][0-9]{2}:?[0-9]{2}|Z)")
+# In other languages, only the zone is read.
+_ANY_LANGUAGE = re.compile(r"(?=.{0,60}(?<![0-9])[0-9]{4}(?![0-9]))[^\n]{3,50}?[0-9]{2}:[0-9]{2}:[0-9]{2} ([A-Z]{1,6})(?: [0-9]{4})?")
+_OFFSET = re.compile(r"([+-])([0-9]{2}):?([0-9]{2})")
+_UTC = ("UTC", "GMT")
+
+
+def parse_date(text: str) -> Parsed[WallClock]:
+    """`date '+%s %z %Z'`, or `date`: the wall clock and the time zone.
+
+    1795353042 +0900 JST
+    Sun Nov 22 13:10:42 UTC 2026
+
+    Returns the first line that reads like a clock.
+    """
+    scan = Scan(text)
+    clock: WallClock | None = None
+    for line, stripped in nonblank(text):
+        if clock is None:
+            clock = _wall_clock(stripped, line.terminated)
+            if clock is not None:
+                continue
+        scan.reject(line)
+    return scan.result(clock or blank(WallClock), understood=clock is not None)
+
+
+def _wall_clock(line: str, terminated: bool) -> WallClock | None:
+    match = _CLOCK.fullmatch(line)
+    if match is None:
+        return _from_date(line) if terminated else None
+    epoch, sign, hours, minutes, zone = match.groups()
+    # An unterminated line is usable once it reaches the third word.
+    if not terminated and not zone:
+        return None
+    return WallClock(epoch_s=int(epoch), utc_offset_s=utc_offset_s(sign, hours, minutes), timezone=zone)
+
+
+def _from_date(line: str) -> WallClock | None:
+    if month_first := _MONTH_FIRST.fullmatch(line):
+        month, day, time, am_or_pm, zone, year = month_first.groups()
+    elif day_first := _DAY_FIRST.fullmatch(line):
+        day, month, year, time, am_or_pm, zone = day_first.groups()
+    elif iso := _ISO.fullmatch(line):
+        date, time, zone = iso.groups()
+        return _from_local_time(f"{date} {time}", "%Y-%m-%d %H:%M:%S", zone.replace("Z", "+00:00"))
+    else:
+        return _from_localised_date(line)
+    if am_or_pm:
+        return _from_local_time(f"{year} {month} {day} {time} {am_or_pm}", "%Y %b %d %I:%M:%S %p", zone)
+    return _from_local_time(f"{year} {month} {day} {time}", "%Y %b %d %H:%M:%S", zone)
+
+
+def _from_localised_date(line: str) -> WallClock | None:
+    match = _ANY_LANGUAGE.fullmatch(line)
+    if match is None:
+        return None
+    zone = match.group(1)
+    return WallClock(epoch_s=None, utc_offset_s=0 if zone in _UTC else None, timezone=zone)
+
+
+def _from_local_time(local_time: str, time_format: str, zone: str) -> WallClock | None:
+    """Interpret a date's fields. The epoch time is only known if the zone is numeric or clearly UTC."""
+    try:
+        local_s = int(datetime.strptime(f"{local_time} +0000", f"{time_format} %z").timestamp())
+    except ValueError:
+        return None
+    if zone in _UTC:
+        return WallClock(epoch_s=local_s, utc_offset_s=0, timezone=zone)
+    offset = _OFFSET.fullmatch(zone)
+    if offset is None:
+        return WallClock(epoch_s=None, utc_offset_s=None, timezone=zone)
+    offset_s = utc_offset_s(*offset.groups())
+    return WallClock(epoch_s=local_s - offset_s, utc_offset_s=offset_s, timezone=None)
+
+
+SourceState = Literal["selected", "candidate", "rejected", "falseticker", "unreachable"]
+
+
+class Source(ListedSource):
+    state: Annotated[SourceState, "selected, candidate, rejected (not good enough), falseticker, or unreachable."]
+    answered: Annotated[int | None, "How many of the last eight polls were answered (count)."]
+
+
+class Clock(WallClock, SyncStatus):
+    """The system clock and its synchronisation."""
+
     daemon_stopped: Annotated[bool, "No time daemon is running, and no tool reports that something else sets the clock."]
-    synced: Annotated[
-        bool | None,
-        "A time daemon has selected a source other than the host's own clock. It may still follow an inaccurate source.",
-    ]
-    source: Annotated[str | None, "The selected source."]
-    stratum: Annotated[int | None, "Hops from a reference clock (count)."]
-    offset_s: Annotated[float | None, "Offset from the selected source, in seconds; positive if the host is ahead."]
     sources: Annotated[list[Source] | None, "The daemon's sources; null if not reported (timesyncd, openntpd)."]
-    disagreeing: Annotated[
-        list[str] | None,
-        "Sources that disagree, so that none is selected; null if not reported.",
-    ]
+    disagreeing: Annotated[list[str] | None, "Sources that disagree, so that none is selected; null if not reported."]
     disagree_s: Annotated[float | None, "Spread of the disagreeing sources, in seconds."]
     skew_s: Annotated[float | None, "Offset from the controller's clock, in seconds; positive if the host is ahead."]
     skew_error_s: Annotated[float | None, "Margin of error of skew_s (half the round trip), in seconds."]
-
-
-class _SyncStatus(NamedTuple):
-    """The fields of Clock that come from the time daemon."""
-
-    daemon: Daemon | None = None
-    synced: bool | None = None
-    source: str | None = None
-    stratum: int | None = None
-    offset_s: float | None = None
-    sources: list[Source] | None = None
 
 
 _DATE = "underlay.clock"
@@ -84,14 +138,11 @@ _OWN_CLOCK = re.compile(r"127\.127\.1\.|LOCAL\(")
 # ntpctl: "4/4 peers valid, constraint offset -1s, clock synced, stratum 3", "0/4 peers valid, clock unsynced"
 _OPENNTPD_STATUS = re.compile(r"\bclock (?:synced, stratum ([0-9]{1,3})|unsynced)")
 _TIMESYNCD = "systemd-timesyn"  # the kernel shortens the names of processes
-_SELECTED_TALLIES = "*o"
-_STATE_OF_TALLY: dict[str, SourceState] = {"*": "selected", "o": "selected", "+": "candidate", "#": "candidate", "x": "falseticker"}
-_STATE_OF_CHRONY_SOURCE: dict[str, SourceState] = {
-    "selected": "selected",
-    "combined": "candidate",
-    "not_combined": "rejected",
-    "variable": "rejected",
-    "falseticker": "falseticker",
+# By chronyd's word or ntpq's tally code. Any other source is rejected.
+_SOURCE_STATES: dict[str, SourceState] = {
+    **dict.fromkeys(("selected", "*", "o"), "selected"),
+    **dict.fromkeys(("combined", "+", "#"), "candidate"),
+    **dict.fromkeys(("falseticker", "x"), "falseticker"),
     "unreachable": "unreachable",
 }
 
@@ -99,29 +150,25 @@ _STATE_OF_CHRONY_SOURCE: dict[str, SourceState] = {
 @subsystem("clock", [_DATE, _TIME_DAEMON])
 def build(evidence: Evidence) -> Clock:
     """Combine `date`, the time daemon and the controller's own measurement. Any one of them is enough."""
-    reading = evidence.read_optional(_DATE, date.parse, empty_is_known=False)
+    reading = evidence.read_optional(_DATE, parse_date, empty_is_known=False)
     try:
-        status = _sync_status(evidence)
+        status, listed_sources = _ask_daemons(evidence)
     except Missing as missing:
         evidence.note_gap(str(missing))
-        status = _SyncStatus()
+        status, listed_sources = blank(SyncStatus), None
     measured: Mapping[str, Any] = evidence.host.get("clock") or {}
-    if reading is None and status.synced is None and measured.get("skew_s") is None:
+    if reading is None and status["synced"] is None and measured.get("skew_s") is None:
         raise Missing(evidence.describe_gaps() or "no command reported the time")
-    reading = reading or blank(date.Clock)
-    disagreeing = _disagreeing_sources(status)
+    reading = reading or blank(WallClock)
+    sources = convert_each(_source, listed_sources)
+    # A conflict only counts if it stops the daemon from selecting a source.
+    disagreeing = _falsetickers(sources) if status["synced"] is False else []
     return Clock(
-        utc_offset_s=reading["utc_offset_s"],
-        timezone=reading["timezone"],
-        epoch_s=reading["epoch_s"],
-        daemon=status.daemon,
-        daemon_stopped=status.daemon is None and not status.synced and _runs_no_daemon(evidence),
-        synced=status.synced,
-        source=status.source,
-        stratum=status.stratum,
-        offset_s=status.offset_s,
-        sources=status.sources,
-        disagreeing=None if status.sources is None else [source["name"] for source in disagreeing],
+        **reading,
+        **status,
+        daemon_stopped=status["daemon"] is None and not status["synced"] and _runs_no_daemon(evidence),
+        sources=sources,
+        disagreeing=None if sources is None else [source["name"] for source in disagreeing],
         disagree_s=_spread_s(disagreeing),
         skew_s=_skew_s(evidence, measured.get("skew_s"), reading["epoch_s"]),
         skew_error_s=measured.get("skew_error_s"),
@@ -151,8 +198,8 @@ def _skew_s(evidence: Evidence, measured_s: float | None, host_time_s: int | Non
     return round(measured_s + jump_s, 3)
 
 
-def _sync_status(evidence: Evidence) -> _SyncStatus:
-    """The status of the first time daemon that answers. A host may have the clients of all of them installed."""
+def _ask_daemons(evidence: Evidence) -> tuple[SyncStatus, list[ListedSource] | None]:
+    """The status and the sources of the first time daemon that answers. A host may have the clients of all of them installed."""
     # The exit code comes from the last "command -v", so it only shows which tool is missing.
     text = evidence.text(_TIME_DAEMON, accept=None)
     answers = {tool: section for tool, section in sections_by_name(text).items() if section.text.strip()}
@@ -160,23 +207,25 @@ def _sync_status(evidence: Evidence) -> _SyncStatus:
     daemon_is_down = "ntpq: read: Connection refused" in evidence.stderr(_TIME_DAEMON)
 
     if "chronyc" in answers:
-        tracking = evidence.parse_section(_TIME_DAEMON, answers["chronyc"], chronyc.parse_tracking)
+        tracking = evidence.parse_section(_TIME_DAEMON, answers["chronyc"], parse_chronyc)
         if tracking is not None:
-            return _chrony_status(evidence, tracking, answers.get("chronyc_sources"))
-        daemon_is_down |= _is_refusal(chronyc.parse_tracking(answers["chronyc"].text))
+            if not tracking["synced"]:
+                tracking["stratum"] = tracking["offset_s"] = None
+            return tracking, evidence.parse_section_if_any(_TIME_DAEMON, answers.get("chronyc_sources"), parse_chronyc_sources)
+        daemon_is_down |= _is_refusal(parse_chronyc(answers["chronyc"].text))
 
     if "ntpq" in answers:
-        peers = evidence.parse_section(_TIME_DAEMON, answers["ntpq"], ntpq.parse)
+        peers = evidence.parse_section(_TIME_DAEMON, answers["ntpq"], parse_ntpq)
         if peers is not None:
-            return _ntpd_status(peers)
-        daemon_is_down |= _is_refusal(ntpq.parse(answers["ntpq"].text))
+            return _ntpd_status(peers), peers
+        daemon_is_down |= _is_refusal(parse_ntpq(answers["ntpq"].text))
 
     status = _openntpd_status(answers.get("ntpctl")) or _systemd_status(evidence, answers, daemon_is_down)
     if status is not None:
-        return status
+        return status, None
     if daemon_is_down:
         # A client is installed but its daemon is not running, so nothing disciplines the clock.
-        return _SyncStatus(synced=False)
+        return _status(None, synced=False), None
     raise Missing(f"{_TIME_DAEMON}: no time daemon answered")
 
 
@@ -193,41 +242,30 @@ def _is_refusal(parsed: Parsed[Any]) -> bool:
     return parsed.state == TOOL_ERROR and ("Cannot talk to daemon" in error or "Connection refused" in error)
 
 
-def _chrony_status(evidence: Evidence, tracking: chronyc.Tracking, source_list: Section | None) -> _SyncStatus:
-    synced = tracking["synced"]
-    sources = evidence.parse_section_if_any(_TIME_DAEMON, source_list, chronyc_sources.parse)
-    return _SyncStatus(
-        daemon="chrony",
-        synced=synced,
-        source=tracking["source"],
-        stratum=tracking["stratum"] if synced else None,
-        offset_s=tracking["offset_s"] if synced else None,
-        sources=convert_each(_chrony_source, sources),
-    )
+def _status(daemon: Daemon | None, synced: bool, stratum: int | None = None) -> SyncStatus:
+    """A status that names no source."""
+    return SyncStatus(daemon=daemon, synced=synced, source=None, stratum=stratum, offset_s=None)
 
 
-def _ntpd_status(peers: list[ntpq.Peer]) -> _SyncStatus:
-    sources = [_ntpd_source(peer) for peer in peers]
+def _ntpd_status(peers: list[ListedSource]) -> SyncStatus:
     for peer in peers:
-        if peer["tally"] in _SELECTED_TALLIES and not is_own_clock(peer["remote"]):
+        if _SOURCE_STATES.get(peer["daemon_state"]) == "selected" and not is_own_clock(peer["name"]):
             stratum = None if peer["stratum"] is None else peer["stratum"] + 1
-            return _SyncStatus("ntpd", synced=True, source=peer["remote"], stratum=stratum, offset_s=peer["offset_s"], sources=sources)
-    return _SyncStatus("ntpd", synced=False, sources=sources)
+            return SyncStatus(daemon="ntpd", synced=True, source=peer["name"], stratum=stratum, offset_s=peer["offset_s"])
+    return _status("ntpd", synced=False)
 
 
-def _openntpd_status(answer: Section | None) -> _SyncStatus | None:
+def _openntpd_status(answer: Section | None) -> SyncStatus | None:
     status = _OPENNTPD_STATUS.search(answer.text) if answer else None
     if status is None:
         return None
-    stratum = status[1]
-    if stratum is None:
-        return _SyncStatus("openntpd", synced=False)
-    return _SyncStatus("openntpd", synced=True, stratum=int(stratum))
+    stratum = optional_int(status[1])
+    return _status("openntpd", synced=stratum is not None, stratum=stratum)
 
 
-def _systemd_status(evidence: Evidence, answers: Mapping[str, Section], other_daemon_is_down: bool) -> _SyncStatus | None:
+def _systemd_status(evidence: Evidence, answers: Mapping[str, Section], other_daemon_is_down: bool) -> SyncStatus | None:
     """What timedatectl reports, whichever daemon sets the clock. Raises Missing if it cannot be trusted."""
-    systemd = evidence.parse_section_if_any(_TIME_DAEMON, answers.get("timedatectl"), timedatectl.parse)
+    systemd = evidence.parse_section_if_any(_TIME_DAEMON, answers.get("timedatectl"), parse_timedatectl)
     if systemd is None or systemd["synchronized"] is None:
         return None
     other_daemons = [name for name in answers["running"].text.split() if name != _TIMESYNCD] if "running" in answers else []
@@ -238,36 +276,17 @@ def _systemd_status(evidence: Evidence, answers: Mapping[str, Section], other_da
     if timesyncd_runs is None:
         has_other_client = "chronyc" in answers or "ntpq" in answers
         timesyncd_runs = systemd["ntp_enabled"] and not has_other_client
-    if timesyncd_runs and not other_daemon_is_down:
-        return _SyncStatus("timesyncd", synced=systemd["synchronized"])
-    return _SyncStatus(synced=systemd["synchronized"])
+    return _status("timesyncd" if timesyncd_runs and not other_daemon_is_down else None, systemd["synchronized"])
 
 
-def _chrony_source(source: chronyc_sources.Source) -> Source:
-    return _source(source["name"], _STATE_OF_CHRONY_SOURCE[source["state"]], source["stratum"], source["reach"], source["offset_s"])
+def _source(listed: ListedSource) -> Source:
+    reach = listed["reach"]
+    state = "unreachable" if reach == 0 else _SOURCE_STATES.get(listed["daemon_state"], "rejected")
+    return Source(**listed, state=state, answered=None if reach is None else bin(reach).count("1"))
 
 
-def _ntpd_source(peer: ntpq.Peer) -> Source:
-    return _source(peer["remote"], _STATE_OF_TALLY.get(peer["tally"], "rejected"), peer["stratum"], peer["reach"], peer["offset_s"])
-
-
-def _source(name: str, state: SourceState, stratum: int | None, reach: int | None, offset_s: float | None) -> Source:
-    last_eight_polls = None if reach is None else reach & 0xFF
-    return Source(
-        name=name,
-        state="unreachable" if reach == 0 else state,
-        stratum=stratum,
-        reach=last_eight_polls,
-        answered=None if last_eight_polls is None else bin(last_eight_polls).count("1"),
-        offset_s=offset_s,
-    )
-
-
-def _disagreeing_sources(status: _SyncStatus) -> list[Source]:
-    """The conflicting sources, if the conflict stops the daemon from selecting one."""
-    if status.sources is None or status.synced is not False:
-        return []
-    return [source for source in status.sources if source["state"] == "falseticker"]
+def _falsetickers(sources: list[Source] | None) -> list[Source]:
+    return [source for source in sources or () if source["state"] == "falseticker"]
 
 
 def _spread_s(sources: list[Source]) -> float | None:

@@ -15,9 +15,10 @@ import re
 from typing import TypedDict
 
 from ..annotated import Annotated
+from ..evidence import Evidence, subsystem
 from ..parsing.lines import Scan
 from ..parsing.parsed import Parsed
-from . import interface
+from . import ip_link
 
 
 class Address(TypedDict):
@@ -30,6 +31,7 @@ class Address(TypedDict):
     scope: Annotated[str | None, "The address scope: global, link, host or a number."]
 
 
+_COMMAND = "underlay.ip_addr"
 # Lines that describe the interface rather than its addresses, including the counters of -s.
 _OTHER = re.compile(r"\s+(?:link/\S+|valid_lft|altname|alias|[RT]X(?: errors)?:|[0-9][0-9 ]*$|vf [0-9]+|promiscuity)")
 _ADDRESS = re.compile(r"[0-9a-fA-F:.]{2,45}")
@@ -40,43 +42,29 @@ _PREFIX_LENGTH = re.compile(r"[0-9]{1,3}")
 def parse(text: str) -> Parsed[list[Address]]:
     """The addresses in the tool's order."""
     scan = Scan(text)
-    reader = _Reader()
+    addresses: list[Address] = []
+    link: str | None = None  # the interface that indented lines belong to
     for line, _stripped in scan.complete_lines():
-        if not reader.read(line.text):
+        if line.text[0].isspace():
+            if not link or not _read_indented(addresses, link, line.text):
+                scan.reject(line)
+        elif header := ip_link.from_header(line.text):
+            link = header["name"]
+        elif link is None or not ip_link.is_broken_off(line.text):
+            link = None
             scan.reject(line)
-    return scan.result(reader.addresses, understood=bool(reader.addresses) or reader.link is not None)
+    return scan.result(addresses, understood=bool(addresses) or link is not None)
 
 
-class _Reader:
-    """Reads addresses line by line."""
-
-    def __init__(self) -> None:
-        self.addresses: list[Address] = []
-        self.link: str | None = None  # the interface that indented lines belong to
-
-    def read(self, line: str) -> bool:
-        """Read a non-blank line. Returns False if it is not recognised."""
-        if not line[0].isspace():
-            return self._read_unindented(line)
-        if self.link is None:
-            return False
-        words = line.split()
-        if words[0] in _ADDRESS_BITS:
-            return bool(self.link) and self._add_address(self.link, words)
-        return _OTHER.match(line) is not None or interface.is_detail(line)
-
-    def _read_unindented(self, line: str) -> bool:
-        if self.link is not None and interface.is_broken_off(line):
-            return True
-        header = interface.from_header(line)
-        self.link = header["name"] if header else None
-        return header is not None
-
-    def _add_address(self, link: str, words: list[str]) -> bool:
-        address = _address(link, words)
-        if address is not None:
-            self.addresses.append(address)
-        return address is not None
+def _read_indented(addresses: list[Address], link: str, line: str) -> bool:
+    """Add the address on a line, or skip a detail of the interface. Returns False if the line is neither."""
+    words = line.split()
+    if words[0] not in _ADDRESS_BITS:
+        return _OTHER.match(line) is not None or ip_link.is_detail(line)
+    address = _address(link, words)
+    if address is not None:
+        addresses.append(address)
+    return address is not None
 
 
 def _address(link: str, words: list[str]) -> Address | None:
@@ -91,3 +79,9 @@ def _address(link: str, words: list[str]) -> Address | None:
         return None
     scope = options[options.index("scope") + 1] if "scope" in options[:-1] else None
     return Address(link=link, family=family, address=address.lower(), prefix_length=int(length), scope=scope)
+
+
+@subsystem("addresses", [_COMMAND])
+def build(evidence: Evidence) -> list[Address]:
+    """The addresses as `ip addr` lists them. Every host has one, so empty output means unknown."""
+    return evidence.read(_COMMAND, parse, empty_is_known=False)

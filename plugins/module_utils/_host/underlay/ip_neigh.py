@@ -13,6 +13,7 @@ import re
 from typing import TypedDict
 
 from ..annotated import Annotated
+from ..evidence import Evidence, subsystem
 from ..parsing.lines import each_line
 from ..parsing.parsed import Parsed
 
@@ -26,6 +27,7 @@ class Neighbour(TypedDict):
     state: Annotated[str | None, "REACHABLE, STALE, DELAY, PROBE (all three normal ageing), PERMANENT, NOARP, INCOMPLETE, FAILED."]
 
 
+_COMMAND = "underlay.ip_neigh"
 _STATES = frozenset("INCOMPLETE REACHABLE STALE DELAY PROBE FAILED NOARP PERMANENT NONE".split())
 _ADDRESS = re.compile(r"[0-9]{1,3}(?:\.[0-9]{1,3}){3}|[0-9a-fA-F]{0,4}:[0-9a-fA-F:.]{1,41}")
 
@@ -39,16 +41,15 @@ def _neighbour(line: str) -> Neighbour | None:
     address, *words = line.split()
     if not _ADDRESS.fullmatch(address):
         return None
-    if len(words) == 5:  # most entries; this is faster than the general case
-        dev, link, lladdr, mac, state = words
-        if dev == "dev" and lladdr == "lladdr" and state in _STATES:
-            return {"address": address, "link": link, "mac": mac.lower(), "state": state}
     word_after = dict(zip(words, words[1:]))
     states = [word for word in words if word in _STATES]
     if "dev" not in word_after and not states and words != ["proxy"]:
         return None
-    return Neighbour(address=address, link=word_after.get("dev"), mac=word_after.get("lladdr", "").lower() or None, state=_last(states))
+    state = states[-1] if states else None
+    return Neighbour(address=address, link=word_after.get("dev"), mac=word_after.get("lladdr", "").lower() or None, state=state)
 
 
-def _last(states: list[str]) -> str | None:
-    return states[-1] if states else None
+@subsystem("neighbours", [_COMMAND])
+def build(evidence: Evidence) -> list[Neighbour]:
+    """The entries as `ip neigh` lists them. An empty table is a valid result."""
+    return evidence.read(_COMMAND, parse)

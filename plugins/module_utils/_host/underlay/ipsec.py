@@ -4,18 +4,90 @@
 
 from __future__ import annotations
 
+import re
+from typing import TypedDict
+
+from ..annotated import Annotated
 from ..evidence import Evidence, subsystem
-from . import ip_xfrm
-from .ip_xfrm import Policy
+from ..parsing.lines import Scan
+from ..parsing.parsed import Parsed
+
+
+class Policy(TypedDict):
+    """One policy."""
+
+    source: Annotated[str, "Source network, with prefix length."]
+    destination: Annotated[str, "Destination network, with prefix length."]
+    protocol: Annotated[str | None, "The protocol that it selects, such as udp or gre; null for all."]
+    port: Annotated[int | None, "The destination port that it selects; null for all."]
+    narrowed: Annotated[bool, "It also selects by something else, such as a source port, a mark or an interface."]
+    direction: Annotated[str | None, "in, out or fwd; null for the policy of one socket."]
+    priority: Annotated[int, "Of the policies that select a packet, the one with the lowest number applies."]
+    action: Annotated[str, "protect (by IPsec), block or bypass."]
+
 
 _COMMAND = "underlay.ipsec"
+_SELECTOR = re.compile(r"src (\S{1,50}) dst (\S{1,50})(?: proto (\S{1,20}))?( sport [0-9]{1,5})?(?: dport ([0-9]{1,5}))?( .*)?")
+_DIRECTION = re.compile(
+    r"(?:dir (in|out|fwd)|socket (?:in|out))( action block)?(?: action allow)?(?: index \S+)? priority ([0-9]{1,10})\b.*"
+)
+_DETAIL = re.compile(r"(?:proto|level|enc-mask|security|crypto|lifetime|limit:|expire|add) .*")
 
 
-__all__ = ["Policy", "build"]
+def parse_ip_xfrm(text: str) -> Parsed[list[Policy]]:
+    """`ip xfrm policy list`: which traffic the kernel encrypts or blocks.
+
+    src 172.16.0.11/32 dst 172.16.0.0/24 proto udp dport 6677
+        dir out priority 0 ptype main
+        tmpl src 0.0.0.0 dst 0.0.0.0
+            proto esp reqid 1 mode transport
+
+    Returns the policies in the tool's order.
+    """
+    scan = Scan(text)
+    policies: list[Policy] = []
+    for line, stripped in scan.complete_lines():
+        selector = _SELECTOR.fullmatch(stripped)
+        if selector:
+            policies.append(_policy(selector))
+        elif not policies or not _read_detail(policies[-1], stripped):
+            scan.reject(line)
+    return scan.result(policies, understood=bool(policies))
+
+
+def _policy(selector: re.Match[str]) -> Policy:
+    source, destination, protocol, source_port, port, rest = selector.groups()
+    return Policy(
+        source=source,
+        destination=destination,
+        protocol=protocol,
+        port=int(port) if port else None,
+        narrowed=bool(source_port or rest),
+        direction=None,
+        priority=0,
+        action="bypass",
+    )
+
+
+def _read_detail(policy: Policy, line: str) -> bool:
+    """Returns False if the line is not recognised."""
+    if heading := _DIRECTION.fullmatch(line):
+        policy["direction"], blocks, priority = heading.groups()
+        policy["priority"] = int(priority)
+        if blocks:
+            policy["action"] = "block"
+    elif line.startswith("tmpl "):
+        if policy["action"] != "block":
+            policy["action"] = "protect"
+    elif line.startswith(("mark ", "if_id ")):
+        policy["narrowed"] = True
+    else:
+        return _DETAIL.fullmatch(line) is not None
+    return True
 
 
 @subsystem("ipsec", [_COMMAND], groups=["compute", "gateway"])
 def build(evidence: Evidence) -> list[Policy]:
     """The policies for traffic, without those by which a key exchange daemon exempts its own sockets."""
     evidence.require_command(_COMMAND)
-    return [policy for policy in evidence.read(_COMMAND, ip_xfrm.parse) if policy["direction"]]
+    return [policy for policy in evidence.read(_COMMAND, parse_ip_xfrm) if policy["direction"]]

@@ -5,16 +5,104 @@
 from __future__ import annotations
 
 import re
-from typing import (
-    TypedDict,
-)
+from typing import TypedDict
 
 from ..annotated import Annotated
 from ..evidence import Evidence, Missing, sections_by_name, subsystem
+from ..parsing.errors import error_message
+from ..parsing.lines import Scan, nonblank
+from ..parsing.memo import memoised
+from ..parsing.numbers import maybe_integer
+from ..parsing.parsed import Parsed, blank
 from ..parsing.sections import Section
-from ..services import shared
-from . import modinfo, proc_modules
 from .host import read_system
+
+
+class Module(TypedDict):
+    """One loaded module."""
+
+    name: str
+    references: int | None  # None: the kernel does not count them
+    used_by: list[str]
+
+
+_MODULE_NAME = re.compile(r"[A-Za-z0-9_-]{1,64}")
+
+
+def parse_proc_modules(text: str) -> Parsed[list[Module]]:
+    """`/proc/modules` and `lsmod`: loaded kernel modules.
+
+    openvswitch 70989 3 vport_vxlan,vport_gre, Live 0xffffffffa0326000 (OE)
+
+    Returns the modules in the kernel's order.
+    """
+    scan = Scan(text)
+    modules: list[Module] = []
+    has_heading = False
+    for line, stripped in nonblank(text):
+        words = stripped.split()
+        if not modules and words[:2] == ["Module", "Size"]:
+            has_heading = True
+        elif line.terminated and (module := _module(words)):
+            modules.append(module)
+        else:
+            scan.reject(line)
+    return scan.table_result(modules, has_heading)
+
+
+def _module(words: list[str]) -> Module | None:
+    if len(words) < 3:
+        return None
+    # lsmod leaves out the users if there are none.
+    name, size, count, users = [*words, ""][:4]
+    references = maybe_integer(count)
+    if not size.isdecimal() or not _MODULE_NAME.fullmatch(name):
+        return None
+    if references is None and count != "-":
+        return None
+    return Module(name=name, references=references, used_by=[user for user in users.split(",") if user not in ("", "-", "[permanent]")])
+
+
+class ModuleFile(TypedDict):
+    """A kernel module's file. Missing fields are None."""
+
+    filename: str | None
+    built_in: bool | None  # the kernel has it without a file
+    vermagic: str | None
+
+
+_MODINFO_FIELDS = frozenset(("filename", "name", "license", "description", "author", "version", "srcversion", "depends", "vermagic"))
+_FIELD = re.compile(r"([A-Za-z0-9_ -]{1,40}):(?:[ \t]+(.*)|$)")
+
+
+def parse_modinfo(text: str) -> Parsed[ModuleFile]:
+    """`modinfo openvswitch`: the file that would be loaded for a module, and for which kernel it was built.
+
+    filename:       /lib/modules/3.13.0-24-generic/kernel/net/openvswitch/openvswitch.ko
+    depends:        libcrc32c,vxlan,gre
+    intree:         Y
+    vermagic:       3.13.0-24-generic SMP mod_unload modversions
+
+    Returns the first value of each field; "parm" and signatures are skipped.
+    """
+    scan = Scan(text)
+    fields: dict[str, str] = {}
+    for line, _stripped in nonblank(text):
+        is_indented = line.text[0].isspace()
+        if is_indented and fields:
+            continue  # the rest of a signature
+        field = _FIELD.fullmatch(line.text)
+        if field is None or is_indented or not line.terminated or error_message(line.text):
+            scan.reject(line)
+            continue
+        name, value = field.groups("")
+        fields.setdefault(name.strip(), value.strip())
+    if _MODINFO_FIELDS.isdisjoint(fields):
+        scan.reject_all()
+        return scan.result(blank(ModuleFile), understood=False)
+    filename = fields.get("filename")
+    built_in = None if filename is None else filename == "(builtin)"
+    return scan.result(ModuleFile(filename=filename, built_in=built_in, vermagic=fields.get("vermagic")), understood=True)
 
 
 class Kernel(TypedDict):
@@ -34,6 +122,8 @@ _COMMAND = "underlay.kernel_modules"
 _OVS_MODULES = ("openvswitch", "openvswitch_mod")  # early out-of-tree packages used the second name
 _MODULE_NOT_FOUND = re.compile(r"(?i)openvswitch'? not found|could not find module|could not get modinfo")
 _GREP_FOUND_NOTHING = 1
+_shared_modules = memoised(parse_proc_modules)
+_shared_modinfo = memoised(parse_modinfo)
 
 
 @subsystem("kernel", [_COMMAND], groups=["compute", "gateway"])
@@ -43,8 +133,8 @@ def build(evidence: Evidence) -> Kernel:
     listings = sections_by_name(evidence.text(_COMMAND, accept=None))
     modules = None
     if "" in listings:
-        modules = evidence.parse_section(_COMMAND, listings[""], shared.parse_proc_modules, empty_is_known=False)
-    ovs_file = evidence.parse_section_if_any(_COMMAND, listings.get("modinfo"), shared.parse_modinfo)
+        modules = evidence.parse_section(_COMMAND, listings[""], _shared_modules, empty_is_known=False)
+    ovs_file = evidence.parse_section_if_any(_COMMAND, listings.get("modinfo"), _shared_modinfo)
     built_in = _is_built_in(evidence, listings.get("builtin"), ovs_file)
 
     ovs_is_known = ovs_file is not None or built_in is not None or _file_is_missing(evidence)
@@ -52,31 +142,24 @@ def build(evidence: Evidence) -> Kernel:
         raise Missing(f"{_COMMAND} has no module information")
     if modules is None:
         evidence.note_gap(f"{_COMMAND} has no list of loaded modules")
-        names = None
-        ovs_loaded = None
-        nftables_in_use = None
-    else:
-        names = sorted(module["name"] for module in modules)
-        ovs_loaded = any(name in names for name in _OVS_MODULES)
-        nftables_in_use = any(map(_holds_nftables_rules, modules))
     return Kernel(
-        ovs_loaded=ovs_loaded,
+        ovs_loaded=None if modules is None else any(module["name"] in _OVS_MODULES for module in modules),
         ovs_built_in=built_in,
         ovs_file=ovs_file["filename"] if ovs_file else None,
         ovs_matches_running=built_in or _matches_running_kernel(evidence, ovs_file),
-        modules=names,
-        nftables_in_use=nftables_in_use,
+        modules=None if modules is None else sorted(module["name"] for module in modules),
+        nftables_in_use=None if modules is None else any(map(_holds_nftables_rules, modules)),
     )
 
 
-def _holds_nftables_rules(module: proc_modules.Module) -> bool:
+def _holds_nftables_rules(module: Module) -> bool:
     """Merely running iptables-nft loads nf_tables, so being loaded says nothing about rules."""
     if module["name"] != "nf_tables":
         return False
     return module["references"] is None or module["references"] > len(module["used_by"])
 
 
-def _is_built_in(evidence: Evidence, search_result: Section | None, ovs_file: modinfo.ModuleFile | None) -> bool | None:
+def _is_built_in(evidence: Evidence, search_result: Section | None, ovs_file: ModuleFile | None) -> bool | None:
     """Whether Open vSwitch is built into the kernel, according to modinfo or to the search of modules.builtin."""
     if ovs_file is not None and ovs_file["built_in"]:
         return True
@@ -93,20 +176,18 @@ def _file_is_missing(evidence: Evidence) -> bool:
     return _MODULE_NOT_FOUND.search(evidence.stderr(_COMMAND)) is not None
 
 
-def _matches_running_kernel(evidence: Evidence, ovs_file: modinfo.ModuleFile | None) -> bool | None:
+def _matches_running_kernel(evidence: Evidence, ovs_file: ModuleFile | None) -> bool | None:
     """Whether the module that would be loaded was built for the running kernel; a missing file does not match."""
     if ovs_file is None:
         return False if _file_is_missing(evidence) else None
     running_release = read_system(evidence)["kernel"]
-    if running_release is None:
-        return None
     releases = _releases_of(ovs_file)
-    if not releases:
+    if running_release is None or not releases:
         return None
     return releases == {running_release}
 
 
-def _releases_of(module_file: modinfo.ModuleFile) -> set[str]:
+def _releases_of(module_file: ModuleFile) -> set[str]:
     """The kernel releases that a module's version magic and its directory name."""
     releases = set()
     if module_file["vermagic"]:

@@ -1,14 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The kernel log from `dmesg` (also -T, -x, -r), `journalctl -k` or kern.log, optionally preceded by the host's clock and uptime.
-
-1795353042 2026-11-22 22:10:42 +0900
-350735.47 234388.90
-[350001.861336] Out of memory: Killed process 1440 (java) total-vm:8123456kB
-[Sun Nov 22 15:12:14 2026] ixgbe 0000:04:00.0 p1p1: NIC Link is Down
-kern  :info  : [ 1779.861336] br-overlay: port 1(tnvxlan) entered blocking state
-Nov 22 15:12:14 compute1 kernel: [ 1779.861336] nf_conntrack: table full, dropping packet
-"""
+"""Kernel messages that indicate problems."""
 
 from __future__ import annotations
 
@@ -16,19 +8,23 @@ import re
 from datetime import datetime, timedelta
 from typing import NamedTuple, TypedDict
 
+from ..annotated import Annotated
+from ..evidence import Evidence, Missing, age_s, subsystem
 from ..parsing import logtime
 from ..parsing.lines import Line, Scan, nonblank
 from ..parsing.memo import memoised
 from ..parsing.numbers import utc_offset_s
 from ..parsing.parsed import Parsed
+from ..services import messages as _messages
+from ..services.log_summary import is_in_last_hour
+from . import ip_link
 
 
-class Event(TypedDict):
+class Message(TypedDict):
     """One message."""
 
-    signature: str  # see SIGNATURES, or UNLISTED
+    signature: str  # see SIGNATURES, or _UNLISTED
     subject: str | None  # the process, interface, device, … that it is about
-    uptime_s: float | None  # when, in seconds since the host was started
     epoch_s: float | None  # when, in seconds since the epoch; None without the host's clock or uptime
     message: str
 
@@ -38,11 +34,11 @@ class Log(TypedDict):
 
     now_s: float | None
     lines: int  # messages in the text, of whatever meaning
-    events: list[Event]
-    unlisted: list[Event]  # of the last hour: messages without a signature that are not known to be harmless
+    events: list[Message]
+    unlisted: list[Message]  # of the last hour: messages without a signature that are not known to be harmless
 
 
-UNLISTED = "other"
+_UNLISTED = "other"
 # The first match gives the message's signature, and its group is the subject.
 SIGNATURES: tuple[tuple[str, str], ...] = (
     # VMs and systemd units that reached their own limit. Other cgroups are containers.
@@ -126,7 +122,7 @@ _MAX_LENGTH = 4096
 _MAX_EVENTS = 2000
 
 
-class _Message(NamedTuple):
+class _StampedText(NamedTuple):
     """A kernel message with the timestamps that were printed before it."""
 
     text: str
@@ -135,7 +131,17 @@ class _Message(NamedTuple):
 
 
 def parse(text: str) -> Parsed[Log]:
-    """The last 2000 known and unlisted messages, oldest first, and the total number of messages."""
+    """The kernel log from `dmesg` (also -T, -x, -r), `journalctl -k` or kern.log, optionally after the host's clock and uptime.
+
+    1795353042 2026-11-22 22:10:42 +0900
+    350735.47 234388.90
+    [350001.861336] Out of memory: Killed process 1440 (java) total-vm:8123456kB
+    [Sun Nov 22 15:12:14 2026] ixgbe 0000:04:00.0 p1p1: NIC Link is Down
+    kern  :info  : [ 1779.861336] br-overlay: port 1(tnvxlan) entered blocking state
+    Nov 22 15:12:14 compute1 kernel: [ 1779.861336] nf_conntrack: table full, dropping packet
+
+    Returns the last 2000 known and unlisted messages, oldest first, and the total number of messages.
+    """
     scan = Scan(text)
     reader = _Reader()
     for line, stripped in nonblank(text):
@@ -151,8 +157,8 @@ class _Reader:
 
     def __init__(self) -> None:
         self.now: logtime.Now | None = None
-        self.events: list[Event] = []
-        self.unlisted: list[Event] = []
+        self.events: list[Message] = []
+        self.unlisted: list[Message] = []
         self.message_count = 0
         self.has_journal_frame = False
         self._uptime_s: float | None = None
@@ -182,22 +188,22 @@ class _Reader:
             return False
         return True
 
-    def _add_event(self, message: _Message) -> None:
+    def _add_event(self, message: _StampedText) -> None:
         meaning = signature(message.text)
         if meaning is not None:
             self.events.append(self._event(message, *meaning))
         elif self._is_recent(message) and not _HARMLESS.search(message.text):
-            self.unlisted.append(self._event(message, UNLISTED, None))
+            self.unlisted.append(self._event(message, _UNLISTED, None))
 
-    def _event(self, message: _Message, name: str, subject: str | None) -> Event:
+    def _event(self, message: _StampedText, name: str, subject: str | None) -> Message:
         text = message.text.strip()[:300]
-        return Event(signature=name, subject=subject, uptime_s=message.uptime_s, epoch_s=self._epoch_s(message), message=text)
+        return Message(signature=name, subject=subject, epoch_s=self._epoch_s(message), message=text)
 
-    def _is_recent(self, message: _Message) -> bool:
+    def _is_recent(self, message: _StampedText) -> bool:
         epoch_s = self._epoch_s(message)
         return epoch_s is not None and self.now is not None and self.now.epoch_s - epoch_s <= _HOUR_S
 
-    def _epoch_s(self, message: _Message) -> float | None:
+    def _epoch_s(self, message: _StampedText) -> float | None:
         if message.epoch_s is not None:
             return message.epoch_s
         if message.uptime_s is None or self.now is None or self._uptime_s is None:
@@ -206,7 +212,7 @@ class _Reader:
         return round(boot_s + message.uptime_s, 3)
 
 
-def _split_timestamps(line: str, now: logtime.Now | None) -> _Message | None:
+def _split_timestamps(line: str, now: logtime.Now | None) -> _StampedText | None:
     """Split a line into its timestamps and its text. None if it starts with neither a timestamp nor a log level."""
     epoch_s: float | None = None
     uptime_s: float | None = None
@@ -223,7 +229,7 @@ def _split_timestamps(line: str, now: logtime.Now | None) -> _Message | None:
             offset = _skip(_SENDER, line, offset)
     if offset == 0:
         return None
-    return _Message(line[offset : offset + _MAX_LENGTH], uptime_s, epoch_s)
+    return _StampedText(line[offset : offset + _MAX_LENGTH], uptime_s, epoch_s)
 
 
 def _skip(pattern: re.Pattern[str], line: str, offset: int) -> int:
@@ -275,3 +281,96 @@ def signature(message: str) -> tuple[str, str | None] | None:
         if match:
             return name, next(filter(None, match.groups()), None)
     return None
+
+
+class Event(TypedDict):
+    signature: Annotated[
+        str,
+        "Its meaning: oom_kill, netdev_watchdog, hung_task, link_down, conntrack_full, …; see SIGNATURES in underlay/kernel_log.py.",
+    ]
+    subject: Annotated[str | None, "The affected process, interface or device."]
+    count: Annotated[int, "Occurrences (count)."]
+    last_hour: Annotated[int, "Occurrences in the last hour (count)."]
+    last_epoch_s: Annotated[float | None, "Time of the last occurrence, in seconds since 1970-01-01 UTC."]
+    age_s: Annotated[float | None, "Age of the last occurrence, in seconds."]
+    message: Annotated[str, "The latest message."]
+
+
+class KernelLog(TypedDict):
+    """Messages in the kernel buffer that indicate problems."""
+
+    events: Annotated[list[Event], "Similar messages are grouped, and ordered by their last occurrence."]
+    datapath: Annotated[list[_messages.MessageGroup], "What the datapath and the path of packets logged in the last hour, by message."]
+    messages: Annotated[list[_messages.MessageGroup], "All other messages of the last hour, known or not, except harmless ones."]
+
+
+_COMMAND = "underlay.kernel_log"
+_ANY_DATAPATH_MESSAGE = "openvswitch"
+_OTHER_DATAPATH = "other_datapath"
+_DATAPATH_SIGNATURES = (_ANY_DATAPATH_MESSAGE, _OTHER_DATAPATH, "datapath_over_mtu", "datapath_loop", "checksum_failure")
+_OUR_DATAPATH = "midonet"
+_OPEN_VSWITCH_DATAPATH = "ovs-system"
+
+
+@subsystem("kernel_log", [_COMMAND])
+def build(evidence: Evidence) -> KernelLog:
+    """The messages in the kernel's buffer."""
+    log = evidence.read(_COMMAND, parse, accept=None, empty_is_known=False)
+    error = evidence.error_line(_COMMAND)
+    if error and not log["lines"]:
+        # The pipeline succeeds on empty input, so only stderr shows that the log is unreadable.
+        raise Missing(f"{_COMMAND}: {error}")
+    of_datapath = [event for event in log["events"] if event["signature"] in _DATAPATH_SIGNATURES]
+    of_host = [event for event in log["events"] if event["signature"] not in _DATAPATH_SIGNATURES and event["epoch_s"] is not None]
+    return KernelLog(
+        events=[_event(messages, log["now_s"]) for messages in _group(log["events"])],
+        datapath=_messages.group(_occurrence(event, log["now_s"]) for event in _mark_other_datapaths(evidence, of_datapath)),
+        messages=_messages.group(_occurrence(event, log["now_s"]) for event in (*of_host, *log["unlisted"])),
+    )
+
+
+def _mark_other_datapaths(evidence: Evidence, events: list[Message]) -> list[Message]:
+    """Give a signature of their own to the messages about other datapaths and their ports, which share MidoNet's kernel module."""
+    if not events:
+        return []
+    links = ip_link.parse(evidence.without_gaps().stdout("underlay.ip_link")).data
+    foreign_names = {link["name"] for link in links if link["master"] == _OPEN_VSWITCH_DATAPATH}
+    return [{**event, "signature": _OTHER_DATAPATH} if _is_foreign(event, foreign_names) else event for event in events]
+
+
+def _is_foreign(event: Message, foreign_names: set[str]) -> bool:
+    names_a_datapath = event["signature"] == "datapath_loop"
+    if names_a_datapath:
+        return event["subject"] not in (None, _OUR_DATAPATH)
+    is_about_a_card = event["signature"] == "checksum_failure"
+    return event["subject"] in foreign_names and not is_about_a_card
+
+
+def _occurrence(event: Message, now: float | None) -> _messages.Occurrence:
+    age = age_s(event["epoch_s"], now)
+    signature = None if event["signature"] in (_ANY_DATAPATH_MESSAGE, _UNLISTED) else event["signature"]
+    return _messages.Occurrence(age and max(0.0, age), None, signature, event["message"])
+
+
+def _group(messages: list[Message]) -> list[list[Message]]:
+    """Group messages by signature and subject, ordered by last occurrence."""
+    groups: dict[tuple[str, str | None], list[Message]] = {}
+    for message in messages:
+        key = (message["signature"], message["subject"])
+        groups[key] = groups.pop(key, [])  # moves it to the end
+        groups[key].append(message)
+    return list(groups.values())
+
+
+def _event(messages: list[Message], now: float | None) -> Event:
+    last = messages[-1]
+    age = age_s(last["epoch_s"], now)
+    return Event(
+        signature=last["signature"],
+        subject=last["subject"],
+        count=len(messages),
+        last_hour=sum(is_in_last_hour(message["epoch_s"], now) for message in messages),
+        last_epoch_s=last["epoch_s"],
+        age_s=None if age is None else max(0.0, age),
+        message=last["message"],
+    )

@@ -4,18 +4,18 @@
 
 from __future__ import annotations
 
-from typing import (
-    TypedDict,
-)
+import re
+from typing import Callable, TypedDict
 
 from ..annotated import Annotated
 from ..evidence import Evidence, subsystem
-from ..services import shared
-from . import ethtool
+from ..parsing.lines import Line, Scan, nonblank
+from ..parsing.memo import memoised
+from ..parsing.parsed import TOOL_ERROR, Parsed, blank
 
 
 class LinkSettings(TypedDict):
-    name: Annotated[str, "The interface."]
+    name: Annotated[str | None, "The interface."]
     speed_mbps: Annotated[int | None, "Its speed, in megabits per second; null without a link."]
     duplex: Annotated[str | None, "Full or Half."]
     auto_negotiation: Annotated[bool | None, "Speed and duplex were negotiated."]
@@ -24,10 +24,7 @@ class LinkSettings(TypedDict):
     driver_version: Annotated[str | None, "The driver's version."]
     firmware: Annotated[str | None, "The firmware's version."]
     bus: Annotated[str | None, "Its PCI address."]
-    large_receive_offload: Annotated[
-        bool | None,
-        "Large receive offload is on, which breaks forwarded traffic.",
-    ]
+    large_receive_offload: Annotated[bool | None, "Large receive offload is on, which breaks forwarded traffic."]
     large_receive_offload_fixed: Annotated[bool | None, "The driver prevents LRO from being changed."]
     offloads: Annotated[list[str], "Checksum, segmentation and tunnel offloads that are on."]
 
@@ -45,29 +42,152 @@ _OFFLOADS = (
     "tx-udp_tnl-segmentation",
     "tx-udp_tnl-csum-segmentation",
 )
+_HEADING = re.compile(r"(Settings|Features|Offload parameters) for ([^\s:][^:]{0,63}):")
+_STATISTICS = ("NIC statistics:", "Per-queue statistics:")
+_SETTING = re.compile(r"([A-Za-z][A-Za-z0-9 ()/_-]{0,60}): *(.*)")
+# Link modes, FEC modes and message levels continue on indented lines.
+_CONTINUED = re.compile(
+    r"\s+(?:[0-9]{1,7}[Bb]ase\S{0,40}|drv|probe|link|timer|ifdown|ifup|rx_err|tx_err|tx_queued|intr|tx_done|rx_status|pktdata|hw|wol|unknown_\S{1,20}"
+    r"|0x[0-9a-f]{1,16}|None|RS|BASER|LLRS|Off|Auto|Symmetric|Receive-only|Transmit-only|Not reported)(?:\s.*)?"
+)
+_COUNTER = re.compile(r"(\S(?:.{0,120}\S)?): +(-?[0-9]{1,20})")
+_FEATURE = re.compile(r"([a-zA-Z0-9_-][a-zA-Z0-9_ -]{0,60}): (on|off)( \[.*\])?")
+_SPEED = re.compile(r"([0-9]{1,7})Mb/s.*")
+_DRIVER = {"driver": "driver", "version": "driver_version", "firmware-version": "firmware", "bus-info": "bus"}
+_OTHER_DRIVER_LINES = ("expansion-rom-version", "supports-")
+# ethtool prints this on stderr and continues.
+_NOTES = re.compile(
+    r"(?i)(?:netlink error: .*|no (?:stats|data) available|cannot get .*|cannot restore .*|actual changes:.*|standard stats for .*"
+    r"|ethtool: bad command line argument.*|offset [0-9]+.*)"
+)
+
+_match_heading = memoised(_HEADING.fullmatch)
+_match_feature = memoised(_FEATURE.fullmatch)
+_match_note = memoised(_NOTES.fullmatch)
+
+
+def parse_ethtool(text: str) -> Parsed[list[LinkSettings]]:
+    """`ethtool IF`, `ethtool -i IF`, `ethtool -S IF` and `ethtool -k IF`, alone or one after another for the same interface.
+
+    Settings for eth1:
+            Speed: 10000Mb/s
+            Link detected: yes
+    driver: ixgbe
+    NIC statistics:
+         rx_crc_errors: 0
+    Features for eth1:
+    large-receive-offload: off [fixed]
+
+    Releases before 3.3 call the last heading "Offload parameters for eth1:". What follows another "Settings for" is another interface.
+
+    Returns the interfaces in the order of the text. -i and -S alone don't print a name.
+    """
+    scan = Scan(text)
+    reader = _Reader()
+    for line, stripped in nonblank(text):
+        if not reader.read(line, stripped):
+            scan.reject(line)
+    if reader.notes and not reader.devices and not scan.unread:
+        return Parsed(TOOL_ERROR, [], [], reader.notes[0][:200])
+    return scan.result(reader.devices, understood=bool(reader.devices))
+
+
+class _Reader:
+    """Reads the sections of each interface line by line."""
+
+    def __init__(self) -> None:
+        self.devices: list[LinkSettings] = []
+        self.notes: list[str] = []
+        self._read_in_section: Callable[[LinkSettings, str], bool] | None = None
+
+    def read(self, line: Line, stripped: str) -> bool:
+        """Read a non-blank line. Returns False if it is not recognised."""
+        if heading := _match_heading(stripped):
+            self._start_named_section(*heading.groups())
+        elif stripped in _STATISTICS:
+            self._start_section(_skip_counter)
+        elif _match_note(stripped):
+            self.notes.append(stripped)
+        elif not line.terminated:
+            return False
+        else:
+            # The driver's section has no heading.
+            if line.text.rstrip().startswith("driver: "):
+                self._start_section(_read_driver_field)
+            return self._read_in_section is not None and self._read_in_section(self.devices[-1], line.text)
+        return True
+
+    def _start_named_section(self, title: str, name: str) -> None:
+        is_same_device = self.devices and title != "Settings" and self.devices[-1]["name"] in (None, name)
+        if not is_same_device:
+            self.devices.append(_new_device())
+        self.devices[-1]["name"] = name
+        self._read_in_section = _read_setting if title == "Settings" else _read_feature
+
+    def _start_section(self, read_line: Callable[[LinkSettings, str], bool]) -> None:
+        if not self.devices:
+            self.devices.append(_new_device())
+        self._read_in_section = read_line
+
+
+def _new_device() -> LinkSettings:
+    return {**blank(LinkSettings), "offloads": []}
+
+
+def _skip_counter(_device: LinkSettings, line: str) -> bool:
+    return _COUNTER.fullmatch(line.strip()) is not None
+
+
+def _read_driver_field(device: LinkSettings, line: str) -> bool:
+    name, colon, value = line.strip().partition(":")
+    if name in _DRIVER:
+        device[_DRIVER[name]] = value.strip() or None  # type: ignore[literal-required]
+    return bool(colon) and (name in _DRIVER or name.startswith(_OTHER_DRIVER_LINES))
+
+
+def _read_feature(device: LinkSettings, line: str) -> bool:
+    feature = _match_feature(line.strip())
+    if feature is None:
+        return False
+    name, state, remark = feature.groups("")
+    if name == "large-receive-offload":
+        device["large_receive_offload"] = state == "on"
+        device["large_receive_offload_fixed"] = "[fixed]" in remark
+    elif name in _OFFLOADS and state == "on":
+        device["offloads"] = sorted({*device["offloads"], name}, key=_OFFLOADS.index)
+    return True
+
+
+def _read_setting(device: LinkSettings, line: str) -> bool:
+    setting = _SETTING.fullmatch(line.strip())
+    if setting is None:
+        return _CONTINUED.fullmatch(line) is not None
+    name = setting.group(1)
+    value = setting.group(2).strip()
+    if name == "Speed":
+        device["speed_mbps"] = _speed_mbps(value)
+    elif name == "Duplex":
+        device["duplex"] = value if value in ("Full", "Half") else None
+    elif name == "Auto-negotiation":
+        device["auto_negotiation"] = {"on": True, "off": False}.get(value)
+    elif name == "Link detected":
+        device["link_detected"] = {"yes": True, "no": False}.get(value.partition(" ")[0])
+    return True
+
+
+def _speed_mbps(text: str) -> int | None:
+    speed = _SPEED.fullmatch(text)
+    # Old drivers report 65535 for "unknown".
+    if speed is None or speed.group(1) == "65535":
+        return None
+    return int(speed.group(1))
+
+
+_shared_ethtool = memoised(parse_ethtool)
 
 
 @subsystem("link_settings", [_COMMAND])
 def build(evidence: Evidence) -> list[LinkSettings]:
     """What ethtool reports for each physical interface. An empty list where there is none (containers, some clouds)."""
-    devices = evidence.read(_COMMAND, shared.parse_ethtool, accept=(0, 1, 75, 80, 81, 82))
-    return [_settings(device["name"], device) for device in devices if device["name"] is not None]
-
-
-def _settings(name: str, device: ethtool.Device) -> LinkSettings:
-    features = device["features"]
-    lro = features.get("large-receive-offload")
-    return LinkSettings(
-        name=name,
-        speed_mbps=device["speed_mbps"],
-        duplex=device["duplex"],
-        auto_negotiation=device["auto_negotiation"],
-        link_detected=device["link_detected"],
-        driver=device["driver"],
-        driver_version=device["driver_version"],
-        firmware=device["firmware"],
-        bus=device["bus"],
-        large_receive_offload=lro["on"] if lro else None,
-        large_receive_offload_fixed=lro["fixed"] if lro else None,
-        offloads=[offload for offload in _OFFLOADS if offload in features and features[offload]["on"]],
-    )
+    devices = evidence.read(_COMMAND, _shared_ethtool, accept=(0, 1, 75, 80, 81, 82))
+    return [device for device in devices if device["name"] is not None]

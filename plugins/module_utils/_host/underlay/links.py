@@ -1,18 +1,17 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Interfaces with their flags, counters, and counter deltas between the two samples."""
+"""Interfaces with their flags and counters, and what they and their queues dropped between the two samples."""
 
 from __future__ import annotations
 
-from typing import (
-    Any,
-    Mapping,
-    TypedDict,
-)
+import re
+from typing import Any, Mapping, TypedDict
 
 from ..annotated import Annotated
 from ..connectivity.own_objects import is_test_interface
 from ..evidence import Evidence, counter_deltas, subsystem
+from ..parsing.lines import Scan
+from ..parsing.parsed import Parsed
 from . import ip_link
 
 
@@ -35,18 +34,18 @@ class Link(ip_link.Link):
     delta: Growth | None
 
 
-_COMMAND = "underlay.ip_link"
+_LINKS = "underlay.ip_link"
 
 
 _COUNTERS = ("rx_packets", "rx_errors", "rx_dropped", "tx_packets", "tx_errors", "tx_dropped")
 
 
-@subsystem("links", [_COMMAND])
-def build(evidence: Evidence) -> list[Link]:
+@subsystem("links", [_LINKS])
+def build_links(evidence: Evidence) -> list[Link]:
     """The interfaces of the first sample, each with its growth until the second."""
-    first_sample = evidence.read(_COMMAND, ip_link.parse, empty_is_known=False)
-    second_sample = evidence.read_second_sample(_COMMAND, ip_link.parse) or []
-    seconds = evidence.seconds_between(_COMMAND)
+    first_sample = evidence.read(_LINKS, ip_link.parse, empty_is_known=False)
+    second_sample = evidence.read_second_sample(_LINKS, ip_link.parse) or []
+    seconds = evidence.seconds_between(_LINKS)
     # A recreated interface has a new index.
     later_links = {(link["name"], link["index"]): link for link in second_sample}
     links = []
@@ -99,3 +98,63 @@ def _bad_share(bad: int | None, good: int | None) -> float | None:
     if bad is None or good is None:
         return None
     return round(bad / (bad + good), 6) if bad else 0.0
+
+
+class Qdisc(TypedDict):
+    """One queueing discipline. The counters are None if their line is missing."""
+
+    kind: str
+    link: str
+    is_top: bool  # the root or the ingress discipline, whose counters include those of the ones below
+    sent: int | None  # packets
+    dropped: int | None
+
+
+_QDISC = re.compile(r"qdisc (\S{1,32}) [0-9a-f]{0,4}: dev (\S{1,64}) (root|parent \S{1,12})(?: .*)?")
+_QDISC_COUNTERS = re.compile(r"Sent [0-9]{1,20} bytes ([0-9]{1,20}) pkts? \(dropped ([0-9]{1,20}),.*")
+_TOP_PLACES = ("root", "parent ffff:fff1")
+
+
+def parse_tc_qdisc(text: str) -> Parsed[list[Qdisc]]:
+    """`tc -s qdisc show`: the counters of each queueing discipline.
+
+    qdisc fq_codel 0: dev eth1 root refcnt 2 limit 10240p flows 1024
+     Sent 8552 bytes 112 pkt (dropped 3, overlimits 0 requeues 0)
+
+    Returns the disciplines in the tool's order.
+    """
+    scan = Scan(text)
+    qdiscs: list[Qdisc] = []
+    for line, stripped in scan.complete_lines():
+        if head := _QDISC.fullmatch(stripped):
+            kind, link, place = head.groups()
+            qdiscs.append(Qdisc(kind=kind, link=link, is_top=place in _TOP_PLACES, sent=None, dropped=None))
+        elif qdiscs and (counters := _QDISC_COUNTERS.fullmatch(stripped)):
+            qdiscs[-1]["sent"], qdiscs[-1]["dropped"] = map(int, counters.groups())
+        else:
+            scan.reject(line)
+    return scan.result(qdiscs, understood=bool(qdiscs))
+
+
+class DroppingQueue(TypedDict):
+    link: Annotated[str, "The interface."]
+    kind: Annotated[str, "The queueing discipline, such as fq_codel, netem or ingress."]
+    dropped: Annotated[int, "Packets that it dropped between the samples (count)."]
+    passed: Annotated[int, "Packets that it sent in that time (count)."]
+
+
+_QUEUES = "underlay.queues"
+
+
+@subsystem("queues", [_QUEUES], groups=["compute", "gateway"])
+def build_queues(evidence: Evidence) -> list[DroppingQueue]:
+    """The queueing disciplines that dropped packets between the two samples. Empty without a second sample, or without tc."""
+    evidence.require_command(_QUEUES)
+    first_sample = {(qdisc["link"], qdisc["kind"]): qdisc for qdisc in evidence.read(_QUEUES, parse_tc_qdisc) if qdisc["is_top"]}
+    dropping = []
+    for qdisc in evidence.read_second_sample(_QUEUES, parse_tc_qdisc) or ():
+        before = first_sample.get((qdisc["link"], qdisc["kind"]))
+        deltas = counter_deltas(before, qdisc, ("sent", "dropped")) if before and qdisc["is_top"] else None
+        if deltas and deltas["dropped"]:
+            dropping.append(DroppingQueue(link=qdisc["link"], kind=qdisc["kind"], dropped=deltas["dropped"], passed=deltas["sent"] or 0))
+    return dropping

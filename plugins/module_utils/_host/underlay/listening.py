@@ -1,10 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Listening sockets from `ss -tulpn` (iproute2 3.x to 6.x) or `netstat -tulpen`, with or without headings.
-
-udp   UNCONN 0      0            0.0.0.0:6677      0.0.0.0:*    users:(("java",pid=1801,fd=5))
-tcp        0      0 0.0.0.0:2181            0.0.0.0:*               LISTEN      0          903393     1801/java
-"""
+"""Listening sockets on the host and in the BGP namespaces."""
 
 from __future__ import annotations
 
@@ -12,9 +8,41 @@ import re
 from typing import NamedTuple, Sequence, TypedDict
 
 from ..annotated import Annotated
+from ..evidence import Evidence, Missing, subsystem
 from ..parsing.lines import Line, Scan, nonblank
+from ..parsing.numbers import maybe_integer
 from ..parsing.parsed import Parsed
-from . import socket_addresses
+
+# The public patterns and endpoint() also serve the listings of connections.
+# netstat's title in any language.
+TITLE = r"[^0-9:]{0,40}(?:[Ii]nternet|\u30a4\u30f3\u30bf\u30fc\u30cd\u30c3\u30c8)[^0-9:]{0,60}"
+# The name and PID of each process in users:(("java",pid=1801,fd=5)).
+USER = re.compile(r"\(\"([^\"]{0,64})\",(?:pid=)?([0-9]{1,10}),(?:fd=)?[0-9]{1,10}\)")
+# The indented second line that ss -i and -e print.
+DETAILS = re.compile(r"[ \t]+\S.*")
+_MAPPED = "::ffff:"
+
+
+class Endpoint(NamedTuple):
+    """One end of a socket."""
+
+    address: str
+    link: str | None
+    port: int | None  # None: any
+
+
+def endpoint(text: str) -> Endpoint | None:
+    """Read ``0.0.0.0:2181``, ``*:*``, ``:::6688``, ``[::ffff:10.0.0.1]:22`` or ``127.0.0.53%lo:53``; None for anything else."""
+    host, colon, printed_port = text.rpartition(":")
+    port = maybe_integer(printed_port)
+    is_valid_port = printed_port == "*" if port is None else 0 <= port <= 65535
+    if not colon or not is_valid_port:
+        return None
+    address, _percent, link = host.strip("[]").partition("%")
+    # A dual-stack socket of Java shows IPv4 peers as mapped addresses.
+    if address.lower().startswith(_MAPPED) and "." in address:
+        address = address[len(_MAPPED) :]
+    return Endpoint(address, link or None, port)
 
 
 class Owner(TypedDict):
@@ -37,7 +65,7 @@ class Socket(TypedDict):
 
 _HEADING = re.compile(
     r"(?:Netid +|State +)+Recv-Q.*|Proto +Recv-Q.*|Active Internet connections.*|\((?:Not all|No info|servers|only).*|will not be shown.*"
-    rf"|{socket_addresses.TITLE}"
+    rf"|{TITLE}"
 )
 _SS = re.compile(r"(?:(tcp|udp|udpl|raw|sctp|dccp|mptcp)\s+)?(LISTEN|UNCONN)\s+[0-9]+\s+[0-9]+\s+(\S+)\s+(\S+)(?:\s+(\S.*))?")
 # The state column is empty for UDP.
@@ -64,7 +92,13 @@ class _Row(NamedTuple):
 
 
 def parse(text: str) -> Parsed[list[Socket]]:
-    """The sockets in the tool's order. Connections that are listed too are left out."""
+    """Listening sockets from `ss -tulpn` (iproute2 3.x to 6.x) or `netstat -tulpen`, with or without headings.
+
+    udp   UNCONN 0      0            0.0.0.0:6677      0.0.0.0:*    users:(("java",pid=1801,fd=5))
+    tcp        0      0 0.0.0.0:2181            0.0.0.0:*               LISTEN      0          903393     1801/java
+
+    Returns the sockets in the tool's order. Connections that are listed too are left out.
+    """
     scan = Scan(text)
     sockets: list[Socket] = []
     has_heading = False
@@ -82,7 +116,7 @@ def _read_line(sockets: list[Socket], line: Line) -> bool:
     row = _ss_row(stripped) or _netstat_row(stripped)
     if row is not None and _add_socket(sockets, row):
         return True
-    is_detail = sockets and socket_addresses.DETAILS.fullmatch(line.text)
+    is_detail = sockets and DETAILS.fullmatch(line.text)
     return bool(is_detail or _UNIX.fullmatch(stripped))
 
 
@@ -95,7 +129,7 @@ def _ss_row(line: str) -> _Row | None:
     if not protocol:
         # With only -t or -u there is no protocol column, but only TCP has the LISTEN state.
         protocol = "tcp" if state == "LISTEN" else "udp"
-    owners = [Owner(name=name, pid=int(pid)) for name, pid in socket_addresses.USER.findall(users)]
+    owners = [Owner(name=name, pid=int(pid)) for name, pid in USER.findall(users)]
     return _Row(local, is_listening=True, protocol=protocol, owners=owners)
 
 
@@ -118,7 +152,7 @@ def _netstat_row(line: str) -> _Row | None:
 
 def _add_socket(sockets: list[Socket], row: _Row) -> bool:
     """Add a row's socket if it is listening. Returns False if it lacks an address or a port."""
-    local = socket_addresses.endpoint(row.local)
+    local = endpoint(row.local)
     if local is None or local.port is None or not row.local.rpartition(":")[0]:
         return False
     if row.is_listening:
@@ -133,3 +167,30 @@ def _family(address: str) -> str | None:
     if address == "*":
         return None
     return "inet6" if ":" in address else "inet"
+
+
+class NamespaceSocket(Socket):
+    namespace: Annotated[str | None, "Its BGP namespace; null for the host's own namespace."]
+
+
+_COMMAND = "underlay.sockets"
+
+
+@subsystem("sockets", [_COMMAND])
+def build(evidence: Evidence) -> list[NamespaceSocket]:
+    """The sockets of all namespaces. Each has a section, and that of the host's own has no name."""
+    listings = evidence.sections(_COMMAND)
+    evidence.note_error_line(_COMMAND)
+    sockets: list[NamespaceSocket] = []
+    any_answered = False
+    for namespace, listing in listings.items():
+        if not listing.text.strip():
+            evidence.note_gap(f"{_COMMAND}: no output for {namespace}")
+            continue
+        listeners = evidence.parse_section(_COMMAND, listing, parse)
+        if listeners is not None:
+            any_answered = True
+            sockets.extend(NamespaceSocket(namespace=namespace or None, **listener) for listener in listeners)
+    if not any_answered:
+        raise Missing(f"{_COMMAND}: neither ss nor netstat answered")
+    return sockets

@@ -4,16 +4,17 @@
 
 from __future__ import annotations
 
-from typing import (
-    TypedDict,
-)
+import re
+from typing import TypedDict
 
 from ..annotated import Annotated
 from ..evidence import Evidence, Missing, share, subsystem
+from ..parsing.lines import Scan
+from ..parsing.numbers import maybe_integer, optional_int
+from ..parsing.parsed import Parsed
 from ..services import shared
 from ..services.daemons import PROCESSES, hides_processes
 from ..services.programs import identify_program
-from . import meminfo, proc_status
 from .kernel_files import RESOURCES, read_resources
 
 
@@ -38,6 +39,10 @@ class Memory(TypedDict):
     swapped: Annotated[list[Swapped] | None, "Processes with swapped memory, the largest first; null if not requested."]
 
 
+_MEMINFO_LINE = re.compile(r"([A-Za-z0-9_()]{1,40}):\s+([0-9]{1,20})( kB)?")
+_STATUS_LINE = re.compile(r"(?:/proc/([0-9]{1,10})/status:)?([A-Za-z][A-Za-z0-9_]{0,40}):(?:\t(.*))?")
+_SIZE = re.compile(r"([0-9]{1,18}) kB")
+_KIBIBYTE = 1024
 _SERVICES = ("agent", "cluster", "tomcat", "zookeeper", "cassandra")
 
 
@@ -47,27 +52,27 @@ def build(evidence: Evidence) -> Memory:
     text = read_resources(evidence).get("/proc/meminfo")
     if text is None:
         raise Missing(f"{RESOURCES} does not include /proc/meminfo")
-    memory = evidence.take(RESOURCES, meminfo.parse(text), empty_is_known=False)
+    memory = evidence.take(RESOURCES, parse_meminfo(text), empty_is_known=False)
     available = _available_bytes(memory)
     swapped = _swapped_processes(evidence)
     return Memory(
-        total_bytes=memory["total_bytes"],
+        total_bytes=memory.get("MemTotal"),
         available_bytes=available,
-        available_ratio=share(available, memory["total_bytes"]),
-        swap_total_bytes=memory["swap_total_bytes"],
-        swap_free_bytes=memory["swap_free_bytes"],
+        available_ratio=share(available, memory.get("MemTotal")),
+        swap_total_bytes=memory.get("SwapTotal"),
+        swap_free_bytes=memory.get("SwapFree"),
         services_swapped_bytes=None if swapped is None else _bytes_of_services(swapped),
         swapped=swapped,
     )
 
 
-def _available_bytes(memory: meminfo.Memory) -> int | None:
+def _available_bytes(memory: dict[str, int]) -> int | None:
     """MemAvailable, or an estimate of it before Linux 3.14."""
-    if memory["available_bytes"] is not None:
-        return memory["available_bytes"]
-    if memory["free_bytes"] is None or memory["cached_bytes"] is None:
+    if "MemAvailable" in memory:
+        return memory["MemAvailable"]
+    if "MemFree" not in memory or "Cached" not in memory:
         return None
-    return memory["free_bytes"] + memory["cached_bytes"] + (memory["buffers_bytes"] or 0)
+    return memory["MemFree"] + memory["Cached"] + memory.get("Buffers", 0)
 
 
 def _bytes_of_services(swapped: list[Swapped]) -> int:
@@ -79,12 +84,8 @@ def _swapped_processes(evidence: Evidence) -> list[Swapped] | None:
     section = evidence.sections(RESOURCES).get("swapped")
     if section is None:
         return None
-    statuses = evidence.parse_section_if_any(RESOURCES, section, proc_status.parse) or []
-    swapped = [
-        Swapped(pid=status["pid"], bytes=status["swapped_bytes"], program=None)
-        for status in statuses
-        if status["pid"] is not None and status["swapped_bytes"]
-    ]
+    processes = evidence.parse_section_if_any(RESOURCES, section, parse_proc_status) or []
+    swapped = [process for process in processes if process["bytes"]]
     if not swapped:
         return None if hides_processes(evidence, RESOURCES) else []
     # The status files have no command lines, so take them from the list of processes.
@@ -92,3 +93,52 @@ def _swapped_processes(evidence: Evidence) -> list[Swapped] | None:
     for process in swapped:
         process["program"] = identify_program(command_lines.get(process["pid"], ""))
     return sorted(swapped, key=lambda process: (-process["bytes"], process["pid"]))
+
+
+def parse_meminfo(text: str) -> Parsed[dict[str, int]]:
+    """/proc/meminfo.
+
+    MemTotal:       24684084 kB
+    HugePages_Total:       0
+
+    Returns the values by the kernel's names, with sizes in bytes.
+    """
+    scan = Scan(text)
+    memory: dict[str, int] = {}
+    for line, stripped in scan.complete_lines():
+        if field := _MEMINFO_LINE.fullmatch(stripped):
+            name, amount, unit = field.groups()
+            memory[name] = int(amount) * _KIBIBYTE if unit else int(amount)
+        else:
+            scan.reject(line)
+    return scan.result(memory, understood=bool(memory))
+
+
+def parse_proc_status(text: str) -> Parsed[list[Swapped]]:
+    """/proc/PID/status of one or several processes, whole or some of its lines, with or without the file's name that `grep -H` adds.
+
+    Name:   java
+    Pid:    1440
+    VmSwap:     2048 kB
+    /proc/1440/status:VmSwap:     2048 kB
+
+    Returns the processes that have a PID and a VmSwap line, in the order of the text. Kernel threads have no such line.
+    """
+    scan = Scan(text)
+    processes: list[Swapped] = []
+    pid: int | None = None
+    understood = False
+    for line, stripped in scan.complete_lines():
+        field = _STATUS_LINE.fullmatch(stripped)
+        if field is None:
+            scan.reject(line)
+            continue
+        understood = True
+        pid_in_path, name, value = field.groups("")
+        if pid_in_path or name == "Name":  # "Name" begins the next process
+            pid = optional_int(pid_in_path)
+        elif name == "Pid":
+            pid = maybe_integer(value.strip())
+        if name == "VmSwap" and pid is not None and (size := _SIZE.fullmatch(value.strip())):
+            processes.append(Swapped(pid=pid, bytes=int(size[1]) * _KIBIBYTE, program=None))
+    return scan.result(processes, understood)

@@ -4,14 +4,14 @@
 
 from __future__ import annotations
 
-from typing import (
-    TypedDict,
-)
+import re
+from typing import TypedDict
 
 from ..annotated import Annotated
 from ..evidence import COMMAND_NOT_FOUND, Evidence, Missing, subsystem
+from ..parsing.lines import Scan
+from ..parsing.parsed import Parsed
 from ..parsing.sections import Section
-from . import getent_hosts
 
 
 class Name(TypedDict):
@@ -21,6 +21,8 @@ class Name(TypedDict):
     addresses: Annotated[list[str], "The addresses it resolves to."]
 
 
+_ADDRESS = re.compile(r"[0-9]{1,3}(?:\.[0-9]{1,3}){3}|[0-9a-fA-F]{0,4}:[0-9a-fA-F:.]{1,41}(?:%\S{1,16})?")
+_NAME = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.-]{0,252}")
 _COMMAND = "underlay.names"
 
 
@@ -44,6 +46,24 @@ def build(evidence: Evidence) -> list[Name]:
 
 
 def _name(evidence: Evidence, lookup: Section, own: bool) -> Name:
-    entries = evidence.parse_section_if_any(_COMMAND, lookup, getent_hosts.parse) or []
-    addresses = list(dict.fromkeys(entry["address"] for entry in entries))
-    return Name(name=lookup.name, own=own, resolves=bool(addresses), addresses=addresses)
+    addresses = evidence.parse_section_if_any(_COMMAND, lookup, parse_getent_hosts) or []
+    return Name(name=lookup.name, own=own, resolves=bool(addresses), addresses=list(dict.fromkeys(addresses)))
+
+
+def parse_getent_hosts(text: str) -> Parsed[list[str]]:
+    """`getent hosts NAME …` and `getent ahosts NAME`: what a name resolves to here.
+
+    10.0.0.11       zk1.example.com zk1
+    127.0.0.1       STREAM localhost
+
+    Returns the addresses in the tool's order. A name that does not resolve prints nothing (and gives exit code 2).
+    """
+    scan = Scan(text)
+    addresses: list[str] = []
+    for line, stripped in scan.complete_lines():
+        address, *names = stripped.split()
+        if not names or not _ADDRESS.fullmatch(address) or not all(map(_NAME.fullmatch, names)):
+            scan.reject(line)
+        elif names[0] not in ("DGRAM", "RAW"):  # ahosts repeats each address for every socket type
+            addresses.append(address)
+    return scan.result(addresses, understood=bool(addresses))

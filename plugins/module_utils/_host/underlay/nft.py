@@ -54,7 +54,7 @@ _COMMENT = re.compile(r' ?comment "[^"]*"$| ?# handle [0-9]+$')
 # iptables extensions that nft cannot translate: matches in lower case, targets in upper case.
 _UNKNOWN_TO_NFT = re.compile(r"# xt_(\w+)")
 
-# Match fields, named as in _packet_filter. Any other field makes a rule undecidable.
+# Match fields, named as in packet_filter.py. Any other field makes a rule undecidable.
 _FIELDS = {
     "ip saddr": "source",
     "ip daddr": "destination",

@@ -44,10 +44,7 @@ class Chain(TypedDict):
     """A chain. Chains with a hook receive packets from the kernel; the others are jump targets."""
 
     name: Annotated[str, "The chain name: INPUT or 'nat PREROUTING' for iptables, 'family table chain' for nftables."]
-    hook: Annotated[
-        str | None,
-        "The netfilter hook (prerouting, input, forward, output, …); null for a regular chain.",
-    ]
+    hook: Annotated[str | None, "The netfilter hook (prerouting, input, forward, output, …); null for a regular chain."]
     priority: Annotated[int | None, "Chains on the same hook are evaluated in this order."]
     policy: Annotated[str | None, "The default policy, ACCEPT or DROP; null for a chain that is only jumped to."]
     packets: Annotated[int | None, "Packets handled by the policy since the counters were reset (count)."]

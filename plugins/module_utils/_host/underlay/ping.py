@@ -14,26 +14,32 @@ rc=1
 from __future__ import annotations
 
 import re
-from typing import TypedDict
+from typing import Literal, TypedDict
 
+from ..annotated import Annotated
 from ..parsing.lines import Scan
 from ..parsing.parsed import EMPTY, OK, PARTIAL, Parsed, Unread, blank
-from ..parsing.sections import Section, placed, sections
+from ..parsing.sections import placed, sections
+
+PingError = Literal["frag_needed", "message_too_long", "unreachable", "failed"]
 
 
-class Ping(TypedDict):
-    """One run of ping. Missing fields are None."""
+class PingRun(TypedDict):
+    """One run of ping."""
 
-    peer: str | None
-    payload_bytes: int | None  # of the ICMP message, without its and IP's header
-    sent: int | None
-    received: int | None
-    duplicates: int | None  # further replies to the same requests
-    loss_ratio: float | None
-    rtt_avg_ms: float | None
-    error: str | None  # frag_needed (a router says so), message_too_long (the host itself), unreachable, failed
-    path_mtu: int | None  # from the error message, in bytes
-    exit_code: int | None
+    peer: Annotated[str | None, "The peer's address."]
+    payload_bytes: Annotated[int | None, "Bytes of payload in each ICMP message; the packet is 28 bytes longer."]
+    sent: Annotated[int | None, "Packets sent (count)."]
+    received: Annotated[int | None, "Replies (count)."]
+    duplicates: Annotated[int | None, "Further replies to the same packets (count)."]
+    loss_ratio: Annotated[float | None, "Share of packets without a reply (0 to 1)."]
+    rtt_avg_ms: Annotated[float | None, "Mean round trip, in milliseconds."]
+    error: Annotated[
+        PingError | None,
+        "frag_needed: a router on the path cannot pass the packet; message_too_long: the host itself cannot send it; unreachable: "
+        "no route or no answer to ARP; failed: ping could not run; null: none was reported.",
+    ]
+    path_mtu: Annotated[int | None, "The MTU reported in the error, in bytes; null without one."]
 
 
 _HEAD = re.compile(
@@ -42,10 +48,10 @@ _HEAD = re.compile(
 )
 _SUMMARY = re.compile(r"([0-9]{1,9}) packets transmitted, ([0-9]{1,9}) (?:packets )?received\b(?:, \+?([0-9]{1,9}) duplicates)?.*")
 _RTT = re.compile(r"(?:rtt|round-trip) min/avg/max(?:/mdev|/stddev)? = [0-9.]{1,16}/([0-9]{1,9}(?:\.[0-9]{1,6})?)/.*")
-_EXIT = re.compile(r"rc=([0-9]{1,3})")
+_EXIT = re.compile(r"rc=[0-9]{1,3}")
 _MTU = re.compile(r"mtu ?= ?([0-9]{1,6})")
 # Error messages and their meanings. The first match wins.
-_ERRORS = (
+_ERRORS: tuple[tuple[re.Pattern[str], PingError], ...] = (
     (re.compile(r"(?i).*\b(?:local error: )?message too long\b.*"), "message_too_long"),
     (re.compile(r"(?i).*\bfrag needed\b.*|.*\bfragmentation needed\b.*"), "frag_needed"),
     (re.compile(r"(?i).*\b(?:unreachable|no route to host|packet filtered|communication prohibited)\b.*"), "unreachable"),
@@ -66,23 +72,23 @@ _OTHER = re.compile(
 _MAX_LENGTH = 400
 
 
-def parse(text: str) -> Parsed[list[Ping]]:
-    """Every section of a command's output, by peer; a section whose "rc=" line is missing was cut and has no exit code.
+def parse(text: str) -> Parsed[list[PingRun]]:
+    """Every section of a command's output, by peer.
 
     Sections with a two-word name hold another program's output for that peer, and are skipped.
     """
     if not text.strip():
         return Parsed(EMPTY, [])
-    pings: list[Ping] = []
+    pings: list[PingRun] = []
     not_read: list[Unread] = []
     has_stray_text = False
     for section in sections(text):
         if " " in section.name:
             continue
-        parsed = _parse_section(section)
+        parsed = placed(parse_one(section.text), section)
         not_read.extend(parsed.unread)
         if section.name:
-            pings.extend(parsed.data)
+            pings.append({**parsed.data, "peer": section.name})
         elif section.text.strip():
             # Text outside sections does not belong to any peer.
             has_stray_text = True
@@ -91,24 +97,22 @@ def parse(text: str) -> Parsed[list[Ping]]:
     return Parsed(PARTIAL if not_read or has_stray_text else OK, pings, not_read)
 
 
-def _parse_section(section: Section) -> Parsed[list[Ping]]:
-    parsed = placed(parse_one(section.text), section)
-    return Parsed(parsed.state, [{**parsed.data, "peer": section.name}], parsed.unread)
-
-
-def _parse_without_sections(text: str) -> Parsed[list[Ping]]:
+def _parse_without_sections(text: str) -> Parsed[list[PingRun]]:
     parsed = parse_one(text)
     pings = [parsed.data] if parsed.state in (OK, PARTIAL) else []
     return Parsed(parsed.state, pings, parsed.unread, parsed.error)
 
 
-def parse_one(text: str) -> Parsed[Ping]:
+def parse_one(text: str) -> Parsed[PingRun]:
     """Parse one run of ping. `peer` is the target as ping printed it."""
     scan = Scan(text)
-    ping = blank(Ping)
+    ping = blank(PingRun)
     understood = False
+    has_exit_code = False
     for line, stripped in scan.complete_lines():
-        if _read_line(ping, stripped[:_MAX_LENGTH]):
+        if _EXIT.fullmatch(stripped):
+            has_exit_code = True
+        elif _read_line(ping, stripped[:_MAX_LENGTH]):
             understood = True
         else:
             scan.reject(line)
@@ -116,11 +120,11 @@ def parse_one(text: str) -> Parsed[Ping]:
         answered = min(ping["received"] or 0, ping["sent"])
         ping["loss_ratio"] = round(1 - answered / ping["sent"], 6)
     # An error message alone is not a ping result.
-    is_only_an_error = ping["error"] == "failed" and ping["payload_bytes"] is None and ping["exit_code"] is None
-    return scan.result(ping, understood and not is_only_an_error)
+    is_only_an_error = ping["error"] == "failed" and ping["payload_bytes"] is None
+    return scan.result(ping, has_exit_code or (understood and not is_only_an_error))
 
 
-def _read_line(ping: Ping, line: str) -> bool:
+def _read_line(ping: PingRun, line: str) -> bool:
     """Returns False if the line is not recognised."""
     if _ROUTINE.fullmatch(line):
         return True
@@ -132,14 +136,12 @@ def _read_line(ping: Ping, line: str) -> bool:
         ping["sent"], ping["received"], ping["duplicates"] = map(int, summary.groups("0"))
     elif rtt := _RTT.fullmatch(line):
         ping["rtt_avg_ms"] = float(rtt.group(1))
-    elif exit_code := _EXIT.fullmatch(line):
-        ping["exit_code"] = int(exit_code.group(1))
     else:
         return _read_error(ping, line) or _OTHER.fullmatch(line) is not None
     return True
 
 
-def _read_error(ping: Ping, line: str) -> bool:
+def _read_error(ping: PingRun, line: str) -> bool:
     """Returns False if the line is not an error message."""
     error = next((name for pattern, name in _ERRORS if pattern.fullmatch(line)), None)
     if error is None:

@@ -4,15 +4,14 @@
 
 from __future__ import annotations
 
-from typing import (
-    Any,
-    Mapping,
-    TypedDict,
-)
+import re
+from typing import TypedDict
 
 from ..annotated import Annotated
 from ..evidence import Evidence, Missing, share, subsystem
-from . import proc_stat
+from ..parsing.lines import Scan
+from ..parsing.numbers import maybe_integer
+from ..parsing.parsed import Parsed, blank
 from .kernel_files import ACTIVITY, read_activity, read_second_activity
 
 
@@ -24,10 +23,7 @@ class Growth(TypedDict):
     system_ratio: Annotated[float | None, "Share of CPU time in the kernel (0 to 1)"]
     idle_ratio: Annotated[float | None, "Share of CPU time spent idle (0 to 1)"]
     iowait_ratio: Annotated[float | None, "Share of CPU time waiting for I/O (0 to 1)"]
-    softirq_ratio: Annotated[
-        float | None,
-        "Share of CPU time in soft interrupts, which is where packets are handled (0 to 1)",
-    ]
+    softirq_ratio: Annotated[float | None, "Share of CPU time in soft interrupts, which is where packets are handled (0 to 1)"]
     busiest_softirq_ratio: Annotated[float | None, "The largest share that a single processor spent in soft interrupts (0 to 1)"]
     steal_ratio: Annotated[float | None, "Share of CPU time stolen by the hypervisor (0 to 1)"]
 
@@ -42,8 +38,20 @@ class Processors(TypedDict):
     delta: Growth | None
 
 
+class Stat(TypedDict):
+    """One sample of /proc/stat."""
+
+    processors: Processors
+    ticks: dict[str, int]  # of all processors together, by mode; old kernels lack some modes
+    softirq_ticks: list[int]  # of each processor
+
+
 # Guests are counted in user and nice already.
 _CPU_MODES = ("user", "nice", "system", "idle", "iowait", "irq", "softirq", "steal")
+_SOFTIRQ = _CPU_MODES.index("softirq")
+_CPU = re.compile(r"cpu([0-9]{0,6})((?: {1,2}[0-9]{1,20})+)")
+_FIELDS = {"btime": "boot_epoch_s", "procs_running": "running", "procs_blocked": "blocked"}
+_OTHERS = ("intr", "ctxt", "processes", "softirq", "page", "swap")
 
 
 @subsystem("processors", [ACTIVITY])
@@ -53,29 +61,25 @@ def build(evidence: Evidence) -> Processors:
     if first is None:
         raise Missing(f"{ACTIVITY} does not include /proc/stat")
     second = _read_stat(evidence, read_second_activity(evidence) or {})
-    return Processors(
-        count=first["processors"],
-        boot_epoch_s=first["boot_epoch_s"],
-        running=first["running"],
-        blocked=first["blocked"],
-        delta=_growth(first, second, evidence.seconds_between(ACTIVITY)),
-    )
+    return {**first["processors"], "delta": _growth(first, second, evidence.seconds_between(ACTIVITY))}
 
 
-def _read_stat(evidence: Evidence, files: dict[str, str]) -> proc_stat.Stat | None:
+def _read_stat(evidence: Evidence, files: dict[str, str]) -> Stat | None:
     text = files.get("/proc/stat")
     if text is None:
         return None
-    return evidence.take(ACTIVITY, proc_stat.parse(text), empty_is_known=False)
+    return evidence.take(ACTIVITY, parse_proc_stat(text), empty_is_known=False)
 
 
-def _growth(first: proc_stat.Stat, second: proc_stat.Stat | None, seconds: float | None) -> Growth | None:
+def _growth(first: Stat, second: Stat | None, seconds: float | None) -> Growth | None:
     """CPU time shares. None without a second sample, or if the counters stood still or went backwards."""
     if second is None or seconds is None:
         return None
-    ticks = _ticks_between(first["ticks"], second["ticks"])
+    before, after = first["ticks"], second["ticks"]
+    # Some kernels let idle and iowait drop by a tick.
+    ticks = {mode: max(0, after[mode] - before[mode]) for mode in before if mode in after}
     total = sum(ticks.values())
-    went_backwards = (second["ticks"]["user"] or 0) < (first["ticks"]["user"] or 0)
+    went_backwards = after.get("user", 0) < before.get("user", 0)
     if not total or went_backwards:
         return None
     return Growth(
@@ -90,20 +94,44 @@ def _growth(first: proc_stat.Stat, second: proc_stat.Stat | None, seconds: float
     )
 
 
-def _ticks_between(before: Mapping[str, Any], after: Mapping[str, Any]) -> dict[str, int]:
-    """The ticks spent in each mode that both samples have."""
-    ticks = {}
-    for mode in _CPU_MODES:
-        if before[mode] is not None and after[mode] is not None:
-            # Some kernels let idle and iowait drop by a tick.
-            ticks[mode] = max(0, after[mode] - before[mode])
-    return ticks
-
-
-def _busiest_softirq_ratio(first: proc_stat.Stat, second: proc_stat.Stat, total_ticks: int) -> float | None:
+def _busiest_softirq_ratio(first: Stat, second: Stat, total_ticks: int) -> float | None:
     """The largest share that a single processor spent in soft interrupts; None if the number of processors changed."""
     ticks_by_processor = [new - old for old, new in zip(first["softirq_ticks"], second["softirq_ticks"])]
-    if not ticks_by_processor or first["processors"] != second["processors"]:
+    if not ticks_by_processor or first["processors"]["count"] != second["processors"]["count"]:
         return None
     busiest = max(0, *ticks_by_processor)
     return round(min(1.0, busiest * len(ticks_by_processor) / total_ticks), 6)
+
+
+def parse_proc_stat(text: str) -> Parsed[Stat]:
+    """/proc/stat: CPU time since boot, in ticks (usually 10 ms).
+
+    cpu  426223 76 85118 464734 5592 0 1367 793 0 0
+    btime 1795358555
+
+    The text may be the whole file, or some of its lines.
+    """
+    scan = Scan(text)
+    stat = Stat(processors=blank(Processors), ticks={}, softirq_ticks=[])
+    understood = False
+    for line, stripped in scan.complete_lines():
+        name, _space, value = stripped.partition(" ")
+        if cpu := _CPU.fullmatch(stripped):
+            understood = True
+            number, ticks = cpu.groups()
+            if number:
+                _add_processor(stat, ticks.split())
+            else:
+                stat["ticks"].update(zip(_CPU_MODES, map(int, ticks.split())))
+        elif name in _FIELDS and maybe_integer(value) is not None:
+            understood = True
+            stat["processors"][_FIELDS[name]] = int(value)  # type: ignore[literal-required]
+        elif name not in _OTHERS or not value[:1].isdigit():
+            scan.reject(line)
+    return scan.result(stat, understood)
+
+
+def _add_processor(stat: Stat, ticks: list[str]) -> None:
+    stat["processors"]["count"] = (stat["processors"]["count"] or 0) + 1
+    if len(ticks) > _SOFTIRQ:
+        stat["softirq_ticks"].append(int(ticks[_SOFTIRQ]))

@@ -4,19 +4,16 @@
 
 from __future__ import annotations
 
+import re
 from operator import itemgetter
-from typing import (
-    Any,
-    Literal,
-    TypedDict,
-    cast,
-)
+from typing import Any, Literal, TypedDict, get_args
 
 from ..annotated import Annotated
 from ..evidence import Evidence, Missing, age_s, subsystem
 from ..parsing import logtime
+from ..parsing.lines import Scan, nonblank
+from ..parsing.parsed import Parsed, blank
 from ..parsing.sections import Section
-from . import access_denials, apparmor, selinux
 
 SelinuxMode = Literal["enforcing", "permissive", "disabled"]
 
@@ -68,20 +65,19 @@ _identity = itemgetter("system", "enforced", "command", "action", "subject", "ob
 def build(evidence: Evidence) -> Security:
     """The status of both systems, with the denials from the audit log and the kernel log."""
     listings = evidence.sections(_STATUS)
-    selinux_status = evidence.parse_section_if_any(_STATUS, listings.get("selinux"), selinux.parse)
-    apparmor_status = evidence.parse_section_if_any(_STATUS, listings.get("apparmor"), apparmor.parse)
+    selinux_status = evidence.parse_section_if_any(_STATUS, listings.get("selinux"), parse_selinux)
+    apparmor_status = evidence.parse_section_if_any(_STATUS, listings.get("apparmor"), parse_apparmor)
     if selinux_status is None and apparmor_status is None:
         raise Missing(f"{_STATUS} mentions neither SELinux nor AppArmor")
     # An unreadable log may contain denials.
     evidence.note_error_line(_STATUS)
     evidence.note_error_line(_KERNEL_LOG)
-    audited = evidence.parse_section_if_any(_STATUS, listings.get("audit"), access_denials.parse) or []
-    occurrences = audited + _denials_in_kernel_log(evidence)
-    return Security(
-        selinux=Selinux(mode=cast("SelinuxMode | None", selinux_status["mode"])) if selinux_status else None,
-        apparmor=_apparmor(apparmor_status) if apparmor_status else None,
-        denials=_group(occurrences, _host_time_s(listings.get(""))),
-    )
+    audited = evidence.parse_section_if_any(_STATUS, listings.get("audit"), parse_access_denials) or []
+    denials = _group(audited + _denials_in_kernel_log(evidence), _host_time_s(listings.get("")))
+    if apparmor_status:
+        apparmor_status["enforced"].sort()
+        apparmor_status["complaining"].sort()
+    return Security(selinux=selinux_status, apparmor=apparmor_status, denials=denials)
 
 
 def _host_time_s(preamble: Section | None) -> int | None:
@@ -92,46 +88,194 @@ def _host_time_s(preamble: Section | None) -> int | None:
     return now.epoch_s if now else None
 
 
-def _apparmor(status: apparmor.Status) -> Apparmor:
-    return Apparmor(
-        enabled=status["enabled"],
-        enforced=sorted(profile["name"] for profile in status["profiles"] if profile["mode"] in ("enforce", "kill")),
-        complaining=sorted(profile["name"] for profile in status["profiles"] if profile["mode"] == "complain"),
-    )
-
-
-def _denials_in_kernel_log(evidence: Evidence) -> list[access_denials.Denial]:
+def _denials_in_kernel_log(evidence: Evidence) -> list[Denial]:
     """Denials go to the kernel log if auditd is not running."""
     text = evidence.text_optional(_KERNEL_LOG, accept=None)
     if text is None:
         return []
     lines = [f"{line}\n" for line in text.split("\n") if "apparmor=" in line or "avc:" in line]
-    return access_denials.parse("".join(lines)).data
+    return parse_access_denials("".join(lines)).data
 
 
-def _group(occurrences: list[access_denials.Denial], now: float | None) -> list[Denial]:
+def _group(occurrences: list[Denial], now: float | None) -> list[Denial]:
     """Group identical denials, most frequent first."""
-    groups: dict[tuple[Any, ...], list[access_denials.Denial]] = {}
+    groups: dict[tuple[Any, ...], list[Denial]] = {}
     for occurrence in occurrences:
         groups.setdefault(_identity(occurrence), []).append(occurrence)
-    denials = [_denial(group, now) for group in groups.values()]
+    denials = [_sum_up(group, now) for group in groups.values()]
     return sorted(denials, key=lambda denial: (-denial["count"], str(denial)))
 
 
-def _denial(occurrences: list[access_denials.Denial], now: float | None) -> Denial:
-    first = occurrences[0]
-    times = [occurrence["epoch_s"] for occurrence in occurrences if occurrence["epoch_s"] is not None]
+def _sum_up(occurrences: list[Denial], now: float | None) -> Denial:
+    times = [occurrence["last_epoch_s"] for occurrence in occurrences if occurrence["last_epoch_s"] is not None]
     last_time = max(times, default=None)
     age = age_s(last_time, now)
+    return {**occurrences[0], "count": len(occurrences), "last_epoch_s": last_time, "age_s": None if age is None else max(0.0, age)}
+
+
+_MODES: dict[str, SelinuxMode] = {mode: mode for mode in get_args(SelinuxMode)}
+_SESTATUS_FIELD = re.compile(r"([A-Z][A-Za-z0-9_ /]{1,50}):\s+(\S.*)")
+# With -b; none of them is about the programs that matter here.
+_BOOLEAN = re.compile(r"Policy booleans:|[a-z0-9_]{1,80} +(?:on|off)")
+_SYSFS = re.compile(r"(?:/\S*/enforce:)?([01])")
+
+
+def parse_selinux(text: str) -> Parsed[Selinux]:
+    """The SELinux mode, from `sestatus`, `getenforce` or /sys/fs/selinux/enforce (read with `grep .`).
+
+    SELinux status:                 enabled
+    Current mode:                   enforcing
+    """
+    scan = Scan(text)
+    status = blank(Selinux)
+    has_status_field = False
+    for line, stripped in nonblank(text):
+        if stripped.lower() in _MODES:
+            status["mode"] = _MODES[stripped.lower()]
+        elif not line.terminated:
+            scan.reject(line)
+        elif sysfs := _SYSFS.fullmatch(stripped):
+            status["mode"] = "enforcing" if sysfs.group(1) == "1" else "permissive"
+        elif field := _SESTATUS_FIELD.fullmatch(stripped):
+            name, value = field.groups()
+            has_status_field = has_status_field or name in ("SELinux status", "Current mode")
+            _update_mode(status, name, value.lower())
+        elif not _BOOLEAN.fullmatch(stripped):
+            scan.reject(line)
+    return scan.result(status, understood=has_status_field or status["mode"] is not None)
+
+
+def _update_mode(status: Selinux, name: str, value: str) -> None:
+    if name == "SELinux status" and value == "disabled":
+        status["mode"] = "disabled"
+    elif name == "Current mode" and value in _MODES:
+        status["mode"] = _MODES[value]
+
+
+_PROFILE = re.compile(r"(\S.{0,400}) \((enforce|complain|kill|unconfined|prompt|mixed)\)")
+
+
+def parse_apparmor(text: str) -> Parsed[Apparmor]:
+    """AppArmor's state: /sys/module/apparmor/parameters/enabled, followed by /sys/kernel/security/apparmor/profiles.
+
+    Y
+    /usr/sbin/ntpd (enforce)
+
+    Returns whether AppArmor is enabled, and its profiles in the kernel's order.
+    """
+    scan = Scan(text)
+    status = Apparmor(enabled=None, enforced=[], complaining=[])
+    for line, stripped in scan.complete_lines():
+        if stripped in ("Y", "N"):
+            status["enabled"] = stripped == "Y"
+        elif profile := _PROFILE.fullmatch(stripped):
+            name, mode = profile.groups()
+            status["enabled"] = True
+            if mode in ("enforce", "kill"):
+                status["enforced"].append(name)
+            elif mode == "complain":
+                status["complaining"].append(name)
+        else:
+            scan.reject(line)
+    return scan.result(status, understood=status["enabled"] is not None)
+
+
+_EVENT = re.compile(r"audit\(([0-9]{1,12}(?:\.[0-9]{1,6})?):[0-9]{1,12}\)")
+_AVC = re.compile(r"avc: {1,2}denied {1,2}\{ ([^{}]{1,300}) \} for ")
+_APPARMOR = re.compile(r'apparmor="(DENIED|ALLOWED|AUDIT|STATUS|ERROR|HINT|KILLED)"')
+_AUDIT_FIELD = re.compile(r'\b([a-z_]{1,20})=("[^"]{0,4096}"|[^\s"]{1,4096})')
+_HEX = re.compile(r"(?:[0-9A-F]{2}){2,128}")
+# Other records of the same log, and the frame of ausearch.
+_OTHER_RECORD = re.compile(r"type=[A-Z0-9_]+(?:\[[0-9]+\])? msg=.*|node=\S+ type=.*|----|time->.*|<no matches>")
+_MAX_LENGTH = 8192
+
+
+def parse_access_denials(text: str) -> Parsed[list[Denial]]:
+    """SELinux and AppArmor denials from audit.log, the kernel log or ausearch.
+
+    type=AVC msg=audit(1437613933.123:456): avc:  denied  { read } for  pid=1440 comm="java" name="x" scontext=… tclass=file permissive=0
+    audit: type=1400 audit(1437613933.123:456): apparmor="DENIED" operation="open" profile="libvirt-…" name="/x" pid=9 comm="qemu"
+
+    Returns one denial for each occurrence, in log order and without an age. Other lines are skipped.
+    """
+    scan = Scan(text)
+    denials: list[Denial] = []
+    has_other_records = False
+    for line, stripped in scan.complete_lines():
+        denial = _denial(stripped)
+        if denial is not None:
+            denials.append(denial)
+        elif _is_other_record(stripped):
+            has_other_records = True
+        else:
+            scan.reject(line)
+    return scan.result(denials, understood=bool(denials) or has_other_records)
+
+
+def _is_other_record(record: str) -> bool:
+    if _OTHER_RECORD.fullmatch(record) or _APPARMOR.search(record):
+        return True
+    return _EVENT.search(record) is not None and "avc:" not in record
+
+
+def _denial(record: str) -> Denial | None:
+    if len(record) > _MAX_LENGTH:
+        return None
+    return _selinux_denial(record) or _apparmor_denial(record)
+
+
+def _selinux_denial(record: str) -> Denial | None:
+    avc = _AVC.search(record)
+    if avc is None:
+        return None
+    fields = _fields(record[avc.end() :])
+    permissive = fields.get("permissive")
     return Denial(
-        system=first["system"],
-        enforced=first["enforced"],
-        command=first["command"],
-        action=first["action"],
-        subject=first["subject"],
-        object=first["object"],
-        object_class=first["object_class"],
-        count=len(occurrences),
-        last_epoch_s=last_time,
-        age_s=None if age is None else max(0.0, age),
+        system="selinux",
+        enforced=None if permissive is None else permissive == "0",
+        command=fields.get("comm"),
+        action=avc.group(1),
+        subject=fields.get("scontext"),
+        object=fields.get("path") or fields.get("name") or fields.get("capability") or fields.get("dest"),
+        object_class=fields.get("tclass"),
+        count=1,
+        last_epoch_s=_epoch_s(record),
+        age_s=None,
     )
+
+
+def _apparmor_denial(record: str) -> Denial | None:
+    verdict = _APPARMOR.search(record)
+    if verdict is None or verdict.group(1) not in ("DENIED", "ALLOWED", "KILLED"):
+        return None
+    fields = _fields(record[verdict.end() :])
+    return Denial(
+        system="apparmor",
+        enforced=verdict.group(1) != "ALLOWED",
+        command=fields.get("comm"),
+        action=fields.get("operation", ""),
+        subject=fields.get("profile"),
+        object=fields.get("name") or fields.get("capname"),
+        object_class=None,
+        count=1,
+        last_epoch_s=_epoch_s(record),
+        age_s=None,
+    )
+
+
+def _epoch_s(record: str) -> float | None:
+    event = _EVENT.search(record)
+    return float(event.group(1)) if event else None
+
+
+def _fields(text: str) -> dict[str, str]:
+    """name=value and name="value"; the kernel writes a value with blanks or quotes in it as hexadecimal digits."""
+    fields: dict[str, str] = {}
+    for name, value in _AUDIT_FIELD.findall(text):
+        if value.startswith('"'):
+            fields.setdefault(name, value[1:-1])
+        elif name in ("comm", "name", "path", "profile") and _HEX.fullmatch(value):
+            fields.setdefault(name, bytes.fromhex(value).decode("utf-8", "replace").replace("\x00", " "))
+        else:
+            fields.setdefault(name, value)
+    return fields

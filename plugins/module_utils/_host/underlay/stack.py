@@ -1,22 +1,18 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The network stack: reverse path filtering, error counters and carrier changes."""
+"""The network stack: reverse path filtering, error counters, carrier changes and the table of tracked connections."""
 
 from __future__ import annotations
 
 import re
-from typing import (
-    Callable,
-    TypedDict,
-    cast,
-)
+from typing import Callable, NamedTuple, TypedDict, cast
 
 from ..annotated import Annotated
-from ..evidence import Evidence, Missing, counter_deltas, subsystem
-from ..parsing.memo import memoised
-from ..parsing.numbers import maybe_integer
-from ..parsing.parsed import OK
-from . import ip_neigh, nstat
+from ..evidence import Evidence, Missing, NotApplicable, counter_deltas, share, subsystem
+from ..parsing.lines import Line, Scan
+from ..parsing.numbers import maybe_integer, maybe_integers
+from ..parsing.parsed import OK, Parsed, blank
+from . import ip_neigh
 from .kernel_files import ACTIVITY, RESOURCES, read_activity, read_resources, read_second_activity
 
 
@@ -118,7 +114,7 @@ _OUTGOING = re.compile(r"Out|Snd|Frag")
 
 
 @subsystem("stack", [RESOURCES, ACTIVITY])
-def build(evidence: Evidence) -> Stack:
+def build_stack(evidence: Evidence) -> Stack:
     """The sysctls and the counters. Either is enough."""
     resources = _files_or_gap(evidence, read_resources)
     first_sample = _files_or_gap(evidence, read_activity)
@@ -136,8 +132,8 @@ def build(evidence: Evidence) -> Stack:
         counters=counters,
         delta=_growth(counters, _counters(after), evidence.seconds_between(ACTIVITY)),
         discards=None if before is None or after is None else _discards(before, after),
-        carrier_changes=_changes_by_link(first_sample, second_sample, _carrier_changes_link),
-        member_failures=_changes_by_link(first_sample, second_sample, _member_failures_link),
+        carrier_changes=_changes_by_link(first_sample, second_sample, _CARRIER_CHANGES_FILE),
+        member_failures=_changes_by_link(first_sample, second_sample, _MEMBER_FAILURES_FILE),
     )
 
 
@@ -164,41 +160,14 @@ def _sysctl(path: str, text: str) -> Sysctl:
     return Sysctl(name=name, value=" ".join(text.split()))
 
 
-def _rp_filter_link(path: str) -> str | None:
-    match = _RP_FILTER_FILE.fullmatch(path)
-    return match[1] if match else None
-
-
-def _proxy_arp_link(path: str) -> str | None:
-    match = _PROXY_ARP_FILE.fullmatch(path)
-    return match[1] if match else None
-
-
-@memoised
-def _carrier_changes_link(path: str) -> str | None:
-    match = _CARRIER_CHANGES_FILE.fullmatch(path)
-    return match[1] if match else None
-
-
-@memoised
-def _member_failures_link(path: str) -> str | None:
-    match = _MEMBER_FAILURES_FILE.fullmatch(path)
-    return match[1] if match else None
-
-
-def _numbers_by_link(files: dict[str, str], link_of: Callable[[str], str | None]) -> dict[str, int | None]:
-    """The number in each file whose path names an interface, by that interface."""
-    numbers = {}
-    for path, text in files.items():
-        link = link_of(path)
-        if link is not None:
-            numbers[link] = maybe_integer(text.strip())
-    return numbers
+def _numbers_by_link(files: dict[str, str], path_pattern: re.Pattern[str]) -> dict[str, int | None]:
+    """The number in each file whose path matches, by the interface that the pattern captures."""
+    return {match[1]: maybe_integer(text.strip()) for path, text in files.items() if (match := path_pattern.fullmatch(path))}
 
 
 def _reverse_path_filters(files: dict[str, str]) -> list[ReversePathFilter] | None:
     """The effective rp_filter of each interface: the higher of its own setting and the global one."""
-    settings = _numbers_by_link(files, _rp_filter_link)
+    settings = _numbers_by_link(files, _RP_FILTER_FILE)
     if not settings:
         return None
     global_setting = settings.pop("all", None)
@@ -211,7 +180,7 @@ def _reverse_path_filters(files: dict[str, str]) -> list[ReversePathFilter] | No
 
 
 def _proxy_arp(evidence: Evidence, files: dict[str, str]) -> ProxyArp | None:
-    settings = _numbers_by_link(files, _proxy_arp_link)
+    settings = _numbers_by_link(files, _PROXY_ARP_FILE)
     if settings.get("all") is None or evidence.ended_early(RESOURCES):
         return None
     # "default" only applies to interfaces that are created later.
@@ -234,7 +203,7 @@ def _kernel_counters(evidence: Evidence, files: dict[str, str]) -> dict[str, int
     text = files.get("/proc/net/snmp", "") + files.get("/proc/net/netstat", "") + files.get("/proc/net/xfrm_stat", "")
     if not text:
         return None
-    return evidence.take_optional(ACTIVITY, nstat.parse(text))
+    return evidence.take_optional(ACTIVITY, parse_nstat(text))
 
 
 def _counters(values: dict[str, int] | None) -> Counters | None:
@@ -275,13 +244,13 @@ def _passed(counter: str, growth: dict[str, int]) -> int:
 
 
 def _changes_by_link(
-    first_sample: dict[str, str], second_sample: dict[str, str], link_of: Callable[[str], str | None]
+    first_sample: dict[str, str], second_sample: dict[str, str], path_pattern: re.Pattern[str]
 ) -> list[CarrierChanges] | None:
     """One counter per interface, in total and between the samples."""
-    before = _numbers_by_link(first_sample, link_of)
+    before = _numbers_by_link(first_sample, path_pattern)
     if not before:
         return None
-    after = _numbers_by_link(second_sample, link_of)
+    after = _numbers_by_link(second_sample, path_pattern)
     return [CarrierChanges(link=link, changes=count, delta=_increase(count, after.get(link))) for link, count in sorted(before.items())]
 
 
@@ -289,3 +258,122 @@ def _increase(before: int | None, after: int | None) -> int | None:
     if before is None or after is None or after < before:
         return None
     return after - before
+
+
+_SINGLE_COUNTER = re.compile(r"([A-Za-z][A-Za-z0-9]{1,60})\s+([0-9]{1,20})")
+_COUNTER_ROW = re.compile(r"(?:/proc/net/[a-z0-9]{1,16}:)?([A-Za-z][A-Za-z0-9]{1,20}):((?: -?[A-Za-z0-9]{1,60})+) ?")
+
+
+class _Heading(NamedTuple):
+    """A line of /proc with the names of a group's counters. Their values follow on the next."""
+
+    line: Line
+    names: list[str]
+
+
+def parse_nstat(text: str) -> Parsed[dict[str, int]]:
+    """Counters of the network stack: /proc/net/snmp and /proc/net/netstat, and /proc/net/xfrm_stat with one counter a line.
+
+    TcpExt: SyncookiesSent IPReversePathFilter
+    TcpExt: 0 9
+    XfrmInNoPols                0
+
+    Counters by name, named as nstat names them: TcpExtIPReversePathFilter, IpInReceives, …
+    """
+    scan = Scan(text)
+    counters: dict[str, int] = {}
+    headings: dict[str, _Heading] = {}  # by group, until their values have come
+    for line, stripped in scan.complete_lines():
+        if counter := _SINGLE_COUNTER.fullmatch(stripped):
+            name, value = counter.groups()
+            counters[name] = int(value)
+        elif row := _COUNTER_ROW.fullmatch(stripped):
+            group, words = row.groups()
+            heading = headings.pop(group, None)
+            if heading is not None:
+                if _add_values(counters, group, heading.names, words):
+                    continue
+                scan.reject(heading.line)
+            headings[group] = _Heading(line, words.split())
+        else:
+            scan.reject(line)
+    for heading in headings.values():
+        scan.reject(heading.line)
+    scan.unread.sort(key=lambda position: position.line)
+    return scan.result(counters, understood=bool(counters))
+
+
+def _add_values(counters: dict[str, int], group: str, names: list[str], words: str) -> bool:
+    """Add a line of values. Returns False if it does not have a number for each name."""
+    # Some are signed: TcpMaxConn is -1.
+    values = maybe_integers(words)
+    if values is None or len(values) != len(names):
+        return False
+    counters.update({group + name: value for name, value in zip(names, values)})
+    return True
+
+
+class Conntrack(TypedDict):
+    """The conntrack table; not applicable without connection tracking."""
+
+    count: Annotated[int | None, "Connections in the table (count)."]
+    limit: Annotated[int | None, "The table's capacity (count)."]
+    used_ratio: Annotated[float | None, "The share of the table in use (0 to 1)."]
+
+
+_CONNTRACK_SETTING = re.compile(r"\S{0,80}[./](?:nf|ip)_conntrack_([a-z0-9_]{1,40})(?: ?= ?|:)\s*([0-9]{1,18})")
+_OTHER_CONNTRACK_SETTING = re.compile(r"\S{0,80}[./](?:nf|ip)_conntrack_[a-z0-9_]{1,40}(?: ?= ?|:).*")
+_COUNT = re.compile(r"[0-9]{1,20}")
+_HEX = re.compile(r"[0-9a-f]{8,16}")
+_PER_CPU = re.compile(r"cpu=[0-9]{1,6}((?:\s+[a-z_]{1,20}=[0-9]{1,20})+)")
+_NETFILTER_DIRECTORY = "/proc/sys/net/netfilter/"
+
+
+@subsystem("conntrack", [RESOURCES])
+def build_conntrack(evidence: Evidence) -> Conntrack:
+    """The table's size and limit, from the netfilter sysctls."""
+    files = read_resources(evidence)
+    text = "".join(f"{path}:{value}" for path, value in files.items() if path.startswith(_NETFILTER_DIRECTORY))
+    if not text:
+        raise NotApplicable("the host tracks no connections")
+    return evidence.take(RESOURCES, parse_conntrack(text), empty_is_known=False)
+
+
+def parse_conntrack(text: str) -> Parsed[Conntrack]:
+    """How full the table of tracked connections is: the kernel's settings, /proc/net/stat/nf_conntrack, `conntrack -C` and `-S`.
+
+    net.netfilter.nf_conntrack_count = 0
+    /proc/sys/net/netfilter/nf_conntrack_max:262144
+    entries  clashres found new invalid ignore delete chainlength insert insert_failed drop early_drop …
+    0000002a  00000000 00000000 …
+    cpu=0   found=12 invalid=3 insert=0 insert_failed=0 drop=0 early_drop=0 error=0 search_restart=0
+
+    Any of the forms, alone or together.
+    """
+    scan = Scan(text)
+    table = blank(Conntrack)
+    understood = False
+    heading: list[str] = []
+    for line, stripped in scan.complete_lines():
+        words = stripped.split()
+        if setting := _CONNTRACK_SETTING.fullmatch(stripped):
+            _apply_conntrack_setting(table, *setting.groups())
+        elif words[0] == "entries" and "insert_failed" in words:
+            heading = words
+        elif len(words) == len(heading) and all(map(_HEX.fullmatch, words)):
+            table["count"] = int(words[0], 16)  # every processor's line has the same number
+        elif _COUNT.fullmatch(stripped):
+            table["count"] = int(stripped)
+        elif not _OTHER_CONNTRACK_SETTING.fullmatch(stripped) and not _PER_CPU.fullmatch(stripped):
+            scan.reject(line)
+            continue
+        understood = True
+    table["used_ratio"] = share(table["count"], table["limit"])
+    return scan.result(table, understood)
+
+
+def _apply_conntrack_setting(table: Conntrack, name: str, value: str) -> None:
+    if name == "count":
+        table["count"] = int(value)
+    elif name == "max":
+        table["limit"] = int(value)

@@ -1,22 +1,15 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read the output of underlay.watch and connectivity.watch: when it started, then one line for each run of equal samples.
-
-    start 1798269300.123456789
-    ping 10.20.0.12 0 703 7 up
-    ping 10.20.0.12 703 1006 3 lost
-    links - 0 2010 20  eth0=1/2 eth1=1/4
-
-The fields of a run are the kind, the name, from when and until when in hundredths of a second since the start, the number of samples,
-and the value.
-"""
+"""What a watch saw on one host: for each thing that it sampled, when that was bad."""
 
 from __future__ import annotations
 
 import re
-from typing import NamedTuple
+from typing import Iterator, List, NamedTuple, Sequence, Tuple, TypedDict
 
-from ..parsing.lines import Scan, nonblank
+from ..annotated import Annotated
+from ..evidence import Evidence, Missing, NotApplicable, subsystem
+from ..parsing.lines import Scan
 from ..parsing.parsed import Parsed
 
 # busybox's date prints no fraction, or "%N".
@@ -36,16 +29,25 @@ class Run(NamedTuple):
 
 
 def parse(text: str) -> Parsed[list[Run]]:
-    """Data: the runs, in the order in which they ended."""
+    """Read the output of underlay.watch and connectivity.watch: when it started, then one line for each run of equal samples.
+
+        start 1798269300.123456789
+        ping 10.20.0.12 0 703 7 up
+        ping 10.20.0.12 703 1006 3 lost
+        links - 0 2010 20  eth0=1/2 eth1=1/4
+
+    The fields of a run are the kind, the name, from when and until when in hundredths of a second since the start, the number of samples,
+    and the value.
+
+    Returns the runs, in the order in which they ended.
+    """
     scan = Scan(text)
     runs: list[Run] = []
     started: float | None = None
-    for line, stripped in nonblank(text):
+    for line, stripped in scan.complete_lines(reject_truncated=False):
         header = _START.fullmatch(stripped)
         run = _RUN.fullmatch(stripped)
-        if not line.terminated:
-            scan.truncated = True
-        elif header:
+        if header:
             started = float(header.group(1))
         elif run and started is not None:
             kind, name, start, end, samples, value = run.groups("")
@@ -53,3 +55,168 @@ def parse(text: str) -> Parsed[list[Run]]:
         else:
             scan.reject(line)
     return scan.result(runs, understood=started is not None)
+
+
+class Episode(TypedDict):
+    """A time in which something was bad without a break."""
+
+    start_s: Annotated[float, "When it began, in seconds since 1970 by the controller's clock."]
+    end_s: Annotated[float, "When it ended, likewise."]
+    samples: Annotated[int, "Bad samples in it (count)."]
+    state: Annotated[str, "How it began: lost, down, silent, not_serving, stopped or gone."]
+
+
+class Series(TypedDict):
+    """One thing that was sampled once a second."""
+
+    kind: Annotated[str, "What it is: path, tunnel, full_size, link, process, zookeeper, quorum, session or bgp."]
+    name: Annotated[str, "The address, interface or program; empty if the host has only one of the kind."]
+    start_s: Annotated[float, "When sampling began, in seconds since 1970 by the controller's clock."]
+    end_s: Annotated[float, "When it ended, likewise."]
+    samples: Annotated[int, "Samples that gave a result (count)."]
+    bad_samples: Annotated[int, "Those that were bad (count)."]
+    episodes: Annotated[list[Episode], "When it was bad."]
+
+
+class _Reading(NamedTuple):
+    """A run of samples, judged. The state is "up", "unknown", or what was wrong."""
+
+    start: float
+    end: float
+    samples: int
+    state: str
+
+
+_Judged = Iterator[Tuple[str, str, List[_Reading]]]  # kind, name and readings of each series
+
+COMMAND = "underlay.watch"
+TUNNEL_COMMAND = "connectivity.watch"
+
+
+@subsystem("watch", [COMMAND, TUNNEL_COMMAND])
+def build(evidence: Evidence) -> list[Series]:
+    """The series of all calls of the watch. Each call is a round of its own."""
+    calls = [(command_id, round_number) for command_id in (COMMAND, TUNNEL_COMMAND) for round_number in evidence.rounds_of(command_id)]
+    if not calls:
+        raise NotApplicable("this host was not watched")
+    runs: dict[tuple[str, str], list[Run]] = {}
+    for command_id, round_number in calls:
+        for run in evidence.read_optional(command_id, parse, round_number, empty_is_known=False) or ():
+            runs.setdefault((run.kind, run.name), []).append(run)
+    if not runs:
+        raise Missing(evidence.describe_gaps() or f"{COMMAND} took no samples")
+
+    skew_s = (evidence.host.get("clock") or {}).get("skew_s") or 0
+    all_series: list[Series] = []
+    for (kind, name), its_runs in sorted(runs.items()):
+        all_series += [_series(*judged, skew_s) for judged in _JUDGES[kind](name, its_runs)]
+    return all_series
+
+
+def _reading(run: Run, state: str) -> _Reading:
+    return _Reading(run.start, run.end, run.samples, state)
+
+
+def _judge_path(address: str, runs: Sequence[Run]) -> _Judged:
+    yield "path", address, [_reading(run, run.value) for run in runs]
+
+
+def _as_sampled(name: str, runs: Sequence[Run]) -> _Judged:
+    yield runs[0].kind, name, [_reading(run, run.value) for run in runs]
+
+
+def _judge_zookeeper(_name: str, runs: Sequence[Run]) -> _Judged:
+    """A server that does not answer is at fault itself. One that answers without serving has lost the others."""
+    yield "zookeeper", "", [_reading(run, "up" if run.value == "not_serving" else run.value) for run in runs]
+    yield "quorum", "", [_reading(run, "up" if run.value == "silent" else run.value) for run in runs]
+
+
+def _judge_links(_name: str, runs: Sequence[Run]) -> _Judged:
+    readings: dict[str, list[_Reading]] = {}
+    last_value: dict[str, str] = {}
+    for run in runs:
+        for link, value in _pairs(run):
+            has_carrier = value.startswith("1/")
+            earlier = last_value.get(link, value)
+            flapped_unseen = has_carrier and earlier.startswith("1/") and earlier != value
+            readings.setdefault(link, []).extend(_readings(run, has_carrier, flapped_unseen))
+            last_value[link] = value
+    for link in sorted(readings):
+        yield "link", link, readings[link]
+
+
+def _judge_sessions(_name: str, runs: Sequence[Run]) -> _Judged:
+    """The host is connected to ZooKeeper while any of its connections lasts, so that short-lived clients do not count."""
+    yield "session", "", _connection_readings(runs, None)
+
+
+def _judge_bgp(_name: str, runs: Sequence[Run]) -> _Judged:
+    """A peer counts if a connection to it was seen twice. Attempts that the peer turns down are shorter."""
+    sightings: dict[tuple[str, str], int] = {}
+    for run in runs:
+        for connection in _pairs(run):
+            sightings[connection] = sightings.get(connection, 0) + run.samples
+    for peer in sorted({address for (address, _port), samples in sightings.items() if samples > 1}):
+        yield "bgp", peer, _connection_readings(runs, peer)
+
+
+def _connection_readings(runs: Sequence[Run], peer: str | None) -> list[_Reading]:
+    """When there was no connection, or none of the earlier ones was left. peer: the remote address, or None for any."""
+    readings: list[_Reading] = []
+    earlier: frozenset[tuple[str, str]] = frozenset()
+    for run in runs:
+        connections = frozenset(pair for pair in _pairs(run) if peer in (None, pair[0]))
+        was_replaced = bool(earlier) and earlier.isdisjoint(connections)
+        readings += _readings(run, bool(connections), was_replaced)
+        earlier = connections
+    return readings
+
+
+def _readings(run: Run, is_up: bool, was_interrupted: bool) -> list[_Reading]:
+    """A run as readings. An interruption that began and ended since the last sample counts as one bad sample without a duration."""
+    if not is_up:
+        return [_reading(run, "down")]
+    if was_interrupted:
+        return [_Reading(run.start, run.start, 1, "down"), _reading(run, "up")]
+    return [_reading(run, "up")]
+
+
+def _pairs(run: Run) -> Iterator[tuple[str, str]]:
+    for word in run.value.split():
+        name, _equals, value = word.rpartition("=")
+        yield name, value
+
+
+_JUDGES = {
+    "ping": _judge_path,
+    "links": _judge_links,
+    "process": _as_sampled,
+    "tunnel": _as_sampled,
+    "full_size": _as_sampled,
+    "zookeeper": _judge_zookeeper,
+    "sessions": _judge_sessions,
+    "bgp": _judge_bgp,
+}
+
+
+def _series(kind: str, name: str, readings: Sequence[_Reading], skew_s: float) -> Series:
+    known = [reading for reading in readings if reading.state != "unknown"]
+    episodes: list[Episode] = []
+    was_bad = False
+    for reading in known:
+        is_bad = reading.state != "up"
+        if is_bad and not was_bad:
+            episodes.append(Episode(start_s=round(reading.start - skew_s, 2), end_s=0, samples=0, state=reading.state))
+        if is_bad:
+            episodes[-1]["end_s"] = round(reading.end - skew_s, 2)
+            episodes[-1]["samples"] += reading.samples
+        was_bad = is_bad
+    return Series(
+        kind=kind,
+        name=name,
+        start_s=round(readings[0].start - skew_s, 2),
+        end_s=round(readings[-1].end - skew_s, 2),
+        samples=sum(reading.samples for reading in known),
+        bad_samples=sum(episode["samples"] for episode in episodes),
+        episodes=episodes,
+    )

@@ -24,8 +24,8 @@ from ....module_utils._host.collector import script, sources
 from ....module_utils._host.collector.command import Command, Output
 from ....module_utils._host.collector.stream import Answer
 from ....module_utils._host.redaction.outputs import TOO_MUCH, Pseudonymiser
-from ....module_utils._host.underlay.watch_facts import COMMAND as WATCH_COMMAND
-from ....module_utils._host.underlay.watch_facts import TUNNEL_COMMAND
+from ....module_utils._host.underlay.watch import COMMAND as WATCH_COMMAND
+from ....module_utils._host.underlay.watch import TUNNEL_COMMAND
 from .. import trace
 from ..record.commands import select
 from ..record.names import safe_name

@@ -18,12 +18,12 @@ from ....module_utils._host.nsdb.facts import Nsdb
 from ....module_utils._host.overlay.datapath import Datapath, Port
 from ....module_utils._host.overlay.tunnels import Peer, Tunnels
 from ....module_utils._host.parsing.parsed import blank
-from ....module_utils._host.underlay.addresses import Address
 from ....module_utils._host.underlay.clock import Clock
 from ....module_utils._host.underlay.host import Host as HostInfo
+from ....module_utils._host.underlay.ip_addr import Address
 from ....module_utils._host.underlay.links import Link
+from ....module_utils._host.underlay.listening import NamespaceSocket
 from ....module_utils._host.underlay.probes import Probes
-from ....module_utils._host.underlay.sockets import Socket
 from ....module_utils._host.underlay.stack import Stack
 from ....module_utils._host.zookeeper.facts import Config as ZookeeperConfig
 from ....module_utils._host.zookeeper.facts import Zookeeper
@@ -194,7 +194,7 @@ class Host:
 
     # --- services
 
-    def sockets(self, protocol: Literal["tcp", "udp"], namespace: str = "") -> list[Socket]:
+    def sockets(self, protocol: Literal["tcp", "udp"], namespace: str = "") -> list[NamespaceSocket]:
         """The listening sockets in the namespace of a BGP daemon, or in the host's own."""
         sockets = self.facts["sockets"] or ()
         return [socket for socket in sockets if socket["protocol"] == protocol and (socket["namespace"] or "") == namespace]

@@ -15,7 +15,7 @@ from typing import Annotated, Literal
 from msgspec import Struct
 
 from ....module_utils._host.services.messages import MessageGroup
-from ....module_utils._host.underlay.sockets import Socket
+from ....module_utils._host.underlay.listening import NamespaceSocket
 from ..model import duration
 from ..network import ip
 from ..texts import t
@@ -119,11 +119,11 @@ def _answers(host: Host, service: Service) -> bool:
     return bool(answers[service])
 
 
-def _sockets(host: Host, port: int) -> list[Socket]:
+def _sockets(host: Host, port: int) -> list[NamespaceSocket]:
     return [socket for socket in host.sockets("tcp") if socket["port"] == port]
 
 
-def _intruder(host: Host, service: Service, sockets: list[Socket]) -> str | None:
+def _intruder(host: Host, service: Service, sockets: list[NamespaceSocket]) -> str | None:
     """Another program that has the server's port. On one address only, it may be the server's load balancer."""
     own_pids = {process["pid"] for process in host.processes if process["program"] in PROGRAMS[service]}
     # An API that runs may be behind a proxy, on a port that is not collected.

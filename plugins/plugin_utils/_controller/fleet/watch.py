@@ -12,7 +12,7 @@ from itertools import pairwise
 from typing import Annotated
 
 from ....module_utils._host.connectivity.facts import FIRST_BATCH, Probe
-from ....module_utils._host.underlay.watch_facts import COMMAND, TUNNEL_COMMAND, Episode, Series
+from ....module_utils._host.underlay.watch import COMMAND, TUNNEL_COMMAND, Episode, Series
 from ..texts import t
 from .builders import fleet_fact
 from .entry import Built, PairEntry, about

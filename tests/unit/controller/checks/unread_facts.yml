@@ -5,6 +5,7 @@
 checked through another fact that is derived from it:
   - bonds.*aggregator
   - bonds.*partner_mac
+  - clock.sources.daemon_state
   - clock.sources.reach
   - kernel.modules
   - memory.swapped

@@ -12,7 +12,7 @@ from typing import Any
 import jsonschema
 import pytest
 import topology_sketch
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay import iptables_save
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay import iptables
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import fleet
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.load import known_schemas
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet import values
@@ -371,7 +371,7 @@ def test_without_an_api_the_datapath_tells_the_protocol_of_tunnels(
 ) -> None:
     changed = copy.deepcopy([one for one in every if one["host"]["name"] != "a1"])
     mine = next(one for one in changed if one["host"]["name"] == "c1")
-    table = iptables_save.parse("*filter\n:INPUT DROP [0:0]\n-A INPUT -p gre -j ACCEPT\nCOMMIT\n").data
+    table = iptables.parse_iptables_save("*filter\n:INPUT DROP [0:0]\n-A INPUT -p gre -j ACCEPT\nCOMMIT\n").data
     mine["firewall"] = {**mine["firewall"], **table, "nftables": None}
     template = next(port for port in mine["datapath"]["ports"] if port["name"].startswith("tn"))
     kept = [port for port in mine["datapath"]["ports"] if not port["name"].startswith("tn")]

@@ -5,7 +5,8 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay import iptables_list, iptables_save, nft
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay import nft
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay.iptables import parse_iptables_list, parse_iptables_save
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.packet_filter import verdict_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.packet_matches import FirstPacket
 
@@ -17,7 +18,7 @@ NETWORKS = [("172.16.0.0/24", "eth1"), ("172.17.0.0/16", "docker0")]
 def iptables(rules: str, policy: str = "ACCEPT") -> dict[str, Any]:
     """Rules of the table filter; a line that begins with * opens another table."""
     text = f"*filter\n:INPUT {policy} [9:900]\n:FORWARD DROP [9:900]\n:OUTPUT ACCEPT [9:900]\n{rules}\nCOMMIT\n"
-    parsed = iptables_save.parse(text)
+    parsed = parse_iptables_save(text)
     assert (parsed.state, parsed.unread) == ("ok", [])
     return {**parsed.data, "nftables": None}
 
@@ -161,7 +162,7 @@ def test_many_marks_take_no_time() -> None:
 
 
 def listed(rule: str) -> dict[str, Any]:
-    parsed = iptables_list.parse(f"Chain INPUT (policy ACCEPT)\ntarget prot opt in out source destination\n{rule}\n")
+    parsed = parse_iptables_list(f"Chain INPUT (policy ACCEPT)\ntarget prot opt in out source destination\n{rule}\n")
     assert (parsed.state, parsed.unread) == ("ok", [])
     return {**parsed.data, "nftables": None}
 

@@ -31,6 +31,18 @@ def test_memory_and_who_is_swapped_out() -> None:
     assert memory["services_swapped_bytes"] == 2048 * 1024
 
 
+def test_available_memory_is_estimated_on_old_kernels() -> None:
+    resources = under("/proc/meminfo", "MemTotal: 16 kB\nMemFree: 1 kB\nBuffers: 2 kB\nCached: 4 kB")
+    memory = built("compute", underlay__resources=resources)["memory"]
+    assert (memory["available_bytes"], memory["swap_total_bytes"]) == (7168, None)
+
+
+def test_a_cpu_mode_that_the_kernel_lacks_is_unknown() -> None:
+    later = printed("/proc/stat:cpu  2 0 0 4 0 0 0\n", started="2026-11-22T03:14:17Z")
+    delta = built("compute", underlay__activity="/proc/stat:cpu  1 0 0 1 0 0 0\n", underlay__activity_2=later)["processors"]["delta"]
+    assert (delta["user_ratio"], delta["steal_ratio"]) == (0.25, None)
+
+
 def test_nobody_is_swapped_out() -> None:
     assert built("compute", underlay__resources=under("/proc/meminfo", "MemTotal: 8 kB") + "### swapped\n")["memory"]["swapped"] == []
 

@@ -10,15 +10,13 @@ from typing import Any
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsing.parsed import Parsed
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay import (
-    chronyc,
-    chronyc_sources,
     ip_addr,
     ip_link,
     ip_neigh,
-    ip_route,
-    ip_rule,
-    iptables_save,
-    ntpq,
+    iptables,
+    routes,
+    routing_rules,
+    time_daemons,
 )
 from hypothesis import given
 from hypothesis import strategies as st
@@ -206,7 +204,7 @@ ROUTES = {"3.x": lambda many: routes_printed(many, "  "), "6.x": lambda many: ro
 @pytest.mark.parametrize("layout", ROUTES)
 @given(many=st.lists(route, min_size=1, max_size=5))
 def test_routes(layout: str, many: list[Model]) -> None:
-    holds(ip_route.parse, ROUTES[layout](many), [wanted_route(one) for one in many])
+    holds(routes.parse_ip_route, ROUTES[layout](many), [wanted_route(one) for one in many])
 
 
 # --- ip rule, ip neigh ---
@@ -242,7 +240,7 @@ def rules_plain(many: list[Model]) -> str:
 
 @given(many=st.lists(rule, min_size=1, max_size=5))
 def test_rules(many: list[Model]) -> None:
-    holds(ip_rule.parse, rules_plain(many), [wanted_rule(one) for one in many])
+    holds(routing_rules.parse_ip_rule, rules_plain(many), [wanted_rule(one) for one in many])
 
 
 STATES = ("REACHABLE", "STALE", "DELAY", "PROBE", "FAILED", "INCOMPLETE", "PERMANENT", "NOARP")
@@ -341,7 +339,7 @@ FILTERS = {"1.4.7": lambda many: saved(many, "1.4.7", "state"), "1.8.9": saved, 
 @given(many=st.lists(filter_rule, min_size=1, max_size=5))
 def test_filters(layout: str, many: list[Model]) -> None:
     text = FILTERS[layout](many)
-    parsed = iptables_save.parse(text)
+    parsed = iptables.parse_iptables_save(text)
     assert (parsed.state, parsed.unread) == ("ok", [])
     assert [(chain["name"], chain["policy"]) for chain in parsed.data["chains"]] == [
         *((chain, "ACCEPT") for chain in CHAINS),
@@ -351,7 +349,7 @@ def test_filters(layout: str, many: list[Model]) -> None:
         assert all(read[field] == one[field] for field in ("chain", "target", "packets", "bytes"))
         assert {match["field"]: match["one_of"] for match in read["matches"]} == compared(one)
         assert not any(match["negated"] for match in read["matches"])
-    cut = iptables_save.parse(text[: len(text) // 2]).data["rules"]
+    cut = iptables.parse_iptables_save(text[: len(text) // 2]).data["rules"]
     assert cut == parsed.data["rules"][: len(cut)]
 
 
@@ -396,11 +394,9 @@ def tracking_csv(one: Model) -> str:
 @pytest.mark.parametrize("layout", [tracking_plain, tracking_old, tracking_csv])
 @given(one=tracking)
 def test_tracking(layout: Callable[[Model], str], one: Model) -> None:
-    parsed = chronyc.parse_tracking(layout(one))
+    parsed = time_daemons.parse_chronyc(layout(one))
     assert (parsed.state, parsed.unread) == ("ok", [])
-    assert {field: parsed.data[field] for field in ("reference_id", "source", "stratum", "leap_status")} == {  # type: ignore[literal-required]
-        field: one[field] for field in ("reference_id", "source", "stratum", "leap_status")
-    }
+    assert (parsed.data["source"], parsed.data["stratum"]) == (one["source"], one["stratum"])
     assert parsed.data["offset_s"] == pytest.approx(one["offset_ns"] / 1e9, abs=1e-9)
     assert parsed.data["synced"] == (one["leap_status"] != "Not synchronised")
 
@@ -440,12 +436,11 @@ def sources_csv(many: list[Model]) -> str:
 @pytest.mark.parametrize("layout", [sources_plain, sources_csv])
 @given(many=st.lists(source, min_size=1, max_size=5))
 def test_sources(layout: Print, many: list[Model]) -> None:
-    parsed = chronyc_sources.parse(layout(many))
+    parsed = time_daemons.parse_chronyc_sources(layout(many))
     assert (parsed.state, parsed.unread) == ("ok", [])
-    read = [(one["name"], one["stratum"], one["poll_s"], one["reach"], one["last_rx_s"]) for one in parsed.data]
-    assert read == [(one["name"], one["stratum"], 2.0 ** one["poll"], one["reach"], one["last_rx_s"]) for one in many]
+    read = [(one["name"], one["stratum"], one["reach"]) for one in parsed.data]
+    assert read == [(one["name"], one["stratum"], one["reach"]) for one in many]
     assert [one["offset_s"] for one in parsed.data] == pytest.approx([one["offset_us"] / 1e6 for one in many])
-    assert [one["error_s"] for one in parsed.data] == pytest.approx([one["error_us"] / 1e6 for one in many])
 
 
 peer = st.fixed_dictionaries(
@@ -479,10 +474,7 @@ PEERS = {"4.2.6": lambda many: peers_printed(many, 16, 3), "ntpsec": lambda many
 @pytest.mark.parametrize("layout", PEERS)
 @given(many=st.lists(peer, min_size=1, max_size=5))
 def test_peers(layout: str, many: list[Model]) -> None:
-    parsed = ntpq.parse(PEERS[layout](many))
+    parsed = time_daemons.parse_ntpq(PEERS[layout](many))
     assert (parsed.state, parsed.unread) == ("ok", [])
-    fields = ("tally", "remote", "refid", "stratum", "reach", "poll_s")
-    assert [{field: one[field] for field in fields} for one in parsed.data] == [{field: one[field] for field in fields} for one in many]  # type: ignore[literal-required]
-    assert [(one["delay_s"], one["offset_s"], one["jitter_s"]) for one in parsed.data] == [
-        (one["delay_us"] / 1e6, -one["offset_us"] / 1e6 if one["offset_us"] else 0, one["jitter_us"] / 1e6) for one in many
-    ]
+    read = [(one["daemon_state"], one["name"], one["stratum"], one["reach"], one["offset_s"]) for one in parsed.data]
+    assert read == [(one["tally"], one["remote"], one["stratum"], one["reach"], -one["offset_us"] / 1e6) for one in many]

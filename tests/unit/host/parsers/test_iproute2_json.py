@@ -11,7 +11,14 @@ from collections.abc import Iterator
 from typing import Any
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay import ip_addr, ip_link, ip_neigh, ip_route, ip_rule, nft
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay import (
+    ip_addr,
+    ip_link,
+    ip_neigh,
+    nft,
+    routes,
+    routing_rules,
+)
 from parser_cases import FIXTURES, TESTS, agrees
 
 FORMS = TESTS / "recorded" / "data" / "host" / "many_forms"
@@ -99,20 +106,20 @@ def expected(convert: Any, document: str) -> list[Entry]:
 @pytest.mark.parametrize(
     ("parser", "convert", "name", "json_name"),
     [
-        (ip_addr, addresses_of, "addr", "j_addr"),
-        (ip_addr, addresses_of, "d_addr", "j_addr"),
-        (ip_link, link_with_counters_of, "s_s_d_link_show", "j_s_s_d_link_show"),
-        (ip_link, link_of, "link_show", "j_link"),
-        (ip_route, routes_of, "route", "j_route"),
-        (ip_route, routes_of, "6_route_show_table_all", "j_6_route_show_table_all"),
-        (ip_rule, rule_of, "rule", "j_rule"),
-        (ip_neigh, neighbour_of, "neigh", "j_neigh"),
-        (ip_neigh, neighbour_of, "s_neigh", "j_s_neigh"),
+        (ip_addr.parse, addresses_of, "addr", "j_addr"),
+        (ip_addr.parse, addresses_of, "d_addr", "j_addr"),
+        (ip_link.parse, link_with_counters_of, "s_s_d_link_show", "j_s_s_d_link_show"),
+        (ip_link.parse, link_of, "link_show", "j_link"),
+        (routes.parse_ip_route, routes_of, "route", "j_route"),
+        (routes.parse_ip_route, routes_of, "6_route_show_table_all", "j_6_route_show_table_all"),
+        (routing_rules.parse_ip_rule, rule_of, "rule", "j_rule"),
+        (ip_neigh.parse, neighbour_of, "neigh", "j_neigh"),
+        (ip_neigh.parse, neighbour_of, "s_neigh", "j_s_neigh"),
     ],
 )
 def test_recorded_text_says_what_the_json_says(parser: Any, convert: Any, name: str, json_name: str) -> None:
     text, document = ((FORMS / f"h_ip_{stem}.txt").read_text() for stem in (name, json_name))
-    parsed = parser.parse(text)
+    parsed = parser(text)
     assert len(parsed.data) > 2
     agrees(expected(convert, document), parsed.data)
 
@@ -121,16 +128,16 @@ def test_recorded_text_says_what_the_json_says(parser: Any, convert: Any, name: 
 @pytest.mark.parametrize(
     ("parser", "convert", "arguments"),
     [
-        (ip_link, link_of, "-s -s -d link show"),
-        (ip_addr, addresses_of, "addr show"),
-        (ip_addr, addresses_of, "-s -d addr show"),
-        (ip_route, routes_of, "-4 route show table all"),
-        (ip_rule, rule_of, "rule show"),
+        (ip_link.parse, link_of, "-s -s -d link show"),
+        (ip_addr.parse, addresses_of, "addr show"),
+        (ip_addr.parse, addresses_of, "-s -d addr show"),
+        (routes.parse_ip_route, routes_of, "-4 route show table all"),
+        (routing_rules.parse_ip_rule, rule_of, "rule show"),
     ],
 )
 def test_the_ip_of_this_machine(parser: Any, convert: Any, arguments: str) -> None:
     text, document = (subprocess.check_output(["ip", *option, *arguments.split()], text=True) for option in ([], ["-j"]))
-    parsed = parser.parse(text)
+    parsed = parser(text)
     assert parsed.unread == []
     agrees(expected(convert, document), parsed.data)
 

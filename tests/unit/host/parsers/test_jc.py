@@ -9,16 +9,15 @@ from pathlib import Path
 import jc
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay import (
-    df,
-    iptables_list,
+    filesystems,
+    iptables,
+    kernel,
     listening,
-    meminfo,
-    netstat_routes,
-    ntpq,
+    memory,
     ping,
-    proc_modules,
-    timedatectl,
-    tracepath,
+    probes,
+    routes,
+    time_daemons,
 )
 
 FIXTURES = Path(__file__).resolve().parents[3] / "fixtures"
@@ -31,20 +30,20 @@ def _text(tool: str, name: str) -> str:
 def test_df() -> None:
     text = _text("df", "coreutils_9.1")
     theirs = [(row["filesystem"], row["mounted_on"], row["used"], row["available"]) for row in jc.parse("df", text, quiet=True)]
-    assert [(row["device"], row["mount"], row["used"], row["available"]) for row in df.parse(text).data] == theirs
+    assert [(row["device"], row["mount"], row["used"], row["available"]) for row in filesystems.parse_df(text).data] == theirs
 
 
 def test_ntpq() -> None:
     text = _text("ntpq", "guide")
     theirs = [(row["remote"], row["st"], row["offset"]) for row in jc.parse("ntpq", text, quiet=True)]
-    ours = [(peer["remote"], peer["stratum"], round(-1000 * (peer["offset_s"] or 0), 3)) for peer in ntpq.parse(text).data]
+    ours = [(peer["name"], peer["stratum"], round(-1000 * (peer["offset_s"] or 0), 3)) for peer in time_daemons.parse_ntpq(text).data]
     assert ours == theirs
 
 
 def test_lsmod() -> None:
     text = _text("proc_modules", "lsmod")
-    theirs = [(row["module"], row["size"], row.get("by", [])) for row in jc.parse("lsmod", text, quiet=True)]
-    assert [(module["name"], module["size_bytes"], module["used_by"]) for module in proc_modules.parse(text).data] == theirs
+    theirs = [(row["module"], row["used"], row.get("by", [])) for row in jc.parse("lsmod", text, quiet=True)]
+    assert [(module["name"], module["references"], module["used_by"]) for module in kernel.parse_proc_modules(text).data] == theirs
 
 
 def test_ping() -> None:
@@ -61,17 +60,17 @@ def test_ping() -> None:
 def test_timedatectl() -> None:
     text = _text("timedatectl", "systemd_252")
     theirs = jc.parse("timedatectl", text, quiet=True)
-    ours = timedatectl.parse(text).data
-    assert (ours["timezone"], ours["synchronized"]) == (theirs["time_zone"].split()[0], theirs["system_clock_synchronized"])
+    ours = time_daemons.parse_timedatectl(text).data
+    assert ours["synchronized"] == theirs["system_clock_synchronized"]
     assert ours["ntp_enabled"] == (theirs["ntp_service"] == "active")
 
 
 def test_meminfo() -> None:
     text = _text("meminfo", "linux_6.18")
     theirs = jc.parse("proc_meminfo", text, quiet=True)
-    ours = meminfo.parse(text).data
-    names = {"total_bytes": "MemTotal", "free_bytes": "MemFree", "available_bytes": "MemAvailable", "swap_total_bytes": "SwapTotal"}
-    assert {name: ours[name] for name in names} == {name: theirs[key] * 1024 for name, key in names.items()}  # type: ignore[literal-required]
+    ours = memory.parse_meminfo(text).data
+    names = ("MemTotal", "MemFree", "MemAvailable", "SwapTotal")
+    assert [ours[name] for name in names] == [theirs[name] * 1024 for name in names]
 
 
 def test_netstat_routes() -> None:
@@ -81,14 +80,14 @@ def test_netstat_routes() -> None:
         [None if row[name] in ("0.0.0.0", "*", "-") else row[name] for name in ("gateway", "iface")]
         for row in jc.parse("route", text, quiet=True)
     ]
-    assert [[route["gateway"], route["link"]] for route in netstat_routes.parse(text).data] == theirs
+    assert [[route["gateway"], route["link"]] for route in routes.parse_netstat_routes(text).data] == theirs
 
 
 def test_iptables() -> None:
     text = _text("iptables_list", "1.8.9_legacy")
     chains = jc.parse("iptables", text, quiet=True)
     theirs = [(chain["chain"], row["target"] or None, row["pkts"], row["bytes"]) for chain in chains for row in chain["rules"]]
-    ours = iptables_list.parse(text).data
+    ours = iptables.parse_iptables_list(text).data
     assert [(rule["chain"], rule["target"], rule["packets"], rule["bytes"]) for rule in ours["rules"]] == theirs
     assert [chain["name"] for chain in ours["chains"]] == [chain["chain"] for chain in chains]
 
@@ -103,8 +102,7 @@ def test_listening() -> None:
 def test_tracepath(case: str) -> None:
     text = _text("tracepath", case)
     theirs = jc.parse("tracepath", text, quiet=True)
-    ours = tracepath.parse(text).data
-    assert (ours["path_mtu"], ours["hop_count"], ours["back_count"]) == (theirs["pmtu"], theirs["forward_hops"], theirs["return_hops"])
+    ours = probes.parse_tracepath(text).data
+    assert (ours["path_mtu_bytes"], ours["reached"]) == (theirs["pmtu"], theirs["hops"][-1]["reached"])
     # Without an address they give what stands in its place: [LOCALHOST].
-    seen = [(row["ttl"], row["host"] if row["host"] and row["host"][0].isdigit() else None, row["reached"]) for row in theirs["hops"]]
-    assert [(hop["hop"], hop["address"], hop["reached"]) for hop in ours["hops"]] == seen
+    assert ours["hops"] == [row["host"] if row["host"] and row["host"][0].isdigit() else None for row in theirs["hops"]]

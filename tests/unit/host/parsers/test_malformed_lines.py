@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay import netstat_routes, nft
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay import nft, routes
 
 
 def test_a_rule_that_ends_inside_a_route_lookup_keeps_the_next_rule():
@@ -14,5 +14,5 @@ def test_a_rule_that_ends_inside_a_route_lookup_keeps_the_next_rule():
 
 def test_a_routing_table_with_the_short_name_of_the_link_column():
     text = "Destination Gateway Genmask Flags Metric Ref Use If\n0.0.0.0 10.20.0.18 0.0.0.0 UG 0 0 0 eth1\n"
-    (route,) = netstat_routes.parse(text).data
+    (route,) = routes.parse_netstat_routes(text).data
     assert route["link"] == "eth1"

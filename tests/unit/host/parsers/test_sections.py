@@ -3,7 +3,7 @@
 """Items that print several things."""
 
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsing.sections import Section, placed, sections
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay import df
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay import filesystems
 
 
 def test_parts_with_their_first_lines() -> None:
@@ -29,4 +29,4 @@ def test_unread_lines_are_counted_from_the_start_of_the_whole_text() -> None:
     text = "x\n### inodes\nFilesystem Inodes IUsed IFree IUse% Mounted on\nnonsense\nnonsense too\n"
     part = sections(text)[-1]
     assert part is not None
-    assert [line.line for line in placed(df.parse(part.text), part).unread] == [5]
+    assert [line.line for line in placed(filesystems.parse_df(part.text), part).unread] == [5]

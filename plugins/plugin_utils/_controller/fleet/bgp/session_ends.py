@@ -11,7 +11,7 @@ from typing import NamedTuple
 from .....module_utils._host.bgp.facts import Peer, Session
 from .....module_utils._host.bgp.facts import Router as Daemon
 from .....module_utils._host.services.log_summary import Log, Message, Signature
-from .....module_utils._host.underlay.kernel_log_facts import KernelLog
+from .....module_utils._host.underlay.kernel_log import KernelLog
 from ..hosts import Host
 from .daemons import WORKING_STATES, session_details
 

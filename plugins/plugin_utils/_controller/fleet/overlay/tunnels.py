@@ -18,9 +18,10 @@ from msgspec.structs import replace
 
 from .....module_utils._host.overlay.datapath import Port
 from .....module_utils._host.parsing.parsed import blank
-from .....module_utils._host.underlay.addresses import Address
+from .....module_utils._host.underlay.ip_addr import Address
 from .....module_utils._host.underlay.links import Growth as LinkGrowth
-from .....module_utils._host.underlay.probes import PING_HEADERS, FullSizePing, Path, Ping
+from .....module_utils._host.underlay.ping import PingRun
+from .....module_utils._host.underlay.probes import PING_HEADERS, Path, Ping
 from ...network import ip
 from ...topology.model import ZoneMember
 from ..builders import fleet_fact, intermediate
@@ -132,7 +133,7 @@ FULL_MESH = 30  # up to this size, every host probes all others
 _OVERLAY_TYPES: dict[str, Literal["gre", "vxlan"]] = {"gre": "gre", "vxlan": "vxlan"}
 _NO_PORT = blank(Port)
 _NO_PING = blank(Ping)
-_NO_FULL_SIZE_PING = blank(FullSizePing)
+_NO_FULL_SIZE_PING = blank(PingRun)
 
 
 @fleet_fact("overlay")
@@ -548,7 +549,7 @@ class _ProbeResults(NamedTuple):
     """One host's probes, by the address that was probed."""
 
     small: dict[str | None, Ping]
-    full_size: dict[str | None, FullSizePing]
+    full_size: dict[str | None, PingRun]
     traces: dict[str | None, Path]  # only those that reached the peer
     answered_arp: set[str]
 
@@ -644,7 +645,7 @@ def _why_not_probed(host: Host, address: str | None, results: _ProbeResults) -> 
     return host.why("probes")
 
 
-def _lost_packets(ping: Ping | FullSizePing) -> bool:
+def _lost_packets(ping: Ping | PingRun) -> bool:
     return (ping["sent"] or 0) > (ping["received"] or 0)
 
 

@@ -9,7 +9,7 @@ from collections.abc import Iterable
 from typing import Annotated, cast
 
 from .....module_utils._host.services.messages import MessageGroup
-from .....module_utils._host.underlay.kernel_log_facts import Event
+from .....module_utils._host.underlay.kernel_log import Event
 from ...model import duration
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about

@@ -9,7 +9,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Annotated
 
 from .....module_utils._host.parsing.parsed import blank
-from .....module_utils._host.underlay.kernel_log_facts import Event
+from .....module_utils._host.underlay.kernel_log import Event
 from .....module_utils._host.underlay.link_settings import LinkSettings
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about

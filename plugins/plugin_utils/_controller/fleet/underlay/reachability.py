@@ -11,8 +11,7 @@ from typing import Annotated
 from msgspec.structs import replace
 
 from .....module_utils._host.parsing.parsed import blank
-from .....module_utils._host.underlay.probes import PING_HEADERS
-from .....module_utils._host.underlay.server_pings import ServerPing
+from .....module_utils._host.underlay.probes import PING_HEADERS, ServerPing
 from ...network import ip
 from ..builders import fleet_fact
 from ..entry import Built, PairEntry, about

@@ -6,8 +6,8 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable
 
-from .....module_utils._host.underlay.neighbours import Neighbour
 from ...network.ip import is_everywhere
+from .....module_utils._host.underlay.ip_neigh import Neighbour
 from ..hosts import is_shared
 from ..index import Fleet
 

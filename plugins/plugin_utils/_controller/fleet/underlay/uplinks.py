@@ -85,7 +85,7 @@ def _uplink(gateway: Host, name: str) -> Uplink:
     if not gateway.is_complete("link_settings"):
         return _entry(gateway, name, link["mtu"])
     with_lro = {settings["name"] for settings in all_settings if settings["large_receive_offload"]}
-    return _entry(gateway, name, link["mtu"], merging_links=sorted(with_lro & _with_lower_links(gateway, name)))
+    return _entry(gateway, name, link["mtu"], merging_links=sorted(_with_lower_links(gateway, name) & with_lro))
 
 
 def _entry(

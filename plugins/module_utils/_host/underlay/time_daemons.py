@@ -1,0 +1,307 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The status of chronyd, ntpd and systemd-timesyncd, as their clients print it."""
+
+from __future__ import annotations
+
+import re
+from typing import Literal, TypedDict
+
+from ..annotated import Annotated
+from ..parsing.lines import Line, Scan, nonblank
+from ..parsing.numbers import maybe_integer
+from ..parsing.parsed import Parsed
+
+Daemon = Literal["chrony", "ntpd", "openntpd", "timesyncd"]
+
+
+class SyncStatus(TypedDict):
+    """What a time daemon reports about the clock."""
+
+    daemon: Annotated[Daemon | None, "The time daemon that answered; null if none did or it could not be identified."]
+    synced: Annotated[
+        bool | None,
+        "A time daemon has selected a source other than the host's own clock. It may still follow an inaccurate source.",
+    ]
+    source: Annotated[str | None, "The selected source."]
+    stratum: Annotated[int | None, "Hops from a reference clock (count)."]
+    offset_s: Annotated[float | None, "Offset from the selected source, in seconds; positive if the host is ahead."]
+
+
+class ListedSource(TypedDict):
+    """A source as chronyd or ntpd lists it."""
+
+    name: Annotated[str, "The source's address or name."]
+    daemon_state: Annotated[str, "Its state in the daemon's terms, such as chronyd's combined, or ntpq's tally code +."]
+    stratum: Annotated[int | None, "Hops from a reference clock (count); 16 means unsynchronised."]
+    reach: Annotated[int | None, "Bit mask of the last eight polls; 255 if all were answered."]
+    offset_s: Annotated[float | None, "Offset from this source, in seconds; positive if the host is ahead."]
+
+
+_TRACKING_FIELDS = (
+    "Reference ID",
+    "Stratum",
+    "Ref time (UTC)",
+    "System time",
+    "Last offset",
+    "RMS offset",
+    "Frequency",
+    "Residual freq",
+    "Skew",
+    "Root delay",
+    "Root dispersion",
+    "Update interval",
+    "Leap status",
+)
+_REFERENCE = re.compile(r"([0-9A-Fa-f]{8}|[0-9.]{7,15})\s*(?:\(([^()]*)\))?")
+_SYSTEM_TIME = re.compile(r"([0-9]{1,15}(?:\.[0-9]{1,15})?) seconds (fast|slow) of NTP time")
+_DECIMAL = re.compile(r"[+-]?[0-9]{1,15}(?:\.[0-9]{1,15})?")
+# 7F7F0101 is the host's own clock ("local stratum"), zero is nothing at all.
+_NO_SOURCE = ("00000000", "7F7F0101", "0.0.0.0", "127.127.1.1")
+_TRACKING_COLUMNS = 14
+
+
+def parse_chronyc(text: str) -> Parsed[SyncStatus]:
+    """`chronyc -n tracking`: the source that chronyd follows and how far off the clock is; also in the form of -c.
+
+    Reference ID    : 0A140011 (10.20.0.17)
+    Stratum         : 4
+    System time     : 0.000002229 seconds fast of NTP time
+    Leap status     : Normal
+    """
+    scan = Scan(text)
+    fields: dict[str, str] = {}
+    for line, stripped in nonblank(text):
+        name, colon, value = stripped.partition(":")
+        if line.terminated and colon and name.strip() in _TRACKING_FIELDS:
+            fields.setdefault(name.strip(), value.strip())
+        elif stripped.count(",") == _TRACKING_COLUMNS - 1 and not fields:
+            fields = _tracking_from_csv(stripped)
+        else:
+            scan.reject(line)
+    reference_id, source = _reference(fields.get("Reference ID", ""))
+    tracking = SyncStatus(
+        daemon="chrony",
+        source=source,
+        stratum=maybe_integer(fields.get("Stratum", "")),
+        offset_s=_offset_s(fields.get("System time", "")),
+        synced=_is_synced(reference_id, fields.get("Leap status")),
+    )
+    return scan.result(tracking, understood=bool(fields))
+
+
+def _tracking_from_csv(line: str) -> dict[str, str]:
+    """Convert CSV output to the human-readable fields. Its offset has the opposite sign: positive means slow."""
+    reference_id, source, stratum, _reference_time, offset, *_statistics, leap_status = line.split(",")
+    fields = {"Reference ID": f"{reference_id} ({source})", "Stratum": stratum, "Leap status": leap_status}
+    if _DECIMAL.fullmatch(offset):
+        direction = "fast" if offset.startswith("-") else "slow"
+        fields["System time"] = f"{offset.lstrip('+-')} seconds {direction} of NTP time"
+    return fields
+
+
+def _reference(text: str) -> tuple[str | None, str | None]:
+    """The reference ID and the source's name."""
+    match = _REFERENCE.fullmatch(text)
+    if match is None:
+        return None, None
+    reference_id = match.group(1).upper()
+    if reference_id in _NO_SOURCE:
+        return reference_id, None
+    return reference_id, match.group(2) or None
+
+
+def _offset_s(system_time: str) -> float | None:
+    match = _SYSTEM_TIME.fullmatch(system_time)
+    if match is None:
+        return None
+    seconds = float(match.group(1))
+    is_behind = match.group(2) == "slow" and seconds > 0
+    return -seconds if is_behind else seconds
+
+
+def _is_synced(reference_id: str | None, leap_status: str | None) -> bool | None:
+    if reference_id in _NO_SOURCE:
+        return False
+    if leap_status is None:
+        return None
+    if leap_status.lower().startswith("not sync"):
+        return False
+    return None if reference_id is None else True
+
+
+_CHRONY_STATES = {"*": "selected", "+": "combined", "-": "not_combined", "x": "falseticker", "~": "variable", "?": "unreachable"}
+# From ten seconds on with a tenth, then in minutes, hours, days and years.
+_DURATION = r"[0-9]{1,9}(?:[num]?s|\.[0-9]s|[mhdy])"
+# Of the two offsets, the first has been corrected since, and the second is what was measured.
+_SOURCE_ROW = re.compile(
+    r"[\^=#](?P<state>[*+\-x~?]) (?P<name>\S{1,64})\s+(?P<stratum>[0-9]{1,3})\s+-?[0-9]{1,2}\s+(?P<reach>[0-7]{1,3})"
+    rf"\s+(?P<age>[0-9]{{1,6}}[mhdy]?|-)\s+[+-]{_DURATION}\[\s*(?P<offset>[+-]?{_DURATION})\]\s*\+/-\s*{_DURATION}"
+)
+_SOURCE_CSV = re.compile(
+    r"[\^=#],(?P<state>[*+\-x~?]),(?P<name>[^,]*),(?P<stratum>[0-9]{1,3}),-?[0-9]{1,2},(?P<reach>[0-7]{1,3})"
+    rf",(?P<age>[0-9]{{1,10}}|-),{_DECIMAL.pattern},(?P<offset>{_DECIMAL.pattern}),{_DECIMAL.pattern}"
+)
+_SOURCES_HEADING = re.compile(
+    r"MS Name/IP address .*|=+|210 Number of sources = [0-9]+"
+    # The legend printed by -v.
+    r"| *\.-- Source mode .*| / \.-? Source state .*|\| / +'.*|\|\|.*"
+)
+_UNITS = {"ns": 1e-9, "us": 1e-6, "ms": 1e-3, "s": 1, "": 1, "m": 60, "h": 3600, "d": 86400, "y": 31557600}
+_NEVER = ("-", str(2**32 - 1))  # the age of a source that has never answered, in the table and in CSV
+_LAST_EIGHT_POLLS = 0xFF
+
+
+def parse_chronyc_sources(text: str) -> Parsed[list[ListedSource]]:
+    """`chronyc -n sources`: the sources of chronyd; also in the form of -c, and with the legend of -v.
+
+    MS Name/IP address         Stratum Poll Reach LastRx Last sample
+    ===============================================================================
+    ^* 10.20.0.17                    3   0   377     0   +336ns[+2148ns] +/-   11us
+
+    Returns the sources in the tool's order.
+    """
+    scan = Scan(text)
+    sources: list[ListedSource] = []
+    has_heading = False
+    for line, stripped in nonblank(text):
+        row = _SOURCE_ROW.fullmatch(stripped) or _SOURCE_CSV.fullmatch(stripped)
+        if row and line.terminated:
+            sources.append(_chrony_source(row))
+        elif not _SOURCES_HEADING.fullmatch(line.text.rstrip()):
+            scan.reject(line)
+        elif line.text.startswith(("MS ", "210 ")):
+            has_heading = True
+    return scan.table_result(sources, has_heading)
+
+
+def _chrony_source(row: re.Match[str]) -> ListedSource:
+    reach = int(row["reach"], 8)
+    has_answered = reach > 0 or row["age"] not in _NEVER
+    return ListedSource(
+        name=row["name"],
+        daemon_state=_CHRONY_STATES[row["state"]],
+        stratum=int(row["stratum"]) or None,
+        reach=reach & _LAST_EIGHT_POLLS,
+        offset_s=_seconds(row["offset"]) if has_answered else None,
+    )
+
+
+def _seconds(duration: str) -> float:
+    number = duration.rstrip("numshdy")
+    return round(float(number) * _UNITS[duration[len(number) :]], 12)
+
+
+# ntpq's first column: * selected, o selected by pulse per second, + candidate, x falseticker, blank not used, …
+_TALLY = " x.-#+*o"
+_OCTAL = re.compile(r"[0-7]{1,4}")
+# ntpsec shows how many cookies of NTS are left.
+_PEER_KIND = re.compile(r"[a-zA-Z0-9-]")
+_NTPQ_COLUMNS = 9  # after the source's name
+
+
+def parse_ntpq(text: str) -> Parsed[list[ListedSource]]:
+    """`ntpq -pn`: the sources of ntpd.
+
+         remote           refid      st t when poll reach   delay   offset  jitter
+    ==============================================================================
+    *10.0.0.1        203.0.113.9      2 u   33   64  377    0.412   -1.201   0.084
+
+    Returns the sources in the tool's order.
+    """
+    scan = Scan(text)
+    peers: list[ListedSource] = []
+    has_heading = False
+    wrapped_name = ""  # a long address that stood on a line of its own
+    for line, stripped in nonblank(text):
+        if stripped.startswith("remote ") or not stripped.strip("="):
+            has_heading = True
+            continue
+        may_start_wrapped_row = has_heading and not wrapped_name and len(stripped.split()) == 1
+        peer = _ntpd_source(wrapped_name + line.text)
+        wrapped_name = ""
+        if not line.terminated:
+            scan.reject(line)
+        elif peer is not None:
+            peers.append(peer)
+        elif may_start_wrapped_row:
+            wrapped_name = line.text.rstrip() + " "
+        else:
+            scan.reject(line)
+    return scan.table_result(peers, has_heading)
+
+
+def _ntpd_source(line: str) -> ListedSource | None:
+    # A name may begin with a letter that is also a tally code; names of -n never do.
+    if line[0] not in _TALLY:
+        line = " " + line
+    words = line[1:].split()
+    if len(words) < _NTPQ_COLUMNS + 1:
+        return None
+    # "when" is the time since the last reply; `reach` is more useful.
+    _refid, stratum, kind, _when, _poll, reach, _delay, offset_ms, _jitter = words[-_NTPQ_COLUMNS:]
+    if not _PEER_KIND.fullmatch(kind) or not _OCTAL.fullmatch(reach) or maybe_integer(stratum) is None:
+        return None
+    # ntpq prints the source's clock minus the host's. Subtracting from 0 avoids -0.0.
+    offset_s = round(0 - float(offset_ms) / 1000, 9) if _DECIMAL.fullmatch(offset_ms) else None
+    last_polls = int(reach, 8) & _LAST_EIGHT_POLLS
+    return ListedSource(name=words[0], daemon_state=line[0], stratum=int(stratum), reach=last_polls, offset_s=offset_s)
+
+
+class SystemdStatus(TypedDict):
+    """systemd's view of the clock. Missing fields are None."""
+
+    synchronized: bool | None  # the kernel says that some daemon disciplines the clock
+    ntp_enabled: bool | None  # systemd is to run a time daemon
+    timesyncd_active: bool | None
+
+
+_SYNCHRONIZED = ("System clock synchronized", "NTP synchronized")
+_ENABLED = ("NTP service", "NTP enabled", "Network time on")
+_TIMESYNCD = "systemd-timesyncd.service active"
+_ZONE = ("Time zone", "Timezone")
+_OTHER = ("Local time", "Universal time", "RTC time", "RTC in local TZ", "DST active", "Last DST change", "Next DST change", "Warning")
+_SYSTEMD_FIELDS = frozenset((*_SYNCHRONIZED, *_ENABLED, _TIMESYNCD, *_ZONE, *_OTHER))
+_SYSTEMD_FIELD = re.compile(r"([A-Za-z][A-Za-z. -]{1,40}): ?(.*)")
+_DST_CHANGE = re.compile(r"[A-Z][a-z]{2} [0-9]{4}-[0-9]{2}-[0-9]{2} [0-9:]{8} \S{1,10}")
+_YES = {"yes": True, "active": True, "no": False, "inactive": False}
+
+
+def parse_timedatectl(text: str) -> Parsed[SystemdStatus]:
+    """`timedatectl status`: whether the kernel's clock is disciplined. Words differ by systemd's version.
+
+           Time zone: Asia/Tokyo (JST, +0900)            older: Timezone: Asia/Tokyo (JST, +0900)
+    System clock synchronized: yes                       older: NTP synchronized: yes
+                  NTP service: active                    older: NTP enabled: yes, Network time on: yes
+
+    Returns the fields that matter; the rest is skipped.
+    """
+    scan = Scan(text)
+    fields: dict[str, str] = {}
+    current_field = ""
+    for line, stripped in scan.complete_lines():
+        field = _SYSTEMD_FIELD.fullmatch(stripped)
+        if field is not None and field.group(1) in _SYSTEMD_FIELDS:
+            current_field, value = field.groups()
+            fields.setdefault(current_field, value.strip())
+        elif not _continues(current_field, line):
+            scan.reject(line)
+    status = SystemdStatus(
+        synchronized=_YES.get(_first_value(fields, _SYNCHRONIZED)),
+        ntp_enabled=_YES.get(_first_value(fields, _ENABLED)),
+        timesyncd_active=_YES.get(fields.get(_TIMESYNCD, "")),
+    )
+    return scan.result(status, understood=bool(fields))
+
+
+def _continues(field: str, line: Line) -> bool:
+    """Only warnings and DST changes span several lines."""
+    if not line.text[0].isspace():
+        return False
+    if "DST" in field:
+        return _DST_CHANGE.fullmatch(line.text.strip()) is not None
+    return field == "Warning"
+
+
+def _first_value(fields: dict[str, str], names: tuple[str, ...]) -> str:
+    return next((fields[name] for name in names if name in fields), "")
