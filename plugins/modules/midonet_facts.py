@@ -90,11 +90,16 @@ ansible_facts:
           description: The host and its collection status.
           type: dict
           contains:
+            hostname: {description: The host's own hostname., type: str}
+            os_id: {description: 'The operating system, as os-release''s ID: ubuntu, centos, debian, …', type: str}
+            os_version: {description: The operating system's version., type: str}
+            kernel: {description: The running kernel's release (uname -r)., type: str}
+            uptime_s: {description: 'Time since boot, in seconds.', type: float}
+            uid: {description: UID of the user that ran the commands; null if unknown., type: int}
             name: {description: The host's name in the inventory., type: str}
             groups: {description: The inventory groups that it belongs to., type: list, elements: str}
             without_agent: {description: Agent groups that the host is in although it has no MidoNet agent. They are omitted
                 from groups., type: list, elements: str}
-            uid: {description: UID of the user that ran the commands; null if unknown., type: int}
             address: {description: Its address in the inventory; null if not set., type: str}
             generation: {description: 'MidoNet''s generation: legacy is up to 2015.06, v5 is 5.x; null if it cannot be
                 detected.', type: str}
@@ -112,11 +117,6 @@ ansible_facts:
                 name: {description: Its name or path., type: str}
                 service: {description: 'The service that needs it: agent, api, bgp, zookeeper or cassandra.', type: str}
                 error: {description: The system's error message., type: str}
-            hostname: {description: The host's own hostname., type: str}
-            os_id: {description: 'The operating system, as os-release''s ID: ubuntu, centos, debian, …', type: str}
-            os_version: {description: The operating system's version., type: str}
-            kernel: {description: The running kernel's release (uname -r)., type: str}
-            uptime_s: {description: 'Time since boot, in seconds.', type: float}
         links:
           description: Interfaces of the host's own network namespace.
           type: list
@@ -187,9 +187,9 @@ ansible_facts:
             gateway: {description: The next hop's address; null for a directly connected network., type: str}
             link: {description: The outgoing interface., type: str}
             source: {description: The preferred source address; null if not set., type: str}
-            metric: {description: 'The route''s priority: the smallest wins; 0 when none is set.', type: int}
             linkdown: {description: Whether the kernel ignores it because the interface is down or has no carrier., type: bool}
             multipath: {description: One of several next hops that share the traffic of one route., type: bool}
+            metric: {description: 'The route''s priority: the smallest wins; 0 when none is set.', type: int}
         routing_rules:
           description: IPv4 policy routing rules, in the kernel's order.
           type: list
@@ -254,25 +254,27 @@ ansible_facts:
             epoch_s: {description: 'The host''s time, in seconds since 1970-01-01 UTC.', type: int}
             daemon: {description: 'The time daemon that answered; null if none did or it could not be identified. One
                 of V(chrony), V(ntpd), V(openntpd), V(timesyncd).', type: str}
-            daemon_stopped: {description: 'Whether no time daemon is running, and no tool reports that something else
-                sets the clock.', type: bool}
             synced: {description: Whether a time daemon has selected a source other than the host's own clock. It may
                 still follow an inaccurate source., type: bool}
             source: {description: The selected source., type: str}
             stratum: {description: Number of hops from a reference clock., type: int}
             offset_s: {description: 'Offset from the selected source, in seconds; positive if the host is ahead.', type: float}
+            daemon_stopped: {description: 'Whether no time daemon is running, and no tool reports that something else
+                sets the clock.', type: bool}
             sources:
               description: The daemon's sources; null if not reported (timesyncd, openntpd).
               type: list
               elements: dict
               contains:
                 name: {description: The source's address or name., type: str}
-                state: {description: 'selected, candidate, rejected (not good enough), falseticker, or unreachable.',
-                  type: str}
+                daemon_state: {description: 'Its state in the daemon''s terms, such as chronyd''s combined, or ntpq''s
+                    tally code +.', type: str}
                 stratum: {description: Number of hops from a reference clock; 16 means unsynchronised., type: int}
                 reach: {description: Bit mask of the last eight polls; 255 if all were answered., type: int}
-                answered: {description: How many of the last eight polls were answered., type: int}
                 offset_s: {description: 'Offset from this source, in seconds; positive if the host is ahead.', type: float}
+                state: {description: 'selected, candidate, rejected (not good enough), falseticker, or unreachable.',
+                  type: str}
+                answered: {description: How many of the last eight polls were answered., type: int}
             disagreeing: {description: 'Sources that disagree, so that none is selected; null if not reported.', type: list,
               elements: str}
             disagree_s: {description: 'Spread of the disagreeing sources, in seconds.', type: float}
@@ -1098,7 +1100,6 @@ ansible_facts:
           name: compute1
           groups: [compute]
           without_agent: []
-          uid: 0
           address: null
           generation: v5
           answer: complete
@@ -1106,10 +1107,11 @@ ansible_facts:
           missing: []
           broken: null
           hostname: compute1
-          os_id: debian
-          os_version: '12'
           kernel: 7.3.0-fc-v793
           uptime_s: 17026.9
+          os_id: debian
+          os_version: '12'
+          uid: 0
         datapath:
           exists: true
           name: midonet

@@ -71,16 +71,18 @@ probes:
       elements: dict
       contains:
         peer: {description: The peer's address., type: str}
+        payload_bytes: {description: Bytes of payload in each ICMP message; the packet is 28 bytes longer., type: int}
         sent: {description: Number of packets sent., type: int}
         received: {description: Number of replies., type: int}
         duplicates: {description: Number of further replies to the same packets., type: int}
         loss_ratio: {description: Share of packets without a reply (0 to 1)., type: float}
         rtt_avg_ms: {description: 'Mean round trip, in milliseconds.', type: float}
-        answered_again: {description: 'Whether it got no reply, but another ping to the same peer did, perhaps over another
-            path.', type: bool}
         error: {description: 'frag_needed: a router on the path cannot pass the packet; message_too_long: the host itself
             cannot send it; unreachable: no route or no answer to ARP; failed: ping could not run; null: none was reported.',
           type: str}
+        path_mtu: {description: 'The MTU reported in the error, in bytes; null without one.', type: int}
+        answered_again: {description: 'Whether it got no reply, but another ping to the same peer did, perhaps over another
+            path.', type: bool}
     ping_full_size:
       description: Full-size packets with the don't-fragment bit, by peer.
       type: list
@@ -90,7 +92,9 @@ probes:
         payload_bytes: {description: Bytes of payload in each ICMP message; the packet is 28 bytes longer., type: int}
         sent: {description: Number of packets sent., type: int}
         received: {description: Number of replies., type: int}
+        duplicates: {description: Number of further replies to the same packets., type: int}
         loss_ratio: {description: Share of packets without a reply (0 to 1)., type: float}
+        rtt_avg_ms: {description: 'Mean round trip, in milliseconds.', type: float}
         error: {description: 'frag_needed: a router on the path cannot pass the packet; message_too_long: the host itself
             cannot send it; unreachable: no route or no answer to ARP; failed: ping could not run; null: none was reported.',
           type: str}
@@ -100,28 +104,29 @@ probes:
       type: list
       elements: dict
       contains:
-        peer: {description: The peer's address., type: str}
         link: {description: The interface., type: str}
         sent: {description: Number of requests sent., type: int}
         received: {description: Number of answers., type: int}
         macs: {description: MAC addresses that replied. More than one indicates a duplicate address., type: list, elements: str}
+        peer: {description: The peer's address., type: str}
     paths:
       description: Traced paths to peers that did not answer full-size pings; null without a second round.
       type: list
       elements: dict
       contains:
-        peer: {description: The peer's address., type: str}
         path_mtu_bytes: {description: 'The path MTU reported by routers, in bytes.', type: int}
         reached: {description: Whether the probe reached the peer., type: bool}
         hops: {description: The address of each hop; null for hops that did not reply., type: list, elements: str}
         error: {description: 'The last error reported by a hop: host_unreachable, network_unreachable, prohibited, …',
           type: str}
+        peer: {description: The peer's address., type: str}
   sample:
     ping:
-      - {peer: 172.16.2.46, sent: 20, received: 20, duplicates: 0, loss_ratio: 0.0, rtt_avg_ms: 0.033, answered_again: false,
-        error: null}
+      - {peer: 172.16.2.46, payload_bytes: 56, sent: 20, received: 20, duplicates: 0, loss_ratio: 0.0, rtt_avg_ms: 0.033,
+        error: null, path_mtu: null, answered_again: false}
     ping_full_size:
-      - {peer: 172.16.1.42, payload_bytes: 1472, sent: 2, received: 0, loss_ratio: 1.0, error: unreachable, path_mtu: null}
+      - {peer: 172.16.2.45, payload_bytes: 1472, sent: 2, received: 2, duplicates: 0, loss_ratio: 0.0, rtt_avg_ms: 0.052,
+        error: null, path_mtu: null}
     arping:
       - peer: 172.16.1.42
         link: eth1

@@ -265,12 +265,12 @@ checks:
     subject: {kind: filesystem, name: mount}
     none_reason: no file system is known to hold Cassandra's data
     where: "'cassandra' in used_for"
-    fails_when: used_ratio >= limit('cassandra_disk_fail_ratio') or inodes_used_ratio >= limit('cassandra_disk_fail_ratio')
-    warns_when: used_ratio >= limit('cassandra_disk_warn_ratio') or inodes_used_ratio >= limit('cassandra_disk_warn_ratio')
+    fails_when: filesystem.used_ratio >= limit('cassandra_disk_fail_ratio') or filesystem.inodes_used_ratio >= limit('cassandra_disk_fail_ratio')
+    warns_when: filesystem.used_ratio >= limit('cassandra_disk_warn_ratio') or filesystem.inodes_used_ratio >= limit('cassandra_disk_warn_ratio')
     message:
-      - when: inodes_used_ratio > used_ratio
-        text: Cassandra's data disk {mount} has used {inodes_used_ratio:.0%} of its inodes
-      - Cassandra's data disk {mount} is {used_ratio:.0%} full
+      - when: filesystem.inodes_used_ratio > filesystem.used_ratio
+        text: Cassandra's data disk {mount} has used {filesystem.inodes_used_ratio:.0%} of its inodes
+      - Cassandra's data disk {mount} is {filesystem.used_ratio:.0%} full
     remedy: Extend {mount} on {host}, or remove snapshots with nodetool clearsnapshot. They may be your backups, so check `nodetool listsnapshots` first.
     report:
       label: Cassandra disk full

@@ -8,9 +8,9 @@ checks:
     subject: {kind: link, name: name}
     where: not known(used_for) or len(used_for) > 0
     none_reason: no interface is in use
-    skip_when: not admin_up
+    skip_when: not interface.admin_up
     skip_reason: an interface that is administratively down shows no carrier
-    fails_when: not carrier
+    fails_when: not interface.carrier
     message:
       - when: is_stray_bridge
         text: the routes for {used_for:words} lead into {name}, a bridge without any port
@@ -18,7 +18,7 @@ checks:
     remedy:
       - when: is_stray_bridge
         text: If the network of {name} on {host} merely overlaps that of the cloud's hosts, give it another one. Otherwise put its card back into it.
-      - when: kind in ['bond', 'team', 'bridge', 'vlan']
+      - when: interface.kind in ['bond', 'team', 'bridge', 'vlan']
         text: Check the interfaces below {name} on {host}, and their cables and switch ports.
       - Check the cable, transceiver and switch port of {name} on {host}.
     report:
@@ -44,7 +44,7 @@ checks:
     guide: [G02]
     subjects: fleet.used_links
     subject: {kind: link, name: name}
-    fails_when: not admin_up
+    fails_when: not interface.admin_up
     message: "{name} is administratively down; it is used for {used_for:words}"
     remedy: >-
       Run `ip link set {name} up` on {host}, then make it permanent in the network configuration. Static routes through {name} were lost when it
@@ -142,13 +142,13 @@ checks:
     guide: [G01]
     subjects: fleet.used_links
     subject: {kind: link, name: name}
-    skip_when: known(name) and not known(delta)
+    skip_when: known(name) and not known(interface.delta)
     skip_reason: needs a second sample of the counters
-    fails_when: delta.error_ratio >= limit('underlay_link_error_fail_ratio')
-    warns_when: delta.rx_errors + delta.tx_errors > 0
+    fails_when: interface.delta.error_ratio >= limit('underlay_link_error_fail_ratio')
+    warns_when: interface.delta.rx_errors + interface.delta.tx_errors > 0
     message: >-
-      {name} had {delta.rx_errors} receive and {delta.tx_errors} transmit errors in {delta.seconds:.0f} s ({delta.rx_packets} packets in,
-      {delta.tx_packets} out); it is used for {used_for:words}
+      {name} had {interface.delta.rx_errors} receive and {interface.delta.tx_errors} transmit errors in {interface.delta.seconds:.0f} s
+      ({interface.delta.rx_packets} packets in, {interface.delta.tx_packets} out); it is used for {used_for:words}
     remedy: Replace the cable or transceiver of {name} on {host}, then try another switch port. `ethtool -S {name}` shows the type of error.
     report:
       label: link errors
@@ -184,14 +184,18 @@ checks:
     guide: [G01]
     subjects: fleet.used_links
     subject: {kind: link, name: name}
-    skip_when: known(name) and not known(delta)
+    skip_when: known(name) and not known(interface.delta)
     skip_reason: needs a second sample of the counters
     # The kernel also counts as dropped what no program wants, as the announcements of switches: some in a minute.
-    fails_when: delta.drop_ratio >= limit('underlay_link_drop_fail_ratio') and delta.rx_dropped + delta.tx_dropped >= limit('underlay_link_drop_least')
-    warns_when: delta.drop_ratio >= limit('underlay_link_drop_warn_ratio') and delta.rx_dropped + delta.tx_dropped >= limit('underlay_link_drop_least')
+    fails_when: >-
+      interface.delta.drop_ratio >= limit('underlay_link_drop_fail_ratio')
+      and interface.delta.rx_dropped + interface.delta.tx_dropped >= limit('underlay_link_drop_least')
+    warns_when: >-
+      interface.delta.drop_ratio >= limit('underlay_link_drop_warn_ratio')
+      and interface.delta.rx_dropped + interface.delta.tx_dropped >= limit('underlay_link_drop_least')
     message: >-
-      {name} dropped or missed {delta.rx_dropped} incoming and {delta.tx_dropped} outgoing packets in {delta.seconds:.0f} s ({delta.rx_packets} packets in,
-      {delta.tx_packets} out); it is used for {used_for:words}
+      {name} dropped or missed {interface.delta.rx_dropped} incoming and {interface.delta.tx_dropped} outgoing packets in {interface.delta.seconds:.0f} s
+      ({interface.delta.rx_packets} packets in, {interface.delta.tx_packets} out); it is used for {used_for:words}
     remedy: >-
       Find the rising counter with `ethtool -S {name}` on {host}. Then enlarge the ring buffers (ethtool -G; this may reset the link) and spread the
       NIC's interrupts across CPUs.
@@ -1070,14 +1074,14 @@ checks:
     subject: {kind: pair, name: address}
     none_reason: no host uses a ZooKeeper, Cassandra or API server
     # Connections are checked elsewhere.
-    skip_when: received == 0 or filtered != 'none'
+    skip_when: ping.received == 0 or filtered != 'none'
     skip_reason: a firewall drops some or all pings, which is not a fault
     # A single packet may get lost anywhere.
     fails_when: lost > 1 and loss_ratio >= limit('underlay_ping_quality_loss_ratio')
-    warns_when: rtt_avg_ms > limit('underlay_ping_server_slow_ms')
+    warns_when: ping.rtt_avg_ms > limit('underlay_ping_server_slow_ms')
     message:
-      fail: "{lost} of {sent} pings to {address} were lost"
-      warn: pings to {address} take {rtt_avg_ms:g} ms
+      fail: "{lost} of {ping.sent} pings to {address} were lost"
+      warn: pings to {address} take {ping.rtt_avg_ms:g} ms
     remedy: Find what the lossy paths have in common. If it is one host, check the error counters of its NIC and switch port, and its cable.
     report:
       label: lossy paths to servers
@@ -1114,10 +1118,10 @@ checks:
     subjects: fleet.server_paths
     subject: {kind: pair, name: address}
     none_reason: no host uses a ZooKeeper, Cassandra or API server
-    skip_when: received == 0 or filtered != 'none'
+    skip_when: ping.received == 0 or filtered != 'none'
     skip_reason: a firewall drops some or all pings, which is not a fault
-    fails_when: full_size_received == 0
-    message: "{address} answered {received} of {sent} small pings, but none of {full_size_bytes} bytes"
+    fails_when: ping.full_size_received == 0
+    message: "{address} answered {ping.received} of {ping.sent} small pings, but none of {full_size_bytes} bytes"
     remedy: Compare the MTU of {host} and {peer} with the switches and routers between them. Until it is fixed, large replies from the server are lost.
     report:
       label: low MTU to servers
@@ -1935,8 +1939,8 @@ checks:
     warns_when: apart_s > limit('underlay_time_fleet_warn_s')
     message:
       - when: ahead
-        text: the clock is {apart_s:.2f} s ahead of the fleet's median (±{error_s:.2f} s)
-      - the clock is {apart_s:.2f} s behind the fleet's median (±{error_s:.2f} s)
+        text: the clock is {apart_s:.2f} s ahead of the fleet's median (±{clock.skew_error_s:.2f} s)
+      - the clock is {apart_s:.2f} s behind the fleet's median (±{clock.skew_error_s:.2f} s)
     remedy: >-
       Compare the time sources of {host} with those of the other hosts, then step its clock. A large step can expire ZooKeeper sessions, so do one
       host at a time.
@@ -2080,15 +2084,15 @@ checks:
     subject: {kind: filesystem, name: mount}
     # What only ZooKeeper or Cassandra write to is judged by their own checks, with their own thresholds and remedies.
     where: "'system' in used_for or 'log' in used_for or 'agent' in used_for"
-    fails_when: used_ratio >= limit('underlay_disk_fail_ratio') or inodes_used_ratio >= limit('underlay_disk_fail_ratio')
-    warns_when: used_ratio >= limit('underlay_disk_warn_ratio') or inodes_used_ratio >= limit('underlay_disk_warn_ratio')
+    fails_when: filesystem.used_ratio >= limit('underlay_disk_fail_ratio') or filesystem.inodes_used_ratio >= limit('underlay_disk_fail_ratio')
+    warns_when: filesystem.used_ratio >= limit('underlay_disk_warn_ratio') or filesystem.inodes_used_ratio >= limit('underlay_disk_warn_ratio')
     message:
-      - when: inodes_used_ratio > used_ratio
-        text: "{mount} has used {inodes_used_ratio:.0%} of its inodes; it holds {used_for:words}"
-      - "{mount} is {used_ratio:.0%} full; it holds {used_for:words}"
+      - when: filesystem.inodes_used_ratio > filesystem.used_ratio
+        text: "{mount} has used {filesystem.inodes_used_ratio:.0%} of its inodes; it holds {used_for:words}"
+      - "{mount} is {filesystem.used_ratio:.0%} full; it holds {used_for:words}"
     remedy:
       # A database's transaction logs look like old logs.
-      - when: inodes_used_ratio > used_ratio and ('zookeeper' in used_for or 'cassandra' in used_for)
+      - when: filesystem.inodes_used_ratio > filesystem.used_ratio and ('zookeeper' in used_for or 'cassandra' in used_for)
         text: >-
           Free inodes on {mount} of {host}; `du -x --inodes --max-depth 3 {mount} | sort -n | tail` shows what uses them. It holds a database:
           never delete its files by hand.
@@ -2100,7 +2104,7 @@ checks:
         text: >-
           Free up or extend {mount} on {host}; `du -xh --max-depth 2 {mount}` shows what uses the space. If that is Cassandra's snapshots, and
           they are not your backups, nodetool clearsnapshot deletes them. The commit log is data too: never delete a database's files by hand.
-      - when: inodes_used_ratio > used_ratio
+      - when: filesystem.inodes_used_ratio > filesystem.used_ratio
         text: Remove small files from {mount} on {host}. `du -x --inodes --max-depth 3 {mount} | sort -n | tail` shows where they are.
       - Free up or extend {mount} on {host}, starting with old logs. `du -xh --max-depth 2 {mount}` shows what uses the space.
     report:

@@ -757,12 +757,12 @@ checks:
     subject: {kind: filesystem, name: mount}
     none_reason: no file system is known to hold ZooKeeper's data
     where: "'zookeeper' in used_for"
-    fails_when: used_ratio >= limit('zookeeper_disk_fail_ratio') or inodes_used_ratio >= limit('zookeeper_disk_fail_ratio')
-    warns_when: used_ratio >= limit('zookeeper_disk_warn_ratio') or inodes_used_ratio >= limit('zookeeper_disk_warn_ratio')
+    fails_when: filesystem.used_ratio >= limit('zookeeper_disk_fail_ratio') or filesystem.inodes_used_ratio >= limit('zookeeper_disk_fail_ratio')
+    warns_when: filesystem.used_ratio >= limit('zookeeper_disk_warn_ratio') or filesystem.inodes_used_ratio >= limit('zookeeper_disk_warn_ratio')
     message:
-      - when: inodes_used_ratio > used_ratio
-        text: ZooKeeper's data disk {mount} has used {inodes_used_ratio:.0%} of its inodes
-      - ZooKeeper's data disk {mount} is {used_ratio:.0%} full
+      - when: filesystem.inodes_used_ratio > filesystem.used_ratio
+        text: ZooKeeper's data disk {mount} has used {filesystem.inodes_used_ratio:.0%} of its inodes
+      - ZooKeeper's data disk {mount} is {filesystem.used_ratio:.0%} full
     remedy: >-
       Free space on {mount} of {host}; `du -xah {mount} | sort -h | tail` shows what fills it. If that is old snapshots, zkCleanup.sh -n 3 deletes
       all but the newest three; never delete any by hand. Then start ZooKeeper if it has stopped.

@@ -19,7 +19,7 @@ import msgspec
 from ....module_utils._host.facts import HostFacts
 from ..schema import Schema, schema_of_fields
 from ..topology.model import Topology
-from . import plan, watch, watch_plan
+from . import plan, watch
 from .builders import BUILDERS, FleetFacts
 from .entry import About
 from .hosts import Host
@@ -63,7 +63,7 @@ def plan_whole(hosts: Iterable[Host], topology: Topology, was_sliced: bool = Fal
 
 def plan_watch(hosts: Sequence[Host], topology: Topology) -> dict[str, dict[str, list[str]]]:
     """The parameters of a watch by host, apart from its duration."""
-    return watch_plan.parameters(hosts, FleetFacts(hosts, topology))
+    return watch.parameters(hosts, FleetFacts(hosts, topology))
 
 
 def watched(hosts: Iterable[Host], topology: Topology) -> list[dict[str, Any]]:

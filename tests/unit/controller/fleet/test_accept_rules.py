@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.accept_rules import accept_command
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.firewall import accept_command
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.packet_matches import FirstPacket
 
 VXLAN = FirstPacket("udp", 6677)

@@ -14,7 +14,7 @@ from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
-from .programs import possible_programs
+from .kernel_messages import possible_programs
 
 System = Literal["selinux", "apparmor"]
 
@@ -30,7 +30,6 @@ class Refusals(HostEntry, kw_only=True):
 
 _SYSTEMS: tuple[System, ...] = ("selinux", "apparmor")
 _RECENT_S = 3600
-_NO_SECURITY = Security(selinux=None, apparmor=None, denials=[])
 # AppArmor profiles and SELinux types of VMs.
 _VM_LABELS = ("libvirt-", "svirt", "virt_")
 _NETWORK_OBJECT = re.compile(r"\btun|\btap|\bnet\b|netif|net_(?:admin|raw|bind)|(?:tcp|udp|rawip|packet|netlink\w*)_socket|\binet")
@@ -43,12 +42,14 @@ _CONTAINER_LABELS = re.compile(
 @fleet_fact("access_control")
 def build_access_control(fleet: Fleet) -> Built[Iterable[Refusals]]:
     """SELinux and AppArmor denials for the cloud's services in the last hour, per host."""
-    refusals = (_refusals(host, system) for host in fleet.hosts for system in _SYSTEMS)
+    refusals = [_refusals(host, system) for host in fleet.hosts for system in _SYSTEMS]
     return refusals, about(evidence=["underlay.security", "underlay.kernel_log"])
 
 
 def _refusals(host: Host, system: System) -> Refusals:
-    security = host.facts["security"] or _NO_SECURITY
+    security = host.facts["security"]
+    if security is None:
+        return Refusals(host=host.name, system=system, programs=[], log_read=False, reason=host.why("security"))
     mode = _mode(security, system)
     is_enforcing = mode in ("enforcing", "enabled")
     # Without logs the result is unknown, unless nothing is enforced.

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable
 from statistics import median_low
 from typing import Annotated, NamedTuple
 
@@ -17,8 +17,7 @@ from ..values import most_common
 
 
 class ClockOffset(HostEntry, kw_only=True):
-    skew_s: Annotated[float | None, "Seconds by which it is ahead of the controller."] = None
-    error_s: Annotated[float | None, "Half the round trip of that measurement, in seconds."] = None
+    clock: Clock | None = None
     apart_s: Annotated[float | None, "Seconds between it and the median of the fleet beyond the errors of both."] = None
     ahead: Annotated[bool | None, "Whether it is ahead of the median."] = None
     utc_offset_s: Annotated[int | None, "Offset of its time zone from UTC, in seconds."] = None
@@ -36,20 +35,19 @@ class _MedianSkew(NamedTuple):
 @fleet_fact("clocks")
 def build_clocks(fleet: Fleet) -> Built[Iterable[ClockOffset]]:
     """The clock of every host, compared with the fleet's median."""
-    return _clock_offsets(fleet), about(evidence=["underlay.clock"])
+    clocks = [host.clock for host in fleet.hosts]
+    median = _median_skew(clocks)
+    common_utc_offset_s = most_common(clock["utc_offset_s"] for clock in clocks if clock["utc_offset_s"] is not None)
+    return [_clock_offset(host, median, common_utc_offset_s) for host in fleet.hosts], about(evidence=["underlay.clock"])
 
 
 @fleet_fact("time_servers")
 def build_time_servers(fleet: Fleet) -> Built[Iterable[str]]:
     """Hosts with no time source but their own clock, which others of the fleet follow, as in a network without outside access."""
-    return _time_servers(fleet), about(evidence=["underlay.time_daemon"])
-
-
-def _clock_offsets(fleet: Fleet) -> Iterator[ClockOffset]:
-    clocks = [host.clock for host in fleet.hosts]
-    median = _median_skew(clocks)
-    common_utc_offset_s = most_common(clock["utc_offset_s"] for clock in clocks if clock["utc_offset_s"] is not None)
-    return (_clock_offset(host, median, common_utc_offset_s) for host in fleet.hosts)
+    sources = {host.clock["source"] for host in fleet.hosts}
+    followed = {fleet.named(str(source)) for source in sources}
+    servers = [host.name for host in fleet.hosts if host.name in followed and _is_free_running(host.clock)]
+    return servers, about(evidence=["underlay.time_daemon"])
 
 
 def _median_skew(clocks: list[Clock]) -> _MedianSkew | None:
@@ -67,32 +65,19 @@ def _median_skew(clocks: list[Clock]) -> _MedianSkew | None:
 
 
 def _clock_offset(host: Host, median: _MedianSkew | None, common_utc_offset_s: int | None) -> ClockOffset:
-    clock = host.clock
+    clock = host.facts["clock"]
+    if clock is None:
+        return ClockOffset(host=host.name, common_utc_offset_s=common_utc_offset_s, reason=host.why("clock"))
+    offset = ClockOffset(
+        host=host.name, clock=clock, utc_offset_s=clock["utc_offset_s"], common_utc_offset_s=common_utc_offset_s, timezone=clock["timezone"]
+    )
     skew_s = clock["skew_s"]
-    apart_s = None
-    ahead = None
     if skew_s is not None and median is not None:
         distance_s = max(skew_s - median.greatest, median.least - skew_s)
         error_s = clock["skew_error_s"] or 0.0
-        apart_s = round(max(0.0, distance_s - error_s), 6)
-        ahead = skew_s > (median.least + median.greatest) / 2
-    return ClockOffset(
-        host=host.name,
-        skew_s=skew_s,
-        error_s=clock["skew_error_s"],
-        apart_s=apart_s,
-        ahead=ahead,
-        utc_offset_s=clock["utc_offset_s"],
-        common_utc_offset_s=common_utc_offset_s,
-        timezone=clock["timezone"],
-        reason=None if host.facts["clock"] else host.why("clock"),
-    )
-
-
-def _time_servers(fleet: Fleet) -> list[str]:
-    sources = {host.clock["source"] for host in fleet.hosts}
-    followed = {fleet.named(str(source)) for source in sources}
-    return [host.name for host in fleet.hosts if host.name in followed and _is_free_running(host.clock)]
+        offset.apart_s = round(max(0.0, distance_s - error_s), 6)
+        offset.ahead = skew_s > (median.least + median.greatest) / 2
+    return offset
 
 
 def _is_free_running(clock: Clock) -> bool:

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable
 from typing import Annotated
 
 from msgspec.structs import replace
@@ -15,8 +15,7 @@ from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
-from .routing import UNKNOWN_TABLES, is_default, metric_of
-from .usual_routes import UsualRoutes
+from .routing import UNKNOWN_TABLES, UsualRoutes, is_default
 
 
 class DefaultRoute(HostEntry, kw_only=True):
@@ -33,16 +32,13 @@ class DefaultRoute(HostEntry, kw_only=True):
 @fleet_fact("routing")
 def build_routing(fleet: Fleet) -> Built[Iterable[DefaultRoute]]:
     """The default route of each host."""
-    return _default_routes(fleet), about(evidence=["underlay.ip_route", "underlay.ip_link"])
-
-
-def _default_routes(fleet: Fleet) -> Iterator[DefaultRoute]:
     usual_routes = UsualRoutes(fleet.hosts)
-    entries: Iterable[DefaultRoute] = [_default_route(host, usual_routes) for host in fleet.hosts]
+    entries = [_default_route(host, usual_routes) for host in fleet.hosts]
     hosts_without = sum(entry.default_routes == 0 for entry in entries)
     most_have_none = 2 * hosts_without > len(fleet.hosts)
-    for entry in entries:
-        yield replace(entry, default_expected=False) if most_have_none else entry
+    if most_have_none:
+        entries = [replace(entry, default_expected=False) for entry in entries]
+    return entries, about(evidence=["underlay.ip_route", "underlay.ip_link"])
 
 
 def _default_route(host: Host, usual_routes: UsualRoutes) -> DefaultRoute:
@@ -91,7 +87,7 @@ def _has_conflict(defaults: list[Route]) -> bool:
     for route in defaults:
         # The next hops of one route share its traffic.
         if not route["multipath"]:
-            links_by_metric.setdefault(metric_of(route), set()).add(route["link"])
+            links_by_metric.setdefault(route["metric"], set()).add(route["link"])
     return any(len(links) > 1 for links in links_by_metric.values())
 
 

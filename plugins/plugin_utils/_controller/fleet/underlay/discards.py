@@ -10,8 +10,6 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import Annotated, Literal, NamedTuple
 
-from msgspec.structs import replace
-
 from .....module_utils._host.underlay.links import Link
 from ..agent.guests import condition_behind
 from ..agent.processing import has_stopped
@@ -79,12 +77,11 @@ def _counters_of(host: Host, link_uses: LinkUses, taps_in_transit: Collection[st
     growths = [growth for growth in growths if growth.link not in taps_in_transit]
     if growths:
         return [_counter(host, growth) for growth in growths]
-    quiet = DiscardCounter(host=host.name, counter="")
     if host.stack["discards"] is not None:
-        return [replace(quiet, sampled_twice=True, dropped=0, ratio=0.0)]
+        return [DiscardCounter(host=host.name, counter="", sampled_twice=True, dropped=0, ratio=0.0)]
     if host.state("stack") == "known":
-        return [replace(quiet, sampled_twice=False)]
-    return [replace(quiet, reason=host.why("stack"))]
+        return [DiscardCounter(host=host.name, counter="", sampled_twice=False)]
+    return [DiscardCounter(host=host.name, counter="", reason=host.why("stack"))]
 
 
 def _counter(host: Host, growth: _Growth) -> DiscardCounter:

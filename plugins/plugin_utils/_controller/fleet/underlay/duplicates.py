@@ -5,16 +5,15 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping
-from sys import intern
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import Annotated, NamedTuple
 
+from .....module_utils._host.underlay.ip_neigh import Neighbour
 from ...network import ip
 from ..builders import fleet_fact, intermediate
 from ..entry import Built, HostEntry, PairEntry, about
-from ..hosts import Host, OwnAddress
+from ..hosts import Host, OwnAddress, is_shared
 from ..index import Fleet
-from .unknown_nics import unknown_nics
 
 
 class HeldAddress(PairEntry, kw_only=True):
@@ -65,7 +64,12 @@ def build_addresses(fleet: Fleet, machines: dict[str, str]) -> Built[Iterable[He
 @fleet_fact("identities")
 def build_identities(fleet: Fleet, machines: dict[str, str], addresses: Iterable[HeldAddress]) -> Built[Iterable[Identity]]:
     """Values that should be unique and are shared; one empty entry for a host without any."""
-    return _identities(fleet, machines, addresses), about(evidence=["underlay.system"])
+    claims = [claim for host in fleet.hosts for claim in _claims(host)]
+    claims += [_Claim(held.host, "address", held.key) for held in addresses if held.others]
+    identities = list(_shared_identities(claims, machines))
+    sharing_hosts = {identity.host for identity in identities}
+    identities += [_nothing_shared(host) for host in fleet.hosts if host.name not in sharing_hosts]
+    return identities, about(evidence=["underlay.system"])
 
 
 @intermediate("machines")
@@ -112,12 +116,12 @@ def _held_addresses(fleet: Fleet, machines: Mapping[str, str]) -> Iterator[HeldA
     assignments: list[_Assignment] = []
     for host in fleet.hosts:
         if host.facts["addresses"] is None or not host.is_complete("addresses"):
-            yield _unknown_addresses(host)
+            yield HeldAddress(host=host.name, peer="", key="", reason=host.why("addresses"))
         assignments += _assignments(host)
     holders: dict[str, list[str]] = {}
     for assignment in assignments:
         holders.setdefault(assignment.address, []).append(assignment.host)
-    foreign_macs = unknown_nics(fleet)
+    foreign_macs = _foreign_macs(fleet)
     for name, link, address, has_mac in assignments:
         foreign_mac = foreign_macs.get(address)
         # The MAC address may be the host's own, unless all of its interfaces are known.
@@ -132,17 +136,8 @@ def _assignments(host: Host) -> Iterable[_Assignment]:
     """Each of the host's own addresses, on the first interface that has it."""
     by_address: dict[str, _Assignment] = {}
     for own in host.own_addresses:
-        by_address.setdefault(own.address, _Assignment(host.name, intern(own.link), own.address, bool(own.mac)))
+        by_address.setdefault(own.address, _Assignment(host.name, own.link, own.address, bool(own.mac)))
     return by_address.values()
-
-
-def _unknown_addresses(host: Host) -> HeldAddress:
-    return HeldAddress(
-        host=host.name,
-        peer="",
-        key="",
-        reason=host.why("addresses"),
-    )
 
 
 def _held_address(name: str, link: str, address: str, others: list[str], foreign_mac: str | None = None) -> HeldAddress:
@@ -204,14 +199,6 @@ def _duplicate_macs(
 # --- names and IDs
 
 
-def _identities(fleet: Fleet, machines: Mapping[str, str], addresses: Iterable[HeldAddress]) -> list[Identity]:
-    claims = [claim for host in fleet.hosts for claim in _claims(host)]
-    claims += [_Claim(held.host, "address", held.key) for held in addresses if held.others]
-    shared = list(_shared_identities(claims, machines))
-    sharing_hosts = {identity.host for identity in shared}
-    return shared + [_nothing_shared(host) for host in fleet.hosts if host.name not in sharing_hosts]
-
-
 def _claims(host: Host) -> Iterator[_Claim]:
     """Values other than addresses that must be unique to a host. Names only matter where Nova and Neutron look them up."""
     if host.is_agent and host.hostname:
@@ -230,20 +217,51 @@ def _shared_identities(claims: list[_Claim], machines: Mapping[str, str]) -> Ite
     for name, what, value in claims:
         others = _on_other_machines(name, holders[what, value][:_MOST_NAMESAKES], machines)
         if others:
-            yield Identity(
-                host=name,
-                what=what,
-                value=value,
-                others=others,
-            )
+            yield Identity(host=name, what=what, value=value, others=others)
 
 
 def _nothing_shared(host: Host) -> Identity:
     if not host.hostname:
         return Identity(host=host.name, what="", value="", reason=host.why("host"))
-    return Identity(
-        host=host.name,
-        what="",
-        value="",
-        others=[],
-    )
+    return Identity(host=host.name, what="", value="", others=[])
+
+
+# --- devices outside the fleet that answer for an address of a host, from the neighbour tables of the others
+
+_NULL_MAC = "00:00:00:00:00:00"
+
+
+def _foreign_macs(fleet: Fleet) -> dict[str, str]:
+    """Hardware addresses that no host has, by the IPv4 address they answer for.
+
+    Only interfaces that also lead to a fleet host count, because addresses may be reused elsewhere. A device that answers for several
+    addresses is assumed to use proxy ARP.
+    """
+    known_macs = {_NULL_MAC}.union(mac for host in fleet.hosts for mac in host.macs)
+    addresses_by_mac: dict[str, set[str]] = {}
+    mac_by_address: dict[str, str] = {}
+    for host in fleet.hosts:
+        neighbours = host.neighbours
+        fleet_links = _links_to_fleet(neighbours, known_macs)
+        for neighbour in neighbours:
+            address = neighbour["address"]
+            mac = neighbour["mac"]
+            if not mac or mac in known_macs:
+                continue
+            already_found = mac_by_address.get(address) == mac
+            if already_found or is_shared(host, address, neighbour["link"] or ""):
+                continue
+            addresses_by_mac.setdefault(mac, set()).add(address)
+            # An older entry may be of a card that was replaced.
+            if neighbour["state"] == "REACHABLE" and neighbour["link"] in fleet_links:
+                mac_by_address[address] = mac
+    return {address: mac for address, mac in mac_by_address.items() if len(addresses_by_mac[mac]) == 1}
+
+
+def _links_to_fleet(neighbours: Iterable[Neighbour], known_macs: Collection[str]) -> set[str | None]:
+    """The interfaces on which a host of the fleet is a neighbour."""
+    links = set()
+    for neighbour in neighbours:
+        if neighbour["mac"] in known_macs and not ip.is_everywhere(neighbour["address"], neighbour["link"] or ""):
+            links.add(neighbour["link"])
+    return links

@@ -7,7 +7,6 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator
 from typing import Annotated
 
-from .....module_utils._host.parsing.parsed import blank
 from .....module_utils._host.underlay.filesystems import Filesystem
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
@@ -17,18 +16,14 @@ from ..index import Fleet
 
 class UsedFilesystem(HostEntry, kw_only=True):
     mount: Annotated[str | None, "Mount point."] = None
-    device: Annotated[str | None, "Device."] = None
-    size_bytes: Annotated[int | None, "Size in bytes."] = None
-    available_bytes: Annotated[int | None, "Bytes available to services."] = None
-    used_ratio: Annotated[float | None, "Share of space in use, 0 to 1."] = None
-    inodes_used_ratio: Annotated[float | None, "Share of inodes in use, 0 to 1."] = None
+    filesystem: Annotated[Filesystem | None, "Its space and inodes."] = None
     used_for: Annotated[list[str] | None, "Services that write there: system, log, agent, zookeeper, cassandra."] = None
 
 
 @fleet_fact("used_filesystems")
 def build_used_filesystems(fleet: Fleet) -> Built[Iterable[UsedFilesystem]]:
     """File systems that the host's services write to."""
-    filesystems = (filesystem for host in fleet.hosts for filesystem in _used_filesystems(host))
+    filesystems = [filesystem for host in fleet.hosts for filesystem in _used_filesystems(host)]
     return filesystems, about(evidence=["underlay.filesystems"])
 
 
@@ -36,14 +31,17 @@ def _used_filesystems(host: Host) -> list[UsedFilesystem]:
     filesystems = host.facts["filesystems"]
     if filesystems is None:
         services = {service for _directory, service in _written_directories(host)}
-        return [_used_filesystem(host, blank(Filesystem), services, reason=host.why("filesystems"))]
+        return [UsedFilesystem(host=host.name, used_for=sorted(services), reason=host.why("filesystems"))]
     by_mount = {filesystem["mount"]: filesystem for filesystem in filesystems}
     services_by_mount: dict[str, set[str]] = {}
     for directory, service in _written_directories(host):
         mount = _mount_of(directory, by_mount)
         if mount:
             services_by_mount.setdefault(mount, set()).add(service)
-    return [_used_filesystem(host, by_mount[mount], services_by_mount[mount]) for mount in sorted(services_by_mount)]
+    return [
+        UsedFilesystem(host=host.name, mount=mount, filesystem=by_mount[mount], used_for=sorted(services))
+        for mount, services in sorted(services_by_mount.items())
+    ]
 
 
 def _written_directories(host: Host) -> Iterator[tuple[str, str]]:
@@ -68,17 +66,3 @@ def _mount_of(path: str, mounts: Collection[str]) -> str:
             return ""
         path = path.rsplit("/", 1)[0] or "/"
     return path
-
-
-def _used_filesystem(host: Host, filesystem: Filesystem, services: set[str], reason: str | None = None) -> UsedFilesystem:
-    return UsedFilesystem(
-        host=host.name,
-        mount=filesystem["mount"],
-        device=filesystem["device"],
-        size_bytes=filesystem["size_bytes"],
-        available_bytes=filesystem["available_bytes"],
-        used_ratio=filesystem["used_ratio"],
-        inodes_used_ratio=filesystem["inodes_used_ratio"],
-        used_for=sorted(services),
-        reason=reason,
-    )

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import Annotated, Literal, NamedTuple
 
 from msgspec.structs import replace
@@ -17,7 +17,6 @@ from ..entry import UNMEASURED, Built, HostEntry, Measured, about
 from ..hosts import Host
 from ..index import Fleet
 from ..overlay.tunnels import Endpoint
-from .accept_rules import accept_command, networks_with
 from .observed_traffic import Traffic
 from .packet_filter import FilterResult, chain_of, is_aimed_at, is_unfiltered, source_networks, thins_out_everything, verdict_of
 from .packet_matches import FirstPacket
@@ -36,7 +35,7 @@ class FirewallPort(HostEntry, kw_only=True):
     verdict: Annotated[Literal["accept", "drop", "reject", "undecidable"] | None, "The firewall's verdict."] = None
     rule: Annotated[str | None, "The rule or policy that decides."] = None
     packets: Annotated[int | None, "How many packets that rule or policy has decided about."] = None
-    is_aimed: Annotated[bool, "The verdict is undecidable, but the rule's counter is taken to include this service's packets."]
+    is_aimed: Annotated[bool, "The verdict is undecidable, but the rule's counter is taken to include this service's packets."] = False
     new_packets: Annotated[
         int | None, "Packets that such a rule stopped between the two samples (count); null without a second sample."
     ] = None
@@ -79,24 +78,19 @@ def build_firewall_ports(
     """What each host's packet filter does with new packets that its roles must receive, and with those that it must send: of tunnels, and
     of its agent to ZooKeeper and Cassandra.
     """
-    ports = _firewall_ports(fleet, endpoint_by_host, probed_peers, traffic)
-    return ports, about(evidence=["underlay.firewall"], shared=fleet.shared("topology.rest"))
-
-
-def _firewall_ports(
-    fleet: Fleet, endpoints: Mapping[str, Endpoint], peers: Mapping[str, list[str]], traffic: Traffic
-) -> Iterator[FirewallPort]:
+    ports: list[FirewallPort] = []
     # A host probes only some of its peers, but all of them send to it.
-    tunnel_networks = networks_with(fleet, (endpoint.address or "" for endpoint in endpoints.values()))
+    tunnel_networks = _networks_with(fleet, (endpoint.address or "" for endpoint in endpoint_by_host.values()))
     for host in fleet.hosts:
         firewall = _HostFirewall(fleet, host, traffic, tunnel_networks)
         if host.is_agent:
-            yield from map(firewall.evaluate, tunnel_services(fleet, host, endpoints, peers.get(host.name, ())))
-        yield from map(firewall.evaluate, server_services(fleet, host, traffic))
+            ports += map(firewall.evaluate, tunnel_services(fleet, host, endpoint_by_host, probed_peers.get(host.name, ())))
+        ports += map(firewall.evaluate, server_services(fleet, host, traffic))
         if host.is_agent:
             # Servers are not listed separately, because the rule names them.
             for servers in client_services(host, one_per_port=not firewall.filters_outgoing):
-                yield min(map(firewall.evaluate, servers), key=_rank)
+                ports.append(min(map(firewall.evaluate, servers), key=_rank))
+    return ports, about(evidence=["underlay.firewall"], shared=fleet.shared("topology.rest"))
 
 
 def _rank(port: FirewallPort) -> int:
@@ -145,7 +139,7 @@ class _HostFirewall:
             return set()
         if service.name == "tunnel":
             return self._tunnel_networks
-        return networks_with(self._fleet, service.clients or service.senders.values())
+        return _networks_with(self._fleet, service.clients or service.senders.values())
 
     def _with_verdict(self, port: FirewallPort, trial: _Trial) -> FirewallPort:
         verdict = trial.verdict
@@ -215,7 +209,6 @@ def _without_verdict(host: Host, service: RequiredTraffic) -> FirewallPort:
         protocol=service.packet.protocol,
         port=service.packet.port,
         source=service.packet.source or None,
-        is_aimed=False,
         measured=UNMEASURED,
     )
 
@@ -270,3 +263,60 @@ def _packets_that_may_be_allowed(firewall: Firewall, packet: FirstPacket, networ
         yield packet._replace(source=first_address)
     for _network, link in networks:
         yield packet._replace(link=link)
+
+
+# --- the command that lets a service's packets pass ahead of the rule that stops them
+
+_MOST_NETWORKS = 6  # more do not make a command that anybody reads before pasting it
+# "CHAIN" or "TABLE CHAIN" of iptables, "FAMILY TABLE CHAIN" of nftables. The names come from a host and go into a shell.
+_CHAIN = re.compile(r"\w[\w.-]*(?: \w[\w.-]*){0,2}", re.ASCII)
+# Newer releases of firewalld lock their table.
+_FIREWALLD_TABLE = "inet firewalld "
+
+
+def _networks_with(fleet: Fleet, addresses: Iterable[str]) -> set[str]:
+    """The networks in which the hosts of the inventory have these addresses. Any other IPv4 address stands for itself."""
+    networks = set()
+    for address in addresses:
+        owner = fleet.by_name.get(fleet.named(address))
+        lengths = [own.prefix_length for own in owner.sources if own.address == address] if owner else []
+        if ip.ipv4(address) is not None:
+            networks.add(ip.subnet(address, max(lengths, default=ip.IPV4_BITS)))
+    return networks
+
+
+def accept_command(chain: str, packet: FirstPacket, networks: Collection[str]) -> str | None:
+    """An iptables or nft command that puts an accept rule first in the chain; None if no safe one is known.
+
+    networks  where incoming packets may come from. A port is never opened to everybody.
+    """
+    if not _CHAIN.fullmatch(chain) or chain.startswith(_FIREWALLD_TABLE):
+        return None
+    sources = [] if packet.outgoing else sorted(networks)
+    if not packet.outgoing and not 0 < len(sources) <= _MOST_NETWORKS:
+        return None
+    *table, name = chain.split()
+    if len(table) > 1:
+        return _nft_command(chain, packet, sources)
+    return _iptables_command(table, name, packet, sources)
+
+
+def _iptables_command(table: list[str], chain: str, packet: FirstPacket, sources: list[str]) -> str:
+    words = ["iptables"]
+    if table:
+        words += ["-t", *table]
+    words += ["-I", chain]
+    if sources:
+        words += ["-s", ",".join(sources)]
+    words += ["-p", packet.protocol]
+    if packet.port:
+        words += ["--dport", str(packet.port)]
+    return " ".join([*words, "-j", "ACCEPT"])
+
+
+def _nft_command(chain: str, packet: FirstPacket, sources: list[str]) -> str:
+    words = ["insert", "rule", chain]
+    if sources:
+        words.append(f"ip saddr {{ {', '.join(sources)} }}")
+    words.append(f"{packet.protocol} dport {packet.port}" if packet.port else f"ip protocol {packet.protocol}")
+    return f"nft '{' '.join(words)} accept'"

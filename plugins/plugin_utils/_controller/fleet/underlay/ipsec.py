@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Mapping
 from typing import Annotated
 
 from .....module_utils._host.underlay.ipsec import Policy
@@ -28,21 +28,15 @@ def build_tunnel_policies(
     fleet: Fleet, endpoint_by_host: Mapping[str, Endpoint], probed_peers: Mapping[str, list[str]]
 ) -> Built[Iterable[TunnelPolicies]]:
     """For each agent host that was asked for its IPsec policies, what they do to tunnels."""
-    return _tunnel_policies(fleet, endpoint_by_host, probed_peers), about(evidence=["underlay.ipsec"])
+    asked = [host for host in fleet.agents if host.state("ipsec") != "not_applicable"]
+    policies = [_policies_of(fleet, host, probed_peers.get(host.name, []), endpoint_by_host) for host in asked]
+    return policies, about(evidence=["underlay.ipsec"])
 
 
-def _tunnel_policies(fleet: Fleet, endpoints: Mapping[str, Endpoint], peers: Mapping[str, list[str]]) -> Iterator[TunnelPolicies]:
-    for host in fleet.agents:
-        if host.state("ipsec") == "not_applicable":
-            continue
-        if host.state("ipsec") != "known":
-            yield TunnelPolicies(host=host.name, reason=host.why("ipsec"))
-            continue
-        compared = peers.get(host.name, []) if host.facts["ipsec"] else []
-        yield _policies_of(host, [fleet.by_name[name] for name in compared], endpoints)
-
-
-def _policies_of(host: Host, peers: list[Host], endpoints: Mapping[str, Endpoint]) -> TunnelPolicies:
+def _policies_of(fleet: Fleet, host: Host, peer_names: list[str], endpoints: Mapping[str, Endpoint]) -> TunnelPolicies:
+    if host.state("ipsec") != "known":
+        return TunnelPolicies(host=host.name, reason=host.why("ipsec"))
+    peers = [fleet.by_name[name] for name in peer_names] if host.facts["ipsec"] else []
     blocked = []
     one_sided = []
     for peer in peers:
@@ -51,11 +45,7 @@ def _policies_of(host: Host, peers: list[Host], endpoints: Mapping[str, Endpoint
             blocked.append(peer.name)
         elif "protect" in own_actions and peer.state("ipsec") == "known" and "protect" not in _actions(peer, host, endpoints):
             one_sided.append(peer.name)
-    return TunnelPolicies(
-        host=host.name,
-        blocked=blocked,
-        one_sided=one_sided,
-    )
+    return TunnelPolicies(host=host.name, blocked=blocked, one_sided=one_sided)
 
 
 def _actions(sender: Host, receiver: Host, endpoints: Mapping[str, Endpoint]) -> set[str]:

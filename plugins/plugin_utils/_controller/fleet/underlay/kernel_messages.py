@@ -16,7 +16,6 @@ from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
 from ..stages import PROGRAMS, Service
-from .programs import possible_programs
 
 
 class KernelTroubles(HostEntry, kw_only=True):
@@ -87,11 +86,7 @@ def build_kernel_troubles(fleet: Fleet) -> Built[Iterable[KernelTroubles]]:
 def _kernel_troubles(host: Host) -> KernelTroubles:
     log = host.facts["kernel_log"]
     if log is None:
-        return KernelTroubles(
-            host=host.name,
-            log_read=False,
-            reason=host.why("kernel_log"),
-        )
+        return KernelTroubles(host=host.name, log_read=False, reason=host.why("kernel_log"))
     events = _relevant_events(host, log["events"])
     kills = list(filter(_is_oom_kill, events))
     troubles = [event for event in events if event["signature"] in _TROUBLES]
@@ -192,3 +187,19 @@ def _quote(group: MessageGroup) -> str:
 def _ago(event: Event) -> str:
     minutes = max(0.0, event["age_s"] or 0.0) / 60
     return f"{minutes:.0f} min ago"
+
+
+# The kernel limits process names to 15 characters. "java" is attributed by the host's roles.
+_PROCESS_NAMES = {
+    "bgp": ("bgpd", "zebra", "vtysh", "watchquagga", "watchfrr", "staticd", "bgpd_io", "bgpd_ka"),
+    "vm": ("qemu-kvm", "qemu-system-x86", "qemu-system-x8", "libvirtd", "virtqemud"),
+    "agent": ("wdog", "midolman"),
+}
+_JAVA_OF_GROUP = {"compute": "agent", "gateway": "agent", "zookeeper": "zookeeper", "cassandra": "cassandra", "api": "api"}
+
+
+def possible_programs(process_name: str, host: Host) -> list[str]:
+    """The programs that a process may be when the kernel reports only its name: agent, api, bgp, cassandra, vm or zookeeper."""
+    if process_name == "java":
+        return [_JAVA_OF_GROUP[group] for group in host.groups if group in _JAVA_OF_GROUP]
+    return [program for program, names in _PROCESS_NAMES.items() if process_name in names]

@@ -8,7 +8,6 @@ from collections.abc import Iterable, Iterator, Mapping
 from functools import cache
 from typing import Annotated, NamedTuple
 
-from .....module_utils._host.underlay.links import Growth as LinkGrowth
 from .....module_utils._host.underlay.links import Link
 from ...network.ip import host_of
 from ..builders import fleet_fact, intermediate
@@ -17,34 +16,19 @@ from ..hosts import Host
 from ..index import Fleet
 from ..overlay.tunnels import Endpoint
 from ..values import lower
-from .next_hops import NextHop, actual_macs, next_hops
 from .observed_traffic import Traffic
-from .peer_routes import RouteFinder, RouteTo, Target, is_unremarkable
-from .routing import is_default
-from .usual_routes import UsualRoutes
+from .peer_routes import NextHop, RouteFinder, RouteTo, Target, actual_macs, is_unremarkable, next_hops
+from .routing import UsualRoutes, is_default
 
 LinkUses = Mapping[str, list[str]]  # by interface, what it is used for
 
 
 class UsedLink(HostEntry, kw_only=True):
     name: Annotated[str | None, "Name of the interface."] = None
-    kind: Annotated[str | None, "Kind of the interface."] = None
-    flags: Annotated[list[str] | None, "Flags as ip prints them."] = None
-    admin_up: Annotated[bool | None, "Whether it is administratively up."] = None
-    carrier: Annotated[bool | None, "Whether it has a carrier."] = None
+    interface: Annotated[Link | None, "Its flags, settings and counters."] = None
     oper_state: Annotated[str | None, "Operational state as ip prints it, in small letters."] = None
-    mtu: Annotated[int | None, "MTU in bytes."] = None
-    mac: Annotated[str | None, "Hardware address."] = None
-    qdisc: Annotated[str | None, "Its root queueing discipline."] = None
-    master: Annotated[str | None, "Bond or bridge that it belongs to."] = None
-    parent: Annotated[str | None, "Interface below it."] = None
     is_stray_bridge: Annotated[bool | None, "It is a bridge without ports and without the default route, as docker0 may be."] = None
-    rx_errors: Annotated[int | None, "Receive errors since boot."] = None
-    tx_errors: Annotated[int | None, "Send errors since boot."] = None
     used_for: Annotated[list[str] | None, "Why it matters: tunnel, default_route, zookeeper, cassandra, uplink."] = None
-    delta: Annotated[
-        LinkGrowth | None, "Growth of the counters between the two samples; null without a second sample or after a reset."
-    ] = None
 
 
 _STACKED_KINDS = ("vlan", "macvlan", "ipvlan")
@@ -221,21 +205,10 @@ def _used_link(host: Host, link: Link, used_for: list[str]) -> UsedLink:
     return UsedLink(
         host=host.name,
         name=link["name"],
-        kind=link["kind"],
-        flags=link["flags"],
-        admin_up=link["admin_up"],
-        carrier=link["carrier"],
+        interface=link,
         oper_state=lower(link["oper_state"]),
-        mtu=link["mtu"],
-        mac=link["mac"],
-        qdisc=link["qdisc"],
-        master=link["master"],
-        parent=link["parent"],
         is_stray_bridge=_is_stray_bridge(host, link, used_for),
-        rx_errors=link["rx_errors"],
-        tx_errors=link["tx_errors"],
         used_for=used_for,
-        delta=link["delta"],
     )
 
 

@@ -47,9 +47,9 @@ def _netmasks(fleet: Fleet, link_uses: Mapping[str, LinkUses]) -> Iterator[Netma
     next_hop_users: Counter[str] = Counter()
     for host in fleet.hosts:
         if host.links is None:
-            yield _unknown_netmask(host, host.why("links"))
+            yield Netmask(host=host.name, reason=host.why("links"))
         elif host.facts["addresses"] is None:
-            yield _unknown_netmask(host, host.why("addresses"))
+            yield Netmask(host=host.name, reason=host.why("addresses"))
         addresses += _used_addresses(host, link_uses.get(host.name, {}))
         next_hop_users.update(set(map(_describe_next_hop, host.routes)))
     survey = _Survey(addresses, next_hop_users)
@@ -65,10 +65,6 @@ def _netmasks(fleet: Fleet, link_uses: Mapping[str, LinkUses]) -> Iterator[Netma
             odd_routes=survey.odd_routes(used, link_uses[host.name]) if knows_routes else None,
             reason=None if knows_routes else host.why("routes"),
         )
-
-
-def _unknown_netmask(host: Host, reason: str) -> Netmask:
-    return Netmask(host=host.name, reason=reason)
 
 
 def _used_addresses(host: Host, link_uses: LinkUses) -> Iterator[_UsedAddress]:

@@ -5,12 +5,10 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Mapping
 from typing import Annotated
 
-from .....module_utils._host.parsing.parsed import blank
 from .....module_utils._host.underlay.kernel_log import Event
-from .....module_utils._host.underlay.link_settings import LinkSettings
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
@@ -35,17 +33,11 @@ class Nic(HostEntry, kw_only=True):
 _JUST_NOW_S = 120
 # A card is compared with those that share the first of these uses.
 _USES = ("uplink", "tunnel", "zookeeper", "cassandra", "default_route")
-_NO_SETTINGS = blank(LinkSettings)
 
 
 @fleet_fact("cards")
 def build_cards(fleet: Fleet, link_uses: Mapping[str, LinkUses]) -> Built[Iterable[Nic]]:
     """The lowest interfaces below those in use."""
-    evidence = ["underlay.link_settings", "underlay.activity", "underlay.kernel_log"]
-    return _nics(fleet, link_uses), about(evidence=evidence)
-
-
-def _nics(fleet: Fleet, link_uses: Mapping[str, LinkUses]) -> Iterator[Nic]:
     nics: list[Nic] = []
     by_main_use: dict[str, list[Nic]] = defaultdict(list)
     for host in fleet.hosts:
@@ -59,7 +51,7 @@ def _nics(fleet: Fleet, link_uses: Mapping[str, LinkUses]) -> Iterator[Nic]:
         common_speed = most_common(nic.speed_mbps for nic in comparable if nic.speed_mbps)
         for nic in comparable:
             nic.common_speed_mbps = common_speed
-    yield from nics
+    return nics, about(evidence=["underlay.link_settings", "underlay.activity", "underlay.kernel_log"])
 
 
 def _lowest_links(host: Host, link_uses: LinkUses) -> dict[str, set[str]]:
@@ -91,7 +83,7 @@ def _lower_links(host: Host) -> dict[str, list[str]]:
 
 def _nic(host: Host, name: str, uses: set[str]) -> Nic:
     link = host.link(name)
-    settings = _settings_of(host, name)
+    settings = next((card for card in host.facts["link_settings"] or () if card["name"] == name), None)
     carrier_changes = _carrier_changes(host, name)
     losses = _link_losses(host, name)
     nic = Nic(
@@ -107,22 +99,13 @@ def _nic(host: Host, name: str, uses: set[str]) -> Nic:
         nic.reports_speed = bool(settings["speed_mbps"]) and settings["link_detected"] is not False
         nic.speed_mbps = settings["speed_mbps"]
         nic.half_duplex = str(settings["duplex"]).lower() == "half"
+    elif host.facts["link_settings"] is not None and host.is_complete("link_settings"):
+        nic.reports_speed = nic.half_duplex = False  # ethtool only lists physical interfaces
+    else:
+        nic.reason = host.why("link_settings")
     if carrier_changes is None:
         nic.reason = host.why("stack")
-    elif settings is None:
-        nic.reason = host.why("link_settings")
     return nic
-
-
-def _settings_of(host: Host, name: str) -> LinkSettings | None:
-    """What ethtool reports for an interface: blank if it certainly reports nothing, None if that is unknown."""
-    all_settings = host.facts["link_settings"]
-    if all_settings is None:
-        return None
-    for settings in all_settings:
-        if settings["name"] == name:
-            return settings
-    return _NO_SETTINGS if host.is_complete("link_settings") else None
 
 
 def _carrier_changes(host: Host, name: str) -> int | None:

@@ -15,7 +15,6 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Mapping
 from itertools import chain
-from sys import intern
 
 from .....module_utils._host.underlay.links import Growth as LinkGrowth
 from ...network.ip import host_of
@@ -94,24 +93,21 @@ class Traffic:
                 self._add_connection(connection.host, connection.peer, connection.server, connection.result)
         for host in fleet.hosts:
             self._add_zookeeper_server(host)
-        self._outgoing = _share_equal_results(self._outgoing)
 
     def _add_pings(self, pair: TunnelPair) -> None:
         if pair.received:
-            self._ping_replies[intern(pair.host)].append(intern(pair.to_address))
-            self._answers_pings.add(intern(pair.peer))
+            self._ping_replies[pair.host].append(pair.to_address)
+            self._answers_pings.add(pair.peer)
         elif pair.received == 0:
             self.unanswered.append((pair.host, pair.peer))
 
     def _add_tunnel_traffic(self, flows: TunnelTraffic | ProbedPath) -> None:
         if flows.peer in self._fleet.by_name and flows.arrived is not None:
-            self._tunnel_results[intern(flows.peer)][intern(flows.host)] = "open" if flows.arrived else "lost"
+            self._tunnel_results[flows.peer][flows.host] = "open" if flows.arrived else "lost"
 
     def _add_connection(self, client: str, host: str, server: str, result: str) -> None:
-        client = intern(client)
-        result = intern(result)
         self._incoming[host, f"tcp/{_port_of(server)}"][client] = result
-        self._outgoing[client][intern(server)] = result
+        self._outgoing[client][server] = result
 
     def _add_zookeeper_server(self, host: Host) -> None:
         """Add its connections to the other servers, and the sessions that it still has."""
@@ -220,12 +216,6 @@ class Traffic:
         port_name = _tunnel_port_names(host).get(key, "")
         port = host.tunnel_ports.get(port_name)
         return port["delta"] if port else None
-
-
-def _share_equal_results(results_by_client: Mapping[str, dict[str, str]]) -> dict[str, dict[str, str]]:
-    """Keep one copy of equal results to save memory, because most clients have the same."""
-    copies: dict[object, dict[str, str]] = {}
-    return {client: copies.setdefault(tuple(results.items()), results) for client, results in results_by_client.items()}
 
 
 def _firewall_failures(stopped_by: str, is_listening: bool) -> tuple[str, ...]:

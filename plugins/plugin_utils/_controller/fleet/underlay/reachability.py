@@ -10,7 +10,6 @@ from typing import Annotated
 
 from msgspec.structs import replace
 
-from .....module_utils._host.parsing.parsed import blank
 from .....module_utils._host.underlay.probes import PING_HEADERS, ServerPing
 from ...network import ip
 from ..builders import fleet_fact
@@ -26,14 +25,11 @@ from .routing import egress
 
 class ServerPath(PairEntry, kw_only=True):
     address: Annotated[str, "Address of the server."]
-    sent: Annotated[int | None, "Packets sent (count)."] = None
-    received: Annotated[int | None, "Replies (count)."] = None
+    ping: ServerPing | None = None
     lost: Annotated[int | None, "Packets without a reply (count)."] = None
     loss_ratio: Annotated[float | None, "Their share, 0 to 1."] = None
-    rtt_avg_ms: Annotated[float | None, "Mean round trip, in milliseconds."] = None
     full_size_bytes: Annotated[int | None, "Size of the full-size packets, IP header included, in bytes."] = None
-    full_size_received: Annotated[int | None, "Replies to full-size packets (count)."] = None
-    filtered: Annotated[Stopped, "Which pings the server's packet filter drops, where any were lost."]
+    filtered: Annotated[Stopped, "Which pings the server's packet filter drops, where any were lost."] = "none"
 
 
 CLIENTS_PER_SERVER = 8
@@ -122,50 +118,25 @@ def build_server_paths(fleet: Fleet, round_two: Mapping[str, RoundTwo]) -> Built
         return None, about("not_applicable", NO_SECOND_ROUND, [_COMMAND_ID])
     paths: list[ServerPath] = []
     for host in fleet.hosts:
-        paths += [_server_path(fleet, host, ping) for ping in _pings(host, round_two.get(host.name, {}))]
+        paths += [_server_path(fleet, host, ping) for ping in host.facts["server_pings"] or ()]
+        if host.state("server_pings") == "unknown":
+            for address in round_two.get(host.name, {}).get("server_addresses", ()):
+                paths.append(ServerPath(host=host.name, peer=fleet.named(address), address=address, reason=host.why("server_pings")))
     return paths, about(evidence=[_COMMAND_ID])
-
-
-def _pings(host: Host, parameters: RoundTwo) -> list[ServerPing]:
-    """The ping result for each server. If the host's results are unknown, they only name the servers."""
-    if host.state("server_pings") == "unknown":
-        return [{**blank(ServerPing), "peer": address} for address in parameters.get("server_addresses", ())]
-    return host.facts["server_pings"] or []
 
 
 def _server_path(fleet: Fleet, host: Host, ping: ServerPing) -> ServerPath:
     address = ping["peer"] or ""
-    peer = fleet.named(address)
+    path = ServerPath(host=host.name, peer=fleet.named(address), address=address, ping=ping, full_size_bytes=ping["full_size_bytes"])
     sent = ping["sent"]
-    lost = None
-    loss_ratio = None
     if sent is not None and ping["received"] is not None:
-        lost = max(0, sent - ping["received"])
-        loss_ratio = lost / sent if sent else None
-    filtered: Stopped = "none"
-    if lost:
-        filtered = stopped_pings(fleet.by_name.get(peer), egress(host, address).source, address)
-    is_complete = lost is not None and ping["full_size_received"] is not None
-    return ServerPath(
-        host=host.name,
-        peer=peer,
-        address=address,
-        sent=sent,
-        received=ping["received"],
-        lost=lost,
-        loss_ratio=loss_ratio,
-        rtt_avg_ms=ping["rtt_avg_ms"],
-        full_size_bytes=ping["full_size_bytes"],
-        full_size_received=ping["full_size_received"],
-        filtered=filtered,
-        reason=None if is_complete else _why_no_result(host),
-    )
-
-
-def _why_no_result(host: Host) -> str:
-    if host.facts["server_pings"] is None:
-        return host.why("server_pings")
-    return f"{host.name}: ping could not run"
+        path.lost = max(0, sent - ping["received"])
+        path.loss_ratio = path.lost / sent if sent else None
+    if path.lost:
+        path.filtered = stopped_pings(fleet.by_name.get(path.peer), egress(host, address).source, address)
+    if path.lost is None or ping["full_size_received"] is None:
+        path.reason = f"{host.name}: ping could not run"
+    return path
 
 
 # --- pings that the network filters
@@ -181,8 +152,8 @@ def build_tunnel_pairs(
     evidence = ("underlay.ping", "underlay.ping_full_size")
     if pinged_pairs is None:
         return None, about("not_applicable", NO_SECOND_ROUND, evidence)
-    pairs = _explain_unanswered(fleet, pinged_pairs, server_paths or (), traffic) if traffic.unanswered else iter(pinged_pairs)
-    return pairs, about(evidence=evidence, shared=fleet.shared("topology.rest"))
+    pairs = _explain_unanswered(fleet, pinged_pairs, server_paths or (), traffic) if traffic.unanswered else pinged_pairs
+    return list(pairs), about(evidence=evidence, shared=fleet.shared("topology.rest"))
 
 
 def _explain_unanswered(fleet: Fleet, pairs: Iterable[TunnelPair], paths: Iterable[ServerPath], traffic: Traffic) -> Iterator[TunnelPair]:
@@ -219,7 +190,7 @@ class _PingFilters:
         return bool(self._between) and self._networks_of_pair(pair) in self._between
 
     def _exclude_answered(self, pairs: Iterable[TunnelPair], paths: Iterable[ServerPath]) -> None:
-        answered_paths = (self._networks_of_path(path) for path in paths if path.received)
+        answered_paths = (self._networks_of_path(path) for path in paths if path.ping and path.ping["received"])
         answered_pairs = (self._networks_of_pair(pair) for pair in pairs if pair.received)
         for networks in chain(answered_paths, answered_pairs):
             self._everywhere = False
@@ -241,6 +212,6 @@ class _PingFilters:
 
 def _answers_only_tcp(path: ServerPath, traffic: Traffic) -> bool:
     """Whether a server answers connections but no ping, although its own firewall lets pings in."""
-    if path.received != 0 or path.filtered != "none":
+    if path.ping is None or path.ping["received"] != 0 or path.filtered != "none":
         return False
     return traffic.reached(path.host, path.address).outcome is not None

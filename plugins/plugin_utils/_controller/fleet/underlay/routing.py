@@ -1,11 +1,12 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Route lookups and network membership tests."""
+"""Route lookups, and the routes that a host's neighbours have, from which it can restore its own."""
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterable
-from functools import lru_cache
+from functools import cached_property, lru_cache
 from typing import NamedTuple
 
 from .....module_utils._host.underlay.routes import Route
@@ -40,10 +41,6 @@ def egress(host: Host, destination: str) -> Egress:
 
 def is_default(route: Route) -> bool:
     return route["destination"] in ("default", "0.0.0.0/0")
-
-
-def metric_of(route: Route) -> int:
-    return route["metric"] or 0
 
 
 class RouteTable:
@@ -138,7 +135,7 @@ class PrefixTable:
                 continue
             mask, start = network
             best = by_mask.setdefault(mask, {}).setdefault(start, [])
-            if not best or metric_of(route) < metric_of(best[0]):
+            if not best or route["metric"] < best[0]["metric"]:
                 best[:] = [route]
             elif _share_traffic(route, best[0]):
                 best.append(route)
@@ -157,7 +154,7 @@ class PrefixTable:
 
 def _share_traffic(route: Route, other: Route) -> bool:
     """Whether two routes to one destination are next hops of the same multipath route."""
-    return route["multipath"] and other["multipath"] and metric_of(route) == metric_of(other)
+    return route["multipath"] and other["multipath"] and route["metric"] == other["metric"]
 
 
 def _prefer_link(next_hops: list[Route], link: str) -> Route:
@@ -165,3 +162,31 @@ def _prefer_link(next_hops: list[Route], link: str) -> Route:
         if link and route["link"] == link:
             return route
     return next_hops[0]
+
+
+_MOST_ROUTES = 200  # a host that speaks BGP may have a full table
+
+
+class UsualRoutes:
+    """The fleet's routes through gateways. They are read only once a host lacks one."""
+
+    def __init__(self, hosts: Iterable[Host]) -> None:
+        self._hosts = hosts
+
+    @cached_property
+    def _most_common_first(self) -> list[tuple[str, str]]:
+        counts = Counter((route["destination"], route["gateway"]) for host in self._hosts for route in host.routes if route["gateway"])
+        return [route for route, _count in counts.most_common(_MOST_ROUTES)]
+
+    def towards(self, host: Host, address: str = "") -> tuple[str | None, str | None]:
+        """The destination and gateway of the most common route that the host could use. Without an address, of a default route."""
+        if host.address_beside(address):
+            return None, None
+        default_gateway = None
+        for destination, gateway in self._most_common_first:
+            is_usable = host.address_beside(gateway) not in (None, gateway)
+            if is_usable and ip.is_in_network(destination, address):
+                return destination, gateway
+            if is_usable and destination == "default":
+                default_gateway = default_gateway or gateway
+        return "default", default_gateway

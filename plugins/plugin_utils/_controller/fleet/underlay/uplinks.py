@@ -21,10 +21,7 @@ class Uplink(HostEntry, kw_only=True):
     mtu: Annotated[int | None, "Its MTU, in bytes."] = None
     common_mtu: Annotated[int | None, "The most frequent MTU of the gateways' uplinks, in bytes."] = None
     uplinks: Annotated[int | None, "Uplinks with a known MTU (count)."] = None
-    merging_links: Annotated[
-        list[str] | None,
-        "The uplink and its lower interfaces, where LRO is enabled.",
-    ] = None
+    merging_links: Annotated[list[str] | None, "The uplink and its lower interfaces, where LRO is enabled."] = None
 
 
 # Taps, the agent's tunnel and internal ports, and the ends of BGP namespaces.
@@ -72,27 +69,22 @@ def _uplinks_of(fleet: Fleet, gateway: Host, names: list[str]) -> Iterator[Uplin
         if not gateway.lacks_link(name):
             yield _uplink(gateway, name)
     if not fleet.topology.bindings.was_read and gateway.port_names is None:
-        yield _entry(gateway, reason=f"{fleet.topology.origin.reason}; {gateway.why('datapath')}")
+        yield Uplink(host=gateway.name, reason=f"{fleet.topology.origin.reason}; {gateway.why('datapath')}")
 
 
 def _uplink(gateway: Host, name: str) -> Uplink:
+    """An entry that is not yet compared with the other gateways."""
     link = gateway.link(name)
     if link is None:
-        return _entry(gateway, name, reason=gateway.why("links"))
+        return Uplink(host=gateway.name, name=name, reason=gateway.why("links"))
+    uplink = Uplink(host=gateway.name, name=name, mtu=link["mtu"])
     all_settings = gateway.facts["link_settings"]
     if all_settings is None:
-        return _entry(gateway, name, link["mtu"], reason=gateway.why("link_settings"))
-    if not gateway.is_complete("link_settings"):
-        return _entry(gateway, name, link["mtu"])
-    with_lro = {settings["name"] for settings in all_settings if settings["large_receive_offload"]}
-    return _entry(gateway, name, link["mtu"], merging_links=sorted(_with_lower_links(gateway, name) & with_lro))
-
-
-def _entry(
-    gateway: Host, name: str | None = None, mtu: int | None = None, merging_links: list[str] | None = None, reason: str | None = None
-) -> Uplink:
-    """An entry that is not yet compared with the other gateways."""
-    return Uplink(host=gateway.name, name=name, mtu=mtu, merging_links=merging_links, reason=reason)
+        uplink.reason = gateway.why("link_settings")
+    elif gateway.is_complete("link_settings"):
+        with_lro = {settings["name"] for settings in all_settings if settings["large_receive_offload"]}
+        uplink.merging_links = sorted(_with_lower_links(gateway, name) & with_lro)
+    return uplink
 
 
 def _with_lower_links(host: Host, name: str) -> set[str]:
