@@ -37,6 +37,7 @@ settings and load that no check has a limit for, shown by midonet_facts and the 
   - cassandra.ring.*
   - host.os_id
   - link_settings.*
+  - links.qdisc
   - links.udp_port
   - processors.delta.*_ratio
   - security.apparmor.complaining
@@ -68,6 +69,8 @@ for midonet_facts and the info modules only:
   - datapath.hits
   - datapath.linux_bridges
   - datapath.open_vswitch
+  - files.found.size_bytes
+  - filesystems.size_bytes
   - firewall.firewalld
   - memory.*_bytes
   - processors.boot_epoch_s
