@@ -21,22 +21,14 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.agent im
     watchdog_log,
 )
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.bgp import (
-    ip_netns,
+    routers,
     vtysh,
     vtysh_config,
     vtysh_neighbors,
     vtysh_rib,
-    vtysh_routes,
-    vtysh_version,
+    zebra,
 )
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.cassandra import (
-    cassandra,
-    cassandra_yaml,
-    nodetool_compactionstats,
-    nodetool_describecluster,
-    nodetool_info,
-    nodetool_tpstats,
-)
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.cassandra import cassandra_yaml, nodetool
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.nsdb import sockets
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.overlay import brctl, mm_dpctl, ovs_vsctl
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsing.parsed import Parsed
@@ -65,7 +57,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay
     stack,
     time_daemons,
 )
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.zookeeper import zookeeper, zookeeper_cons
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.zookeeper import four_letter_words, zoo_cfg
 
 Parse = Callable[[str], Parsed[Any]]
 
@@ -107,11 +99,11 @@ KINDS = tuple(
         (r"timedatectl", r" *(?:Local time|Timezone)|System has not", time_daemons.parse_timedatectl),
         (r"df\b", r"Filesystem ", filesystems.parse_df),
         (r"netstat -\S*r|route -n", r"Kernel IP", routes.parse_netstat_routes),
-        (r"nodetool .*status\b", r"Datacenter:|nodetool: |Note:", cassandra.parse_status),
-        (r"nodetool .*(?:describecluster)\b", r"Cluster Information", nodetool_describecluster.parse),
-        (r"nodetool .*(?:compactionstats)\b", r"pending tasks", nodetool_compactionstats.parse),
-        (r"nodetool .*(?:tpstats)\b", r"Pool Name", nodetool_tpstats.parse),
-        (r"nodetool (?:-\S+ \S+ )*info\b", r"ID +:|Token +:|Gossip active", nodetool_info.parse),
+        (r"nodetool .*status\b", r"Datacenter:|nodetool: |Note:", nodetool.parse_nodetool_status),
+        (r"nodetool .*(?:describecluster)\b", r"Cluster Information", nodetool.parse_nodetool_describecluster),
+        (r"nodetool .*(?:compactionstats)\b", r"pending tasks", nodetool.parse_nodetool_compactionstats),
+        (r"nodetool .*(?:tpstats)\b", r"Pool Name", nodetool.parse_nodetool_tpstats),
+        (r"nodetool (?:-\S+ \S+ )*info\b", r"ID +:|Token +:|Gossip active", nodetool.parse_nodetool_info),
         (r"mm-ctl .*--list-hosts", r"Host: id=|Command ", mm_ctl.parse),
         (r"mm-trace list", r"mm-trace --", mm_trace.parse),
         (r"mm-meter list", r"meters:", mm_meter.parse),
@@ -122,13 +114,13 @@ KINDS = tuple(
         (r"dmesg|journalctl (?:-\S+ )*-\S*k", r"(?:<[0-9]+>)?\[|-- |[A-Z][a-z]{2} ", kernel_log.parse),
         (r"conntrack -[CS]\b", r"[0-9]+$|cpu=", stack.parse_conntrack),
         (r"firewall-cmd .*--list-all", r"\S+ ?(?:\(.*\))?$", firewall.parse_firewall_cmd),
-        (r"ip (?:-\S+ )*netns(?: list)?$", _ANY, ip_netns.parse),
+        (r"ip (?:-\S+ )*netns(?: list)?$", _ANY, routers.parse_ip_netns),
         (r"ps(?: [^|]*)?$", r" *[0-9]+ +[0-9]+ |.*\bPID\b", ps.parse),
         (r"date '?\+%s %z %Z", r"[0-9]+ [+-]", clock.parse_date),
         (r"date$", r"[A-Z][a-z]{2} ", clock.parse_date),
         (r"getent a?hosts", r"[0-9a-f.:]+ ", names.parse_getent_hosts),
         (r"cat /proc/net/bonding/", r"Ethernet Channel Bonding", bonds.parse_bonding),
-        (r"cat \S*zoo\.cfg", r"\S+=", zookeeper.parse_config),
+        (r"cat \S*zoo\.cfg", r"\S+=", zoo_cfg.parse_config),
         (r"cat \S*cassandra\.yaml", r"[a-z#]", cassandra_yaml.parse_config),
         (r"cat \S*(?:midolman|midonet)\.conf", r"[#\[a-z]", midolman_conf.parse),
         (r"cat \S*logback\S*\.xml", r"<", logback_xml.parse),
@@ -170,16 +162,16 @@ KINDS = tuple(
         (r"show (?:ip )?bgp(?: \S+){0,3} summary", _ANY, vtysh.parse_summary),
         (r"show (?:ip )?bgp", _ANY, vtysh_rib.parse),
         (r"show running-config", _ANY, vtysh_config.parse_running_config),
-        (r"show ip(?:v6)? route(?: vrf \S+?)?['\"]?$", _ANY, vtysh_routes.parse),
-        (r"show version", _ANY, vtysh_version.parse),
+        (r"show ip(?:v6)? route(?: vrf \S+?)?['\"]?$", _ANY, zebra.parse_vtysh_routes),
+        (r"show version", _ANY, zebra.parse_vtysh_version),
         (r"show ", _ANY, None),
         (r"(?:log tail|tail \S+ \S*bgpd\S*\.log)", _ANY, logs.parse),
-        (r"(?:echo )?ruok\b", r"imok|ruok is", zookeeper.parse_ruok),
-        (r"(?:echo )?isro\b", _ANY, zookeeper.parse_isro),
-        (r"(?:echo )?(?:srvr|stat)\b", _ANY, zookeeper.parse_srvr),
-        (r"(?:echo )?mntr\b", _ANY, zookeeper.parse_mntr),
-        (r"(?:echo )?conf\b", _ANY, zookeeper.parse_conf),
-        (r"(?:echo )?cons\b", _ANY, zookeeper_cons.parse),
+        (r"(?:echo )?ruok\b", r"imok|ruok is", four_letter_words.parse_ruok),
+        (r"(?:echo )?isro\b", _ANY, four_letter_words.parse_isro),
+        (r"(?:echo )?(?:srvr|stat)\b", _ANY, four_letter_words.parse_srvr),
+        (r"(?:echo )?mntr\b", _ANY, four_letter_words.parse_mntr),
+        (r"(?:echo )?conf\b", _ANY, four_letter_words.parse_conf),
+        (r"(?:echo )?cons\b", _ANY, four_letter_words.parse_zookeeper_cons),
         (r"ovs-vsctl show", _ANY, ovs_vsctl.parse),
         # The recorder's own words.
         (r"echo rc=", r"rc=[0-9]+$", None),

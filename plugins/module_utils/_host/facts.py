@@ -24,8 +24,8 @@ from .agent.metadata import Metadata
 from .agent.presence import groups_without_agent
 from .agent.processes import Process
 from .annotated import Annotated
-from .api.facts import Api
-from .bgp.facts import Bgp
+from .api.server import Api
+from .bgp.routers import Bgp
 from .cassandra.facts import Cassandra
 from .connectivity.facts import Connectivity
 from .evidence import DECLARED_SUBSYSTEMS, Evidence, Missing, NotApplicable, Outputs, Subsystem, not_collected, with_detail

@@ -24,7 +24,7 @@ def secret() -> str:
 MM_DPCTL = (TESTS / "golden/data/v5/show-01.txt").read_text()
 DUMP = (TESTS / "golden/data/v5/dump-06.txt").read_text()
 SUMMARY = (TESTS / "fixtures/vtysh/frr_8.4_idle_admin.txt").read_text()
-NODETOOL = (TESTS / "fixtures/cassandra/nodetool_4.1_two_datacenters.txt").read_text()
+NODETOOL = (TESTS / "fixtures/nodetool_status/nodetool_4.1_two_datacenters.txt").read_text()
 SUPPORTED = TESTS / "fixtures/cql/supported_3.11.bin"
 WORDS = TESTS / "recorded/data/zookeeper/healthy"
 

@@ -6,13 +6,18 @@ from __future__ import annotations
 
 import re
 from itertools import dropwhile, takewhile
-from typing import Any, Dict
+from typing import TypedDict
 
 from ..parsing import json_text
 from ..parsing.lines import Line, Scan, lines
 from ..parsing.parsed import Parsed, Unread
 
-Response = Dict[str, Any]
+
+class Response(TypedDict):
+    status: int | None  # None: this is no HTTP response
+    server: str | None
+    body: str | None  # json, html, text or none; None: the headers are incomplete
+
 
 _STATUS = re.compile(r"HTTP/[0-9](?:\.[0-9])? ([0-9]{3})(?: (.*))?")
 _HEADER = re.compile(r"([!#$%&'*+.^_`|~0-9A-Za-z\-]{1,100})[ \t]*:[ \t]*(.*)")
@@ -20,18 +25,17 @@ _CHUNK = re.compile(r"[0-9a-fA-F]{1,8}(?:;.*)?")
 
 
 def parse(text: str) -> Parsed[Response]:
-    """Data: status (None when this is no HTTP response), server, content_type, body (json, html, text, none, or None when the
-    headers are not complete). JSON is what begins like it, and says so in its header or has a member that can be read.
-    """
+    """A body counts as JSON if it begins like JSON, and either its header says so or one of its members can be read."""
     scan = Scan(text)
-    response: Response = {"status": None, "server": None, "content_type": None, "body": None}
+    response = Response(status=None, server=None, body=None)
     message = _skip_blank_lines(lines(text))
     status = _STATUS.fullmatch(message[0].text.rstrip()) if message else None
     if status is None:
         return scan.result(response, understood=False)
     header_lines = list(takewhile(_is_in_header, message[1:]))
     headers = _read_headers(header_lines, scan)
-    response.update(status=int(status.group(1)), server=headers.get("server"), content_type=headers.get("content-type"))
+    response["status"] = int(status.group(1))
+    response["server"] = headers.get("server")
     rest = message[1 + len(header_lines) :]
     # An empty line ends the headers.
     if not rest or rest[0].text:

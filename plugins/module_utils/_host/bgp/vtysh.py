@@ -16,15 +16,21 @@ from __future__ import annotations
 
 import re
 from collections import deque
-from typing import Any, Dict
+from typing import TypedDict
 
 from ..parsing import numbers
 from ..parsing.lines import Line, Scan, lines, strip_ansi
 from ..parsing.numbers import maybe_integer
-from ..parsing.parsed import Parsed
+from ..parsing.parsed import Parsed, blank
+from .model import Peer, SessionState, Software
 
-Summary = Dict[str, Any]
-Peer = Dict[str, Any]
+
+class Summary(TypedDict):
+    software: Software | None
+    router_id: str | None
+    local_as: int | None
+    peers: list[Peer]
+
 
 # Error messages from vtysh or the daemon.
 ERROR = re.compile(
@@ -46,7 +52,7 @@ _OTHER = re.compile(
     r"|Graceful.*|Update-delay.*|.*(?:update-delay|establish-wait).*"
 )
 
-_STATES = {
+STATES: dict[str, SessionState] = {
     "Idle": "idle",
     "Idle (Admin)": "idle_admin",
     "Idle (PfxCt)": "idle_max_prefixes",
@@ -65,14 +71,7 @@ _UNIT_SECONDS = {"y": 365 * 86400, "w": 7 * 86400, "d": 86400, "h": 3600, "m": 6
 
 
 def parse_summary(text: str) -> Parsed[Summary]:
-    """``show ip bgp summary`` or ``show bgp summary``.
-
-    Data: software (quagga, frr or None), router_id, local_as, peers. A peer has address, family (as printed, or None),
-    remote_as, state (idle, idle_admin, idle_max_prefixes, connect, active, open_sent, open_confirm, established, clearing,
-    deleted, or None when the tool printed another one), policy_blocked (prefixes wait for a policy; None when the session is
-    not established), prefixes_received (None unless established), prefixes_sent, uptime_s (seconds in this state; None: never),
-    description.
-    """
+    """``show ip bgp summary`` or ``show bgp summary``. A state that is not known here is None, and so is every neighbour_state."""
     text = strip_ansi(text)
     scan = Scan(text)
     reader = _TableReader(scan)
@@ -83,10 +82,6 @@ def parse_summary(text: str) -> Parsed[Summary]:
             # Any of its columns may be cut short.
             scan.truncated = True
     return scan.result(reader.summary, reader.understood, incomplete=bool(reader.wrapped_address))
-
-
-def _empty_summary() -> Summary:
-    return {"software": None, "router_id": None, "local_as": None, "peers": []}
 
 
 def as_number(text: str) -> int:
@@ -122,7 +117,7 @@ class _TableReader:
     """Reads the summary line by line."""
 
     def __init__(self, scan: Scan) -> None:
-        self.summary = _empty_summary()
+        self.summary = Summary(software=None, router_id=None, local_as=None, peers=[])
         self.understood = False
         self.wrapped_address = ""  # too long for its column: the rest of its row is on the next line
         self._scan = scan
@@ -196,26 +191,12 @@ def _is_row(text: str) -> bool:
 def _peer(words: list[str], columns: list[str], family: str | None) -> Peer:
     """Read a row by the names of the table's columns. Raises ValueError if it does not fit them."""
     remaining = deque(words)
-    peer: Peer = {
-        "address": _address(remaining.popleft()),
-        "family": family,
-        "remote_as": None,
-        "state": None,
-        "policy_blocked": None,
-        "prefixes_received": None,
-        "prefixes_sent": None,
-        "uptime_s": None,
-        "description": None,
-    }
+    peer: Peer = {**blank(Peer), "address": _address(remaining.popleft()), "family": family}
     for column in columns[1:]:
-        if not remaining:
-            if column in ("PfxSnt", "Desc"):
-                break
-            raise ValueError("a column is missing")
-        if column == "Desc":
-            description = " ".join(remaining)
-            peer["description"] = None if description == "N/A" else description
+        if column == "Desc" or (column == "PfxSnt" and not remaining):
             return peer
+        if not remaining:
+            raise ValueError("a column is missing")
         _read_column(peer, column, remaining)
     if remaining:
         raise ValueError("more words than columns")
@@ -253,10 +234,10 @@ def _read_state(peer: Peer, word: str) -> None:
     """An established session shows its number of prefixes in place of its state."""
     prefixes = maybe_integer(word)
     if prefixes is not None and prefixes >= 0:
-        peer.update(state="established", prefixes_received=prefixes, policy_blocked=False)
+        peer.update({"state": "established", "prefixes_received": prefixes, "policy_blocked": False})
     elif word == "(Policy)":
-        peer.update(state="established", policy_blocked=True)
-    elif word in _STATES:
-        peer["state"] = _STATES[word]
+        peer.update({"state": "established", "policy_blocked": True})
+    elif word in STATES:
+        peer["state"] = STATES[word]
     elif not word[0].isalpha():
         raise ValueError("not a state")

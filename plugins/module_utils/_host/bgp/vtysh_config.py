@@ -13,18 +13,24 @@ router bgp 64513
 from __future__ import annotations
 
 import re
-from typing import Any, Dict
+from collections import defaultdict
+from dataclasses import dataclass
+from typing import Iterator, TypedDict
 
-from ..parsing.lines import Scan, nonblank
+from ..parsing.lines import Scan, nonblank, strip_ansi
 from ..parsing.parsed import Parsed
+from .model import Configured, ConfiguredNeighbour, Denial, Software
+from .route_filters import RouteFilters
 from .vtysh import ERROR, as_number
 
-Config = Dict[str, Any]
-Router = Dict[str, Any]
-Neighbour = Dict[str, Any]
+
+class Config(TypedDict):
+    software: Software | None
+    routers: list[Configured]
+
 
 _START = re.compile(r"(?:Building configuration\.\.\.|Current configuration:)")
-_FRR = re.compile(r"frr (?:version|defaults) (\S.*)")
+_FRR = re.compile(r"frr (?:version|defaults) \S.*")
 _ROUTER = re.compile(r"router bgp ([0-9.]{1,12})(?: (?:vrf|view) (\S+))?(?: as-notation \S+)?")
 # A command of the configuration language: words, indented by its section. Anything else did not come from the daemon.
 _COMMAND = re.compile(r"[!-~][ -~]*")
@@ -62,14 +68,7 @@ _IN_BGP = frozenset(
 
 
 def parse_running_config(text: str) -> Parsed[Config]:
-    """``show running-config``.
-
-    Data: software (frr, quagga), version (FRR prints it), routers. A router has as, vrf (None: the default one), router_id,
-    neighbours [{address, remote_as (None: "external" or "internal"), shutdown, peer_group, password (whether one is set),
-    ipv4 (whether it exchanges IPv4 routes)}],
-    networks (prefixes), ebgp_requires_policy (None: not mentioned, so the version's own default holds).
-    A configuration without its last line "end" is partial.
-    """
+    """``show running-config``. A configuration without its last line "end" is partial."""
     scan = Scan(text)
     reader = _ConfigReader()
     has_end = False
@@ -88,7 +87,8 @@ def parse_running_config(text: str) -> Parsed[Config]:
     if not reader.software and not scan.error:
         # The text is not recognisable as a configuration, so none of its lines count as parsed.
         scan.reject_all()
-    config = {"software": reader.software, "version": reader.version, "routers": [section.router() for section in reader.sections]}
+    filters = RouteFilters(strip_ansi(text))
+    config = Config(software=reader.software, routers=[section.router(filters) for section in reader.sections])
     return scan.result(config, understood=reader.software is not None, incomplete=not has_end)
 
 
@@ -96,8 +96,7 @@ class _ConfigReader:
     """Reads commands, and passes those inside a "router bgp" section on to it."""
 
     def __init__(self) -> None:
-        self.software: str | None = None  # None until the text is recognisable as a configuration
-        self.version: str | None = None
+        self.software: Software | None = None  # None until the text is recognisable as a configuration
         self.sections: list[_RouterSection] = []
         self._section: _RouterSection | None = None  # the one that indented commands belong to
 
@@ -108,11 +107,9 @@ class _ConfigReader:
         words = command.split()
         if _START.fullmatch(command):
             self.software = self.software or "quagga"
-        elif frr := _FRR.fullmatch(command):
+        elif _FRR.fullmatch(command):
             self.software = "frr"
             self._section = None
-            if words[1] == "version":
-                self.version = frr.group(1)
         elif command.startswith("router bgp"):
             self._start_section(command)
         elif self._section is not None and indented:
@@ -139,19 +136,44 @@ def _require_keyword(words: list[str], keywords: frozenset[str]) -> None:
         raise ValueError("not a command of a known release")
 
 
+@dataclass
+class _Peer:
+    """The settings of a neighbour or a peer group. Those that are None are inherited."""
+
+    remote_as: int | None = None
+    shutdown: bool = False
+    group: str | None = None
+    is_group: bool = False
+    exchanges_ipv4: bool | None = None
+
+    def read_option(self, option: str, *values: str) -> None:
+        if option == "remote-as" and len(values) == 1:
+            self.remote_as = None if values[0] in ("external", "internal", "auto") else as_number(values[0])
+        # "shutdown rtt 150 count 5" shuts the session down only when it gets slow.
+        elif option == "shutdown" and values[:1] != ("rtt",):
+            self.shutdown = True
+        elif option == "peer-group":
+            self.group = values[0] if values else None
+            self.is_group = not values
+
+    def inherit(self, group: _Peer) -> None:
+        if self.remote_as is None:
+            self.remote_as = group.remote_as
+        if self.exchanges_ipv4 is None:
+            self.exchanges_ipv4 = group.exchanges_ipv4
+        self.shutdown = self.shutdown or group.shutdown
+
+
 class _RouterSection:
     """The commands below one "router bgp"."""
 
     def __init__(self, local_as: int, vrf: str | None) -> None:
         self._local_as = local_as
         self._vrf = vrf
-        self._router_id: str | None = None
         self._networks: list[str] = []
-        self._ebgp_requires_policy: bool | None = None
         self._ipv4_by_default = True
         self._in_ipv4_unicast = True
-        self._peers: dict[str, Neighbour] = {}  # neighbours and peer groups, by name
-        self._group_names: set[str] = set()
+        self._peers: dict[str, _Peer] = defaultdict(_Peer)  # neighbours and peer groups, by name
 
     def read(self, words: list[str]) -> None:
         """Read one command. Raises ValueError for an invalid AS number."""
@@ -161,8 +183,8 @@ class _RouterSection:
         if not words:
             return
         keyword, *arguments = words
-        if keyword == "bgp":
-            self._read_bgp_option(arguments, enabled)
+        if words[:3] == ["bgp", "default", "ipv4-unicast"]:
+            self._ipv4_by_default = enabled
         elif keyword == "address-family":
             self._in_ipv4_unicast = arguments[:2] in (["ipv4"], ["ipv4", "unicast"])
         elif keyword == "exit-address-family":
@@ -173,72 +195,39 @@ class _RouterSection:
         elif keyword == "neighbor" and len(arguments) >= 2:
             self._read_neighbour(arguments[0], arguments[1:], enabled)
 
-    def _read_bgp_option(self, words: list[str], enabled: bool) -> None:
-        if enabled and len(words) == 2 and words[0] == "router-id":
-            self._router_id = words[1]
-        elif words[:2] == ["default", "ipv4-unicast"]:
-            self._ipv4_by_default = enabled
-        elif words[:1] == ["ebgp-requires-policy"]:
-            self._ebgp_requires_policy = enabled
-
     def _read_neighbour(self, name: str, words: list[str], enabled: bool) -> None:
         if words == ["activate"]:
             if self._in_ipv4_unicast:
-                self._peer(name)["ipv4"] = enabled
+                self._peers[name].exchanges_ipv4 = enabled
         elif enabled:
-            peer = self._peer(name)
+            peer = self._peers[name]
             words = [word for word in words if word != "interface"]
             if words:
-                self._read_peer_option(peer, words[0], words[1:])
+                peer.read_option(*words)
 
-    def _read_peer_option(self, peer: Neighbour, option: str, values: list[str]) -> None:
-        if option == "remote-as" and len(values) == 1:
-            peer["remote_as"] = None if values[0] in ("external", "internal", "auto") else as_number(values[0])
-        elif option == "shutdown":
-            # "shutdown rtt 150 count 5" shuts the session down only when it gets slow.
-            if values[:1] != ["rtt"]:
-                peer["shutdown"] = True
-        elif option == "password":
-            peer["password"] = True
-        elif option == "peer-group" and values:
-            peer["peer_group"] = values[0]
-            self._group_names.discard(peer["address"])
-        elif option == "peer-group":
-            peer["peer_group"] = None
-            self._group_names.add(peer["address"])
+    def router(self, filters: RouteFilters) -> Configured:
+        """The router with its IPv4 neighbours, and the routes that its filters deny."""
+        neighbours = self._neighbours()
+        ipv4_neighbours = [
+            ConfiguredNeighbour(address=address, remote_as=peer.remote_as, shutdown=peer.shutdown)
+            for address, peer in neighbours.items()
+            if peer.exchanges_ipv4 or (peer.exchanges_ipv4 is None and self._ipv4_by_default)
+        ]
+        denials = list(self._denials(neighbours, filters))
+        return Configured(vrf=self._vrf, local_as=self._local_as, neighbours=ipv4_neighbours, networks=self._networks, denials=denials)
 
-    def _peer(self, name: str) -> Neighbour:
-        unconfigured = {"address": name, "remote_as": None, "shutdown": False, "peer_group": None, "password": False, "ipv4": None}
-        return self._peers.setdefault(name, unconfigured)
-
-    def router(self) -> Router:
-        """The router with its neighbours."""
-        return {
-            "as": self._local_as,
-            "vrf": self._vrf,
-            "router_id": self._router_id,
-            "neighbours": self._neighbours(),
-            "networks": self._networks,
-            "ebgp_requires_policy": self._ebgp_requires_policy,
-        }
-
-    def _neighbours(self) -> list[Neighbour]:
-        """The neighbours, with the settings of their peer groups applied. The groups themselves are not neighbours."""
-        group_names = set(self._group_names)
+    def _neighbours(self) -> dict[str, _Peer]:
+        """The neighbours by address, with the settings of their peer groups applied. The groups themselves are not neighbours."""
         for peer in self._peers.values():
-            if peer["peer_group"] in self._peers:
-                group_names.add(peer["peer_group"])
-                _inherit(peer, self._peers[peer["peer_group"]])
-        neighbours = [peer for name, peer in self._peers.items() if name not in group_names]
-        for neighbour in neighbours:
-            if neighbour["ipv4"] is None:
-                neighbour["ipv4"] = self._ipv4_by_default
-        return neighbours
+            if peer.group in self._peers:
+                group = self._peers[peer.group]
+                group.is_group = True
+                peer.inherit(group)
+        return {address: peer for address, peer in self._peers.items() if not peer.is_group}
 
-
-def _inherit(member: Neighbour, group: Neighbour) -> None:
-    for setting in ("remote_as", "ipv4"):
-        if member[setting] is None:
-            member[setting] = group[setting]
-    for flag in ("shutdown", "password"):
-        member[flag] = member[flag] or group[flag]
+    def _denials(self, neighbours: dict[str, _Peer], filters: RouteFilters) -> Iterator[Denial]:
+        routes = [("in", "0.0.0.0/0"), *(("out", network) for network in self._networks)]
+        for address, peer in neighbours.items():
+            for direction, network in routes:
+                if denier := filters.denier((address, peer.group or ""), direction, network):
+                    yield Denial(peer=address, direction=direction, network=network, filter=denier)

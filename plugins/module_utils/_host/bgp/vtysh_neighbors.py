@@ -21,142 +21,33 @@ from __future__ import annotations
 
 import json
 import re
-from typing import Any, Callable, TypedDict
+from typing import Any
 
 from ..parsing.lines import Scan, lines, strip_ansi
-from ..parsing.numbers import maybe_integer
 from ..parsing.parsed import Parsed, blank
-from .vtysh import ERROR, maybe_as_number, uptime
-
-
-class Neighbour(TypedDict):
-    """One session in detail. Times are in seconds."""
-
-    address: str
-    remote_as: int | None
-    local_as: int | None
-    external: bool | None
-    state: str | None  # as in the summary: idle, idle_admin, connect, active, open_sent, open_confirm, established, …; or restarting
-    admin_down: bool
-    remote_router_id: str | None  # None while no session was up
-    local_router_id: str | None
-    hostname: str | None
-    description: str | None
-    up_s: int | None  # of the session that is up
-    hold_time_s: int | None  # in force; negotiated while a session is up
-    keepalive_s: int | None
-    configured_hold_time_s: int | None
-    configured_keepalive_s: int | None
-    connect_retry_s: int | None
-    accepted_prefixes: int | None  # of all families together
-    policy_blocked: bool | None  # FRR discards everything of a peer without a policy
-    opens_received: int | None
-    notifications_sent: int | None
-    notifications_received: int | None
-    in_queue: int | None
-    out_queue: int | None
-    connections_established: int | None
-    connections_dropped: int | None
-    last_reset_s: int | None  # seconds ago; None: never
-    last_reset_reason: str | None  # with the message of the peer's operator in quotation marks
-    password: bool | None  # whether one is set; None if not reported
-    local_address: str | None
-    local_port: int | None
-    foreign_port: int | None
-
+from .model import Session
+from .vtysh import ERROR, STATES, maybe_as_number, uptime
 
 _START = re.compile(
-    r"BGP neighbor (?:is|on) (\S{1,64})(?: \S{1,64})?, +remote AS (?:([0-9.]{1,12})|Unspecified), +local AS ([0-9.]{1,12})[^,]{0,60},"
-    r" +(?:(?:confed-)?(internal|external)|unspecified) link.*"
+    r"BGP neighbor (?:is|on) (\S{1,64})(?: \S{1,64})?, +remote AS (?:[0-9.]{1,12}|Unspecified), +local AS ([0-9.]{1,12})[^,]{0,60},"
+    r" +(?:(?:confed-)?(?:internal|external)|unspecified) link.*"
 )
-_STATES = {
-    "idle": "idle",
-    "connect": "connect",
-    "active": "active",
-    "opensent": "open_sent",
-    "openconfirm": "open_confirm",
-    "established": "established",
-    "clearing": "clearing",
-    "deleted": "deleted",
-}
-# Gets the neighbour and the groups of a line's pattern. Raises ValueError for an invalid value.
-_Handler = Callable[..., None]
-
-
-def _setter(*fields: str) -> _Handler:
-    """A handler that stores each group in a field, as a number if it is one."""
-
-    def store(peer: Neighbour, *groups: str) -> None:
-        for field, group in zip(fields, groups):
-            number = maybe_integer(group)
-            peer[field] = group if number is None else number  # type: ignore[literal-required]
-
-    return store
-
-
-def _flag_setter(field: str) -> _Handler:
-    """A handler that sets a field to True."""
-
-    def store(peer: Neighbour) -> None:
-        peer[field] = True  # type: ignore[literal-required]
-
-    return store
-
-
-def _read_state(peer: Neighbour, state: str, up_for: str | None, nsf_passive: str | None) -> None:
-    # Graceful restart: the peer's routes stay in use until it is back, or its time is over.
-    peer["state"] = "restarting" if nsf_passive else _STATES.get(state.lower())
-    peer["up_s"] = uptime(up_for) if up_for else None
-
-
-def _read_router_ids(peer: Neighbour, remote: str, local: str | None) -> None:
-    peer["remote_router_id"] = None if remote == "0.0.0.0" else remote
-    peer["local_router_id"] = local
-
-
-def _read_accepted(peer: Neighbour, prefixes: str) -> None:
-    peer["accepted_prefixes"] = (peer["accepted_prefixes"] or 0) + int(prefixes)
-
-
-def _read_last_reset(peer: Neighbour, age: str, reason: str | None) -> None:
-    peer["last_reset_s"] = uptime(age)
-    reason = (reason or "").strip()
-    if reason.startswith("due to "):
-        reason = reason[len("due to ") :]
-    peer["last_reset_reason"] = reason[:200] or None
-
-
-# Handlers for each line, matched without its indentation.
-_LINES: tuple[tuple[re.Pattern[str], _Handler], ...] = tuple(
-    (re.compile(pattern), handler)
-    for pattern, handler in (
-        (r"BGP version [0-9]+, remote router ID ([0-9.]{7,15})(?:, local router ID ([0-9.]{7,15}))?", _read_router_ids),
-        (r"BGP state = (\w{1,20})(?:, up for (\S{1,30}))?(?: (\(NSF passive\)))?.*", _read_state),
-        (r"Hold time is ([0-9]{1,6})(?: seconds)?, keepalive interval is ([0-9]{1,6}) seconds", _setter("hold_time_s", "keepalive_s")),
-        (
-            r"Last read .{1,60}, hold time is ([0-9]{1,6}), keepalive interval is ([0-9]{1,6}) seconds",
-            _setter("hold_time_s", "keepalive_s"),
-        ),
-        (
-            r"Configured hold time is ([0-9]{1,6})(?: seconds)?, keepalive interval is ([0-9]{1,6}) seconds",
-            _setter("configured_hold_time_s", "configured_keepalive_s"),
-        ),
-        (r"Opens: +[0-9]{1,12} +([0-9]{1,12})", _setter("opens_received")),
-        (r"Notifications: +([0-9]{1,12}) +([0-9]{1,12})", _setter("notifications_sent", "notifications_received")),
-        (r"Inq depth is ([0-9]{1,12})", _setter("in_queue")),
-        (r"Outq depth is ([0-9]{1,12})", _setter("out_queue")),
-        (r"([0-9]{1,12}) accepted(?: prefix(?:es)?.*|, [0-9]{1,12} sent prefixes.*)", _read_accepted),
-        (r"Connections established ([0-9]{1,12}); dropped ([0-9]{1,12})", _setter("connections_established", "connections_dropped")),
-        (r"Last reset ([0-9]\S{0,30}?|never)(?:,? +(\S.*))?", _read_last_reset),
-        (r"BGP Connect Retry Timer in Seconds: ([0-9]{1,9})", _setter("connect_retry_s")),
-        (r"Administratively shut down.*", _flag_setter("admin_down")),
-        (r"Peer Authentication Enabled.*", _flag_setter("password")),
-        (r"(?:Inbound|Outbound) updates discarded due to missing policy", _flag_setter("policy_blocked")),
-        (r"Hostname: (\S{1,255})", _setter("hostname")),
-        (r"Description: (.{1,255})", _setter("description")),
-        (r"Local host: (\S{1,64}), Local port: ([0-9]{1,5})", _setter("local_address", "local_port")),
-        (r"Foreign host: \S{1,64}, Foreign port: ([0-9]{1,5})", _setter("foreign_port")),
-    )
+_STATES = {printed.lower(): state for printed, state in STATES.items()}
+_STATE = re.compile(r"BGP state = (\w{1,20})(?:, up for \S{1,30})?( \(NSF passive\))?.*")
+_ACCEPTED = re.compile(r"([0-9]{1,12}) accepted(?: prefix(?:es)?.*|, [0-9]{1,12} sent prefixes.*)")
+_LAST_RESET = re.compile(r"Last reset ([0-9]\S{0,30}?|never)(?:,? +(?:due to )?(\S.*))?")
+# Each group is named after the field that it fills.
+_NUMBERS = re.compile(
+    r"(?:Hold|Last read .{1,60}, hold) time is (?P<hold_time_s>[0-9]{1,6})(?: seconds)?,"
+    r" keepalive interval is (?P<keepalive_s>[0-9]{1,6}) seconds"
+    r"|Configured hold time is (?P<configured_hold_time_s>[0-9]{1,6})(?: seconds)?,"
+    r" keepalive interval is (?P<configured_keepalive_s>[0-9]{1,6}) seconds"
+    r"|Opens: +[0-9]{1,12} +(?P<opens_received>[0-9]{1,12})"
+    r"|Notifications: +(?P<notifications_sent>[0-9]{1,12}) +(?P<notifications_received>[0-9]{1,12})"
+    r"|Inq depth is (?P<in_queue>[0-9]{1,12})"
+    r"|Outq depth is (?P<out_queue>[0-9]{1,12})"
+    r"|Connections established (?P<connections_established>[0-9]{1,12}); dropped (?P<connections_dropped>[0-9]{1,12})"
+    r"|BGP Connect Retry Timer in Seconds: (?P<connect_retry_s>[0-9]{1,9})"
 )
 _FAMILY = r"(?:(?:IPv[46]|VPNv[46]|L2VPN|Link-State)[ -][\w/ -]{1,30}|VPNv[46])"
 # Lines to ignore, in the order that bgp_show_peer() prints them (bgp_vty.c in Quagga 0.99 to 1.2 and FRR 3 to 10). Most are matched by
@@ -167,6 +58,7 @@ _OTHER = re.compile(
     r"|Configured tcp-mss is .*|Configured conditional advertisements interval is .*|Time until conditional advertisements begin is .*"
     r"|Extended Optional Parameters Length is enabled.*|Sender side AS path loop detection .*|Neighbor graceful-shutdown .*"
     r"|Neighbor under common administration|Configured DelayOpenTime is .*"
+    r"|Hostname: \S{1,255}|Description: .{1,255}|BGP version [0-9]+, remote router ID [0-9.]{7,15}(?:, local router ID [0-9.]{7,15})?"
     # Negotiated capabilities.
     r"|Neighbor capabilities:.*"
     r"|(?:4 Byte AS|Extended Message|AddPath|Paths-Limit|Dynamic|Role|Extended nexthop|(?:Enhanced )?Route [Rr]efresh"
@@ -196,93 +88,91 @@ _OTHER = re.compile(
     r"|Maximum (?:prefixes allowed|allowed prefixes sent) [0-9]+.*|Threshold for warning message .*"
     r"|advertise-(?:all-vni|svi-ip|default-gw).*"
     r"|Do not .*|Send .*attribute.*|Labels? .*|Dampening .*|Prefix-Count .*|Accept(?:ing)? .*|Site[ -]of[ -]Origin.*|SOO .*"
-    r"|IPv4 prefixes .*"
+    r"|IPv4 prefixes .*|(?:In|Out)bound updates discarded due to missing policy"
     # The session.
     r"|Peer had exceeded the max\. no\. of prefixes configured\.|Reduce the no\. of prefix .*|(?:External|Internal) BGP neighbor .*"
     r"|Down last reset: .*|Nexthop(?: global| local)?: .*|BGP connection: .*|Next (?:start|connect) timer due in .*|MRAI \(interval .*"
     r"|(?:Im|Ex)port policy for this RS-client .*"
-    r"|Estimated round trip time: .*"
+    r"|Estimated round trip time: .*|(?:Local|Foreign) host: \S{1,64}, (?:Local|Foreign) port: [0-9]{1,5}"
     r'|"[^"]{1,64}": ?\{|"lastShutdownDescription": ?".*",?'
     r"|Shutdown .*|Read thread: .*|Message received .*|Message: .*|(?:[0-9A-F]{2,8} )*[0-9A-F]{2,8}|TTL[ -]security.*"
     r"|(?:BFD: )?Type: .*|BFD(?: Hold Time .*|: .*)|Detect Mul(?:tiplier)?: .*|Status: .*|(?:BFD )?[Pp]rofile: .*"
 )
-
-
 _MESSAGE = re.compile(r'^ +"([^"\n]{1,64})": ?\{\n +"lastShutdownDescription": ?(".*"),?$', re.MULTILINE)
 
 
-def parse(text: str) -> Parsed[list[Neighbour]]:
-    """Every neighbour in its order."""
+def parse(text: str) -> Parsed[list[Session]]:
+    """Every session in its order. The answer is partial if one has no state."""
     text = strip_ansi(text)
     scan = Scan(text)
-    peers: list[Neighbour] = []
+    sessions = _read_sessions(scan)
+    messages = _shutdown_messages(text)
+    for session in sessions:
+        is_truncated = scan.truncated and session is sessions[-1]
+        # Only FRR prints the retry timer. It also has a line about the password, but only if there is one.
+        if session["state"] and session["connect_retry_s"] is not None and not is_truncated:
+            session["password"] = bool(session["password"])
+        reason = session["last_reset_reason"]
+        message = messages.get(session["address"])
+        if reason and message:
+            session["last_reset_reason"] = f'{reason} "{message}"'[:300]  # worded as in the daemon's log
+    return scan.result(sessions, understood=bool(sessions), incomplete=any(session["state"] is None for session in sessions))
+
+
+def _read_sessions(scan: Scan) -> list[Session]:
+    sessions: list[Session] = []
+    shut_down = []
     for line, stripped in scan.complete_lines(reject_truncated=False):
         if heading := _START.fullmatch(stripped):
-            peers.append(_from_heading(heading))
-        elif not peers and _is_error(stripped):
+            address, local_as = heading.groups()
+            sessions.append({**blank(Session), "address": address.strip(":,").lstrip("*"), "local_as": maybe_as_number(local_as)})
+        elif not sessions and _is_error(stripped):
             scan.note_error(stripped)
-        elif not peers or not _read_detail(peers[-1], stripped):
+        elif sessions and stripped.startswith("Administratively shut down"):
+            shut_down.append(sessions[-1])
+        elif not sessions or not _read_detail(sessions[-1], stripped):
             scan.reject(line)
-    messages = _shutdown_messages(text)
-    for peer in peers:
-        _apply_admin_down(peer)
-        is_truncated = scan.truncated and peer is peers[-1]
-        if peer["state"] is not None and not is_truncated:
-            _interpret_absent_lines(peer)
-        if peer["address"] in messages:
-            peer["last_reset_reason"] = _with_message(peer["last_reset_reason"], _unquote(messages[peer["address"]]))
-    return scan.result(peers, understood=bool(peers), incomplete=any(peer["state"] is None for peer in peers))
-
-
-def _new_neighbour(address: str) -> Neighbour:
-    return {**blank(Neighbour), "address": address, "admin_down": False}
+    for session in shut_down:
+        if session["state"] == "idle":
+            session["state"] = "idle_admin"
+    return sessions
 
 
 def _is_error(line: str) -> bool:
     return ERROR.match(line) is not None or line.startswith(("No such neighbor", "BGP instance not found"))
 
 
-def _from_heading(heading: re.Match[str]) -> Neighbour:
-    address, remote_as, local_as, link_type = heading.groups("")
-    peer = _new_neighbour(address.strip(":,").lstrip("*"))
-    peer["remote_as"] = maybe_as_number(remote_as)
-    peer["local_as"] = maybe_as_number(local_as)
-    peer["external"] = link_type == "external" if link_type else None
-    return peer
-
-
-def _read_detail(peer: Neighbour, line: str) -> bool:
-    """Read a line below a neighbour's heading. Returns False if it is not recognised."""
-    for pattern, handler in _LINES:
-        match = pattern.fullmatch(line)
-        if match is None:
-            continue
+def _read_detail(session: Session, line: str) -> bool:
+    """Read a line below a session's heading. Returns False if it is not recognised."""
+    if numbers := _NUMBERS.fullmatch(line):
+        fields: Any = {field: int(digits) for field, digits in numbers.groupdict().items() if digits}
+        session.update(fields)
+    elif state := _STATE.fullmatch(line):
+        name, nsf_passive = state.groups()
+        # Graceful restart: the peer's routes stay in use until it is back, or its time is over.
+        session["state"] = "restarting" if nsf_passive else _STATES.get(name.lower())
+    elif accepted := _ACCEPTED.fullmatch(line):  # once for each address family
+        session["accepted_prefixes"] = (session["accepted_prefixes"] or 0) + int(accepted[1])
+    elif last_reset := _LAST_RESET.fullmatch(line):
+        age, reason = last_reset.groups("")
         try:
-            handler(peer, *match.groups())
+            session["last_reset_s"] = uptime(age)
         except ValueError:
             return False
-        return True
-    return _OTHER.fullmatch(line) is not None
-
-
-def _apply_admin_down(peer: Neighbour) -> None:
-    if peer["admin_down"] and peer["state"] == "idle":
-        peer["state"] = "idle_admin"
-
-
-def _interpret_absent_lines(peer: Neighbour) -> None:
-    """The lines about a password and a missing policy are only printed if they apply."""
-    if peer["connect_retry_s"] is not None:
-        peer["password"] = bool(peer["password"])
-    shows_prefixes = peer["state"] == "established" and peer["accepted_prefixes"] is not None
-    peer["policy_blocked"] = bool(peer["policy_blocked"]) if shows_prefixes else None
+        session["last_reset_reason"] = reason[:200] or None
+    elif line.startswith("Peer Authentication Enabled"):
+        session["password"] = True
+    else:
+        return _OTHER.fullmatch(line) is not None
+    return True
 
 
 def _shutdown_messages(text: str) -> dict[str, str]:
-    """The JSON strings that the collector appended, by neighbour."""
+    """The messages that the collector appended, by neighbour."""
     if "lastShutdownDescription" not in text:
         return {}
-    return dict(_MESSAGE.findall("\n".join(line.text for line in lines(text))))
+    quoted = _MESSAGE.findall("\n".join(line.text for line in lines(text)))
+    return {address: _unquote(message) for address, message in quoted}
 
 
 def _unquote(text: str) -> Any:
@@ -290,12 +180,3 @@ def _unquote(text: str) -> Any:
         return json.loads(text)
     except ValueError:
         return text.strip('"')
-
-
-def _with_message(reason: str | None, message: str | None) -> str | None:
-    """The reset reason with the peer's shutdown message, worded as in the daemon's log."""
-    if reason is None:
-        return None
-    if message:
-        reason = f'{reason} "{message}"'
-    return reason[:300]

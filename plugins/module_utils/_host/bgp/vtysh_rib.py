@@ -22,49 +22,31 @@ import re
 from typing import NamedTuple, TypedDict
 
 from ..parsing import numbers
-from ..parsing.lines import MAX_ERROR_LENGTH, Line, lines, outcome, strip_ansi, unread
-from ..parsing.numbers import maybe_integer, optional_int
-from ..parsing.parsed import Parsed, Unread
+from ..parsing.lines import Line, Scan
+from ..parsing.numbers import optional_int
+from ..parsing.parsed import OK, Parsed
+from .model import Path, Routes
 from .vtysh import ERROR
-
-
-class Route(TypedDict):
-    """One path to one network."""
-
-    network: str  # with its length
-    valid: bool
-    best: bool
-    multipath: bool
-    internal: bool  # learned from a peer of the same AS
-    status: list[str]  # suppressed, damped, history, unsorted, rib_failure, stale, removed
-    next_hop: str | None
-    metric: int | None
-    local_preference: int | None
-    weight: int | None
-    as_path: str  # as printed, without the origin
-    origin: str | None  # igp, egp or incomplete
 
 
 class Table(TypedDict):
     """displayed_networks and displayed_paths are the daemon's own count below the table."""
 
-    software: str | None  # quagga or frr
-    router_id: str | None
-    local_as: int | None
-    routes: list[Route]
+    routes: list[Path]
     displayed_networks: int | None
     displayed_paths: int | None
 
 
 # A locally originated network: weight 32768 and no next hop.
 OWN_WEIGHT = 32768
+# Some announce the default route in two halves.
+_DEFAULTS = ("0.0.0.0/0", "0.0.0.0/1", "::/0")
 
-_HEAD = re.compile(r"BGP table version is [0-9]+, local router ID is ([0-9.]{7,15})(?:, vrf id \S+)?(?:, .*)?")
-_PREFERENCE = re.compile(r"Default local pref [0-9]+, local AS ([0-9.]{1,12})")
 _COLUMNS = re.compile(r" {2,12}Network +Next Hop +Metric +LocPrf +Weight +Path")
 _OTHER = re.compile(
     r"(?:Status|Origin|Nexthop|RPKI validation) codes: .*|i internal, r RIB-failure, .*|h history, .*|.* = multipath,.*|BGP route .*"
     r"|Originating default network .*|Network .*Path|\s*r RIB-failure.*|(?:Route Distinguisher|Paths|Instance|For address family).*:?.*"
+    r"|BGP table version is [0-9]+, local router ID is [0-9.]{7,15}(?:, .*)?|Default local pref [0-9]+, local AS [0-9.]{1,12}"
 )
 _FOOT = re.compile(
     r"(?:Displayed +([0-9]{1,12}) (?:out of [0-9]+ total prefixes?|routes and ([0-9]{1,12}) total paths).*"
@@ -75,7 +57,6 @@ _REFUSAL = re.compile(r"%? ?No (?:such neighbor|BGP process|BGP prefixes|neighbo
 _EMPTY = re.compile(r"%? ?No BGP (?:prefixes|network)\b.*|No BGP prefixes displayed.*", re.IGNORECASE)
 
 _ORIGINS = {"i": "igp", "e": "egp", "?": "incomplete"}
-_STATUS = {"s": "suppressed", "d": "damped", "h": "history", "u": "unsorted", "r": "rib_failure", "S": "stale", "R": "removed"}
 _STATUS_FIELD = re.compile(r"[ sdhurSRVIN*>=i]{2,12}")
 _NETWORK = re.compile(r"([0-9]{1,3}(?:\.[0-9]{1,3}){3})(?:/([0-9]{1,2}))?|[0-9a-fA-F:.]{2,45}/[0-9]{1,3}")
 _NEXT_HOP = re.compile(r"(?:[0-9a-fA-F:.]{2,45}|[A-Za-z0-9_.-]{1,64})(?:\([^()\s]{1,64}\))?(?:@[0-9]+)?<?")
@@ -84,17 +65,32 @@ _PATH = re.compile(r"(?:([0-9,{}() .]{1,2000}?) )?([ie?])")
 
 def parse(text: str) -> Parsed[Table]:
     """``show ip bgp`` or ``show ip bgp neighbors A advertised-routes``. A table without its last lines is partial."""
-    return _parse_text(strip_ansi(text))
+    return _read_table(text, is_excerpt=False)
 
 
 def parse_part(text: str) -> Parsed[Table]:
     """Parse an excerpt of ``show ip bgp``, whose footer counts more rows than it contains."""
-    return _parse_text(strip_ansi(text), is_excerpt=True)
+    return _read_table(text, is_excerpt=True)
 
 
-def _empty_table() -> Table:
-    """A table with no data."""
-    return Table(software=None, router_id=None, local_as=None, routes=[], displayed_networks=None, displayed_paths=None)
+def parse_vtysh_rib_summary(text: str) -> Parsed[Routes]:
+    """The default route, the locally originated networks and the size of ``show ip bgp``.
+
+    A table with the whole Internet has 900,000 rows, so the collector keeps only the first ones, the router's own and the totals.
+    The counts are the daemon's totals if it prints them, and otherwise those of the rows.
+    """
+    parsed = parse(text)
+    paths = parsed.data["routes"]
+    network_total = parsed.data["displayed_networks"]
+    path_total = parsed.data["displayed_paths"]
+    routes = Routes(
+        networks=_count_networks(paths) if network_total is None else network_total,
+        paths=len(paths) if path_total is None else path_total,
+        complete=parsed.state == OK and path_total in (None, len(paths)),
+        default=[path for path in paths if path["network"] in _DEFAULTS],
+        own=[path for path in paths if path["weight"] == OWN_WEIGHT],
+    )
+    return Parsed(parsed.state, routes, parsed.unread, parsed.error)
 
 
 def _network(text: str) -> str | None:
@@ -136,7 +132,7 @@ class _RowReader:
         """Whether the latest row continues on the next line."""
         return self._wrapped is not None
 
-    def read(self, line: str) -> Route | None:
+    def read(self, line: str) -> Path | None:
         """Return a route, or None if the row continues on the next line. Raises ValueError if it is not a row."""
         status = line[: self._network_start]
         if self._wrapped is not None:
@@ -164,7 +160,7 @@ class _RowReader:
             return None
         return self._read_from_next_hop(status, line, self._network_start + len(printed_network))
 
-    def _read_from_next_hop(self, status: str, line: str, offset: int) -> Route | None:
+    def _read_from_next_hop(self, status: str, line: str, offset: int) -> Path | None:
         next_hop, *attributes = line[offset:].split(None, 1)
         if not _NEXT_HOP.fullmatch(next_hop):
             raise ValueError("not a next hop")
@@ -173,7 +169,7 @@ class _RowReader:
             return None
         return self._read_attributes(status, next_hop, line, line.index(next_hop, offset) + len(next_hop))
 
-    def _read_attributes(self, status: str, next_hop: str, line: str, offset: int) -> Route:
+    def _read_attributes(self, status: str, next_hop: str, line: str, offset: int) -> Path:
         """Read the columns after the next hop."""
         # Each number ends below the end of its heading. Only a preference can be too long for its column (%10u, %7u, %7u): it follows
         # the metric without a blank then, and moves the weight.
@@ -184,14 +180,14 @@ class _RowReader:
         if path is None:
             raise ValueError("not a path")
         as_path, origin = path.groups("")
-        return Route(
+        return Path(
             network=self._network,
             valid="*" in status,
             best=">" in status,
             multipath="=" in status,
             # RPKI's I (invalid) comes before the other flags, and i comes last.
             internal=status.rstrip().endswith("i"),
-            status=[_STATUS[sign] for sign in status if sign in _STATUS],
+            dampened="d" in status or "h" in status,  # damped, or withdrawn and kept as history
             next_hop=next_hop.partition("(")[0].partition("@")[0].rstrip("<"),
             metric=_number(line[offset:metric_end]),
             local_preference=_number(line[metric_end:preference_end]),
@@ -214,25 +210,22 @@ def _number(column: str) -> int | None:
     return numbers.integer(column) if column else None
 
 
-class Reader:
+class _TableReader:
     """Reads a table line by line."""
 
-    def __init__(self) -> None:
-        self.table = _empty_table()
-        self.unread: list[Unread] = []
-        self.error: str | None = None
+    def __init__(self, scan: Scan) -> None:
+        self._scan = scan
+        self.table = Table(routes=[], displayed_networks=None, displayed_paths=None)
         self.understood = False
         self.has_footer = False
         self.rows: _RowReader | None = None
 
     def read(self, line: Line) -> None:
-        """Read one complete line."""
+        """Read one complete line that is not blank."""
         text = line.text.rstrip()
-        if not text:
-            return
         if self.rows is not None and (self.rows.is_inside_row or text[0] in " *sdhurSRVIN=>"):
             if not self._read_row(self.rows, text) and not self._read_frame(text):
-                self.unread.append(unread(line))
+                self._scan.reject(line)
         elif not self._read_frame(text):
             self._read_error(line)
 
@@ -247,16 +240,8 @@ class Reader:
 
     def _read_frame(self, line: str) -> bool:
         """Read a line above or below the rows. Returns False if it is not recognised."""
-        table = self.table
         stripped = line.strip()
-        if head := _HEAD.fullmatch(stripped):
-            table["router_id"] = head.group(1)
-            if table["software"] is None:
-                table["software"] = "frr" if "vrf id" in stripped else "quagga"
-        elif preference := _PREFERENCE.fullmatch(stripped):
-            table["local_as"] = _as_number(preference.group(1))
-            table["software"] = "frr"
-        elif _COLUMNS.fullmatch(line):
+        if _COLUMNS.fullmatch(line):
             self.rows = _RowReader(line)
         elif footer := _FOOT.fullmatch(stripped):
             displayed_networks, paths, total_networks = footer.groups()
@@ -275,32 +260,20 @@ class Reader:
 
     def _read_error(self, line: Line) -> None:
         stripped = line.text.strip()
-        if not _REFUSAL.fullmatch(stripped) and not ERROR.match(stripped):
-            self.unread.append(unread(line))
-        elif self.error is None:
-            self.error = stripped[:MAX_ERROR_LENGTH]
-
-
-def _as_number(text: str) -> int | None:
-    high_digits, _dot, low_digits = text.partition(".")
-    high = maybe_integer(high_digits)
-    low = maybe_integer(low_digits)
-    if high is None or low is None:
-        return high
-    return (high << 16) + low
-
-
-def _parse_text(text: str, is_excerpt: bool = False) -> Parsed[Table]:
-    reader = Reader()
-    ends_inside_line = False
-    for line in lines(text):
-        if line.terminated:
-            reader.read(line)
+        if _REFUSAL.fullmatch(stripped) or ERROR.match(stripped):
+            self._scan.note_error(stripped)
         else:
-            ends_inside_line = True
+            self._scan.reject(line)
+
+
+def _read_table(text: str, is_excerpt: bool) -> Parsed[Table]:
+    scan = Scan(text)
+    reader = _TableReader(scan)
+    for line, _stripped in scan.complete_lines(reject_truncated=False):
+        reader.read(line)
     lacks_footer = reader.rows is not None and not reader.has_footer
     lacks_rows = not is_excerpt and _lacks_rows(reader.table)
-    return outcome(text, reader.table, reader.understood, reader.unread, reader.error, ends_inside_line or lacks_footer or lacks_rows)
+    return scan.result(reader.table, reader.understood, incomplete=lacks_footer or lacks_rows)
 
 
 def _lacks_rows(table: Table) -> bool:
@@ -309,9 +282,9 @@ def _lacks_rows(table: Table) -> bool:
         return False
     # Below a part of a table (cidr-only, the routes of a neighbour) FRR 8.4 counts the paths of the whole table, and the networks of
     # the part.
-    return table["displayed_networks"] != count_networks(table["routes"])
+    return table["displayed_networks"] != _count_networks(table["routes"])
 
 
-def count_networks(routes: list[Route]) -> int:
+def _count_networks(routes: list[Path]) -> int:
     """The number of different networks."""
     return len({route["network"] for route in routes})

@@ -9,42 +9,44 @@ a line. The seeds are somewhere under seed_provider, as ``- seeds: "10.0.0.1,10.
 from __future__ import annotations
 
 import re
-from typing import Any, Dict
+from typing import TypedDict
 
+from ..annotated import Annotated
 from ..parsing.lines import Scan, nonblank
 from ..parsing.numbers import maybe_integer
 from ..parsing.parsed import Parsed
 from ..parsing.strings import split_commas
 
-Config = Dict[str, Any]
+
+class Config(TypedDict):
+    """Settings from cassandra.yaml; null if it was not read. Unset values are null."""
+
+    cluster_name: Annotated[str | None, "Name of the cluster."]
+    seeds: Annotated[list[str] | None, "Addresses of the seeds."]
+    listen_address: Annotated[str | None, "Address for other servers."]
+    rpc_address: Annotated[str | None, "Address for clients."]
+    native_transport_port: Annotated[int | None, "TCP port of the native protocol."]
+    storage_port: Annotated[int | None, "TCP port for the other nodes."]
+    start_native_transport: Annotated[bool | None, "The native protocol is enabled."]
+    max_heap_bytes: Annotated[int | None, "Maximum heap size in cassandra-env.sh, in bytes; null if not set."]
+
 
 _TOP = re.compile(r"([A-Za-z_][\w.\-]*)\s*:(?:\s+(.*))?")
 _SEEDS = re.compile(r"(?:-\s+)*[\"']?seeds[\"']?\s*:\s*(.*)")
 _INDENTED = re.compile(r"\s*(?:- )*(?:[\w.\"'/$-]+\s*:(?:\s.*)?|- .*|-|[\[\]{}\"'].*|.*[,\]}])|\s*(?:- )+[^:]*")
 _DOCUMENT = re.compile(r"(?:---|\.\.\.)(?:\s.*)?|%YAML.*")
-_WANTED = (
-    "cluster_name",
-    "listen_address",
-    "listen_interface",
-    "broadcast_address",
-    "rpc_address",
-    "rpc_interface",
-    "broadcast_rpc_address",
-    "native_transport_port",
-    "storage_port",
-    "start_native_transport",
-    "endpoint_snitch",
+_WANTED = ("cluster_name", "listen_address", "rpc_address", "native_transport_port", "storage_port", "start_native_transport")
+# Any of these shows that the file is Cassandra's.
+_KNOWN = frozenset(_WANTED).union(
+    ("listen_interface", "broadcast_address", "rpc_interface", "broadcast_rpc_address", "endpoint_snitch"),
+    ("seed_provider", "num_tokens", "partitioner", "data_file_directories", "commitlog_directory"),
 )
-_KNOWN = frozenset((*_WANTED, "seed_provider", "num_tokens", "partitioner", "data_file_directories", "commitlog_directory"))
 _NULLS = ("", "~", "null", "Null", "NULL")
 _BOOLEANS = {"true": True, "yes": True, "on": True, "false": False, "no": False, "off": False}
 
 
 def parse_config(text: str) -> Parsed[Config]:
-    """Data: cluster_name, seeds (without ports), listen_address, listen_interface, broadcast_address, rpc_address, rpc_interface,
-    broadcast_rpc_address, native_transport_port, storage_port, start_native_transport, endpoint_snitch. Absent settings are None:
-    the defaults differ between versions.
-    """
+    """Absent settings are None, because the defaults differ between versions. Seeds have no ports. The heap size is not in this file."""
     scan = Scan(text)
     settings: dict[str, str] = {}
     seeds: str | None = None
@@ -89,15 +91,11 @@ def _config(settings: dict[str, str], seeds: str | None) -> Config:
         "cluster_name": string("cluster_name"),
         "seeds": None if seeds is None else list(map(_without_port, split_commas(seeds))),
         "listen_address": string("listen_address"),
-        "listen_interface": string("listen_interface"),
-        "broadcast_address": string("broadcast_address"),
         "rpc_address": string("rpc_address"),
-        "rpc_interface": string("rpc_interface"),
-        "broadcast_rpc_address": string("broadcast_rpc_address"),
         "native_transport_port": maybe_integer(settings.get("native_transport_port", "")),
         "storage_port": maybe_integer(settings.get("storage_port", "")),
         "start_native_transport": _BOOLEANS.get(settings.get("start_native_transport", "").lower()),
-        "endpoint_snitch": string("endpoint_snitch"),
+        "max_heap_bytes": None,
     }
 
 

@@ -11,12 +11,17 @@ from __future__ import annotations
 
 import re
 import struct
-from typing import Any, Dict, NamedTuple
+from typing import NamedTuple, TypedDict
 
+from ..annotated import Annotated
 from ..parsing.lines import MAX_ERROR_LENGTH, outcome
 from ..parsing.parsed import EMPTY, OK, PARTIAL, Parsed, Unread
 
-Answer = Dict[str, Any]
+
+class Handshake(TypedDict):
+    native_answers: Annotated[bool | None, "The native port answers a CQL handshake correctly."]
+    native_versions: Annotated[list[int] | None, "Supported native protocol versions; null if not reported."]
+
 
 _OPCODES = {0x00: "error", 0x02: "ready", 0x03: "authenticate", 0x06: "supported"}
 _RESPONSE = 0x80
@@ -28,44 +33,31 @@ _VERSION_LIST = re.compile(r"supported versions are \(([^)]{0,200})\)")
 
 
 class _Header(NamedTuple):
-    version: int
     opcode: str
     length: int
     body_length: int
 
 
-def parse_frame(text: str) -> Parsed[Answer]:
-    """Data: answers (True for any well-formed frame, None otherwise), protocol (version of the frame), opcode (supported, error,
-    ready, authenticate or None), cql_versions, native_versions (protocol numbers the server names; None when it does not),
-    compression, error_code, error_message.
-    """
-    data: Answer = {
-        "answers": None,
-        "protocol": None,
-        "opcode": None,
-        "cql_versions": None,
-        "native_versions": None,
-        "compression": None,
-        "error_code": None,
-        "error_message": None,
-    }
+def parse_frame(text: str) -> Parsed[Handshake]:
+    """Any well-formed frame is an answer, even if its body is truncated."""
+    handshake = Handshake(native_answers=None, native_versions=None)
     if not text.strip():
-        return Parsed(EMPTY, data)
+        return Parsed(EMPTY, handshake)
     raw = _to_bytes(text)
     header = _header(raw)
     if header is None:
-        return outcome(text, data, False, [Unread(1, 1, text[:80].split("\n", 1)[0])])
+        return outcome(text, handshake, False, [Unread(1, 1, text[:80].split("\n", 1)[0])])
     body = raw[header.length : header.length + header.body_length]
-    data.update(answers=True, protocol=header.version, opcode=header.opcode)
+    handshake["native_answers"] = True
     complete = len(body) == header.body_length
     try:
         if header.opcode == "supported":
-            _read_supported(body, data)
+            _read_supported(body, handshake)
         elif header.opcode == "error":
-            _read_error(body, data)
+            _read_error(body, handshake)
     except (IndexError, struct.error):
         complete = False
-    return Parsed(OK if complete else PARTIAL, data)
+    return Parsed(OK if complete else PARTIAL, handshake)
 
 
 def _to_bytes(text: str) -> bytes:
@@ -87,7 +79,7 @@ def _header(raw: bytes) -> _Header | None:
     opcode, body_length = struct.unpack(">BI", raw[length - 5 : length])
     if opcode not in _OPCODES or body_length > _MAX_BODY_BYTES:
         return None
-    return _Header(version, _OPCODES[opcode], length, body_length)
+    return _Header(_OPCODES[opcode], length, body_length)
 
 
 def _read_short(body: bytes, offset: int) -> tuple[int, int]:
@@ -114,28 +106,22 @@ def _read_string_list(body: bytes, offset: int) -> tuple[list[str], int]:
     return values, offset
 
 
-def _read_supported(body: bytes, data: Answer) -> None:
+def _read_supported(body: bytes, handshake: Handshake) -> None:
     """A string multimap: CQL_VERSION, COMPRESSION and, since 2.2, PROTOCOL_VERSIONS ("4/v4", "5/v5-beta")."""
     count, offset = _read_short(body, 0)
     for _index in range(count):
         name, offset = _read_string(body, offset)
         values, offset = _read_string_list(body, offset)
-        if name == "CQL_VERSION":
-            data["cql_versions"] = values
-        elif name == "COMPRESSION":
-            data["compression"] = values
-        elif name == "PROTOCOL_VERSIONS":
-            data["native_versions"] = [int(version.group(1)) for version in map(_VERSION.match, values) if version]
+        if name == "PROTOCOL_VERSIONS":
+            handshake["native_versions"] = [int(version.group(1)) for version in map(_VERSION.match, values) if version]
 
 
-def _read_error(body: bytes, data: Answer) -> None:
-    """An error code and a message, which may name the protocol versions that the server speaks."""
-    data["error_code"] = struct.unpack_from(">I", body, 0)[0]
+def _read_error(body: bytes, handshake: Handshake) -> None:
+    """An error code of four bytes and a message, which may name the protocol versions that the server speaks."""
     message, _end = _read_string(body, 4)
     message = message[:MAX_ERROR_LENGTH]
-    data["error_message"] = message
     if version_range := _VERSION_RANGE.search(message):
         lowest, highest = map(int, version_range.groups())
-        data["native_versions"] = list(range(lowest, highest + 1))
+        handshake["native_versions"] = list(range(lowest, highest + 1))
     elif version_list := _VERSION_LIST.search(message):
-        data["native_versions"] = list(map(int, _VERSION.findall(version_list.group(1))))
+        handshake["native_versions"] = list(map(int, _VERSION.findall(version_list.group(1))))

@@ -1,12 +1,20 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Warnings and errors that any nodetool command may print."""
+"""Read the output of nodetool, for Cassandra 2.x to 5.x."""
 
 from __future__ import annotations
 
 import re
+from typing import Any, Literal, TypedDict, cast
 
-ERROR = re.compile(
+from ..annotated import Annotated
+from ..parsing.lines import Scan, nonblank
+from ..parsing.numbers import maybe_integer
+from ..parsing.parsed import Parsed
+from ..parsing.strings import split_commas
+
+# Any command may print these errors and warnings.
+_ERROR = re.compile(
     r"nodetool: |error: |Error: |.*Connection refused|.*command not found|.*ConnectException|-- StackTrace --"
     r"|.*: not found$|Failed to connect to "
 )
@@ -20,12 +28,12 @@ _SIZE = re.compile(r"([0-9]{1,12}(?:[.,][0-9]{1,6})?) (bytes|[KMGTP]i?B)")
 _UNITS = {"bytes": 1, "KB": 1024, "MB": 1024**2, "GB": 1024**3, "TB": 1024**4, "PB": 1024**5}
 
 
-def is_noise(text: str) -> bool:
+def _is_noise(text: str) -> bool:
     """Whether a line is a JVM warning or part of a stack trace."""
     return _NOISE.fullmatch(text) is not None
 
 
-def size(text: str) -> int | None:
+def _size_bytes(text: str) -> int | None:
     """Bytes of "91.22 KiB", "866.58 KB", "0 bytes"; None for anything else."""
     match = _SIZE.fullmatch(text.strip())
     if match is None:
@@ -34,14 +42,381 @@ def size(text: str) -> int | None:
     return round(float(amount.replace(",", ".")) * _UNITS[unit.replace("iB", "B")])
 
 
-def decimal(text: str) -> float | None:
+def _decimal(text: str) -> float | None:
     """A decimal number with a point or a comma; None for anything else (NaN, too)."""
     if not _DECIMAL.fullmatch(text.strip()):
         return None
     return float(text.replace(",", "."))
 
 
-def ratio(percent: str) -> float | None:
+def _ratio(percent: str) -> float | None:
     """A percentage without its sign, as a ratio from 0 to 1; None for anything else."""
-    value = decimal(percent)
+    value = _decimal(percent)
     return None if value is None else round(value / 100, 6)
+
+
+# nodetool status
+
+NodeState = Literal["normal", "joining", "leaving", "moving", "stopped"]
+
+
+class RingMember(TypedDict):
+    address: Annotated[str, "The node's address."]
+    datacenter: Annotated[str | None, "Its data centre."]
+    rack: Annotated[str | None, "Its rack."]
+    up: Annotated[bool | None, "This node sees it as up; null if unknown."]
+    state: Annotated[NodeState | None, "Its state in the ring."]
+    load_bytes: Annotated[int | None, "Size of its data, in bytes."]
+    owns_ratio: Annotated[float | None, "Its share of the data (0 to 1); null if not reported."]
+    host_id: Annotated[str | None, "Its UUID."]
+
+
+_DATACENTER = re.compile(r"Datacenter: *(\S.*)")
+_BESIDE_NODES = re.compile(
+    r"=+|Status=Up/Down|\|/ ?State=\S.*|-- +Address .*|Note: .*|Non-system keyspaces don't have the same replication.*"
+    r"|.*effective ownership information is meaningless.*|.*(?:WARNING|WARN|warning): .*|WARN .*|Picked up [_A-Z]+: .*|Xshare.*"
+)
+_STACK = re.compile(r"(?:at |\.\.\. [0-9]+ more|Caused by: |java\.|javax\.|com\.|org\.)\S*")
+_NODE = re.compile(r"([UD?])([NLJMS?])\s+(\S+)\s+(.*)")
+_LOAD = re.compile(r"([0-9]{1,12}(?:[.,][0-9]{1,6})? (?:bytes|[KMGTP]i?B))\s")
+_OWNS = re.compile(r"([0-9]{1,3}(?:[.,][0-9]{1,4})?)%")
+_TOKEN = re.compile(r"-?[0-9]{1,40}")
+# A node that joined while this one was away has none yet.
+_HOST_ID = re.compile(r"[0-9a-fA-F]{8}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{12}|(?<=\s)null(?=\s)")
+
+_UP = {"U": True, "D": False, "?": None}
+_STATE: dict[str, NodeState | None] = {"N": "normal", "L": "leaving", "J": "joining", "M": "moving", "S": "stopped", "?": None}
+
+
+def parse_nodetool_status(text: str) -> Parsed[list[RingMember]]:
+    """The ring as one node sees it.
+
+    Datacenter: datacenter1
+    =======================
+    Status=Up/Down
+    |/ State=Normal/Leaving/Joining/Moving
+    --  Address    Load       Tokens  Owns (effective)  Host ID                               Rack
+    UN  127.0.0.1  103.36 KB  256     100.0%            12345678-1234-1234-1234-123456789abc  rack1
+    """
+    scan = Scan(text)
+    nodes: list[RingMember] = []
+    datacenter: str | None = None
+    for line, stripped in scan.complete_lines(reject_truncated=False):
+        in_stack_trace = scan.error and _STACK.match(stripped)
+        if heading := _DATACENTER.fullmatch(stripped):
+            datacenter = heading.group(1)
+        elif row := _NODE.fullmatch(stripped):
+            nodes.append(_node(row, datacenter))
+        elif _ERROR.match(stripped):
+            scan.note_error(stripped)
+        elif not in_stack_trace and not _BESIDE_NODES.fullmatch(stripped):
+            scan.reject(line)
+    if nodes:
+        return scan.result(nodes, understood=True)
+    return scan.result(nodes, understood=datacenter is not None and scan.error is None, incomplete=True)
+
+
+def _node(row: re.Match[str], datacenter: str | None) -> RingMember:
+    up, state, address, rest = row.groups()
+    load = _LOAD.match(rest)
+    owns = _OWNS.search(rest)
+    host_id, rack = _host_id_and_rack(rest)
+    return {
+        "address": address,
+        "datacenter": datacenter,
+        "rack": rack,
+        "up": _UP[up],
+        "state": _STATE[state],
+        "load_bytes": _size_bytes(load.group(1)) if load else None,
+        "owns_ratio": _ratio(owns.group(1)) if owns else None,
+        "host_id": host_id,
+    }
+
+
+def _host_id_and_rack(columns: str) -> tuple[str | None, str | None]:
+    match = _HOST_ID.search(columns)
+    if match is None:
+        return None, None
+    host_id = None if match.group() == "null" else match.group().lower()
+    rack_words = columns[match.end() :].split()
+    if len(rack_words) > 1 and _TOKEN.fullmatch(rack_words[0]):
+        # Without virtual nodes, the token is printed between the host ID and the rack.
+        del rack_words[0]
+    return host_id, " ".join(rack_words) or None
+
+
+# nodetool info
+
+
+class Info(TypedDict):
+    uptime_s: Annotated[int | None, "Uptime, in seconds."]
+    native_transport: Annotated[bool | None, "The native transport is active."]
+    gossip: Annotated[bool | None, "Gossip with the other nodes is active."]
+    heap_used_bytes: Annotated[int | None, "Heap in use, in bytes."]
+    heap_max_bytes: Annotated[int | None, "Maximum heap size, in bytes."]
+    exceptions: Annotated[int | None, "Uncaught exceptions since startup (count)."]
+
+
+_INFO_LINE = re.compile(r"([A-Z][A-Za-z0-9 ()]{0,40}?) *: ?(.*)")
+_BOOLEANS = {"true": True, "false": False}
+_MEGABYTE = 1024**2
+
+
+def parse_nodetool_info(text: str) -> Parsed[Info]:
+    """The node's own state. Fields that its version does not print are None.
+
+    ID                     : ec039750-5126-4496-ab64-2023a8d43774
+    Gossip active          : true
+    Native Transport active: true
+    Load                   : 91.22 KiB
+    Uptime (seconds)       : 767
+    Heap Memory (MB)       : 116.59 / 247.50
+    """
+    scan = Scan(text)
+    fields: dict[str, str] = {}
+    for line, stripped in nonblank(text):
+        if _is_noise(stripped):
+            continue
+        if not line.terminated:
+            scan.truncated = True
+        elif _ERROR.match(stripped):
+            scan.note_error(stripped)
+        elif field := _INFO_LINE.fullmatch(stripped):
+            name, value = field.groups()
+            fields[name] = value.strip()
+        else:
+            scan.reject(line)
+    understood = not fields.keys().isdisjoint(("ID", "Token", "Gossip active"))
+    if scan.error and not understood:
+        scan.unread.clear()
+    return scan.result(_info(fields), understood, incomplete="Exceptions" not in fields)
+
+
+def _info(fields: dict[str, str]) -> Info:
+    heap_used_bytes, heap_max_bytes = _heap_bytes(fields.get("Heap Memory (MB)", ""))
+    return Info(
+        gossip=_BOOLEANS.get(fields.get("Gossip active", "")),
+        native_transport=_BOOLEANS.get(fields.get("Native Transport active", "")),
+        uptime_s=maybe_integer(fields.get("Uptime (seconds)", "")),
+        heap_used_bytes=heap_used_bytes,
+        heap_max_bytes=heap_max_bytes,
+        exceptions=maybe_integer(fields.get("Exceptions", "")),
+    )
+
+
+def _heap_bytes(text: str) -> tuple[int | None, int | None]:
+    """The used and the maximum size, from "116.59 / 247.50"."""
+    if text.count("/") != 1:
+        return None, None
+    used, maximum = text.split("/")
+    return _from_megabytes(used), _from_megabytes(maximum)
+
+
+def _from_megabytes(text: str) -> int | None:
+    megabytes = _decimal(text)
+    return None if megabytes is None else round(megabytes * _MEGABYTE)
+
+
+# nodetool tpstats
+
+
+class Pool(TypedDict):
+    """A thread pool's task counts. blocked_ever is the total since startup."""
+
+    name: Annotated[str, "Name of the pool."]
+    active: Annotated[int, "Active tasks (count)."]
+    pending: Annotated[int, "Pending tasks (count)."]
+    completed: Annotated[int, "Completed tasks (count)."]
+    blocked: Annotated[int, "Currently blocked tasks (count)."]
+    blocked_ever: Annotated[int, "Blocked tasks since startup (count)."]
+
+
+class Dropped(TypedDict):
+    """Messages of a type that were dropped since the start."""
+
+    type: Annotated[str, "The message type."]
+    count: Annotated[int, "Dropped messages (count)."]
+
+
+class Pools(TypedDict):
+    pools: Annotated[list[Pool] | None, "Thread pools; null if unavailable."]
+    dropped: Annotated[list[Dropped] | None, "Messages dropped since startup, by type; null if unavailable."]
+
+
+_POOL_HEADING = re.compile(r"Pool Name +(.*Active.*Pending.*)")
+_COLUMN = re.compile(r"All time blocked|\S+")
+_COLUMNS = {"active": "Active", "pending": "Pending", "completed": "Completed", "blocked": "Blocked", "blocked_ever": "All time blocked"}
+_DROP_HEADING = re.compile(r"Message type +Dropped(?: .*)?")
+_DROP = re.compile(r"(\S{1,100}) +([0-9]{1,18})(?:(?: +(?:-?[0-9.]{1,20}|N/A|NaN)){1,8})?")
+
+
+def parse_nodetool_tpstats(text: str) -> Parsed[Pools]:
+    """Pools, and messages dropped. Without the second table the answer is partial.
+
+        Pool Name                      Active Pending Completed Blocked All time blocked
+        ReadStage                      0      0       18        0       0
+
+        Message type           Dropped
+        MUTATION                     0
+
+    4.0 and newer also print latencies per message type, and DSE has extra pool columns. Dropped messages are counted since startup.
+    """
+    scan = Scan(text)
+    pools: list[Pool] = []
+    dropped: list[Dropped] = []
+    table = ""
+    columns: list[str] = []
+    for line, stripped in scan.complete_lines(reject_truncated=False):
+        if heading := _POOL_HEADING.fullmatch(stripped):
+            table = "pools"
+            columns = _COLUMN.findall(heading.group(1))
+        elif _DROP_HEADING.fullmatch(stripped):
+            table = "dropped"
+        elif table == "pools" and (pool := _pool(stripped, columns)):
+            pools.append(pool)
+        elif table == "dropped" and (drop := _DROP.fullmatch(stripped)):
+            message_type, count = drop.groups()
+            dropped.append(Dropped(type=message_type, count=int(count)))
+        elif _ERROR.match(stripped):
+            scan.note_error(stripped)
+        elif not stripped.startswith("Latencies waiting in queue") and not _is_noise(stripped):
+            scan.reject(line)
+    return scan.result(Pools(pools=pools, dropped=dropped), understood=bool(table), incomplete=not dropped)
+
+
+def _pool(line: str, columns: list[str]) -> Pool | None:
+    """Read a row by the columns of its heading; None if it does not fit them."""
+    values = line.split()[1:]
+    if len(values) != len(columns):
+        return None
+    row = dict(zip(columns, values))
+    pool: dict[str, Any] = {"name": line[: line.find(" ")]}
+    for field, column in _COLUMNS.items():
+        count = row.get(column, "")
+        if not re.fullmatch("[0-9]{1,18}", count):
+            return None
+        pool[field] = int(count)
+    return cast(Pool, pool)
+
+
+# nodetool describecluster
+
+
+class SchemaVersion(TypedDict):
+    """The nodes that share a schema version. The version is None for unreachable nodes."""
+
+    version: Annotated[str | None, "Its UUID; null for nodes that did not answer."]
+    nodes: Annotated[list[str], "Addresses of the nodes that have it."]
+
+
+_CLUSTER_HEADING = re.compile(r"(Cluster Information|Schema versions|Stats for all nodes|Data Centers|Database versions|Keyspaces) ?:")
+_SCHEMA = re.compile(r"([0-9a-fA-F]{8}(?:-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}|UNREACHABLE): \[([^\]]{0,100000})\]")
+# Settings, versions of Cassandra, keyspaces and node counts.
+_BESIDE_SCHEMAS = re.compile(
+    r"(?:Name|Snitch|DynamicEndPointSnitch|Partitioner):.*"
+    r"|[0-9][\w.+~-]{0,40}: \[[^\]]{0,100000}\]"
+    r"|\S{1,100} -> Replication class: \w{1,200} \{[^}]{0,2000}\}"
+    r"|(?:Live|Joining|Moving|Leaving|Unreachable): [0-9]+|\S+ #Nodes: [0-9]+ #Down: [0-9]+"
+)
+
+
+def parse_nodetool_describecluster(text: str) -> Parsed[list[SchemaVersion]]:
+    """The nodes, grouped by schema version. Without any version the answer is partial.
+
+        Cluster Information:
+                Name: midonet
+                Snitch: org.apache.cassandra.locator.SimpleSnitch
+                Partitioner: org.apache.cassandra.dht.Murmur3Partitioner
+                Schema versions:
+                        d03783d7-b468-3c1a-82f1-8e30b2edde8b: [172.16.1.16, 172.16.2.17]
+
+                        UNREACHABLE: [172.16.2.18]
+
+    4.0 and newer also print node counts, versions and keyspaces.
+    """
+    scan = Scan(text)
+    versions: list[SchemaVersion] = []
+    section = ""
+    for line, stripped in scan.complete_lines(reject_truncated=False):
+        if heading := _CLUSTER_HEADING.fullmatch(stripped):
+            section = heading.group(1)
+        elif not section and _ERROR.match(stripped):
+            scan.note_error(stripped)
+        elif section == "Schema versions" and (schema := _SCHEMA.fullmatch(stripped)):
+            versions.append(_schema_version(*schema.groups()))
+        elif not _is_noise(stripped) and not _BESIDE_SCHEMAS.fullmatch(stripped):
+            scan.reject(line)
+    return scan.result(versions, understood=bool(section), incomplete=not versions)
+
+
+def _schema_version(version: str, nodes: str) -> SchemaVersion:
+    return SchemaVersion(version=None if version == "UNREACHABLE" else version.lower(), nodes=split_commas(nodes))
+
+
+# nodetool compactionstats
+
+
+class Compaction(TypedDict):
+    """A running compaction."""
+
+    type: Annotated[str, "The operation: Compaction, Cleanup, Validation, …"]
+    keyspace: Annotated[str, "Keyspace."]
+    table: Annotated[str, "Table."]
+    progress_ratio: Annotated[float | None, "Progress, from 0 to 1."]
+
+
+class Compactions(TypedDict):
+    """The compactions that wait, and those that run."""
+
+    pending: Annotated[int | None, "Pending compactions (count)."]
+    running: Annotated[list[Compaction], "Running compactions."]
+
+
+_PENDING = re.compile(r"pending tasks(?:: *| +)([0-9]{1,12})")
+_COMPACTION_HEADING = re.compile(r"(?:id +)?compaction type +keyspace")
+_PENDING_BY_TABLE = re.compile(r"- \S{1,200}: [0-9]{1,12}|\S{1,100} +\S{1,100} +[0-9]{1,12}")
+_COMPACTION = re.compile(
+    r"(?:[0-9a-f-]{36} +)?([A-Z][A-Za-z ()]{0,40}?) {1,40}(\S{1,100}) +(\S{1,100}) +[0-9.,]{1,20}(?: \S?i?B)? +[0-9.,]{1,20}(?: \S?i?B)?"
+    r" +\S{1,12} +(\S{1,12})(?: .*)?"
+)
+_LABELS = re.compile(
+    r"(?:concurrent compactors|pending tasks|compactions? (?:completed|aborted|reduced)|data compacted|sstables dropped from compaction"
+    r"|(?:15 )?minute rate|mean rate|(?:current )?compaction throughput.*?)\b.*"
+)
+
+
+def parse_nodetool_compactionstats(text: str) -> Parsed[Compactions]:
+    """Pending and active compactions.
+
+        pending tasks: 2
+        - midonet.flow_state: 2
+           compaction type   keyspace        table   completed      total   unit   progress
+                Compaction    midonet   flow_state    12000000   30000000   bytes    40.00%
+        Active compaction remaining time :   0h00m01s
+
+    5.0 prints a table of labels and values instead: "pending tasks                    2".
+    """
+    scan = Scan(text)
+    compactions = Compactions(pending=None, running=[])
+    in_table = False
+    for line, stripped in scan.complete_lines(reject_truncated=False):
+        if pending := _PENDING.fullmatch(stripped):
+            compactions["pending"] = int(pending.group(1))
+        elif _COMPACTION_HEADING.match(stripped):
+            in_table = True
+        elif in_table and (row := _COMPACTION.fullmatch(stripped)):
+            operation, keyspace, table, progress = row.groups()
+            progress_ratio = _ratio(progress.rstrip("%"))
+            compactions["running"].append(Compaction(type=operation, keyspace=keyspace, table=table, progress_ratio=progress_ratio))
+        elif _ERROR.match(stripped):
+            scan.note_error(stripped)
+        elif not _is_beside_compactions(stripped):
+            scan.reject(line)
+    return scan.result(compactions, understood=compactions["pending"] is not None)
+
+
+def _is_beside_compactions(line: str) -> bool:
+    """Lines to skip: pending tasks per table, the rates in 5.0, and the JVM's noise."""
+    if line.startswith(("Active compaction remaining time", "active compaction remaining time", "keyspace ")):
+        return True
+    return bool(_PENDING_BY_TABLE.fullmatch(line) or _LABELS.fullmatch(line) or _is_noise(line))

@@ -4,11 +4,7 @@
 
 from __future__ import annotations
 
-from typing import (
-    Literal,
-    Mapping,
-    TypedDict,
-)
+from typing import Literal, Mapping, TypedDict
 
 from ..agent import midolman_conf
 from ..annotated import Annotated
@@ -58,7 +54,6 @@ _ZOOKEEPER_CONNECT = "nsdb.zookeeper_connect"
 _CASSANDRA_CONNECT = "nsdb.cassandra_connect"
 _LOGS = ("agent.log", "api.log")
 
-
 _ZOOKEEPER_PORT = 2181
 # By the first word of the message.
 _EVENTS: dict[str, SessionEvent] = {"CONNECT": "connected", "DISCONNECT": "disconnected", "CONN_EXPIRE": "expired"}
@@ -92,19 +87,14 @@ def _sessions(evidence: Evidence) -> list[Session] | None:
     if connections is None:
         return None
     ports = _zookeeper_ports(evidence.stdout("agent.config"))
-    established = [connection for connection in connections if connection["state"] == "established"]
-    return [_session(connection) for connection in established if connection["peer_port"] in ports]
+    return [_session(connection) for connection in connections if connection["established"] and connection["peer_port"] in ports]
 
 
 def _session(connection: sockets.Connection) -> Session:
     address = connection["peer_address"]
     if ":" in address:
         address = f"[{address}]"
-    server = f"{address}:{connection['peer_port']}"
-    if not connection["owners"]:
-        return Session(server=server, process=None, pid=None)
-    owner = connection["owners"][0]
-    return Session(server=server, process=owner["name"], pid=owner["pid"])
+    return Session(server=f"{address}:{connection['peer_port']}", process=connection["process"], pid=connection["pid"])
 
 
 def _zookeeper_ports(config_files: str) -> set[int]:

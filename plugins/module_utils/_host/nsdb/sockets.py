@@ -10,13 +10,21 @@ tcp    0      0 10.20.0.15:45212   10.20.0.12:2181   ESTABLISHED 1234/java      
 from __future__ import annotations
 
 import re
-from typing import Any, Dict
+from typing import TypedDict
 
 from ..parsing.lines import Scan, nonblank
+from ..parsing.numbers import optional_int
 from ..parsing.parsed import Parsed
 from ..underlay import listening
 
-Connection = Dict[str, Any]
+
+class Connection(TypedDict):
+    peer_address: str
+    peer_port: int | None  # None: any
+    established: bool
+    process: str | None  # the first owner, which the tools show only to root
+    pid: int | None
+
 
 # ss -i prints the keys of TCP MD5 before its heading, without a blank.
 _HEADER = re.compile(
@@ -26,15 +34,12 @@ _NOTE = re.compile(r"\((?:Not all|No info|servers|only).*|will not be shown.*|yo
 _NETSTAT = re.compile(r"tcp6?\s+[0-9]+\s+[0-9]+\s+(\S+)\s+(\S+)\s+([A-Z0-9_]+)(?:\s+(.*))?")
 _SS = re.compile(r"(?:(?:tcp\s+)?([A-Z][A-Z0-9\-]+)\s+)?[0-9]+\s+[0-9]+\s+(\S+)\s+(\S+)(?:\s+(.*))?")
 _PROGRAM = re.compile(r"([0-9]{1,10})/(.*)")
-
-
-_STATES = {"ESTAB": "established", "LISTEN": "listen", "SYN-SENT": "syn_sent", "SYN-RECV": "syn_recv"}
+# ss leaves the state out when it was asked for only one.
+_ESTABLISHED = ("ESTABLISHED", "ESTAB", "")
 
 
 def parse(text: str) -> Parsed[list[Connection]]:
-    """Data: [{local_address, local_port, peer_address, peer_port (None: any), state (established, listen, …), owners
-    [{name, pid}]}]. Owners are empty unless the tool was run as root.
-    """
+    """The connections in the tool's order."""
     scan = Scan(text)
     connections: list[Connection] = []
     has_heading = False
@@ -58,36 +63,18 @@ def parse(text: str) -> Parsed[list[Connection]]:
 def _connection(line: str) -> Connection | None:
     if netstat := _NETSTAT.fullmatch(line):
         local_column, peer_column, state, program = netstat.groups("")
-        owners = _netstat_owners(program)
+        owner = _PROGRAM.fullmatch(program)
+        pid, process = owner.groups() if owner else (None, None)
     elif ss := _SS.fullmatch(line):
         state, local_column, peer_column, users = ss.groups("")
-        owners = [{"name": name, "pid": int(pid)} for name, pid in listening.USER.findall(users)]
+        owner = listening.USER.search(users)
+        process, pid = owner.groups() if owner else (None, None)
     else:
         return None
     local = listening.endpoint(local_column)
     peer = listening.endpoint(peer_column)
     if local is None or peer is None:
         return None
-    return {
-        "local_address": local.address,
-        "local_port": local.port,
-        "peer_address": peer.address,
-        "peer_port": peer.port,
-        "state": _state(state),
-        "owners": owners,
-    }
-
-
-def _netstat_owners(column: str) -> list[dict[str, Any]]:
-    program = _PROGRAM.fullmatch(column.strip())
-    if program is None:
-        return []
-    pid, name = program.groups()
-    return [{"name": name, "pid": int(pid)}]
-
-
-def _state(column: str) -> str:
-    if not column:
-        # ss leaves the column out when it was asked for one state, which here is always the same.
-        return "established"
-    return _STATES.get(column, column.lower().replace("-", "_"))
+    return Connection(
+        peer_address=peer.address, peer_port=peer.port, established=state in _ESTABLISHED, process=process, pid=optional_int(pid)
+    )

@@ -14,17 +14,16 @@ from __future__ import annotations
 import re
 from typing import TypedDict
 
+from ..annotated import Annotated
 from ..parsing.lines import Scan, nonblank
 from ..parsing.parsed import Parsed
 
 
 class Node(TypedDict):
-    """If the server returned an error, `exists` and `children` are None and `error` holds the code."""
-
-    path: str
-    exists: bool | None
-    children: list[str] | None
-    error: int | None
+    path: Annotated[str, "The node's path."]
+    exists: Annotated[bool | None, "The node exists; null if the server refused the request."]
+    children: Annotated[list[str] | None, "Names of its children; null when there is no such node."]
+    error: Annotated[int | None, "The error code with which the server refused the request."]
 
 
 _ASKED = re.compile(r"asked((?: /[A-Za-z0-9_/.-]{0,200}){1,20})")

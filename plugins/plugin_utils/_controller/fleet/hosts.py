@@ -10,9 +10,9 @@ from typing import Any, Literal, NamedTuple, TypeVar, cast
 
 from ....module_utils._host.agent.facts import Agent
 from ....module_utils._host.agent.facts import Config as AgentConfig
-from ....module_utils._host.api.facts import Api
+from ....module_utils._host.api.server import Api
+from ....module_utils._host.cassandra.cassandra_yaml import Config as CassandraConfig
 from ....module_utils._host.cassandra.facts import Cassandra
-from ....module_utils._host.cassandra.facts import Config as CassandraConfig
 from ....module_utils._host.facts import HostFacts
 from ....module_utils._host.nsdb.facts import Nsdb
 from ....module_utils._host.overlay.datapath import Datapath, Port
@@ -25,8 +25,8 @@ from ....module_utils._host.underlay.links import Link
 from ....module_utils._host.underlay.listening import NamespaceSocket
 from ....module_utils._host.underlay.probes import Probes
 from ....module_utils._host.underlay.stack import Stack
-from ....module_utils._host.zookeeper.facts import Config as ZookeeperConfig
 from ....module_utils._host.zookeeper.facts import Zookeeper
+from ....module_utils._host.zookeeper.zoo_cfg import Config as ZookeeperConfig
 from ..network import ip
 
 # Interface types that lead to local VMs and containers.

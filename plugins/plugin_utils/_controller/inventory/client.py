@@ -14,7 +14,7 @@ from typing import Any
 from urllib.error import HTTPError
 from urllib.parse import urlsplit
 
-from ....module_utils._host.api.facts import KEYSTONE_UNREACHABLE
+from ....module_utils._host.api.server import KEYSTONE_UNREACHABLE
 
 # Sends a request (method, URL, headers) and returns the body. Raises HTTPError for an error status, and OSError without an answer.
 Send = Callable[[str, str, Mapping[str, str]], bytes]

@@ -60,9 +60,14 @@ for midonet_facts and the info modules only:
   - api.config.client_api_url
   - api.system_state.version
   - bgp.files.*
+  - bgp.routers.configured.vrf
   - bgp.routers.paths.*
-  - bgp.routers.routes.*.next_hop
-  - bgp.routers.routes.*.valid
+  - bgp.routers.routes.*.as_path
+  - bgp.routers.routes.*.internal
+  - bgp.routers.routes.*.local_preference
+  - bgp.routers.routes.*.multipath
+  - bgp.routers.routes.*.origin
+  - bgp.routers.routes.*.weight
   - bgp.routers.zebra.*
   - bgp.software
   - cassandra.compactions

@@ -12,7 +12,7 @@ import threading
 from pathlib import Path
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.api import rest_fields
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.api import rest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.commands import load_commands
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Bridge, Chain, Port
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.export import as_data
@@ -181,7 +181,7 @@ def test_identities(tmp_path):
 
 
 def parser_of(model_class):
-    return lambda text: rest_fields.read(text, lambda raw: as_data(decode(model_class, "api", raw)))
+    return lambda text: rest.read_objects(text, lambda raw: as_data(decode(model_class, "api", raw)))
 
 
 @pytest.mark.parametrize("shell", available_shells())

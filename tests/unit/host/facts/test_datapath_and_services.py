@@ -218,7 +218,7 @@ def test_a_whitelist_says_nothing_about_serving() -> None:
 
 
 def test_configuration_of_a_server() -> None:
-    text = read(FIXTURES / "zookeeper" / "zoo_cfg.txt") + "\n### myid\n2\n"
+    text = read(FIXTURES / "zoo_cfg" / "zoo_cfg.txt") + "\n### myid\n2\n"
     config = built("zookeeper", zookeeper__config=text)["zookeeper"]["config"]
     assert (config["my_id"], config["client_port"], config["data_dir"], len(config["servers"])) == (2, 2181, "/var/lib/zookeeper", 3)
     without = built("zookeeper", zookeeper__config=printed(text.replace("2\n", ""), "cat: myid: No such file\n", 1))
@@ -245,7 +245,7 @@ def test_a_cassandra_server() -> None:
         "cassandra",
         cassandra__config=read(FIXTURES / "cassandra_yaml" / "2.0.txt"),
         cassandra__native_handshake=frame,
-        cassandra__nodetool_status=read(FIXTURES / "cassandra" / "nodetool_2.0_one_down.txt"),
+        cassandra__nodetool_status=read(FIXTURES / "nodetool_status" / "nodetool_2.0_one_down.txt"),
         agent__processes="1 1 01:00 java org.apache.cassandra.service.CassandraDaemon\n",
     )
     assert found["about"]["cassandra"]["state"] == "known"

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+from operator import itemgetter
 from typing import Any
 
 import pytest
@@ -24,8 +25,9 @@ def test_sessions_in_detail() -> None:
 
 def test_the_default_route_and_the_own_network() -> None:
     table = router(routes=fixture("vtysh_rib", "frr_8.4"))["routes"]
-    assert table["default"] == [{"network": "0.0.0.0/0", "next_hop": "203.0.113.2", "valid": True, "best": True, "dampened": False}]
-    assert table["own"] == [{"network": "198.51.100.0/24", "valid": True, "best": True}]
+    fields = itemgetter("network", "next_hop", "valid", "best", "dampened")
+    assert list(map(fields, table["default"])) == [("0.0.0.0/0", "203.0.113.2", True, True, False)]
+    assert list(map(fields, table["own"])) == [("198.51.100.0/24", "0.0.0.0", True, True, False)]
     assert (table["networks"], table["paths"], table["complete"]) == (3, 3, True)
 
 

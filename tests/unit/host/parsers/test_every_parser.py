@@ -37,7 +37,7 @@ EXPECTED = sorted(
 # Short enough to be cut at every byte, and to be the seed of mutations.
 SHORT = 4000
 # Nobody colours what comes over a socket.
-SOCKETS = {"zookeeper", "cql", "http_response"}
+SOCKETS = {"four_letter_words", "cql", "http_response"}
 # White space is a message there like any other bytes.
 BINARY = {("cql", "parse_frame")}
 
@@ -136,7 +136,6 @@ MOST_PLACES = 40
 NOT_RECORDS = {
     ("rest_application", "v5.2"): "one object",
     ("rest_application", "v1_2015"): "one object",
-    ("zookeeper", "zoo_cfg"): "one value that is a list",
 }
 
 
@@ -194,7 +193,7 @@ ANYTHING_GOES = {
     "timedatectl/systemd_229": "a warning goes on over several lines",
     "watchdog_log": "a log",
     "web_xml": "the inside of an element",
-    "zookeeper": "Java's properties: two words are a name and its value",
+    "zoo_cfg": "Java's properties: two words are a name and its value",
 }
 LONGEST_WITH_STRANGERS = 20000
 

@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.api import http_response, rest_fields, rest_hosts
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.api import http_response, rest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsing import json_text
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.topology import neutron_list
 from parser_cases import FILES, FIXTURES, FUNCTIONS, Parse, work
@@ -31,7 +31,7 @@ def parse_links(text: str) -> Any:
         name = json_text.get_str(record, "name")
         return {"name": name, "mtu": json_text.get_int(record, "mtu"), "type": json_text.get_str(record, "type")} if name else None
 
-    return rest_fields.read(text, link)
+    return rest.read_objects(text, link)
 
 
 def _values(text: str) -> Iterator[tuple[str, int, str]]:
@@ -279,7 +279,7 @@ def test_a_record_that_is_nested_absurdly_is_unread() -> None:
 def test_other_documents_are_not_understood() -> None:
     for text in ('{"some":"thing"}', '{"a":{"b":{"c":1}}}', "[1,2]", '[["x"]]'):
         assert neutron_list.parse(text).state == "not_understood", text
-    assert rest_hosts.parse("[1]").state == "not_understood"
+    assert rest.parse_rest_hosts("[1]").state == "not_understood"
 
 
 def test_a_body_that_was_cut_is_still_json() -> None:

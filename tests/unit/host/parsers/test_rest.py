@@ -7,7 +7,7 @@ from __future__ import annotations
 import json
 from pathlib import Path
 
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.api import rest_hosts
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.api import rest
 from parser_cases import work
 
 FIXTURES = Path(__file__).resolve().parents[3] / "fixtures"
@@ -19,27 +19,27 @@ def fixture(name: str) -> str:
 
 def test_errors_are_no_answers() -> None:
     for said in ('{"message":"not found","code":404,"violations":[]}', '{"code":500,"message":"x"}'):
-        parsed = rest_hosts.parse(said)
+        parsed = rest.parse_rest_hosts(said)
         assert (parsed.state, parsed.data) == ("tool_error", [])
         assert parsed.error
-    assert rest_hosts.parse("curl: (7) Failed to connect: Connection refused\n").state == "tool_error"
-    assert rest_hosts.parse("<html>502</html>").state == "not_understood"
-    assert rest_hosts.parse("[]").state == "ok"
-    assert rest_hosts.parse("").state == "empty"
+    assert rest.parse_rest_hosts("curl: (7) Failed to connect: Connection refused\n").state == "tool_error"
+    assert rest.parse_rest_hosts("<html>502</html>").state == "not_understood"
+    assert rest.parse_rest_hosts("[]").state == "ok"
+    assert rest.parse_rest_hosts("").state == "empty"
 
 
 def test_what_was_cut_gives_what_stands_before_the_cut() -> None:
     text = fixture("rest_hosts/v5.2.txt")
-    whole = rest_hosts.parse(text).data
+    whole = rest.parse_rest_hosts(text).data
     for at in range(1, len(text) - 3, 13):
-        parsed = rest_hosts.parse(text[:at])
+        parsed = rest.parse_rest_hosts(text[:at])
         assert parsed.data == whole[: len(parsed.data)]
         assert parsed.state == ("partial" if parsed.data else "not_understood") or text[:at].strip() == "["
         assert len(parsed.unread) == 1
 
 
 def test_an_object_of_another_kind_is_told() -> None:
-    parsed = rest_hosts.parse('[\n {"id": "x"},\n {"id":"y","alive":true}]')
+    parsed = rest.parse_rest_hosts('[\n {"id": "x"},\n {"id":"y","alive":true}]')
     assert (parsed.state, parsed.data) == ("partial", ["y"])
     assert [(one.line, one.column) for one in parsed.unread] == [(2, 2)]
 
@@ -47,5 +47,5 @@ def test_an_object_of_another_kind_is_told() -> None:
 def test_a_long_list_on_one_line_takes_linear_work() -> None:
     one = json.loads(fixture("rest_hosts/v5.2.txt"))[0]
     small, large = (json.dumps([one] * count) for count in (200, 800))
-    assert len(rest_hosts.parse(large).data) == 800
-    assert work(rest_hosts.parse, large) < 4.5 * work(rest_hosts.parse, small)
+    assert len(rest.parse_rest_hosts(large).data) == 800
+    assert work(rest.parse_rest_hosts, large) < 4.5 * work(rest.parse_rest_hosts, small)

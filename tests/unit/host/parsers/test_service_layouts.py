@@ -8,8 +8,8 @@ from collections.abc import Callable
 from typing import Any
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.cassandra import cassandra
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.zookeeper import zookeeper, zookeeper_cons
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.cassandra import nodetool
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.zookeeper import four_letter_words, zoo_cfg
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -97,37 +97,30 @@ def mntr(one: Model) -> str:
 
 @given(one=server)
 def test_srvr_and_stat_of_every_release(one: Model) -> None:
-    for text, clients in ((srvr(one), None), (stat(one), [{"address": f"{each['address']}:{each['port']}"} for each in one["clients"]])):
-        parsed = zookeeper.parse_srvr(text)
+    for text in (srvr(one), stat(one)):
+        parsed = four_letter_words.parse_srvr(text)
         assert (parsed.state, parsed.unread) == ("ok", [])
-        same = ("version", "mode", "zxid", "received", "sent", "connections", "outstanding", "nodes")
+        same = ("version", "mode", "zxid", "connections", "outstanding", "nodes")
         assert {name: parsed.data[name] for name in same} == {name: one[name] for name in same}
         assert parsed.data["latency_ms"] == {name: one[name] for name in ("min", "avg", "max")}
-        assert (parsed.data["clients"], parsed.data["serving"], parsed.data["allowed"]) == (clients, True, True)
+        assert parsed.data["serving"] is True
 
 
 @given(one=server)
 def test_mntr_of_every_release(one: Model) -> None:
-    parsed = zookeeper.parse_mntr(mntr(one))
+    parsed = four_letter_words.parse_mntr(mntr(one))
     assert (parsed.state, parsed.unread) == ("ok", [])
     assert (parsed.data["version"], parsed.data["mode"]) == (one["version"], one["mode"])
-    values = {
-        "packets_received": "received",
-        "packets_sent": "sent",
-        "num_alive_connections": "connections",
-        "outstanding_requests": "outstanding",
-    }
-    values |= {"znode_count": "nodes", "avg_latency": "avg", "max_latency": "max", "min_latency": "min"}
-    assert {name: parsed.data["values"][name] for name in values} == {name: one[field] for name, field in values.items()}
+    assert (parsed.data["connections"], parsed.data["outstanding"]) == (one["connections"], one["outstanding"])
 
 
 @given(many=st.lists(client, min_size=1, max_size=5))
 def test_cons(many: list[Model]) -> None:
-    parsed = zookeeper_cons.parse("".join(map(client_line, many)) + "\n")
+    parsed = four_letter_words.parse_zookeeper_cons("".join(map(client_line, many)) + "\n")
     assert (parsed.state, parsed.unread) == ("ok", [])
-    within = ("session", "session_timeout_ms", "established_ms", "last_operation", "latency_avg_ms", "latency_max_ms")
-    wanted = [{name: None if name in within and one["session"] is None else value for name, value in one.items()} for one in many]
-    assert [dict(one) for one in parsed.data["connections"]] == wanted
+    for read, one in zip(parsed.data, many, strict=True):
+        latency = one["latency_max_ms"] if one["session"] else None
+        assert read == {"address": one["address"], "session": one["session"], "queued": one["queued"], "latency_max_ms": latency}
 
 
 member = st.fixed_dictionaries(
@@ -160,19 +153,13 @@ def test_an_ensemble_out_of_conf_and_out_of_its_file(dynamic: bool, members: lis
     answer += "electionAlg=3\nelectionPort=3888\nquorumPort=2888\npeerType=0\n" + (
         f"membership: \n{listed}version=100000000" if dynamic else ""
     )
-    parsed = zookeeper.parse_conf(answer)
+    parsed = four_letter_words.parse_conf(answer)
     assert (parsed.state, parsed.unread) == ("ok", [])
-    assert (parsed.data["client_port"], parsed.data["tick_ms"], parsed.data["my_id"], parsed.data["max_client_connections"]) == (
-        port,
-        tick,
-        2,
-        60,
-    )
-    file = zookeeper.parse_config(f"# our own\ntickTime = {tick}\ndataDir=/d\nclientPort={port}\n{listed}")
+    assert parsed.data == {"max_client_connections": 60, "min_session_timeout_ms": 4000, "max_session_timeout_ms": 40000}
+    file = zoo_cfg.parse_config(f"# our own\ntickTime = {tick}\ndataDir=/d\nclientPort={port}\n{listed}")
     assert (file.state, file.unread) == ("ok", [])
     wanted = [{"id": number, **one} for number, one in enumerate(members, 1)]
-    for read in (file.data, parsed.data) if dynamic else (file.data,):
-        assert [{name: each[name] for name in ("id", *members[0])} for each in read["servers"]] == wanted
+    assert (file.data["client_port"], file.data["servers"]) == (port, wanted)
 
 
 word = st.from_regex(r"[A-Za-z][A-Za-z0-9_-]{0,10}", fullmatch=True)
@@ -223,7 +210,7 @@ RINGS: dict[str, Callable[[dict[str, list[Model]]], str]] = {
 @given(datacenters=ring)
 def test_a_ring(release: str, datacenters: dict[str, list[Model]]) -> None:
     text = RINGS[release](datacenters)
-    parsed = cassandra.parse_status(text)
+    parsed = nodetool.parse_nodetool_status(text)
     assert (parsed.state, parsed.unread) == ("ok", [])
     wanted = [(name, one) for name, nodes in datacenters.items() for one in nodes]
     fields = ("address", "up", "state", "host_id", "rack")
@@ -237,5 +224,5 @@ def test_a_ring(release: str, datacenters: dict[str, list[Model]]) -> None:
     assert [read["owns_ratio"] for read in parsed.data] == [
         None if one["owns_tenths"] is None else pytest.approx(one["owns_tenths"] / 1000) for _name, one in wanted
     ]
-    cut = cassandra.parse_status(text[: len(text) * 2 // 3]).data
+    cut = nodetool.parse_nodetool_status(text[: len(text) * 2 // 3]).data
     assert cut == parsed.data[: len(cut)]

@@ -97,9 +97,9 @@ def test_a_neighbour_of_an_interface_whose_number_is_not_known_yet() -> None:
     )
     parsed = vtysh_neighbors.parse(text)
     assert (parsed.state, parsed.unread) == ("ok", [])
-    assert [(one["address"], one["remote_as"], one["external"], one["state"]) for one in parsed.data] == [
-        ("eth0", None, None, "idle"),
-        ("203.0.113.9", 64512, True, "active"),
+    assert [(one["address"], one["local_as"], one["state"]) for one in parsed.data] == [
+        ("eth0", 64513, "idle"),
+        ("203.0.113.9", 64513, "active"),
     ]
 
 
@@ -115,3 +115,14 @@ def test_a_neighbour_of_an_interface_whose_number_is_not_known_yet() -> None:
 def test_that_there_is_no_neighbour_is_an_answer(text: str) -> None:
     parsed = vtysh.parse_summary(text)
     assert (parsed.state, parsed.unread, parsed.data["peers"]) == ("ok", [], [])
+
+
+def test_neighbours_inherit_from_their_peer_group() -> None:
+    text = (
+        "router bgp 64512\n no bgp default ipv4-unicast\n neighbor UP peer-group\n neighbor UP remote-as 64513\n neighbor UP shutdown\n"
+        " neighbor 10.0.0.2 peer-group UP\n neighbor 10.0.0.3 remote-as 64514\n"
+        " address-family ipv4 unicast\n  neighbor UP activate\n  neighbor UP prefix-list NONE in\nend\n"
+    )
+    [router] = vtysh_config.parse_running_config(text).data["routers"]
+    assert router["neighbours"] == [{"address": "10.0.0.2", "remote_as": 64513, "shutdown": True}]
+    assert router["denials"] == [{"peer": "10.0.0.2", "direction": "in", "network": "0.0.0.0/0", "filter": "prefix-list NONE"}]

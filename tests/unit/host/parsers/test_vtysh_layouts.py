@@ -8,7 +8,7 @@ from ipaddress import IPv4Network
 from typing import Any
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.bgp import vtysh_neighbors, vtysh_rib, vtysh_rib_summary
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.bgp import vtysh_neighbors, vtysh_rib
 from hypothesis import given
 from hypothesis import strategies as st
 from test_vtysh import clock
@@ -43,7 +43,7 @@ def routes_of(networks: dict[str, list[dict[str, Any]]]) -> list[dict[str, Any]]
     found = []
     for name, paths in networks.items():
         for number, one in enumerate(paths):
-            found.append({"network": name, **one, "best": number == 0 and one["valid"], "multipath": False, "status": []})
+            found.append({"network": name, **one, "best": number == 0 and one["valid"], "multipath": False, "dampened": False})
     return found
 
 
@@ -106,8 +106,7 @@ def test_a_table_is_the_same_in_every_layout(layout: str, networks: dict[str, li
     parsed = vtysh_rib.parse(text)
     assert (parsed.state, parsed.unread) == ("ok", [])
     assert parsed.data["routes"] == wanted
-    assert (parsed.data["router_id"], parsed.data["software"]) == ("203.0.113.10", "quagga" if layout == "quagga" else "frr")
-    summary = vtysh_rib_summary.parse(text).data
+    summary = vtysh_rib.parse_vtysh_rib_summary(text).data
     assert (summary["networks"], summary["paths"], summary["complete"]) == (len(networks), len(wanted), True)
     assert summary["default"] == [one for one in wanted if one["network"] in ("0.0.0.0/0", "0.0.0.0/1")]
     assert summary["own"] == [one for one in wanted if one["weight"] == vtysh_rib.OWN_WEIGHT]
@@ -126,6 +125,13 @@ def test_a_cut_table_has_every_row_before_the_cut(layout: str, networks: dict[st
         for line in cut[: cut.rfind("\n") + 1].split("\n")[8 if "frr" in layout else 5 :]
     )
     assert len(found) >= ended
+
+
+def test_a_table_as_large_as_the_collector_lets_through() -> None:
+    own = {"next_hop": "0.0.0.0", "metric": 0, "local_preference": None, "weight": 32768, "as_path": "", "origin": "igp"}
+    networks = {f"10.{number // 256}.{number % 256}.0/24": [{**own, "internal": False, "valid": True}] for number in range(4000)}
+    summary = vtysh_rib.parse_vtysh_rib_summary(frr_table(networks)).data
+    assert (summary["networks"], summary["complete"], summary["own"]) == (4000, True, routes_of(networks))
 
 
 STATES = {
@@ -163,13 +169,11 @@ session = st.fixed_dictionaries(
 
 
 def wanted_session(one: dict[str, Any]) -> dict[str, Any]:
-    up = one["state"] == "established"
+    only_printed = ("remote_as", "external", "admin_down", "remote_router_id", "local_router_id", "description", "up_s")
     down = one["admin_down"] and one["state"] == "idle"
     return {
-        **one,
+        **{name: value for name, value in one.items() if name not in only_printed},
         "state": "idle_admin" if down else one["state"],
-        "up_s": one["up_s"] if up else None,
-        "remote_router_id": one["remote_router_id"] if up else None,
         "last_reset_reason": one["last_reset_reason"] if one["last_reset_s"] is not None else None,
     }
 

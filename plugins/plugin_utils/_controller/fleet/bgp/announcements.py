@@ -6,8 +6,8 @@ from __future__ import annotations
 
 from typing import Literal, NamedTuple
 
-from .....module_utils._host.bgp.facts import Router as Daemon
-from .....module_utils._host.bgp.facts import Routes
+from .....module_utils._host.bgp.model import Router as Daemon
+from .....module_utils._host.bgp.model import Routes
 from ...topology.model import BgpNetwork, Listing
 from ..hosts import Host
 from ..index import Fleet

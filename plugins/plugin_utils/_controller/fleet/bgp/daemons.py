@@ -8,8 +8,8 @@ the VRFs of its FRR or Quagga take the place of the namespaces.
 
 from __future__ import annotations
 
-from .....module_utils._host.bgp.facts import Peer, Session
-from .....module_utils._host.bgp.facts import Router as Daemon
+from .....module_utils._host.bgp.model import Peer, Session
+from .....module_utils._host.bgp.model import Router as Daemon
 from .....module_utils._host.parsing.parsed import blank
 from ..hosts import Host
 from ..index import Fleet

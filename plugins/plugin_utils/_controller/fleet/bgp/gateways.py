@@ -10,7 +10,7 @@ from typing import Annotated
 from msgspec import Struct
 from msgspec.structs import replace
 
-from .....module_utils._host.bgp.facts import Router as Daemon
+from .....module_utils._host.bgp.model import Router as Daemon
 from ..agent.bindings import Binding
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about

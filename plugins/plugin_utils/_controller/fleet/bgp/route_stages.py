@@ -11,8 +11,8 @@ from typing import Annotated, Literal
 
 from msgspec import Struct
 
-from .....module_utils._host.bgp.facts import Peer, Routes
-from .....module_utils._host.bgp.facts import Router as Daemon
+from .....module_utils._host.bgp.model import Peer, Routes
+from .....module_utils._host.bgp.model import Router as Daemon
 from ...network import ip
 from .daemons import peers_of
 

@@ -7,8 +7,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Annotated, Literal
 
-from .....module_utils._host.bgp.facts import ConfiguredNeighbour, Peer, RouterLink
-from .....module_utils._host.bgp.facts import Router as Daemon
+from .....module_utils._host.bgp.model import ConfiguredNeighbour, Peer, RouterLink
+from .....module_utils._host.bgp.model import Router as Daemon
 from ...network import ip
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about

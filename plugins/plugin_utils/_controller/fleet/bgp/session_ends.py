@@ -8,8 +8,8 @@ import re
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from .....module_utils._host.bgp.facts import Peer, Session
-from .....module_utils._host.bgp.facts import Router as Daemon
+from .....module_utils._host.bgp.model import Peer, Session
+from .....module_utils._host.bgp.model import Router as Daemon
 from .....module_utils._host.services.log_summary import Log, Message, Signature
 from .....module_utils._host.underlay.kernel_log import KernelLog
 from ..hosts import Host

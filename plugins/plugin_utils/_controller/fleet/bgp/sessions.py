@@ -7,8 +7,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from typing import Annotated
 
-from .....module_utils._host.bgp.facts import Peer, SessionState
-from .....module_utils._host.bgp.facts import Router as Daemon
+from .....module_utils._host.bgp.model import Peer, SessionState
+from .....module_utils._host.bgp.model import Router as Daemon
 from ...model import duration
 from ...network import ip
 from ..builders import fleet_fact

@@ -10,7 +10,8 @@ from typing import Annotated, NamedTuple
 
 from msgspec.structs import replace
 
-from .....module_utils._host.cassandra.facts import Cassandra, RingMember
+from .....module_utils._host.cassandra.facts import Cassandra
+from .....module_utils._host.cassandra.nodetool import RingMember
 from .....module_utils._host.parsing.parsed import blank
 from ...network import ip
 from ..builders import fleet_fact

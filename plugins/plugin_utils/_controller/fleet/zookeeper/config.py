@@ -10,7 +10,7 @@ from typing import Annotated, NamedTuple
 
 from msgspec.structs import replace
 
-from .....module_utils._host.zookeeper.facts import Server
+from .....module_utils._host.zookeeper.zoo_cfg import Server
 from ...network import ip
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about

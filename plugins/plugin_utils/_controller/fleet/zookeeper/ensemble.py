@@ -9,7 +9,7 @@ from typing import Annotated, Literal
 
 from msgspec import Struct
 
-from .....module_utils._host.zookeeper.facts import Server
+from .....module_utils._host.zookeeper.zoo_cfg import Server
 from ...network import ip
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about

@@ -8,8 +8,7 @@ from collections.abc import Callable, Iterator
 from functools import partial
 from typing import Any, NamedTuple, TypeVar
 
-from .....module_utils._host.api import rest_fields
-from .....module_utils._host.api.rest import NOT_FOUND, Responses
+from .....module_utils._host.api.rest import NOT_FOUND, Responses, read_objects
 from .....module_utils._host.facts import Evidence
 from .....module_utils._host.parsing.json_text import get_str
 from ..model import (
@@ -203,7 +202,7 @@ class ApiSource:
 
     def _read(self, path: str, kind: str, convert: Callable[[Raw], Any]) -> _Body | None:
         """None if the path was not requested, or the request failed."""
-        results = self._responses.read_object(path, lambda text: rest_fields.read(text, partial(_admit, kind, convert)))
+        results = self._responses.read_object(path, lambda text: read_objects(text, partial(_admit, kind, convert)))
         if results is None:
             return None
         self.has_read_any = True

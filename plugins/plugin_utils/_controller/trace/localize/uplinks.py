@@ -8,7 +8,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
-from .....module_utils._host.bgp.facts import Router
+from .....module_utils._host.bgp.model import Router
 from ...network.ip import is_in_network
 from ..observe.attachment import Attachment
 from ..observe.observation import BGP, FLOWS, TOOL_OUTPUT, unchecked_observations

@@ -10,7 +10,7 @@ from functools import cached_property
 from itertools import chain
 from typing import Final, Literal
 
-from .....module_utils._host.bgp.facts import Router
+from .....module_utils._host.bgp.model import Router
 from .....module_utils._host.facts import HostFacts
 from .....module_utils._host.overlay.datapath import Port as DatapathPort
 from .....module_utils._host.overlay.path_flows import Counters, PathFlow, PathFlows

@@ -1,50 +1,40 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read ``show ip route`` and ``show ipv6 route`` of Quagga and FRR.
-
-Codes: K - kernel route, C - connected, S - static, R - RIP,
-       > - selected route, * - FIB route, q - queued, r - rejected, b - backup
-B>* 0.0.0.0/0 [20/0] via 203.0.113.1, eth0, weight 1, 00:00:34
-C>* 203.0.113.0/24 is directly connected, eth0, 00:00:36
-S>* 10.82.0.0/16 [1/0] via 10.0.1.2, eth0, weight 1, 00:00:33
-  *                    via 10.0.1.3, eth0, weight 1, 00:00:33
-S>* 198.51.100.0/24 [1/0] unreachable (blackhole), weight 1, 00:00:33
-"""
+"""Read the routing table of zebra, which holds the routes of all protocols, and the version of Quagga or FRR."""
 
 from __future__ import annotations
 
 import re
-from typing import TypedDict
 
-from ..parsing.lines import Scan, lines, strip_ansi
+from ..parsing.lines import Scan, lines, nonblank
 from ..parsing.numbers import optional_int
 from ..parsing.parsed import Parsed
 from ..parsing.strings import split_commas
+from .model import NextHop, Version, ZebraRoute
 from .vtysh import ERROR, uptime
 
-
-class NextHop(TypedDict):
-    """A next hop of a route."""
-
-    address: str | None  # None: directly connected, or thrown away
-    link: str | None
-    installed: bool  # in the kernel's table
-    active: bool
-    recursive: bool  # looked up in other routes; the next hops that were found follow
-    discards: str | None  # blackhole, icmp unreachable, icmp admin-prohibited: what becomes of the packets
+_VERSION = re.compile(r"(Quagga|FRRouting|FRR) ([0-9]\S{0,60})(?: \([^()\s]{0,255}\))?(?: on .{1,200})?\.?")
+_BELOW_VERSION = re.compile(r"Copyright .*|This is (?:free|a git build).*|configured with:?.*|.*--[a-z]+.*|Built from.*|This software .*")
 
 
-class Route(TypedDict):
-    """One protocol's route to a network. If there are several, the selected one is used."""
+def parse_vtysh_version(text: str) -> Parsed[Version]:
+    """``show version``. Only its first line is used.
 
-    network: str
-    vrf: str | None  # None: not printed
-    protocol: str | None  # kernel, connected, static, bgp, ospf, …; None: a letter of a later release
-    selected: bool
-    distance: int | None
-    metric: int | None
-    up_s: int | None
-    next_hops: list[NextHop]
+    FRRouting 8.4.4 (gw1) on Linux(6.1.0-13-amd64).
+    Copyright 1996-2005 Kunihiro Ishiguro, et al.
+    configured with:
+        '--build=x86_64-linux-gnu' '--prefix=/usr'
+    """
+    scan = Scan(text)
+    data = Version(software=None, version=None)
+    for line, stripped in nonblank(text):
+        head = _VERSION.fullmatch(stripped)
+        if head is not None and line.terminated:
+            product, version = head.groups()
+            data = Version(software="quagga" if product == "Quagga" else "frr", version=version)
+        elif data["software"] is None or not _BELOW_VERSION.fullmatch(stripped):
+            scan.reject(line)
+    return scan.result(data, understood=data["software"] is not None)
 
 
 _PROTOCOLS = {
@@ -68,8 +58,7 @@ _PROTOCOLS = {
     "t": "table-direct",
 }
 _CODES = re.compile(r"Codes: .*|(?:[!-~] - [^,]{1,40}(?:,\s*|$)){1,12}")
-_VRF = re.compile(r"(?:IPv[46] unicast )?VRF (\S{1,64}?)(?: table [0-9]+)?:")
-_TABLE = re.compile(r"Table [0-9]+:|Routing entry for .*")
+_TABLE = re.compile(r"(?:IPv[46] unicast )?VRF \S{1,64}?(?: table [0-9]+)?:|Table [0-9]+:|Routing entry for .*")
 # The letter, the number of an instance, > when selected, then how the kernel took it, and what else releases mark there.
 _ROUTE = re.compile(
     r"([A-Za-z])(?:\[[0-9]{1,5}\])?([> ])([*qrbtod ]{1,3})((?:[0-9]{1,3}(?:\.[0-9]{1,3}){3}|[0-9a-fA-F:.]{2,45})/[0-9]{1,3})"
@@ -77,9 +66,9 @@ _ROUTE = re.compile(
 )
 _FURTHER_NEXT_HOP = re.compile(r" {1,6}([*qrbtod ]{1,3}) +((?:via|is directly connected|unreachable|blackhole)\b.*)")
 _NEXT_HOP = re.compile(
-    r"(?:via (?P<address>[0-9a-fA-F:.]{2,45})|(?P<connected>is directly connected)"
+    r"(?:via (?P<address>[0-9a-fA-F:.]{2,45})|is directly connected"
     r"|(?:unreachable|is directly connected, Null0)(?: \((?P<discards>[\w -]{1,40})\))?)"
-    r"(?P<recursive>,? \(recursive(?: is directly connected| via [0-9a-fA-F:.]{2,45})?\)| \(duplicate nexthop removed\))?"
+    r"(?:,? \(recursive(?: is directly connected| via [0-9a-fA-F:.]{2,45})?\)| \(duplicate nexthop removed\))?"
 )
 _AGE = re.compile(r"[0-9]{1,4}:[0-9]{2}:[0-9]{2}|(?:[0-9]{1,6}[ywdhm]){1,5}|never")
 # Attributes between the next hop and the age.
@@ -90,25 +79,29 @@ _ATTRIBUTE = re.compile(
 )
 
 
-def parse(text: str) -> Parsed[list[Route]]:
-    """The routes in order. Each VRF's routes are contiguous."""
-    text = strip_ansi(text)
+def parse_vtysh_routes(text: str) -> Parsed[list[ZebraRoute]]:
+    """``show ip route`` and ``show ipv6 route``: the routes of all VRFs, in order.
+
+    Codes: K - kernel route, C - connected, S - static, R - RIP,
+           > - selected route, * - FIB route, q - queued, r - rejected, b - backup
+    B>* 0.0.0.0/0 [20/0] via 203.0.113.1, eth0, weight 1, 00:00:34
+    C>* 203.0.113.0/24 is directly connected, eth0, 00:00:36
+    S>* 10.82.0.0/16 [1/0] via 10.0.1.2, eth0, weight 1, 00:00:33
+      *                    via 10.0.1.3, eth0, weight 1, 00:00:33
+    S>* 198.51.100.0/24 [1/0] unreachable (blackhole), weight 1, 00:00:33
+    """
     scan = Scan(text)
-    routes: list[Route] = []
-    vrf: str | None = None
+    routes: list[ZebraRoute] = []
     has_heading = False
     for line in lines(text):
         stripped = line.text.strip()
         if not line.terminated:
             # A time, or the rest of a network, may be missing.
             scan.truncated = True
-        elif route := _route(line.text, vrf):
+        elif route := _route(line.text):
             routes.append(route)
         elif routes and (next_hop := _further_next_hop(line.text)):
             routes[-1]["next_hops"].append(next_hop)
-        elif vrf_heading := _VRF.fullmatch(stripped):
-            vrf = vrf_heading.group(1)
-            has_heading = True
         elif _CODES.fullmatch(stripped) or _TABLE.fullmatch(stripped):
             has_heading = True
         elif ERROR.match(stripped):
@@ -118,7 +111,7 @@ def parse(text: str) -> Parsed[list[Route]]:
     return scan.result(routes, understood=bool(routes) or has_heading)
 
 
-def _route(line: str, vrf: str | None) -> Route | None:
+def _route(line: str) -> ZebraRoute | None:
     match = _ROUTE.fullmatch(line)
     if match is None:
         return None
@@ -126,9 +119,8 @@ def _route(line: str, vrf: str | None) -> Route | None:
     next_hop = _next_hop(status, rest)
     if next_hop is None:
         return None
-    return Route(
+    return ZebraRoute(
         network=network,
-        vrf=vrf,
         protocol=_PROTOCOLS.get(code),
         selected=selection == ">",
         distance=optional_int(distance),
@@ -162,8 +154,6 @@ def _next_hop(status: str, text: str) -> NextHop | None:
         address=head["address"],
         link=None if link == "Null0" else link,
         installed="*" in status,
-        active=not any(attribute.endswith("inactive") for attribute in attributes),
-        recursive="(recursive" in (head["recursive"] or ""),
         discards=_discards(head, link, attributes),
     )
 

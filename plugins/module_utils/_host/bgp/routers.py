@@ -5,197 +5,18 @@
 from __future__ import annotations
 
 import re
-from typing import (
-    Any,
-    Dict,
-    Literal,
-    Mapping,
-    Optional,
-    TypedDict,
-    TypeVar,
-    cast,
-)
+from typing import Dict, Mapping, Optional, TypedDict, TypeVar
 
 from ..annotated import Annotated
 from ..evidence import Evidence, Missing, Parser, convert_each, file_sections, sections_by_name, subsystem
-from ..parsing.parsed import EMPTY, OK, PARTIAL
+from ..parsing.errors import error_message
+from ..parsing.lines import each_line, outcome
+from ..parsing.parsed import EMPTY, OK, PARTIAL, Parsed, blank
 from ..parsing.sections import Section, placed, sections
 from ..services import log_summary, shell_variables
 from ..underlay import ip_addr, ip_link, ip_neigh
-from . import ip_netns, vtysh, vtysh_config, vtysh_neighbors, vtysh_rib, vtysh_rib_summary, vtysh_routes, vtysh_version
-from .route_filters import RouteFilters
-
-Software = Literal["quagga", "frr"]
-SessionState = Literal[
-    "idle",
-    "idle_admin",
-    "idle_max_prefixes",
-    "connect",
-    "active",
-    "open_sent",
-    "open_confirm",
-    "established",
-    "clearing",
-    "deleted",
-    "restarting",
-]
-
-
-class RouterLink(TypedDict):
-    name: Annotated[str, "Name."]
-    admin_up: Annotated[bool | None, "It is enabled."]
-    carrier: Annotated[bool | None, "It has a carrier."]
-    oper_state: Annotated[str | None, "The kernel's operational state."]
-    addresses: Annotated[list[str] | None, "Its addresses, in CIDR notation."]
-
-
-class Peer(TypedDict):
-    address: Annotated[str, "The peer's address."]
-    family: Annotated[str | None, "Address family as the daemon prints it; null for IPv4 in Quagga."]
-    remote_as: Annotated[int | None, "The peer's AS number."]
-    state: Annotated[SessionState | None, "State of the session."]
-    policy_blocked: Annotated[
-        bool | None,
-        "Prefixes are held back because no policy is configured; null when the session is not established.",
-    ]
-    prefixes_received: Annotated[int | None, "Prefixes accepted from the peer (count); null when the session is not established."]
-    prefixes_sent: Annotated[int | None, "Prefixes announced to the peer (count); only newer FRR reports it."]
-    uptime_s: Annotated[int | None, "Time in this state, in seconds; null: never established."]
-    neighbour_state: Annotated[
-        str | None,
-        "The peer's entry in the neighbour table of the namespace (reachable, stale, failed, incomplete, …), absent when there is"
-        " none; null if unknown.",
-    ]
-
-
-class Session(TypedDict):
-    address: Annotated[str, "The peer's address."]
-    state: Annotated[
-        SessionState | None,
-        "Session state, or restarting during a graceful restart of the peer.",
-    ]
-    hold_time_s: Annotated[int | None, "Hold time in effect, in seconds."]
-    keepalive_s: Annotated[int | None, "Keepalive interval in effect, in seconds."]
-    configured_hold_time_s: Annotated[int | None, "Hold time configured here, in seconds; FRR only."]
-    configured_keepalive_s: Annotated[int | None, "Keepalive interval configured here, in seconds; FRR only."]
-    connect_retry_s: Annotated[int | None, "Connect retry interval, in seconds; FRR only."]
-    accepted_prefixes: Annotated[int | None, "Prefixes accepted (count)."]
-    in_queue: Annotated[int | None, "Messages in the input queue (count)."]
-    out_queue: Annotated[int | None, "Messages in the output queue (count)."]
-    opens_received: Annotated[int | None, "OPEN messages received since startup (count)."]
-    notifications_sent: Annotated[int | None, "Notifications sent since startup (count)."]
-    notifications_received: Annotated[int | None, "Notifications received since startup (count)."]
-    connections_established: Annotated[int | None, "Sessions established since startup (count)."]
-    connections_dropped: Annotated[int | None, "Sessions lost since startup (count)."]
-    last_reset_s: Annotated[int | None, "Time since the last reset, in seconds; null if never reset."]
-    last_reset_reason: Annotated[str | None, "The reason as the daemon prints it, with any shutdown message from the peer in quotes."]
-    local_as: Annotated[int | None, "The AS number that the daemon uses towards the peer."]
-    password: Annotated[bool | None, "The session is protected by a password; null if not reported."]
-
-
-class DefaultRoute(TypedDict):
-    network: Annotated[str, "The network in CIDR notation."]
-    next_hop: Annotated[str | None, "The next hop."]
-    valid: Annotated[bool, "The path is valid."]
-    best: Annotated[bool, "It is the best path."]
-    dampened: Annotated[bool, "It is held back because it has been flapping."]
-
-
-class OwnRoute(TypedDict):
-    network: Annotated[str, "The network in CIDR notation."]
-    valid: Annotated[bool, "It can be announced."]
-    best: Annotated[bool, "It is in use, so it is announced."]
-
-
-class Routes(TypedDict):
-    """The daemon's table; null if unavailable."""
-
-    networks: Annotated[int | None, "Networks in the table (count)."]
-    paths: Annotated[int | None, "Paths in the table (count)."]
-    complete: Annotated[bool, "The whole table was seen."]
-    default: Annotated[list[DefaultRoute], "Paths for the default route or 0.0.0.0/1."]
-    own: Annotated[list[OwnRoute], "Networks that this router originates."]
-
-
-class NextHop(TypedDict):
-    address: Annotated[str | None, "The gateway; null when directly connected."]
-    link: Annotated[str | None, "The interface."]
-    installed: Annotated[bool, "It is in the kernel's table."]
-    discards: Annotated[str | None, "The discard type (blackhole, unreachable, …); null for a normal route."]
-
-
-class ZebraRoute(TypedDict):
-    network: Annotated[str, "The network in CIDR notation."]
-    protocol: Annotated[str | None, "The route's source, such as kernel, connected, static or bgp."]
-    selected: Annotated[bool, "It is the selected route for its network."]
-    distance: Annotated[int | None, "Its administrative distance; lower is better."]
-    metric: Annotated[int | None, "Its metric; lower is better."]
-    up_s: Annotated[int | None, "Its age in seconds."]
-    next_hops: Annotated[list[NextHop], "Its next hops."]
-
-
-class Zebra(TypedDict):
-    """The routing daemons and all their routes; null if not requested."""
-
-    software: Annotated[Software | None, "The routing software."]
-    version: Annotated[str | None, "Its release."]
-    complete: Annotated[bool | None, "All routes were seen."]
-    routes: Annotated[list[ZebraRoute] | None, "One route per network and source."]
-
-
-class Path(TypedDict):
-    network: Annotated[str, "The network in CIDR notation."]
-    next_hop: Annotated[str | None, "The next hop."]
-    valid: Annotated[bool, "The path is valid."]
-    best: Annotated[bool, "It is the best path."]
-    multipath: Annotated[bool, "It is a multipath route, used alongside the best one."]
-    internal: Annotated[bool, "It was learned from a peer of the same AS."]
-    metric: Annotated[int | None, "Its multi-exit discriminator."]
-    local_preference: Annotated[int | None, "Its local preference; higher is better."]
-    as_path: Annotated[str, "The AS path, as printed."]
-    origin: Annotated[str | None, "igp, egp or incomplete."]
-
-
-class Denial(TypedDict):
-    peer: Annotated[str, "The peer's address."]
-    direction: Annotated[str, "in or out."]
-    network: Annotated[str, "The network in CIDR notation."]
-    filter: Annotated[str, "The kind and name of the filter, such as prefix-list PUBLIC."]
-
-
-class ConfiguredNeighbour(TypedDict):
-    address: Annotated[str, "The peer's address."]
-    remote_as: Annotated[int | None, 'The peer\'s AS number; null for "external" and "internal".']
-    shutdown: Annotated[bool, "It is administratively shut down."]
-
-
-class Configured(TypedDict):
-    """The running configuration; null if not reported."""
-
-    local_as: Annotated[int, "Its AS number."]
-    neighbours: Annotated[list[ConfiguredNeighbour], "Configured peers."]
-    networks: Annotated[list[str], "Prefixes configured for announcement."]
-    denials: Annotated[list[Denial], "Where a filter is certain to keep one of them in, or the default route out."]
-
-
-class Router(TypedDict):
-    namespace: Annotated[str, "The network namespace."]
-    daemon_pids: Annotated[list[int] | None, "PIDs of its BGP daemons; null without root."]
-    links: Annotated[list[RouterLink] | None, "Interfaces in the namespace."]
-    addresses: Annotated[list[str] | None, "Addresses in the namespace, in CIDR notation."]
-    router_id: Annotated[str | None, "BGP identifier."]
-    local_as: Annotated[int | None, "Its AS number."]
-    peers: Annotated[list[Peer] | None, "Its sessions; null if not reported."]
-    sessions: Annotated[list[Session] | None, "Sessions in detail; null if unavailable."]
-    filters_out: Annotated[bool | None, "A session has an outbound prefix list, filter or route map; null if unavailable."]
-    routes: Routes | None
-    zebra: Zebra | None
-    paths: Annotated[list[Path] | None, "Paths to the requested prefix; null if not requested or not found."]
-    configured: Configured | None
-    has_router: Annotated[
-        bool | None,
-        "The daemon has a BGP router configured; null if it did not answer.",
-    ]
+from . import vtysh, vtysh_config, vtysh_neighbors, vtysh_rib, zebra
+from .model import VRF_PREFIX, Configured, Router, RouterLink, Software, Version, Zebra
 
 
 class Files(TypedDict):
@@ -204,10 +25,7 @@ class Files(TypedDict):
     files: Annotated[list[str], "The files that were found."]
     daemons: Annotated[list[str], "Daemons that the host starts on its own, outside of the agent's namespaces."]
     vtysh_enable: Annotated[bool | None, "vtysh manages the configuration."]
-    default_password: Annotated[
-        bool | None,
-        "A vty still has MidoNet's default password; null if no file sets one.",
-    ]
+    default_password: Annotated[bool | None, "A vty still has MidoNet's default password; null if no file sets one."]
 
 
 class Bgp(TypedDict):
@@ -241,9 +59,9 @@ _IP_COMMANDS = (_LINKS, _ADDRESSES, _NEIGHBOURS)
 _OPTIONAL_COMMANDS = (_SESSIONS, _ROUTES, _PATHS, _ZEBRA)
 _NAMESPACE_COMMANDS = (*_IP_COMMANDS, _SUMMARY, _CONFIG, *_OPTIONAL_COMMANDS)
 
-
 _NAMESPACE_HEADER = re.compile(r"mbgp\S*|bgp-\S*|vrf:\S*")
-_VRF_PREFIX = "vrf:"
+# Names are file names. The shell's error for a missing `ip` contains a colon and spaces.
+_LISTED_NAMESPACE = re.compile(r"[^\s:/]{1,255}(?: \(id: [0-9]{1,10}\))?")
 _NO_ROUTER = re.compile(r"(?:% |Default )?(?:BGP instance not found|No BGP process is configured)")
 _BGPD_PROCESS = re.compile(r"([0-9]{1,10}) (?:\S*/)?bgpd(?: .*)?")
 # The command truncates zebra's routes at this many lines.
@@ -329,7 +147,7 @@ def _is_namespace(header: str) -> bool:
 
 
 def _is_vrf(namespace: str) -> bool:
-    return namespace.startswith(_VRF_PREFIX)
+    return namespace.startswith(VRF_PREFIX)
 
 
 def _round_of(command_id: str) -> int:
@@ -360,15 +178,26 @@ def _error_in_brackets(evidence: Evidence, command_id: str) -> str:
 # The host
 
 
+def parse_ip_netns(text: str) -> Parsed[list[str]]:
+    """The names in `ip netns list`. Newer releases add the ID that the kernel gave a namespace.
+
+    mbgp1_ns
+    bgp-0a1b2c3 (id: 0)
+    """
+    if error_message(text):
+        return outcome(text, [], False, [])
+    return each_line(text, lambda line: line.partition(" ")[0] if _LISTED_NAMESPACE.fullmatch(line) else None)
+
+
 def _all_namespaces(evidence: Evidence) -> list[str] | None:
     """All of the host's network namespaces, not only MidoNet's. None in older records."""
     listing = sections_by_name(evidence.stdout(_NAMESPACES), is_name=_is_namespace).get("")
-    parsed = ip_netns.parse(listing.text if listing else "")
+    parsed = parse_ip_netns(listing.text if listing else "")
     if parsed.state == PARTIAL:
         evidence.note_gap(f"{_NAMESPACES}: the list of namespaces was only partly understood")
     elif parsed.state != OK:
         return None
-    return sorted(namespace["name"] for namespace in parsed.data)
+    return sorted(parsed.data)
 
 
 def _files(evidence: Evidence) -> Files | None:
@@ -406,7 +235,7 @@ def _read_router(namespace: _Namespace, process_list: Section) -> tuple[Router, 
     summary = namespace.read(_SUMMARY, vtysh.parse_summary)
     config = namespace.read(_CONFIG, vtysh_config.parse_running_config)
     sessions = namespace.read(_SESSIONS, vtysh_neighbors.parse)
-    routes = namespace.read(_ROUTES, vtysh_rib_summary.parse)
+    routes = namespace.read(_ROUTES, vtysh_rib.parse_vtysh_rib_summary)
     paths = namespace.read(_PATHS, vtysh_rib.parse_part)
     router = Router(
         namespace=namespace.name,
@@ -416,10 +245,10 @@ def _read_router(namespace: _Namespace, process_list: Section) -> tuple[Router, 
         router_id=None,
         local_as=None,
         peers=None,
-        sessions=convert_each(_session, sessions),
+        sessions=sessions,
         filters_out=None if sessions is None else _has_outbound_filter(namespace),
-        routes=None if routes is None else _routes(routes),
-        paths=None if paths is None else [_path(path) for path in paths["routes"]],
+        routes=routes,
+        paths=None if paths is None else paths["routes"],
         zebra=_zebra(namespace.evidence, namespace.section(_ZEBRA)),
         configured=None if config is None else _configured(config, namespace),
         has_router=None,
@@ -428,14 +257,16 @@ def _read_router(namespace: _Namespace, process_list: Section) -> tuple[Router, 
         router["has_router"] = True
         router["router_id"] = summary["router_id"]
         router["local_as"] = summary["local_as"]
-        router["peers"] = [_peer(peer, neighbours) for peer in summary["peers"]]
+        router["peers"] = summary["peers"]
+        for peer in summary["peers"]:
+            peer["neighbour_state"] = _neighbour_state(peer["address"], neighbours)
     elif namespace.reports_no_router(_SUMMARY):
         router["has_router"] = False
         router["peers"] = []
     return router, _software(summary, config)
 
 
-def _software(*answers: Mapping[str, Any] | None) -> Software | None:
+def _software(*answers: vtysh.Summary | vtysh_config.Config | None) -> Software | None:
     """The software that the first of the daemon's answers reveals."""
     return next((answer["software"] for answer in answers if answer and answer["software"]), None)
 
@@ -472,20 +303,6 @@ def _cidr(address: ip_addr.Address) -> str:
     return f"{address['address']}/{address['prefix_length']}"
 
 
-def _peer(peer: vtysh.Peer, neighbours: list[ip_neigh.Neighbour] | None) -> Peer:
-    return Peer(
-        address=peer["address"],
-        family=peer["family"],
-        remote_as=peer["remote_as"],
-        state=peer["state"],
-        policy_blocked=peer["policy_blocked"],
-        prefixes_received=peer["prefixes_received"],
-        prefixes_sent=peer["prefixes_sent"],
-        uptime_s=peer["uptime_s"],
-        neighbour_state=_neighbour_state(peer["address"], neighbours),
-    )
-
-
 def _neighbour_state(address: str, neighbours: list[ip_neigh.Neighbour] | None) -> str | None:
     # Only the IPv4 neighbour table is collected.
     if neighbours is None or ":" in address:
@@ -496,95 +313,19 @@ def _neighbour_state(address: str, neighbours: list[ip_neigh.Neighbour] | None) 
     return "absent"
 
 
-def _session(neighbour: vtysh_neighbors.Neighbour) -> Session:
-    return Session(
-        address=neighbour["address"],
-        state=cast("SessionState | None", neighbour["state"]),
-        hold_time_s=neighbour["hold_time_s"],
-        keepalive_s=neighbour["keepalive_s"],
-        configured_hold_time_s=neighbour["configured_hold_time_s"],
-        configured_keepalive_s=neighbour["configured_keepalive_s"],
-        connect_retry_s=neighbour["connect_retry_s"],
-        accepted_prefixes=neighbour["accepted_prefixes"],
-        in_queue=neighbour["in_queue"],
-        out_queue=neighbour["out_queue"],
-        opens_received=neighbour["opens_received"],
-        notifications_sent=neighbour["notifications_sent"],
-        notifications_received=neighbour["notifications_received"],
-        connections_established=neighbour["connections_established"],
-        connections_dropped=neighbour["connections_dropped"],
-        last_reset_s=neighbour["last_reset_s"],
-        last_reset_reason=neighbour["last_reset_reason"],
-        local_as=neighbour["local_as"],
-        password=neighbour["password"],
-    )
-
-
 def _has_outbound_filter(namespace: _Namespace) -> bool:
     sessions = namespace.section(_SESSIONS)
     return sessions is not None and "Outbound path policy configured" in sessions.text
 
 
-def _routes(table: vtysh_rib_summary.Summary) -> Routes:
-    return Routes(
-        networks=table["networks"],
-        paths=table["paths"],
-        complete=table["complete"],
-        default=[_default_route(route) for route in table["default"]],
-        own=[OwnRoute(network=route["network"], valid=route["valid"], best=route["best"]) for route in table["own"]],
-    )
-
-
-def _default_route(route: vtysh_rib.Route) -> DefaultRoute:
-    dampened = not {"damped", "history"}.isdisjoint(route["status"])
-    return DefaultRoute(network=route["network"], next_hop=route["next_hop"], valid=route["valid"], best=route["best"], dampened=dampened)
-
-
-def _path(route: vtysh_rib.Route) -> Path:
-    return Path(
-        network=route["network"],
-        next_hop=route["next_hop"],
-        valid=route["valid"],
-        best=route["best"],
-        multipath=route["multipath"],
-        internal=route["internal"],
-        metric=route["metric"],
-        local_preference=route["local_preference"],
-        as_path=route["as_path"],
-        origin=route["origin"],
-    )
-
-
 def _configured(config: vtysh_config.Config, namespace: _Namespace) -> Configured | None:
     """The first router configured in the VRF; None if there is none, for example because bgpd is stopped."""
-    vrf = namespace.name[len(_VRF_PREFIX) :] if _is_vrf(namespace.name) else ""
+    vrf = namespace.name[len(VRF_PREFIX) :] if _is_vrf(namespace.name) else ""
     for router in config["routers"]:
         if (router["vrf"] or "default") == (vrf or "default"):
-            neighbours = [_configured_neighbour(neighbour) for neighbour in router["neighbours"] if neighbour["ipv4"]]
-            return Configured(
-                local_as=router["as"], neighbours=neighbours, networks=router["networks"], denials=_denials(router, namespace)
-            )
+            # In a partial configuration, a filter would seem to be undefined.
+            return {**router, "denials": []} if _CONFIG in namespace.evidence.truncated else router
     return None
-
-
-def _denials(router: vtysh_config.Router, namespace: _Namespace) -> list[Denial]:
-    config = namespace.section(_CONFIG)
-    # In a partial configuration, a filter would seem to be undefined.
-    if config is None or _CONFIG in namespace.evidence.truncated:
-        return []
-    filters = RouteFilters(config.text)
-    routes = [("in", "0.0.0.0/0"), *(("out", network) for network in router["networks"])]
-    denials = []
-    for neighbour in router["neighbours"]:
-        for direction, network in routes:
-            denier = filters.denier((neighbour["address"], neighbour["peer_group"]), direction, network)
-            if denier:
-                denials.append(Denial(peer=neighbour["address"], direction=direction, network=network, filter=denier))
-    return denials
-
-
-def _configured_neighbour(neighbour: Mapping[str, Any]) -> ConfiguredNeighbour:
-    return ConfiguredNeighbour(address=neighbour["address"], remote_as=neighbour["remote_as"], shutdown=neighbour["shutdown"])
 
 
 def _zebra(evidence: Evidence, section: Section | None) -> Zebra | None:
@@ -594,19 +335,14 @@ def _zebra(evidence: Evidence, section: Section | None) -> Zebra | None:
     subsections = _zebra_subsections(section)
     version_text = subsections.pop("", None)
     route_table = next(iter(subsections.values()), None)
-    version = evidence.parse_section_if_any(_ZEBRA, version_text, vtysh_version.parse)
-    routes = evidence.parse_section_if_any(_ZEBRA, route_table, vtysh_routes.parse)
+    version = evidence.parse_section_if_any(_ZEBRA, version_text, zebra.parse_vtysh_version)
+    routes = evidence.parse_section_if_any(_ZEBRA, route_table, zebra.parse_vtysh_routes)
     if version is None and routes is None:
         return None
     complete = None
     if route_table is not None and routes is not None:
         complete = route_table.text.count("\n") < _MOST_ZEBRA_LINES and _ZEBRA not in evidence.truncated
-    return Zebra(
-        software=_software(version),
-        version=version["version"] if version else None,
-        complete=complete,
-        routes=convert_each(_zebra_route, routes),
-    )
+    return Zebra(**(version or blank(Version)), complete=complete, routes=routes)
 
 
 def _zebra_subsections(section: Section) -> dict[str, Section]:
@@ -614,22 +350,6 @@ def _zebra_subsections(section: Section) -> dict[str, Section]:
     lines_before = section.first_line - 1
     subsections = sections(section.text, is_name=lambda header: header.startswith("routes of "))
     return {inner.name: inner._replace(first_line=lines_before + inner.first_line) for inner in subsections}
-
-
-def _zebra_route(route: vtysh_routes.Route) -> ZebraRoute:
-    return ZebraRoute(
-        network=route["network"],
-        protocol=route["protocol"],
-        selected=route["selected"],
-        distance=route["distance"],
-        metric=route["metric"],
-        up_s=route["up_s"],
-        next_hops=[_next_hop(hop) for hop in route["next_hops"]],
-    )
-
-
-def _next_hop(hop: vtysh_routes.NextHop) -> NextHop:
-    return NextHop(address=hop["address"], link=hop["link"], installed=hop["installed"], discards=hop["discards"])
 
 
 # Daemons that share a control socket

@@ -5,18 +5,17 @@
 from __future__ import annotations
 
 import re
-from typing import (
-    Literal,
-    NamedTuple,
-    TypedDict,
-)
+from typing import Literal, NamedTuple, TypedDict
 
 from ..annotated import Annotated
 from ..evidence import Evidence, file_sections, first_line, subsystem, with_detail
+from ..parsing.lines import outcome
+from ..parsing.parsed import Parsed
+from ..parsing.xml_text import tags
 from ..services import daemons, log_summary, logs, shared
 from ..services.programs import identify_program
-from . import http_response, rest_application, rest_hosts, rest_system_state, web_xml
-from .rest import DETAILS, LISTS, OK, UNAUTHORIZED, Response, Responses
+from . import http_response, rest
+from .rest import DETAILS, LISTS, NOT_FOUND, OK, UNAUTHORIZED, Response, Responses
 
 ServerKind = Literal["tomcat", "cluster"]
 Culprit = Literal["identity_service", "silence", "credentials", "own_credentials", "role", "token", "other"]
@@ -26,10 +25,7 @@ class Config(TypedDict):
     """Settings from the server and client configuration files; null if there are none."""
 
     files: Annotated[list[str], "The files that were read."]
-    auth_provider: Annotated[
-        str | None,
-        "The authentication provider in web.xml (up to 2015.06); MockAuthService accepts everyone.",
-    ]
+    auth_provider: Annotated[str | None, "The authentication provider in web.xml (up to 2015.06); MockAuthService accepts everyone."]
     zookeeper_servers: Annotated[list[str] | None, "ZooKeeper servers in web.xml as address:port."]
     root_key: Annotated[str | None, "MidoNet's root path in ZooKeeper, from web.xml."]
     log_level: Annotated[str | None, "Level of the root logger in logback.xml, in upper case."]
@@ -63,16 +59,10 @@ class Api(TypedDict):
     open: Annotated[bool | None, "It can be read without a token; null unless the status is 200 or 401."]
     reads_database: Annotated[bool | None, "It can read NSDB; null if unknown."]
     host_ids: Annotated[list[str] | None, "UUIDs of the hosts that it lists; null unless the whole list was read."]
-    trouble: Annotated[
-        str | None,
-        "The problem as a phrase, such as 'does not answer'; null if none was found.",
-    ]
+    trouble: Annotated[str | None, "The problem as a phrase, such as 'does not answer'; null if none was found."]
     login: Login | None
-    system_state: Annotated[
-        rest_system_state.SystemState | None,
-        "The reported system state; null if unavailable. It never changes in 5.x.",
-    ]
-    application: Annotated[rest_application.Application | None, "The root of the API; null if not requested."]
+    system_state: Annotated[rest.SystemState | None, "The reported system state; null if unavailable. It never changes in 5.x."]
+    application: Annotated[rest.Application | None, "The root of the API; null if not requested."]
 
 
 class _Server(NamedTuple):
@@ -95,10 +85,8 @@ _KEYSTONE = "api.keystone"
 _CONFIG = "api.config"
 _LOG = "api.log"
 
-
 _ZOOKEEPER_PORT = 2181
 _DEFAULT_PORTS = (8181, 8080)
-_NOT_FOUND = 404
 _SERVER_ERROR = 500
 _PROXY_ERRORS = (502, 503, 504)
 _DATABASE_ERRORS = ("Can not access topology information", "Resource read timeout")
@@ -141,8 +129,8 @@ def build(evidence: Evidence) -> Api:
         reads_database=_reads_database(evidence, responses),
         host_ids=_host_ids(evidence),
         login=_login(evidence, responses) or _keystone_failure(evidence.without_gaps(), status),
-        system_state=responses.read_object("/system_state", rest_system_state.parse),
-        application=responses.read_object("/", rest_application.parse),
+        system_state=responses.read_object("/system_state", rest.parse_rest_system_state),
+        application=responses.read_object("/", rest.parse_rest_application),
         config=config,
         log=None if log is None else log_summary.summarise(log, log_summary.lacks_end(evidence, _LOG), skip_event_logs=True),
         trouble=None,
@@ -215,7 +203,7 @@ def _config(evidence: Evidence) -> Config | None:
     log_level = None
     for file in files:
         if file.name.endswith("web.xml"):
-            server_settings = evidence.parse_section(_CONFIG, file, web_xml.parse) or {}
+            server_settings = evidence.parse_section(_CONFIG, file, parse_web_xml) or {}
         elif file.name.endswith(".xml"):
             logback = evidence.parse_section(_CONFIG, file, shared.parse_logback_xml)
             if logback:
@@ -231,6 +219,39 @@ def _config(evidence: Evidence) -> Config | None:
         log_level=log_level,
         client_api_url=client_settings.get("cli.api_url"),
     )
+
+
+def parse_web_xml(text: str) -> Parsed[dict[str, str]]:
+    """The context parameters in web.xml of midonet-api (2015.06 and before), by name. Those of servlets and filters are skipped.
+
+    <context-param>
+      <param-name>zookeeper-zookeeper_hosts</param-name>
+      <!-- comma separated list of ZooKeeper servers -->
+      <param-value>127.0.0.1:2181</param-value>
+    </context-param>
+
+    The file is truncated if </web-app> is missing.
+    """
+    values: dict[str, str] = {}
+    name: str | None = None
+    understood = False
+    complete = False
+    in_context_param = False
+    for tag in tags(text):
+        if tag.name == "web-app":
+            understood = True
+            complete = complete or tag.closes
+        elif tag.name == "context-param":
+            understood = True
+            in_context_param = not tag.closes
+            name = None
+        elif tag.closes or not in_context_param:
+            continue
+        elif tag.name == "param-name":
+            name = tag.text
+        elif tag.name == "param-value" and name:
+            values[name] = tag.text
+    return outcome(text, values, understood, [], truncated=not complete)
 
 
 # The anonymous request
@@ -329,7 +350,7 @@ def _timed_out(evidence: Evidence, command_id: str) -> bool:
 def _host_ids(evidence: Evidence) -> list[str] | None:
     """A list that is missing is a gap in the topology, not here."""
     responses = Responses(evidence.without_gaps())
-    hosts = responses.read_object("/hosts", rest_hosts.parse)
+    hosts = responses.read_object("/hosts", rest.parse_rest_hosts)
     return hosts if "/hosts" in responses.complete_paths else None
 
 
@@ -361,7 +382,7 @@ def _trouble_without_response(probe: _Probe) -> str | None:
 def _trouble_with_response(api: Api, response_text: str, log: logs.Log | None) -> str | None:
     """None if the API is healthy or its state is unknown."""
     status = api["http_status"]
-    if status == _NOT_FOUND:
+    if status == NOT_FOUND:
         return with_detail("has not started, although its server is running", _why_not_started(log))
     if api["reads_database"] is False:
         return "answers, but cannot read the network state database"

@@ -1,0 +1,142 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Read ZooKeeper's configuration, 3.3 to 3.9: the Java properties in zoo.cfg, and the file myid."""
+
+from __future__ import annotations
+
+import re
+from typing import TypedDict
+
+from ..annotated import Annotated
+from ..parsing.lines import Scan, lines, nonblank, outcome, strip_ansi, unread
+from ..parsing.numbers import maybe_integer, optional_int
+from ..parsing.parsed import Parsed
+
+
+class Server(TypedDict):
+    id: Annotated[int, "The server's number."]
+    host: Annotated[str, "Its address or name."]
+    peer_port: Annotated[int | None, "TCP port on which followers reach the leader."]
+    election_port: Annotated[int | None, "TCP port for elections."]
+    observer: Annotated[bool, "It is an observer and does not vote."]
+
+
+class Config(TypedDict):
+    """Settings from zoo.cfg and myid; null when they were not read."""
+
+    servers: Annotated[list[Server] | None, "The ensemble; empty for a standalone server, null when its lines were not read."]
+    my_id: Annotated[int | None, "This server's own number; null when the myid file was not read."]
+    client_port: Annotated[int | None, "TCP port for clients; null if not set."]
+    secure_client_port: Annotated[int | None, "TCP port for clients that use TLS; null if not set."]
+    requires_authentication: Annotated[bool, "Clients must authenticate."]
+    data_dir: Annotated[str | None, "The snapshot directory."]
+    data_log_dir: Annotated[str | None, "The transaction log directory; null if it is data_dir."]
+
+
+_SERVER = re.compile(r"server\.([0-9]{1,9})")
+_KNOWN = frozenset(
+    "clientPort secureClientPort dataDir dataLogDir tickTime initLimit syncLimit maxClientCnxns minSessionTimeout maxSessionTimeout"
+    " serverId dataDirSize dataLogSize dynamicConfigFile autopurge.purgeInterval autopurge.snapRetainCount 4lw.commands.whitelist"
+    " electionAlg".split()
+)
+# Each is also a Java property, with "zookeeper." before it.
+AUTHENTICATION_SWITCHES = ("sessionRequireClientSASLAuth", "enforce.auth.enabled")
+_SETTING = re.compile(r"(\w[\w.\-]*)(?:\s*[=:]\s*|\s+|$)(.*)")
+
+
+def parse_config(text: str) -> Parsed[Config]:
+    """zoo.cfg. Unset values are None, because the defaults depend on the version. So is my_id, which is in another file."""
+    scan = Scan(text)
+    settings = read_settings(scan)
+    config = Config(
+        servers=_servers(settings),
+        my_id=None,
+        client_port=maybe_integer(settings.get("clientPort", "")) or _dynamic_client_port(settings),
+        secure_client_port=maybe_integer(settings.get("secureClientPort", "")),
+        requires_authentication=any(settings.get(name, "").lower() == "true" for name in AUTHENTICATION_SWITCHES),
+        data_dir=settings.get("dataDir"),
+        data_log_dir=settings.get("dataLogDir"),
+    )
+    return scan.result(config, understood=bool(settings))
+
+
+def parse_my_id(text: str) -> Parsed[int | None]:
+    """The file myid: this server's own number."""
+    number = maybe_integer(strip_ansi(text).strip())
+    if number is None:
+        return outcome(text, None, False, [unread(line) for line, _stripped in nonblank(text)])
+    return outcome(text, number, True, [])
+
+
+def read_settings(scan: Scan) -> dict[str, str]:
+    """Settings by name. Continuation lines (a backslash at the end) are joined, comments left out."""
+    settings: dict[str, str] = {}
+    continued: list[str] = []
+    for line in lines(scan.text):
+        stripped = line.text.strip()
+        is_blank_or_comment = not stripped or stripped[0] in "#!"
+        if is_blank_or_comment and not continued:
+            continue
+        if line.text.endswith("\\"):
+            continued.append(line.text[:-1].strip())
+            continue
+        if not _add_setting(settings, "".join(continued) + stripped):
+            scan.reject(line)
+        continued = []
+    scan.truncated = bool(continued)
+    # Any two words look like a setting, so at least one must be recognisably ZooKeeper's.
+    if not any(name in _KNOWN or _SERVER.fullmatch(name) for name in settings):
+        scan.reject_all()
+        return {}
+    return settings
+
+
+def _add_setting(settings: dict[str, str], line: str) -> bool:
+    """Returns False if the line is not a setting, or names a server with an invalid address."""
+    setting = _SETTING.fullmatch(line)
+    if setting is None:
+        return False
+    name, value = setting.groups()
+    if _SERVER.fullmatch(name) and _server(0, value) is None:
+        return False
+    settings[name] = value
+    return True
+
+
+def _servers(settings: dict[str, str]) -> list[Server] | None:
+    """The servers in order of their IDs; None if they are in a dynamic configuration file."""
+    servers = []
+    for name, value in settings.items():
+        server_name = _SERVER.fullmatch(name)
+        server = _server(int(server_name.group(1)), value) if server_name else None
+        if server is not None:
+            servers.append(server)
+    if not servers and "dynamicConfigFile" in settings:
+        return None
+    return sorted(servers, key=lambda server: server["id"])
+
+
+def _server(number: int, value: str) -> Server | None:
+    """``zk1:2888:3888[:observer][;[address:]2181]``, also with an IPv6 address in brackets; only the first of several addresses (3.6)."""
+    value = value.split(";", 1)[0].split("|", 1)[0].strip()
+    match = re.fullmatch(r"(\[[0-9a-fA-F:.%]+\]|[^\s:\[\]]+)(?::([0-9]{1,5}))?(?::([0-9]{1,5}))?(?::(participant|observer))?", value)
+    if match is None:
+        return None
+    host, peer, election, kind = match.groups()
+    return {
+        "id": number,
+        "host": host.strip("[]"),
+        "peer_port": optional_int(peer),
+        "election_port": optional_int(election),
+        "observer": kind == "observer",
+    }
+
+
+def _dynamic_client_port(settings: dict[str, str]) -> int | None:
+    """The client port from a server line of a dynamic configuration, when all agree."""
+    ports = set()
+    for name, value in settings.items():
+        if _SERVER.fullmatch(name) and ";" in value:
+            client_address = value.rpartition(";")[2]
+            ports.add(client_address.rpartition(":")[2])
+    return maybe_integer(ports.pop().strip()) if len(ports) == 1 else None
