@@ -149,20 +149,24 @@ bgp:
               description: Paths for the default route or 0.0.0.0/1.
               type: list
               elements: dict
-              contains:
+              contains: &id001
                 network: {description: The network in CIDR notation., type: str}
                 next_hop: {description: The next hop., type: str}
                 valid: {description: Whether the path is valid., type: bool}
-                best: {description: Whether it is the best path., type: bool}
+                best: {description: 'Whether it is the best path, and so the one in use.', type: bool}
+                multipath: {description: 'Whether it is a multipath route, used alongside the best one.', type: bool}
+                internal: {description: Whether it was learned from a peer of the same AS., type: bool}
                 dampened: {description: Whether it is held back because it has been flapping., type: bool}
+                metric: {description: Its multi-exit discriminator., type: int}
+                local_preference: {description: Its local preference; higher is better., type: int}
+                weight: {description: Its weight; 32768 for a network that this router originates., type: int}
+                as_path: {description: 'The AS path, as printed.', type: str}
+                origin: {description: 'igp, egp or incomplete.', type: str}
             own:
               description: Networks that this router originates.
               type: list
               elements: dict
-              contains:
-                network: {description: The network in CIDR notation., type: str}
-                valid: {description: Whether it can be announced., type: bool}
-                best: {description: 'Whether it is in use, so it is announced.', type: bool}
+              contains: *id001
         zebra:
           description: The routing daemons and all their routes; null if not requested.
           type: dict
@@ -195,24 +199,15 @@ bgp:
           description: Paths to the requested prefix; null if not requested or not found.
           type: list
           elements: dict
-          contains:
-            network: {description: The network in CIDR notation., type: str}
-            next_hop: {description: The next hop., type: str}
-            valid: {description: Whether the path is valid., type: bool}
-            best: {description: Whether it is the best path., type: bool}
-            multipath: {description: 'Whether it is a multipath route, used alongside the best one.', type: bool}
-            internal: {description: Whether it was learned from a peer of the same AS., type: bool}
-            metric: {description: Its multi-exit discriminator., type: int}
-            local_preference: {description: Its local preference; higher is better., type: int}
-            as_path: {description: 'The AS path, as printed.', type: str}
-            origin: {description: 'igp, egp or incomplete.', type: str}
+          contains: *id001
         configured:
           description: The running configuration; null if not reported.
           type: dict
           contains:
+            vrf: {description: Its VRF; null for the default one., type: str}
             local_as: {description: Its AS number., type: int}
             neighbours:
-              description: Configured peers.
+              description: Configured peers that exchange IPv4 routes.
               type: list
               elements: dict
               contains:
@@ -269,7 +264,7 @@ bgp:
           description: The last five errors, warnings and known messages, newest last.
           type: list
           elements: dict
-          contains: &id001
+          contains: &id002
             file: {description: The log file that contains it., type: str}
             age_s: {description: 'Age of the entry, in seconds.', type: float}
             level: {description: 'trace, debug, info, warn, error or fatal; null where the log has no levels.', type: str}
@@ -282,7 +277,7 @@ bgp:
           description: The first five different errors in the minute up to the last error, oldest first.
           type: list
           elements: dict
-          contains: *id001
+          contains: *id002
         messages:
           description: Warnings, errors and known messages of the last hour, grouped by message.
           type: list
@@ -338,12 +333,15 @@ bgp:
           paths: 3
           complete: true
           default:
-            - {network: 0.0.0.0/0, next_hop: 203.0.113.2, valid: true, best: true, dampened: false}
+            - {network: 0.0.0.0/0, valid: true, best: true, multipath: false, internal: false, dampened: false, next_hop: 203.0.113.2,
+              metric: 0, local_preference: null, weight: 0, as_path: '64512', origin: igp}
           own:
-            - {network: 198.51.100.0/24, valid: true, best: true}
+            - {network: 198.51.100.0/24, valid: true, best: true, multipath: false, internal: false, dampened: false,
+              next_hop: 0.0.0.0, metric: 0, local_preference: null, weight: 32768, as_path: '', origin: igp}
         paths: null
         zebra: null
         configured:
+          vrf: null
           local_as: 64513
           neighbours:
             - {address: 203.0.113.2, remote_as: 64512, shutdown: false}

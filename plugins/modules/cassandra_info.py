@@ -48,11 +48,35 @@ cassandra:
   returned: when the host answered
   type: dict
   contains:
-    running: {description: Whether Cassandra is running., type: bool}
     native_answers: {description: Whether the native port answers a CQL handshake correctly., type: bool}
+    native_versions: {description: Supported native protocol versions; null if not reported., type: list, elements: int}
+    uptime_s: {description: 'Uptime, in seconds.', type: int}
+    native_transport: {description: Whether the native transport is active., type: bool}
+    gossip: {description: Whether gossip with the other nodes is active., type: bool}
+    heap_used_bytes: {description: 'Heap in use, in bytes.', type: int}
+    heap_max_bytes: {description: 'Maximum heap size, in bytes.', type: int}
+    exceptions: {description: Number of uncaught exceptions since startup., type: int}
+    pools:
+      description: Thread pools; null if unavailable.
+      type: list
+      elements: dict
+      contains:
+        name: {description: Name of the pool., type: str}
+        active: {description: Number of active tasks., type: int}
+        pending: {description: Number of pending tasks., type: int}
+        completed: {description: Number of completed tasks., type: int}
+        blocked: {description: Number of currently blocked tasks., type: int}
+        blocked_ever: {description: Number of blocked tasks since startup., type: int}
+    dropped:
+      description: Messages dropped since startup, by type; null if unavailable.
+      type: list
+      elements: dict
+      contains:
+        type: {description: The message type., type: str}
+        count: {description: Number of dropped messages., type: int}
+    running: {description: Whether Cassandra is running., type: bool}
     probe_lost: {description: 'Whether the handshake got no answer in time, but nodetool reports that CQL is served.',
       type: bool}
-    native_versions: {description: Supported native protocol versions; null if not reported., type: list, elements: int}
     config:
       description: Settings from cassandra.yaml; null if it was not read. Unset values are null.
       type: dict
@@ -79,30 +103,6 @@ cassandra:
         load_bytes: {description: 'Size of its data, in bytes.', type: int}
         owns_ratio: {description: Its share of the data (0 to 1); null if not reported., type: float}
         host_id: {description: Its UUID., type: str}
-    uptime_s: {description: 'Uptime, in seconds.', type: int}
-    native_transport: {description: Whether the native transport is active., type: bool}
-    gossip: {description: Whether gossip with the other nodes is active., type: bool}
-    heap_used_bytes: {description: 'Heap in use, in bytes.', type: int}
-    heap_max_bytes: {description: 'Maximum heap size, in bytes.', type: int}
-    exceptions: {description: Number of uncaught exceptions since startup., type: int}
-    pools:
-      description: Thread pools; null if unavailable.
-      type: list
-      elements: dict
-      contains:
-        name: {description: Name of the pool., type: str}
-        active: {description: Number of active tasks., type: int}
-        pending: {description: Number of pending tasks., type: int}
-        completed: {description: Number of completed tasks., type: int}
-        blocked: {description: Number of currently blocked tasks., type: int}
-        blocked_ever: {description: Number of blocked tasks since startup., type: int}
-    dropped:
-      description: Messages dropped since startup, by type; null if unavailable.
-      type: list
-      elements: dict
-      contains:
-        type: {description: The message type., type: str}
-        count: {description: Number of dropped messages., type: int}
     schema_versions:
       description: The cluster's schema versions as seen by this node; null if unavailable.
       type: list
@@ -193,10 +193,20 @@ cassandra:
             table: {description: Table., type: str}
             progress_ratio: {description: 'Progress, from 0 to 1.', type: float}
   sample:
-    running: true
     native_answers: true
-    probe_lost: false
     native_versions: [3, 4, 5, 6]
+    gossip: true
+    native_transport: true
+    uptime_s: 763
+    heap_used_bytes: 109953679
+    heap_max_bytes: 259522560
+    exceptions: 0
+    pools:
+      - {name: RequestResponseStage, active: 0, pending: 0, completed: 1, blocked: 0, blocked_ever: 0}
+    dropped:
+      - {type: READ_RSP, count: 0}
+    running: true
+    probe_lost: false
     config:
       cluster_name: midonet
       seeds: [172.16.1.16, 172.16.2.17]
@@ -209,16 +219,6 @@ cassandra:
     ring:
       - {address: 172.16.1.16, datacenter: datacenter1, rack: rack1, up: true, state: normal, load_bytes: 112835, owns_ratio: 1.0,
         host_id: e5da51ec-6940-431d-a9be-982d006de1c7}
-    uptime_s: 763
-    native_transport: true
-    gossip: true
-    heap_used_bytes: 109953679
-    heap_max_bytes: 259522560
-    exceptions: 0
-    pools:
-      - {name: RequestResponseStage, active: 0, pending: 0, completed: 1, blocked: 0, blocked_ever: 0}
-    dropped:
-      - {type: READ_RSP, count: 0}
     schema_versions:
       - version: d03783d7-b468-3c1a-82f1-8e30b2edde8b
         nodes: [172.16.1.16, 172.16.2.17]

@@ -45,6 +45,27 @@ zookeeper:
   returned: when the host answered
   type: dict
   contains:
+    serving: {description: 'Whether it accepts reads and writes. False if it is down, unresponsive or read-only.', type: bool}
+    mode: {description: 'Its role in the ensemble. One of V(leader), V(follower), V(observer), V(standalone), V(read-only).',
+      type: str}
+    version: {description: Version number., type: str}
+    zxid: {description: 'Last transaction, hexadecimal.', type: str}
+    latency_ms:
+      description: Request latency since startup or the last counter reset.
+      type: dict
+      contains:
+        min: {description: 'Minimum, in milliseconds.', type: float}
+        avg: {description: 'Mean, in milliseconds.', type: float}
+        max: {description: 'Maximum, in milliseconds.', type: float}
+    outstanding: {description: Number of requests waiting., type: int}
+    connections: {description: 'Number of open client connections, including ours.', type: int}
+    read_only: {description: Whether it is in read-only mode., type: bool}
+    followers_synced: {description: Number of followers in sync with this leader; null on other servers., type: int}
+    open_files: {description: Number of file descriptors in use., type: int}
+    max_open_files: {description: The file descriptor limit., type: int}
+    nodes: {description: Number of nodes in its tree., type: int}
+    ephemerals: {description: Number of nodes that end with their session., type: int}
+    data_size_bytes: {description: 'Approximate size of its data, in bytes.', type: int}
     running: {description: Whether ZooKeeper is running., type: bool}
     config:
       description: Settings from zoo.cfg and myid; null when they were not read.
@@ -72,22 +93,6 @@ zookeeper:
         null if its configuration was not read.', type: bool}
     ruok: {description: 'The reply to ruok: imok, not_allowed (not whitelisted), silent (connected, no reply), refused
         or timeout.', type: str}
-    serving: {description: 'Whether it accepts reads and writes. False if it is down, unresponsive or read-only.', type: bool}
-    mode: {description: 'Its role in the ensemble. One of V(leader), V(follower), V(observer), V(standalone), V(read-only).',
-      type: str}
-    version: {description: Version number., type: str}
-    zxid: {description: 'Last transaction, hexadecimal.', type: str}
-    latency_ms:
-      description: Request latency since startup or the last counter reset.
-      type: dict
-      contains:
-        min: {description: 'Minimum, in milliseconds.', type: float}
-        avg: {description: 'Mean, in milliseconds.', type: float}
-        max: {description: 'Maximum, in milliseconds.', type: float}
-    outstanding: {description: Number of requests waiting., type: int}
-    connections: {description: 'Number of open client connections, including ours.', type: int}
-    read_only: {description: Whether it is in read-only mode., type: bool}
-    followers_synced: {description: Number of followers in sync with this leader; null on other servers., type: int}
     clients:
       description: Clients with a session, by address; null if not reported.
       type: list
@@ -104,8 +109,6 @@ zookeeper:
         max_client_connections: {description: Connection limit per address; 0 means unlimited., type: int}
         min_session_timeout_ms: {description: 'Shortest session timeout a client can have, in milliseconds.', type: int}
         max_session_timeout_ms: {description: 'Longest session timeout a client can have, in milliseconds.', type: int}
-    open_files: {description: Number of file descriptors in use., type: int}
-    max_open_files: {description: The file descriptor limit., type: int}
     outstanding_again: {description: Number of outstanding requests at the second sample; null without a second round.,
       type: int}
     samples:
@@ -117,8 +120,6 @@ zookeeper:
         zxid: {description: The last transaction that it applied., type: int}
         nodes: {description: Number of nodes in its tree., type: int}
         outstanding: {description: Number of requests waiting., type: int}
-    ephemerals: {description: Number of nodes that end with their session., type: int}
-    data_size_bytes: {description: 'Approximate size of its data, in bytes.', type: int}
     peers:
       description: The result of connecting to each other server's election port; null without a second round.
       type: list
@@ -137,6 +138,7 @@ zookeeper:
         path: {description: The node's path., type: str}
         exists: {description: Whether the node exists; null if the server refused the request., type: bool}
         children: {description: Names of its children; null when there is no such node., type: list, elements: str}
+        error: {description: The error code with which the server refused the request., type: int}
     log:
       description: Summary of the server's recent logs; null if they were not read.
       type: dict
@@ -206,6 +208,20 @@ zookeeper:
             age_s: {description: 'Age of the last occurrence, in seconds; null if the log has no usable timestamps.',
               type: float}
   sample:
+    serving: true
+    mode: follower
+    version: 3.8.0
+    zxid: '0x10000041b'
+    latency_ms: {min: 0, avg: 1.4588, max: 253}
+    outstanding: 0
+    connections: 6
+    read_only: false
+    followers_synced: null
+    open_files: 50
+    max_open_files: 20000
+    nodes: 64
+    ephemerals: 32
+    data_size_bytes: 41649
     running: true
     config:
       servers:
@@ -219,24 +235,11 @@ zookeeper:
     tls_only: false
     requires_authentication: false
     ruok: imok
-    serving: true
-    mode: follower
-    version: 3.8.0
-    zxid: '0x10000041b'
-    latency_ms: {min: 0, avg: 1.4588, max: 253}
-    outstanding: 0
-    connections: 6
-    read_only: false
-    followers_synced: null
     clients:
       - {address: 172.16.1.31, connections: 1, queued: 0, latency_max_ms: 253}
     limits: {max_client_connections: 60, min_session_timeout_ms: 4000, max_session_timeout_ms: 40000}
-    open_files: 50
-    max_open_files: 20000
     outstanding_again: null
     samples: null
-    ephemerals: 32
-    data_size_bytes: 41649
     peers: null
     tree: null
     log:

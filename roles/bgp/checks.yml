@@ -242,7 +242,7 @@ checks:
     subjects: fleet.bgp_routers
     subject: {kind: namespace, name: namespace}
     none_reason: no gateway has a BGP namespace
-    fails_when: daemons < 1 or (by_agent and known(has_router) and not has_router)
+    fails_when: daemons < 1 or (by_agent and known(daemon.has_router) and not daemon.has_router)
     warns_when: daemons > 1
     log: bgp
     message:
@@ -300,7 +300,7 @@ checks:
     subject: {kind: namespace, name: namespace}
     none_reason: no gateway has a BGP namespace
     # Without an agent, a daemon may be told not to listen, and calls its peers.
-    skip_when: daemons < 1 or (known(has_router) and not has_router) or (not by_agent and established > 0)
+    skip_when: daemons < 1 or (known(daemon.has_router) and not daemon.has_router) or (not by_agent and established > 0)
     skip_reason: no configured BGP daemon is running, or it already has established sessions
     fails_when: not listens
     message: the BGP daemon in {namespace} is not listening on TCP port 179
@@ -366,7 +366,7 @@ checks:
     subject: {kind: peer, name: address, key: key}
     none_reason: no gateway has a BGP session
     where: by_agent
-    fails_when: state not in ['established', 'idle_admin'] and not is_on_link
+    fails_when: session.state not in ['established', 'idle_admin'] and not is_on_link
     message: "BGP peer {address} lies outside the networks of {namespace} ({own_networks}), and the agent only peers with direct neighbours"
     remedy: Correct the peer's address, or the address and prefix length of the router's uplink port, in the API. The cabling of {host} is not at fault.
     unknown_reason: the addresses in the namespace were not read
@@ -391,12 +391,14 @@ checks:
     subjects: fleet.bgp_peers
     subject: {kind: peer, name: address, key: key}
     none_reason: no gateway has a BGP session
-    where: by_agent or known(neighbour_state)
-    skip_when: state == 'idle_admin'
+    where: by_agent or known(session.neighbour_state)
+    skip_when: session.state == 'idle_admin'
     skip_reason: the session is administratively shut down
     # STALE, DELAY and PROBE are ordinary ageing. The entry also ages out while a prefix limit keeps the daemon from connecting.
-    fails_when: neighbour_state in ['failed', 'incomplete'] or (neighbour_state == 'absent' and state not in ['established', 'idle_max_prefixes'])
-    message: "{address} does not answer ARP in {namespace}: {neighbour_state}"
+    fails_when: >-
+      session.neighbour_state in ['failed', 'incomplete']
+      or (session.neighbour_state == 'absent' and session.state not in ['established', 'idle_max_prefixes'])
+    message: "{address} does not answer ARP in {namespace}: {session.neighbour_state}"
     remedy: Check that router {address} is up and has that address, and the VLAN and switches between it and the uplink of {host}.
     unknown_reason: the neighbour table of the namespace was not read
     report:
@@ -425,23 +427,23 @@ checks:
     skip_when: known(daemons) and daemons < 1
     skip_reason: no BGP daemon is running
     fails_when: >-
-      (numbers_told and local_as != nsdb_as) or configured_as != local_as or len(other_as_peers) > 0 or len(lost_peers) > 0
+      (numbers_told and daemon.local_as != nsdb_as) or daemon.configured.local_as != daemon.local_as or len(other_as_peers) > 0 or len(lost_peers) > 0
       or (known(refused_as_peers) and len(refused_as_peers) > 0) or (known(listed_as_peers) and len(listed_as_peers) > 0)
     warns_when: len(unknown_peers) > 0
     message:
       fail:
         - when: len(lost_peers) > 0
           text: the BGP daemon in {namespace} has no IPv4 neighbour, but NSDB lists {lost_peers}
-        - when: numbers_told and local_as != nsdb_as
-          text: the BGP daemon runs as AS {local_as}, but NSDB has AS {nsdb_as}
-        - when: configured_as != local_as
-          text: the BGP daemon runs as AS {local_as}, but is configured as AS {configured_as}
+        - when: numbers_told and daemon.local_as != nsdb_as
+          text: the BGP daemon runs as AS {daemon.local_as}, but NSDB has AS {nsdb_as}
+        - when: daemon.configured.local_as != daemon.local_as
+          text: the BGP daemon runs as AS {daemon.local_as}, but is configured as AS {daemon.configured.local_as}
         - when: len(other_as_peers) > 0
           text: the AS number in use for BGP peer {other_as_peers} differs from the configuration
         - when: by_agent and len(listed_as_peers) > 0
           text: the BGP daemon expects {as_mismatches}
         - when: len(refused_as_peers) > 0
-          text: the session between AS {local_as} and BGP peer {refused_as_peers} is refused because the AS numbers don't match
+          text: the session between AS {daemon.local_as} and BGP peer {refused_as_peers} is refused because the AS numbers don't match
         - the AS number in use for BGP peer {listed_as_peers} differs from the configuration
       warn: "these configured neighbours have no session: {unknown_peers}"
     remedy:
@@ -455,11 +457,11 @@ checks:
         text: >-
           Ask the operator of {refused_as_peers} which AS numbers that router uses and expects. Correct them there, or in MidoNet's API, from which
           the agent on {host} configures the daemon.
-      - when: by_agent and numbers_told and local_as != nsdb_as
+      - when: by_agent and numbers_told and daemon.local_as != nsdb_as
         text: >-
           If NSDB is right, run `mm-ctl --unbind-port {uplink_port} && sleep 5 && mm-ctl --bind-port {uplink_port} {uplink}` on {host}, so that the
           agent configures the daemon again. This interrupts the traffic through {uplink}. Otherwise correct the router's AS number in the API.
-      - when: len(unknown_peers) > 0 and len(other_as_peers) == 0 and configured_as == local_as
+      - when: len(unknown_peers) > 0 and len(other_as_peers) == 0 and daemon.configured.local_as == daemon.local_as
         text: Check that {unknown_peers} has an AS number and is activated for IPv4 ('show running-config' in {namespace} on {host}).
       - when: by_agent
         text: Correct the AS number of the router or its peer in the API. The agent on {host} configures the daemon from there.
@@ -491,35 +493,37 @@ checks:
     none_reason: no gateway has a BGP session
     # After a start of the agent a session may need one connect-retry interval.
     fails_when: >-
-      state not in ['established', 'idle_admin', 'restarting']
+      session.state not in ['established', 'idle_admin', 'restarting']
       and (not known(agent_uptime_s) or agent_uptime_s > limit('bgp_session_settle_s'))
-    warns_when: state not in ['established', 'idle_admin']
-    info_when: state == 'idle_admin'
+    warns_when: session.state not in ['established', 'idle_admin']
+    info_when: session.state == 'idle_admin'
     message:
       fail:
         - when: not by_agent
-          text: the session with {address} (AS {remote_as}) in {namespace} has been down for {down_for} (state {state:words}), because {down_reason}
+          text: >-
+            the session with {address} (AS {session.remote_as}) in {namespace} has been down for {down_for} (state {session.state:words}),
+            because {down_reason}
         - when: not by_agent
-          text: the session with {address} (AS {remote_as}) in {namespace} is down (state {state:words}), because {down_reason}
+          text: the session with {address} (AS {session.remote_as}) in {namespace} is down (state {session.state:words}), because {down_reason}
         - when: not by_agent
-          text: the session with {address} (AS {remote_as}) in {namespace} has been down for {down_for} (state {state:words})
+          text: the session with {address} (AS {session.remote_as}) in {namespace} has been down for {down_for} (state {session.state:words})
         - when: not by_agent
-          text: the session with {address} (AS {remote_as}) in {namespace} is down (state {state:words})
-        - the session with {address} (AS {remote_as}) has been down for {down_for} (state {state:words}), because {down_reason}
-        - the session with {address} (AS {remote_as}) is down (state {state:words}), because {down_reason}
-        - the session with {address} (AS {remote_as}) has been down for {down_for} (state {state:words})
-        - the session with {address} (AS {remote_as}) is down (state {state:words})
+          text: the session with {address} (AS {session.remote_as}) in {namespace} is down (state {session.state:words})
+        - the session with {address} (AS {session.remote_as}) has been down for {down_for} (state {session.state:words}), because {down_reason}
+        - the session with {address} (AS {session.remote_as}) is down (state {session.state:words}), because {down_reason}
+        - the session with {address} (AS {session.remote_as}) has been down for {down_for} (state {session.state:words})
+        - the session with {address} (AS {session.remote_as}) is down (state {session.state:words})
       warn:
-        - when: state == 'restarting'
-          text: peer {address} (AS {remote_as}) is restarting; its routes stay in use until the peer is back or the restart timer expires
-        - the session with {address} (AS {remote_as}) is in state {state:words}; the agent or BGP daemon has only just started
+        - when: session.state == 'restarting'
+          text: peer {address} (AS {session.remote_as}) is restarting; its routes stay in use until the peer is back or the restart timer expires
+        - the session with {address} (AS {session.remote_as}) is in state {session.state:words}; the agent or BGP daemon has only just started
       info: the session with {address} is administratively shut down
     remedy:
       fail:
         - "{down_remedy} ({host}, {address})."
-        - when: state in ['open_sent', 'open_confirm']
+        - when: session.state in ['open_sent', 'open_confirm']
           text: "Compare AS numbers and the password on {host} and {address}: they refuse each other."
-        - when: neighbour_state == 'reachable'
+        - when: session.neighbour_state == 'reachable'
           text: >-
             Router {address} answers ARP, so the uplink of {host} works. Check that BGP is running on that router, and that no filter blocks TCP
             port 179.
@@ -558,10 +562,10 @@ checks:
     subjects: fleet.bgp_peers
     subject: {kind: peer, name: address, key: key}
     none_reason: no gateway has a BGP session
-    skip_when: state != 'established'
+    skip_when: session.state != 'established'
     skip_reason: the session is not established
     fails_when: drops >= 3 and drops * 3600 >= limit('bgp_session_drops_per_hour') * max(agent_uptime_s, 3600)
-    warns_when: uptime_s < limit('bgp_session_young_s') and agent_uptime_s > 3600
+    warns_when: session.uptime_s < limit('bgp_session_young_s') and agent_uptime_s > 3600
     # The daemon counts drops but not their times. One restart of the upstream router also makes all sessions young.
     fails_when_all:
       and: drops >= limit('bgp_session_drops_many') and fleet.outside.sees_all_uplinks
@@ -572,11 +576,11 @@ checks:
         - the session with {address} was lost {drops} times in {agent_uptime_s / 3600:.1f} h
       warn:
         - when: drops >= 3
-          text: "the session with {address} is only {uptime_s / 60:.0f} min old, and was lost {drops} times; last reset: {last_reset_reason}"
+          text: "the session with {address} is only {session.uptime_s / 60:.0f} min old, and was lost {drops} times; last reset: {last_reset_reason}"
         - when: drops >= 3
-          text: the session with {address} is only {uptime_s / 60:.0f} min old, and was lost {drops} times
-        - "the session with {address} is only {uptime_s / 60:.0f} min old; last reset: {last_reset_reason}"
-        - the session with {address} is only {uptime_s / 60:.0f} min old
+          text: the session with {address} is only {session.uptime_s / 60:.0f} min old, and was lost {drops} times
+        - "the session with {address} is only {session.uptime_s / 60:.0f} min old; last reset: {last_reset_reason}"
+        - the session with {address} is only {session.uptime_s / 60:.0f} min old
     remedy:
       fail: Read the daemon's log ({namespace} on {host}). Expired hold timers point to a lossy uplink; resets by the peer point to router {address}.
       warn: Read the daemon's log ({namespace} on {host}) and check again in ten minutes.
@@ -598,37 +602,38 @@ checks:
     subjects: fleet.bgp_peers
     subject: {kind: peer, name: address, key: key}
     none_reason: no gateway has a BGP session
-    skip_when: state != 'established'
+    skip_when: session.state != 'established'
     skip_reason: the session is not established
     # Without an agent, no peer has to send prefixes, and a full table is welcome.
     fails_when: >-
-      by_agent and (prefixes_received >= limit('bgp_prefixes_fail') or (prefixes_received == 0 and known(policy_blocked) and policy_blocked and not
-      fleet.outside.has_static_default))
+      by_agent and (session.prefixes_received >= limit('bgp_prefixes_fail')
+      or (session.prefixes_received == 0 and known(session.policy_blocked) and session.policy_blocked and not fleet.outside.has_static_default))
     warns_when: >-
-      (by_agent and prefixes_received < limit('bgp_prefixes_least') and not fleet.outside.has_static_default) or (by_agent and prefixes_received >=
-      limit('bgp_prefixes_warn')) or (not by_agent and policy_blocked and prefixes_received == 0)
+      (by_agent and session.prefixes_received < limit('bgp_prefixes_least') and not fleet.outside.has_static_default)
+      or (by_agent and session.prefixes_received >= limit('bgp_prefixes_warn'))
+      or (not by_agent and session.policy_blocked and session.prefixes_received == 0)
     fails_when_all:
-      and: by_agent and prefixes_received == 0 and fleet.outside.sees_all_uplinks
+      and: by_agent and session.prefixes_received == 0 and fleet.outside.sees_all_uplinks
       means: no BGP session brings a route, so nothing leaves the cloud
-    info_when: prefixes_received < limit('bgp_prefixes_least')
+    info_when: session.prefixes_received < limit('bgp_prefixes_least')
     message:
-      - when: policy_blocked
-        text: "{prefixes_received} prefixes were received from {address}, because the session has no route policy (RFC 8212)"
-      - when: prefixes_received == 0
+      - when: session.policy_blocked
+        text: "{session.prefixes_received} prefixes were received from {address}, because the session has no route policy (RFC 8212)"
+      - when: session.prefixes_received == 0
         text: 0 prefixes were accepted from {address}, and the inbound {inbound_filter} denies the default route
-      - "{prefixes_received} prefixes were received from {address}"
+      - "{session.prefixes_received} prefixes were received from {address}"
     remedy:
       fail: &prefixes
-        - when: prefixes_received >= limit('bgp_prefixes_warn')
+        - when: session.prefixes_received >= limit('bgp_prefixes_warn')
           text: >-
-            Have router {address} (AS {remote_as}) announce fewer routes to {host}. The agent accepts at most {limit('bgp_prefixes_fail')} routes per
+            Have router {address} (AS {session.remote_as}) announce fewer routes to {host}. The agent accepts at most {limit('bgp_prefixes_fail')} routes per
             peer.
-        - when: policy_blocked
+        - when: session.policy_blocked
           text: >-
             Give the neighbours on {host} inbound and outbound route maps, or set 'no bgp ebgp-requires-policy'. Then enter 'clear ip
             bgp * soft' in vtysh: the setting alone changes nothing on a session that is up.
         - Permit the routes of {address} in {inbound_filter} in {namespace} on {host}. A filter that is not defined denies everything.
-        - Check what router {address} (AS {remote_as}) announces to {host}.
+        - Check what router {address} (AS {session.remote_as}) announces to {host}.
       warn: *prefixes
     report:
       label: unexpected prefix counts
@@ -646,7 +651,7 @@ checks:
       - checks: [bgp.routes.advertised]
         join: same
         because: Without a policy, routes pass in neither direction.
-        when: [{cause: policy_blocked, in: [true]}, {effect: outward.stage, in: [has_policy]}]
+        when: [{cause: session.policy_blocked, in: [true]}, {effect: outward.stage, in: [has_policy]}]
       - checks: [bgp.routes.default]
         join: peer
         because: The default route is among the prefixes that the peer does not announce.
@@ -686,7 +691,7 @@ checks:
       - "{namespace} does not announce {missing_networks}, which its configuration lists"
     remedy:
       - when: outward.stage == 'valid' and by_agent
-        text: Set 'no bgp network import-check' under 'router bgp {local_as}' in {namespace} on {host}, and in the daemon's startup file.
+        text: Set 'no bgp network import-check' under 'router bgp {daemon.local_as}' in {namespace} on {host}, and in the daemon's startup file.
       - when: outward.stage == 'valid'
         text: Restore the route to {missing_networks} in {namespace} on {host}, or set 'no bgp network import-check' to announce it without one.
       - when: outward.stage == 'chosen'
@@ -800,7 +805,7 @@ checks:
         - "none of the {gateways} gateways has an established BGP session: no traffic gets in or out"
       warn: there is no established BGP session on {without}; all external traffic goes through {working}
     remedy:
-      - when: any(peer.state == 'idle_admin' for peer in fleet.bgp_peers)
+      - when: any(peer.session.state == 'idle_admin' for peer in fleet.bgp_peers)
         text: >-
           Restore the BGP sessions on {without}. Some are shut down in the daemon's configuration: unless that is intended, remove 'neighbor …
           shutdown'.

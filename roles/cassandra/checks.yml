@@ -224,11 +224,11 @@ checks:
     message:
       fail:
         - when: not same_cluster
-          text: cassandra.yaml on {host} has cluster_name {cluster_name} (most have {common_cluster_name})
+          text: cassandra.yaml on {host} has cluster_name {config.cluster_name} (most have {common_cluster_name})
         - when: not listens_on_own
-          text: cassandra.yaml on {host} has listen_address {listen_address}, which the host does not have
-        - cassandra.yaml on {host} has listen_address {listen_address} and rpc_address {rpc_address}, so other hosts cannot reach it
-      warn: none of the seeds on {host} ({seeds}) is a Cassandra server of the run
+          text: cassandra.yaml on {host} has listen_address {config.listen_address}, which the host does not have
+        - cassandra.yaml on {host} has listen_address {config.listen_address} and rpc_address {config.rpc_address}, so other hosts cannot reach it
+      warn: none of the seeds on {host} ({config.seeds}) is a Cassandra server of the run
     remedy:
       fail:
         - when: not same_cluster

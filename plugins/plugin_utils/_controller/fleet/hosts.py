@@ -211,11 +211,6 @@ class Host:
         ages = [process["age_s"] or 0 for process in self.processes if process["program"] in programs]
         return max(ages, default=None)
 
-    @property
-    def bgpd_age_s(self) -> int | None:
-        """How long the host's oldest BGP daemon has been running."""
-        return self.process_age_s("bgpd")
-
     def servers(self, service: str) -> list[str]:
         """The "zookeeper" or "cassandra" servers that the host's agent or API server is configured with."""
         if service == "zookeeper":

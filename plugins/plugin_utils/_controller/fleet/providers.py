@@ -7,9 +7,11 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 
 from ..model import Function, RedundancyGroup
+from ..topology.explain import names
 from ..topology.model import NeutronObjects, Port, group_by
 from .agent import metadata
-from .bgp.daemons import count_working_sessions, daemons_of, has_peers
+from .bgp.daemons import are_sessions_known, count_working_sessions, daemons_of, has_peers
+from .cassandra.ring import build_ring
 from .index import Fleet
 from .zookeeper.ensemble import build_ensemble, build_ensemble_states
 
@@ -63,7 +65,7 @@ def _gateway_states(fleet: Fleet, exits: Sequence[Port]) -> dict[str, bool | Non
 
 
 def _attracts_traffic(fleet: Fleet, gateway: str, exits: Sequence[Port]) -> bool | None:
-    """A gateway that does so hurts VMs when it fails. One that has withdrawn leaves their traffic to the others."""
+    """Whether traffic is still routed to a gateway, so that its faults hurt VMs. One that has withdrawn leaves it to the others."""
     usable = [port for port in exits if False not in (port.active, port.admin_up) and not fleet.is_dead(port.host_id or "")]
     if not usable:
         return False
@@ -73,7 +75,7 @@ def _attracts_traffic(fleet: Fleet, gateway: str, exits: Sequence[Port]) -> bool
     needs_bgp = daemons or all(port.is_uplink and has_peers(fleet, port.device_id) for port in usable)
     if not needs_bgp or any(map(count_working_sessions, daemons)):
         return True
-    return None if any(daemon["peers"] is None and daemon["daemon_pids"] != [] for daemon in daemons) else False
+    return False if all(map(are_sessions_known, daemons)) else None
 
 
 def _lacks_dhcp(fleet: Fleet) -> bool:
@@ -101,3 +103,53 @@ def _exits(fleet: Fleet) -> list[Port]:
 def _is_physical_on_external(neutron: NeutronObjects, port: Port) -> bool:
     """A bound port that is not Neutron's leads to a physical network."""
     return port.is_bound and port.device_id in neutron.external_networks and neutron.ports.lacks(port.id)
+
+
+# --- members that a run did not ask
+
+
+def unvouched(fleet: Fleet, group: str, left_out: Sequence[str]) -> Sequence[str]:
+    """The members of a redundant group that the run did not ask, and that no other member vouches for.
+
+    left_out: the group's hosts in the inventory that were not asked. The cloud itself may know of further members.
+    """
+    if group == "zookeeper":
+        return [] if _all_voters_serve(fleet) else left_out
+    if group == "cassandra":
+        return _not_up_in_ring(fleet, left_out)
+    if group == "gateway":
+        # NSDB cannot vouch for a gateway, because it does not show what the gateway announces.
+        return left_out or _other_gateways(fleet)
+    return left_out
+
+
+def _all_voters_serve(fleet: Fleet) -> bool:
+    states, _about = build_ensemble_states(fleet)
+    ensemble, _about = build_ensemble(fleet, states)
+    if ensemble is None or ensemble.alone or ensemble.voters < 2:
+        return False
+    with_leader = 1 + (ensemble.followers_synced or 0)
+    return max(ensemble.serving_count, with_leader) >= ensemble.voters
+
+
+def _not_up_in_ring(fleet: Fleet, left_out: Sequence[str]) -> Sequence[str]:
+    """The address of a host that was not asked is unknown, so the ring vouches for all of them or for none."""
+    ring, _about = build_ring(fleet)
+    if len(ring) < len(fleet.in_group("cassandra")) + len(left_out):
+        return left_out
+    unasked = [node for node in ring if not node.host]
+    not_up = [node.key for node in unasked if node.down_views or not node.up_views or not node.normal]
+    if not not_up:
+        return []
+    return left_out or not_up
+
+
+def _other_gateways(fleet: Fleet) -> list[str]:
+    """The hosts outside the run that share a router's uplinks with a host of the run."""
+    topology = fleet.topology
+    others: set[str] = set()
+    for uplinks in topology.uplinks.values():
+        host_ids = {str(uplink.host_id) for uplink in uplinks}
+        if host_ids & fleet.by_id.keys():
+            others |= host_ids - fleet.by_id.keys()
+    return sorted(names.host(topology, host_id) for host_id in others)

@@ -7,6 +7,7 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from .hosts import Host
+from .zookeeper.config import own_line
 
 DEFAULT_CLIENT_PORTS = {"zookeeper": 2181, "cassandra": 9042}
 _DEFAULT_PEER_PORT = 2888
@@ -41,8 +42,7 @@ def api_port(host: Host) -> int:
 
 def ensemble_ports(host: Host) -> EnsemblePorts:
     """The ports in the server's own line of zoo.cfg."""
-    config = host.zookeeper_config
-    for server in config["servers"] or ():
-        if server["id"] == config["my_id"]:
-            return EnsemblePorts(server["peer_port"] or _DEFAULT_PEER_PORT, server["election_port"] or _DEFAULT_ELECTION_PORT)
-    return EnsemblePorts(_DEFAULT_PEER_PORT, _DEFAULT_ELECTION_PORT)
+    server = own_line(host)
+    if server is None:
+        return EnsemblePorts(_DEFAULT_PEER_PORT, _DEFAULT_ELECTION_PORT)
+    return EnsemblePorts(server["peer_port"] or _DEFAULT_PEER_PORT, server["election_port"] or _DEFAULT_ELECTION_PORT)

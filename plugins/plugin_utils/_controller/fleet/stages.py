@@ -84,6 +84,7 @@ def _services(host: Host) -> list[Service]:
 
 
 def _not_installed(fleet: Fleet, host: Host, service: Service) -> Obstacle | None:
+    """The package that a stopped service lacks, although other hosts have it."""
     state = host.agent if service == "agent" else host.api
     if service not in _PACKAGES or state["running"] is not False:
         return None
@@ -100,6 +101,7 @@ def _package(host: Host, service: Service) -> str | None:
 
 
 def _not_listening(host: Host, service: Service) -> Obstacle | None:
+    """Another program has the client port, or the server runs and has not opened it."""
     if service not in _CLIENT_PORTS or not host.facts[service] or not host.sockets("tcp") or not host.is_complete("sockets"):
         return None
     port = _CLIENT_PORTS[service](host)
@@ -157,7 +159,7 @@ def listens_elsewhere(host: Host, service: Service, address: str, port: str) -> 
 def _complaints(fleet: Fleet) -> dict[tuple[str, Service], Obstacle]:
     """By host and service, what a server has lately logged about it. A known refusal takes precedence."""
     found: dict[tuple[str, Service], Obstacle] = {}
-    for server, service, group in _telling_messages(fleet):
+    for server, service, group in _logged_complaints(fleet):
         accused = fleet.by_name.get(other_host(fleet, server, group))
         if accused is None:
             continue
@@ -171,16 +173,17 @@ def _complaints(fleet: Fleet) -> dict[tuple[str, Service], Obstacle]:
     return found
 
 
-def _telling_messages(fleet: Fleet) -> Iterator[tuple[Host, Service, MessageGroup]]:
+def _logged_complaints(fleet: Fleet) -> Iterator[tuple[Host, Service, MessageGroup]]:
     services: tuple[Literal["cassandra", "zookeeper"], ...] = ("cassandra", "zookeeper")
     for host in fleet.hosts:
         for service in services:
             server = host.facts[service] if host.is_in(service) else None
             if server and server["log"]:
-                yield from ((host, service, group) for group in server["log"]["messages"] if _is_telling(group))
+                yield from ((host, service, group) for group in server["log"]["messages"] if _is_complaint(group))
 
 
-def _is_telling(group: MessageGroup) -> bool:
+def _is_complaint(group: MessageGroup) -> bool:
+    """Whether a recent message is a known refusal, or an ongoing error that says more than that the other end is gone."""
     if group["age_s"] is None or group["age_s"] > _RECENT_S:
         return False
     meaning = meaning_of(group["signature"])

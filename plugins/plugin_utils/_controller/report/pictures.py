@@ -23,7 +23,12 @@ HOST_STATES = ("cause", "silent", "affected", "warning", "partial", "fine")
 _WORKING_STATES = ("pinged", "fine", "tested")
 TUNNEL_STATES = ("lost", "narrow", "slow", *_WORKING_STATES, "untested")
 # The values that each picture needs from the findings of its checks, including those that pass.
-_VALUES_DRAWN = {"bgp_sessions": ("state",), "bgp_prefixes": ("prefixes_received",), "voters": ("mode",), "clocks": ("apart_s",)}
+_VALUES_DRAWN = {
+    "bgp_sessions": ("session.state",),
+    "bgp_prefixes": ("session.prefixes_received",),
+    "voters": ("mode",),
+    "clocks": ("apart_s",),
+}
 _MOST_ENDS = 30  # rows of the tunnel matrix
 _ROW = 80  # hosts per row
 _CLOCK_LIMITS_S = (0.01, 0.1, 1, 10)
@@ -259,8 +264,8 @@ def _bgp(sessions: Sequence[Finding], prefixes: Iterable[Finding], labels: Label
 
 
 def _bgp_neighbour(session: Finding, prefixes: Finding) -> Node:
-    state = term(session.values.get("state", "")).replace("_", " ")
-    detail = t("picture.session", state=state, n=prefixes.values.get("prefixes_received"))
+    state = term(session.values.get("session.state", "")).replace("_", " ")
+    detail = t("picture.session", state=state, n=prefixes.values.get("session.prefixes_received"))
     decisive = prefixes if prefixes.status in ("fail", "warn") else session
     return _node(decisive, session.subject.name, detail)
 

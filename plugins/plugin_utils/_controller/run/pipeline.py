@@ -30,7 +30,7 @@ from ....module_utils._host.facts import SUBSYSTEMS
 from .. import fleet
 from ..checks import Check
 from ..connectivity import plan as connectivity
-from ..fleet import coverage, unasked, watch
+from ..fleet import coverage, providers, watch
 from ..model import Finding, Threshold
 from ..record.findings import CheckResults
 from ..record.record import Record, RecordError
@@ -170,7 +170,7 @@ def unvouched_members(record: Record, left_out: Mapping[str, Sequence[str]]) -> 
     if not left_out:
         return {}
     asked = LoadedFacts(record).indexed()
-    by_group = {group: unasked.unvouched(asked, group, hosts) for group, hosts in left_out.items()}
+    by_group = {group: providers.unvouched(asked, group, hosts) for group, hosts in left_out.items()}
     return {group: hosts for group, hosts in by_group.items() if hosts}
 
 

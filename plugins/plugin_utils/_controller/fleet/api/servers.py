@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
 from typing import Annotated
 
 from ..builders import fleet_fact
@@ -20,25 +19,20 @@ class ApiServer(HostEntry, kw_only=True):
 
 
 @fleet_fact("api_servers")
-def build_api_servers(fleet: Fleet) -> Built[Iterable[ApiServer]]:
+def build_api_servers(fleet: Fleet) -> Built[list[ApiServer]]:
     """Every API host, with the agents that its database knows."""
-    return _api_servers(fleet), about(evidence=["topology.rest"])
-
-
-def _api_servers(fleet: Fleet) -> Iterator[ApiServer]:
+    servers = []
     agent_ids = {host.host_id for host in fleet.agents if host.host_id and host.agent["running"]}
     for host in fleet.in_group("api"):
-        server = ApiServer(
-            host=host.name,
-            agents=len(agent_ids) or None,
-        )
+        server = ApiServer(host=host.name, agents=len(agent_ids) or None)
         listed_ids = host.api["host_ids"]  # not NSDB's: this API may use another ensemble
         if listed_ids is not None:
             server.known_agents = len(agent_ids.intersection(listed_ids))
             server.listed_hosts = len(listed_ids)
         else:
             server.reason = _why_no_hosts(fleet, host)
-        yield server
+        servers.append(server)
+    return servers, about(evidence=["topology.rest"])
 
 
 def _why_no_hosts(fleet: Fleet, host: Host) -> str:

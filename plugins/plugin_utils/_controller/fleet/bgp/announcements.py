@@ -11,7 +11,7 @@ from .....module_utils._host.bgp.model import Routes
 from ...topology.model import BgpNetwork, Listing
 from ..hosts import Host
 from ..index import Fleet
-from .daemons import daemons_of, midonet_gateways, without_prefix_length
+from .daemons import daemons_of, without_prefix_length
 from .route_stages import Stop, configured_networks, normalise, outward_stop
 
 
@@ -31,7 +31,7 @@ class Announcement(NamedTuple):
 def of_agents(fleet: Fleet) -> list[Announcement]:
     """The announcements of the agents' daemons whose AS number and routes are known."""
     announcements = []
-    for host in midonet_gateways(fleet):
+    for host in fleet.in_group("gateway"):
         for daemon in daemons_of(host) or ():
             if daemon["local_as"] is None or daemon["routes"] is None:
                 continue

@@ -8,26 +8,18 @@ the VRFs of its FRR or Quagga take the place of the namespaces.
 
 from __future__ import annotations
 
-from .....module_utils._host.bgp.model import Peer, Session
+from .....module_utils._host.bgp.model import VRF_PREFIX, Peer, Session
 from .....module_utils._host.bgp.model import Router as Daemon
-from .....module_utils._host.parsing.parsed import blank
 from ..hosts import Host
 from ..index import Fleet
 
 # While a peer restarts gracefully its routes stay in use.
 WORKING_STATES = ("established", "restarting")
-_VRF_PREFIX = "vrf:"
-_NO_SESSION = blank(Session)
 
 
 def bgp_hosts(fleet: Fleet) -> list[Host]:
     """All hosts in the gateway group, with or without an agent."""
     return [host for host in fleet.hosts if host.is_in("gateway") or host.is_plain_router]
-
-
-def midonet_gateways(fleet: Fleet) -> list[Host]:
-    """The gateways that have an agent."""
-    return [host for host in fleet.hosts if host.is_in("gateway")]
 
 
 def daemons_of(host: Host) -> list[Daemon] | None:
@@ -41,14 +33,14 @@ def daemons_of(host: Host) -> list[Daemon] | None:
 
 def _is_run_by_agent(daemon: Daemon) -> bool:
     """Whether a BGP router belongs to an agent, and not to the host's own FRR or Quagga."""
-    return not str(daemon["namespace"]).startswith(_VRF_PREFIX)
+    return not daemon["namespace"].startswith(VRF_PREFIX)
 
 
-def namespace_label(daemon: Daemon) -> str | None:
+def namespace_label(daemon: Daemon) -> str:
     """The namespace of a BGP router, or its VRF."""
     if _is_run_by_agent(daemon):
         return daemon["namespace"]
-    vrf = daemon["namespace"].removeprefix(_VRF_PREFIX) or "default"
+    vrf = daemon["namespace"].removeprefix(VRF_PREFIX) or "default"
     return f"VRF {vrf}"
 
 
@@ -96,12 +88,13 @@ def count_working_sessions(daemon: Daemon) -> int:
     return sum(peer["state"] in WORKING_STATES for peer in peers_of(daemon))
 
 
-def session_details(daemon: Daemon, peer: Peer) -> Session:
-    """The daemon's details for one session; all null if it has none."""
-    for session in daemon["sessions"] or ():
-        if session["address"] == peer["address"]:
-            return session
-    return _NO_SESSION
+def are_sessions_known(daemon: Daemon) -> bool:
+    """A stopped daemon has no sessions, even though it could not be queried."""
+    return daemon["peers"] is not None or daemon["daemon_pids"] == []
+
+
+def session_details(daemon: Daemon, peer: Peer) -> Session | None:
+    return next((session for session in daemon["sessions"] or () if session["address"] == peer["address"]), None)
 
 
 def nsdb_lists_as_numbers(fleet: Fleet) -> bool | None:

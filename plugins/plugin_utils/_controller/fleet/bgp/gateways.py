@@ -10,20 +10,19 @@ from typing import Annotated
 from msgspec import Struct
 from msgspec.structs import replace
 
-from .....module_utils._host.bgp.model import Router as Daemon
 from ..agent.bindings import Binding
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
 from .daemons import (
+    are_sessions_known,
     as_numbers_by_router,
     bgp_hosts,
     certain_count,
     count_working_sessions,
     daemons_of,
     has_peers,
-    midonet_gateways,
     nsdb_lists_as_numbers,
 )
 
@@ -50,8 +49,9 @@ class BgpSummary(Struct, kw_only=True):
 @fleet_fact("gateways")
 def build_gateways(fleet: Fleet, router_bindings: list[Binding]) -> Built[list[Gateway]]:
     """Every gateway."""
-    source = about(evidence=["bgp.namespaces", "bgp.summary"], shared=fleet.shared("topology.rest"))
-    return _gateways(fleet, router_bindings), source
+    uplinks = _count_bgp_uplinks(fleet, router_bindings) if _are_uplinks_known(fleet) else None
+    gateways = [_gateway(fleet, host, None if uplinks is None else uplinks[host.name]) for host in fleet.in_group("gateway")]
+    return gateways, about(evidence=["bgp.namespaces", "bgp.summary"], shared=fleet.shared("topology.rest"))
 
 
 @fleet_fact("bgp")
@@ -62,14 +62,6 @@ def build_bgp(fleet: Fleet, gateways: list[Gateway]) -> Built[BgpSummary | None]
     if not summarised:
         return None, about("not_applicable", "the fleet has no gateways")
     return _summary(summarised), about(shared=[{"host": gateway.host, "item": "bgp.summary"} for gateway in summarised])
-
-
-def _gateways(fleet: Fleet, bindings: list[Binding]) -> list[Gateway]:
-    hosts = midonet_gateways(fleet)
-    if not _are_uplinks_known(fleet):
-        return [_gateway(fleet, host, uplinks=None) for host in hosts]
-    uplinks = _count_bgp_uplinks(fleet, bindings)
-    return [_gateway(fleet, host, uplinks[host.name]) for host in hosts]
 
 
 def _are_uplinks_known(fleet: Fleet) -> bool:
@@ -93,25 +85,16 @@ def _count_bgp_uplinks(fleet: Fleet, bindings: list[Binding]) -> Counter[str]:
 
 
 def _gateway(fleet: Fleet, host: Host, uplinks: int | None) -> Gateway:
-    gateway = Gateway(
-        host=host.name,
-        bgp_uplinks=uplinks,
-        numbers_told=nsdb_lists_as_numbers(fleet),
-    )
+    gateway = Gateway(host=host.name, bgp_uplinks=uplinks, numbers_told=nsdb_lists_as_numbers(fleet))
     daemons = daemons_of(host)
     if daemons is None:
         return replace(gateway, reason=host.why("bgp"))
-    all_sessions_known = all(map(_are_sessions_known, daemons)) and host.is_complete("bgp", "bgp.namespaces", "bgp.summary")
+    all_sessions_known = all(map(are_sessions_known, daemons)) and host.is_complete("bgp", "bgp.namespaces", "bgp.summary")
     gateway.namespaces = certain_count(len(daemons), host.is_complete("bgp", "bgp.namespaces"))
     gateway.established = certain_count(sum(map(count_working_sessions, daemons)), all_sessions_known)
     if uplinks is None:
         gateway.reason = fleet.topology.origin.reason
     return gateway
-
-
-def _are_sessions_known(daemon: Daemon) -> bool:
-    # A stopped daemon has no sessions, even though it could not be queried.
-    return daemon["peers"] is not None or daemon["daemon_pids"] == []
 
 
 def _summary(gateways: list[Gateway]) -> BgpSummary:

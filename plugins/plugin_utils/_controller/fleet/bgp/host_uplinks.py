@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from typing import Annotated, NamedTuple
 
 from msgspec.structs import replace
@@ -39,7 +39,9 @@ class HostUplink(HostEntry, kw_only=True):
 
 
 class _Unanswered(NamedTuple):
-    target: str | None  # None if unknown
+    """An address or network for which the host should answer ARP on a link, and does not."""
+
+    target: str | None  # empty if there is none, None if unknown
     link: str = ""
     is_floating_ip: bool = False
 
@@ -50,7 +52,7 @@ _TRIAL_SERVICES = (("icmp", None), ("tcp", 22), ("tcp", 80), ("tcp", 443))
 
 
 @fleet_fact("host_uplinks")
-def build_host_uplinks(fleet: Fleet, router_bindings: list[Binding]) -> Built[Iterable[HostUplink] | None]:
+def build_host_uplinks(fleet: Fleet, router_bindings: list[Binding]) -> Built[list[HostUplink] | None]:
     """Uplinks whose next hop is their own host; null when no topology was read."""
     shared = fleet.shared("topology.rest")
     if not fleet.topology.ports.was_read or not fleet.topology.bindings.was_read:

@@ -34,35 +34,25 @@ def outward_stop(daemon: Daemon, routes: Routes, network: str) -> Stop | None:
     paths = [path for path in routes["own"] if normalise(path["network"]) == network]
     if not paths:
         is_unconfigured = daemon["configured"] is not None and network not in configured_networks(daemon)
-        return Stop(
-            stage="configured" if is_unconfigured else "in_table",
-        )
+        return Stop(stage="configured" if is_unconfigured else "in_table")
     if not any(path["best"] for path in paths):
-        return Stop(
-            stage="chosen" if any(path["valid"] for path in paths) else "valid",
-        )
+        return Stop(stage="chosen" if any(path["valid"] for path in paths) else "valid")
     stops = [_stop_towards(daemon, routes, peer, network) for peer in _established(daemon)]
     return stops[0] if stops and all(stops) else None
 
 
 def _stop_towards(daemon: Daemon, routes: Routes, peer: Peer, network: str) -> Stop | None:
     if peer["policy_blocked"] and peer["prefixes_sent"] is None:
-        return Stop(
-            stage="has_policy",
-        )
+        return Stop(stage="has_policy")
     # The count of sent prefixes includes the peer's own routes, so only 0 proves anything.
     sends_nothing = peer["prefixes_sent"] == 0
     denying_filter = denier(daemon, peer, "out", network)
     if denying_filter and not _sends_aggregate(daemon, routes, peer, network):
         return Stop(stage="permitted", detail=denying_filter)
     if sends_nothing and daemon["filters_out"]:
-        return Stop(
-            stage="permitted",
-        )
+        return Stop(stage="permitted")
     if sends_nothing and (peer["uptime_s"] or 0) >= _FIRST_UPDATE_S:
-        return Stop(
-            stage="sent",
-        )
+        return Stop(stage="sent")
     return None
 
 
@@ -90,9 +80,7 @@ def default_route_stop(daemon: Daemon, routes: Routes) -> Stop:
             return Stop(stage="negotiated", detail=peer["address"])
         if denying_filter := denier(daemon, peer, "in"):
             return Stop(stage="permitted", detail=denying_filter)
-    return Stop(
-        stage="in_table",
-    )
+    return Stop(stage="in_table")
 
 
 def denier(daemon: Daemon, peer: Peer, direction: str, network: str = "0.0.0.0/0") -> str | None:

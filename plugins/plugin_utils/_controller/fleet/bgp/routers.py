@@ -4,10 +4,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from typing import Annotated, Literal
 
-from .....module_utils._host.bgp.model import ConfiguredNeighbour, Peer, RouterLink
+from .....module_utils._host.bgp.model import Peer, RouterLink
 from .....module_utils._host.bgp.model import Router as Daemon
 from ...network import ip
 from ..builders import fleet_fact
@@ -32,6 +32,7 @@ from .route_stages import Stop, default_route_stop
 
 class BgpRouter(HostEntry, kw_only=True):
     namespace: Annotated[str | None, 'Name of the namespace, or the VRF ("VRF red").'] = None
+    daemon: Annotated[Daemon | None, "The router in the facts of its host."] = None
     by_agent: Annotated[bool | None, "A MidoNet agent runs the daemon; else it is the host's own FRR or Quagga."] = None
     generation: Annotated[str | None, "MidoNet's generation on the host. Only an agent of 5.x restarts a daemon that has died."] = None
     uplink_port: Annotated[str | None, "UUID of the virtual port that the daemon speaks from; null unless exactly one is known."] = None
@@ -41,9 +42,6 @@ class BgpRouter(HostEntry, kw_only=True):
     links_down: Annotated[list[str] | None, "Those of them that are down."] = None
     cut_off: Annotated[bool | None, "The interface that carries its sessions is missing, down or without an address."] = None
     addresses: Annotated[list[str] | None, "Addresses in it."] = None
-    router_id: Annotated[str | None, "Router id."] = None
-    local_as: Annotated[int | None, "AS number that the daemon runs with."] = None
-    configured_as: Annotated[int | None, "AS number in the daemon's configuration."] = None
     nsdb_as: Annotated[int | None, "AS number of the virtual router that has a port with one of the addresses; null when none has."] = None
     unknown_peers: Annotated[list[str] | None, "Configured neighbours without a session."] = None
     lost_peers: Annotated[list[str] | None, "If the daemon has no neighbour at all, the peers in its subnets that NSDB lists."] = None
@@ -73,7 +71,6 @@ class BgpRouter(HostEntry, kw_only=True):
     listens: Annotated[bool | None, "Something listens on TCP port 179 in the namespace."] = None
     established: Annotated[int | None, "Its established sessions (count)."] = None
     has_default: Annotated[bool | None, "Its table has a default route that is in use."] = None
-    has_router: Annotated[bool | None, "The daemon has a BGP router; without one it takes no session."] = None
 
 
 _AsNumbers = Mapping[str, int | None]  # by address
@@ -84,12 +81,8 @@ _LASTING_S = 60  # by then, routes of a session are in NSDB
 
 
 @fleet_fact("bgp_routers")
-def build_bgp_routers(fleet: Fleet) -> Built[Iterable[BgpRouter]]:
+def build_bgp_routers(fleet: Fleet) -> Built[list[BgpRouter]]:
     """Every BGP router of the gateways: each in a namespace, or in a VRF of the host's own daemon."""
-    return _routers(fleet), about(evidence=_EVIDENCE, shared=fleet.shared("topology.rest"))
-
-
-def _routers(fleet: Fleet) -> list[BgpRouter]:
     port_numbers = _as_numbers_by_port_address(fleet)
     nsdb_peers = fleet.topology.bgp_peers
     nsdb_peer_numbers = {peer.address: peer.remote_as for peer in nsdb_peers.known} if nsdb_peers.was_read else None
@@ -109,7 +102,7 @@ def _routers(fleet: Fleet) -> list[BgpRouter]:
             _add_announcements(router, host, daemon, wanted)
             _add_peer_mismatches(router, fleet, host, daemon, nsdb_peer_numbers)
             routers.append(router)
-    return routers
+    return routers, about(evidence=_EVIDENCE, shared=fleet.shared("topology.rest"))
 
 
 def _router(fleet: Fleet, host: Host, daemon: Daemon, port_numbers: dict[str, int]) -> BgpRouter:
@@ -121,20 +114,16 @@ def _router(fleet: Fleet, host: Host, daemon: Daemon, port_numbers: dict[str, in
         by_agent=by_agent,
         generation=host.info["generation"],
         lost_peers=_lost_peers(fleet, host, daemon),
-        has_router=daemon["has_router"],
-        router_id=daemon["router_id"],
-        local_as=daemon["local_as"],
+        daemon=daemon,
         nsdb_as=_local_as_in_nsdb(daemon, port_numbers),
         numbers_told=by_agent and nsdb_lists_as_numbers(fleet),
         refused_as_peers=_peers_refused_for_as(host, daemon),
-        listens=host.is_listening(_BGP_PORT, str(daemon["namespace"]) if by_agent else ""),
+        listens=host.is_listening(_BGP_PORT, daemon["namespace"] if by_agent else ""),
         has_default=_has_default_route(host, daemon),
         reason=_why_values_may_be_null(fleet, host),
     )
     if daemon["routes"] and router.has_default is False:
         router.inward = default_route_stop(daemon, daemon["routes"])
-    if daemon["configured"]:
-        router.configured_as = daemon["configured"]["local_as"]
     if daemon["daemon_pids"] is not None:
         router.daemons = certain_count(len(daemon["daemon_pids"]), host.is_complete("bgp", "bgp.namespaces"))
     if daemon["peers"] is not None:
@@ -237,11 +226,11 @@ def _local_as_in_nsdb(daemon: Daemon, port_numbers: dict[str, int]) -> int | Non
 
 def _add_peer_mismatches(router: BgpRouter, fleet: Fleet, host: Host, daemon: Daemon, nsdb_numbers: _AsNumbers | None) -> None:
     """Fill in the peers that the running daemon lacks, or for which it uses another AS number than it should."""
-    running = _remote_as_numbers(daemon["peers"])
-    if running is None:
+    if daemon["peers"] is None:
         return
-    configured = _remote_as_numbers(daemon["configured"]["neighbours"]) if daemon["configured"] else None
-    if configured is not None and host.is_complete("bgp", "bgp.summary"):
+    running = {peer["address"]: peer["remote_as"] for peer in daemon["peers"]}
+    if daemon["configured"] and host.is_complete("bgp", "bgp.summary"):
+        configured = {neighbour["address"]: neighbour["remote_as"] for neighbour in daemon["configured"]["neighbours"]}
         router.unknown_peers = sorted(configured.keys() - running.keys())
         router.other_as_peers = _peers_with_other_as(running, configured)
     expected = nsdb_numbers if host.is_in("gateway") else _as_numbers_of_inventory_peers(fleet, host, daemon)
@@ -254,17 +243,12 @@ def _add_peer_mismatches(router: BgpRouter, fleet: Fleet, host: Host, daemon: Da
 
 
 def _lost_peers(fleet: Fleet, host: Host, daemon: Daemon) -> list[str]:
+    """The peers that NSDB lists in the subnets of a daemon that has no neighbour at all."""
     configured = daemon["configured"]
     if configured is None or configured["neighbours"] or daemon["peers"] or not host.is_complete("bgp", "bgp.config"):
         return []
     peers = {peer.address for peer in fleet.topology.bgp_peers.known}
     return sorted(peer for peer in peers if any(ip.is_in_range(peer, network) for network in daemon["addresses"] or ()))
-
-
-def _remote_as_numbers(peers: Iterable[Peer | ConfiguredNeighbour] | None) -> _AsNumbers | None:
-    if peers is None:
-        return None
-    return {peer["address"] or "": peer["remote_as"] for peer in peers}
 
 
 def _peers_with_other_as(running: _AsNumbers, expected: _AsNumbers) -> list[str]:

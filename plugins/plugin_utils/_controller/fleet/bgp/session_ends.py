@@ -95,8 +95,8 @@ def of_session(host: Host, daemon: Daemon, peer: Peer) -> End | None:
     if peer["state"] in (None, *WORKING_STATES):
         return None
     session = session_details(daemon, peer)
-    last_reset = session["last_reset_reason"]
-    refuses_opens = peer["state"] != "idle_admin" and _has_refused_opens(session)
+    last_reset = session["last_reset_reason"] if session else None
+    refuses_opens = peer["state"] != "idle_admin" and session is not None and _has_refused_opens(session)
     if peer["state"] == "idle_max_prefixes":
         last_reset = _TOO_MANY_PREFIXES
     elif refuses_opens and last_reset == _MISREAD_BAD_AS:
@@ -109,7 +109,7 @@ def of_session(host: Host, daemon: Daemon, peer: Peer) -> End | None:
     ]
     end = _known_end(messages) or _other_notification(messages)
     # Without a first session there is no last reset, and only the counters show the refusals.
-    if end is None and refuses_opens and session["connections_established"] == 0:
+    if end is None and refuses_opens and session and session["connections_established"] == 0:
         return _known_end([_OPEN_REFUSED])
     return end
 

@@ -4,10 +4,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from typing import Annotated
 
-from .....module_utils._host.bgp.model import Peer, SessionState
+from .....module_utils._host.bgp.model import Peer
 from .....module_utils._host.bgp.model import Router as Daemon
 from ...model import duration
 from ...network import ip
@@ -26,19 +26,11 @@ class BgpPeer(PairEntry, kw_only=True):
     namespace: Annotated[str | None, "Namespace or VRF of the session."] = None
     by_agent: Annotated[bool | None, "A MidoNet agent runs the daemon; else it is the host's own FRR or Quagga."] = None
     address: Annotated[str | None, "Address of the peer."] = None
-    remote_as: Annotated[int | None, "AS number of the peer."] = None
-    state: Annotated[SessionState | None, "State of the session."] = None
-    policy_blocked: Annotated[bool | None, "Whether prefixes are refused for lack of a policy."] = None
+    session: Annotated[Peer | None, "The session in the daemon's summary, with its address families merged."] = None
     inbound_filter: Annotated[str | None, "The filter that denies a default route from the peer; null if none is known to."] = None
-    prefixes_received: Annotated[int | None, "Prefixes received."] = None
-    uptime_s: Annotated[float | None, "Seconds in this state."] = None
-    neighbour_state: Annotated[str | None, "State of the peer in the neighbour table, in lower case."] = None
     own_networks: Annotated[list[str] | None, "The addresses of the daemon's namespace, with their prefix lengths."] = None
     is_on_link: Annotated[bool | None, "The peer's address lies in one of these networks."] = None
-    shutdown_configured: Annotated[bool | None, "Whether the configuration shuts the session down."] = None
-    agent_uptime_s: Annotated[float | None, "Seconds since the agent of this host started; without an agent, since its BGP daemon did."] = (
-        None
-    )
+    agent_uptime_s: Annotated[float | None, "Seconds since the host's agent started, or without one, its BGP daemon."] = None
     drops: Annotated[int | None, "Sessions with the peer that were lost since the daemon started (count)."] = None
     last_reset_reason: Annotated[str | None, "Why the last one was lost, in the daemon's words."] = None
     down_for: Annotated[str | None, "How long there has been no session, in words; null when there is one, or never was."] = None
@@ -50,12 +42,9 @@ _EVIDENCE = ("bgp.summary", "bgp.neighbours", "bgp.sessions", "bgp.log")
 
 
 @fleet_fact("bgp_peers")
-def build_bgp_peers(fleet: Fleet) -> Built[Iterable[BgpPeer]]:
+def build_bgp_peers(fleet: Fleet) -> Built[list[BgpPeer]]:
     """Every BGP session."""
-    sessions: list[BgpPeer] = []
-    for host in bgp_hosts(fleet):
-        sessions += _sessions(fleet, host)
-    return sessions, about(evidence=_EVIDENCE)
+    return [entry for host in bgp_hosts(fleet) for entry in _sessions(fleet, host)], about(evidence=_EVIDENCE)
 
 
 def _sessions(fleet: Fleet, host: Host) -> Iterator[BgpPeer]:
@@ -92,36 +81,30 @@ def _unknown_session(host: Host, namespace: str | None, reason: str) -> BgpPeer:
 def _session(fleet: Fleet, host: Host, daemon: Daemon, peer: Peer) -> BgpPeer:
     details = session_details(daemon, peer)
     own_networks = _uplink_networks(daemon)
-    session = BgpPeer(
+    entry = BgpPeer(
         host=host.name,
         key=peer["address"],
         peer="",
         namespace=namespace_label(daemon),
         by_agent=host.is_in("gateway"),
         address=peer["address"],
-        remote_as=peer["remote_as"],
-        state=peer["state"],
-        policy_blocked=peer["policy_blocked"],
+        session={**peer, "prefixes_received": received_prefixes(peer), "neighbour_state": lower(_neighbour_state(host, peer))},
         inbound_filter=denier(daemon, peer, "in"),
-        prefixes_received=received_prefixes(peer),
-        uptime_s=peer["uptime_s"],
-        neighbour_state=lower(_neighbour_state(host, peer)),
         own_networks=own_networks,
         is_on_link=any(ip.is_in_range(peer["address"], network) for network in own_networks) if own_networks else None,
-        shutdown_configured=_is_shutdown_configured(daemon, peer),
         agent_uptime_s=_service_uptime_s(host),
-        drops=details["connections_dropped"],
-        last_reset_reason=details["last_reset_reason"],
+        drops=details["connections_dropped"] if details else None,
+        last_reset_reason=details["last_reset_reason"] if details else None,
         down_for=_downtime(peer),
     )
     if not host.is_in("gateway") and peer["address"]:
-        session.peer = fleet.named(peer["address"])
-        session.key = _plain_router_key(session)
+        entry.peer = fleet.named(peer["address"])
+        entry.key = _plain_router_key(entry)
     end = session_ends.of_session(host, daemon, peer)
     if end:
-        session.down_reason = end.reason
-        session.down_remedy = end.remedy
-    return session
+        entry.down_reason = end.reason
+        entry.down_remedy = end.remedy
+    return entry
 
 
 def _uplink_networks(daemon: Daemon) -> list[str] | None:
@@ -131,31 +114,22 @@ def _uplink_networks(daemon: Daemon) -> list[str] | None:
     return [address for address in daemon["addresses"] if ":" not in address and not address.startswith("127.")]
 
 
-def _plain_router_key(session: BgpPeer) -> str:
+def _plain_router_key(entry: BgpPeer) -> str:
     """The key of a session on a gateway without an agent. It is the same at both ends if both are in the inventory."""
-    if session.peer:
-        return " and ".join(sorted((session.host, session.peer)))
-    return f"{session.address} in {session.namespace}"
+    if entry.peer:
+        return " and ".join(sorted((entry.host, entry.peer)))
+    return f"{entry.address} in {entry.namespace}"
 
 
 def _service_uptime_s(host: Host) -> int | None:
     """The uptime of the agent, or without one, of the BGP daemon."""
-    return host.agent["uptime_s"] if host.is_in("gateway") else host.bgpd_age_s
+    return host.agent["uptime_s"] if host.is_in("gateway") else host.process_age_s("bgpd")
 
 
 def _downtime(peer: Peer) -> str | None:
     if peer["state"] == "established" or peer["uptime_s"] is None:
         return None
     return duration(peer["uptime_s"])
-
-
-def _is_shutdown_configured(daemon: Daemon, peer: Peer) -> bool | None:
-    if daemon["configured"] is None:
-        return None
-    for neighbour in daemon["configured"]["neighbours"]:
-        if neighbour["address"] == peer["address"]:
-            return neighbour["shutdown"]
-    return None
 
 
 def _neighbour_state(host: Host, peer: Peer) -> str | None:

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from typing import Annotated
 
 from msgspec.structs import replace
@@ -15,7 +15,7 @@ from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
-from .daemons import as_numbers_by_router, midonet_gateways, without_prefix_length
+from .daemons import as_numbers_by_router, without_prefix_length
 
 
 class UplinkPort(HostEntry, kw_only=True):
@@ -39,7 +39,7 @@ _COMMAND_IDS = ("topology.rest", "topology.rest_details")
 
 
 @fleet_fact("uplink_ports")
-def build_uplink_ports(fleet: Fleet, router_bindings: list[Binding]) -> Built[Iterable[UplinkPort]]:
+def build_uplink_ports(fleet: Fleet, router_bindings: list[Binding]) -> Built[list[UplinkPort]]:
     """Ports of virtual routers that the interfaces of gateways are bound to, and gateways with none; one entry with null leaves for each
     gateway when no topology was read.
     """
@@ -48,20 +48,16 @@ def build_uplink_ports(fleet: Fleet, router_bindings: list[Binding]) -> Built[It
 
 
 def _uplink_ports(fleet: Fleet, bindings: list[Binding]) -> list[UplinkPort]:
-    gateways = midonet_gateways(fleet)
+    gateways = fleet.in_group("gateway")
     topology = fleet.topology
     if not (topology.ports.was_read and topology.routers.was_read):
-        return [_unknown_uplink(host, fleet.topology.origin.reason) for host in gateways]
+        return [UplinkPort(host=host.name, reason=topology.origin.reason) for host in gateways]
     router_ports = _RouterPorts(fleet, bindings)
     uplinks: list[UplinkPort] = []
     for host in gateways:
         own_bindings = [binding for binding in bindings if binding.host == host.name and binding.purpose == "uplink"]
         uplinks += router_ports.uplinks_of(host, own_bindings)
     return uplinks
-
-
-def _unknown_uplink(host: Host, reason: str) -> UplinkPort:
-    return UplinkPort(host=host.name, reason=reason)
 
 
 class _RouterPorts:
@@ -81,7 +77,7 @@ class _RouterPorts:
         doubt = _why_bindings_may_be_missing(self._fleet, host)
         if doubt is not None:
             if not bindings:
-                yield _unknown_uplink(host, doubt)
+                yield UplinkPort(host=host.name, reason=doubt)
             return
         used_by_daemon = [port for port in self._free if _daemon_namespace(host, port)]
         if used_by_daemon:
@@ -159,7 +155,7 @@ def _free_ports(fleet: Fleet, bindings: list[Binding]) -> list[Port]:
 
 def _edge_routers(fleet: Fleet, bindings: list[Binding]) -> set[str | None]:
     """The IDs of the routers that have an AS number, BGP peers, or an uplink on a gateway."""
-    gateways = {host.name for host in midonet_gateways(fleet)}
+    gateways = {host.name for host in fleet.in_group("gateway")}
     gateway_ports = {binding.key for binding in bindings if binding.host in gateways and binding.purpose == "uplink"}
     with_peers = {peer.router_id for peer in fleet.topology.bgp_peers.known}
     on_gateways = {port.device_id for port in fleet.topology.router_ports if port.id in gateway_ports}

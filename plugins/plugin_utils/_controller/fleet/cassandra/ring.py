@@ -5,14 +5,12 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable
 from typing import Annotated, NamedTuple
 
 from msgspec.structs import replace
 
-from .....module_utils._host.cassandra.facts import Cassandra
+from .....module_utils._host.cassandra.cassandra_yaml import Config
 from .....module_utils._host.cassandra.nodetool import RingMember
-from .....module_utils._host.parsing.parsed import blank
 from ...network import ip
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
@@ -40,17 +38,11 @@ class RingNode(HostEntry, kw_only=True):
 
 
 class CassandraConfig(HostEntry, kw_only=True):
-    cluster_name: Annotated[str | None, "Name of the cluster."] = None
-    common_cluster_name: Annotated[str | None, "The name that most servers have."] = None
-    same_cluster: Annotated[bool | None, "Whether it is that of most servers."] = None
-    listen_address: Annotated[str | None, "Address for other servers."] = None
-    listens_on_own: Annotated[bool | None, "Whether the host has this address."] = None
-    rpc_address: Annotated[str | None, "Address for clients."] = None
-    only_for_itself: Annotated[
-        bool | None,
-        "Whether clients on other hosts, which there are, cannot reach it because it is a loopback address.",
-    ] = None
-    seeds: Annotated[list[str] | None, "Addresses of the seeds."] = None
+    config: Config | None = None
+    common_cluster_name: Annotated[str | None, "The cluster name that most servers have."] = None
+    same_cluster: Annotated[bool | None, "Whether it has that name."] = None
+    listens_on_own: Annotated[bool | None, "Whether the host has its listen_address."] = None
+    only_for_itself: Annotated[bool | None, "Whether rpc_address is a loopback address, although there are remote clients."] = None
     seeds_known: Annotated[int | None, "Seeds that may be servers of the inventory (count)."] = None
 
 
@@ -59,22 +51,12 @@ _RECENT_REJECTION_S = 600
 
 
 @fleet_fact("ring")
-def build_ring(fleet: Fleet) -> Built[Iterable[RingNode]]:
+def build_ring(fleet: Fleet) -> Built[list[RingNode]]:
     """Every node of the Cassandra ring as all nodes that answered see it."""
-    nodes = _nodes(fleet)
+    nodes = fleet.in_group("cassandra")
     viewers = [host for host in nodes if host.cassandra["ring"] is not None]
     ring = _ring(fleet, viewers) if viewers else [_unseen_node(host) for host in nodes]
     return ring, about(shared=[{"host": host.name, "item": _STATUS_COMMAND_ID} for host in viewers])
-
-
-@fleet_fact("cassandra_configs")
-def build_cassandra_configs(fleet: Fleet) -> Built[Iterable[CassandraConfig]]:
-    """Each server's cassandra.yaml settings, compared with the others."""
-    return _configs(fleet, _nodes(fleet)), about(evidence=["cassandra.config", "underlay.ip_addr"])
-
-
-def _nodes(fleet: Fleet) -> list[Host]:
-    return [host for host in fleet.hosts if host.is_in("cassandra")]
 
 
 # --- the ring
@@ -111,7 +93,7 @@ def _ring(fleet: Fleet, viewers: list[Host]) -> list[RingNode]:
     ring: list[RingNode] = []
     for address, sightings in sorted(sightings_by_address.items()):
         name = fleet.named(address)
-        server = fleet.by_name[name].cassandra if name in fleet.by_name else blank(Cassandra)
+        server = fleet.by_name.get(name)
         states = sorted({str(sighting.member["state"]) for sighting in sightings if sighting.member["state"]})
         other_schema = has_other_schema.get(address)
         ring.append(
@@ -119,8 +101,8 @@ def _ring(fleet: Fleet, viewers: list[Host]) -> list[RingNode]:
                 host=name,
                 address=address,
                 key=address,
-                running=server["running"],
-                gossip=server["gossip"],
+                running=server.cassandra["running"] if server else None,
+                gossip=server.cassandra["gossip"] if server else None,
                 same_seeds=len(seed_lists) == 1,
                 viewers=len(viewers),
                 up_views=sum(sighting.member["up"] is True for sighting in sightings),
@@ -131,7 +113,7 @@ def _ring(fleet: Fleet, viewers: list[Host]) -> list[RingNode]:
                 normal=states == ["normal"] if states else None,
                 down_nodes=down_nodes,
                 other_schema=other_schema,
-                rejects_tables=bool(other_schema) and _rejects_tables(fleet.by_name.get(name)),
+                rejects_tables=bool(other_schema) and _rejects_tables(server),
             )
         )
     return ring
@@ -190,36 +172,28 @@ def _unseen_node(host: Host) -> RingNode:
     reason = "no node reported the state of the ring"
     if host.facts["cassandra"] is None:
         reason = host.why("cassandra")
-    return RingNode(
-        host=host.name,
-        key="",
-        rejects_tables=False,
-        reason=reason,
-    )
+    return RingNode(host=host.name, key="", rejects_tables=False, reason=reason)
 
 
 # --- configurations
 
 
-def _configs(fleet: Fleet, nodes: list[Host]) -> list[CassandraConfig]:
+@fleet_fact("cassandra_configs")
+def build_cassandra_configs(fleet: Fleet) -> Built[list[CassandraConfig]]:
+    """Each server's cassandra.yaml settings, compared with the others."""
+    nodes = fleet.in_group("cassandra")
     names = (host.cassandra_config["cluster_name"] for host in nodes)
     counts = Counter(filter(None, names))
     # In a tie, prefer the agents' default name.
     common_name = max(counts, key=lambda name: (counts[name], name == "midonet", name), default=None)
-    return [_config(fleet, host, common_name, is_only_node=len(nodes) == 1) for host in nodes]
+    configs = [_config(fleet, host, common_name, is_only_node=len(nodes) == 1) for host in nodes]
+    return configs, about(evidence=["cassandra.config", "underlay.ip_addr"])
 
 
 def _config(fleet: Fleet, host: Host, common_name: str | None, is_only_node: bool) -> CassandraConfig:
-    config = host.cassandra_config
-    entry = CassandraConfig(
-        host=host.name,
-        cluster_name=config["cluster_name"],
-        common_cluster_name=common_name,
-        listen_address=config["listen_address"],
-        rpc_address=config["rpc_address"],
-        seeds=config["seeds"],
-    )
-    if host.cassandra["config"] is None:
+    config = host.cassandra["config"]
+    entry = CassandraConfig(host=host.name, config=config, common_cluster_name=common_name)
+    if config is None:
         return replace(entry, reason=host.why("cassandra"))
     if config["cluster_name"] is not None:
         entry.same_cluster = config["cluster_name"] == common_name

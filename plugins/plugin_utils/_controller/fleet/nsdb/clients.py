@@ -5,10 +5,8 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable
 from typing import Annotated, Literal, cast
-
-from msgspec.structs import replace
 
 from ...network.ip import host_of
 from ..builders import fleet_fact
@@ -29,13 +27,11 @@ class ServerConnection(PairEntry, kw_only=True):
     result: Annotated[_Result | None, "The result of connecting."] = None
     servers: Annotated[int | None, "Servers that the client tried."] = None
     open: Annotated[int | None, "Servers that it reached."] = None
-    accepts_others: Annotated[bool, "Another client reached the server."]
+    accepts_others: Annotated[bool, "Another client reached the server."] = False
     probe_lost: Annotated[bool, "The client's only attempt timed out, but it holds a session with that server."]
-    cut_off: Annotated[bool, "The server answers on its own host, but several remote clients try and none connects."]
+    cut_off: Annotated[bool, "The server answers on its own host, but several remote clients try and none connects."] = False
     serves_itself: Annotated[bool, "The service answers on the server's own host."]
-    listens_at: Annotated[str | None, "After a refusal, where the server listens instead; empty if it listens there, null if unknown."] = (
-        None
-    )
+    listens_at: Annotated[str | None, "After a refusal, where the server listens instead; empty if there, null if unknown."] = None
     tls_only: Annotated[bool, "The server accepts only TLS."]
 
 
@@ -46,39 +42,29 @@ _CLIENT_GROUPS = {
 
 
 @fleet_fact("zookeeper_clients")
-def build_zookeeper_clients(fleet: Fleet) -> Built[Iterable[ServerConnection] | None]:
+def build_zookeeper_clients(fleet: Fleet) -> Built[list[ServerConnection] | None]:
     """Every client of ZooKeeper and every server that it should reach; null when no second round was made."""
     return _clients_of(fleet, "zookeeper")
 
 
 @fleet_fact("cassandra_clients")
-def build_cassandra_clients(fleet: Fleet) -> Built[Iterable[ServerConnection] | None]:
+def build_cassandra_clients(fleet: Fleet) -> Built[list[ServerConnection] | None]:
     """Every client of Cassandra and every server that it should reach; null when no second round was made."""
     return _clients_of(fleet, "cassandra")
 
 
-def _clients_of(fleet: Fleet, service: _Service) -> Built[Iterable[ServerConnection] | None]:
+def _clients_of(fleet: Fleet, service: _Service) -> Built[list[ServerConnection] | None]:
     evidence = (f"nsdb.{service}_connect",)
     if all(host.nsdb[service] is None for host in fleet.hosts):
         return None, about("not_applicable", NO_SECOND_ROUND, evidence)
-    return _connections(fleet, service), about(evidence=evidence)
-
-
-def _connections(fleet: Fleet, service: _Service) -> Iterable[ServerConnection]:
-    """One entry for each client and each server that it should reach."""
-    connections = []
-    all_open = True
-    for host in fleet.hosts:
-        if host.is_in(*_CLIENT_GROUPS[service]):
-            own_connections = _connections_of(fleet, host, service)
-            connections.extend(own_connections)
-            all_open = all_open and all(connection.result == "open" for connection in own_connections)
-    if all_open:
-        return connections
-    return list(_compare_clients(connections))
+    clients = [host for host in fleet.hosts if host.is_in(*_CLIENT_GROUPS[service])]
+    connections = [connection for host in clients for connection in _connections_of(fleet, host, service)]
+    _compare_clients(connections)
+    return connections, about(evidence=evidence)
 
 
 def _connections_of(fleet: Fleet, host: Host, service: _Service) -> list[ServerConnection]:
+    """One entry for each server that a client should reach."""
     attempts = [attempt for attempt in host.nsdb[service] or () if _may_use(fleet, host, service, attempt["server"])]
     results = {attempt["server"]: cast("_Result | None", attempt["result"]) for attempt in attempts}
     servers = list(dict.fromkeys([*host.servers(service), *results]))
@@ -98,9 +84,7 @@ def _connections_of(fleet: Fleet, host: Host, service: _Service) -> list[ServerC
                 host=host.name,
                 peer=peer,
                 key=server,
-                accepts_others=False,
                 probe_lost=results == {server: "timeout"} and service == "zookeeper" and bool(host.nsdb["zookeeper_sessions"]),
-                cut_off=False,
                 service=service,
                 server=server or None,
                 result=results.get(server),
@@ -147,16 +131,13 @@ def _answers_locally(server: Host | None, service: _Service) -> bool:
     return bool(server.cassandra["native_answers"] or server.cassandra["probe_lost"])
 
 
-def _compare_clients(connections: Iterable[ServerConnection]) -> Iterator[ServerConnection]:
-    """The connections, each with what other clients saw of the same server."""
+def _compare_clients(connections: list[ServerConnection]) -> None:
+    """Add to each connection what other clients saw of the same server."""
     reached = {connection.key for connection in connections if connection.result == "open"}
     cut_off = _cut_off_servers(connections)
     for connection in connections:
-        yield replace(
-            connection,
-            accepts_others=connection.result != "open" and connection.key in reached,
-            cut_off=connection.peer in cut_off,
-        )
+        connection.accepts_others = connection.result != "open" and connection.key in reached
+        connection.cut_off = connection.peer in cut_off
 
 
 def _cut_off_servers(connections: Iterable[ServerConnection]) -> set[str]:

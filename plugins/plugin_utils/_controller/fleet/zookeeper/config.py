@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable
 from typing import Annotated, NamedTuple
 
 from msgspec.structs import replace
@@ -48,22 +47,23 @@ _ServerList = tuple[_ServerLine, ...]
 
 
 @fleet_fact("ensemble_servers")
-def build_ensemble_servers(fleet: Fleet) -> Built[Iterable[EnsembleServer]]:
+def build_ensemble_servers(fleet: Fleet) -> Built[list[EnsembleServer]]:
     """The configuration of each ZooKeeper server."""
-    servers = zookeeper_hosts(fleet)
+    servers = fleet.in_group("zookeeper")
     common = _common_server_list(fleet, servers)
     id_counts = Counter(host.zookeeper_config["my_id"] for host in servers)
     entries = [_ensemble_server(fleet, host, common, id_counts) for host in servers]
     return entries, about(evidence=["zookeeper.config", "underlay.names"])
 
 
-def zookeeper_hosts(fleet: Fleet) -> list[Host]:
-    return [host for host in fleet.hosts if host.is_in("zookeeper")]
-
-
 def configured_servers(host: Host) -> list[Server]:
     """The server.N lines of a host's zoo.cfg; empty if it was not read."""
     return host.zookeeper_config["servers"] or []
+
+
+def own_line(host: Host) -> Server | None:
+    """The server line with the number in the host's myid file."""
+    return next((server for server in configured_servers(host) if server["id"] == host.zookeeper_config["my_id"]), None)
 
 
 def count_voters(fleet: Fleet, servers: list[Host]) -> int:
@@ -92,7 +92,7 @@ def _server_line(fleet: Fleet, host: Host, server: Server) -> _ServerLine:
         host=fleet.whose(server["host"], host.name) or server["host"],
         peer_port=str(server["peer_port"]),
         election_port=str(server["election_port"]),
-        observer=bool(server["observer"]),
+        observer=server["observer"],
     )
 
 
@@ -131,11 +131,11 @@ def _ensemble_server(fleet: Fleet, host: Host, common: _ServerList | None, id_co
 
 def _own_loopback_address(host: Host) -> str:
     """The loopback address on which the server takes votes, because its own name resolves to it. Empty if it does not."""
-    own_lines = [server for server in configured_servers(host) if server["id"] == host.zookeeper_config["my_id"]]
-    if not own_lines or _listens_for_others(host):
+    server = own_line(host)
+    if server is None or _listens_for_others(host):
         return ""
     for lookup in host.facts["names"] or ():
-        is_own_line = lookup["name"].partition(".")[0] == own_lines[0]["host"].partition(".")[0]
+        is_own_line = lookup["name"].partition(".")[0] == server["host"].partition(".")[0]
         if is_own_line and lookup["addresses"] and ip.is_loopback(lookup["addresses"][0]):
             return lookup["addresses"][0]
     return ""
@@ -154,10 +154,8 @@ def _ids(lines: _ServerList | None) -> list[str] | None:
 
 def _is_listed_under_own_id(fleet: Fleet, host: Host) -> bool:
     """Whether the server's own list gives the ID in its myid file to this host."""
-    for server in configured_servers(host):
-        if server["id"] == host.zookeeper_config["my_id"]:
-            return fleet.whose(server["host"], host.name) == host.name
-    return False
+    server = own_line(host)
+    return server is not None and fleet.whose(server["host"], host.name) == host.name
 
 
 def _is_same_list(fleet: Fleet, lines: _ServerList | None, common: _ServerList | None) -> bool | None:

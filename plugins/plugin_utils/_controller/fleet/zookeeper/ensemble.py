@@ -4,11 +4,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
-from typing import Annotated, Literal
+from typing import Annotated
 
 from msgspec import Struct
 
+from .....module_utils._host.zookeeper.four_letter_words import Mode
 from .....module_utils._host.zookeeper.zoo_cfg import Server
 from ...network import ip
 from ..builders import fleet_fact
@@ -16,7 +16,7 @@ from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
 from ..round_two import NO_SECOND_ROUND
-from .config import configured_servers, count_voters, zookeeper_hosts
+from .config import configured_servers, count_voters, own_line
 
 
 class Ensemble(Struct, kw_only=True):
@@ -41,7 +41,7 @@ class Ensemble(Struct, kw_only=True):
 
 
 class EnsembleState(HostEntry, kw_only=True):
-    mode: Annotated[Literal["leader", "follower", "observer", "standalone", "read-only"] | None, "Its role in the ensemble."] = None
+    mode: Annotated[Mode | None, "Its role in the ensemble."] = None
     serving: Annotated[bool | None, "Whether it serves: a member of a quorum, or alone."] = None
     read_only: Annotated[bool | None, "Whether it serves read-only clients only."] = None
 
@@ -70,14 +70,14 @@ _NOT_ATTEMPTED = ("no_tool", "unresolved", None)  # results that say nothing abo
 @fleet_fact("ensemble_states")
 def build_ensemble_states(fleet: Fleet) -> Built[list[EnsembleState]]:
     """Each ZooKeeper server's state, corrected by evidence from clients and other servers."""
-    servers = zookeeper_hosts(fleet)
+    servers = fleet.in_group("zookeeper")
     return _states(fleet, servers, count_voters(fleet, servers)), about(evidence=_STATUS_COMMAND_IDS)
 
 
 @fleet_fact("ensemble")
 def build_ensemble(fleet: Fleet, ensemble_states: list[EnsembleState]) -> Built[Ensemble | None]:
     """The ZooKeeper ensemble; null when the run has no server."""
-    servers = zookeeper_hosts(fleet)
+    servers = fleet.in_group("zookeeper")
     if not servers:
         return None, about("not_applicable", NO_SERVER)
     command_ids = ("zookeeper.config", *_STATUS_COMMAND_IDS)
@@ -86,9 +86,9 @@ def build_ensemble(fleet: Fleet, ensemble_states: list[EnsembleState]) -> Built[
 
 
 @fleet_fact("zookeeper_voters")
-def build_zookeeper_voters(fleet: Fleet) -> Built[Iterable[Voter] | None]:
+def build_zookeeper_voters(fleet: Fleet) -> Built[list[Voter] | None]:
     """Voters of the ZooKeeper ensemble, and who reaches them for elections; null without a second round."""
-    servers = zookeeper_hosts(fleet)
+    servers = fleet.in_group("zookeeper")
     witnesses = [host for host in servers if host.zookeeper["peers"] is not None]
     if not witnesses:
         return None, about("not_applicable", NO_SECOND_ROUND, (_PEERS_COMMAND_ID,))
@@ -100,7 +100,7 @@ def build_zookeeper_voters(fleet: Fleet) -> Built[Iterable[Voter] | None]:
 @fleet_fact("zookeeper_access")
 def build_zookeeper_access(fleet: Fleet) -> Built[list[Access]]:
     """Whether each ZooKeeper server that serves also lets MidoNet's clients in."""
-    servers = [host for host in zookeeper_hosts(fleet) if host.zookeeper["serving"] is not False]
+    servers = [host for host in fleet.in_group("zookeeper") if host.zookeeper["serving"] is not False]
     strict = [host for host in servers if host.zookeeper["requires_authentication"]]
     # Clients have the same credentials for all servers, and may all have chosen another one.
     are_refused = _have_no_sessions(fleet, strict) if strict else False
@@ -316,18 +316,14 @@ def _attempts_by_voter(fleet: Fleet, witness: Host) -> dict[str, str]:
 
 
 def _is_voter(fleet: Fleet, host: Host) -> bool:
-    my_id = host.zookeeper_config["my_id"]
-    is_observer = any(server["observer"] for server in configured_servers(host) if server["id"] == my_id)
+    server = own_line(host)
+    is_observer = server is not None and server["observer"]
     return not is_observer and bool(other_voters(fleet, host))
 
 
 def _voter(host: Host, result_by_witness: dict[str, str]) -> Voter:
     failures = {witness: result for witness, result in result_by_witness.items() if result != "open"}
-    voter = Voter(
-        host=host.name,
-        running=host.zookeeper["running"],
-        results=sorted(set(failures.values())),
-    )
+    voter = Voter(host=host.name, running=host.zookeeper["running"], results=sorted(set(failures.values())))
     if result_by_witness:
         voter.witnesses = len(result_by_witness)
         voter.closed_for = sorted(failures)

@@ -12,7 +12,6 @@ from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
-from .config import zookeeper_hosts
 
 Progress = Literal["in_step", "stuck", "behind", "ahead", "commits_nothing"]
 
@@ -33,6 +32,8 @@ class Replica(HostEntry, kw_only=True):
 
 
 class _Member(NamedTuple):
+    """A server of the ensemble with its two samples. Its twins are the members that had the same zxid in both."""
+
     host: Host
     first: Sample
     second: Sample
@@ -68,7 +69,7 @@ _SAME_ROUND_S = 2  # the margin for the commands that run between a host's clock
 @fleet_fact("zookeeper_replicas")
 def build_zookeeper_replicas(fleet: Fleet) -> Built[list[Replica]]:
     """Whether each ZooKeeper server has the same data as the others, and keeps up with them."""
-    servers = zookeeper_hosts(fleet)
+    servers = fleet.in_group("zookeeper")
     members = {}
     for host in servers:
         samples = host.zookeeper["samples"]

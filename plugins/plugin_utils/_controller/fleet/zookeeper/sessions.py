@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from typing import Annotated, NamedTuple
 
 from msgspec import Struct
@@ -17,7 +17,7 @@ from ..hosts import Host
 from ..index import Fleet
 from ..log_meanings import remedy_for
 from ..round_two import NO_SECOND_ROUND
-from .config import configured_servers, zookeeper_hosts
+from .config import configured_servers
 from .ensemble import NO_SERVER
 
 
@@ -55,7 +55,7 @@ _MAX_CITED_AGENTS = 50
 @fleet_fact("zookeeper_sessions")
 def build_zookeeper_sessions(fleet: Fleet) -> Built[ZookeeperSessions | None]:
     """How many agents that reach ZooKeeper have a session; null when the run has no server."""
-    servers = zookeeper_hosts(fleet)
+    servers = fleet.in_group("zookeeper")
     if not servers:
         return None, about("not_applicable", NO_SERVER)
     if all(host.nsdb["zookeeper"] is None for host in fleet.agents):
@@ -65,17 +65,19 @@ def build_zookeeper_sessions(fleet: Fleet) -> Built[ZookeeperSessions | None]:
 
 
 @fleet_fact("zookeeper_members")
-def build_zookeeper_members(fleet: Fleet) -> Built[Iterable[EnsembleClient]]:
+def build_zookeeper_members(fleet: Fleet) -> Built[list[EnsembleClient]]:
     """Agents, and whether they are clients of the ensemble."""
-    servers = zookeeper_hosts(fleet)
+    servers = fleet.in_group("zookeeper")
     shared = [{"host": host.name, "item": _CLIENTS_COMMAND_ID} for host in servers]
-    return _ensemble_clients(fleet, servers), about(evidence=["agent.processes", "underlay.ip_addr"], shared=shared)
+    connections = _connections(fleet, servers)
+    clients = [_ensemble_client(host, connections) for host in fleet.agents] if servers else []
+    return clients, about(evidence=["agent.processes", "underlay.ip_addr"], shared=shared)
 
 
 @fleet_fact("zookeeper_loads")
-def build_zookeeper_loads(fleet: Fleet) -> Built[Iterable[ZookeeperLoad]]:
+def build_zookeeper_loads(fleet: Fleet) -> Built[list[ZookeeperLoad]]:
     """Every ZooKeeper server, with the client that has the most connections to it."""
-    loads = [_load(fleet, host) for host in zookeeper_hosts(fleet)]
+    loads = [_load(fleet, host) for host in fleet.in_group("zookeeper")]
     return loads, about(evidence=[_CLIENTS_COMMAND_ID, "zookeeper.conf", "zookeeper.log"])
 
 
@@ -93,12 +95,8 @@ def _sessions(fleet: Fleet, servers: list[Host]) -> ZookeeperSessions:
     """How many of the agents that run, and can connect to a server, have a session."""
     counts = {host.name: host.nsdb["zookeeper_sessions"] for host in fleet.agents if _should_have_session(host)}
     known_counts = [count for count in counts.values() if count is not None]
-    refusals = _refusals_by_server(servers)
-    sessions = ZookeeperSessions(
-        clients=len(known_counts),
-        without=known_counts.count(0),
-        refusing=sorted(refusals),
-    )
+    refusals = {host.name: message for host in servers if (message := _recent_refusal(host))}
+    sessions = ZookeeperSessions(clients=len(known_counts), without=known_counts.count(0), refusing=sorted(refusals))
     if counts and not known_counts:
         example = fleet.by_name[min(counts)]
         sessions.clients = None
@@ -118,11 +116,6 @@ def _should_have_session(host: Host) -> bool:
     return any(attempt["result"] == "open" for attempt in host.nsdb["zookeeper"] or ())
 
 
-def _refusals_by_server(servers: list[Host]) -> dict[str, str]:
-    messages = {host.name: _recent_refusal(host) for host in servers}
-    return {name: message for name, message in messages.items() if message}
-
-
 def _recent_refusal(host: Host) -> str:
     """A server's message about recently refused sessions, or ""."""
     for message in _logged(host, "zookeeper_session_refused"):
@@ -140,14 +133,6 @@ class _Connections(NamedTuple):
     clients: set[str]  # addresses, and the names of servers that have a client on their own host
     silent_servers: list[Host]
     servers_outside_inventory: list[str]
-
-
-def _ensemble_clients(fleet: Fleet, servers: list[Host]) -> list[EnsembleClient]:
-    """One entry for each agent: whether a server of the ensemble has a connection from one of its addresses."""
-    if not servers:
-        return []
-    connections = _connections(fleet, servers)
-    return [_ensemble_client(host, connections) for host in fleet.agents]
 
 
 def _connections(fleet: Fleet, servers: list[Host]) -> _Connections:
@@ -178,28 +163,14 @@ def _client_addresses(host: Host) -> list[str] | None:
 
 def _ensemble_client(host: Host, connections: _Connections) -> EnsembleClient:
     agent = host.agent
-    entry = EnsembleClient(
-        host=host.name,
-        running=agent["running"],
-        uptime_s=agent["uptime_s"],
-        is_client=True,
-    )
-    if connections.clients.isdisjoint(_names_and_addresses(host)):
+    entry = EnsembleClient(host=host.name, running=agent["running"], uptime_s=agent["uptime_s"], is_client=True)
+    addresses = [assigned["address"] for assigned in host.addresses]
+    if connections.clients.isdisjoint([host.name, host.info["address"], *addresses]):
         entry.reason = _why_connection_may_be_unseen(host, connections)
         entry.is_client = None if entry.reason else False
     if agent["running"] is None:
         entry.reason = host.why("agent")
     return entry
-
-
-def _names_and_addresses(host: Host) -> Iterator[str]:
-    # The IPv4 addresses come first: they usually match, and need not be unpacked.
-    for ipv4_address, *_details in host.sources:
-        yield ipv4_address
-    yield host.name
-    yield str(host.info["address"])
-    for address in host.addresses:
-        yield address["address"]
 
 
 def _why_connection_may_be_unseen(host: Host, connections: _Connections) -> str | None:
