@@ -29,7 +29,7 @@ from .bgp.routers import Bgp
 from .cassandra.facts import Cassandra
 from .connectivity.facts import Connectivity
 from .evidence import DECLARED_SUBSYSTEMS, Evidence, Missing, NotApplicable, Outputs, Subsystem, not_collected, with_detail
-from .nsdb.facts import Nsdb
+from .nsdb.client import Nsdb
 from .overlay.datapath import Datapath
 from .overlay.path_flows import PathFlows
 from .overlay.tunnels import Tunnels

@@ -22,7 +22,7 @@ import re
 from typing import NamedTuple, TypedDict
 
 from ..parsing import numbers
-from ..parsing.lines import Line, Scan
+from ..parsing.lines import Line, Scan, lines
 from ..parsing.numbers import optional_int
 from ..parsing.parsed import OK, Parsed
 from .model import Path, Routes
@@ -269,8 +269,11 @@ class _TableReader:
 def _read_table(text: str, is_excerpt: bool) -> Parsed[Table]:
     scan = Scan(text)
     reader = _TableReader(scan)
-    for line, _stripped in scan.complete_lines(reject_truncated=False):
-        reader.read(line)
+    for line in lines(text):
+        if not line.terminated:  # even if it is blank, because the heading and many rows start with spaces
+            scan.truncated = True
+        elif line.text.strip():
+            reader.read(line)
     lacks_footer = reader.rows is not None and not reader.has_footer
     lacks_rows = not is_excerpt and _lacks_rows(reader.table)
     return scan.result(reader.table, reader.understood, incomplete=lacks_footer or lacks_rows)

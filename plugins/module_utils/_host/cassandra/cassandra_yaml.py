@@ -35,12 +35,20 @@ _TOP = re.compile(r"([A-Za-z_][\w.\-]*)\s*:(?:\s+(.*))?")
 _SEEDS = re.compile(r"(?:-\s+)*[\"']?seeds[\"']?\s*:\s*(.*)")
 _INDENTED = re.compile(r"\s*(?:- )*(?:[\w.\"'/$-]+\s*:(?:\s.*)?|- .*|-|[\[\]{}\"'].*|.*[,\]}])|\s*(?:- )+[^:]*")
 _DOCUMENT = re.compile(r"(?:---|\.\.\.)(?:\s.*)?|%YAML.*")
-_WANTED = ("cluster_name", "listen_address", "rpc_address", "native_transport_port", "storage_port", "start_native_transport")
-# Any of these shows that the file is Cassandra's.
-_KNOWN = frozenset(_WANTED).union(
-    ("listen_interface", "broadcast_address", "rpc_interface", "broadcast_rpc_address", "endpoint_snitch"),
-    ("seed_provider", "num_tokens", "partitioner", "data_file_directories", "commitlog_directory"),
+_WANTED = (
+    "cluster_name",
+    "listen_address",
+    "listen_interface",
+    "broadcast_address",
+    "rpc_address",
+    "rpc_interface",
+    "broadcast_rpc_address",
+    "native_transport_port",
+    "storage_port",
+    "start_native_transport",
+    "endpoint_snitch",
 )
+_KNOWN = frozenset((*_WANTED, "seed_provider", "num_tokens", "partitioner", "data_file_directories", "commitlog_directory"))
 _NULLS = ("", "~", "null", "Null", "NULL")
 _BOOLEANS = {"true": True, "yes": True, "on": True, "false": False, "no": False, "off": False}
 

@@ -60,6 +60,7 @@ for midonet_facts and the info modules only:
   - api.config.client_api_url
   - api.system_state.version
   - bgp.files.*
+  - bgp.routers.configured.neighbours.shutdown
   - bgp.routers.configured.vrf
   - bgp.routers.paths.*
   - bgp.routers.routes.*.as_path

@@ -98,9 +98,9 @@ def test_without_racks_the_worst_hosts_are_drawn() -> None:
 
 def test_services_are_drawn_worst_first_and_nothing_unknown_looks_healthy() -> None:
     found = [
-        finding("bgp.session", "gw1", "pass", name="192.0.2.1", values={"state": "established"}),
-        finding("bgp.prefixes", "gw1", "warn", name="192.0.2.1", values={"prefixes_received": 190}),
-        finding("bgp.session", "gw2", "fail", name="192.0.2.2", values={"state": "active"}),
+        finding("bgp.session", "gw1", "pass", name="192.0.2.1", values={"session.state": "established"}),
+        finding("bgp.prefixes", "gw1", "warn", name="192.0.2.1", values={"session.prefixes_received": 190}),
+        finding("bgp.session", "gw2", "fail", name="192.0.2.2", values={"session.state": "active"}),
         finding("cassandra.ring", "cas1", "pass"),
         finding("cassandra.ring", "cas2", "unknown"),
         finding("zookeeper.mode", "", "skipped"),

@@ -127,6 +127,11 @@ def test_a_cut_table_has_every_row_before_the_cut(layout: str, networks: dict[st
     assert len(found) >= ended
 
 
+def test_a_table_that_is_cut_in_the_indentation_of_its_heading_is_not_empty() -> None:
+    parsed = vtysh_rib.parse_vtysh_rib_summary(frr_table({}).partition("Network")[0])
+    assert (parsed.state, parsed.data["complete"]) == ("partial", False)
+
+
 def test_a_table_as_large_as_the_collector_lets_through() -> None:
     own = {"next_hop": "0.0.0.0", "metric": 0, "local_preference": None, "weight": 32768, "as_path": "", "origin": "igp"}
     networks = {f"10.{number // 256}.{number % 256}.0/24": [{**own, "internal": False, "valid": True}] for number in range(4000)}

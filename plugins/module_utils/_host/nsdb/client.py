@@ -4,15 +4,19 @@
 
 from __future__ import annotations
 
+import re
 from typing import Literal, Mapping, TypedDict
 
 from ..agent import midolman_conf
 from ..annotated import Annotated
 from ..evidence import Evidence, age_s, is_path, subsystem
+from ..parsing.lines import Scan, nonblank
+from ..parsing.numbers import optional_int
+from ..parsing.parsed import Parsed
 from ..parsing.sections import sections
 from ..services import daemons, log_summary, logs, shared
 from ..services.shared import parse_logs
-from . import sockets
+from ..underlay import listening
 
 SessionEvent = Literal["connected", "disconnected", "expired"]
 
@@ -79,7 +83,7 @@ def build(evidence: Evidence) -> Nsdb:
 
 
 def _sessions(evidence: Evidence) -> list[Session] | None:
-    connections = evidence.read_optional(_SESSIONS, sockets.parse)
+    connections = evidence.read_optional(_SESSIONS, parse_sockets)
     if not connections and evidence.error_line(_SESSIONS):
         # The command always exits with 0, because having no connections is valid. Any error is about the tool.
         evidence.note_error_line(_SESSIONS)
@@ -90,7 +94,7 @@ def _sessions(evidence: Evidence) -> list[Session] | None:
     return [_session(connection) for connection in connections if connection["established"] and connection["peer_port"] in ports]
 
 
-def _session(connection: sockets.Connection) -> Session:
+def _session(connection: Connection) -> Session:
     address = connection["peer_address"]
     if ":" in address:
         address = f"[{address}]"
@@ -164,3 +168,73 @@ def _count_last_hour(records: list[logs.Record], event: SessionEvent, now: int |
     if now is None:
         return None
     return sum(log_summary.is_in_last_hour(record["time_s"], now) for record in records if _event(record) == event)
+
+
+# TCP connections
+
+
+class Connection(TypedDict):
+    peer_address: str
+    peer_port: int | None  # None: any
+    established: bool
+    process: str | None  # the first owner, which the tools show only to root
+    pid: int | None
+
+
+# ss -i prints the keys of TCP MD5 before its heading, without a blank.
+_HEADER = re.compile(
+    r"(?:\S{0,400}(?:State|Netid) +){0,2}Recv-Q +Send-Q +.*|Proto +Recv-Q.*|Active Internet connections.*|" + listening.TITLE
+)
+_NOTE = re.compile(r"\((?:Not all|No info|servers|only).*|will not be shown.*|you would have to be root.*")
+_NETSTAT = re.compile(r"tcp6?\s+[0-9]+\s+[0-9]+\s+(\S+)\s+(\S+)\s+([A-Z0-9_]+)(?:\s+(.*))?")
+_SS = re.compile(r"(?:(?:tcp\s+)?([A-Z][A-Z0-9\-]+)\s+)?[0-9]+\s+[0-9]+\s+(\S+)\s+(\S+)(?:\s+(.*))?")
+_PROGRAM = re.compile(r"([0-9]{1,10})/(.*)")
+# ss leaves the state out when it was asked for only one.
+_ESTABLISHED = ("ESTABLISHED", "ESTAB", "")
+
+
+def parse_sockets(text: str) -> Parsed[list[Connection]]:
+    """TCP connections as ss and netstat list them, with their owners.
+
+    0      0      10.20.0.15:45212   10.20.0.12:2181   users:(("java",pid=1234,fd=45))     ss -tnp state established
+    ESTAB  0      0      10.20.0.15:45212   10.20.0.12:2181   users:(("java",1234,45))     ss of iproute2 3.x
+    tcp    0      0 10.20.0.15:45212   10.20.0.12:2181   ESTABLISHED 1234/java             netstat -tnp
+    """
+    scan = Scan(text)
+    connections: list[Connection] = []
+    has_heading = False
+    for line, stripped in nonblank(text):
+        if _HEADER.fullmatch(stripped):
+            has_heading = True
+            continue
+        connection = _connection(stripped)
+        # An unterminated line is only complete if it ends with an owner's closing bracket.
+        if connection and (line.terminated or stripped.endswith("))")):
+            connections.append(connection)
+        elif not line.terminated:
+            scan.truncated = True
+        elif connections and listening.DETAILS.fullmatch(line.text):
+            continue
+        elif not _NOTE.fullmatch(stripped):
+            scan.reject(line)
+    return scan.result(connections, understood=bool(connections) or has_heading)
+
+
+def _connection(line: str) -> Connection | None:
+    if netstat := _NETSTAT.fullmatch(line):
+        local_column, peer_column, state, program = netstat.groups("")
+        owner = _PROGRAM.fullmatch(program)
+        pid, process = owner.groups() if owner else (None, None)
+    elif ss := _SS.fullmatch(line):
+        state, local_column, peer_column, users = ss.groups("")
+        owner = listening.USER.search(users)
+        process, pid = owner.groups() if owner else (None, None)
+    else:
+        return None
+    local = listening.endpoint(local_column)
+    peer = listening.endpoint(peer_column)
+    if local is None or peer is None:
+        return None
+    return Connection(
+        peer_address=peer.address, peer_port=peer.port, established=state in _ESTABLISHED, process=process, pid=optional_int(pid)
+    )
