@@ -202,7 +202,7 @@ def _path(node: ast.Name | ast.Attribute, scope: Scope) -> Typed:
     root, attributes = _split_path(node)
     shape = scope.names.get(root.id)
     if shape is None:
-        raise _error(root, f'no field "{root.id}"{did_you_mean(root.id, scope.names)}')
+        raise _error(root, f'no field "{root.id}"{_hint_for(root.id, scope)}')
 
     names = [root.id]
     for attribute in attributes:
@@ -215,6 +215,14 @@ def _path(node: ast.Name | ast.Attribute, scope: Scope) -> Typed:
         names.append(name)
     scope.paths.add(".".join(names))
     return Typed(_reader(names), shape.types(), shape)
+
+
+def _hint_for(unknown_name: str, scope: Scope) -> str:
+    """A view holds its source, so the field may be one level further in: "interface.mtu" for "mtu"."""
+    for holder, shape in scope.names.items():
+        if unknown_name in shape.fields():
+            return f' (did you mean "{holder}.{unknown_name}"?)'
+    return did_you_mean(unknown_name, scope.names)
 
 
 def _split_path(node: ast.expr) -> tuple[ast.Name, list[ast.Attribute]]:

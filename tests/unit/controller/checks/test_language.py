@@ -460,3 +460,10 @@ def test_expressions_that_could_exhaust_time_or_memory_are_refused(field: str) -
 def test_text_cannot_be_multiplied() -> None:
     with pytest.raises(TypeError):
         run("(name if up else 1) * 9", name="x", up=True)
+
+
+def test_a_field_of_a_views_source_is_suggested(tmp_path: Path) -> None:
+    path = tmp_path / "own.yml"
+    path.write_text(textwrap.dedent(CHECK).replace("facts.links", "fleet.used_links").replace("mtu < 1500", "not carrier"))
+    with pytest.raises(checks.CheckError, match=r'no field "carrier" \(did you mean "interface.carrier"'):
+        checks.load_checks([path])
